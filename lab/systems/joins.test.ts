@@ -26,6 +26,7 @@ function system(changes: Partial<Members> = {}) {
   const hands = {
     ...{ names: new Map([['n4', 'n4:7004']]), start: act('start'), wipe: act('wipe'), end: act('end') },
     expectEnd: (one: string) => void done.push(`expect the end of ${one}`),
+    isReached: () => Promise.resolve(true),
   };
   return { joins: new Joins(members, now.voters, hands), members, hands, done };
 }
@@ -45,6 +46,17 @@ test('a newcomer waits until it is added, and is told who is there', async () =>
   expect(done).toEqual(['wipe n4', 'start n4']);
   expect(joins.seatOf('n4')).toEqual({ members: four.voters, joins: true });
   expect(joins.seatOf('n1')).toMatchObject({ joins: false });
+});
+
+test('a newcomer that no leader has reached stays a learner, also if the system would promote it', async () => {
+  const { joins, members, hands } = system();
+  const hurried = { ...node('n1'), leftMs: 1 };
+  hands.isReached = () => Promise.resolve(false);
+  await joins.start('n4');
+  await expect(joins.change(hurried, four)).rejects.toThrow('n4 has not heard from a leader yet');
+  expect(await members.list(hurried)).toEqual({ ...three, learners: ['n4'] });
+  hands.isReached = () => Promise.resolve(true);
+  expect(await joins.change(hurried, four)).toMatchObject(four);
 });
 
 test('a removed node ends, waits, and comes back with an empty disk', async () => {

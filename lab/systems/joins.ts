@@ -8,6 +8,7 @@ import { isSameMembership } from '../history/configurations.ts';
 import type { Membership, MembershipAnswer, Status } from '../history/history.ts';
 import type { NodeId } from '../links/links.ts';
 import type { AskedNode, Members, OwnStatus, Seat } from './adapter.ts';
+import type { Endpoint } from './endpoint.ts';
 import { Refusal } from './refusal.ts';
 
 /** The cluster's control over processes and disks. */
@@ -20,6 +21,8 @@ export interface NodeControl {
   /** Its end is no failure from now on. */
   expectEnd(node: NodeId): void;
   end(node: NodeId): Promise<void>;
+  /** Whether a newcomer has heard from a leader. False if it does not tell in time. */
+  isReached(node: NodeId, withinMs: number): Promise<boolean>;
 }
 
 const againEveryMs = 50;
@@ -181,9 +184,12 @@ export class Joins {
     await this.#step(next, () => this.#promoteWhenReady(node, learner));
   }
 
+  /** Some libraries promote whomever their operator names. The lab is that operator, and must not blame them for its haste. */
   async #promoteWhenReady(node: AskedNode, learner: NodeId): Promise<void> {
     for (;;) {
       try {
+        if (!(await this.#control.isReached(learner, node.leftMs)))
+          throw new Refusal('change-in-progress', `${learner} has not heard from a leader yet.`);
         await this.#members.promote(node, learner);
         return;
       } catch (error) {
@@ -238,6 +244,14 @@ export class Joins {
     const index = this.#places.get(node) ?? 0;
     return { ...(this.#asked[index] ?? this.#latest), index, joint: null };
   }
+}
+
+/** A learner of etcd names no leader, and tells what it has applied. */
+export async function hasHeardLeader(newcomer: Endpoint, timeoutMs: number): Promise<boolean> {
+  const answer = await newcomer.send({ method: 'GET', path: '/status', timeoutMs }).catch(() => undefined);
+  if (answer?.status !== 200) return false;
+  const { leader, appliedIndex = 0 } = JSON.parse(answer.body) as Status;
+  return leader !== null || appliedIndex > 0;
 }
 
 function isIn({ voters, learners }: Membership, node: NodeId): boolean {
