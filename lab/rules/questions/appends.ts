@@ -40,6 +40,20 @@ export const appends: WrittenQuestions = {
       await leader.replicate();
     },
   },
+  'appends-behind-lost-one-refused': {
+    rule: 'agrees-before-appending',
+    source: 'Raft, figure 2, thesis §10.2.2',
+    says: 'If one of several appends under way is lost, all that follow it are refused.',
+    async ask(scene) {
+      const leader = await follow(scene, 'one');
+      const lost = leader.lastIndex + 1;
+      leader.write('x', 'two', 'three', 'four', 'one');
+      const behind = [lost, lost + 1, lost + 2].map((previous) => leader.send(previous, previous + 1));
+      for (const answer of await Promise.all(behind))
+        must.refuse(answer, `an entry behind entry ${lost}, which it lacks`);
+      await leader.replicate();
+    },
+  },
   'other-term-before-refused': {
     rule: 'agrees-before-appending',
     source: 'Raft, figure 2',

@@ -11,7 +11,7 @@ export const deposed: WrittenQuestions = {
     rule: 'log-matching',
     source: 'Raft §5.1, §5.3',
     says: 'A leader that has heard the leader of a later term appends nothing more.',
-    reports: ['camunda/camunda#5360, 2020', 'nats-io/nats-server#7297, 2025'],
+    reports: ['camunda/camunda#5360, 2020', 'nats-io/nats-server#7297, 2025', 'hashicorp/raft#695, 2026'],
     async ask(scene) {
       for (let tries = 0; tries < triesMax; tries += 1) {
         const term = await scene.letLeadAndCommit('x', 'one');

@@ -226,7 +226,10 @@ export const votes: WrittenQuestions = {
     reports: ['wenweihu86/raft-java#57, 2025', 'NodeDB-Lab/nodedb#161, 2026'],
     cluster: { powerCuts: true },
     async ask(scene) {
-      const leader = await follow(scene, 'one');
+      const { log } = await follow(scene, 'one');
+      // Only a heartbeat tells this term: no entry and no vote brings it to the disk by the way.
+      const leader = scene.lead('n4', log);
+      await leader.ask(leader.lastIndex);
       scene.leaveAlone();
       await scene.restart();
       const earlier = leader.term - 1;

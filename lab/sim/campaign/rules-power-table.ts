@@ -17,10 +17,6 @@ const beyondRules: Readonly<Record<string, string>> = {
     'it asks for votes only when its own is on disk, so that its peers see no difference',
   'demotes-at-once': 'the old half of a joint configuration counts a learner all the same, as Raft wants it',
   'keeps-torn-writes': 'a power cut has to leave a part of a write that reads like whole entries',
-  'never-rejects':
-    'a false success for entries that it lacks does not fit into the calls of `docs/rpc.md`, and its peers hear nothing',
-  'reads-by-earlier-round':
-    'the earlier round was answered so shortly before that nobody else can have been elected',
   'saves-entries-before-term': 'the power has to fail between two writes that follow each other at once',
   'trusts-torn-snapshots': 'the power has to fail between two writes that follow each other at once',
 };
