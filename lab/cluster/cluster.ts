@@ -142,6 +142,8 @@ export interface Cluster extends AsyncDisposable {
   endpoint(node: NodeId, entrance: Entrance): Endpoint;
   /** Calls `listener` for each node that ends without the lab's signal, once. */
   onExit(listener: (exit: NodeExit) => void): void;
+  /** Calls `listener` for each newcomer whose disk is emptied, in a system that adds a node before it starts. */
+  onEmptied?(listener: (node: NodeId) => void): void;
   /** Resolves if the machine below the nodes fails, for example an engine that is stopped. */
   readonly failure?: Promise<LabError>;
   /** The last lines that a node printed, since it was last started. */

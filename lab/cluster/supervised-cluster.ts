@@ -2,7 +2,7 @@ import type { LabError } from '../lab-error.ts';
 import type { Links, NodeId } from '../links/links.ts';
 import type { Launch, Seat } from '../systems/adapter.ts';
 import type { Endpoint } from '../systems/endpoint.ts';
-import { Joins, type NodeControl } from '../systems/joins.ts';
+import { hasHeardLeader, Joins, type NodeControl } from '../systems/joins.ts';
 import { SpokenEndpoint } from '../systems/spoken-endpoint.ts';
 import { tellsConfigurations } from '../wires/wire-for.ts';
 import type { DiskFailure } from '../plan/plan.ts';
@@ -77,6 +77,7 @@ export class SupervisedCluster implements Cluster {
   readonly failure = this.#failure.promise;
   readonly #members: ReadonlyMap<NodeId, Member>;
   readonly #exitListeners: ((exit: NodeExit) => void)[] = [];
+  readonly #emptiedListeners: ((node: NodeId) => void)[] = [];
   readonly #resources: AsyncDisposableStack;
   /** Of a system in which a node is added before it starts. */
   readonly #joins: Joins | undefined;
@@ -156,6 +157,10 @@ export class SupervisedCluster implements Cluster {
     this.#exitListeners.push(listener);
   }
 
+  onEmptied(listener: (node: NodeId) => void): void {
+    this.#emptiedListeners.push(listener);
+  }
+
   output(node: NodeId): Promise<string> {
     return Promise.resolve(this.#member(node).log.tail());
   }
@@ -212,9 +217,15 @@ export class SupervisedCluster implements Cluster {
     return {
       names,
       start: async (node) => (runs(node) ? this.#startable(node).start() : undefined),
-      wipe: async (node) => (runs(node) ? this.#supervisor(node).wipe() : undefined),
+      wipe: async (node) => {
+        if (!runs(node)) return;
+        await this.#supervisor(node).wipe();
+        for (const listener of this.#emptiedListeners) listener(node);
+      },
       expectEnd: (node) => (runs(node) ? this.#supervisor(node).expectEnd() : undefined),
       end: async (node) => (runs(node) ? this.#supervisor(node).kill() : undefined),
+      isReached: async (node, withinMs) =>
+        alone !== undefined || hasHeardLeader(this.#member(node).endpoints.observer, withinMs),
     };
   }
 

@@ -191,6 +191,8 @@ export const observerEventSchema = z.discriminatedUnion('f', [
    * is sent.
    */
   aboutNode('life', { life: z.int(), state: z.enum(['up', 'down']) }),
+  /** The lab emptied the disk of a node that is added to the cluster: what it has promised before is void. */
+  aboutNode('emptied', {}),
   /** A node ended, although the lab did not end it; or it was ended for breaking `limit`. */
   aboutNode('exit', {
     code: z.number().nullable(),

@@ -50,6 +50,7 @@ export class NodeKeeper implements NodeControl {
       recorder.observe({ f: 'exit', node, value });
       onLost(node);
     });
+    cluster.onEmptied?.((node) => recorder.observe({ f: 'emptied', node, value: {} }));
   }
 
   get nodes(): readonly NodeId[] {

@@ -63,9 +63,14 @@ function toldOperator({ history }: Facts): readonly ToldOperator[] {
   });
 }
 
-/** When nodes went down that ran. */
-function endsOf({ lives }: Facts): readonly Seen[] {
-  return [...lives].flatMap(([node, spans]) => spans.map(({ toNs }) => ({ node, timeNs: toNs })));
+/** When nodes went down that ran, and when their disks were emptied. */
+function endsOf({ lives, history }: Facts): readonly Seen[] {
+  return [
+    ...[...lives].flatMap(([node, spans]) => spans.map(({ toNs }) => ({ node, timeNs: toNs }))),
+    ...history.flatMap((event) =>
+      event.f === 'emptied' ? { node: event.node, timeNs: event.time, isEmptied: true } : [],
+    ),
+  ];
 }
 
 /** Two answers have to agree on a configuration, since what one tells need not be of one moment. */

@@ -54,6 +54,25 @@ test('an election, an entry that a majority has, and its commit break no rule', 
   expect(rulesIn(messages)).toEqual([]);
 });
 
+test('a node that is added again with an empty disk has promised nothing, and is held to what it says from then on', () => {
+  const before = [
+    vote('n1', 'n2', 5, true),
+    append('n1', 'n2', 5, [0, 0], [5], 0, { term: 5, success: true }),
+  ];
+  const after = [vote('n3', 'n2', 3, true), vote('n3', 'n2', 5, true)];
+  const ended = { node: 'n2', timeNs: 3.5 };
+  const emptied = [{ ...ended, isEmptied: true }];
+  expect(rulesIn(conversation(...before, ...after), [ended])).toContain('term-remembered');
+  expect(rulesIn(conversation(...before, ...after), emptied)).toEqual([]);
+  expect(rulesIn(conversation(...before, ...after, vote('n1', 'n2', 5, true)), emptied)).toEqual([
+    'one-vote-a-term',
+  ]);
+  // A heartbeat stands for equal ones after it, and so has answers of both disks.
+  const beats = conversation(...before, append('n1', 'n2', 5, [0, 0], [], 0));
+  const answered = [...beats, { time: 6, re: 2, answer: { term: 3, success: false } }];
+  expect(rulesIn(answered, [{ ...ended, timeNs: 5, isEmptied: true }])).toEqual([]);
+});
+
 test('entries that candidates have before anybody has led are in every log, and committed', () => {
   const won = vote('n1', 'n2', 2, true, 1);
   expect(rulesIn(conversation(won, append('n1', 'n2', 2, [1, 1], [2], 1)))).toEqual([]);

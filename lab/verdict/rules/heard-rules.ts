@@ -24,6 +24,8 @@ export interface Seen {
    * it ended.
    */
   readonly configuration?: number;
+  /** Whether it has not only ended: the lab has emptied its disk. */
+  readonly isEmptied?: boolean;
 }
 
 /** Before anybody has led, candidates have only what is in every log from the beginning. */
@@ -72,7 +74,8 @@ export function brokenByMessages(
     if ('unheard' in passed) break;
     nowNs = passed.time;
     for (; next !== undefined && next.timeNs <= nowNs; next = seenLater.next().value) {
-      const { node, configuration } = next;
+      const { node, configuration, isEmptied = false } = next;
+      if (isEmptied) messagesOf(node).emptied();
       if (configuration === undefined) messagesOf(node).restarted();
       else if (votings.isPlace(configuration)) messagesOf(node).configured(configuration);
     }

@@ -31,6 +31,8 @@ interface SeenTerm {
 export interface Known {
   readonly term: SeenTerm;
   readonly acknowledged: Acknowledged | undefined;
+  /** How often its disk had been emptied. */
+  readonly emptied: number;
 }
 
 /** Entries up to here are committed, and a node may know it: nodes tell each other so also in fields of their own. */
@@ -62,12 +64,13 @@ export class NodeMessages {
   readonly #led = new Map<number, number>();
   /** By term, the latest configuration that the node has appended as its leader. */
   readonly #configured = new Map<number, number>();
-  readonly #log = new AcknowledgedLog();
+  #log = new AcknowledgedLog();
   /** By term and peer, the last entry of the node's log that the peer acknowledged. */
   readonly #acknowledged = new Map<number, Map<NodeId, number>>();
   /** By term, the first entry of that term that the node has sent as its leader: all later ones are of it, too. */
   readonly #firstOwn = new Map<number, number>();
   #starts = 1;
+  #emptied = 0;
   /** The index of the latest configuration by which this life of the node went for certain. */
   #configuration = 0;
   #term: SeenTerm = { number: 0, start: 1 };
@@ -82,6 +85,14 @@ export class NodeMessages {
   restarted(): void {
     this.#starts += 1;
     this.#configuration = 0;
+  }
+
+  /** The node has a new disk, and so has promised nothing. Calls that it made as a leader may still be heard. */
+  emptied(): void {
+    this.#emptied += 1;
+    this.#term = { number: 0, start: this.#starts };
+    this.#votesOfNode.clear();
+    this.#log = new AcknowledgedLog();
   }
 
   /** The node goes by the configuration at this index, which is committed. */
@@ -143,7 +154,7 @@ export class NodeMessages {
   }
 
   get known(): Known {
-    return { term: this.#term, acknowledged: this.#log.last };
+    return { term: this.#term, acknowledged: this.#log.last, emptied: this.#emptied };
   }
 
   /**
@@ -152,6 +163,8 @@ export class NodeMessages {
    *   compared with later messages
    */
   answered(peer: NodeId, call: Call, answer: Answer, before: Known): void {
+    // Nothing tells with which of the two disks it has answered.
+    if (before.emptied !== this.#emptied) return;
     this.#judge(judgeTerm(answer.term, before.term.number, before.term.start !== this.#starts));
     if (answer.term > this.#term.number) this.#term = { number: answer.term, start: this.#starts };
     if (call.type === 'RequestVote' && call.preVote !== true && answer.voteGranted === true) {
