@@ -9,7 +9,7 @@ export interface Move extends Omit<Step, 'id'> {
 }
 
 /**
- * One fault, or a scene of several that meet. `hard` cards take nodes or
+ * One fault, or a combination of several that meet. `hard` cards take nodes or
  * majorities away and come one at a time. `soft` ones make links worse and come in a second lane beside them,
  * so that the two meet in every combination without undoing each other. In a third lane the configuration
  * changes.
@@ -22,11 +22,17 @@ export interface Card {
   /** How long it may take until it is in force, beside what a fault takes anyway. */
   readonly beginsWithinMs?: number;
   /** Several faults that belong together, and do without the other lanes' while they last. */
-  readonly isScene?: true;
+  readonly combination?: Combination;
   /** The present leader loses its place: such a card counts towards the elections that a run must see. */
   readonly deposes: boolean;
   /** Draws its steps, in the order of their times. */
   deal(random: Random): readonly Move[];
+}
+
+export interface Combination {
+  readonly name: string;
+  /** Public issues of implementations that made the mistake which it shows, as in "etcd-io/etcd#13951, 2022". */
+  readonly reports: readonly string[];
 }
 
 export type Cut = 'close' | 'black-hole' | 'hold';

@@ -29,7 +29,7 @@ import {
   unflushedLeader,
   unflushedSnapshots,
   unflushedVotes,
-} from './scenes.ts';
+} from './combinations.ts';
 
 const bytesLost: readonly Cut[] = ['black-hole', 'hold'];
 

@@ -113,7 +113,7 @@ describe('a drawn plan', () => {
     );
   });
 
-  test('leaves a scene alone: nothing of another card begins, or is in force, while it lasts', () => {
+  test('leaves a combination alone: nothing of another card begins, or is in force, while it lasts', () => {
     for (const seed of [1, 2, 3, 4, 5]) {
       const { schedule } = drawPlan({ ...base, seed, durationMs: 300_000 });
       // The two steps of `changeAlone`, whose second one names the first.

@@ -68,7 +68,7 @@ export function drawPlan(options: PlanOptions): Plan {
   const untilMs = Math.min(durationMs, ...ending.map(({ fromMs }) => fromMs - hardGapMs[1]));
   const changesUntilMs = untilMs - (lasting ? lastChangeMs : 0);
   const hard = lane(playable, 'hard', hardGapMs, changesUntilMs, random);
-  const taken = hard.filter(({ card }) => card.isScene === true);
+  const taken = hard.filter(({ card }) => card.combination !== undefined);
   const dealt = [
     ...hard,
     ...lane(playable, 'soft', softGapMs, untilMs, random, taken),
@@ -157,7 +157,7 @@ export function movedTo(atMs: number, moves: readonly Move[]): Move[] {
 /**
  * Deals one lane: every card that still fits, the worthiest first. The first one opens, the others follow in
  * random order. If time is left after that, the deck is dealt anew.
- * @param taken when scenes have the stage for themselves
+ * @param taken the times of combinations, in which no other card is in force
  */
 function lane(
   playable: readonly Card[],
@@ -196,14 +196,14 @@ function lane(
 }
 
 function takenBetween(fromMs: number, untilMs: number, taken: readonly Dealt[]): number {
-  const lengths = taken.map((scene) => Math.min(untilMs, scene.toMs) - Math.max(fromMs, scene.fromMs));
+  const lengths = taken.map((span) => Math.min(untilMs, span.toMs) - Math.max(fromMs, span.fromMs));
   return lengths.reduce((sum, ms) => sum + Math.max(0, ms), 0);
 }
 
 /** The first time from `atMs` on that begins a free stretch of `lengthMs`. */
 function freeFrom(atMs: number, lengthMs: number, taken: readonly Dealt[]): number {
   return taken.reduce(
-    (fromMs, scene) => (fromMs < scene.toMs && fromMs + lengthMs > scene.fromMs ? scene.toMs : fromMs),
+    (fromMs, span) => (fromMs < span.toMs && fromMs + lengthMs > span.fromMs ? span.toMs : fromMs),
     atMs,
   );
 }
@@ -227,8 +227,8 @@ function coverageNeeds(
 ): CoverageNeed[] {
   const deposed = dealt.filter(({ card }) => card.deposes).length;
   const kinds = new Set(schedule.map(({ fault }) => `fault:${fault.kind}`));
-  // In a scene other faults may keep a change from coming about.
-  const alone = dealt.filter(({ card }) => card.isScene !== true).flatMap(({ moves }) => moves);
+  // In a combination other faults may keep a change from coming about.
+  const alone = dealt.filter(({ card }) => card.combination === undefined).flatMap(({ moves }) => moves);
   const changes = new Set(alone.flatMap(({ fault }) => changesOf(fault)));
   const newcomers = schedule.filter(
     ({ fault }) => fault.kind === 'membership' && fault.change === 'add',

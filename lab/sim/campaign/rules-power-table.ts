@@ -1,5 +1,6 @@
 /** The findings of the rules, as a page to read. */
 import type { NamedMutant } from '../../mutant-named.ts';
+import { cards } from '../../plan/cards.ts';
 import { questions } from '../../rules/questions/questions.ts';
 import { reportsInMarkdown } from '../../rules/reports.ts';
 import { raftRuleNames, raftRules, ruleInWords, type RaftRuleName } from '../../verdict/rules/raft-rules.ts';
@@ -111,12 +112,22 @@ function reportsTable(): readonly string[] {
   const reported = [...questions, ...judged].flatMap(({ name, says, reports = [] }) =>
     reports.length > 0 ? [[name, says, reportsInMarkdown(reports)]] : [],
   );
+  const combinations = new Map(
+    cards.flatMap(({ combination }) => (combination ? [[combination.name, combination.reports]] : [])),
+  );
   return [
     '## Made by others',
     '',
     `Public reports of the mistakes that the questions look for. ${questions.filter(({ reports }) => reports === undefined).length} of ${questions.length} questions have none.`,
     '',
     ...markdownTable(['question or rule', 'what a right node does', 'reports'], reported),
+    '',
+    'The same for the combinations of faults in a default run.',
+    '',
+    ...markdownTable(
+      ['faults', 'reports'],
+      [...combinations].map(([name, reports]) => [name, reportsInMarkdown(reports)]),
+    ),
   ];
 }
 

@@ -1,4 +1,4 @@
-/** Scenes: several faults that meet, each made for a kind of mistake that no single fault shows. */
+/** Combinations: several faults that meet, each made for a kind of mistake that no single fault shows. */
 import {
   atOnce,
   changeOf,
@@ -8,20 +8,25 @@ import {
   slow,
   type Card,
   type Change,
+  type Combination,
   type Cut,
   type Move,
   type Range,
 } from './card.ts';
 import type { Fault } from './plan.ts';
 
-const scene = (card: Omit<Card, 'lane' | 'isScene'>): Card => ({ lane: 'hard', isScene: true, ...card });
+const combination = ({ name, reports, ...card }: Combination & Omit<Card, 'lane' | 'combination'>): Card => ({
+  lane: 'hard',
+  combination: { name, reports },
+  ...card,
+});
 
 const withoutQuorum = (cut: Cut): Fault => ({ kind: 'partition', shape: 'no-quorum', target: 'all', cut });
 const writes = (target: string, count: number): Fault => ({ kind: 'burst', target, of: 'write', count });
 const stalled = (target: string): Fault => ({ kind: 'stalled-disk', target });
 const powerCut = (target: string): Fault => ({ kind: 'power-cut', target });
 
-/** A change that was delayed, and the way back, are over this long after a scene. */
+/** A change that was delayed, and the way back, are over this long after a combination. */
 const changedBackMs = 700;
 
 const turns = 7;
@@ -34,7 +39,9 @@ const slowedWithinMs = 400;
  * majority has one witness. It must be elected, and the others must learn everything from it. The links are a
  * little slow, so that a leader that is cut off has written what no other node knows.
  */
-export const shiftingMajorities: Card = scene({
+export const shiftingMajorities: Card = combination({
+  name: 'shifting majorities',
+  reports: ['ktoso/akka-raft#51, 2015', 'hashicorp/raft#94, 2016'],
   kinds: ['partition', 'latency'],
   nodesMin: 3,
   deposes: true,
@@ -51,7 +58,9 @@ export const shiftingMajorities: Card = scene({
 const slowElections = 3;
 
 /** Elections on links so slow that votes cross each other: several nodes ask for them in one term. */
-export const crossingVotes: Card = scene({
+export const crossingVotes: Card = combination({
+  name: 'votes that cross each other',
+  reports: ['vesoft-inc/nebula#2405, 2020', 'camunda/camunda#5356, 2020'],
   kinds: ['partition', 'latency'],
   nodesMin: 3,
   deposes: true,
@@ -71,7 +80,9 @@ export const crossingVotes: Card = scene({
 
 /** A change of the configuration on slow links, and in the midst of it a leader with one voter too few. */
 export const changeWithoutQuorum = (change: Change, target: string, nodesMin: number): Card =>
-  scene({
+  combination({
+    name: 'a change without a quorum',
+    reports: ['camunda/camunda#57387, 2026'],
     beginsWithinMs: changedBackMs,
     kinds: ['membership', 'partition', 'latency'],
     nodesMin,
@@ -89,7 +100,9 @@ export const changeWithoutQuorum = (change: Change, target: string, nodesMin: nu
   });
 
 /** A follower is removed while it cannot hear of it, and comes back before it is added again. */
-export const removedUnheard: Card = scene({
+export const removedUnheard: Card = combination({
+  name: 'a node that does not hear of its removal',
+  reports: ['logcabin/logcabin#56, 2014', 'hashicorp/raft#524, 2022'],
   beginsWithinMs: changedBackMs,
   kinds: ['partition', 'membership'],
   nodesMin: 3,
@@ -104,7 +117,9 @@ export const removedUnheard: Card = scene({
  * A newcomer that nobody can reach when it is asked for: it must not count before it has caught up, which it
  * can once the cut is lifted.
  */
-export const newcomerOutOfReach: Card = scene({
+export const newcomerOutOfReach: Card = combination({
+  name: 'a newcomer out of reach',
+  reports: ['RedisLabs/redisraft#125, 2021'],
   kinds: ['membership', 'partition'],
   nodesMin: 1,
   beginsWithinMs: changedBackMs,
@@ -121,7 +136,9 @@ const slowerBy = 3;
  * A leader becomes slow, step by step, so that no follower takes it for dead. Then its followers hear no more
  * of it and elect another, while their old answers still reach it.
  */
-export const lateAnswers: Card = scene({
+export const lateAnswers: Card = combination({
+  name: 'late answers to a deposed leader',
+  reports: ['etcd-io/etcd#20418, 2025'],
   kinds: ['latency', 'partition'],
   nodesMin: 3,
   deposes: true,
@@ -150,7 +167,9 @@ export const lateAnswers: Card = scene({
 });
 
 /** Answers are lost, and at once the leader with them: the next one is asked for what was done already. */
-export const retriesElsewhere: Card = scene({
+export const retriesElsewhere: Card = combination({
+  name: 'requests that come again to the next leader',
+  reports: ['CurvineIO/curvine#676, 2026'],
   kinds: ['lost-answers', 'kill', 'partition'],
   nodesMin: 2,
   deposes: true,
@@ -170,7 +189,9 @@ export const retriesElsewhere: Card = scene({
 });
 
 /** Two followers are away while two others are to leave: no majority of those that stay can agree. */
-export const changeAlone: Card = scene({
+export const changeAlone: Card = combination({
+  name: 'a change that no majority of the new voters hears',
+  reports: ['async-raft/async-raft#62, 2020'],
   beginsWithinMs: changedBackMs,
   kinds: ['partition', 'membership'],
   nodesMin: 5,
@@ -186,7 +207,9 @@ const lateByMs: Range = [130, 160];
 
 /** The leader hears the others late, and loses its place in the midst of a change that another has to end. */
 export const changeDeposed = (change: Change, target: string, awayMs = 900): Card =>
-  scene({
+  combination({
+    name: 'a leader deposed in the midst of a change',
+    reports: ['etcd-io/etcd#12136, 2020', 'cockroachdb/cockroach#105797, 2023'],
     beginsWithinMs: changedBackMs,
     kinds: ['membership', 'partition', 'latency'],
     nodesMin: 5,
@@ -218,7 +241,9 @@ export const changeDeposed = (change: Change, target: string, awayMs = 900): Car
  * disks. The others end first, so that nothing is acknowledged between the two.
  */
 export const everyNodeDown = (kind: 'kill' | 'power-cut'): Card =>
-  scene({
+  combination({
+    name: 'every node down',
+    reports: ['robustmq/robustmq#2039, 2026'],
     kinds: [kind],
     nodesMin: 3,
     deposes: true,
@@ -232,7 +257,9 @@ export const everyNodeDown = (kind: 'kill' | 'power-cut'): Card =>
  * No follower's disk takes anything, so none may acknowledge an entry. If one does all the same, it loses the
  * entry with its power, and then the leader stays away as well.
  */
-export const unflushedEntries: Card = scene({
+export const unflushedEntries: Card = combination({
+  name: 'entries on no follower’s disk',
+  reports: ['cloud-software-foundation/c5#263, 2014', 'yugabyte/yugabyte-db#32875, 2026'],
   kinds: ['stalled-disk', 'power-cut'],
   nodesMin: 3,
   deposes: true,
@@ -251,7 +278,9 @@ export const unflushedEntries: Card = scene({
  * counts on its own disk is gone with its power, and the followers that hold the entry stay away while the
  * others elect the leader again. Clients have 400 ms to write; the cut is in force before the leader ends.
  */
-export const unflushedLeader: Card = scene({
+export const unflushedLeader: Card = combination({
+  name: 'entries that are not on the leader’s disk',
+  reports: ['etcd-io/etcd#14370, 2022'],
   kinds: ['stalled-disk', 'power-cut', 'partition'],
   nodesMin: 5,
   deposes: true,
@@ -268,7 +297,9 @@ export const unflushedLeader: Card = scene({
  * power, and elect another in the same term. By 650 ms, two election time-outs of 300 ms have passed, and a node
  * leads by votes that are on no disk.
  */
-export const unflushedVotes: Card = scene({
+export const unflushedVotes: Card = combination({
+  name: 'votes on no disk',
+  reports: ['vesoft-inc/nebula#3415, 2021', 'robustmq/robustmq#2039, 2026'],
   kinds: ['stalled-disk', 'power-cut', 'partition'],
   nodesMin: 3,
   deposes: true,
@@ -284,7 +315,9 @@ export const unflushedVotes: Card = scene({
  * Nodes lose their power while they write snapshots and cut their logs off before them, and once more when
  * they have hardly begun to write over what the first cut left.
  */
-export const unflushedSnapshots: Card = scene({
+export const unflushedSnapshots: Card = combination({
+  name: 'power cuts in the midst of snapshots',
+  reports: ['RedisLabs/redisraft#127, 2021', 'CurvineIO/curvine#1551, 2026'],
   kinds: ['power-cut', 'snapshot'],
   nodesMin: 1,
   deposes: true,
@@ -299,7 +332,9 @@ export const unflushedSnapshots: Card = scene({
  * A leader without a majority goes on writing, while nobody writes to its successor: when they meet, its log
  * is the longer one, and has to be cut and mended, entry by entry.
  */
-export const longTail: Card = scene({
+export const longTail: Card = combination({
+  name: 'a long tail of entries that were never committed',
+  reports: ['etcd-io/etcd#1366, 2014', 'matrixarkai/TemporalStore#114, 2026'],
   kinds: ['partition', 'rest', 'burst'],
   nodesMin: 3,
   deposes: true,
