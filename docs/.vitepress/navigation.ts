@@ -50,6 +50,7 @@ const groups: readonly (Readonly<Record<Language, string>> & { readonly pages: r
       'docs/rules.md',
       'docs/small-tests.md',
       'docs/small-test-examples.md',
+      'docs/small-test-file.md',
       'docs/rpc.md',
       'docs/ci.md',
       'docs/jest.md',

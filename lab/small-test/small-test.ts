@@ -63,7 +63,7 @@ export async function readSmallTest(path: string): Promise<SmallTest> {
   if (read.success) return read.data;
   const [issue] = read.error.issues;
   throw usage(
-    `${path}: ${issue?.path.map(String).join('.') ?? ''}: ${issue?.message} (docs/small-tests.md).`,
+    `${path}: ${issue?.path.map(String).join('.') ?? ''}: ${issue?.message} (docs/small-test-file.md).`,
   );
 }
 

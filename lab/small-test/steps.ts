@@ -1,5 +1,5 @@
 /**
- * The steps of a small test (docs/small-tests.md). A step says what happens to one node by its meaning, without
+ * The steps of a small test (docs/small-test-file.md). A step says what happens to one node by its meaning, without
  * terms, indices, commands or times, so that it fits any node.
  */
 import * as z from 'zod';
