@@ -1,12 +1,13 @@
 import { expect, test } from '@jest/globals';
 import type { Adapter } from './adapter.ts';
 import { EndpointError } from './endpoint.ts';
+import type { Joins } from './joins.ts';
 import { SpokenEndpoint } from './spoken-endpoint.ts';
 
 const ok = { status: 200, headers: {}, body: '{"from":"the node"}' };
 
 /** A system that keeps its values here, with some of its calls replaced, and a node that answers as it is told. */
-function endpoint(calls: Partial<Adapter> = {}, send = () => Promise.resolve(ok)) {
+function endpoint(calls: Partial<Adapter> = {}, send = () => Promise.resolve(ok), joins?: Joins) {
   const values = new Map<string, string>();
   const adapter: Adapter = {
     launch: () => ({}),
@@ -22,7 +23,7 @@ function endpoint(calls: Partial<Adapter> = {}, send = () => Promise.resolve(ok)
     ...calls,
   };
   const client = { origin: 'http://127.0.0.1:1', send };
-  return new SpokenEndpoint(adapter, { id: 'n1', token: 't', client, peer: client, joins: undefined });
+  return new SpokenEndpoint(adapter, { id: 'n1', token: 't', client, peer: client, joins });
 }
 
 async function call(to: SpokenEndpoint, method: 'GET' | 'PUT' | 'POST', path: string, body?: object) {
@@ -42,6 +43,26 @@ test('the calls of the contract become those of the adapter', async () => {
   expect(await call(node, 'GET', '/status')).toEqual({
     ...{ status: 200, id: 'n1', role: 'leader', leader: 'n1', term: 3, features: [] },
   });
+});
+
+test('a node that is added again with an empty disk keeps its term until it has that of the others', async () => {
+  const standing = { isOutside: false, timesJoined: 0, term: 7 };
+  const joins = {
+    ...{ isOutside: () => standing.isOutside, timesJoined: () => standing.timesJoined },
+    standing: () => Promise.resolve({}),
+  } as unknown as Joins;
+  const status = () => Promise.resolve({ role: 'follower', leader: null, term: standing.term } as const);
+  const node = endpoint({ status }, undefined, joins);
+  const termAfter = async (change: Partial<typeof standing>) => {
+    Object.assign(standing, change);
+    return call(node, 'GET', '/status');
+  };
+  expect(await termAfter({})).toMatchObject({ term: 7 });
+  expect(await termAfter({ isOutside: true, timesJoined: 1 })).toMatchObject({ term: 7 });
+  expect(await termAfter({ isOutside: false, term: 0 })).toMatchObject({ term: 7 });
+  expect(await termAfter({ term: 8 })).toMatchObject({ term: 8 });
+  // From then on a term that goes back is its own mistake.
+  expect(await termAfter({ term: 3 })).toMatchObject({ term: 3 });
 });
 
 test('a node that cannot tell its term keeps the last one', async () => {

@@ -107,15 +107,16 @@ export class SpokenEndpoint implements Endpoint {
       ...(isAlone === true || isReadable(this.#adapter.wire) ? can('rpc', 'wire') : []),
     ];
     const isOutside = joins?.isOutside(id) === true;
+    // Before the node is asked, since the answer may be one of its earlier disk.
+    const timesJoined = joins?.timesJoined(id) ?? 0;
     const idle: OwnStatus = { role: 'idle', leader: null };
     const telling = isOutside ? Promise.resolve(idle) : this.#adapter.status(asked);
     const [own, configuration] = await Promise.all([telling, joins?.standing(asked, telling)]);
-    const timesJoined = joins?.timesJoined(id) ?? 0;
     if (timesJoined > this.#timesJoined) this.#termAtLeast = this.#term;
     this.#timesJoined = timesJoined;
     const kept = this.#keptTerm.after(own);
     this.#term = Math.max(kept, this.#termAtLeast);
-    if (kept >= this.#termAtLeast) this.#termAtLeast = 0;
+    if (own.term !== undefined && kept >= this.#termAtLeast) this.#termAtLeast = 0;
     // It follows its leader in the term that it has in memory.
     const leader = own.term === undefined || own.term === this.#term ? own.leader : null;
     // Without its place the lab cannot tell whether a snapshot was taken.
