@@ -248,6 +248,10 @@ test.each([
   ['returns-to-old-leaders', 'candidate-ignores-earlier-leader'],
   ['takes-the-term-of-a-snapshot', 'snapshot-leaves-the-term'],
   ['keeps-a-replaced-configuration', 'snapshot-replaces-configuration'],
+  ['learns-no-term-from-refused-pre-votes', 'refusals-tell-the-term'],
+  ['dies-of-a-resumed-snapshot', 'snapshot-begins-anew-after-restart'],
+  ['refuses-snapshots-that-demote-it', 'snapshot-makes-a-learner'],
+  ['takes-an-old-configuration-for-its-removal', 'waits-to-be-added'],
 ])('of a bug report, %s is found by %s', async (name, question) => {
   const mutant = { ...bugReports[name], name };
   const answers = await askInVirtualTime({ seed: 1, mutant, questions: chosenQuestions(question) });

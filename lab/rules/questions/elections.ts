@@ -140,6 +140,22 @@ export const elections: WrittenQuestions = {
       );
     },
   },
+  'refusals-tell-the-term': {
+    rule: 'voters-campaign',
+    source: 'Raft §5.1, thesis §9.6',
+    says: 'A node that is refused by peers of a later term takes that term, and is elected in the next one.',
+    reports: ['databendlabs/openraft#1796, 2026'],
+    withoutWrites: true,
+    async ask(scene) {
+      const later = scene.newTerm();
+      for (const peer of scene.peers) Object.assign(scene.follower(peer), { term: later, vote: null });
+      await must.happen(
+        scene,
+        `an election after term ${later}, which every refusal names`,
+        (_, call) => isVoteRequest(call) && call.term > later,
+      );
+    },
+  },
   'time-outs-drawn-anew': {
     rule: 'time-outs-drawn',
     says: 'Each election has a time-out of its own, so that votes are not split again and again.',

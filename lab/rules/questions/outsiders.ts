@@ -13,6 +13,7 @@ export const outsiders: WrittenQuestions = needing(['membership'], {
   'waits-to-be-added': {
     rule: 'waits-to-be-added',
     says: 'A node that begins without voters calls no election, does not lead, and works once it is added.',
+    reports: ['eBay/NuRaft#78, 2019'],
     cluster: { voters: 0 },
     async ask(scene) {
       scene.messages.votings = [];
@@ -25,7 +26,10 @@ export const outsiders: WrittenQuestions = needing(['membership'], {
       const hasty = scene.heard.find(({ call }) => isVoteRequest(call) || call.type === 'AppendEntries');
       if (hasty !== undefined)
         throw new Broken('a node that waits to be added', `n1 sends ${hasty.call.type} to ${hasty.to}`);
-      await replicateConfiguration(scene, { voters: five });
+      // The log of its leader begins with a configuration from before it was added.
+      const leader = scene.lead('n2');
+      leader.append({ term: leader.term, configuration: { voters: five.slice(1), learners: [] } });
+      await replicateConfiguration(scene, { voters: five }, { leader });
       await scene.letLeadAndCommit();
     },
   },

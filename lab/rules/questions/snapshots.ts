@@ -40,10 +40,16 @@ function sendPiece(
 /** The snapshot comes in two pieces, of which `pieces` are sent. */
 async function sendSnapshot(scene: Scene, leader: PlayedLeader, pieces = 2): Promise<Answer | undefined> {
   const { data } = learned(scene).call;
-  const half = Math.floor(data.length / 2);
-  const first = await sendPiece(scene, leader, { data: data.slice(0, half), done: false });
-  return pieces === 1 ? first : sendPiece(scene, leader, { data: data.slice(half), offset: half });
+  const first = await sendPiece(scene, leader, { data: data.slice(0, halfOf(data)), done: false });
+  return pieces === 1 ? first : sendSecondPiece(scene, leader);
 }
+
+function sendSecondPiece(scene: Scene, leader: PlayedLeader): Promise<Answer | undefined> {
+  const { data } = learned(scene).call;
+  return sendPiece(scene, leader, { data: data.slice(halfOf(data)), offset: halfOf(data) });
+}
+
+const halfOf = (data: string): number => Math.floor(data.length / 2);
 
 /** The node installs the snapshot of its leader. */
 async function install(scene: Scene): Promise<PlayedLeader> {
@@ -358,6 +364,21 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
       await mustGoOn(scene, leader, 'after n3 sent its snapshot, of which n2 had sent half');
     },
   },
+  'snapshot-begins-anew-after-restart': {
+    rule: 'snapshots-are-whole',
+    source: 'Raft, figure 13',
+    says: 'A node that is started again between two pieces of a snapshot takes the snapshot from its beginning.',
+    reports: ['logcabin/logcabin#174, 2015'],
+    cluster: { powerCuts: true },
+    async ask(scene) {
+      const leader = leadBehindSnapshot(scene);
+      await sendSnapshot(scene, leader, 1);
+      await scene.restart();
+      await sendSecondPiece(scene, leader);
+      await install(scene);
+      await mustHoldSnapshot(scene);
+    },
+  },
   'repeated-piece-harmless': {
     rule: 'snapshots-are-whole',
     source: 'Raft, figure 13',
@@ -386,6 +407,21 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
       leader.knows(leader.lastIndex);
       await leader.replicate(leader.lastIndex);
       await must.knowVoters(scene, voters, 'as in the snapshot');
+    },
+  },
+  'snapshot-makes-a-learner': {
+    rule: 'installs-news',
+    source: 'Raft §7, thesis §4.2.1',
+    says: 'A voter takes a snapshot also if it is only a learner in that.',
+    reports: ['etcd-io/etcd#10864, 2019'],
+    needs: ['membership'],
+    async ask(scene) {
+      const leader = leadBehindSnapshot(scene);
+      const voters = [...scene.peers];
+      scene.messages.votings = [{ voters, outgoing: [] }];
+      const configuration = { index: leader.lastIndex - 1, voters, learners: ['n1'] };
+      await scene.repeated(() => sendPiece(scene, leader, { configuration }));
+      await mustGoOn(scene, leader, 'after a snapshot in which it is a learner');
     },
   },
   'snapshot-replaces-configuration': {
