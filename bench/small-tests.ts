@@ -3,20 +3,23 @@
  * times to the wrong node and to right ones, half of these beside a busy loop. Goes on where it was broken off, since
  * each wrong node has a folder.
  *
- *     node --conditions=raft-lab:source bench/small-tests.ts [--out DIR] [--right 'COMMAND'] [--course DIR] [--only NAMES]
+ *     node --conditions=raft-lab:source bench/small-tests.ts [--out DIR] [--only NAMES]
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import type { NodeChoice } from '../lab/cluster/choose-cluster.ts';
 import { chooseNode } from '../lab/course/choose-node.ts';
+import { LabError } from '../lab/lab-error.ts';
 import { LoneNodes } from '../lab/rules/lone-nodes.ts';
 import { askAgain } from '../lab/small-test/ask-again.ts';
 import { readSmallTest, type SmallTest } from '../lab/small-test/small-test.ts';
 import { Stage, type Play } from '../lab/small-test/stage.ts';
 import { supplyFor } from '../lab/small-test/taught.ts';
+import { home } from './session.ts';
+import { median } from './statistics.ts';
 
 /** A default run catches them (docs/power.md), and the search for steps was not made with them. */
 const wrongNodes = [
@@ -35,18 +38,15 @@ const wrongNodes = [
 ];
 const times = 10;
 const atATime = 5;
+const stepsMax = 6;
 
 const { values } = parseArgs({
   options: {
     out: { type: 'string', default: 'store/small-tests' },
-    /** Further right nodes, beside the reference node. */
-    right: { type: 'string', multiple: true, default: [] },
-    /** Folders with a right raft.go of a course. */
-    course: { type: 'string', multiple: true, default: [] },
     only: { type: 'string', default: wrongNodes.join() },
   },
 });
-const program = resolve(import.meta.dirname, '../raft-lab');
+const program = join(home, 'raft-lab');
 
 interface Measured {
   readonly name: string;
@@ -60,6 +60,8 @@ interface Measured {
   /** How often the test failed, by node; the wrong one is called `wrong`. */
   readonly failed?: Readonly<Record<string, number>>;
   readonly undecided?: Readonly<Record<string, number>>;
+  /** Fewer than ten for a node that lacks the feature for a step. */
+  readonly played?: Readonly<Record<string, number>>;
 }
 
 function lab(...args: readonly string[]): number {
@@ -82,8 +84,13 @@ async function playTimes(test: SmallTest, of: Choice): Promise<readonly Play[]> 
   const plays: Play[] = [];
   while (plays.length < times) {
     const busy = isRight && plays.length > 0 ? new Worker('for (;;);', { eval: true }) : undefined;
-    plays.push(...(await Promise.all(Array.from({ length: atATime }, play))));
+    const ended = await Promise.allSettled(Array.from({ length: atATime }, play));
     await busy?.terminate();
+    for (const one of ended) {
+      if (one.status === 'fulfilled') plays.push(one.value);
+      else if (one.reason instanceof LabError && one.reason.code === 'usage') return [];
+      else throw one.reason;
+    }
   }
   return plays;
 }
@@ -103,12 +110,16 @@ function shrinkRun(name: string, folder: string, file: string): Measured {
   };
 }
 
-const nodes: Readonly<Record<string, Choice>> = {
+/** In TypeScript, Python and Go. */
+const rightNodes: Readonly<Record<string, Choice>> = {
   reference: {},
-  ...Object.fromEntries(values.right.map((cmd) => [cmd, { cmd }])),
-  ...Object.fromEntries(values.course.map((course) => [course, { course }])),
+  python: { cmd: `python3 ${join(home, 'examples/python/node.py')}` },
+  'other-design': { cmd: `python3 ${join(home, 'lab/rules/testdata/other-design.py')}` },
+  mit: { course: join(home, 'examples/mit') },
+  tinykv: { course: join(home, 'examples/tinykv') },
 };
 
+const all: Measured[] = [];
 for (const name of values.only.split(',')) {
   const folder = join(values.out, name);
   const [file, record] = [join(folder, 'small.json'), join(folder, 'measured.json')];
@@ -125,19 +136,38 @@ for (const name of values.only.split(',')) {
     const test = await readSmallTest(file);
     const isQuestion = test.steps[0]?.do === 'question';
     keep({ steps: test.steps.length, mistake: test.mistake, isQuestion });
-    for (const [label, of] of Object.entries({ wrong: { mutant: name }, ...nodes })) {
+    for (const [label, of] of Object.entries({ wrong: { mutant: name }, ...rightNodes })) {
       if (measured.failed?.[label] !== undefined) continue;
       const plays = await playTimes(test, of);
       const count = (outcome: Play['outcome']): Record<string, number> => ({
         [label]: plays.filter((play) => play.outcome === outcome).length,
       });
-      const ms = plays.map((play) => play.ms).toSorted((one, other) => one - other);
       keep({
-        ...(label === 'wrong' && { playMs: ms[times / 2] ?? 0 }),
+        ...(label === 'wrong' && { playMs: median(plays.map(({ ms }) => ms)) }),
+        played: { ...measured.played, [label]: plays.length },
         failed: { ...measured.failed, ...count('broken') },
         undecided: { ...measured.undecided, ...count('undecided') },
       });
     }
   }
   process.stdout.write(`${JSON.stringify(measured)}\n`);
+  all.push(measured);
 }
+
+const tests = all.filter(({ steps }) => steps !== undefined);
+const sure = tests.filter(({ steps = 0, failed }) => steps <= stepsMax && failed?.wrong === times);
+const ofRightNodes = (counts: 'played' | 'failed' | 'undecided'): number =>
+  tests
+    .flatMap((test) => Object.keys(rightNodes).map((label) => test[counts]?.[label] ?? 0))
+    .reduce((sum, count) => sum + count, 0);
+console.table({
+  'runs that failed': all.filter(({ run }) => run === 'failed').length,
+  'small tests': tests.length,
+  [`of at most ${stepsMax} steps that fail each time`]: sure.length,
+  'of these a question': sure.filter(({ isQuestion }) => isQuestion).length,
+  'seconds to shrink, median': median(tests.map(({ shrinkSeconds = 0 }) => shrinkSeconds)),
+  'ms of one play, median': median(tests.map(({ playMs = 0 }) => playMs)),
+  'plays of right nodes': ofRightNodes('played'),
+  'of these failed': ofRightNodes('failed'),
+  'of these undecided': ofRightNodes('undecided'),
+});
