@@ -1,10 +1,9 @@
 /** Folders on their way to another machine: packed, named by their content, and left in Redis for a while. */
-import { spawn } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { hash } from 'node:crypto';
-import { once } from 'node:events';
 import { mkdir } from 'node:fs/promises';
-import { buffer } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import type { Redis } from 'ioredis';
 import { LabError } from '../../lab-error.ts';
 import { layCopy } from '../submission/copy-submission.ts';
@@ -35,7 +34,8 @@ export class Parcels {
    * @throws LabError `store` if the folder is too large
    */
   async send(folder: string, leftOut: readonly string[] = []): Promise<string> {
-    const packed = await pack(folder, leftOut);
+    const exclude = leftOut.map((name) => `--exclude=${name}`);
+    const packed = await tar(`pack ${folder}`, ['-C', folder, ...exclude, '-czf', '-', '.']);
     const name = hash('sha256', packed).slice(0, 32);
     for (let attempt = 1; ; attempt += 1) {
       try {
@@ -59,7 +59,8 @@ export class Parcels {
     const packed = await this.#redis.getBuffer(keyOf(name));
     if (packed === null) return false;
     await mkdir(into, { recursive: true });
-    await unpack(packed, into);
+    // Links are made last and never followed, so that nothing lands beside the folder.
+    await tar(`unpack a parcel into ${into}`, ['-C', into, '-xzof', '-'], packed);
     return true;
   }
 
@@ -75,45 +76,21 @@ export class Parcels {
   }
 }
 
-async function pack(folder: string, leftOut: readonly string[]): Promise<Buffer> {
-  const exclude = leftOut.map((name) => `--exclude=${name}`);
-  const tar = spawn('tar', ['-C', folder, ...exclude, '-czf', '-', '.'], {
-    stdio: ['ignore', 'pipe', 'pipe'],
-  });
-  let bytes = 0;
-  tar.stdout.on('data', (chunk: Buffer) => {
-    bytes += chunk.length;
-    if (bytes > bytesMax) tar.kill();
-  });
-  const [packed] = await Promise.all([
-    buffer(tar.stdout),
-    ended(tar, `pack ${folder}`, () => bytes > bytesMax),
-  ]);
-  return packed;
-}
-
-/** Links are made last and never followed, so that nothing lands beside the folder. */
-async function unpack(packed: Buffer, into: string): Promise<void> {
-  const tar = spawn('tar', ['-C', into, '-xzof', '-'], { stdio: ['pipe', 'ignore', 'pipe'] });
-  tar.stdin.on('error', () => undefined);
-  tar.stdin.end(packed);
-  await ended(tar, `unpack a parcel into ${into}`);
-}
-
-async function ended(
-  tar: ReturnType<typeof spawn>,
-  what: string,
-  isTooLarge: () => boolean = () => false,
-): Promise<void> {
-  let said = '';
-  tar.stderr?.on('data', (chunk) => (said += String(chunk)));
-  const [code] = (await once(tar, 'close').catch((cause: unknown) => {
-    throw new LabError('environment', `cannot ${what}: this machine has no tar.`, { cause });
-  })) as [number | null];
-  if (isTooLarge())
-    throw new LabError(
-      'store',
-      `cannot ${what}: packed, it has more than ${bytesMax / 2 ** 20} MiB, which no queue carries. Grade it without --queue.`,
-    );
-  if (code !== 0) throw new LabError('store', `cannot ${what}: ${said.trim()}`);
+/**
+ * Resolves with the output of `tar`.
+ * @param what for the error: `pack …`
+ */
+async function tar(what: string, args: readonly string[], input?: Buffer): Promise<Buffer> {
+  const running = promisify(execFile)('tar', args, { encoding: 'buffer', maxBuffer: bytesMax });
+  running.child.stdin?.on('error', () => undefined).end(input);
+  try {
+    return (await running).stdout;
+  } catch (cause) {
+    const { code, stderr } = cause as { readonly code: unknown; readonly stderr?: Buffer };
+    if (code === 'ENOENT')
+      throw new LabError('environment', `cannot ${what}: this machine has no tar.`, { cause });
+    const tooLarge = `packed, it has more than ${bytesMax / 2 ** 20} MiB, which no queue carries. Grade it without --queue.`;
+    const why = code === 'ERR_CHILD_PROCESS_STDIO_MAXBUFFER' ? tooLarge : String(stderr ?? cause).trim();
+    throw new LabError('store', `cannot ${what}: ${why}`);
+  }
 }

@@ -5,15 +5,15 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { WaitingError, Worker, type Job } from 'bullmq';
+import { WaitingError, Worker, type Processor } from 'bullmq';
 import { Redis } from 'ioredis';
 import { LabError, messageOf } from '../../lab-error.ts';
 import { isRoot } from '../../cluster/process/own-user.ts';
 import { ownTemporaryFolder } from '../../cluster/process/work-folder.ts';
 import { clearOldCopies, keepsCopy, markCopy, unmarkCopy } from '../submission/kept-copies.ts';
 import { reachableWork } from '../submission/reachable-folder.ts';
-import { startMachine, type Machine } from '../work/machine.ts';
-import type { Places, Task } from '../work/task.ts';
+import { startMachine } from '../work/machine.ts';
+import type { Answer, Places, Task } from '../work/task.ts';
 import { Parcels } from './parcels.ts';
 import {
   queueName,
@@ -50,12 +50,41 @@ export async function workForQueue({ url, name, processes, signal, say }: QueueW
   cleanup.defer(() => rm(folder, { recursive: true, force: true }));
   const redis = cleanup.adopt(new Redis(connection), (client) => client.disconnect());
   const machine = cleanup.use(startMachine({ name, processes, folder, say }));
+  /** Aborted, with the reason, if this machine turns out to be unfit to grade. Then it takes no more tasks. */
   const unfit = new AbortController();
   const parcels = new Parcels(redis, closed.signal, (error) =>
     say(`Redis: ${messageOf(error)}. The task waits until it is back.`),
   );
-  const parts: Parts = { name, machine, parcels, folder, copies: await copiesOf(say), unfit };
-  const queue = new Worker<QueuedTask, QueuedAnswer>(queueName, (...job) => work(parts, ...job), {
+  const copies = await copiesOf(say);
+
+  const work: Processor<QueuedTask, QueuedAnswer> = async (job, token, jobSignal) => {
+    const { task } = job.data;
+    const own = join(folder, job.id ?? '');
+    const copy = join(copies, `${task.submission.id}-${task.submission.digest}`);
+    const places = { source: join(own, 'source'), copy, outputs: join(own, 'outputs') };
+    const notRun = { ms: 0, by: { worker: name, widening: 1 } };
+    try {
+      if (!(await haveFiles(parcels, job.data, places)))
+        return { ...notRun, answer: { kind: 'lacks-parcel' } };
+      const done = await machine.do(task, places, { signal: jobSignal }).catch((error: unknown) => {
+        if (!(error instanceof LabError)) throw error;
+        unfit.abort(error);
+      });
+      if (done !== undefined && done.answer.kind !== 'stopped')
+        return { ...done, answer: done.answer, ...(await sendFiles(parcels, task, done.answer, places)) };
+    } catch (error) {
+      // A folder that is too large, or a disk that is full.
+      if (!(error instanceof LabError)) throw error;
+      return { ...notRun, answer: { kind: 'failed', message: error.message } };
+    } finally {
+      await rm(own, { recursive: true, force: true });
+    }
+    // Another worker has to do it.
+    await job.moveToWait(token);
+    throw new WaitingError();
+  };
+
+  const queue = new Worker(queueName, work, {
     connection,
     name,
     concurrency: processes,
@@ -87,18 +116,6 @@ export async function workForQueue({ url, name, processes, signal, say }: QueueW
   unfit.signal.throwIfAborted();
 }
 
-interface Parts {
-  readonly name: string;
-  readonly machine: Machine;
-  readonly parcels: Parcels;
-  /** For the files of single tasks. */
-  readonly folder: string;
-  /** The folder with the copies of submissions. */
-  readonly copies: string;
-  /** Aborted, with the reason, if this machine turns out to be unfit to grade. */
-  readonly unfit: AbortController;
-}
-
 /** The same path on every machine, since a build may write absolute paths into its results. */
 async function copiesOf(say: (line: string) => void): Promise<string> {
   const folder = await ownTemporaryFolder(`raft-lab-copies-${process.getuid?.() ?? 0}`);
@@ -107,66 +124,9 @@ async function copiesOf(say: (line: string) => void): Promise<string> {
   return copies;
 }
 
-async function work(
-  parts: Parts,
-  job: Job<QueuedTask, QueuedAnswer>,
-  token?: string,
-  signal?: AbortSignal,
-): Promise<QueuedAnswer> {
-  const answer = await tried(parts, job, signal);
-  if (answer !== undefined) return answer;
-  await job.moveToWait(token);
-  throw new WaitingError();
-}
-
-/** Undefined if another worker has to do it. */
-async function tried(
-  { name, machine, parcels, folder, copies, unfit }: Parts,
-  { id = '', data: { task, parcel } }: Job<QueuedTask>,
-  signal?: AbortSignal,
-): Promise<QueuedAnswer | undefined> {
-  const by = { worker: name, widening: 1 };
-  const { submission } = task;
-  const places: Places = {
-    source: join(folder, id, 'source'),
-    copy: join(copies, `${submission.id}-${submission.digest}`),
-    outputs: join(folder, id, 'outputs'),
-  };
-  try {
-    if (!(await haveFiles(parcels, task, parcel, places)))
-      return { answer: { kind: 'lacks-parcel' }, ms: 0, by };
-    const done = await machine.do(task, places, { signal }).catch((error: unknown) => {
-      if (!(error instanceof LabError)) throw error;
-      // This machine turns out to be unfit to grade. It takes no more tasks.
-      unfit.abort(error);
-    });
-    if (done === undefined || done.answer.kind === 'stopped') return undefined;
-    const { answer } = done;
-    const isBuilt = task.kind === 'prepare' && answer.kind === 'outcome' && answer.outcome.verdict === 'pass';
-    const copy = isBuilt ? await parcels.send(places.copy) : undefined;
-    if (copy !== undefined) await markCopy(places.copy, copy);
-    const outputs = existsSync(places.outputs) ? await parcels.send(places.outputs) : undefined;
-    return {
-      ...{ answer, ms: done.ms, by: done.by },
-      ...(copy === undefined ? {} : { copy }),
-      ...(outputs === undefined ? {} : { outputs }),
-    };
-  } catch (error) {
-    // A folder that is too large, or a disk that is full.
-    if (!(error instanceof LabError)) throw error;
-    return { answer: { kind: 'failed', message: error.message }, ms: 0, by };
-  } finally {
-    await rm(join(folder, id), { recursive: true, force: true });
-  }
-}
-
-/** False if the parcel is gone. */
-async function haveFiles(
-  parcels: Parcels,
-  task: Task,
-  parcel: string,
-  { source, copy }: Places,
-): Promise<boolean> {
+/** Lays out the files that a task needs. False if its parcel is gone. */
+async function haveFiles(parcels: Parcels, { task, parcel }: QueuedTask, places: Places): Promise<boolean> {
+  const { source, copy } = places;
   if (task.kind === 'prepare') {
     await unmarkCopy(copy);
     return parcels.open(parcel, source);
@@ -175,4 +135,12 @@ async function haveFiles(
   if (!(await parcels.openCopy(parcel, copy))) return false;
   await markCopy(copy, parcel);
   return true;
+}
+
+/** Sends the files that a task made: the built copy, and those for the outputs. */
+async function sendFiles(parcels: Parcels, task: Task, answer: Answer, places: Places) {
+  const isBuilt = task.kind === 'prepare' && answer.kind === 'outcome' && answer.outcome.verdict === 'pass';
+  const copy = isBuilt ? await parcels.send(places.copy) : undefined;
+  if (copy !== undefined) await markCopy(places.copy, copy);
+  return { copy, outputs: existsSync(places.outputs) ? await parcels.send(places.outputs) : undefined };
 }

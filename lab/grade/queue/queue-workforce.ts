@@ -2,6 +2,7 @@
  * Workers behind a queue, on machines that come and go. The queue lies in Redis. An outcome counts only when
  * the grader has it in the journal.
  */
+import { hash } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -11,9 +12,9 @@ import { labCommand } from '../../lab-command.ts';
 import { LabError, messageOf } from '../../lab-error.ts';
 import { leftOut } from '../submission/read-submission.ts';
 import type { Places, Task } from '../work/task.ts';
-import type { Done, WorkerNote, Workforce } from '../work/workforce.ts';
+import type { Done, Turn, WorkerNote, Workforce } from '../work/workforce.ts';
 import { Parcels } from './parcels.ts';
-import { nameOfTask, queueName, workersKey, type QueuedAnswer, type QueuedTask } from './queued-task.ts';
+import { queueName, workersKey, type QueuedAnswer, type QueuedTask } from './queued-task.ts';
 import { redisAt } from './redis.ts';
 
 /** A task takes seconds at least. */
@@ -22,8 +23,8 @@ const readWorkersEveryMs = 5_000;
 const tryAgainMs = 1_000;
 /** When the grader is told to stop, it waits this long for a Redis that is away. */
 const stopWithinMs = 2_000;
-/** Redis keeps a finished task this long: a grader that was killed may come back for it. */
-const keptSeconds = 24 * 3_600;
+/** Redis keeps a finished task: a grader that was killed may come back for it. */
+const keptForADay = { removeOnComplete: { age: 24 * 3_600 }, removeOnFail: { age: 24 * 3_600 } };
 
 type QueuedJob = Job<QueuedTask, QueuedAnswer | null>;
 
@@ -68,18 +69,14 @@ export async function queueWorkforce(url: string, say: (line: string) => void): 
     return sending;
   };
 
-  const handIn = async (name: string, task: Task, { source, copy }: Places, rank: number): Promise<Job> => {
+  /** Finds the task in the queue, or else adds it. */
+  const handIn = async (task: Task, { source, copy }: Places, { attempt, rank }: Turn): Promise<Job> => {
+    // The same task always has the same name. So it is done once, even if several graders hand it in.
+    const jobId = hash('sha256', JSON.stringify([task, attempt])).slice(0, 32);
+    const found = await queue.getJob(jobId);
+    if (found !== undefined) return found;
     const parcel = task.kind === 'prepare' ? await send(source, leftOut) : await send(copy, []);
-    return queue.add(
-      task.kind,
-      { task, parcel },
-      {
-        jobId: name,
-        priority: rank,
-        removeOnComplete: { age: keptSeconds },
-        removeOnFail: { age: keptSeconds },
-      },
-    );
+    return queue.add(task.kind, { task, parcel }, { jobId, priority: rank, ...keptForADay });
   };
 
   /** The job when it has ended, or when the grader was told to stop; undefined if Redis has lost it. */
@@ -105,33 +102,26 @@ export async function queueWorkforce(url: string, say: (line: string) => void): 
   };
 
   /** Undefined if the task has to be handed in again, since Redis or a worker has lost something. */
-  const tried = async (name: string, task: Task, places: Places, rank: number): Promise<Done | undefined> => {
-    const job = await ended((await queue.getJob(name)) ?? (await handIn(name, task, places, rank)));
+  const tried = async (task: Task, places: Places, turn: Turn): Promise<Done | undefined> => {
+    const job = await ended(await handIn(task, places, turn));
     isAway = false;
     if (job === undefined) return undefined;
     // A worker may be at work on it. Then it cannot be removed, and need not be.
     const forget = (): Promise<void> => job.remove().catch(() => undefined);
-    if (job.finishedOn === undefined) {
-      await forget();
-      return givenUp;
-    }
-    const answer = job.returnvalue;
-    if (answer === null) {
-      await forget();
-      return failed(`the workers that had it were lost: ${job.failedReason}`);
-    }
-    if (answer.answer.kind === 'lacks-parcel' || !(await arrived(answer, task, places))) {
-      sent.clear();
-      await forget();
-      return undefined;
-    }
-    return { answer: answer.answer, ms: answer.ms, by: answer.by, forget };
+    const result = job.returnvalue;
+    if (result !== null && result.answer.kind !== 'lacks-parcel' && (await arrived(result, task, places)))
+      return { answer: result.answer, ms: result.ms, by: result.by, forget };
+    await forget();
+    if (job.finishedOn === undefined) return givenUp;
+    if (result === null) return failed(`the workers that had it were lost: ${job.failedReason}`);
+    sent.clear();
+    return undefined;
   };
 
-  const done = async (name: string, task: Task, places: Places, rank: number): Promise<Done> => {
+  const done: Workforce['do'] = async (task, places, turn) => {
     for (;;) {
       try {
-        const answer = await tried(name, task, places, rank);
+        const answer = await tried(task, places, turn);
         if (answer !== undefined) return answer;
       } catch (error) {
         if (over.signal.aborted) return givenUp;
@@ -147,8 +137,7 @@ export async function queueWorkforce(url: string, say: (line: string) => void): 
   if (workers.length === 0)
     say(`No worker is there yet. On each machine that is to help: ${labCommand} worker --queue ${url}`);
   return {
-    do: (task, places, { attempt, rank }) =>
-      Promise.race([done(nameOfTask(task, attempt), task, places, rank), stopped.promise]),
+    do: (task, places, turn) => Promise.race([done(task, places, turn), stopped.promise]),
     /** Tasks under way go on: their outcomes are there when the same class is graded again. */
     stop() {
       over.abort();
@@ -169,9 +158,5 @@ export async function queueWorkforce(url: string, say: (line: string) => void): 
   };
 }
 
-const nobody = { worker: 'nobody', widening: 1 };
-const givenUp: Done = { answer: { kind: 'stopped' }, ms: 0, by: nobody };
-
-function failed(message: string): Done {
-  return { answer: { kind: 'failed', message }, ms: 0, by: nobody };
-}
+const givenUp: Done = { answer: { kind: 'stopped' }, ms: 0, by: { worker: 'nobody', widening: 1 } };
+const failed = (message: string): Done => ({ ...givenUp, answer: { kind: 'failed', message } });

@@ -1,5 +1,4 @@
 /** Tasks in the queue, and their answers. */
-import { hash } from 'node:crypto';
 import { labVersion } from '../../lab-version.ts';
 import type { Answer, Task } from '../work/task.ts';
 import type { Done } from '../work/workforce.ts';
@@ -23,12 +22,7 @@ export interface QueuedAnswer extends Pick<Done, 'ms' | 'by'> {
     /** The task's parcel was gone. */
     | { readonly kind: 'lacks-parcel' };
   /** The parcel with files for the outputs. */
-  readonly outputs?: string;
+  readonly outputs?: string | undefined;
   /** The parcel with the built copy. */
-  readonly copy?: string;
-}
-
-/** The same task always has the same name. So it is done once, even if several graders hand it in. */
-export function nameOfTask(task: Task, attempt: number): string {
-  return hash('sha256', JSON.stringify([task, attempt])).slice(0, 32);
+  readonly copy?: string | undefined;
 }

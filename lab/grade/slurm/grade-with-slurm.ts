@@ -100,8 +100,8 @@ export async function gradeWithSlurm({
     // In the place of the shell, so that Slurm's signals reach the lab.
     const script = `#!/bin/sh\nexec ${command(`${share}/${jobs}`, `${shellWord(shares)}/${share}`)}\n`;
     const log = logOf('%a', shares.replaceAll('%', '%%'));
-    const own = ['--output', log, '--signal', `B:TERM@${warningSeconds}`];
-    await submitJobs(jobsName, { script, numbers, options: [...own, ...options] });
+    const own = ['--array', numbers.join(','), '--output', log, '--signal', `B:TERM@${warningSeconds}`];
+    await submitJobs(jobsName, script, [...own, ...options]);
   };
 
   // If an earlier call was killed, its jobs still run.
@@ -121,7 +121,7 @@ export async function gradeWithSlurm({
 }
 
 function inWords(open: readonly OpenJob[], all: number): string {
-  const waiting = open.filter(({ state }) => state === 'waits');
+  const waiting = open.filter(({ isWaiting }) => isWaiting);
   const reasons = new Set(waiting.map(({ reason }) => reason));
   const wait = waiting.length === 0 ? '' : `, ${waiting.length} wait (${[...reasons].join(', ')})`;
   return `Slurm: ${all - open.length} of ${all} jobs are done, ${open.length - waiting.length} run${wait}.`;

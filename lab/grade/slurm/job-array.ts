@@ -1,31 +1,26 @@
 /** Slurm's own commands, for jobs that share a name. So jobs are found again by a process that did not submit them. */
-import { execFile } from 'node:child_process';
+import { execFile, type ExecFileException } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import { LabError } from '../../lab-error.ts';
 
 /** A controller that is started anew does not answer for a while. squeue waits some seconds too. */
 const attemptsMax = 5;
 const attemptEveryMs = 5_000;
 
-export interface Submission {
-  /** A shell script, in which `$SLURM_ARRAY_TASK_ID` is one of the numbers. */
-  readonly script: string;
-  readonly numbers: readonly number[];
-  /** Of sbatch. */
-  readonly options: readonly string[];
-}
-
 /** A job that has not ended. */
 export interface OpenJob {
-  readonly state: 'waits' | 'runs';
+  readonly isWaiting: boolean;
   /** Slurm's word for why it waits. */
   readonly reason: string;
 }
 
-/** @throws LabError `environment` if Slurm does not take the jobs */
-export async function submitJobs(name: string, { script, numbers, options }: Submission): Promise<void> {
-  const args = ['--job-name', name, '--array', numbers.join(','), ...options];
-  const { problem } = await run('sbatch', args, script);
+/**
+ * @param script of a shell, in which `$SLURM_ARRAY_TASK_ID` is the number of its job
+ * @throws LabError `environment` if Slurm does not take the jobs
+ */
+export async function submitJobs(name: string, script: string, options: readonly string[]): Promise<void> {
+  const { problem } = await run('sbatch', ['--job-name', name, ...options], script);
   if (problem !== undefined)
     throw new LabError('environment', `Slurm does not take the jobs: ${problem}. See --slurm-options.`);
 }
@@ -58,29 +53,22 @@ export async function cancelJobs(name: string): Promise<void> {
 
 function openJob(line: string): OpenJob {
   const [state, ...reason] = line.split(' ');
-  return { state: state === 'PENDING' ? 'waits' : 'runs', reason: reason.join(' ') };
+  return { isWaiting: state === 'PENDING', reason: reason.join(' ') };
 }
 
-interface Ended {
-  readonly output: string;
-  /** The last words of a command that failed. */
-  readonly problem: string | undefined;
-}
-
-function run(command: string, args: readonly string[], input = ''): Promise<Ended> {
-  return new Promise((resolve, reject) => {
-    const child = execFile(command, args, { env: process.env }, (error, output, complaint) => {
-      if (error?.code === 'ENOENT')
-        reject(
-          new LabError(
-            'environment',
-            `there is no ${command} on this machine. --slurm needs Slurm's commands: call it where you submit jobs, such as a login node.`,
-          ),
-        );
-      else resolve({ output, problem: error === null ? undefined : complaint.trim() || error.message });
-    });
-    // A command that ends at once does not read it.
-    child.stdin?.on('error', () => undefined);
-    child.stdin?.end(input);
-  });
+/** Resolves with the output of a command, and with its last words as the problem if it failed. */
+async function run(command: string, args: readonly string[], input = '') {
+  const running = promisify(execFile)(command, args, { env: process.env });
+  // A command that ends at once does not read it.
+  running.child.stdin?.on('error', () => undefined).end(input);
+  try {
+    return { output: (await running).stdout, problem: undefined };
+  } catch (error) {
+    const { code, stderr = '', message } = error as ExecFileException;
+    if (code !== 'ENOENT') return { output: '', problem: stderr.trim() || message };
+    throw new LabError(
+      'environment',
+      `there is no ${command} on this machine. --slurm needs Slurm's commands: call it where you submit jobs, such as a login node.`,
+    );
+  }
 }
