@@ -5,14 +5,11 @@
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { isRoot } from '../cluster/process/own-user.ts';
-import { openOutput } from '../make-folder.ts';
 import { reachableWork } from './submission/reachable-folder.ts';
-import { circumstancesOf } from './work/job-contents.ts';
-import { Journal, journalName } from './work/journal.ts';
-import { journalKey } from './work/journal-key.ts';
+import type { Journal } from './work/journal.ts';
 import { startMachine } from './work/machine.ts';
 import { gradeSubmission } from './grade-submission.ts';
-import { lockOutput } from './lock-output.ts';
+import { beginGrading } from './begin-grading.ts';
 import { outputsIn } from './outputs/outputs.ts';
 import type { Rubric } from './rubric/rubric.ts';
 import { gradeOf, type Grade } from './score/grade.ts';
@@ -36,21 +33,11 @@ export interface GradeOptions {
 
 /** @throws LabError if the outputs cannot be written, or the lab's own node fails on this machine */
 export async function grade(options: GradeOptions): Promise<readonly Grade[]> {
-  const { rubric, out, cluster, signal, say } = options;
-  await openOutput(out);
+  const { submissions, rubric, out, cluster, signal, say } = options;
   await using cleanup = new AsyncDisposableStack();
-  cleanup.use(await lockOutput(out));
-  const runAsOthers = isRoot() && options.submissions.some((one) => runsHere(one, cluster));
+  const journal = await beginGrading(cleanup, out, { cluster, rubric, submissions }, say);
+  const runAsOthers = isRoot() && submissions.some((one) => runsHere(one, cluster));
   const copies = runAsOthers ? await reachableWork(out, say) : join(out, 'work');
-  const journal = cleanup.use(
-    await Journal.open({
-      path: join(out, journalName),
-      key: await journalKey(),
-      circumstances: circumstancesOf({ cluster, rubric }),
-      say,
-    }),
-  );
-  await journal.begin({ cluster, rubric, submissions: options.submissions });
   const workforce = cleanup.use(await workforceFor(options));
   const stop = () => workforce.stop();
   signal.addEventListener('abort', stop);

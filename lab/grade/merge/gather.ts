@@ -3,15 +3,11 @@ import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { replayCommand } from '../../lab-command.ts';
 import { notStored } from '../../lab-error.ts';
-import { openOutput } from '../../make-folder.ts';
-import type { GradedClass } from '../graded-class.ts';
-import { lockOutput } from '../lock-output.ts';
+import type { GradedClass, JobLine } from '../work/journal-lines.ts';
+import { beginGrading } from '../begin-grading.ts';
 import { outputsIn } from '../outputs/outputs.ts';
 import { gradeOf, type Grade } from '../score/grade.ts';
 import { standing } from '../work/job.ts';
-import { circumstancesOf } from '../work/job-contents.ts';
-import type { JobLine } from '../work/journal-lines.ts';
-import { Journal, journalName } from '../work/journal.ts';
 import { buildLogOf } from '../work/task.ts';
 import type { Part } from './part.ts';
 
@@ -19,7 +15,6 @@ export interface GatherOptions {
   readonly gradedClass: GradedClass;
   readonly parts: readonly Pick<Part, 'folder' | 'jobs'>[];
   readonly out: string;
-  readonly key: Buffer;
   readonly say: (line: string) => void;
 }
 
@@ -28,19 +23,10 @@ export interface GatherOptions {
  * that `out` has already stay.
  * @throws LabError `store` if there is no room, or another grading is at work in `out`
  */
-export async function gather({
-  gradedClass,
-  parts,
-  out,
-  key,
-  say,
-}: GatherOptions): Promise<readonly Grade[]> {
+export async function gather({ gradedClass, parts, out, say }: GatherOptions): Promise<readonly Grade[]> {
   const { cluster, rubric, submissions } = gradedClass;
-  await openOutput(out);
-  using _lock = await lockOutput(out);
-  const circumstances = circumstancesOf({ cluster, rubric });
-  await using journal = await Journal.open({ path: join(out, journalName), key, circumstances, say });
-  await journal.begin(gradedClass);
+  await using cleanup = new AsyncDisposableStack();
+  const journal = await beginGrading(cleanup, out, gradedClass, say);
   for (const { folder, jobs } of parts)
     for (const line of newLines(journal.jobs, jobs)) {
       const submission = submissions.find(({ id }) => id === line.submission);

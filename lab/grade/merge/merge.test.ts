@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import type { GradedClass } from '../graded-class.ts';
+import type { GradedClass } from '../work/journal-lines.ts';
 import { examined, pass, smallRubric, submission, undecided } from '../testdata/small-class.ts';
 import type { Outcome } from '../work/job.ts';
 import { circumstancesOf } from '../work/job-contents.ts';

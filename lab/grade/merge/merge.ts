@@ -2,10 +2,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { usage } from '../../lab-error.ts';
-import type { GradedClass } from '../graded-class.ts';
+import type { GradedClass } from '../work/journal-lines.ts';
 import type { Grade } from '../score/grade.ts';
 import type { HandedIn } from '../submission/submission.ts';
-import { journalKey } from '../work/journal-key.ts';
 import { journalName } from '../work/journal.ts';
 import { gather } from './gather.ts';
 import { readPart, type Part } from './part.ts';
@@ -23,12 +22,11 @@ export async function merge({
   out,
   say,
 }: MergeOptions): Promise<readonly Grade[]> {
-  const key = await journalKey();
-  const read = (folder: string) => readPart(folder, key, say);
+  const read = (folder: string) => readPart(folder, say);
   const parts = [await read(first), ...(await Promise.all(others.map(read)))] as const;
   const before = existsSync(join(out, journalName)) ? await read(out) : undefined;
   const gradedClass = joinClasses(before === undefined ? parts : [before, ...parts], say);
-  return gather({ gradedClass, parts, out, key, say });
+  return gather({ gradedClass, parts, out, say });
 }
 
 /**
@@ -36,10 +34,7 @@ export async function merge({
  * folders, the later folder counts.
  * @throws LabError `usage` if they were not graded alike
  */
-function joinClasses(
-  parts: readonly [Pick<Part, 'folder' | 'gradedClass'>, ...Pick<Part, 'folder' | 'gradedClass'>[]],
-  say: (line: string) => void,
-): GradedClass {
+function joinClasses(parts: readonly [Part, ...Part[]], say: (line: string) => void): GradedClass {
   const [{ folder: first, gradedClass }] = parts;
   const { cluster, rubric } = gradedClass;
   const submissions = new Map<string, HandedIn>();

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { LabError, messageOf, usage } from '../../lab-error.ts';
-import type { GradedClass } from '../graded-class.ts';
-import { contentOf, type JobLine } from '../work/journal-lines.ts';
+import { contentOf, type GradedClass, type JobLine } from '../work/journal-lines.ts';
 import { journalName } from '../work/journal.ts';
 import { readSignedLines } from '../work/signed-lines.ts';
+import { journalKey } from '../work/journal-key.ts';
 
 /** A folder that `raft-lab grade` has written, as its journal tells it. */
 export interface Part {
@@ -12,9 +12,10 @@ export interface Part {
   readonly jobs: readonly JobLine[];
 }
 
-/** @throws LabError `usage` if the folder has no line that this key signed */
-export async function readPart(folder: string, key: Buffer, say: (line: string) => void): Promise<Part> {
+/** @throws LabError `usage` if the folder has no line that this user's key signed */
+export async function readPart(folder: string, say: (line: string) => void): Promise<Part> {
   const path = join(folder, journalName);
+  const key = await journalKey();
   const { lines, foreign } = await readSignedLines(path, key).catch((cause: unknown) => {
     throw new LabError(
       'usage',

@@ -8,12 +8,11 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openOutput } from '../../make-folder.ts';
 import { shellWord } from '../../shell-word.ts';
-import type { GradedClass } from '../graded-class.ts';
+import type { GradedClass } from '../work/journal-lines.ts';
 import { gather } from '../merge/gather.ts';
 import { readPart, type Part } from '../merge/part.ts';
 import type { Grade } from '../score/grade.ts';
 import { shareOf } from '../submission/share.ts';
-import { journalKey } from '../work/journal-key.ts';
 import { cancelJobs, openJobs, submitJobs, type OpenJob } from './job-array.ts';
 
 const lookEveryMs = 5_000;
@@ -44,7 +43,6 @@ export async function gradeWithSlurm({
   say,
 }: SlurmOptions): Promise<readonly Grade[]> {
   await openOutput(out);
-  const key = await journalKey();
   const realOut = await realpath(out);
   /** Of a folder for each share, and its job's log beside it. */
   const shares = join(realOut, 'shares');
@@ -56,8 +54,8 @@ export async function gradeWithSlurm({
     const names = await readdir(shares).catch(() => []);
     const parts: Part[] = [];
     for (const name of names.filter((one) => !one.endsWith('.log')))
-      parts.push(await readPart(join(shares, name), key, say));
-    return gather({ gradedClass, parts, out, key, say });
+      parts.push(await readPart(join(shares, name), say));
+    return gather({ gradedClass, parts, out, say });
   };
 
   /** Waits for all jobs, or cancels them when it is told to stop. Gathers whenever one of them has ended. */
@@ -87,11 +85,11 @@ export async function gradeWithSlurm({
 
   /** Shares may be divided otherwise than before. So each gets the known outcomes of its submissions. */
   const handOver = async (numbers: readonly number[]): Promise<void> => {
-    const part = await readPart(out, key, say);
+    const part = await readPart(out, say);
     for (const number of numbers) {
       const submissions = shareOf(gradedClass.submissions, { number, of: jobs });
       const share = { ...gradedClass, submissions };
-      await gather({ gradedClass: share, parts: [part], out: join(shares, String(number)), key, say });
+      await gather({ gradedClass: share, parts: [part], out: join(shares, String(number)), say });
     }
   };
 

@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import type { GradedClass } from '../graded-class.ts';
+import type { GradedClass } from './journal-lines.ts';
 import { formerDigest } from '../rubric/former-digest.ts';
 import { questionsOf, type Rubric } from '../rubric/rubric.ts';
 import { jobKey, type Job } from './job.ts';

@@ -1,7 +1,8 @@
 /** The two kinds of lines in a journal: the class that is graded, and a job that is done. */
 import * as z from 'zod';
-import { gradedClassSchema, type GradedClass } from '../graded-class.ts';
 import { outcomeSchema } from './job.ts';
+import { rubricSchema } from '../rubric/rubric.ts';
+import { handedInSchema } from '../submission/submission.ts';
 
 export const jobLineSchema = z.strictObject({
   submission: z.string(),
@@ -16,6 +17,14 @@ export const jobLineSchema = z.strictObject({
   outcome: outcomeSchema,
 });
 export type JobLine = z.infer<typeof jobLineSchema>;
+
+/** A class as its journal keeps it: its pages can be written without its folder and without its rubric. */
+const gradedClassSchema = z.strictObject({
+  cluster: z.enum(['docker', 'process']),
+  rubric: rubricSchema,
+  submissions: z.array(handedInSchema).readonly(),
+});
+export type GradedClass = z.infer<typeof gradedClassSchema>;
 
 export const classLineSchema = z.strictObject({ class: gradedClassSchema });
 

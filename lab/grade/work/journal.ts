@@ -4,11 +4,10 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { notStored } from '../../lab-error.ts';
-import type { GradedClass } from '../graded-class.ts';
+import { contentOf, type GradedClass, type JobLine } from './journal-lines.ts';
 import type { HandedIn } from '../submission/submission.ts';
 import { openSignedLines, type SignedLines } from './signed-lines.ts';
 import { attemptsMax, standing, type Outcome, type Progress, type Tried } from './job.ts';
-import { contentOf, type JobLine } from './journal-lines.ts';
 import { takeOverUnsigned } from './unsigned-journal.ts';
 import type { DoneBy } from './workforce.ts';
 
