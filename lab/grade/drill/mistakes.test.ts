@@ -9,8 +9,8 @@ import { forgetMistake, keepQuestion, mistakesOf } from './mistakes.ts';
 test('a failed question is asked again for the same node alone', async () => {
   const store = await mkdtemp(join(tmpdir(), 'raft-lab-mistakes-'));
   const mine = nodeRecord({ cmd: './mine' }, { kind: 'process' }, {});
-  const details = ['Give one vote a term.', 'expected  one vote', 'seen      n1 voted twice'];
-  const shown = [{ findings: [{ property: 'one-vote', summary: 'One vote.', details }], remarks: [] }];
+  const findings = [{ property: 'one-vote', summary: 'One vote.', details: [] }];
+  const shown = [{ findings, remarks: [], seen: 'n1 voted twice' }];
   expect(await mistakesOf(store, mine)).toEqual([]);
   const file = join(store, 'drill-mistakes', 'election-one-vote.json');
   await keepQuestion(file, { state: 'lost', why: 'It votes twice.', shown }, mine);

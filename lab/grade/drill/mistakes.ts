@@ -38,8 +38,5 @@ export async function keepQuestion(file: string, standing: ItemStanding, record:
   const [shown] = standing.state === 'lost' ? standing.shown : [];
   const [finding] = shown?.findings ?? [];
   if (finding !== undefined)
-    await writeSmallTest(
-      file,
-      questionTest(finding.property, finding.details[2]?.replace(/^seen +/, '') ?? finding.summary, record),
-    );
+    await writeSmallTest(file, questionTest(finding.property, shown?.seen ?? finding.summary, record));
 }

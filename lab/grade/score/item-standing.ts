@@ -1,10 +1,19 @@
-import type { CheckResult, Evidence, Finding, Job, Tried } from '../work/job.ts';
-import { jobKey } from '../work/job.ts';
+import {
+  jobKey,
+  reportLines,
+  type CheckResult,
+  type Evidence,
+  type Finding,
+  type Job,
+  type Tried,
+} from '../work/job.ts';
 import type { Item, PlanItem, RulesItem } from '../rubric/rubric.ts';
 
 /** The evidence of one run or examination about an item. */
 export interface Shown extends Evidence {
   readonly seed?: number;
+  /** What the node did in the first question that it failed. */
+  readonly seen?: string | undefined;
 }
 
 /**
@@ -54,7 +63,7 @@ function rulesStanding(item: RulesItem, progress: Progress): ItemStanding {
   return {
     state: 'lost',
     why: `The node breaks ${rules.length === 1 ? 'the rule' : 'the rules'} ${rules.join(', ')}.`,
-    shown: [{ findings, remarks: [] }],
+    shown: [{ findings, remarks: [], seen: broken[0]?.seen }],
   };
 }
 
@@ -90,12 +99,8 @@ function checksStanding(mine: readonly CheckResult[]): ItemStanding {
 }
 
 function findingOf({ check, says, text }: CheckResult): Finding {
-  // The report repeats the check's name and `says` in its first lines, indented for a terminal.
-  const details = text
-    .replace(/^( *contract {2}).*\n */m, '$1')
-    .split('\n')
-    .map((line) => line.replace(/^ {5}/, ''))
-    .slice(1);
+  // The report repeats the check's name and `says` in its first lines.
+  const details = reportLines(text.replace(/^( *contract {2}).*\n */m, '$1')).slice(1);
   return { property: check, summary: says, details };
 }
 

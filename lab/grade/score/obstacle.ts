@@ -1,4 +1,4 @@
-import type { Progress, Tried } from '../work/job.ts';
+import { reportLines, type Progress, type Tried } from '../work/job.ts';
 import type { HandedIn } from '../submission/submission.ts';
 
 /** The obstacle to everything that is not graded yet. */
@@ -43,6 +43,6 @@ function inContract(tried: Tried | undefined): Obstacle | undefined {
   return {
     cause: 'node',
     why: `The doctor's check "${broken.check}" failed, and nothing else can be tried before it holds: ${broken.says}`,
-    details: broken.text.split('\n').map((line) => line.replace(/^ {5}/, '')),
+    details: reportLines(broken.text),
   };
 }

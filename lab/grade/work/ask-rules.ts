@@ -54,7 +54,7 @@ function resultOf(answer: Asked): CheckResult {
         `seen      ${seen}`,
         ...renderConversation(conversation),
       ];
-      return { ...aboutOf(question), section: rule, outcome: 'fail', text: lines.join('\n') };
+      return { ...aboutOf(question), section: rule, outcome: 'fail', seen, text: lines.join('\n') };
     }
     case 'not-set-up':
       return notTried(

@@ -35,10 +35,17 @@ const checkSchema = z.strictObject({
   outcome: z.enum(['pass', 'fail', 'not-tried']),
   /** Why it was not tried, as the doctor names the causes. */
   cause: z.string().optional(),
+  /** What the node did, of a question about a rule that it breaks. */
+  seen: z.string().optional(),
   /** The report of it. */
   text: z.string(),
 });
 export type CheckResult = z.infer<typeof checkSchema>;
+
+/** The doctor's report of a failed check, without its indent. Journals of released versions hold only this text. */
+export function reportLines(text: string): string[] {
+  return text.split('\n').map((line) => line.replace(/^ {5}/, ''));
+}
 
 const evidence = {
   /** The reasons for lost points, or for a run that decides nothing. */
