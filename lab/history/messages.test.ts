@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { heardStories } from './heard-stories.ts';
+import { tracesOfMessages } from './message-traces.ts';
 import type { Call } from './rpc.ts';
 import { readMessages, shortCall } from './messages.ts';
 
@@ -40,7 +40,7 @@ test('a run keeps the beginning of a command, and no field of the node’s own',
 
 test('votes, entries and commits can be told from messages alone', () => {
   const told = Object.fromEntries(
-    [...heardStories(messages)].map(([node, story]) => [node, story.map(({ line }) => line)]),
+    [...tracesOfMessages(messages)].map(([node, trace]) => [node, trace.map(({ line }) => line)]),
   );
   const entry = { raft: 'append', index: 1, term: 1, command: '{"write":"x","value":"one"}' };
   expect(told).toEqual({

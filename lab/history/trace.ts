@@ -1,5 +1,5 @@
 /**
- * The lines in which nodes tell their own stories (`docs/trace.md`). They stand in the nodes' logs, each node
+ * Traces: the lines that nodes print about themselves (`docs/trace.md`). They stand in the nodes' logs, each node
  * in its own order, and no clock connects them.
  */
 import { parseJson } from '../parse-json.ts';
@@ -43,7 +43,7 @@ export interface Told {
 }
 
 /** The lines of each node, over all its incarnations. */
-export type Stories = ReadonlyMap<NodeId, readonly Told[]>;
+export type Traces = ReadonlyMap<NodeId, readonly Told[]>;
 
 type Fields = Readonly<Record<string, keyof typeof described>>;
 const fields: Readonly<Record<TraceLine['raft'], Fields>> = {

@@ -29,7 +29,7 @@ export function renderHtml(judgement: Judgement, results: Results, info: RunInfo
     ...(story === undefined
       ? [`<div class="column">${cards.first}</div>`]
       : [storySection(story, nextCommand(info), info)]),
-    timelineSection(timeline.stories !== undefined),
+    timelineSection(timeline.traces !== undefined),
     '<div class="column">',
     ...(story === undefined ? [] : [cards.first]),
     cards.rest,
@@ -108,16 +108,16 @@ const strokes: readonly (readonly [name: string, colour: string])[] = [
 ];
 
 /** The page's program fills it with the state at the cursor. */
-const nodesPanel = (hasStories: boolean): string =>
+const nodesPanel = (hasTraces: boolean): string =>
   [
     '<details id="nodes" open><summary>Nodes at <b></b>, as they had last answered</summary>',
-    hasStories
+    hasTraces
       ? '<p>A term has one colour on the whole page. Pale: not known to be committed. Older entries are narrower.</p>'
       : '',
     '<div class="scroll" tabindex="0"><table><thead></thead><tbody></tbody></table></div></details>',
   ].join('');
 
-const timelineSection = (hasStories: boolean): string =>
+const timelineSection = (hasTraces: boolean): string =>
   [
     '<section id="timeline-section">',
     '<h2>Timeline</h2>',
@@ -130,9 +130,9 @@ const timelineSection = (hasStories: boolean): string =>
     '<span class="hint">drag moves · Ctrl + wheel or double-click zooms · drag over the strip chooses · keys + − 0 ← →, with Shift for the cursor</span>',
     '</div>',
     '<div class="stage"><canvas id="overview" aria-label="the whole run in short"></canvas><canvas id="timeline" tabindex="0" aria-label="timeline of the run"></canvas>',
-    nodesPanel(hasStories),
+    nodesPanel(hasTraces),
     '</div>',
-    `<div class="legend">${legend(swatches, 'area')}${hasStories ? legend(strokes, 'stroke') : ''}</div>`,
+    `<div class="legend">${legend(swatches, 'area')}${hasTraces ? legend(strokes, 'stroke') : ''}</div>`,
     '</section>',
   ].join('\n');
 

@@ -11,7 +11,7 @@ import { renderHtml } from './html.ts';
 import { renderResults } from './results.ts';
 import { barriersOn, describeInBrowser, launchBrowser } from './testdata/browser.ts';
 import { smallRun, smallRunInfo } from './testdata/small-run.ts';
-import { smallStories } from './testdata/small-story.ts';
+import { smallTraces } from './testdata/small-traces.ts';
 import { replaceFile } from '../replace-file.ts';
 
 const run = smallRun({ stale: true });
@@ -31,7 +31,7 @@ const pages: Readonly<Record<string, Judgement>> = {
     ...failing,
     properties: [...brokenThrice(), ...failing.properties.filter(({ verdict }) => verdict !== 'fail')],
   },
-  'failing, with what the nodes told': judge({ ...run, stories: smallStories }),
+  'failing, with what the nodes told': judge({ ...run, stories: smallTraces }),
   undecided: judge(smallRun({ stale: false })),
   'ended at once': judge({ plan: run.plan, history: [] }),
   passing: {

@@ -8,7 +8,7 @@ import type { Browser, Page } from 'playwright-core';
 import { judge } from '../verdict/verdict.ts';
 import { describeInBrowser, launchBrowser } from './testdata/browser.ts';
 import { smallRun, smallRunInfo } from './testdata/small-run.ts';
-import { smallStories } from './testdata/small-story.ts';
+import { smallTraces } from './testdata/small-traces.ts';
 import { writeReports } from './write-reports.ts';
 
 /** Looks at the page, 25 ms apart, before a wait is given up. */
@@ -23,7 +23,7 @@ describeInBrowser('the report in a browser', () => {
 
   beforeAll(async () => {
     directory = await mkdtemp(join(tmpdir(), 'raft-lab-page-'));
-    const run = { ...smallRun({ stale: true }), stories: smallStories };
+    const run = { ...smallRun({ stale: true }), stories: smallTraces };
     await writeReports(judge(run), { ...smallRunInfo, directory });
     browser = await launchBrowser();
     page = await browser.newPage({ viewport: { width: 1_200, height: 900 }, hasTouch: true });

@@ -1,5 +1,5 @@
 /** The timeline of a run as plain data for the page: times in microseconds, operations in columns. */
-import { storiesIn } from '../history/heard-stories.ts';
+import { tracesIn } from '../history/message-traces.ts';
 import type { NodeId } from '../history/history.ts';
 import type { Operation } from '../history/operations.ts';
 import { describeFault, nameFault } from '../plan/describe-fault.ts';
@@ -9,7 +9,7 @@ import type { PropertyResult } from '../verdict/property.ts';
 import { packRows } from './lanes.ts';
 import type { NodeBand } from './node-bands.ts';
 import { statusData } from './status-data.ts';
-import { storyData } from './story-data.ts';
+import { traceData } from './trace-data.ts';
 import { writtenEntries } from './written-entries.ts';
 
 export type TimelineData = ReturnType<typeof timelineData>;
@@ -23,7 +23,7 @@ export function timelineData(
   properties: readonly PropertyResult[],
 ) {
   const { plan, operations, phases, lags, endNs } = facts;
-  const stories = storiesIn(facts);
+  const traces = tracesIn(facts);
   const lanes = processLanes(operations, endNs);
   const faults = faultBars(facts);
   return {
@@ -47,9 +47,9 @@ export function timelineData(
     marks: marksOf(facts, properties),
     ...statusData(facts),
     /** The traces of the nodes, or their messages, in the order of `nodes`; missing if there are neither. */
-    ...(stories.size === 0
+    ...(traces.size === 0
       ? {}
-      : { stories: storyData(plan.nodes, stories), entries: writtenEntries(operations, stories) }),
+      : { traces: traceData(plan.nodes, traces), entries: writtenEntries(operations, traces) }),
   };
 }
 

@@ -17,7 +17,7 @@ test('a write is the first entry that a leader took with its value', () => {
     .write('c2-1', { process: 0, from: 5, to: 6 })
     .write('c3-1', { process: 0, from: 7, to: 8 })
     .build();
-  const stories = new Map(Object.entries({ n1: readTrace(follower), n2: readTrace(leader) }));
+  const traces = new Map(Object.entries({ n1: readTrace(follower), n2: readTrace(leader) }));
   // Each number but the first is the difference to the one before it.
-  expect(writtenEntries(operations, stories)).toEqual({ operation: [0, 2], index: [8, 1], term: [3, 0] });
+  expect(writtenEntries(operations, traces)).toEqual({ operation: [0, 2], index: [8, 1], term: [3, 0] });
 });

@@ -1,6 +1,6 @@
 /** Finds the log entry of each write in the traces of the nodes. */
 import { valueToWrite, type Operation } from '../history/operations.ts';
-import type { Stories, Told } from '../history/trace.ts';
+import type { Traces, Told } from '../history/trace.ts';
 import { packed, type Packed } from './packed-rows.ts';
 
 export interface WrittenEntry {
@@ -21,8 +21,8 @@ interface Proposal {
  * Every value is written once to a key: the first command that a leader took with the value in it is the
  * write's. Later ones compare with it.
  */
-export function writtenEntries(operations: readonly Operation[], stories: Stories): Packed<WrittenEntry> {
-  const proposals = [...stories.values()].flatMap(proposalsOf).toSorted((a, b) => a.timeNs - b.timeNs);
+export function writtenEntries(operations: readonly Operation[], traces: Traces): Packed<WrittenEntry> {
+  const proposals = [...traces.values()].flatMap(proposalsOf).toSorted((a, b) => a.timeNs - b.timeNs);
   const byWord = new Map<string, Proposal>();
   for (const proposal of proposals)
     for (const word of proposal.command.match(/[\w-]+/g) ?? [])

@@ -92,13 +92,13 @@ async function readRecords(directory: string, history: readonly HistoryEvent[]) 
   const files = (await within('nodes', readdir(folder))) ?? [];
   const textOf = (file: string): Promise<string | undefined> =>
     within(`nodes/${file}`, readFile(join(folder, file), 'utf8'));
-  const stories = new Map<NodeId, readonly Told[]>();
+  const traces = new Map<NodeId, readonly Told[]>();
   const logs = new Map<NodeId, string>();
   for (const file of files.filter((name) => name.endsWith(suffix)).toSorted()) {
     const log = (await textOf(file)) ?? '';
     const node = file.slice(0, -suffix.length);
-    const story = readTrace(log);
-    if (story.length > 0) stories.set(node, story);
+    const trace = readTrace(log);
+    if (trace.length > 0) traces.set(node, trace);
     if (hasOwnLines(log)) logs.set(node, log);
   }
   let messages: readonly Passed[] | undefined;
@@ -108,5 +108,5 @@ async function readRecords(directory: string, history: readonly HistoryEvent[]) 
     if (problem !== undefined) unread.push(`nodes/${problem}`);
   }
   const results = await readStoredResults(directory);
-  return { stories, logs, messages, brokenLaw: brokenLawIn(results, history), unread };
+  return { stories: traces, logs, messages, brokenLaw: brokenLawIn(results, history), unread };
 }

@@ -1,7 +1,7 @@
 /** Changes between the answers: elections, and the faults of nodes and links. */
 import type { Moment } from '../diagram/moment.ts';
 import type { NodeId } from '../history/history.ts';
-import type { Stories } from '../history/trace.ts';
+import type { Traces } from '../history/trace.ts';
 import type { Facts } from '../verdict/facts/facts.ts';
 import type { Period } from '../verdict/facts/periods.ts';
 import { groups } from '../verdict/facts/serving.ts';
@@ -32,9 +32,9 @@ export interface Election extends Happening {
 }
 
 /** In the order of time. If no trace shows an election, the first status of its leader does. */
-export function electionsIn({ polls }: Facts, stories: Stories): readonly Election[] {
-  const lines = [...stories].flatMap(([node, story]) =>
-    story
+export function electionsIn({ polls }: Facts, traces: Traces): readonly Election[] {
+  const lines = [...traces].flatMap(([node, trace]) =>
+    trace
       .filter(({ line }) => line.raft === 'vote' || line.raft === 'leader')
       .map((told) => ({ node, ...told })),
   );

@@ -1,9 +1,9 @@
 /** Chooses the steps of a failure: the evidence, the mistake, and the elections and faults between them. */
-import { storiesIn } from '../history/heard-stories.ts';
+import { tracesIn } from '../history/message-traces.ts';
 import type { HistoryEvent, NodeId } from '../history/history.ts';
 import { valueToWrite, type Operation } from '../history/operations.ts';
 import { printedAt } from '../history/printed.ts';
-import type { Stories } from '../history/trace.ts';
+import type { Traces } from '../history/trace.ts';
 import type { Facts } from '../verdict/facts/facts.ts';
 import type { Evidence, PropertyResult } from '../verdict/property.ts';
 import { standstillsIn } from '../verdict/standstills.ts';
@@ -41,13 +41,13 @@ export function tellStory({ facts, verdict, properties, cause }: Judgement): Sto
   const failed = properties.find((property) => property.verdict === 'fail');
   if (verdict !== 'fail' || failed === undefined) return undefined;
   const evidence = failed.evidence[0] ?? { summary: `${failed.name} does not hold.`, events: [] };
-  const stories = storiesIn(facts);
+  const traces = tracesIn(facts);
   const core = facts.operations.filter(({ invoke }) => evidence.events.includes(invoke.index));
   const mistake = mistakeIn(cause, core, facts, properties);
   const key = core[0]?.key;
-  const scenes = chosen(essentials(failed, evidence, core, mistake, facts), mistake, facts, stories);
-  const marked = entriesOf(core, mistake, stories);
-  const clusterAt = watchedCluster(facts, stories, key, marked);
+  const scenes = chosen(essentials(failed, evidence, core, mistake, facts), mistake, facts, traces);
+  const marked = entriesOf(core, mistake, traces);
+  const clusterAt = watchedCluster(facts, traces, key, marked);
   return {
     headline: mistake ? didWrong(mistake.rule, mistake.node) : headlineFor(failed.name, key),
     rule: cause?.rule,
@@ -161,9 +161,9 @@ function chosen(
   needed: readonly Happening[],
   mistake: Mistake | undefined,
   facts: Facts,
-  stories: Stories,
+  traces: Traces,
 ): readonly Happening[] {
-  const elections = electionsIn(facts, stories);
+  const elections = electionsIn(facts, traces);
   const disruptions = disruptionsIn(facts);
   const isOwn = ({ node, term, atNs }: Election): boolean => {
     if (node !== mistake?.node || mistake.operation !== undefined) return false;
@@ -238,12 +238,12 @@ function isRepair({ change }: Disruption): boolean {
 function entriesOf(
   core: readonly Operation[],
   mistake: Mistake | undefined,
-  stories: Stories,
+  traces: Traces,
 ): readonly number[] {
   const wrong = mistake?.operation === undefined ? [] : [mistake.operation];
   const values = new Set([...core, ...wrong].flatMap((operation) => valueToWrite(operation) ?? []));
-  const found = [...stories.values()].flatMap((story) =>
-    story.flatMap(({ line }) =>
+  const found = [...traces.values()].flatMap((trace) =>
+    trace.flatMap(({ line }) =>
       line.raft === 'append' && values.has(lastWord(line.command)) ? [line.index] : [],
     ),
   );

@@ -1,7 +1,7 @@
 /** The cluster from one moment to the next, by the traces or messages of the nodes and by their statuses. */
 import type { Moment, NodeMoment, NodeRole, NodeState } from '../diagram/moment.ts';
 import type { NodeId } from '../history/history.ts';
-import type { Stories } from '../history/trace.ts';
+import type { Traces } from '../history/trace.ts';
 import type { Facts } from '../verdict/facts/facts.ts';
 import { cutsBy, type Period } from '../verdict/facts/periods.ts';
 import type { Poll } from '../verdict/facts/polls.ts';
@@ -23,13 +23,13 @@ const entriesAfter = 2;
  */
 export function watchedCluster(
   facts: Facts,
-  stories: Stories,
+  traces: Traces,
   key: string | undefined,
   marked: readonly number[],
 ): (atNs: number) => { readonly moment: Moment; readonly part: LogPart } {
   const { plan, pollsByNode, lives } = facts;
   const first = { voters: plan.voters, outgoing: [] };
-  const all = plan.nodes.map((node) => new WatchedNode(node, first, stories.get(node) ?? [], key));
+  const all = plan.nodes.map((node) => new WatchedNode(node, first, traces.get(node) ?? [], key));
 
   const nodeAt = (
     watched: WatchedNode,

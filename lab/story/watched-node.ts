@@ -13,20 +13,20 @@ export class WatchedNode {
   changedNs = 0;
   /** Whether it has acknowledged entries of a leader of its term. */
   isFollowing = false;
-  readonly #story: readonly Told[];
+  readonly #trace: readonly Told[];
   readonly #key: string | undefined;
   readonly #commands = new Map<number, string>();
   #next = 0;
 
-  constructor(node: NodeId, first: Voting, story: readonly Told[], key: string | undefined) {
+  constructor(node: NodeId, first: Voting, trace: readonly Told[], key: string | undefined) {
     this.traced = new TracedNode(node, first);
-    this.#story = story;
+    this.#trace = trace;
     this.#key = key;
   }
 
   readUpTo(atNs: number): void {
-    for (; this.#next < this.#story.length; this.#next += 1) {
-      const next = this.#story[this.#next];
+    for (; this.#next < this.#trace.length; this.#next += 1) {
+      const next = this.#trace[this.#next];
       if (next === undefined || next.timeNs > atNs) return;
       this.#take(next);
       this.traced.take(next);

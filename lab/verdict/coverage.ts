@@ -148,7 +148,7 @@ function deposedLeaders({ polls, operations }: Facts): number {
 /** The snapshots that brought each node up to date, by its status or, if it ended too soon, its lines. */
 function snapshotInstalls({
   history,
-  stories = new Map(),
+  stories: traces = new Map(),
 }: Facts): { readonly node: NodeId; readonly count: number }[] {
   // The nodes' own count begins anew with each life.
   const most = new Map<string, Map<number, number>>();
@@ -159,7 +159,7 @@ function snapshotInstalls({
     most.set(event.node, ofNode.set(life, Math.max(ofNode.get(life) ?? 0, status.snapshotsInstalled ?? 0)));
   }
   return [...most].map(([node, lives]) => {
-    const told = stories.get(node)?.filter(({ line }) => line.raft === 'install').length ?? 0;
+    const told = traces.get(node)?.filter(({ line }) => line.raft === 'install').length ?? 0;
     return { node, count: Math.max(told, sum([...lives.values()])) };
   });
 }

@@ -6,30 +6,30 @@
 import { firstPlace, latestRow } from './rows.mjs';
 
 /** From the vote until the candidate leads; upright if it never does, or does already. */
-export function votesIn(stories) {
-  return stories.flatMap(({ terms }, from) =>
+export function votesIn(traces) {
+  return traces.flatMap(({ terms }, from) =>
     terms.flatMap(({ us, term, vote: to }, at) => {
       const before = terms[at - 1];
       const isNew = before?.term !== term || before.vote !== to;
       if (!isNew || to < 0 || to === from) return [];
-      const won = stories[to].terms.find((row) => row.term === term && row.won === 1);
+      const won = traces[to].terms.find((row) => row.term === term && row.won === 1);
       return [arrow('vote', from, us, to, won?.us, { term })];
     }),
   );
 }
 
 /** Entries that reached a follower together are one arrow, and their acknowledgement is one. */
-export function deliveriesIn(stories) {
-  const reigns = reignsIn(stories);
-  return stories.flatMap((story, follower) =>
-    arrivalsIn(story).flatMap((entries) => {
+export function deliveriesIn(traces) {
+  const reigns = reignsIn(traces);
+  return traces.flatMap((trace, follower) =>
+    arrivalsIn(trace).flatMap((entries) => {
       const { us, last } = entries;
-      const reign = reigns.get(latestRow(story.terms, us)?.term);
+      const reign = reigns.get(latestRow(trace.terms, us)?.term);
       if (reign === undefined || reign.leader === follower) return [];
       // Entries of an earlier leader are sent from the election on.
       const sentUs = reign.tookUs.get(last) ?? reign.us;
       const sent = arrow('entries', reign.leader, Math.min(sentUs, us), follower, us, entries);
-      const ackedUs = acknowledgedUs(story, us, last);
+      const ackedUs = acknowledgedUs(trace, us, last);
       if (ackedUs === undefined) return [sent];
       const commit = reign.commits[firstPlace(reign.commits, ({ index }) => index >= last)];
       return [sent, arrow('ack', follower, ackedUs, reign.leader, commit?.us, entries)];
@@ -47,18 +47,18 @@ function arrow(kind, from, fromUs, to, toUs = fromUs, { first, last, term }) {
 }
 
 /** By term: its leader, and the times of its election, its appends and its commits. */
-function reignsIn(stories) {
+function reignsIn(traces) {
   const reigns = new Map();
-  stories.forEach((story, leader) => {
-    const arrivals = arrivalsIn(story);
-    story.terms.forEach(({ us, term, won }, at) => {
+  traces.forEach((trace, leader) => {
+    const arrivals = arrivalsIn(trace);
+    trace.terms.forEach(({ us, term, won }, at) => {
       if (won === 0) return;
-      const endUs = story.terms[at + 1]?.us ?? Infinity;
+      const endUs = trace.terms[at + 1]?.us ?? Infinity;
       const tookUs = new Map();
       for (const taken of arrivals)
         if (taken.term === term)
           for (let index = taken.first; index <= taken.last; index += 1) tookUs.set(index, taken.us);
-      const commits = story.commits.filter((row) => row.us >= us && row.us < endUs);
+      const commits = trace.commits.filter((row) => row.us >= us && row.us < endUs);
       reigns.set(term, { leader, us, tookUs, commits });
     });
   });

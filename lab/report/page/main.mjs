@@ -7,7 +7,7 @@ import { createNodes } from './nodes.mjs';
 import { createOverview } from './overview.mjs';
 import { createPainter } from './painter.mjs';
 import { createTip, watchKeys, watchPointer } from './pointing.mjs';
-import { unpackedRows, unpackedStory } from './rows.mjs';
+import { unpackedRows, unpackedTrace } from './rows.mjs';
 import { watchStory } from './story.mjs';
 import { createTheme } from './theme.mjs';
 import { unpackedData } from './unpack.mjs';
@@ -26,8 +26,8 @@ const index = indexOperations(operations, data.lanes);
 const layout = createLayout(data);
 const theme = createTheme();
 /** The traces of the nodes, if there are any, and the log entry of each write. */
-const stories = (data.stories ?? []).map(unpackedStory);
-const arrows = { votes: votesIn(stories), deliveries: deliveriesIn(stories) };
+const traces = (data.traces ?? []).map(unpackedTrace);
+const arrows = { votes: votesIn(traces), deliveries: deliveriesIn(traces) };
 const entries = new Map(unpackedRows(data.entries ?? {}).map((row) => [row.operation, row]));
 /** The emphasised evidence, key and fault, and the last place of the pointer. */
 const state = {
@@ -61,7 +61,7 @@ const redraw = () => {
   redrawCursor();
 };
 const view = createView(data.endUs, redraw);
-const parts = { data, layout, index, view, state, stories, arrows, entries, theme: theme.colours };
+const parts = { data, layout, index, view, state, traces, arrows, entries, theme: theme.colours };
 const painter = createPainter({ ...parts, canvas: find('timeline') });
 const overview = createOverview({ ...parts, canvas: find('overview') });
 const nodes = createNodes({ ...parts, element: find('nodes') });

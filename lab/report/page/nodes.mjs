@@ -6,7 +6,7 @@ import { unpackedRows } from './rows.mjs';
 
 const columns = ['state', 'term', 'leader', 'vote', 'commit', 'applied', 'last', 'snapshot', 'voters', 'log'];
 
-export function createNodes({ element, data, stories, theme }) {
+export function createNodes({ element, data, traces, theme }) {
   const { nodes, bands, configurations } = data;
   const statuses = data.statuses.map(unpackedRows);
   const rowIn = (part, tag, name, texts) => {
@@ -26,14 +26,14 @@ export function createNodes({ element, data, stories, theme }) {
     show(us, momentText) {
       element.querySelector('b').textContent = momentText;
       if (!element.open) return;
-      const logs = stories.map((story) => logAt(story, us));
+      const logs = traces.map((trace) => logAt(trace, us));
       const found = nodes.map((_, node) => {
         const { term, ...log } = logs[node] ?? {};
         return { term, ...nodeAt(bands[node], statuses[node], us), ...log };
       });
       const told = new Set(found.map(({ configuration = -1 }) => configuration).filter((at) => at >= 0));
       // The voters are shown only if nodes disagree about them.
-      const hidden = [...(told.size < 2 ? ['voters'] : []), ...(stories.length === 0 ? ['vote', 'log'] : [])];
+      const hidden = [...(told.size < 2 ? ['voters'] : []), ...(traces.length === 0 ? ['vote', 'log'] : [])];
       for (const { cells } of [head, ...rows])
         for (const cell of cells) cell.hidden = hidden.includes(cell.className);
       const scale = stripScale(

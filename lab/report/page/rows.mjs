@@ -1,4 +1,4 @@
-/** Rows in the order of time, as `story-data.ts` packs them. */
+/** Rows in the order of time, as `trace-data.ts` packs them. */
 
 /** A packed column holds the difference of each number to the one before it. */
 export function unpackedRows(columns) {
@@ -11,9 +11,9 @@ export function unpackedRows(columns) {
 }
 
 /** The trace of a node, with times in microseconds, as everywhere on the page. */
-export function unpackedStory(story) {
+export function unpackedTrace(trace) {
   const timed = ({ ms = [], ...columns }) => unpackedRows({ us: ms.map((step) => step * 1_000), ...columns });
-  const rows = Object.fromEntries(Object.entries(story).map(([name, columns]) => [name, timed(columns)]));
+  const rows = Object.fromEntries(Object.entries(trace).map(([name, columns]) => [name, timed(columns)]));
   // The last row before each change of the term, or each deletion.
   const turns = rows.ends.filter(({ term }, at) => term !== rows.ends[at + 1]?.term);
   return { ...rows, turns };

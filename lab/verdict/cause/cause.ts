@@ -3,7 +3,7 @@ import type { Facts } from '../facts/facts.ts';
 import type { Deed, PropertyResult } from '../property.ts';
 import type { Breach } from '../rules/breach.ts';
 import { raftRuleNames, ruleInWords, type RaftRuleName } from '../rules/raft-rules.ts';
-import { brokenByStories } from './stories.ts';
+import { brokenByTraces } from './trace-breaches.ts';
 import { touching } from './touching.ts';
 
 export interface Cause {
@@ -20,7 +20,7 @@ const proofMax = 4;
 
 /** @returns undefined if the cause is uncertain: a wrong hint is worse than none */
 export function causeOf(facts: Facts, properties: readonly PropertyResult[]): Cause | undefined {
-  const breaches = brokenByStories(facts);
+  const breaches = brokenByTraces(facts);
   const [first] = breaches ?? [];
   if (breaches !== undefined && first !== undefined) {
     const alike = breaches.filter(({ rule }) => rule === first.rule);

@@ -13,7 +13,7 @@ import { lastWord } from '../rules/places.ts';
 export function touching(
   breaches: readonly Breach[],
   lines: readonly number[],
-  { operations, stories = new Map() }: Facts,
+  { operations, stories: traces = new Map() }: Facts,
 ): Breach | undefined {
   if (breaches.length < 2) return undefined;
   const values = new Set(
@@ -21,8 +21,8 @@ export function touching(
       .filter(({ invoke }) => lines.includes(invoke.index))
       .flatMap((operation) => valueToWrite(operation) ?? []),
   );
-  const entries = [...stories.values()].flatMap((story) =>
-    story.flatMap(({ line }) => (line.raft === 'append' && values.has(lastWord(line.command)) ? [line] : [])),
+  const entries = [...traces.values()].flatMap((trace) =>
+    trace.flatMap(({ line }) => (line.raft === 'append' && values.has(lastWord(line.command)) ? [line] : [])),
   );
   const isEntry = (index: number, term?: number): boolean =>
     entries.some((entry) => entry.index === index && (term ?? entry.term) === entry.term);

@@ -6,7 +6,7 @@ import type { Rest } from '../../history/read-history.ts';
 import { pairOperations, type Operation } from '../../history/operations.ts';
 import type { Passed } from '../../history/messages.ts';
 import type { NodeLogs } from '../../history/printed.ts';
-import type { Stories } from '../../history/trace.ts';
+import type { Traces } from '../../history/trace.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { BrokenLaw } from '../law.ts';
 import { calmTimes, settledTimes, type SettledTime } from './calm.ts';
@@ -18,8 +18,8 @@ import { stepsOf, type StepTimes } from './steps.ts';
 export interface Run {
   readonly plan: Plan;
   readonly history: readonly HistoryEvent[];
-  /** The lines that nodes with the feature `trace` printed about themselves. */
-  readonly stories?: Stories | undefined;
+  /** The traces of nodes with the feature `trace`. Users of the library give them to `judge` by this name. */
+  readonly stories?: Traces | undefined;
   /** The output of nodes that print more than these lines. */
   readonly logs?: NodeLogs | undefined;
   /** The messages between the nodes, if the lab understood them. */

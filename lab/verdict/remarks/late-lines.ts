@@ -1,5 +1,5 @@
 /** Late lines are no use: a buffer dies with its process. */
-import { lateNode } from '../cause/stories.ts';
+import { lateNode } from '../cause/trace-breaches.ts';
 import type { Facts } from '../facts/facts.ts';
 
 export function lateLines(facts: Facts): string | undefined {

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { RunBuilder } from '../testdata/run-builder.ts';
 import { brokenRules } from './broken-rules.ts';
-import { storiesOf, timed } from './testdata/story.ts';
+import { tracesOf, timed } from './testdata/traces.ts';
 
 const first = { voters: ['n1', 'n2', 'n3'], outgoing: [] };
 
@@ -13,7 +13,7 @@ const writes = () =>
 test('a read misses nothing if an earlier write was only sent again', () => {
   // n1 has entry 3 alone, which is entry 1 again and takes no effect.
   const told = timed(
-    storiesOf({
+    tracesOf({
       n1: 'start 0 - 0 0 0, vote 1 n2, install 2 1 2, append 3 1 put x c1-1, commit 1 3 1, apply 3 put x c1-1',
       n2: 'start 0 - 0 0 0, vote 1 n2, leader 1, append 1 1 put x c1-1, append 2 1 put x c2-1, commit 1 2 1, apply 1 put x c1-1, apply 2 put x c2-1, append 3 1 put x c1-1, commit 1 3 1, apply 3 put x c1-1',
       n3: 'start 0 - 0 0 0, vote 1 n2, append 1 1 put x c1-1, append 2 1 put x c2-1, ack 1 2, append 3 1 put x c1-1, ack 1 3',
@@ -25,7 +25,7 @@ test('a read misses nothing if an earlier write was only sent again', () => {
 
 test('a read that misses an acknowledged write is told by the entry that it missed', () => {
   const told = timed(
-    storiesOf({
+    tracesOf({
       n1: 'start 0 - 0 0 0, vote 1 n2, append 1 1 put x c1-1, append 2 1 put x c2-1, ack 1 2, commit 1 2 1, apply 1 put x c1-1, apply 2 put x c2-1',
       n2: 'start 0 - 0 0 0, vote 1 n2, leader 1, append 1 1 put x c1-1, append 2 1 put x c2-1, commit 1 2 1, apply 1 put x c1-1, vote 1 n2, apply 2 put x c2-1',
       n3: 'start 0 - 0 0 0, vote 1 n2',
@@ -43,7 +43,7 @@ const leads =
   'start 0 - 0 0 0, vote 1 n2, leader 1, append 1 1 put x c1-1, append 2 1 put x c2-1, commit 1 2 1, apply 1 put x c1-1, apply 2 put x c2-1';
 
 test('a follower’s read that shows its own old state came too early', () => {
-  const told = timed(storiesOf({ n1: replicated, n2: leads, n3: 'start 0 - 0 0 0, vote 1 n2' }));
+  const told = timed(tracesOf({ n1: replicated, n2: leads, n3: 'start 0 - 0 0 0, vote 1 n2' }));
   const read = (value: string) =>
     writes().read(value, { process: 3, from: 8_200, to: 8_300, node: 'n1' }).build().operations;
   expect(brokenRules(told, first, read('c1-1'))).toMatchObject([
@@ -59,7 +59,7 @@ test.each(['c1-1', null])(
   'an answer that lacks a write in its snapshot is the snapshot’s fault: %s',
   (value) => {
     const told = timed(
-      storiesOf({
+      tracesOf({
         n1: 'start 0 - 0 0 0, vote 1 n2, install 2 1 2',
         n2: leads,
         n3: 'start 0 - 0 0 0, vote 1 n2',

@@ -3,7 +3,7 @@
  * key and, as the last word, the value that it writes.
  */
 import { hasWritten, valueToWrite, type Operation } from '../../history/operations.ts';
-import type { Stories } from '../../history/trace.ts';
+import type { Traces } from '../../history/trace.ts';
 import { nodeOf } from '../describe-operation.ts';
 import type { Report } from './breach.ts';
 import { lookAtOldAnswers } from './old-answers.ts';
@@ -16,7 +16,7 @@ const namedShareMin = 0.9;
 
 export function lookAtAnswers(
   operations: readonly Operation[],
-  stories: Stories,
+  traces: Traces,
   cluster: TracedCluster,
   report: Report,
 ): void {
@@ -40,7 +40,7 @@ export function lookAtAnswers(
       place,
     ]);
   }
-  lookAtOldAnswers(operations, places, stories, cluster, report);
+  lookAtOldAnswers(operations, places, traces, cluster, report);
 }
 
 function calledOf(operation: Operation): string {

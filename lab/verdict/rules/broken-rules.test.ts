@@ -1,10 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
 import { brokenRules } from './broken-rules.ts';
-import { storiesOf, timed } from './testdata/story.ts';
+import { tracesOf, timed } from './testdata/traces.ts';
 
 const first = { voters: ['n1', 'n2', 'n3'], outgoing: [] };
 
-const broken = (told: Readonly<Record<string, string>>) => brokenRules(storiesOf(told), first, []);
+const broken = (told: Readonly<Record<string, string>>) => brokenRules(tracesOf(told), first, []);
 
 /** n1 is elected, and two entries are committed. */
 const right = {
@@ -175,7 +175,7 @@ test('a cause comes before its consequence, also if that shows on another node f
 
 test('a majority may have voted if one of them ended, and forgot its vote', () => {
   const told = timed(
-    storiesOf({
+    tracesOf({
       n1: 'start 0 - 0 0 0',
       n2: 'start 0 - 0 0 0, vote 1 n2, leader 1',
       n3: 'start 0 - 0 0 0, vote 0 -, start 0 - 0 0 0',

@@ -1,6 +1,6 @@
 /** Compares the nodes' lines with the rules of Raft. Terms order the lines, since no clock is shared. */
 import type { Operation } from '../../history/operations.ts';
-import type { Stories } from '../../history/trace.ts';
+import type { Traces } from '../../history/trace.ts';
 import { lookAtAnswers } from './answers.ts';
 import { TracedNode } from './traced-node.ts';
 import type { Breach, Report } from './breach.ts';
@@ -18,7 +18,7 @@ import { TracedCluster } from './traced-cluster.ts';
  * @param operations the requests of clients with their answers
  */
 export function brokenRules(
-  stories: Stories,
+  traces: Traces,
   first: Voting,
   operations: readonly Operation[],
 ): readonly Breach[] {
@@ -28,9 +28,9 @@ export function brokenRules(
       breaches.push({ rule: broken.rule, node, operation, term, says: `${node} ${broken.says}.`, proof });
   };
   const cluster = new TracedCluster();
-  for (const [node, story] of stories) {
+  for (const [node, trace] of traces) {
     const traced = new TracedNode(node, first);
-    for (const told of story) {
+    for (const told of trace) {
       lookAt(traced, told, report);
       traced.take(told);
       cluster.hear(traced, told);
@@ -38,7 +38,7 @@ export function brokenRules(
   }
   lookAtElections(cluster, report);
   lookAtReplication(cluster, report);
-  lookAtAnswers(operations, stories, cluster, report);
+  lookAtAnswers(operations, traces, cluster, report);
   return breaches.toSorted((a, b) => a.term - b.term || rank(a) - rank(b));
 }
 

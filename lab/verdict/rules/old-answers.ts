@@ -4,7 +4,7 @@
  */
 import type { ClientEvent, NodeId } from '../../history/history.ts';
 import { hasWritten, type Operation } from '../../history/operations.ts';
-import type { Stories, Told } from '../../history/trace.ts';
+import type { Traces, Told } from '../../history/trace.ts';
 import { nodeOf } from '../describe-operation.ts';
 import type { BrokenRule, Report } from './breach.ts';
 import { isPlain, placeOf, type Place, type Places } from './places.ts';
@@ -18,14 +18,14 @@ const heardWithinNs = 1e8;
 export function lookAtOldAnswers(
   operations: readonly Operation[],
   places: Places,
-  stories: Stories,
+  traces: Traces,
   cluster: TracedCluster,
   report: Report,
 ): void {
   for (const old of oldAnswers(operations, places)) {
     const { answer, seen, missed } = old;
-    const story = stories.get(nodeOf(answer)) ?? [];
-    const restored = story.findLast(
+    const trace = traces.get(nodeOf(answer)) ?? [];
+    const restored = trace.findLast(
       (told) => told.timeNs < answer.endNs && (told.line.raft === 'install' || told.line.raft === 'start'),
     );
     const began = restored === undefined ? 0 : positionOf(restored);
@@ -40,8 +40,8 @@ export function lookAtOldAnswers(
     }
     if (answer.f !== 'read') continue;
     const leadership = leadershipAt(nodeOf(answer), answer, cluster);
-    if (leadership === undefined) lookAtFollowersRead(old, story, places, report);
-    else lookAtLeadersRead(old, leadership, story, cluster, report);
+    if (leadership === undefined) lookAtFollowersRead(old, trace, places, report);
+    else lookAtLeadersRead(old, leadership, trace, cluster, report);
   }
 }
 
@@ -115,13 +115,13 @@ function lookAtRestored({ answer, missed }: OldAnswer, restored: Told, report: R
 /** A follower may have asked a leader. It has answered by itself if the answer is exactly its own state. */
 function lookAtFollowersRead(
   { answer, seen, missed }: OldAnswer,
-  story: readonly Told[],
+  trace: readonly Told[],
   places: Places,
   report: Report,
 ): void {
   const node = nodeOf(answer);
   // One that has nothing yet may be about to use a snapshot, and that may lack something.
-  const last = story.findLast((told) => told.timeNs < answer.endNs && positionOf(told) > 0);
+  const last = trace.findLast((told) => told.timeNs < answer.endNs && positionOf(told) > 0);
   if (last === undefined || positionOf(last) >= missed.index) return;
   const own = [...places.values()].filter(
     ({ command, index }) => command.split(' ').includes(answer.key) && index <= positionOf(last),
@@ -137,7 +137,7 @@ function lookAtFollowersRead(
 function lookAtLeadersRead(
   { answer, missed }: OldAnswer,
   leadership: Leadership,
-  story: readonly Told[],
+  trace: readonly Told[],
   { leaderships }: TracedCluster,
   report: Report,
 ): void {
@@ -150,7 +150,7 @@ function lookAtLeadersRead(
     report({ rule: 'reads-need-round', says }, by, [leadership, other, missed]);
     return;
   }
-  const applied = story.find(({ line }) => line.raft === 'apply' && line.index === missed.index);
+  const applied = trace.find(({ line }) => line.raft === 'apply' && line.index === missed.index);
   // If the node had applied the write by then, the lines do not show the mistake.
   if (applied === undefined || applied.timeNs < answer.startNs) return;
   const broken: BrokenRule =

@@ -1,5 +1,5 @@
 /** Lines of nodes for tests: `vote 2 n1`, `append 3 1 put x 7`, as short as they can be read. */
-import { readTrace, type Stories } from '../../../history/trace.ts';
+import { readTrace, type Traces } from '../../../history/trace.ts';
 
 const fieldsOf: Readonly<Record<string, readonly string[]>> = {
   start: ['term', 'vote', 'last', 'snapshot', 'snapshotTerm'],
@@ -16,8 +16,8 @@ const fieldsOf: Readonly<Record<string, readonly string[]>> = {
 const names = new Set(['voters', 'outgoing']);
 const texts = new Set(['vote', 'command']);
 
-/** The stories of nodes, each of which has its lines separated by commas. */
-export function storiesOf(told: Readonly<Record<string, string>>): Stories {
+/** The traces of nodes, each of which has its lines separated by commas. */
+export function tracesOf(told: Readonly<Record<string, string>>): Traces {
   return new Map(
     Object.entries(told).map(([node, text]) => {
       const lines = text.split(',').map((line) => `${JSON.stringify(lineOf(line.trim()))}\n`);
@@ -27,12 +27,12 @@ export function storiesOf(told: Readonly<Record<string, string>>): Stories {
 }
 
 /** With a line a second. */
-export function timed(stories: Stories): Stories {
+export function timed(traces: Traces): Traces {
   const second = 1e9;
   return new Map(
-    [...stories].map(([node, story]) => [
+    [...traces].map(([node, trace]) => [
       node,
-      story.map((told, at) => ({ ...told, timeNs: (at + 1) * second })),
+      trace.map((told, at) => ({ ...told, timeNs: (at + 1) * second })),
     ]),
   );
 }

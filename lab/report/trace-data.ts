@@ -1,6 +1,6 @@
 /** The traces of the nodes, packed for the page. Entries that came together are one row. */
 import type { NodeId } from '../history/history.ts';
-import type { Stories, Told } from '../history/trace.ts';
+import type { Traces, Told } from '../history/trace.ts';
 import { packed, type Packed } from './packed-rows.ts';
 
 /** Milliseconds since the run began: the logs of the nodes are no finer. */
@@ -30,7 +30,7 @@ interface TermRow extends Row {
 }
 
 /** The trace of one node, as the page draws it. */
-export interface NodeStory {
+export interface PackedTrace {
   readonly ends: Packed<EndRow>;
   readonly snapshots: Packed<IndexRow>;
   readonly terms: Packed<TermRow>;
@@ -39,11 +39,11 @@ export interface NodeStory {
 }
 
 /** One for each of the nodes, in their order. */
-export function storyData(nodes: readonly NodeId[], stories: Stories): NodeStory[] {
-  return nodes.map((node) => nodeStory(nodes, stories.get(node) ?? []));
+export function traceData(nodes: readonly NodeId[], traces: Traces): PackedTrace[] {
+  return nodes.map((node) => packedTrace(nodes, traces.get(node) ?? []));
 }
 
-function nodeStory(nodes: readonly NodeId[], told: readonly Told[]): NodeStory {
+function packedTrace(nodes: readonly NodeId[], told: readonly Told[]): PackedTrace {
   const log = new LogEnds();
   const snapshots: IndexRow[] = [];
   const terms: TermRow[] = [];

@@ -6,15 +6,15 @@ import type { Breach } from '../rules/breach.ts';
 import { brokenRules } from '../rules/broken-rules.ts';
 
 /** The rules that the lines show broken; undefined without lines, or if one node's are unreliable. */
-export function brokenByStories(facts: Facts): readonly Breach[] | undefined {
-  const { stories, plan, operations } = facts;
-  if (stories === undefined || stories.size === 0 || lateNode(facts) !== undefined) return undefined;
-  return brokenRules(stories, { voters: plan.voters, outgoing: [] }, operations);
+export function brokenByTraces(facts: Facts): readonly Breach[] | undefined {
+  const { stories: traces, plan, operations } = facts;
+  if (traces === undefined || traces.size === 0 || lateNode(facts) !== undefined) return undefined;
+  return brokenRules(traces, { voters: plan.voters, outgoing: [] }, operations);
 }
 
 /** A node whose lines come too late to prove anything. */
-export function lateNode({ stories = new Map(), pollsByNode }: Facts): NodeId | undefined {
-  for (const [node, story] of stories) if (isLate(story, pollsByNode.get(node) ?? [])) return node;
+export function lateNode({ stories: traces = new Map(), pollsByNode }: Facts): NodeId | undefined {
+  for (const [node, trace] of traces) if (isLate(trace, pollsByNode.get(node) ?? [])) return node;
   return undefined;
 }
 
@@ -22,11 +22,11 @@ export function lateNode({ stories = new Map(), pollsByNode }: Facts): NodeId | 
 const heardWithinNs = 2e9;
 
 /** Whether the lines told of a commit later than a status: buffered lines die with the process. */
-function isLate(story: readonly Told[], polls: Facts['polls']): boolean {
+function isLate(trace: readonly Told[], polls: Facts['polls']): boolean {
   let next = 0;
   let commit = 0;
   for (const { answeredNs, status } of polls) {
-    for (let told = story[next]; told !== undefined; told = story[next]) {
+    for (let told = trace[next]; told !== undefined; told = trace[next]) {
       if (told.timeNs > answeredNs + heardWithinNs) break;
       const { line } = told;
       if (line.raft === 'commit' || line.raft === 'install') commit = Math.max(commit, line.index);

@@ -5,19 +5,19 @@
 import type { NodeId } from './history.ts';
 import type { Passed, PassedCall } from './messages.ts';
 import type { AppendEntries, LogEntry } from './rpc.ts';
-import type { Stories, Told, TraceLine } from './trace.ts';
+import type { Traces, Told, TraceLine } from './trace.ts';
 
 interface Sources {
-  readonly stories?: Stories | undefined;
+  readonly stories?: Traces | undefined;
   readonly messages?: readonly Passed[] | undefined;
 }
 
-/** The stories that nodes printed or, without them, those that their messages tell. */
-export function storiesIn({ stories, messages = [] }: Sources): Stories {
-  return stories?.size ? stories : heardStories(messages);
+/** The traces that nodes printed or, without them, those that their messages tell. */
+export function tracesIn({ stories: traces, messages = [] }: Sources): Traces {
+  return traces?.size ? traces : tracesOfMessages(messages);
 }
 
-export function heardStories(messages: readonly Passed[]): Stories {
+export function tracesOfMessages(messages: readonly Passed[]): Traces {
   const nodes = new Map<NodeId, HeardNode>();
   const nodeOf = (name: NodeId): HeardNode => {
     const node = nodes.get(name) ?? new HeardNode(name);

@@ -1,10 +1,10 @@
-import { readTrace, type Stories } from '../../history/trace.ts';
+import { readTrace, type Traces } from '../../history/trace.ts';
 
 /**
  * Traces that the nodes of the small run could have printed. n1 leads term 1 until it is cut off with an entry
  * that nobody else has; n2 leads term 2; n1 comes back and replaces the entry.
  */
-export const smallStories: Stories = new Map(
+export const smallTraces: Traces = new Map(
   Object.entries({
     n1: `
     0.040 s  {"raft":"start","term":0,"vote":null,"last":0,"snapshot":0,"snapshotTerm":0}

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { storyData, type NodeStory } from './story-data.ts';
+import { traceData, type PackedTrace } from './trace-data.ts';
 import { pageModule } from './testdata/page-module.ts';
-import { smallStories } from './testdata/small-story.ts';
+import { smallTraces } from './testdata/small-traces.ts';
 
 type Entry = Readonly<Record<'first' | 'last' | 'term', number>>;
 type Arrow = Readonly<Record<'from' | 'fromUs' | 'to' | 'toUs', number>> & { readonly kind: string } & Entry;
@@ -15,17 +15,17 @@ interface Log {
   readonly vote: number;
 }
 
-type Story = Readonly<Record<string, readonly object[]>>;
+type Trace = Readonly<Record<string, readonly object[]>>;
 
-type ArrowsIn = (stories: readonly Story[]) => readonly Arrow[];
-const { unpackedStory } = await pageModule<{ unpackedStory: (packed: NodeStory) => Story }>('rows');
+type ArrowsIn = (traces: readonly Trace[]) => readonly Arrow[];
+const { unpackedTrace } = await pageModule<{ unpackedTrace: (packed: PackedTrace) => Trace }>('rows');
 const { votesIn, deliveriesIn } = await pageModule<Record<'votesIn' | 'deliveriesIn', ArrowsIn>>('arrows');
-const { logAt } = await pageModule<{ logAt: (story: Story | undefined, us: number) => Log | undefined }>(
+const { logAt } = await pageModule<{ logAt: (trace: Trace | undefined, us: number) => Log | undefined }>(
   'log-at',
 );
 
 const nodes = ['n1', 'n2', 'n3'];
-const stories = storyData(nodes, smallStories).map(unpackedStory);
+const traces = traceData(nodes, smallTraces).map(unpackedTrace);
 
 /** `n1 113 → n2 117`, in milliseconds. */
 function inWords({ from, fromUs, to, toUs }: Arrow): string {
@@ -33,7 +33,7 @@ function inWords({ from, fromUs, to, toUs }: Arrow): string {
 }
 
 test('entries that came together are one row, and every column holds differences', () => {
-  expect(storyData(nodes, smallStories)[1]?.ends).toEqual({
+  expect(traceData(nodes, smallTraces)[1]?.ends).toEqual({
     ms: [117, 88, 216, 789, 0, 0],
     last: [1, 2, 1, -2, 1, 1],
     term: [1, 0, 1, -2, 1, 1],
@@ -43,11 +43,11 @@ test('entries that came together are one row, and every column holds differences
 
 test('votes lead to the leader of their term, and none goes back in time', () => {
   // n3 was heard after n1, which won by its vote.
-  expect(votesIn(stories).map(inWords)).toEqual(['n2 105 → n1 112', 'n3 114 → n1 114', 'n3 415 → n2 420']);
+  expect(votesIn(traces).map(inWords)).toEqual(['n2 105 → n1 112', 'n3 114 → n1 114', 'n3 415 → n2 420']);
 });
 
 test('entries lead to each follower, and their acknowledgement to when the leader committed', () => {
-  const told = deliveriesIn(stories).map(
+  const told = deliveriesIn(traces).map(
     (arrow) => `${arrow.kind} ${arrow.first}-${arrow.last}: ${inWords(arrow)}`,
   );
   expect(told).toEqual([
@@ -64,7 +64,7 @@ test('entries lead to each follower, and their acknowledgement to when the leade
 });
 
 test('a log is as it was at any moment', () => {
-  const [n1, n2, n3] = stories;
+  const [n1, n2, n3] = traces;
   expect(logAt(n1, 39_000)).toBeUndefined();
   expect(logAt(n1, 500_000)).toEqual({
     runs: [{ first: 1, last: 4, term: 1 }],
