@@ -1,6 +1,6 @@
 import type { Setup } from './acts.ts';
 import { Experiment, nodeNames } from './experiment.ts';
-import { Hand, type Scene, type Step } from './scene.ts';
+import { Hand, type PlaygroundScene, type Step } from './scene.ts';
 
 export const defaultSetup: Setup = { seed: 1, rate: 0, voters: [...nodeNames] };
 
@@ -17,7 +17,7 @@ export const seedsMax = 12;
  * sentences that belong to them.
  * @throws Error if no seed does
  */
-export async function openScene(scene: Scene): Promise<PlayedScene> {
+export async function openScene(scene: PlaygroundScene): Promise<PlayedScene> {
   let why: unknown;
   const { seed: first } = { ...defaultSetup, ...scene.setup };
   for (let seed = first; seed < first + seedsMax; seed += 1) {

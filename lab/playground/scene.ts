@@ -7,7 +7,7 @@ import type { Act, Setup } from './acts.ts';
 import type { Experiment } from './experiment.ts';
 import { told, type LineName, type Values } from './scenes/lines.ts';
 
-export interface Scene {
+export interface PlaygroundScene {
   /** In links. */
   readonly name: string;
   readonly title: Text;

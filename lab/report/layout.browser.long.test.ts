@@ -130,7 +130,7 @@ describeInBrowser('the page of a run', () => {
   test('the drawings of the story keep their labels inside', async () => {
     const page = await opened('failing', 1_280, 800);
     const outside = await page.evaluate(`(() => {
-      return [...document.querySelectorAll('#story .scene:not([hidden]) svg')].flatMap((drawing) => {
+      return [...document.querySelectorAll('#story [data-picture]:not([hidden]) svg')].flatMap((drawing) => {
         const { left, right } = drawing.getBoundingClientRect();
         return [...drawing.querySelectorAll('text')]
           .filter((text) => text.getBoundingClientRect().left < left || text.getBoundingClientRect().right > right)

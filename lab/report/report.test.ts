@@ -227,7 +227,7 @@ test('every report of a failure says which rule is broken, and one of a pass tha
 describe('report.html', () => {
   test('tells of the violation step by step, and then has the evidence', () => {
     const html = renderHtml(judgement, results, info);
-    expect(html.match(/data-scene=/g)).toHaveLength(6);
+    expect(html.match(/data-picture=/g)).toHaveLength(6);
     expect(html.indexOf('id="story"')).toBeLessThan(html.indexOf('id="timeline"'));
     expect(html).toContain('read x → &quot;v200&quot;');
     expect(html).toMatch(/data-lines="\[\d+(,\d+)*\]"/);

@@ -37,7 +37,7 @@ export function storySection(story: Story, next: string, info: RunInfo): string 
   return [
     '<section class="column story" id="story">',
     ...smallTest(info),
-    ...story.steps.map((step, at) => scene(story, step, at, at === last)),
+    ...story.steps.map((step, at) => picture(story, step, at, at === last)),
     `<ol class="steps">${story.steps.map((step, at) => stepButton(step, at, at === last)).join('')}</ol>`,
     signs(story),
     `<div class="sides">${sidesOf(story)
@@ -85,9 +85,9 @@ function playedRight({ rule }: Story): string[] {
   return [`<p>${bilingual('span', texts.right)} <code>docs/playground.html#scene=${scene}</code></p>`];
 }
 
-function scene(story: Story, step: Step, at: number, isShown: boolean): string {
+function picture(story: Story, step: Step, at: number, isShown: boolean): string {
   return [
-    `<div class="scene" data-scene="${at}"${isShown ? '' : ' hidden'}>`,
+    `<div data-picture="${at}"${isShown ? '' : ' hidden'}>`,
     bilingual('small', texts.step(at + 1, story.steps.length, timeOf(step.atNs))),
     bilingual('p', step.says, 'class="says" aria-live="polite"'),
     ...printedLines(step),

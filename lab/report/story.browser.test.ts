@@ -44,7 +44,7 @@ describe.each([
       await rm(directory, { recursive: true });
     });
 
-    const inSight = '[data-scene]:not([hidden])';
+    const inSight = '[data-picture]:not([hidden])';
     const shown = async () => ({
       says: await page.locator(`${inSight} .says`).innerText(),
       leaders: await page

@@ -45,19 +45,26 @@ export function tellStory({ facts, verdict, properties, cause }: Judgement): Sto
   const core = facts.operations.filter(({ invoke }) => evidence.events.includes(invoke.index));
   const mistake = mistakeIn(cause, core, facts, properties);
   const key = core[0]?.key;
-  const scenes = chosen(essentials(failed, evidence, core, mistake, facts), mistake, facts, traces);
+  const happenings = chosen(essentials(failed, evidence, core, mistake, facts), mistake, facts, traces);
   const marked = entriesOf(core, mistake, traces);
   const clusterAt = watchedCluster(facts, traces, key, marked);
   return {
     headline: mistake ? didWrong(mistake.rule, mistake.node) : headlineFor(failed.name, key),
     rule: cause?.rule,
-    steps: scenes.map((scene): Step => {
-      const { atNs, words, mark } = scene;
+    steps: happenings.map((happening): Step => {
+      const { atNs, words, mark } = happening;
       const { moment, part } = clusterAt(atNs);
       const said = words(moment);
       const own = mark === 'mistake' ? mistake?.node : undefined;
-      const node = said.node ?? ('node' in scene ? (scene as Election).node : own);
-      return { atNs, mark, moment, part, printed: scene.printed ?? printedBy(node, atNs, facts), ...said };
+      const node = said.node ?? ('node' in happening ? (happening as Election).node : own);
+      return {
+        atNs,
+        mark,
+        moment,
+        part,
+        printed: happening.printed ?? printedBy(node, atNs, facts),
+        ...said,
+      };
     }),
     node: mistake?.node,
     did: mistake?.deed && mistake.says,
@@ -173,10 +180,10 @@ function chosen(
   };
   const own = elections.find(isOwn);
   // A wrong election is one step, not two.
-  const scenes = own === undefined ? needed : needed.filter(({ atNs }) => atNs !== mistake?.atNs);
+  const happenings = own === undefined ? needed : needed.filter(({ atNs }) => atNs !== mistake?.atNs);
   const isRestart = mistake?.deed?.line?.raft === 'start';
   // For a restart it does not matter which node leads.
-  const led = scenes.filter(({ atNs }) => !isRestart || atNs !== mistake.atNs);
+  const led = happenings.filter(({ atNs }) => !isRestart || atNs !== mistake.atNs);
   const before = [...led, ...(own ? [own] : [])].toSorted((a, b) => b.atNs - a.atNs);
   const leaders = new Set<Election>();
   for (const { atNs } of before) {
@@ -191,13 +198,13 @@ function chosen(
     if (reason !== undefined) causes.add(reason);
   }
   // If the cluster does nothing, the last repair is a step.
-  const healed = scenes.some(({ isLast }) => isLast) ? disruptions.findLast(isRepair) : undefined;
+  const healed = happenings.some(({ isLast }) => isLast) ? disruptions.findLast(isRepair) : undefined;
   const fall = isRestart ? fallOf(mistake.node, mistake.atNs, disruptions) : undefined;
-  const room = stepsMax - scenes.length - (own ? 1 : 0);
+  const room = stepsMax - happenings.length - (own ? 1 : 0);
   const context = [...new Set([fall, healed, ...leaders, ...causes])]
     .filter((one) => one !== undefined)
     .slice(0, Math.max(0, room));
-  return [...scenes, ...(own ? [{ ...own, mark: 'mistake' as const }] : []), ...context].toSorted(
+  return [...happenings, ...(own ? [{ ...own, mark: 'mistake' as const }] : []), ...context].toSorted(
     (a, b) => a.atNs - b.atNs,
   );
 }

@@ -1,9 +1,9 @@
 /** Scenes of elections. */
 import type { NodeMoment } from '../../diagram/moment.ts';
 import type { NodeId } from '../../links/links.ts';
-import type { Scene } from '../scene.ts';
+import type { PlaygroundScene } from '../scene.ts';
 
-export const elections: readonly Scene[] = [
+export const elections: readonly PlaygroundScene[] = [
   {
     name: 'first-election',
     title: { en: 'The first election', zh: '第一次选举' },

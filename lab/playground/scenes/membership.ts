@@ -1,9 +1,9 @@
 /** Scenes of nodes that come and go. */
 import type { Moment } from '../../diagram/moment.ts';
 import type { NodeId } from '../../links/links.ts';
-import type { Scene } from '../scene.ts';
+import type { PlaygroundScene } from '../scene.ts';
 
-export const membership: readonly Scene[] = [
+export const membership: readonly PlaygroundScene[] = [
   {
     name: 'joiner-by-snapshot',
     title: { en: 'A new node gets a snapshot', zh: '新节点收到快照' },

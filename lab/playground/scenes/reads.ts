@@ -1,7 +1,7 @@
 /** Scenes of answers: reads, lost answers, and a disk that forgets. */
-import type { Scene } from '../scene.ts';
+import type { PlaygroundScene } from '../scene.ts';
 
-export const reads: readonly Scene[] = [
+export const reads: readonly PlaygroundScene[] = [
   {
     name: 'stale-read',
     title: { en: 'The read of a deposed leader', zh: '被罢免的领导者答复读请求' },

@@ -1,16 +1,16 @@
 /** Scenes of entries: how they travel, and when one is committed. */
 import type { NodeId } from '../../links/links.ts';
 import type { Experiment } from '../experiment.ts';
-import type { Hand, Scene } from '../scene.ts';
+import type { Hand, PlaygroundScene } from '../scene.ts';
 
-const hasLights = ({ lights }: Parameters<Scene['shows']>[0]): boolean =>
+const hasLights = ({ lights }: Parameters<PlaygroundScene['shows']>[0]): boolean =>
   lights.rule !== undefined || lights.client !== undefined;
 
 /** Whether a node still has an entry that says this. */
 const isInALog = ({ moments, nowNs }: Experiment, words: string): boolean =>
   moments.at(nowNs).nodes.some(({ entries }) => entries.some(({ says }) => says.includes(words)));
 
-export const replication: readonly Scene[] = [
+export const replication: readonly PlaygroundScene[] = [
   {
     name: 'a-write',
     title: { en: 'The way of a write', zh: '一次写入的旅程' },

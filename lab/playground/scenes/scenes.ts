@@ -1,8 +1,8 @@
 /** The prepared experiments, in the order in which a newcomer wants them. */
-import type { Scene } from '../scene.ts';
+import type { PlaygroundScene } from '../scene.ts';
 import { elections } from './elections.ts';
 import { membership } from './membership.ts';
 import { reads } from './reads.ts';
 import { replication } from './replication.ts';
 
-export const scenes: readonly Scene[] = [...elections, ...replication, ...reads, ...membership];
+export const scenes: readonly PlaygroundScene[] = [...elections, ...replication, ...reads, ...membership];

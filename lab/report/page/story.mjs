@@ -2,20 +2,20 @@
 export function watchStory() {
   const story = document.getElementById('story');
   if (story === null) return;
-  const scenes = [...story.querySelectorAll('[data-scene]')];
+  const pictures = [...story.querySelectorAll('[data-picture]')];
   const buttons = [...story.querySelectorAll('[data-to]')];
   const on = document.getElementById('story-on');
   const language = on.lang === 'zh' ? 'zh' : 'en';
   const again = on.textContent;
   const next = language === 'zh' ? on.dataset.nextZh : on.dataset.next;
-  let now = scenes.length - 1;
+  let now = pictures.length - 1;
   const show = (at) => {
-    now = (at + scenes.length) % scenes.length;
-    for (const [place, scene] of scenes.entries()) scene.hidden = place !== now;
+    now = (at + pictures.length) % pictures.length;
+    for (const [place, picture] of pictures.entries()) picture.hidden = place !== now;
     for (const [place, button] of buttons.entries())
       if (place === now) button.setAttribute('aria-current', 'step');
       else button.removeAttribute('aria-current');
-    on.textContent = now === scenes.length - 1 ? again : next;
+    on.textContent = now === pictures.length - 1 ? again : next;
   };
   for (const [at, button] of buttons.entries()) button.addEventListener('click', () => show(at));
   on.addEventListener('click', () => show(now + 1));

@@ -3,7 +3,7 @@ import type { NodeId } from '../../../history/history.ts';
 import type { Call } from '../../../history/rpc.ts';
 import { wireFor } from '../../../wires/wire-for.ts';
 import type { Wire } from '../../../wires/wire.ts';
-import { callsAndAnswers, Conversation, lettersOfMembers } from './conversation.ts';
+import { callsAndAnswers, lettersOfMembers, untilUnreadable } from './message-readers.ts';
 import type { Way } from './exchange.ts';
 import { MessageFault, type messageFaultSchema } from './message-fault.ts';
 import { MessageRecord } from './message-record.ts';
@@ -18,9 +18,9 @@ export const listeningSchema = z.object({
   beganNs: z.string().regex(/^-?\d+$/),
   /** The proxies between nodes, by name, with the node that dials and the one that is dialled. */
   links: z.record(z.string(), z.object({ from: z.string(), to: z.string() })),
-  /** That of `docs/rpc.md` by default. */
   /** Of the first configuration, which the messages of etcd do not tell. */
   voters: z.array(z.string()).default([]),
+  /** That of `docs/rpc.md` by default. */
   wire: z
     .union([
       z.literal('etcd'),
@@ -108,15 +108,15 @@ export class Listening implements Disposable {
     const ways = new Map(
       Object.entries(this.#links).map(([name, { from, to }]): [string, Way] => [name, { from, to }]),
     );
-    const listenerOn =
+    const readerOn =
       this.#wire === undefined
         ? lettersOfMembers(this.#voters, record, ways.values())
         : callsAndAnswers(this.#wire, record);
-    const conversations = this.#connections.map((name) => {
+    const readers = this.#connections.map((name) => {
       const way = ways.get(name) ?? { from: '', to: '' };
-      return new Conversation(way, record, listenerOn(way));
+      return untilUnreadable(way, record, readerOn(way));
     });
-    for (const heard of spool.read()) conversations[heard.connection]?.hear(heard);
+    for (const heard of spool.read()) readers[heard.connection]?.(heard);
     if (spool.end !== undefined) record.gap(this.#timeNs(), spool.end);
   }
 

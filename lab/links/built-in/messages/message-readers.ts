@@ -8,35 +8,23 @@ import type { MessageRecord } from './message-record.ts';
 import type { Heard } from './spool.ts';
 
 /** Takes what comes on one connection, in both directions. Throws an error that names what it does not understand. */
-type Listener = (heard: Heard) => void;
+type Reader = (heard: Heard) => void;
 
-/** Records the messages of one connection between nodes, if they are as their protocol says. */
-export class Conversation {
-  readonly #way: Way;
-  readonly #record: MessageRecord;
-  readonly #listener: Listener;
-  #isUnderstood = true;
-
-  constructor(way: Way, record: MessageRecord, listener: Listener) {
-    this.#way = way;
-    this.#record = record;
-    this.#listener = listener;
-  }
-
-  hear(heard: Heard): void {
-    if (!this.#isUnderstood) return;
+/** Reads one connection until its bytes are not as their protocol says. From there on the record has a gap. */
+export function untilUnreadable({ from, to }: Way, record: MessageRecord, read: Reader): Reader {
+  let isReadable = true;
+  return (heard) => {
     try {
-      this.#listener(heard);
+      if (isReadable) read(heard);
     } catch (error) {
-      this.#isUnderstood = false;
-      const { from, to } = this.#way;
-      this.#record.gap(heard.time, `between ${from} and ${to}: ${messageOf(error)}`);
+      isReadable = false;
+      record.gap(heard.time, `between ${from} and ${to}: ${messageOf(error)}`);
     }
-  }
+  };
 }
 
 /** The node that dialled calls, and the other one answers. */
-export function callsAndAnswers(wire: Wire, record: MessageRecord): (way: Way) => Listener {
+export function callsAndAnswers(wire: Wire, record: MessageRecord): (way: Way) => Reader {
   return (way) => {
     const exchange = new Exchange(record);
     const words = wire.open(way);
@@ -58,7 +46,7 @@ export function lettersOfMembers(
   voters: readonly NodeId[],
   record: MessageRecord,
   ways: Iterable<Way>,
-): (way: Way) => Listener {
+): (way: Way) => Reader {
   const exchange = new Exchange(record);
   const correspondence = new Correspondence(voters);
   const all = [...ways];
