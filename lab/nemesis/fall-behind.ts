@@ -1,5 +1,5 @@
 import type { Fault } from '../plan/plan.ts';
-import { lacking } from './lacking.ts';
+import { missingFeature } from './missing-feature.ts';
 import { linkFault } from './link-fault.ts';
 import type { Nemesis, View } from './nemesis.ts';
 import { bothWays } from './partition.ts';
@@ -16,7 +16,8 @@ const thresholdsKept = 1;
 export const fallBehind: Nemesis<FallBehind> = {
   ...linkFault({
     resolve(fault, view, random) {
-      const nodes = lacking(view, view.running, 'snapshot') ?? resolveTarget(fault.target, view, random);
+      const nodes =
+        missingFeature(view, view.running, 'snapshot') ?? resolveTarget(fault.target, view, random);
       if ('reason' in nodes) return nodes;
       const rest = view.nodes.filter((node) => !nodes.includes(node));
       return { nodes, flows: bothWays(nodes, rest) };

@@ -1,7 +1,7 @@
 import type { NodeId } from '../links/links.ts';
 import type { Fault } from '../plan/plan.ts';
 import { editOf, type Edit } from './edit.ts';
-import { lacking } from './lacking.ts';
+import { missingFeature } from './missing-feature.ts';
 import { skipped, type Asked, type Context, type Nemesis, type Resolution, type View } from './nemesis.ts';
 import { resolveTarget } from './targets.ts';
 
@@ -28,8 +28,8 @@ export const membership: Nemesis<Change> = {
     if (view.leader === null) return skipped('nobody leads');
     const isJoint = leaving.length + coming.length > 1;
     return (
-      lacking(view, [view.leader], 'membership') ??
-      (isJoint ? lacking(view, [view.leader], 'joint') : undefined) ?? {
+      missingFeature(view, [view.leader], 'membership') ??
+      (isJoint ? missingFeature(view, [view.leader], 'joint') : undefined) ?? {
         kind: 'resolved',
         nodes: [...leaving, ...coming],
         rules: [],

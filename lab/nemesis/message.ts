@@ -1,5 +1,5 @@
 import type { Fault } from '../plan/plan.ts';
-import { lacking } from './lacking.ts';
+import { missingFeature } from './missing-feature.ts';
 import { linkFault } from './link-fault.ts';
 import { skipped, type Nemesis } from './nemesis.ts';
 import { between } from './partition.ts';
@@ -13,7 +13,7 @@ const lookEveryMs = 20;
 
 const onMessage = linkFault<Message>({
   resolve(fault, view, random) {
-    const unable = lacking(view, view.running, 'rpc');
+    const unable = missingFeature(view, view.running, 'rpc');
     if (unable !== undefined) return unable;
     const nodes = resolveTarget(fault.target, view, random);
     if ('reason' in nodes) return nodes;

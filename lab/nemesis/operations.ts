@@ -1,5 +1,5 @@
 import type { Fault } from '../plan/plan.ts';
-import { lacking } from './lacking.ts';
+import { missingFeature } from './missing-feature.ts';
 import { skipped, type Nemesis } from './nemesis.ts';
 import { nodeFault } from './node-fault.ts';
 import { resolveNodes } from './targets.ts';
@@ -12,7 +12,7 @@ export const snapshot: Nemesis<Snapshot> = {
   ...nodeFault((node, { operator }, { step }) => operator.takeSnapshot(step, node)),
   resolve(fault, view, random) {
     const found = resolveNodes(fault, view, random);
-    return found.kind === 'skipped' ? found : (lacking(view, found.nodes, 'snapshot') ?? found);
+    return found.kind === 'skipped' ? found : (missingFeature(view, found.nodes, 'snapshot') ?? found);
   },
 };
 
@@ -22,7 +22,7 @@ export const transfer: Nemesis<Transfer> = {
     const found = resolveNodes(fault, view, random);
     if (found.kind === 'skipped') return found;
     if (view.leader === null) return skipped('nobody leads');
-    return lacking(view, [view.leader], 'transfer') ?? { ...found, nodes: found.nodes.slice(0, 1) };
+    return missingFeature(view, [view.leader], 'transfer') ?? { ...found, nodes: found.nodes.slice(0, 1) };
   },
   async begin({ step, nodes }, { operator }) {
     const [to] = nodes;

@@ -1,7 +1,7 @@
 /** The story of a failure. Every step is drawn here; the page shows one at a time. */
 import { drawRing } from '../diagram/ring.ts';
 import { escaped } from '../escape.ts';
-import { playedIn } from '../story/played.ts';
+import { playedIn } from '../story/playground-scenes.ts';
 import { markSigns, type Step, type Story } from '../story/story.ts';
 import { sidesOf } from '../story/story-lines.ts';
 import { timeOf, type Text } from '../story/text.ts';

@@ -12,7 +12,7 @@ import { factsOf, type Run } from '../verdict/facts/facts.ts';
 import { judge, type Judgement } from '../verdict/verdict.ts';
 import type { HistoryEvent, NodeId } from '../history/history.ts';
 import { messagesFile, readMessages, type Passed } from '../history/messages.ts';
-import { hasOwnLines } from '../history/printed.ts';
+import { hasOwnLines } from '../history/own-lines.ts';
 import { readTrace, type Told } from '../history/trace.ts';
 import { messageOf } from '../lab-error.ts';
 import { brokenLawIn, readStoredResults } from './stored-results.ts';

@@ -4,7 +4,7 @@ import type { NodeId } from '../history/history.ts';
 import type { Traces } from '../history/trace.ts';
 import type { Facts } from '../verdict/facts/facts.ts';
 import type { Period } from '../verdict/facts/periods.ts';
-import { groups } from '../verdict/facts/serving.ts';
+import { groups } from '../verdict/facts/majorities.ts';
 import {
   elected,
   linksChanged,

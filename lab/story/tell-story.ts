@@ -2,7 +2,7 @@
 import { tracesIn } from '../history/message-traces.ts';
 import type { HistoryEvent, NodeId } from '../history/history.ts';
 import { valueToWrite, type Operation } from '../history/operations.ts';
-import { printedAt } from '../history/printed.ts';
+import { printedAt } from '../history/own-lines.ts';
 import type { Traces } from '../history/trace.ts';
 import type { Facts } from '../verdict/facts/facts.ts';
 import type { Evidence, PropertyResult } from '../verdict/property.ts';

@@ -1,6 +1,6 @@
 /**
  * An undisturbed majority serves, after the time that an election may take. Judged only if Raft promises it
- * (`facts/serving.ts`) and every node of the majority was asked, since one node may refuse a request that
+ * (`facts/majorities.ts`) and every node of the majority was asked, since one node may refuse a request that
  * another serves.
  */
 import type { NodeId } from '../history/history.ts';
@@ -8,7 +8,7 @@ import type { Operation } from '../history/operations.ts';
 import { answerOf, lastLineOf, nodesAsked } from './describe-operation.ts';
 import type { Facts } from './facts/facts.ts';
 import type { Span } from './facts/periods.ts';
-import { majorityUnknown, servingStretches, type Serving } from './facts/serving.ts';
+import { majorityUnknown, servingStretches, type Serving } from './facts/majorities.ts';
 import { late, property, type Evidence, type Finding } from './property.ts';
 import { counted, listed, nsPerMs, seconds } from './words.ts';
 

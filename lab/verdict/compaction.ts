@@ -2,7 +2,7 @@
  * A node that takes snapshots (feature `snapshot`) keeps its log short: the number of applied entries behind
  * the last snapshot stays bounded, and so does the disk. A node that needs compacted entries is brought back.
  */
-import { isBack, leftBehind, notBroughtBack } from './brought-back.ts';
+import { isBack, leftBehind, notBroughtBack } from './snapshot-catch-up.ts';
 import type { Facts } from './facts/facts.ts';
 import type { Poll } from './facts/polls.ts';
 import { doubt, property, violation, type Finding } from './property.ts';

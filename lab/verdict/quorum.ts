@@ -13,7 +13,7 @@ import { describeOperation, nodeOf, nodesAsked } from './describe-operation.ts';
 import type { Try } from './facts/changes.ts';
 import type { Facts } from './facts/facts.ts';
 import { cutsBy, faultsInForce, stretches, type Period } from './facts/periods.ts';
-import { majorityUnknown } from './facts/serving.ts';
+import { majorityUnknown } from './facts/majorities.ts';
 import { operationTimes } from './operation-times.ts';
 import { property, violation, type Evidence, type Finding } from './property.ts';
 import { listed, seconds } from './words.ts';
@@ -59,7 +59,7 @@ export const quorum = property('quorum', 'safety', (facts) => {
 });
 
 /**
- * The nodes that could have told each other something at a time. `facts/serving.ts` finds those that
+ * The nodes that could have told each other something at a time. `facts/majorities.ts` finds those that
  * certainly could. Here an uncertain link or node (a fault that is being put in force or lifted, a node that
  * is being started) counts as working, so that no node is accused for it.
  */

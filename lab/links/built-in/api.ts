@@ -3,7 +3,7 @@ import express, { type ErrorRequestHandler, type Express, type Request } from 'e
 import * as z from 'zod';
 import { messageOf } from '../../lab-error.ts';
 import { ApiError, type ProxyCollection } from './collection.ts';
-import { listeningSchema, Listening } from './messages/listening.ts';
+import { wiretapSchema, Wiretap } from './messages/wiretap.ts';
 import { messageFaultSchema } from './messages/message-fault.ts';
 import { proxySchema, type Proxy } from './proxy.ts';
 import { toxicSchema, type Toxic } from './toxic.ts';
@@ -65,20 +65,20 @@ export function createApi(collection: ProxyCollection): Express {
   });
 
   app.post('/listening', (request, response) => {
-    collection.listening = new Listening(listeningSchema.parse(request.body));
+    collection.wiretap = new Wiretap(wiretapSchema.parse(request.body));
     response.status(204).end();
   });
   app.post('/message-faults', (request, response) => {
-    listeningOf(collection).impose(messageFaultSchema.parse(request.body));
+    wiretapOf(collection).impose(messageFaultSchema.parse(request.body));
     response.status(204).end();
   });
   app.get('/message-faults/:name', (request, response) => {
-    const fault = listeningOf(collection).fault(request.params.name);
+    const fault = wiretapOf(collection).fault(request.params.name);
     if (fault === undefined) throw new ApiError(404, 'fault not found');
     response.json({ hasMet: fault.hasMet });
   });
   app.delete('/message-faults/:name', (request, response) => {
-    listeningOf(collection).lift(request.params.name);
+    wiretapOf(collection).lift(request.params.name);
     response.status(204).end();
   });
 
@@ -86,9 +86,9 @@ export function createApi(collection: ProxyCollection): Express {
   return app;
 }
 
-function listeningOf({ listening }: ProxyCollection): Listening {
-  if (listening === undefined) throw new ApiError(409, 'the proxy listens to no messages');
-  return listening;
+function wiretapOf({ wiretap }: ProxyCollection): Wiretap {
+  if (wiretap === undefined) throw new ApiError(409, 'the proxy listens to no messages');
+  return wiretap;
 }
 
 function toxicOf(

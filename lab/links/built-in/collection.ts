@@ -1,4 +1,4 @@
-import type { Listening } from './messages/listening.ts';
+import type { Wiretap } from './messages/wiretap.ts';
 import { Proxy, type ProxySettings } from './proxy.ts';
 import type { Traffic } from './toxic-chain.ts';
 import type { Stream } from './toxic.ts';
@@ -18,7 +18,7 @@ export class ProxyCollection {
   /** Of every name that a proxy ever had: one that is made anew counts on. */
   readonly traffic = new Map<string, Readonly<Record<Stream, Traffic>>>();
   /** Concerns the proxies that are made from then on. */
-  listening: Listening | undefined;
+  wiretap: Wiretap | undefined;
 
   get(name: string): Proxy {
     const proxy = this.proxies.get(name);
@@ -32,7 +32,7 @@ export class ProxyCollection {
     if (this.proxies.has(name)) throw new ApiError(409, 'proxy already exists');
     const none = { receivedBytes: 0, sentBytes: 0 };
     const traffic = this.traffic.get(name) ?? { upstream: { ...none }, downstream: { ...none } };
-    const proxy = new Proxy(settings, traffic, this.listening);
+    const proxy = new Proxy(settings, traffic, this.wiretap);
     this.proxies.set(name, proxy);
     this.traffic.set(name, traffic);
     try {

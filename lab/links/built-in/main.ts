@@ -20,7 +20,7 @@ server.on('error', (error) => {
 server.listen({ ...parseAddress(address), exclusive: true }, () => {
   process.stdout.write(`${JSON.stringify({ listening: addressOf(server) })}\n`);
 });
-process.on('exit', () => proxies.listening?.[Symbol.dispose]());
+process.on('exit', () => proxies.wiretap?.[Symbol.dispose]());
 if (!fstatSync(0).isCharacterDevice())
   process.stdin
     .on('end', () => process.exit(0))

@@ -3,7 +3,7 @@ import { connect, createServer, type Server, type Socket } from 'node:net';
 import * as z from 'zod';
 import { addressOf, parseAddress } from './address.ts';
 import { Connection } from './connection.ts';
-import type { Listening } from './messages/listening.ts';
+import type { Wiretap } from './messages/wiretap.ts';
 import type { Traffic } from './toxic-chain.ts';
 import type { Stream, Toxic } from './toxic.ts';
 
@@ -29,7 +29,7 @@ export class Proxy {
   readonly toxics = new Map<string, Toxic>();
   readonly #upstream: string;
   readonly #traffic: Readonly<Record<Stream, Traffic>>;
-  readonly #listening: Listening | undefined;
+  readonly #wiretap: Wiretap | undefined;
   readonly #connections = new Set<Connection>();
   readonly #dialling = new Set<Socket>();
   #listen: string;
@@ -38,18 +38,18 @@ export class Proxy {
 
   /**
    * @param traffic is counted on.
-   * @param listening records messages between nodes
+   * @param wiretap records messages between nodes
    */
   constructor(
     { name, listen, upstream }: ProxySettings,
     traffic: Readonly<Record<Stream, Traffic>>,
-    listening?: Listening,
+    wiretap?: Wiretap,
   ) {
     this.name = name;
     this.#listen = listen;
     this.#upstream = upstream;
     this.#traffic = traffic;
-    this.#listening = listening;
+    this.#wiretap = wiretap;
   }
 
   /** Listens or refuses, one change after the other. */
@@ -130,7 +130,7 @@ export class Proxy {
         socket.off('close', giveUp);
       }
       const toxics = [...this.toxics.values()];
-      const heard = this.#listening?.connection(this.name, this.#upstream);
+      const heard = this.#wiretap?.connection(this.name, this.#upstream);
       const connection = new Connection(client, upstream, toxics, this.#traffic, heard, () =>
         this.#connections.delete(connection),
       );

@@ -1,7 +1,7 @@
 /** Every scene brings about its situation, tells it as it happens, and can be played again. */
 import { existsSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import { playedIn } from '../../story/played.ts';
+import { playedIn } from '../../story/playground-scenes.ts';
 import { Experiment } from '../experiment.ts';
 import { openScene, seedsMax, type PlayedScene } from '../open-scene.ts';
 import { labs } from '../scene.ts';

@@ -6,7 +6,7 @@ import { bandAt } from './node-at.mjs';
 import { createNodes } from './nodes.mjs';
 import { createOverview } from './overview.mjs';
 import { createPainter } from './painter.mjs';
-import { createTip, watchKeys, watchPointer } from './pointing.mjs';
+import { createTip, watchKeys, watchPointer } from './pointer-and-keys.mjs';
 import { unpackedRows, unpackedTrace } from './rows.mjs';
 import { watchStory } from './story.mjs';
 import { createTheme } from './theme.mjs';

@@ -4,7 +4,7 @@ import type { Deed, PropertyResult } from '../property.ts';
 import type { Breach } from '../rules/breach.ts';
 import { raftRuleNames, ruleInWords, type RaftRuleName } from '../rules/raft-rules.ts';
 import { brokenByTraces } from './trace-breaches.ts';
-import { touching } from './touching.ts';
+import { breachOfEvidence } from './breach-of-evidence.ts';
 
 export interface Cause {
   readonly rule: RaftRuleName;
@@ -25,7 +25,7 @@ export function causeOf(facts: Facts, properties: readonly PropertyResult[]): Ca
   if (breaches !== undefined && first !== undefined) {
     const alike = breaches.filter(({ rule }) => rule === first.rule);
     const evidence = properties.find(({ verdict }) => verdict === 'fail')?.evidence[0];
-    return told(touching(alike, evidence?.events ?? [], facts) ?? first);
+    return told(breachOfEvidence(alike, evidence?.events ?? [], facts) ?? first);
   }
   const hint = hintFrom(properties);
   // By their lines, all have the same entries: so it is the states that differ.

@@ -5,7 +5,7 @@ import { holdUpsOf, type HoldUps } from '../../history/hold-ups.ts';
 import type { Rest } from '../../history/read-history.ts';
 import { pairOperations, type Operation } from '../../history/operations.ts';
 import type { Passed } from '../../history/messages.ts';
-import type { NodeLogs } from '../../history/printed.ts';
+import type { NodeLogs } from '../../history/own-lines.ts';
 import type { Traces } from '../../history/trace.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { BrokenLaw } from '../law.ts';

@@ -3,9 +3,9 @@ import type { Facts } from '../facts/facts.ts';
 import { property } from '../property.ts';
 import { counted, seconds } from '../words.ts';
 import { idleJoiners } from './joiners.ts';
-import { votersNeverReached } from './never-reached.ts';
+import { votersNeverReached } from './unreachable-voters.ts';
 import { outsidersFaults, watchedNs } from './outsiders.ts';
-import { neverGranted } from './unanswered.ts';
+import { neverGranted } from './stuck-changes.ts';
 import { grantedOtherwise, inForceThoughRefused } from './wrong-answers.ts';
 
 export const membership = property('membership', 'liveness', (facts) => {

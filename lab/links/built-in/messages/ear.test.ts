@@ -7,28 +7,28 @@ import { readMessages } from '../../../history/messages.ts';
 import type { MessageEffect } from '../../links.ts';
 import { Ear } from './ear.ts';
 import { lineBytesMax } from '../../../wires/line-splitter.ts';
-import { Listening } from './listening.ts';
+import { Wiretap } from './wiretap.ts';
 
 const links = { 'n1~n2': { from: 'n1', to: 'n2' } };
 let directory: string;
 let path: string;
-let listening: Listening;
+let wiretap: Wiretap;
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), 'raft-lab-ear-'));
   path = join(directory, 'messages.jsonl');
-  listening = new Listening({ path, beganNs: '0', links });
+  wiretap = new Wiretap({ path, beganNs: '0', links });
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
 /** The finished record, without times. */
 function recorded(): unknown[] {
-  listening[Symbol.dispose]();
+  wiretap[Symbol.dispose]();
   return readMessages(readFileSync(path, 'utf8')).passed.map(({ time: _, ...passed }) => passed);
 }
 
 /** Both directions of a connection from n1 to n2, and their output. */
 function connection() {
-  const heard = listening.connection('n1~n2', '127.0.0.1:9');
+  const heard = wiretap.connection('n1~n2', '127.0.0.1:9');
   if (heard === undefined) throw new Error('the lab does not listen');
   const direction = (side: 'request' | 'answer') => {
     const out = { text: '', hasEnded: false };
@@ -81,7 +81,7 @@ describe('an ear', () => {
         const places = [0, ...between.toSorted((one, other) => one - other), bytes.length];
         places.slice(1).forEach((to, at) => requests.ear.write(bytes.subarray(places[at], to)));
         expect(requests.out.text).toBe(bytes.toString('latin1'));
-        listening.lift('f');
+        wiretap.lift('f');
         connections += 1;
       }),
     );
@@ -155,16 +155,16 @@ describe('an ear', () => {
   });
 
   test('hands on what it cannot keep', () => {
-    listening[Symbol.dispose]();
-    listening = new Listening({ path: join(directory, 'missing', 'messages.jsonl'), beganNs: '0', links });
+    wiretap[Symbol.dispose]();
+    wiretap = new Wiretap({ path: join(directory, 'missing', 'messages.jsonl'), beganNs: '0', links });
     const { requests } = connection();
     requests.say(vote(1));
     expect(requests.out.text).toBe(textOf([vote(1)]));
   });
 
   test('keeps no more than it may, and says so', () => {
-    listening[Symbol.dispose]();
-    listening = new Listening({ path, beganNs: '0', links }, 600_000);
+    wiretap[Symbol.dispose]();
+    wiretap = new Wiretap({ path, beganNs: '0', links }, 600_000);
     const { requests } = connection();
     for (const id of Array(10).keys()) requests.say(append(id, 'x'.repeat(100_000)));
     const heard = recorded();
@@ -178,7 +178,7 @@ function impose(effect: Omit<MessageEffect, 'kind'>, name = 'f'): void {
     { from: 'n1', to: 'n2' },
     { from: 'n2', to: 'n1' },
   ];
-  listening.impose({ name, flows, effect: { kind: 'message', ...effect } });
+  wiretap.impose({ name, flows, effect: { kind: 'message', ...effect } });
 }
 
 describe('a fault on a message', () => {
@@ -188,7 +188,7 @@ describe('a fault on a message', () => {
     requests.say(append(1, 'a'), append(2), append(3, 'b'), append(4, 'c'));
     requests.say(append(5, 'd'));
     expect(requests.out).toEqual({ text: textOf([append(1, 'a'), append(2)]), hasEnded: true });
-    expect(listening.fault('f')?.hasMet).toBe(true);
+    expect(wiretap.fault('f')?.hasMet).toBe(true);
     expect(recorded()).toMatchObject([
       { id: 1 },
       { id: 2 },
@@ -218,8 +218,8 @@ describe('a fault on a message', () => {
     answers.say(...said);
     expect(requests.out).toEqual({ text: textOf([vote(1)]), hasEnded: false });
     expect(answers.out.text).toBe(textOf(said.slice(1)));
-    listening.lift('of a request');
-    listening.lift('of an answer');
+    wiretap.lift('of a request');
+    wiretap.lift('of an answer');
     expect(requests.out).toEqual({ text: textOf([vote(1), append(2, 'a'), vote(3)]), hasEnded: true });
     expect(answers.out.text).toBe(textOf(said.toReversed()));
   });

@@ -2,7 +2,7 @@ import { readRpcLine, type Call } from '../../../history/rpc.ts';
 import type { Outlet } from '../stage.ts';
 import { HeldOutlet } from './held-outlet.ts';
 import { brace, lineBytesMax, LineSplitter, newline } from '../../../wires/line-splitter.ts';
-import type { HeardConnection } from './listening.ts';
+import type { HeardConnection } from './wiretap.ts';
 import { faultOn } from './message-fault.ts';
 import { sendAgain } from './send-again.ts';
 

@@ -7,15 +7,15 @@ import { readMessages } from '../../../history/messages.ts';
 import type { Answer, Call } from '../../../history/rpc.ts';
 import type { MessageEffect } from '../../links.ts';
 import { InOrderEar } from './in-order-ear.ts';
-import { Listening } from './listening.ts';
+import { Wiretap } from './wiretap.ts';
 
 let directory: string;
-let listening: Listening;
+let wiretap: Wiretap;
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), 'raft-lab-ear-'));
   const links = { 'n1~n2': { from: 'n1', to: 'n2' } };
   const wire = { library: 'hashicorp-raft', firstByte: 1 } as const;
-  listening = new Listening({ path: join(directory, 'messages.jsonl'), beganNs: '0', links, wire });
+  wiretap = new Wiretap({ path: join(directory, 'messages.jsonl'), beganNs: '0', links, wire });
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
@@ -27,7 +27,7 @@ const success: Answer = { term: 2, success: true };
 
 /** A connection from n1 to n2. Its ends write and read as the library does. */
 function connection() {
-  const heard = listening.connection('n1~n2', '127.0.0.1:9');
+  const heard = wiretap.connection('n1~n2', '127.0.0.1:9');
   if (heard?.wire === undefined) throw new Error('the lab does not listen');
   const { wire } = heard;
   const [caller, callee] = [wire.open(heard), wire.open(heard)];
@@ -57,12 +57,12 @@ function impose(effect: Omit<MessageEffect, 'kind' | 'of'>): void {
     { from: 'n1', to: 'n2' },
     { from: 'n2', to: 'n1' },
   ];
-  listening.impose({ name: 'f', flows, effect: { kind: 'message', of: 'AppendEntries', ...effect } });
+  wiretap.impose({ name: 'f', flows, effect: { kind: 'message', of: 'AppendEntries', ...effect } });
 }
 
 /** The fate of each call in the record. */
 function recorded(): string[] {
-  listening[Symbol.dispose]();
+  wiretap[Symbol.dispose]();
   const { passed } = readMessages(readFileSync(join(directory, 'messages.jsonl'), 'utf8'));
   return passed.flatMap((one) =>
     'call' in one ? [one.lost === true ? 'lost' : 'heard'] : 'unheard' in one ? [one.unheard] : [],
@@ -85,7 +85,7 @@ test('a request is held with all that follow it, until the step ends', () => {
   impose({ how: 'hold' });
   send(written(2), written(3));
   expect(answers).toEqual([1]);
-  listening.lift('f');
+  wiretap.lift('f');
   expect(answers).toEqual([1, 2, 3]);
   expect(recorded()).toEqual(['heard', 'heard', 'heard']);
 });

@@ -6,14 +6,14 @@ import { join } from 'node:path';
 import { readMessages } from '../../../history/messages.ts';
 import { writeMessage } from '../../../wires/etcd/raftpb.ts';
 import { LetterEar } from './letter-ear.ts';
-import { Listening } from './listening.ts';
+import { Wiretap } from './wiretap.ts';
 
 let directory: string;
-let listening: Listening;
+let wiretap: Wiretap;
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), 'raft-lab-ear-'));
   const links = { 'n2~n1': { from: 'n2', to: 'n1' } };
-  listening = new Listening({ path: join(directory, 'messages.jsonl'), beganNs: '0', links, wire: 'etcd' });
+  wiretap = new Wiretap({ path: join(directory, 'messages.jsonl'), beganNs: '0', links, wire: 'etcd' });
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
@@ -27,7 +27,7 @@ function heartbeat(commit: number): Buffer {
 }
 
 function stream() {
-  const connection = listening.connection('n2~n1', '127.0.0.1:9');
+  const connection = wiretap.connection('n2~n1', '127.0.0.1:9');
   if (connection === undefined) throw new Error('the lab does not listen');
   const out = { pieces: 0, hasEnded: false };
   const next = { write: () => void (out.pieces += 1), end: () => void (out.hasEnded = true) };
@@ -41,7 +41,7 @@ function stream() {
 
 function impose(how: 'lose' | 'hold'): void {
   const effect = { kind: 'message', of: 'AppendEntries', how, nth: 2 } as const;
-  listening.impose({ name: 'f', flows: [{ from: 'n1', to: 'n2' }], effect });
+  wiretap.impose({ name: 'f', flows: [{ from: 'n1', to: 'n2' }], effect });
 }
 
 test('the second message is lost, and its stream with it', () => {
@@ -49,7 +49,7 @@ test('the second message is lost, and its stream with it', () => {
   impose('lose');
   for (const commit of [1, 2, 3]) say(commit);
   expect(out).toEqual({ pieces: 3, hasEnded: true });
-  listening[Symbol.dispose]();
+  wiretap[Symbol.dispose]();
   const { passed } = readMessages(readFileSync(join(directory, 'messages.jsonl'), 'utf8'));
   const told = passed.map((one) => ('call' in one ? [one.from, one.to, one.lost] : one));
   expect(told).toEqual([
@@ -65,6 +65,6 @@ test('a message is held with all that follow it, until the step ends', () => {
   impose('hold');
   for (const commit of [2, 3, 4]) say(commit);
   expect(out.pieces).toBe(4);
-  listening.lift('f');
+  wiretap.lift('f');
   expect(out).toEqual({ pieces: 6, hasEnded: false });
 });

@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
 import { parseAddress } from '../address.ts';
-import type { HeardConnection } from './listening.ts';
+import type { HeardConnection } from './wiretap.ts';
 
 /** A node that has not answered by then will not. */
 const answerWithinMs = 5_000;

@@ -12,7 +12,7 @@ import { Spool, type Side } from './spool.ts';
 /** Nodes that talk without end must not fill the disk of the lab. */
 const heardBytesMax = 256 * 1024 * 1024;
 
-export const listeningSchema = z.object({
+export const wiretapSchema = z.object({
   path: z.string(),
   /** When the run began, on the machine's monotonic clock. */
   beganNs: z.string().regex(/^-?\d+$/),
@@ -51,10 +51,10 @@ export interface HeardConnection {
 }
 
 /** Keeps the messages between nodes, strikes single ones, and in the end writes the record. */
-export class Listening implements Disposable {
+export class Wiretap implements Disposable {
   readonly #path: string;
   readonly #beganNs: bigint;
-  readonly #links: z.infer<typeof listeningSchema>['links'];
+  readonly #links: z.infer<typeof wiretapSchema>['links'];
   /** Of the first configuration. */
   readonly #voters: readonly NodeId[];
   readonly #spool: Spool;
@@ -65,7 +65,7 @@ export class Listening implements Disposable {
   readonly #connections: string[] = [];
 
   constructor(
-    { path, beganNs, links, voters, wire }: z.input<typeof listeningSchema>,
+    { path, beganNs, links, voters, wire }: z.input<typeof wiretapSchema>,
     bytesMax = heardBytesMax,
   ) {
     this.#voters = voters ?? [];

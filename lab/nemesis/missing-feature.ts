@@ -3,7 +3,7 @@ import type { NodeId } from '../history/history.ts';
 import { skipped, type Skipped, type View } from './nemesis.ts';
 
 /** Why a fault that needs a feature of the nodes is left out, or undefined if each of them lists it. */
-export function lacking(view: View, nodes: readonly NodeId[], feature: Feature): Skipped | undefined {
+export function missingFeature(view: View, nodes: readonly NodeId[], feature: Feature): Skipped | undefined {
   const unheard = nodes.filter((node) => view.status(node) === undefined);
   const without = nodes.filter((node) => view.status(node)?.features.includes(feature) === false);
   if (without.length > 0)

@@ -10,7 +10,7 @@ import { lastWord } from '../rules/places.ts';
  * @param lines of the history that are the evidence
  * @returns undefined if the evidence touches no breach
  */
-export function touching(
+export function breachOfEvidence(
   breaches: readonly Breach[],
   lines: readonly number[],
   { operations, stories: traces = new Map() }: Facts,

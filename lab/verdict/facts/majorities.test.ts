@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Fault } from '../../plan/plan.ts';
 import { cutBetween, RunBuilder } from '../testdata/run-builder.ts';
-import { servingStretches } from './serving.ts';
+import { servingStretches } from './majorities.ts';
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const base = () =>

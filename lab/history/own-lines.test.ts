@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { printedAt } from './printed.ts';
+import { printedAt } from './own-lines.ts';
 
 const log = [
   '    0.100 s  --- life 1 of n1 begins ---',

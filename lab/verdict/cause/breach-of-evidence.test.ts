@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import type { Told } from '../../history/trace.ts';
 import type { Breach } from '../rules/breach.ts';
 import { RunBuilder } from '../testdata/run-builder.ts';
-import { touching } from './touching.ts';
+import { breachOfEvidence } from './breach-of-evidence.ts';
 
 const breach = (term: number, more: Partial<Breach> = {}): Breach => ({
   ...{ rule: 'answered-when-committed', node: 'n1', term, says: 'Any words will do.', proof: [], ...more },
@@ -17,16 +17,16 @@ const lineOf = (value: string): number =>
 
 test('of breaches of one rule, the one by an answer of the evidence', () => {
   const both = facts.operations.map((operation) => breach(1, { operation }));
-  expect(touching(both, [lineOf('c2-1')], facts)).toBe(both[1]);
-  expect(touching(both, [lineOf('c1-1')], facts)).toBe(both[0]);
-  expect(touching(both, [], facts)).toBeUndefined();
+  expect(breachOfEvidence(both, [lineOf('c2-1')], facts)).toBe(both[1]);
+  expect(breachOfEvidence(both, [lineOf('c1-1')], facts)).toBe(both[0]);
+  expect(breachOfEvidence(both, [], facts)).toBeUndefined();
 });
 
 test('else one that is proved by its entry, and else the last one in the term in which it became one', () => {
   const told: Told = { line: { raft: 'append', index: 4, term: 3, command: 'put x c2-1' }, at: 1, timeNs: 0 };
   const told3 = { ...facts, stories: new Map([['n1', [told]]]) };
   const votes = [breach(1), breach(3)];
-  expect(touching(votes, [lineOf('c2-1')], told3)).toBe(votes[1]);
+  expect(breachOfEvidence(votes, [lineOf('c2-1')], told3)).toBe(votes[1]);
   const reads = [breach(2, { proof: [{ node: 'n2', told }] }), breach(3)];
-  expect(touching(reads, [lineOf('c2-1')], told3)).toBe(reads[0]);
+  expect(breachOfEvidence(reads, [lineOf('c2-1')], told3)).toBe(reads[0]);
 });
