@@ -1,4 +1,5 @@
 /** `report.html`: the story or the verdict, the timeline, the evidence, and the numbers, in one file. */
+import { readFileSync } from 'node:fs';
 import type { Story } from '../story/story.ts';
 import { tellStory } from '../story/tell-story.ts';
 import type { Judgement } from '../verdict/verdict.ts';
@@ -8,15 +9,20 @@ import { escaped } from '../escape.ts';
 import { harmless, headline } from './headline.ts';
 import { htmlPage, lexicon } from './html-page.ts';
 import { nodeBands } from './node-bands.ts';
-import { nextCommand } from './next-command.ts';
+import { nextCommand, type RunInfo } from './run-info.ts';
 import { packedData } from './packed-data.ts';
-import { pageCss, pageScript } from './page-files.ts';
 import { propertyCards } from './property-cards.ts';
 import type { Results } from './results.ts';
-import type { RunInfo } from './run-info.ts';
 import { storySection } from './story-section.ts';
 import { coverageTable, faultTable, latencyTable, planDetails } from './tables.ts';
 import { timelineData } from './timeline-data.ts';
+import { joinedScript } from './page-script.ts';
+
+/** The style sheet and the program that are part of every report. */
+const pageCss = ['page', 'story']
+  .map((name) => readFileSync(new URL(`./page/${name}.css`, import.meta.url), 'utf8'))
+  .join('\n');
+export const pageScript = joinedScript(new URL('./page/main.mjs', import.meta.url));
 
 export function renderHtml(judgement: Judgement, results: Results, info: RunInfo): string {
   const { facts, properties } = judgement;

@@ -33,3 +33,9 @@ export const smallTestInfo = z.object({
   again: z.string(),
 });
 export type SmallTestInfo = Readonly<z.infer<typeof smallTestInfo>>;
+
+/** The command to run when a failure is mended. Nobody mends a simulated node, but its run can be played. */
+export function nextCommand({ replay, command, directory, playground }: RunInfo): string {
+  if (playground !== undefined) return `make playground  # then open ${playground}`;
+  return replay ?? `${command} check ${directory}`;
+}

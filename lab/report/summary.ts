@@ -8,9 +8,8 @@ import type { PropertyResult } from '../verdict/property.ts';
 import type { Judgement } from '../verdict/verdict.ts';
 import type { Language } from '../story/text.ts';
 import { harmless, headline } from './headline.ts';
-import { nextCommand } from './next-command.ts';
+import { nextCommand, type RunInfo } from './run-info.ts';
 import type { Results } from './results.ts';
-import type { RunInfo } from './run-info.ts';
 
 export interface SummaryOptions {
   readonly colour: boolean;

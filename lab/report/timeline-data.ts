@@ -6,7 +6,6 @@ import { describeFault, nameFault } from '../plan/describe-fault.ts';
 import { attemptsOf, callOf, nodeOf } from '../verdict/describe-operation.ts';
 import type { Facts } from '../verdict/facts/facts.ts';
 import type { PropertyResult } from '../verdict/property.ts';
-import { packRows } from './lanes.ts';
 import type { NodeBand } from './node-bands.ts';
 import { statusData } from './status-data.ts';
 import { traceData } from './trace-data.ts';
@@ -59,6 +58,17 @@ function microseconds(ns: number): number {
 
 function keysOf(operations: readonly Operation[]): string[] {
   return [...new Set(operations.map(({ key }) => key))].toSorted();
+}
+
+/** Packs intervals, which are in the order of their beginnings, into few rows. Returns the row of each. */
+export function packRows(intervals: readonly { readonly from: number; readonly to: number }[]): number[] {
+  const freeFrom: number[] = [];
+  return intervals.map(({ from, to }) => {
+    const free = freeFrom.findIndex((until) => until <= from);
+    const row = free === -1 ? freeFrom.length : free;
+    freeFrom[row] = to;
+    return row;
+  });
 }
 
 /** A client whose operation stays open goes on under a new process number: that one takes its lane. */
@@ -114,13 +124,10 @@ function faultBars({ steps }: Facts) {
   }));
 }
 
-function marksOf({ history }: Facts, properties: readonly PropertyResult[]): [number, number, string][] {
+function marksOf({ history }: Facts, properties: readonly PropertyResult[]): [line: number, us: number][] {
   const lines = new Set(properties.flatMap(({ evidence }) => evidence.flatMap(({ events }) => events)));
-  return [...lines]
-    .toSorted((a, b) => a - b)
-    .flatMap((line): [number, number, string][] => {
-      const event = history[line];
-      if (event === undefined || typeof event.process === 'number') return [];
-      return [[line, microseconds(event.time), 'node' in event ? `${event.node} ${event.f}` : event.f]];
-    });
+  return [...lines].flatMap((line): [number, number][] => {
+    const event = history[line];
+    return event === undefined || typeof event.process === 'number' ? [] : [[line, microseconds(event.time)]];
+  });
 }

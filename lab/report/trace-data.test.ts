@@ -21,7 +21,7 @@ type ArrowsIn = (traces: readonly Trace[]) => readonly Arrow[];
 const { unpackedTrace } = await pageModule<{ unpackedTrace: (packed: PackedTrace) => Trace }>('rows');
 const { votesIn, deliveriesIn } = await pageModule<Record<'votesIn' | 'deliveriesIn', ArrowsIn>>('arrows');
 const { logAt } = await pageModule<{ logAt: (trace: Trace | undefined, us: number) => Log | undefined }>(
-  'log-at',
+  'node-at',
 );
 
 const nodes = ['n1', 'n2', 'n3'];

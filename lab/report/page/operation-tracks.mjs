@@ -53,21 +53,12 @@ export function operationTracks({ pen, data, layout, index, view, state, isFaint
     const wide = Math.max(1, right - left - (right - left > 6 ? 1 : 0));
     const tall = laneHeight - 2;
     context.globalAlpha = isFaint(at) ? faintAlpha : 1;
-    switch (operations.outcome[at]) {
-      case 0:
-        context.fillStyle = colours.styles[operations.f[at]];
-        context.fillRect(left, top, wide, tall);
-        break;
-      case 1:
-        context.fillStyle = colours.fail;
-        context.fillRect(left, top + tall / 2 - 1.5, wide, 3);
-        break;
-      default:
-        context.fillStyle = colours.info;
-        context.fillRect(left, top, wide, tall);
-    }
+    const isRefused = operations.outcome[at] === 1;
+    context.fillStyle = colours.styles[operations.style[at]];
+    if (isRefused) context.fillRect(left, top + tall / 2 - 1.5, wide, 3);
+    else context.fillRect(left, top, wide, tall);
     if (right - left > 46 && tall > 9) {
-      context.fillStyle = operations.outcome[at] === 1 ? colours.text : colours.onBar;
+      context.fillStyle = isRefused ? colours.text : colours.onBar;
       pen.label(operations.call[at], left, right, top + tall / 2 + 0.5);
     }
     context.globalAlpha = 1;

@@ -31,10 +31,7 @@ export function createView(endUs, onChange) {
     zoom(at, factor) {
       const span = Math.min(whole, Math.max(leastSpanUs, (to - from) * factor));
       const share = (at - from) / (to - from);
-      const left = Math.min(Math.max(0, at - share * span), whole - span);
-      from = left;
-      to = left + span;
-      onChange();
+      show(at - share * span, at + (1 - share) * span);
     },
     pan(byUs) {
       show(from + byUs, to + byUs);

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { packRows } from './lanes.ts';
+import { packRows } from './timeline-data.ts';
 
 const intervals = fc
   .array(fc.record({ from: fc.nat(100), length: fc.nat(30) }), { maxLength: 40 })

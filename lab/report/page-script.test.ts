@@ -1,7 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { compileFunction } from 'node:vm';
 import { expect, test } from '@jest/globals';
-import { pageScript } from './page-files.ts';
+import { pageScript } from './html.ts';
 
 const directory = new URL('./page/', import.meta.url);
 
