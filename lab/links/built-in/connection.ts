@@ -1,7 +1,8 @@
 import type { Socket } from 'node:net';
-import { Ear, type EarOptions } from './messages/ear.ts';
+import { Ear } from './messages/ear.ts';
 import { InOrderEar } from './messages/in-order-ear.ts';
 import { LetterEar } from './messages/letter-ear.ts';
+import type { EarOptions } from './messages/striking-ear.ts';
 import type { HeardConnection } from './messages/wiretap.ts';
 import { ToxicChain, type Traffic } from './toxic-chain.ts';
 import type { Stream, Toxic } from './toxic.ts';

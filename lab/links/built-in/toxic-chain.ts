@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { DelayingStage } from './delaying-stage.ts';
-import type { EarOptions } from './messages/ear.ts';
+import type { EarOptions } from './messages/striking-ear.ts';
 import type { Outlet, Stage } from './stage.ts';
 import type { Toxic } from './toxic.ts';
 

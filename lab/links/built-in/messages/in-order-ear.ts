@@ -1,10 +1,9 @@
 import type { Call } from '../../../history/rpc.ts';
 import type { Wire, WireConnection } from '../../../wires/wire.ts';
 import type { Outlet } from '../stage.ts';
-import type { EarOptions } from './ear.ts';
 import { faultOn } from './message-fault.ts';
 import { sendAgain } from './send-again.ts';
-import { StrikingEar } from './striking-ear.ts';
+import { StrikingEar, type EarOptions } from './striking-ear.ts';
 
 interface ReadCall {
   readonly call: Call;

@@ -1,7 +1,16 @@
 import type { Outlet } from '../stage.ts';
-import type { EarOptions } from './ear.ts';
-import { HeldOutlet } from './held-outlet.ts';
 import type { MessageFault } from './message-fault.ts';
+import type { HeardConnection } from './wiretap.ts';
+
+export interface EarOptions {
+  readonly connection: HeardConnection;
+  readonly side: 'request' | 'answer';
+  readonly next: Outlet;
+  /** Whether a toxic further on loses all bytes now. */
+  readonly isLost: () => boolean;
+  /** Counts bytes that are kept back, and with a negative number those that no longer are. */
+  readonly keep: (bytes: number) => void;
+}
 
 /** One direction of a connection on which a message is lost, or held, together with all that follow it. */
 export class StrikingEar {
@@ -35,5 +44,42 @@ export class StrikingEar {
     const { connection, side, isLost } = this.options;
     connection.hear(side, bytes, this.#isBroken || isLost());
     if (!this.#isBroken) this.#next.write(bytes);
+  }
+}
+
+/** Keeps all bytes until it is released, and then lets everything through. */
+class HeldOutlet implements Outlet {
+  readonly #next: Outlet;
+  readonly #keep: (bytes: number) => void;
+  #kept: Buffer[] | undefined = [];
+  #hasEnded = false;
+
+  constructor(next: Outlet, keep: (bytes: number) => void) {
+    this.#next = next;
+    this.#keep = keep;
+  }
+
+  write(bytes: Buffer): void {
+    if (this.#kept === undefined) {
+      this.#next.write(bytes);
+      return;
+    }
+    this.#kept.push(bytes);
+    this.#keep(bytes.length);
+  }
+
+  end(): void {
+    this.#hasEnded = true;
+    if (this.#kept === undefined) this.#next.end();
+  }
+
+  release(): void {
+    const kept = this.#kept ?? [];
+    this.#kept = undefined;
+    for (const bytes of kept) {
+      this.#keep(-bytes.length);
+      this.#next.write(bytes);
+    }
+    if (this.#hasEnded) this.#next.end();
   }
 }
