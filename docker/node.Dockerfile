@@ -1,5 +1,5 @@
 # The reference node and its mutants, in one file each. The lab makes these and sends nothing else as the build context
-# (lab/cluster/docker/images/node-image.ts), so there is nothing to install here, and a base without a shell or npm will do.
+# (lab/cluster/docker/images/lab-images.ts), so there is nothing to install here, and a base without a shell or npm will do.
 ARG BASE=node:24-bookworm-slim
 FROM ${BASE}
 WORKDIR /app

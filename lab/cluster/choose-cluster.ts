@@ -144,8 +144,8 @@ async function inContainers(
   await requireIsolation(engine, isStrangers, say);
   const { createDockerCluster } = await import('./docker/docker-cluster.ts');
   const base = { kind: 'docker', create: createDockerCluster, reason: undefined } as const;
-  const { requireImage } = await import('./docker/source-image.ts');
-  const { prepareLabImages } = await import('./docker/images/lab-images.ts');
+  const { requireImage } = await import('./docker/images/pull-image.ts');
+  const { prepareLabImages, prepareNodeImage } = await import('./docker/images/lab-images.ts');
   if (image !== undefined) {
     await prepareLabImages(engine, say);
     if (cmd === undefined) return { ...base, source: { kind: 'image', image }, name: 'image' };
@@ -159,7 +159,6 @@ async function inContainers(
     return { ...base, source, name: 'cmd' };
   }
   // First, since an installed lab cannot build it and then needs no other image.
-  const { prepareNodeImage } = await import('./docker/images/node-image.ts');
   const reference = await prepareNodeImage(engine, say);
   await prepareLabImages(engine, say);
   return {

@@ -1,6 +1,9 @@
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { hash } from 'node:crypto';
 import { mutantNamed } from '../mutant-named.ts';
+import { bundle } from './bundle.ts';
+import { ownTemporaryFolder } from './process/work-folder.ts';
 
 const isSource = import.meta.url.endsWith('.ts');
 const extension = isSource ? '.cjs' : '.js';
@@ -8,7 +11,7 @@ const extension = isSource ? '.cjs' : '.js';
 /** The folder of the reference node's programs. The lab starts them as it would start anybody's. */
 export async function referenceNodeDirectory(): Promise<string> {
   const directory = dirname(fileURLToPath(import.meta.resolve('@raft-lab/node')));
-  return isSource ? (await import('./bundle-node.ts')).bundleNode(directory) : directory;
+  return isSource ? bundleNode(directory) : directory;
 }
 
 /**
@@ -23,4 +26,24 @@ export function referenceCommand(
 ): [string, ...string[]] {
   if (mutant === undefined) return [node, join(directory, `main${extension}`)];
   return [node, join(directory, `mutants/run${extension}`), mutantNamed(mutant).name];
+}
+
+/**
+ * Returns the folder of the reference node's programs: in the checkout, or among this user's temporary files if
+ * the checkout takes none, as one that a container mounts, or that belongs to another user.
+ * @param directory where the package of the node lies
+ */
+export async function bundleNode(directory: string): Promise<string> {
+  const programs = { main: join(directory, 'main.ts'), 'mutants/run': join(directory, 'mutants/run.ts') };
+  const bundledIn = async (parent: string): Promise<string> => {
+    const folder = join(parent, 'reference-node');
+    await bundle(programs, directory, folder);
+    return folder;
+  };
+  try {
+    return await bundledIn(join(dirname(directory), '.cache'));
+  } catch {
+    const name = `raft-lab-node-${process.getuid?.() ?? 0}-${hash('sha256', directory).slice(0, 16)}`;
+    return bundledIn(await ownTemporaryFolder(name));
+  }
 }

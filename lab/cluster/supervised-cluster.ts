@@ -14,7 +14,7 @@ import { hostsOf, launchOf, namesIn, type Place } from './launch.ts';
 import type { LoopDisk, NodeDisks } from './loop-disk.ts';
 import type { NodeHost } from './node-host.ts';
 import { NodeLog } from './node-log.ts';
-import { processorWaitMs } from './processor-wait.ts';
+import { processorWaitMs } from './process/proc.ts';
 import { NodeSupervisor, type LinkGate } from './node-supervisor.ts';
 import { openPeers } from './open-peers.ts';
 

@@ -5,7 +5,7 @@ import { EndpointError, type Endpoint, type EndpointAnswer } from '../systems/en
 import { messageOf } from '../lab-error.ts';
 import { busyFactorMax, fairLimitMs } from '../fair-limit.ts';
 import { parseJson } from '../parse-json.ts';
-import { processorWaitMs } from './processor-wait.ts';
+import { processorWaitMs } from './process/proc.ts';
 
 const pollIntervalMs = 50;
 const pollTimeoutMs = 1000;

@@ -16,7 +16,7 @@ import { labelsOf } from './labels.ts';
 import { hardened, processorLimit, type EngineProcessors } from './limits.ts';
 import { homeInside, mountedFolder } from './mounted-folder.ts';
 import { removeLabelled } from './remove-labelled.ts';
-import { requireImage } from './source-image.ts';
+import { requireImage } from './images/pull-image.ts';
 import { startContainer } from './start-container.ts';
 
 /** For temporary files of compilers and for `HOME`, so that none of them come into the submission. */

@@ -27,7 +27,7 @@ import { createNetworks, type LabNetworks, labMachine } from './networks.ts';
 import { dataDirectory } from './node-volume.ts';
 import { clientPort, directedProxies, peerPort, peersOf, portOf, waysIn } from './ports.ts';
 import { removeLabelled } from './remove-labelled.ts';
-import { requireImage } from './source-image.ts';
+import { requireImage } from './images/pull-image.ts';
 import { startToxiproxy } from './toxiproxy-container.ts';
 import { readTraffic } from './traffic.ts';
 import { volumeDisks } from './volume-disks.ts';

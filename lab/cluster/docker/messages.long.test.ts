@@ -1,7 +1,7 @@
 import { testMessages } from '../messages.conformance.ts';
 import { createDockerCluster } from './docker-cluster.ts';
 import { requireEngine } from './engine.ts';
-import { prepareNodeImage } from './images/node-image.ts';
+import { prepareNodeImage } from './images/lab-images.ts';
 import { describeWithEngine } from './test-engine.ts';
 
 const describeContainers = await describeWithEngine();

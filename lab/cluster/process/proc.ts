@@ -11,14 +11,19 @@ export interface ProcessStat {
   readonly startTime: number;
 }
 
+/** A file below /proc; empty if it is not there, or is another user's. */
+function readProc(path: string): string {
+  try {
+    return readFileSync(`/proc/${path}`, 'latin1');
+  } catch {
+    return '';
+  }
+}
+
 /** Undefined without such a process. */
 export function readStat(pid: number): ProcessStat | undefined {
-  let line;
-  try {
-    line = readFileSync(`/proc/${pid}/stat`, 'utf8');
-  } catch {
-    return undefined;
-  }
+  const line = readProc(`${pid}/stat`);
+  if (line === '') return undefined;
   // The second field, the command, is in parentheses and may hold anything. So count from the last
   // parenthesis.
   const [state = '', , processGroup = '', ...rest] = line.slice(line.lastIndexOf(')') + 2).split(' ');
@@ -36,12 +41,7 @@ export function livingProcesses(): ProcessStat[] {
 
 /** Whether a process was started with `variable`, a `NAME=value`, in its environment. */
 export function hasInEnvironment(pid: number, variable: string): boolean {
-  try {
-    return readFileSync(`/proc/${pid}/environ`, 'latin1').split('\0').includes(variable);
-  } catch {
-    // Gone meanwhile, or another user's.
-    return false;
-  }
+  return readProc(`${pid}/environ`).split('\0').includes(variable);
 }
 
 /**
@@ -49,22 +49,14 @@ export function hasInEnvironment(pid: number, variable: string): boolean {
  * process.
  */
 export function realUserOf(pid: number): number | undefined {
-  try {
-    const user = /^Uid:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'latin1'))?.[1];
-    return user === undefined ? undefined : Number(user);
-  } catch {
-    return undefined;
-  }
+  const user = /^Uid:\s+(\d+)/m.exec(readProc(`${pid}/status`))?.[1];
+  return user === undefined ? undefined : Number(user);
 }
 
 /** Whether a program has an answer of its own to a signal. */
 export function catchesSignal(pid: number, signal: NodeJS.Signals): boolean {
-  try {
-    const caught = /^SigCgt:\s+([\da-f]+)/m.exec(readFileSync(`/proc/${pid}/status`, 'latin1'))?.[1] ?? '0';
-    return ((BigInt(`0x${caught}`) >> BigInt(constants.signals[signal] - 1)) & 1n) === 1n;
-  } catch {
-    return false;
-  }
+  const caught = /^SigCgt:\s+([\da-f]+)/m.exec(readProc(`${pid}/status`))?.[1] ?? '0';
+  return ((BigInt(`0x${caught}`) >> BigInt(constants.signals[signal] - 1)) & 1n) === 1n;
 }
 
 /** Sends a signal; false if the process is gone. A negative number stands for a process group. */
@@ -90,10 +82,14 @@ export function outgoingPorts(): OutgoingPorts {
 }
 
 function rangesIn(setting: string, pattern: RegExp): Range[] {
-  try {
-    const text = readFileSync(`/proc/sys/net/ipv4/${setting}`, 'utf8');
-    return [...text.matchAll(pattern)].map(([, first, last = first]) => [Number(first), Number(last)]);
-  } catch {
-    return [];
-  }
+  const text = readProc(`sys/net/ipv4/${setting}`);
+  return [...text.matchAll(pattern)].map(([, first, last = first]) => [Number(first), Number(last)]);
+}
+
+/**
+ * For how long, in all, something on this machine has waited for a processor. Linux tells it in microseconds;
+ * elsewhere nothing is known of it.
+ */
+export function processorWaitMs(): number {
+  return Number(/^some .*total=(\d+)/.exec(readProc('pressure/cpu'))?.[1] ?? 0) / 1e3;
 }

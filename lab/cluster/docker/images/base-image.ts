@@ -10,8 +10,7 @@ import { promisify } from 'node:util';
 import type Docker from 'dockerode';
 import { LabError, messageOf } from '../../../lab-error.ts';
 import { followImage } from './image-stream.ts';
-import { hasImage, pullImage } from './pull-image.ts';
-import type { Progress } from './progress.ts';
+import { hasImage, pullImage, type Progress } from './pull-image.ts';
 
 const run = promisify(execFile);
 const rootBytesMax = 2 ** 30;

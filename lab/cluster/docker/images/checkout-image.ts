@@ -6,8 +6,7 @@ import type Docker from 'dockerode';
 import { tolerate } from '../engine.ts';
 import { prepareBaseImage } from './base-image.ts';
 import { buildImage } from './build-image.ts';
-import type { Progress } from './progress.ts';
-import { hasImage } from './pull-image.ts';
+import { hasImage, type Progress } from './pull-image.ts';
 
 const imagesKept = 4;
 

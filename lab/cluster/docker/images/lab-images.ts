@@ -1,13 +1,13 @@
-/** The images that the lab itself needs: a proxy for the links, and Testcontainers' reaper as a backstop. */
-import { join } from 'node:path';
+/** The images that the lab itself needs: a proxy for the links, Testcontainers' reaper, and the reference node. */
+import { join, relative } from 'node:path';
 import type Docker from 'dockerode';
 import { messageOf } from '../../../lab-error.ts';
 import { bundle } from '../../bundle.ts';
 import { reaperImage } from '../labels.ts';
 import { prepareCheckoutImage } from './checkout-image.ts';
-import type { Progress } from './progress.ts';
-import { hasImage, pullImage } from './pull-image.ts';
+import { hasImage, pullImage, type Progress } from './pull-image.ts';
 import { requireWorkspace } from './workspace.ts';
+import { referenceNodeDirectory } from '../../reference-node.ts';
 
 const toxiproxyImage = 'ghcr.io/shopify/toxiproxy:2.12.0';
 const ownProxy = 'raft-lab/links';
@@ -45,4 +45,25 @@ async function prepareOwnProxy(engine: Docker, progress: Progress): Promise<stri
   const dockerfile = 'docker/offline/links.Dockerfile';
   const image = { repository: ownProxy, workspace, dockerfile, files: [`${folder}/main.cjs`] };
   return prepareCheckoutImage(engine, image, progress);
+}
+
+/**
+ * The name of the reference node's image, which the engine holds when this resolves. The node's programs are
+ * in `/app/node`, so that a mutant can be run with another command. Rejects with `LabError('image')`.
+ */
+export async function prepareNodeImage(engine: Docker, progress: Progress): Promise<string> {
+  const programs = await referenceNodeDirectory();
+  // The node's own checkout: the lab's modules may lie in another one, and be linked here.
+  const workspace = requireWorkspace(
+    "The reference node's image is built from a checkout of Raft Lab, and this is none. Name a node of your own with --image.",
+    programs,
+  );
+  const folder = relative(workspace, programs);
+  const files = ['main.cjs', 'mutants/run.cjs'].map((name) => join(folder, name));
+  const dockerfile = 'docker/node.Dockerfile';
+  return prepareCheckoutImage(
+    engine,
+    { repository: 'raft-lab/node', workspace, dockerfile, files },
+    progress,
+  );
 }

@@ -4,8 +4,7 @@
  */
 import { LabError } from '../../../lab-error.ts';
 import { requireEngine } from '../engine.ts';
-import { prepareLabImages } from './lab-images.ts';
-import { prepareNodeImage } from './node-image.ts';
+import { prepareLabImages, prepareNodeImage } from './lab-images.ts';
 
 const labFailed = 4;
 

@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { bundleNode } from './bundle-node.ts';
+import { bundleNode } from './reference-node.ts';
 
 let checkout: string;
 beforeEach(async () => {

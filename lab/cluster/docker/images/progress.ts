@@ -1,2 +1,0 @@
-/** Shows the user a line while images are prepared. */
-export type Progress = (line: string) => void;
