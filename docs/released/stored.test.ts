@@ -10,7 +10,7 @@ import { grade } from '../../lab/grade/grade.ts';
 import { formerDigest } from '../../lab/grade/rubric/former-digest.ts';
 import { readRubric } from '../../lab/grade/rubric/read-rubric.ts';
 import { findSubmissions } from '../../lab/grade/submission/find-submissions.ts';
-import { jobContents } from '../../lab/grade/work/job-contents.ts';
+import { jobContents } from '../../lab/grade/work/journal.ts';
 import { keyVariable } from '../../lab/grade/work/journal-key.ts';
 import { drawPlan } from '../../lab/plan/draw-plan.ts';
 import { readPlan } from '../../lab/plan/read-plan.ts';

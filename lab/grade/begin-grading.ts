@@ -5,9 +5,8 @@ import { LabError } from '../lab-error.ts';
 import { lockName } from '../lock-name.ts';
 import { openOutput } from '../make-folder.ts';
 import type { GradedClass } from './work/journal-lines.ts';
-import { circumstancesOf } from './work/job-contents.ts';
+import { circumstancesOf, Journal, journalName } from './work/journal.ts';
 import { journalKey } from './work/journal-key.ts';
-import { Journal, journalName } from './work/journal.ts';
 
 /**
  * Makes the folder for grades, keeps a second grading out of it, and opens its journal for this class.

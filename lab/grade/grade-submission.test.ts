@@ -5,9 +5,8 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { gradeSubmission } from './grade-submission.ts';
 import { examined, fail, pass, smallRubric, submission } from './testdata/small-class.ts';
-import { circumstancesOf } from './work/job-contents.ts';
+import { circumstancesOf, Journal } from './work/journal.ts';
 import type { Outcome } from './work/job.ts';
-import { Journal } from './work/journal.ts';
 import type { Workforce } from './work/workforce.ts';
 
 let out: string;

@@ -4,12 +4,13 @@ import { againCommand, replayCommand } from '../lab-command.ts';
 import { questionsOf, type Rubric } from './rubric/rubric.ts';
 import { gradeOf } from './score/grade.ts';
 import { keepsCopy, markCopy, unmarkCopy } from './submission/kept-copies.ts';
-import { nameOf, type Submission } from './submission/submission.ts';
-import { attemptsMax, jobKey, plainOutcome, type Job, type Outcome } from './work/job.ts';
+import { nameOf, isAttempted, type Submission, type HandedIn } from './submission/submission.ts';
+import { attemptsMax, jobKey, plainOutcome, type Job, type Outcome, type Progress } from './work/job.ts';
 import type { Journal } from './work/journal.ts';
-import { nextJob } from './work/next-job.ts';
 import { buildLogOf, smallTestFile, type ClusterWish, type Places, type Task } from './work/task.ts';
 import type { Done, Workforce } from './work/workforce.ts';
+import { itemStanding } from './score/item-standing.ts';
+import { obstacle } from './score/obstacle.ts';
 
 export interface Grading {
   readonly rubric: Rubric;
@@ -82,6 +83,27 @@ export async function gradeSubmission(grading: Grading, submission: Submission, 
   if (interrupted()) return;
   const { earned, maximum } = gradeOf(rubric, submission, journal.progressOf(submission));
   say(`${id}  graded: ${nameOf(submission)} has ${earned} of ${maximum} points`);
+}
+
+/**
+ * The next job of a submission, or undefined when it is graded. Jobs that cannot earn points any more are
+ * left out. Pure.
+ */
+export function nextJob(rubric: Rubric, submission: HandedIn, progress: Progress): Job | undefined {
+  if ('problem' in submission.manifest) return undefined;
+  for (const job of [{ kind: 'prepare' }, { kind: 'contract' }] as const)
+    if (progress.get(jobKey(job))?.settled !== true) {
+      return obstacle(submission, progress) === undefined ? job : undefined;
+    }
+  if (obstacle(submission, progress) !== undefined) return undefined;
+  for (const part of rubric.parts) {
+    if (!isAttempted(submission.manifest, part.name)) continue;
+    for (const item of part.items) {
+      const standing = itemStanding(part.name, item, progress);
+      if (standing.state === 'pending' && standing.next !== undefined) return standing.next;
+    }
+  }
+  return undefined;
 }
 
 function taskOf(

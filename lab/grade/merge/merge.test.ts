@@ -5,8 +5,7 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import type { GradedClass } from '../work/journal-lines.ts';
 import { examined, pass, smallRubric, submission, undecided } from '../testdata/small-class.ts';
 import type { Outcome } from '../work/job.ts';
-import { circumstancesOf } from '../work/job-contents.ts';
-import { Journal, journalName } from '../work/journal.ts';
+import { circumstancesOf, Journal, journalName } from '../work/journal.ts';
 import { keyVariable } from '../work/journal-key.ts';
 import { merge } from './merge.ts';
 

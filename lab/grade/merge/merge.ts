@@ -6,8 +6,7 @@ import type { GradedClass } from '../work/journal-lines.ts';
 import type { Grade } from '../score/grade.ts';
 import type { HandedIn } from '../submission/submission.ts';
 import { journalName } from '../work/journal.ts';
-import { gather } from './gather.ts';
-import { readPart, type Part } from './part.ts';
+import { gather, readPart, type Part } from './gather.ts';
 
 export interface MergeOptions {
   readonly folders: readonly [string, ...string[]];

@@ -7,10 +7,8 @@ import { Ajv } from 'ajv';
 import { parse } from 'csv-parse/sync';
 import { parse as parseJunit } from 'junit2json';
 import { smallClass } from '../testdata/small-class.ts';
-import { renderAutolab } from './autolab.ts';
-import { renderGradescope } from './gradescope.ts';
+import { renderAutolab, renderGradescope, renderPrairieLearn } from './autograders.ts';
 import { outputsIn, renderAll } from './outputs.ts';
-import { renderPrairieLearn } from './prairielearn.ts';
 import type { ClassInfo } from './class-page.ts';
 
 const info: ClassInfo = {

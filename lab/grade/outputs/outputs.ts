@@ -2,12 +2,10 @@
 import { join } from 'node:path';
 import { replaceFile } from '../../replace-file.ts';
 import type { Grade } from '../score/grade.ts';
-import { renderAutolab } from './autolab.ts';
+import { renderAutolab, renderGradescope, renderPrairieLearn } from './autograders.ts';
 import { renderClassPage, type ClassInfo } from './class-page.ts';
 import { renderGradebook } from './gradebook.ts';
-import { renderGradescope } from './gradescope.ts';
 import { renderClassJunit, renderJunit } from './junit.ts';
-import { renderPrairieLearn } from './prairielearn.ts';
 import { renderSubmissionPage } from './submission-page.ts';
 
 const advice = 'Make room; the same command then goes on where it stopped.';

@@ -1,8 +1,7 @@
 /** How an item stands, in words and in lines of text. */
 import type { Finding } from '../work/job.ts';
 import type { Shown } from '../score/item-standing.ts';
-import type { Grade, ItemGrade, Standing } from '../score/grade.ts';
-import { scaledPoints } from '../score/scale-points.ts';
+import { scaledPoints, type Grade, type ItemGrade, type Standing } from '../score/grade.ts';
 
 /** Each state in words, as a mark on the page, and as the outcome of a test case. */
 export const states = {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { jobKey, type Job } from '../work/job.ts';
-import { nextJob } from '../work/next-job.ts';
+import { nextJob } from '../grade-submission.ts';
 import {
   examined,
   fail,

@@ -78,6 +78,17 @@ function standingOf(
   return itemStanding(part, item, progress);
 }
 
+/**
+ * Points for systems that know only the rubric's total: the graded items stand for those that could not be
+ * graded. Undefined if nothing is graded, be it that the lab failed before the first item.
+ */
+export function scaledPoints(graded: Grade | PartGrade): number | undefined {
+  const items = 'parts' in graded ? graded.parts.flatMap((part) => part.items) : graded.items;
+  const isGraded = items.some(({ standing: { state } }) => state !== 'not-graded' && state !== 'pending');
+  const { earned, maximum, points } = graded;
+  return isGraded ? rounded((earned / maximum) * points) : undefined;
+}
+
 /** Points may be tenths, and 0.1 + 0.2 must not show as 0.30000000000000004. */
 function rounded(points: number): number {
   return Math.round(points * 1_000) / 1_000;

@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import type { RulesItem, Rubric } from '../rubric/rubric.ts';
 import { examined, fail, pass, progress, smallRubric, submission } from '../testdata/small-class.ts';
 import { jobKey, type CheckResult, type Outcome } from '../work/job.ts';
-import { nextJob } from '../work/next-job.ts';
+import { nextJob } from '../grade-submission.ts';
 import { gradeOf } from './grade.ts';
 
 type Outcomes = Parameters<typeof progress>[0];

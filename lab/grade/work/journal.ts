@@ -3,13 +3,16 @@
  * reads the journal and goes on. Points depend on it, so only lines that this user's grader has signed count.
  */
 import { isDeepStrictEqual } from 'node:util';
+import { hash } from 'node:crypto';
 import { notStored } from '../../lab-error.ts';
 import { contentOf, type GradedClass, type JobLine } from './journal-lines.ts';
 import type { HandedIn } from '../submission/submission.ts';
 import { openSignedLines, type SignedLines } from './signed-lines.ts';
-import { attemptsMax, standing, type Outcome, type Progress, type Tried } from './job.ts';
+import { attemptsMax, standing, jobKey, type Outcome, type Progress, type Tried, type Job } from './job.ts';
 import { takeOverUnsigned } from './unsigned-journal.ts';
 import type { DoneBy } from './workforce.ts';
+import { formerDigest } from '../rubric/former-digest.ts';
+import { questionsOf, type Rubric } from '../rubric/rubric.ts';
 
 /** The journal's file, relative to the outputs. */
 export const journalName = 'journal.jsonl';
@@ -21,6 +24,33 @@ export interface Circumstances {
   readonly jobs: ReadonlyMap<string, string>;
   /** The digest of the whole rubric, which lines from unsigned journals have as their content. */
   readonly formerRubric?: string;
+}
+
+/**
+ * A digest of the content of each job, by the job's key. So a change of the rubric repeats only the jobs that
+ * it concerns, and none after a change of points or words.
+ */
+export function jobContents({ parts, buildSeconds }: Rubric): ReadonlyMap<string, string> {
+  const contents = new Map<string, string>();
+  const add = (job: Job, content: unknown): void =>
+    void contents.set(jobKey(job), hash('sha256', JSON.stringify(content)).slice(0, 16));
+  add({ kind: 'prepare' }, buildSeconds);
+  add({ kind: 'contract' }, 'contract');
+  const questions = questionsOf({ parts });
+  if (questions.length > 0) add({ kind: 'rules' }, questions);
+  for (const { name, judgedBy, items } of parts)
+    for (const item of items) {
+      const planned = item.kind === 'rules' ? item.otherwise : item;
+      if (planned?.kind !== 'plan') continue;
+      for (const seed of planned.seeds)
+        add({ kind: 'plan', part: name, item: item.name, seed }, [planned.plan, judgedBy, seed]);
+    }
+  return contents;
+}
+
+/** The circumstances by which a journal tells which of its jobs count for a class. */
+export function circumstancesOf({ cluster, rubric }: Omit<GradedClass, 'submissions'>): Circumstances {
+  return { cluster, jobs: jobContents(rubric), formerRubric: formerDigest(rubric) };
 }
 
 export interface JournalOptions {

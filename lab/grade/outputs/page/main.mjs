@@ -1,5 +1,4 @@
 /** The program of the class's page. Without it the page is whole, but neither sorted, filtered nor renewed. */
-import { choose, chosen } from './choices.mjs';
 import { createTable } from './table.mjs';
 import { renewWhile, resume } from './renewal.mjs';
 
@@ -9,6 +8,20 @@ const table = createTable(document.querySelector('table.class'), (column, order)
   choose({ column, order });
   show();
 });
+
+/**
+ * The reader's choices live in the hash of the URL, so that a link keeps them:
+ * `#column=2&order=descending&name=ada&lost=reads`.
+ */
+function chosen() {
+  return Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
+}
+
+/** Choices that are changed, beside those that stay; an empty one goes. */
+function choose(changes) {
+  const choices = Object.entries({ ...chosen(), ...changes }).filter(([, value]) => value !== '');
+  history.replaceState(history.state, '', `#${new URLSearchParams(choices)}`);
+}
 
 function show() {
   const { column, order = 'ascending', name = '', lost = '', renewed } = chosen();

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { pass, prepared, progress, smallRubric, submission } from '../testdata/small-class.ts';
 import { gradeOf, type Grade } from '../score/grade.ts';
-import { inWords, remainingMs } from './remaining-time.ts';
+import { inWords, remainingMs } from './under-way.ts';
 
 const fresh = { 'reads/deposed/1': pass, 'reads/deposed/2': pass, 'reads/fresh/1': pass };
 

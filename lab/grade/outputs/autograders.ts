@@ -1,0 +1,84 @@
+/** A grade in the formats of Gradescope, PrairieLearn and Autolab. */
+import { scaledPoints, type Grade, type ItemGrade, type PartGrade } from '../score/grade.ts';
+import { asText, gradeWords, states } from './standing-words.ts';
+
+/** `results.json` as Gradescope's autograder takes it. The shape is in `testdata/gradescope.schema.json`. */
+export function renderGradescope(grade: Grade): string {
+  const score = scaledPoints(grade);
+  const results = {
+    // Without a score the autograder has failed there, and can be run again.
+    ...(score === undefined ? {} : { score }),
+    execution_time: Math.round(grade.ms / 1_000),
+    output: gradeWords(grade).join('\n'),
+    output_format: 'text',
+    visibility: 'visible',
+    stdout_visibility: 'hidden',
+    extra_data: {
+      submission: grade.id,
+      digest: grade.digest,
+      maximum: grade.maximum,
+      finished: grade.finished,
+    },
+    ...(score === undefined ? {} : { tests: testsOf(grade) }),
+  };
+  return `${JSON.stringify(results, null, 2)}\n`;
+}
+
+function testsOf({ parts }: Grade) {
+  return parts.flatMap((part, at) => part.items.map((item, i) => testOf(part, item, `${at + 1}.${i + 1}`)));
+}
+
+function testOf(part: PartGrade, item: ItemGrade, number: string) {
+  const { state } = item.standing;
+  const open = state === 'not-graded' || state === 'pending';
+  return {
+    number,
+    name: `${part.name}: ${item.name}`,
+    score: item.earned,
+    // Items that could not be graded are out of the maximum too.
+    max_score: state === 'not-graded' ? 0 : item.points,
+    ...(open ? {} : { status: state === 'earned' ? 'passed' : 'failed' }),
+    output: `${states[state].words}. ${asText(item)}`,
+    output_format: 'text',
+    tags: [part.name, state],
+    visibility: 'visible',
+    extra_data: { part: part.name, item: item.name, state, points: item.points },
+  };
+}
+
+/** `results.json` as PrairieLearn takes it from an external grader (docs/externalGrading.md in its repository). */
+export function renderPrairieLearn(grade: Grade): string {
+  const points = scaledPoints(grade);
+  const results = {
+    // Then the attempt does not count, and no points are lost.
+    gradable: points !== undefined,
+    ...(points === undefined ? {} : { score: points / grade.points }),
+    message: gradeWords(grade).join('\n'),
+    tests: grade.parts.flatMap((part) =>
+      part.items
+        .filter(({ standing }) => standing.state !== 'not-graded')
+        .map((item) => ({
+          name: `${part.name}: ${item.name}`,
+          description: item.says,
+          points: item.earned,
+          max_points: item.points,
+          message: states[item.standing.state].words,
+          output: asText(item),
+        })),
+    ),
+  };
+  return `${JSON.stringify(results, null, 2)}\n`;
+}
+
+/**
+ * The output of an Autolab autograder: text for the student, and in the last line the points of each problem
+ * (docs/lab.md in its repository). A part of the rubric is a problem. `null` leaves it open there; a line without
+ * any problem would give 0 points for all (`saveAutograde` in assessment_autograde_core.rb).
+ */
+export function renderAutolab(grade: Grade): string {
+  const items = grade.parts.flatMap(({ name, items: some }) =>
+    some.flatMap((item) => ['', `${name}: ${item.name}, ${states[item.standing.state].words}`, asText(item)]),
+  );
+  const scores = Object.fromEntries(grade.parts.map((part) => [part.name, scaledPoints(part) ?? null]));
+  return [...gradeWords(grade), ...items, '', JSON.stringify({ scores }), ''].join('\n');
+}
