@@ -186,14 +186,8 @@ async function removedWithin({ removed }: RunOutcome): Promise<void> {
   if (problem !== undefined) say(`Cleaning up went wrong: ${problem}`);
 }
 
-interface Shown {
-  readonly out: string;
-  readonly open: boolean;
-  readonly conductor?: HandConductor;
-}
-
 /** Puts the run on a page if the user asked for one. No run fails for want of it. */
-async function showRun({ out, open, conductor }: Shown, { runId }: RunDirectory): Promise<void> {
+async function showRun({ out, open, conductor }: ConductOptions, { runId }: RunDirectory): Promise<void> {
   if (!open && conductor === undefined) return;
   try {
     // Pages take their time to load, and most runs need none.

@@ -5,6 +5,7 @@ import { exitCodeOf } from '../rules/answers.ts';
 import type { Asked } from '../rules/ask-question.ts';
 import { NodeNotAskable } from '../rules/learn-from.ts';
 import { askNode, clusterToAsk } from '../rules/ask-node.ts';
+import type { AskedNode } from '../rules/lone-nodes.ts';
 import { chosenQuestions } from '../rules/questions/questions.ts';
 import { renderAnswers, renderNotAskable } from '../rules/render-answers.ts';
 import { choiceFrom, type NodeSettings } from './settings.ts';
@@ -39,20 +40,29 @@ export class RuleAnswers {
 }
 
 /** Asks the node, which has to list the feature `rpc` (docs/rpc.md). Takes half a minute for all rules. */
-export async function askRules({ env = {}, only, ...node }: RulesSettings = {}): Promise<RuleAnswers> {
-  using time = outOfTime();
+export async function askRules({ only, ...settings }: RulesSettings = {}): Promise<RuleAnswers> {
   const questions = chosenQuestions(only);
+  const answers: Asked[] = [];
+  await withLoneNode(settings, async (node, signal) => {
+    for await (const answer of askNode(node, { questions, signal })) answers.push(answer);
+  });
+  return new RuleAnswers(answers, 'npx raft-lab rules');
+}
+
+/** Builds the node for `work`, in which the lab plays its peers. The signal ends it before Jest ends the test. */
+export async function withLoneNode<Result>(
+  { env = {}, ...node }: Omit<RulesSettings, 'only'>,
+  work: (node: AskedNode, signal: AbortSignal) => Promise<Result>,
+): Promise<Result> {
+  using time = outOfTime();
   const choice = choiceFrom({ ...node, cluster: clusterToAsk(node.image) });
   const chosen = await chooseNode(choice, (line) => process.stderr.write(`${line}\n`));
   requireReadable(chosen);
-  const answers: Asked[] = [];
   try {
-    for await (const answer of askNode({ ...chosen, env }, { questions, signal: time.signal }))
-      answers.push(answer);
+    const result = await work({ ...chosen, env }, time.signal);
+    time.signal.throwIfAborted();
+    return result;
   } catch (error) {
-    if (!(error instanceof NodeNotAskable)) throw error;
-    throw usage(renderNotAskable(error));
+    throw error instanceof NodeNotAskable ? usage(renderNotAskable(error)) : error;
   }
-  time.signal.throwIfAborted();
-  return new RuleAnswers(answers, 'npx raft-lab rules');
 }

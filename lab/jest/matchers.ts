@@ -32,13 +32,6 @@ interface MatcherResult {
   readonly message: () => string;
 }
 
-/** Whether an expectation of a run holds: yes, no, or not to be said, which is neither. */
-interface Judged {
-  readonly answer: 'holds' | 'broken' | 'undecided';
-  /** The properties behind the answer, worst first. */
-  readonly properties: readonly PropertyResult[];
-}
-
 /** Without these no property means anything: the lab did its work, the faults bit, and no node died. */
 const preconditions = ['lab', 'alive', 'coverage'] as const;
 
@@ -46,36 +39,25 @@ const preconditions = ['lab', 'alive', 'coverage'] as const;
  * A promise may be broken although other things went wrong. It holds only if the run could have shown the
  * opposite.
  */
-function judgeExpectation(run: RunHistory, promised: PropertyResult): Judged {
-  if (promised.verdict === 'fail') return { answer: 'broken', properties: [promised] };
-  const missing = preconditions.flatMap((name) => {
-    const property = run.property(name);
-    return property === undefined || property.verdict === 'pass' ? [] : [property];
-  });
-  const doubtful = [...missing, ...(promised.verdict === 'undecided' ? [promised] : [])];
-  return doubtful.length === 0
-    ? { answer: 'holds', properties: [promised] }
-    : { answer: 'undecided', properties: doubtful };
-}
-
-type Promised = (run: RunHistory) => PropertyResult;
-
-function matcher(name: string, isNot: boolean, received: unknown, promised: Promised): MatcherResult {
+function matcher(
+  name: string,
+  isNot: boolean,
+  received: unknown,
+  promiseIn: (run: RunHistory) => PropertyResult,
+): MatcherResult {
   const run = historyIn(name, received);
-  const { answer, properties } = judgeExpectation(run, promised(run));
-  const call = `expect(history)${isNot ? '.not' : ''}.${name}`;
-  switch (answer) {
-    case 'holds':
-      return { pass: true, message: () => `${call}\n\nbut it holds.\n\n${describeFailure(run, properties)}` };
-    case 'broken':
-      return { pass: false, message: () => `${call}\n\n${describeFailure(run, properties)}` };
-    case 'undecided':
-      // Jest inverts `pass` under `.not`, and the test is to fail in both cases.
-      return {
-        pass: isNot,
-        message: () => `${call}\n\nundecided: ${describeFailure(run, properties)}`,
-      };
-  }
+  const promised = promiseIn(run);
+  const result = (pass: boolean, words: string, properties: readonly PropertyResult[]): MatcherResult => ({
+    pass,
+    message: () =>
+      `expect(history)${isNot ? '.not' : ''}.${name}\n\n${words}${describeFailure(run, properties)}`,
+  });
+  if (promised.verdict === 'fail') return result(false, '', [promised]);
+  const needed = [...preconditions.flatMap((one) => run.property(one) ?? []), promised];
+  const doubtful = needed.filter(({ verdict }) => verdict !== 'pass');
+  // Jest inverts `pass` under `.not`, and an undecided test is to fail in both cases.
+  if (doubtful.length > 0) return result(isNot, 'undecided: ', doubtful);
+  return result(true, 'but it holds.\n\n', [promised]);
 }
 
 function historyIn(matcherName: string, received: unknown): RunHistory {
