@@ -27,7 +27,7 @@ const asked = (outcome: CheckResult['outcome']): Outcome => {
     verdict: 'examined',
     features: [],
     checks: [
-      { check: 'one-vote', outcome, ...about, ...cause },
+      { check: 'one-vote', outcome, ...about, ...cause, seen: 'two' },
       { check: 'other', outcome: 'fail', ...about },
     ],
   };
@@ -53,7 +53,9 @@ describe('a node that lists rpc', () => {
       {
         state: 'lost',
         why: 'The node breaks the rule one-vote-a-term.',
-        shown: [{ findings: [{ property: 'one-vote', details: ['Give one vote.', 'seen two'] }] }],
+        shown: [
+          { findings: [{ property: 'one-vote', details: ['Give one vote.', 'seen two'] }], seen: 'two' },
+        ],
       },
     ],
     ['loses them if the situation never comes about', 'not-tried', { state: 'lost' }],

@@ -23,8 +23,6 @@ export interface MachineOptions {
   readonly say: (line: string) => void;
 }
 
-export type Machine = ReturnType<typeof startMachine>;
-
 export function startMachine({ name, processes: count, folder, say }: MachineOptions) {
   const entry = moduleBeside(import.meta.url, './main');
   const processes = Array.from({ length: count }, () => new WorkerProcess(entry));
