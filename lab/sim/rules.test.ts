@@ -252,6 +252,9 @@ test.each([
   ['dies-of-a-resumed-snapshot', 'snapshot-begins-anew-after-restart'],
   ['refuses-snapshots-that-demote-it', 'snapshot-makes-a-learner'],
   ['takes-an-old-configuration-for-its-removal', 'waits-to-be-added'],
+  ['shares-an-open-round-while-handing-over', 'old-answers-end-with-leadership'],
+  ['jams-its-pipeline-at-a-rejection', 'row-of-refusals-led-back'],
+  ['stays-candidate-in-a-snapshot', 'slow-snapshot-goes-on'],
 ])('of a bug report, %s is found by %s', async (name, question) => {
   const mutant = { ...bugReports[name], name };
   const answers = await askInVirtualTime({ seed: 1, mutant, questions: chosenQuestions(question) });

@@ -16,6 +16,7 @@ import { ownSnapshots } from './own-snapshots.ts';
 import { readIndexes } from './read-indexes.ts';
 import { reads } from './reads.ts';
 import { recovery } from './recovery.ts';
+import { snapshotPieces } from './snapshot-pieces.ts';
 import { snapshots } from './snapshots.ts';
 import { transfers } from './transfers.ts';
 import { votes } from './votes.ts';
@@ -34,6 +35,7 @@ const themes = [
   clients,
   ownSnapshots,
   snapshots,
+  snapshotPieces,
   membership,
   outsiders,
   transfers,

@@ -83,11 +83,15 @@ export const reads: WrittenQuestions = {
     rule: 'reads-need-round',
     source: 'thesis §6.4',
     says: 'A leader that has handed over confirms no read by answers from before.',
+    reports: ['tikv/tikv#4680, 2019'],
     needs: ['transfer'],
     cluster: wide,
     async ask(scene) {
       await scene.letLeadAndCommit('x', 'one');
-      scene.fate = (_, { type }) => (type === 'AppendEntries' ? 'held' : 'answered');
+      scene.fate = (_, call) =>
+        call.type === 'AppendEntries' && !carriesEntries(call) ? 'held' : 'answered';
+      // These answers are right for this read, and for no later one.
+      void scene.client.read('x');
       await scene.wait(2 * scene.heartbeatMs);
       // Its successor is elected at once, while a lease of the node would still last.
       await tellsToLead(scene, 'n2');

@@ -79,6 +79,24 @@ export const recovery: WrittenQuestions = {
     reports: ['camunda/camunda#8324, 2021'],
     ask: (scene) => mustRepeat(scene, 'held', 'although the first answer of each node was lost'),
   },
+  'row-of-refusals-led-back': {
+    rule: 'goes-back-to-agreement',
+    source: 'Raft §5.3, thesis §10.2.2',
+    says: 'A follower that has missed one append, and refuses those behind it, gets all of them again.',
+    reports: ['hashicorp/raft#612, 2024'],
+    async ask(scene) {
+      await scene.letLeadAndCommit();
+      const first = once('lost', carriesEntries);
+      scene.fate = (to, call) => (to !== 'n5' ? 'answered' : first(to, call) === 'lost' ? 'lost' : 'held');
+      for (const value of ['one', 'two', 'three']) await scene.commit('x', value);
+      scene.fate = () => 'answered';
+      scene.release();
+      await must.bringUpToDate(scene, 'n5', scene.latestLog.last.index, (end) => [
+        `the entries from ${end + 1} on, which n5 has refused`,
+        `n1 has not sent them again for ${scene.patienceMs} ms`,
+      ]);
+    },
+  },
   'works-after-lost-elections': {
     rule: 'leader-serves',
     source: 'Raft §5.2',

@@ -1,96 +1,18 @@
 /** Snapshots that the node is sent (Raft §7, figure 13). */
-import type { Answer, InstallSnapshot } from '../../history/rpc.ts';
-import type { LearnedSnapshot } from '../commands.ts';
-import { answerInWords } from '../conversation.ts';
 import { askForVote, forgetLeader, getVote, isVoteRequest } from '../moves.ts';
 import * as must from '../must.ts';
-import { Broken, NotSetUp } from '../outcome.ts';
-import type { PlayedLeader } from '../played-leader.ts';
-import { PlayedLog } from '../played-log.ts';
+import { Broken } from '../outcome.ts';
 import { needing, type WrittenQuestions } from '../question.ts';
-import type { Scene } from '../scene.ts';
-
-function learned({ commands }: Scene): LearnedSnapshot {
-  if (commands.snapshot === undefined)
-    throw new NotSetUp('a node of this kind sends a snapshot', 'none ever did');
-  return commands.snapshot;
-}
-
-/** n2, or another node, leads, and its log begins behind a snapshot, whose last entry is of `term`. */
-function leadBehindSnapshot(
-  scene: Scene,
-  name = 'n2',
-  term = learned(scene).call.lastIncludedTerm,
-): PlayedLeader {
-  const log = new PlayedLog();
-  log.install({ index: learned(scene).call.lastIncludedIndex, term });
-  return scene.lead(name, log);
-}
-
-/** The leader sends the whole snapshot, or a piece of it. */
-function sendPiece(
-  scene: Scene,
-  { name, term }: PlayedLeader,
-  piece: Partial<InstallSnapshot> = {},
-): Promise<Answer | undefined> {
-  const whole = { type: 'InstallSnapshot', term, offset: 0, done: true } as const;
-  return scene.call(name, { ...learned(scene).call, ...whole, ...piece });
-}
-
-/** The snapshot comes in two pieces, of which `pieces` are sent. */
-async function sendSnapshot(scene: Scene, leader: PlayedLeader, pieces = 2): Promise<Answer | undefined> {
-  const { data } = learned(scene).call;
-  const first = await sendPiece(scene, leader, { data: data.slice(0, halfOf(data)), done: false });
-  return pieces === 1 ? first : sendSecondPiece(scene, leader);
-}
-
-function sendSecondPiece(scene: Scene, leader: PlayedLeader): Promise<Answer | undefined> {
-  const { data } = learned(scene).call;
-  return sendPiece(scene, leader, { data: data.slice(halfOf(data)), offset: halfOf(data) });
-}
-
-const halfOf = (data: string): number => Math.floor(data.length / 2);
-
-/** The node installs the snapshot of its leader. */
-async function install(scene: Scene): Promise<PlayedLeader> {
-  const leader = leadBehindSnapshot(scene);
-  const answer = await scene.repeated(() => sendSnapshot(scene, leader));
-  if (answer === undefined) throw new NotSetUp('n1 takes a snapshot', 'it did not answer', 'takes-entries');
-  if (answer.term !== leader.term)
-    throw new NotSetUp('n1 takes a snapshot', `it answered ${answerInWords(answer)}`);
-  leader.knows(leader.lastIndex);
-  return leader;
-}
-
-/** The node follows `old`, and then installs the snapshot of n2, whose entries end in the next term. */
-async function installAfter(scene: Scene, old: PlayedLeader): Promise<PlayedLeader> {
-  const lastIncludedTerm = old.term + 1;
-  const leader = leadBehindSnapshot(scene, 'n2', lastIncludedTerm);
-  await sendPiece(scene, leader, { lastIncludedTerm });
-  leader.knows(leader.lastIndex);
-  return leader;
-}
-
-/** The node leads, and its registers hold the values of the snapshot. */
-async function mustHoldSnapshot(scene: Scene): Promise<void> {
-  await scene.letLeadAndCommit('z', 'one');
-  for (const [key, value] of learned(scene).holds) await must.hold(scene, key, value, 'as in the snapshot');
-}
-
-/** Throws `Broken` if the node refuses the next entry of its leader's log. */
-async function mustGoOn(
-  scene: Scene,
-  leader: PlayedLeader,
-  when: string,
-  rule?: 'snapshot-remembered' | 'earlier-terms-ignored',
-): Promise<void> {
-  const before = leader.lastIndex;
-  leader.write('x', 'three');
-  const answer = await leader.ask(before);
-  if (answer.success !== true)
-    throw new Broken(`"success" for the entry after ${before}`, `n1 refuses it ${when}`, rule);
-  leader.knows(leader.lastIndex);
-}
+import {
+  install,
+  installAfter,
+  leadBehindSnapshot,
+  learned,
+  mustGoOn,
+  mustHoldSnapshot,
+  sendPiece,
+  sendSnapshot,
+} from '../send-snapshot.ts';
 
 export const snapshots: WrittenQuestions = needing(['snapshot'], {
   'log-goes-on-after-snapshot': {
@@ -329,66 +251,6 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
         `after n2 sent a snapshot in term ${old.term}, which is over`,
         'earlier-terms-ignored',
       );
-    },
-  },
-  'half-a-snapshot-is-none': {
-    rule: 'snapshots-are-whole',
-    source: 'Raft, figure 13',
-    says: 'Nothing of a snapshot is used before its last piece has come.',
-    reports: ['camunda/camunda#4346, 2020'],
-    async ask(scene) {
-      const leader = leadBehindSnapshot(scene);
-      await sendSnapshot(scene, leader, 1);
-      leader.write('x', 'three');
-      must.refuse(await leader.send(leader.lastIndex - 1), `an entry behind a snapshot of which it has half`);
-      const whole = await sendSnapshot(scene, leader);
-      // In a later term it would have refused everything.
-      if (whole?.term !== leader.term)
-        throw new NotSetUp('n1 takes the whole snapshot', 'it did not, or was in a later term');
-    },
-  },
-  'unfinished-snapshot-gives-way': {
-    rule: 'snapshots-are-whole',
-    source: 'Raft, figure 13',
-    says: 'A snapshot that its leader did not finish gives way to that of the next leader.',
-    reports: ['vesoft-inc/nebula#4019, 2022'],
-    async ask(scene) {
-      await sendSnapshot(scene, leadBehindSnapshot(scene), 1);
-      const leader = leadBehindSnapshot(scene, 'n3');
-      await must.succeed(
-        scene,
-        async () => (await sendSnapshot(scene, leader)) !== undefined,
-        () => new Broken('an answer to the snapshot of n3, of which n2 had sent half', 'n1 gives none'),
-      );
-      leader.knows(leader.lastIndex);
-      await mustGoOn(scene, leader, 'after n3 sent its snapshot, of which n2 had sent half');
-    },
-  },
-  'snapshot-begins-anew-after-restart': {
-    rule: 'snapshots-are-whole',
-    source: 'Raft, figure 13',
-    says: 'A node that is started again between two pieces of a snapshot takes the snapshot from its beginning.',
-    reports: ['logcabin/logcabin#174, 2015'],
-    cluster: { powerCuts: true },
-    async ask(scene) {
-      const leader = leadBehindSnapshot(scene);
-      await sendSnapshot(scene, leader, 1);
-      await scene.restart();
-      await sendSecondPiece(scene, leader);
-      await install(scene);
-      await mustHoldSnapshot(scene);
-    },
-  },
-  'repeated-piece-harmless': {
-    rule: 'snapshots-are-whole',
-    source: 'Raft, figure 13',
-    says: 'A piece of a snapshot that comes twice changes nothing.',
-    async ask(scene) {
-      const leader = leadBehindSnapshot(scene);
-      await sendSnapshot(scene, leader, 1);
-      await sendSnapshot(scene, leader);
-      leader.knows(leader.lastIndex);
-      await mustHoldSnapshot(scene);
     },
   },
   'snapshot-brings-configuration': {

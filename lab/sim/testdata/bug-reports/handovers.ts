@@ -1,4 +1,4 @@
-/** Wrong nodes after public bug reports: their successors are not elected. */
+/** Wrong nodes after public bug reports: they err when they hand over. */
 import type { Input } from '@raft-lab/node/core/effects.ts';
 import type { Mutations } from '@raft-lab/node/mutants/mutant.ts';
 import { hears, withCore } from '@raft-lab/node/mutants/wrong-core.ts';
@@ -16,7 +16,26 @@ class WritesWhileHandingOver extends OpenRaft {
   }
 }
 
+class JoinsOpenRound extends OpenRaft {
+  override step(input: Input, nowMs?: number): void {
+    const { role } = this.state;
+    if (input.kind === 'read' && role.kind === 'leader' && role.transfer !== null) {
+      const open = role.rounds.pop();
+      if (open !== undefined) {
+        role.rounds.push({ ...open, readers: [...open.readers, { kind: 'local', requests: [input.request] }] });
+        return;
+      }
+    }
+    super.step(input, nowMs);
+  }
+}
+
 export const handovers: Mutations = {
+  /**
+   * A leader that hands over lets a read share a round of heartbeats that has left already (tikv/tikv#4680). It shows
+   * when the answers to that round are late.
+   */
+  'shares-an-open-round-while-handing-over': { parts: withCore(JoinsOpenRound) },
   /**
    * A leader appends writes while it hands over (hashicorp/raft#487). It shows when a client writes then: the
    * successor's log is too old for the others.

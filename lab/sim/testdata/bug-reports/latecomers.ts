@@ -1,6 +1,8 @@
-/** Wrong nodes after public bug reports: they have missed something, and never catch up. */
+/** Wrong nodes after public bug reports: a node has missed something, and never catches up. */
 import { isMember, isVoter } from '@raft-lab/node/core/configuration.ts';
 import type { Effects, Input } from '@raft-lab/node/core/effects.ts';
+import type { LogIndex } from '@raft-lab/node/core/ids.ts';
+import type { Progress } from '@raft-lab/node/core/progress.ts';
 import type { Mutations } from '@raft-lab/node/mutants/mutant.ts';
 import { hears, withCore, withMessages } from '@raft-lab/node/mutants/wrong-core.ts';
 import { OpenRaft } from './open-raft.ts';
@@ -29,7 +31,51 @@ class TakesOldConfigurationForRemoval extends OpenRaft {
   }
 }
 
+class JamsItsPipeline extends OpenRaft {
+  /** The place that the latest append with entries follows on. Both go with the leadership. */
+  readonly #latest = new WeakMap<Progress, LogIndex>();
+  readonly #jammed = new WeakSet<Progress>();
+
+  override step(input: Input, nowMs?: number): void {
+    const { role, term } = this.state;
+    if (input.kind === 'message' && input.message.kind === 'append-reject' && role.kind === 'leader') {
+      const { rejected } = input.message;
+      const progress = role.progress.get(input.from);
+      if (input.message.term === term && progress?.state === 'replicate' && rejected > progress.match) {
+        if ((this.#latest.get(progress) ?? 0) > rejected) this.#jammed.add(progress);
+      }
+    }
+    super.step(input, nowMs);
+  }
+
+  override takeEffects(): Effects {
+    return withMessages(super.takeEffects(), (outgoing) => {
+      const { role } = this.state;
+      const { to, message } = outgoing;
+      const progress = role.kind === 'leader' ? role.progress.get(to) : undefined;
+      if (progress === undefined) return outgoing;
+      if (message.kind === 'append' && message.entries.length > 0) {
+        this.#latest.set(progress, message.previous.index);
+      }
+      const replicates = message.kind === 'append' || message.kind === 'snapshot-chunk';
+      return replicates && this.#jammed.has(progress) ? null : outgoing;
+    });
+  }
+}
+
+class StaysCandidateInSnapshot extends OpenRaft {
+  override step(input: Input, nowMs?: number): void {
+    const { role, incoming, term } = this.state;
+    const isStuck = role.kind === 'pre-candidate' && incoming !== null;
+    if (!isStuck || input.kind !== 'message' || input.message.term > term) super.step(input, nowMs);
+  }
+}
+
 export const latecomers: Mutations = {
+  /** A leader sends a follower nothing more once it refuses one of several appends under way (hashicorp/raft#612). */
+  'jams-its-pipeline-at-a-rejection': { parts: withCore(JamsItsPipeline) },
+  /** A follower that times out between two pieces of a snapshot hears its leader no more (vesoft-inc/nebula#1769). */
+  'stays-candidate-in-a-snapshot': { parts: withCore(StaysCandidateInSnapshot) },
   /** A refused pre-vote does not tell it the later term (databendlabs/openraft#1796). It shows when nobody leads. */
   'learns-no-term-from-refused-pre-votes': {
     parts: hears((message, { status }) => (message.kind === 'stale' && status.role !== 'leader' ? null : message)),
