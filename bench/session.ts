@@ -1,4 +1,5 @@
-/** The surroundings of every measurement: a directory that goes with the process, and a file of results. */
+/** The surroundings of every measurement: other programs, a directory that goes with the process, and a file of results. */
+import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { cpus, tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
@@ -12,10 +13,20 @@ export const machine = {
   node: process.version,
 } as const;
 
-/** A new directory in `parent`, removed when this process ends, however it ends. */
-export function temporaryDirectory(name: string, parent = tmpdir()): string {
+/** Runs a program in the repository, and returns its output. */
+export function run(command: string, argv: readonly string[]): string {
+  const { stdout, stderr, status, error } = spawnSync(command, argv, { cwd: home, encoding: 'utf8' });
+  if (error !== undefined) {
+    throw new Error(`${command} could not be run (${error.message}): it must be installed and on the path.`);
+  }
+  if (status !== 0) throw new Error(`${command} ${argv.join(' ')} ended with ${status}: ${stderr}`);
+  return stdout;
+}
+
+/** A new directory, removed when this process ends, however it ends. */
+export function temporaryDirectory(name: string): string {
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(signal, () => process.exit(1));
-  const directory = mkdtempSync(join(parent, `${name}-`));
+  const directory = mkdtempSync(join(tmpdir(), `${name}-`));
   process.once('exit', () => rmSync(directory, { recursive: true, force: true }));
   return directory;
 }

@@ -1,139 +1,182 @@
 /** The measured histories, as cells in families. Change them only together with their table of results. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Operation } from 'porcupine-ts';
 import { seededDraw } from '../../checker/fuzz/draw.ts';
-import { simulate, type SimulationOptions } from '../../checker/fuzz/simulated-history.ts';
-import { type Cell, peerSeconds, peerSecondsForManyKeys, shrunk } from './cell.ts';
-import { etcdHistories } from './etcd-histories.ts';
-import { objectCells } from './object-cells.ts';
-import { objects } from './objects.ts';
-import { peerHistories } from './peer-histories.ts';
-import { type Fault, plant } from './planted-fault.ts';
-import { spread } from './spread.ts';
+import { histories, type Shape } from './histories.ts';
+import { operationOf } from './history-file.ts';
+import type { ObjectName } from './objects.ts';
+import { porcupineCells } from './porcupine-data.ts';
 
-/** Each family's name says how its cells differ. */
-export const families: Readonly<Record<string, string>> = {
-  A: 'growth, 5 clients',
-  B: 'clients',
-  C: 'unknown outcomes',
-  D: 'one late fault',
-  E: 'reads and writes only, 10 clients',
-  F: 'few values',
-  G: 'few values and unknown outcomes',
-  H: 'mostly compare-and-set, with and without the seen value',
-  I: 'adversarial: many writes open at once',
-  J: 'many keys',
-  K: 'recorded lab runs',
-  L: 'queue, mutex, set, list',
-  M: 'Porcupine’s own test data',
-  N: 'appends to texts on 10 keys',
-  O: 'many repeated values and many clients',
-  P: 'queues and stacks with unknown outcomes',
-  Q: 'transactions on registers that cannot be parted',
-  R: 'two operations on each key',
-  S: 'a stack of the user’s own, without hints',
-  T: 'growth of objects whose values are all different',
-  U: 'etcd, 12 clients, beside its own model',
-  V: 'different values, beside fastlin',
-  W: 'a queue of three values, beside fptlin',
-};
+/** `etcd` is Porcupine with the model of etcd's own tests. */
+export type Peer = 'porcupine' | 'etcd' | 'fastlin' | 'fptlin';
 
-interface RegisterOptions extends SimulationOptions {
-  readonly detail?: string;
-  readonly fault?: { readonly kind: Fault; readonly afterPercent: number };
-  readonly keys?: number;
+export interface Cell extends Pick<Shape, 'clients' | 'infoPercent'> {
+  readonly object: ObjectName;
+  /** The difference from other cells of the same size. */
+  readonly detail: string | undefined;
+  /** Recorded histories exist once; others are drawn anew from each seed. */
+  readonly isRecorded?: boolean;
+  /** The same seed gives the same. `scale` shrinks it to try things out, or makes it longer. */
+  readonly history: (seed: number, scale: number) => readonly Operation<unknown, unknown>[];
 }
 
-function registerCell(family: string, options: RegisterOptions): Cell {
-  const { clients, infoPercent = 0, detail, fault, keys } = options;
-  return {
-    family,
-    object: 'register',
-    clients,
-    infoPercent,
-    peerSeconds: keys === undefined ? peerSeconds : peerSecondsForManyKeys,
-    ...(detail !== undefined && { detail }),
-    text: (seed, scale) => {
-      const draw = seededDraw(seed);
-      const sized = { ...options, operations: shrunk(options.operations, scale) };
-      if (keys !== undefined) return objects.register.format(spread(draw, sized, Math.round(keys * scale)));
-      const history = simulate(draw, sized);
-      return objects.register.format(
-        fault === undefined ? history : plant(history, fault.kind, fault.afterPercent),
-      );
-    },
-  };
+interface Family {
+  /** Says how its cells differ. */
+  readonly title: string;
+  readonly cells: () => readonly Cell[];
+  /** The other checker; Porcupine by default. */
+  readonly peer?: Peer;
+  /**
+   * How long the peer may take for one check; ten seconds by default, with which the whole table takes half an hour.
+   * A minute decides more only if there are many short keys: with 20 clients the peer was undecided after sixty
+   * seconds, and long histories need more memory than it may have.
+   */
+  readonly peerSeconds?: number;
 }
 
-const recordedRuns = ['reference', 'stale-reads', 'early-ack'];
+interface Drawn extends Shape {
+  /** Registers by default. */
+  readonly of?: keyof typeof histories;
+}
 
-export const cells: readonly Cell[] = [
-  ...[1_000, 4_000, 16_000, 64_000, 256_000, 1_000_000].map((operations) =>
-    registerCell('A', { operations, clients: 5 }),
+/** Stands for a cell of each combination of its lists; the first list changes slowest. */
+type Grid = { readonly [Field in keyof Drawn]: Drawn[Field] | readonly Drawn[Field][] };
+
+const growing = [1_000, 4_000, 16_000, 64_000, 256_000, 1_000_000];
+const rightAndWrong = [undefined, 50];
+const distinct = ['queue', 'stack', 'distinctSet', 'priorityQueue'] as const;
+const faults = ['stale read', 'lost writes', 'phantom'] as const;
+
+export const families: Readonly<Record<string, Family>> = {
+  A: drawn('growth, 5 clients', [{ operations: growing, clients: 5 }]),
+  B: drawn('clients', [{ operations: 4_000, clients: [5, 10, 20, 30, 50, 100] }]),
+  C: drawn('unknown outcomes', [{ operations: 1_000, clients: 5, infoPercent: [1, 2, 5, 10] }]),
+  D: drawn(
+    'one late fault',
+    [{ operations: 16_000, clients: 5, fault: faults, wrongAtPercent: [10, 50, 90] }],
+    ({ fault, wrongAtPercent }) => `${fault} at ${wrongAtPercent} %`,
   ),
-  ...[5, 10, 20, 30, 50, 100].map((clients) => registerCell('B', { operations: 4_000, clients })),
-  ...[1, 2, 5, 10].map((infoPercent) => registerCell('C', { operations: 1_000, clients: 5, infoPercent })),
-  ...(['stale read', 'lost writes', 'phantom'] as const).flatMap((kind) =>
-    [10, 50, 90].map((afterPercent) =>
-      registerCell('D', {
-        operations: 16_000,
-        clients: 5,
-        fault: { kind, afterPercent },
-        detail: `${kind} at ${afterPercent} %`,
-      }),
-    ),
+  E: drawn('reads and writes only, 10 clients', [{ operations: growing, clients: 10, casPercent: 0 }]),
+  F: drawn('few values', [{ operations: [1_000, 4_000, 16_000], clients: 5, values: 5 }]),
+  G: drawn('few values and unknown outcomes', [
+    { operations: [500, 2_000], clients: 5, values: 5, infoPercent: [10, 20] },
+  ]),
+  H: drawn(
+    'mostly compare-and-set, with and without the seen value',
+    [{ operations: 4_000, clients: 5, readPercent: 10, casPercent: 90, hidesSeen: [false, true] }],
+    ({ hidesSeen }) => (hidesSeen === true ? 'without the seen value' : 'with the seen value'),
   ),
-  ...[1_000, 4_000, 16_000, 64_000, 256_000, 1_000_000].map((operations) =>
-    registerCell('E', { operations, clients: 10, casPercent: 0 }),
-  ),
-  ...[1_000, 4_000, 16_000].map((operations) => registerCell('F', { operations, clients: 5, values: 5 })),
-  ...[500, 2_000].flatMap((operations) =>
-    [10, 20].map((infoPercent) => registerCell('G', { operations, clients: 5, values: 5, infoPercent })),
-  ),
-  ...[false, true].map((hidesSeen) =>
-    registerCell('H', {
-      operations: 4_000,
-      clients: 5,
-      readPercent: 10,
-      casPercent: 90,
-      hidesSeen,
-      detail: hidesSeen ? 'without the seen value' : 'with the seen value',
-    }),
-  ),
-  ...[8, 12, 16].map((clients) =>
-    registerCell('I', { operations: clients * 20, clients, readPercent: 50, casPercent: 0 }),
+  I: drawn(
+    'adversarial: many writes open at once',
+    [8, 12, 16].map((clients) => ({ operations: clients * 20, clients, readPercent: 50, casPercent: 0 })),
   ),
   // By Zipf's law a tenth of the operations are on the first key, which at a million is more than the peer
   // can decide.
-  ...[100_000, 1_000_000].map((operations) => registerCell('J', { operations, clients: 10, keys: 10_000 })),
-  ...recordedRuns.map((run): Cell => ({
-    family: 'K',
-    object: 'register',
-    clients: 15,
-    infoPercent: 0,
-    peerSeconds,
-    detail: run,
-    isRecorded: true,
-    text: () => readFileSync(join(import.meta.dirname, 'recorded', `${run}.txt`), 'utf8'),
-  })),
-  ...[50, 100, 200].flatMap((values) =>
-    [10, 20, 30].flatMap((clients) => [
-      registerCell('O', { operations: 1_000, clients, values, detail: `${values} values` }),
-      registerCell('O', {
-        ...{ operations: 1_000, clients, values, detail: `${values} values, a stale read at 50 %` },
-        fault: { kind: 'stale read', afterPercent: 50 },
-      }),
-    ]),
+  J: {
+    ...drawn('many keys', [{ operations: [100_000, 1_000_000], clients: 10, keys: 10_000 }]),
+    peerSeconds: 60,
+  },
+  K: { title: 'recorded lab runs', cells: () => ['reference', 'stale-reads', 'early-ack'].map(recordedCell) },
+  L: drawn('queue, mutex, set, list', [
+    { of: 'queue', operations: 300, clients: 4 },
+    { of: 'queue', operations: 1_000, clients: 3 },
+    { of: ['mutex', 'set'], operations: 2_000, clients: 5 },
+    { of: 'set', operations: 500, clients: 5, infoPercent: 5 },
+    { of: 'list', operations: 200, clients: 4 },
+    { of: 'list', operations: 500, clients: 3 },
+  ]),
+  M: { title: 'Porcupine’s own test data', cells: porcupineCells },
+  N: drawn('appends to texts on 10 keys', [
+    { of: 'text', operations: 2_000, clients: [10, 50], wrongAtPercent: [undefined, 5, 50, 95] },
+  ]),
+  O: drawn(
+    'many repeated values and many clients',
+    [{ operations: 1_000, values: [50, 100, 200], clients: [10, 20, 30], wrongAtPercent: rightAndWrong }],
+    ({ values, wrongAtPercent: at }) =>
+      `${values} values${at === undefined ? '' : `, a stale read at ${at} %`}`,
   ),
-  ...objectCells,
-  ...peerHistories.map((history): Cell => ({
-    ...{ family: 'M', infoPercent: 0, peerSeconds, isRecorded: true, ...history },
-  })),
-  ...etcdHistories.map((history): Cell => ({
-    family: 'U',
-    object: 'etcd',
+  P: drawn('queues and stacks with unknown outcomes', [
+    {
+      of: ['queue', 'stack'],
+      operations: 500,
+      clients: 4,
+      infoPercent: [0, 1, 5],
+      wrongAtPercent: rightAndWrong,
+    },
+  ]),
+  Q: drawn('transactions on registers that cannot be parted', [
+    { of: 'transaction', operations: 1_000, clients: [5, 10], wrongAtPercent: rightAndWrong },
+  ]),
+  R: {
+    ...drawn('two operations on each key', [
+      { of: ['shortRegister', 'shortText'], operations: 100_000, clients: 10 },
+    ]),
+    peerSeconds: 60,
+  },
+  S: drawn('a stack of the user’s own, without hints', [
+    { of: 'ownStack', operations: 300, clients: 4 },
+    { of: 'ownStack', operations: 1_000, clients: [3, 5] },
+    { of: 'ownStack', operations: 500, clients: 4, infoPercent: 2 },
+    { of: 'ownStack', operations: 500, clients: 4, wrongAtPercent: 50 },
+  ]),
+  T: drawn('growth of objects whose values are all different', [
+    { of: distinct, operations: [10_000, 30_000, 100_000], clients: 5 },
+  ]),
+  U: {
+    ...drawn(
+      'etcd, 12 clients, beside its own model',
+      [
+        { of: 'etcd', operations: 300, clients: 12, infoPercent: [0, 5] },
+        { of: 'etcd', operations: 10_000, clients: 12, infoPercent: 5, wrongAtPercent: [undefined, 90] },
+      ],
+      ({ wrongAtPercent: at }) => (at === undefined ? 'right' : `a key missing at ${at} %`),
+    ),
     peer: 'etcd',
-    peerSeconds,
-    ...history,
-  })),
-].toSorted((a, b) => a.family.localeCompare(b.family));
+  },
+  V: {
+    ...drawn('different values, beside fastlin', [
+      { of: distinct, operations: [1_000, 10_000, 100_000], clients: 5 },
+    ]),
+    peer: 'fastlin',
+  },
+  W: {
+    ...drawn('a queue of three values, beside fptlin', [
+      { of: 'repeatedQueue', operations: [1_000, 5_000], clients: 4, wrongAtPercent: rightAndWrong },
+    ]),
+    peer: 'fptlin',
+  },
+};
+
+function drawn(title: string, grids: readonly Grid[], detailOf = objectInWords): Family {
+  return { title, cells: () => grids.flatMap(combinations).map((each) => drawnCell(each, detailOf(each))) };
+}
+
+function objectInWords({ of, wrongAtPercent: at }: Drawn): string | undefined {
+  return of && `${histories[of][0]}${at === undefined ? '' : `, wrong at ${at} %`}`;
+}
+
+function combinations(grid: Grid): readonly Drawn[] {
+  const [field, list] = Object.entries(grid).find(([, values]) => Array.isArray(values)) ?? [];
+  if (field === undefined) return [grid as Drawn];
+  return (list as readonly unknown[]).flatMap((value) => combinations({ ...grid, [field]: value }));
+}
+
+/** Histories are not shrunk below this. */
+const fewestOperations = 50;
+
+function drawnCell({ of = 'register', ...shape }: Drawn, detail: string | undefined): Cell {
+  const [object, historyOf] = histories[of];
+  const history = (seed: number, scale: number) => {
+    const operations = Math.max(fewestOperations, Math.round(shape.operations * scale));
+    const keys = shape.keys !== undefined && { keys: Math.round(shape.keys * scale) };
+    return historyOf(seededDraw(seed), { ...shape, operations, ...keys });
+  };
+  return { ...shape, object, detail, history };
+}
+
+function recordedCell(run: string): Cell {
+  const file = join(import.meta.dirname, 'recorded', `${run}.jsonl`);
+  const history = () => readFileSync(file, 'utf8').trim().split('\n').map(operationOf);
+  return { object: 'register', clients: 15, detail: run, isRecorded: true, history };
+}

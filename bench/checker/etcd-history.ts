@@ -1,7 +1,8 @@
 /** Histories of clients on an etcd that behaves correctly, with the mix of requests of its robustness tests. */
-import type { EtcdAction, EtcdInput, EtcdKeyValue, EtcdOutput, Operation } from 'porcupine-ts';
+import type { EtcdAction, EtcdInput, EtcdKeyValue, EtcdOutput, EtcdResult, Operation } from 'porcupine-ts';
 import { type ClientOptions, simulateObject } from '../../checker/fuzz/clients.ts';
 import { chance, type Draw } from '../../checker/fuzz/draw.ts';
+import type { EtcdRange } from '../../checker/models/etcd/requests.ts';
 import { emptyStore, respond } from '../../checker/models/etcd/store.ts';
 
 const keys = 10;
@@ -65,4 +66,79 @@ export function etcdHistory(draw: Draw, options: ClientOptions): Operation<EtcdI
     return { ...respond(stores[revision - 1] ?? emptyStore, range).output, revision: store.revision };
   };
   return simulateObject<EtcdInput, EtcdOutput>(draw, options, { next, apply });
+}
+
+/** A request of `etcdHistory` in the form in which etcd's robustness tests record it. */
+export function recordedByEtcd({
+  process,
+  input,
+  output,
+  call,
+  return: end,
+}: Operation<EtcdInput, EtcdOutput>): string {
+  const Output = output === undefined ? { Error: 'no answer' } : responseOf(input, output);
+  // A request ends after it began; those without an answer are given another end when they are read.
+  const Return = output === undefined ? call + 1 : end;
+  return JSON.stringify({
+    ClientId: process,
+    Input: { Type: input.f, ...requestOf(input) },
+    Call: call,
+    Output,
+    Return,
+  });
+}
+
+function requestOf(input: EtcdInput): object {
+  switch (input.f) {
+    case 'range':
+      return { Range: { ...rangeOf(input), Revision: input.revision ?? 0 } };
+    case 'txn': {
+      const Conditions = input.conditions.map((each) => ({
+        Key: each.key,
+        ...('version' in each ? { ExpectedVersion: each.version } : { ExpectedRevision: each.modRevision }),
+      }));
+      const [OperationsOnSuccess, OperationsOnFailure] = [
+        input.success.map(actionOf),
+        input.failure.map(actionOf),
+      ];
+      return { Txn: { Conditions, OperationsOnSuccess, OperationsOnFailure } };
+    }
+    case 'leaseGrant':
+      return { LeaseGrant: { LeaseID: Number(input.lease) } };
+    case 'leaseRevoke':
+      return { LeaseRevoke: { LeaseID: Number(input.lease) } };
+    default:
+      throw new RangeError(`A ${input.f} is not measured: give none.`);
+  }
+}
+
+function rangeOf({ key, end = '', limit = 0, keysOnly = false }: EtcdRange): object {
+  return { Start: key, End: end, Limit: limit, KeysOnly: keysOnly };
+}
+
+function actionOf(action: EtcdAction): object {
+  const Type = `${action.f}-operation`;
+  if (action.f === 'range') return { Type, Range: rangeOf(action) };
+  if (action.f === 'delete') return { Type, Delete: { Key: action.key } };
+  return {
+    Type,
+    Put: { Key: action.key, Value: { Value: action.value }, LeaseID: Number(action.lease ?? 0) },
+  };
+}
+
+function responseOf({ f }: EtcdInput, output: EtcdOutput): object {
+  const { revision: Revision, succeeded, results = [] } = output;
+  if (f === 'range') return { Range: resultOf(output), Revision };
+  if (f === 'txn') return { Txn: { Failure: succeeded === false, Results: results.map(resultOf) }, Revision };
+  return { [f === 'leaseGrant' ? 'LeaseGrant' : 'LeaseRevoke']: {}, Revision };
+}
+
+function resultOf({ kvs, count = 0, deleted = 0 }: EtcdResult): object {
+  const KVs = kvs?.map(({ key, value, modRevision, version = 0 }) => ({
+    Key: key,
+    Value: { Value: value },
+    ModRevision: modRevision,
+    Version: version,
+  }));
+  return { KVs: KVs ?? null, Count: count, Deleted: deleted };
 }

@@ -2,17 +2,13 @@
  * Compares the checker's engines with each other, with brute force and with Porcupine on random histories.
  *
  *     node --conditions=raft-lab:source bench/checker/fuzz.ts [--small N] [--long N] [--seed N] [--porcupine COMMAND] [--jobs N]
- *     node --conditions=raft-lab:source bench/checker/fuzz.ts --record FILE [--small N]
  *
  * Each processor gets a process, and a share of the seeds. The first disagreement is printed with the seed
  * that shows it again, and the exit code is 1.
- *
- * With `--record` only the verdicts on containers are compared, and the orders that prove them: N histories of each.
- * The file has the counts, and the next run goes on from there.
  */
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -22,8 +18,8 @@ import { simulate } from '../../checker/fuzz/simulated-history.ts';
 import { initialNumber, type RegisterOperation } from '../../checker/fuzz/small-history.ts';
 import { smallObjects } from '../../checker/fuzz/small-objects.ts';
 import { watchHistory } from '../../checker/monitor/watch-history.ts';
-import { temporaryDirectory } from '../session.ts';
-import { objects } from './objects.ts';
+import { run, temporaryDirectory } from '../session.ts';
+import { forBothSides } from './objects.ts';
 
 const { values } = parseArgs({
   options: {
@@ -31,7 +27,6 @@ const { values } = parseArgs({
     long: { type: 'string', default: '2000' },
     seed: { type: 'string', default: '1' },
     porcupine: { type: 'string' },
-    record: { type: 'string' },
     jobs: { type: 'string', default: String(availableParallelism()) },
   },
 });
@@ -86,34 +81,8 @@ function fuzzSmall(count: number): void {
   }
 }
 
-const containers = /^(queue|stack|priority-queue|set)/;
-const histories = 10_000;
-
-/** Ten thousand of each container in turn, so that a run that is stopped has seen all of them. */
-function fuzzContainers(most: number, file: string): void {
-  const counts: Record<string, Record<string, number>> = existsSync(file)
-    ? (JSON.parse(readFileSync(file, 'utf8')) as typeof counts)
-    : {};
-  for (let until = histories; until <= most; until += histories) {
-    for (const [name, object] of Object.entries(smallObjects)) {
-      if (!containers.test(name)) continue;
-      const { linearizable = 0, illegal = 0 } = counts[name] ?? {};
-      const seen = { linearizable, illegal, undecided: 0 };
-      for (let seed = linearizable + illegal + 1; seed <= until; seed++) {
-        const { history, verdict, disagreement } = object(seededDraw(seed), 7, 'verdict');
-        if (disagreement !== undefined) fail(seed, `${name}: ${disagreement}`, history);
-        seen[verdict]++;
-      }
-      counts[name] = seen;
-      writeFileSync(file, `${JSON.stringify(counts, null, 1)}\n`);
-    }
-  }
-  console.table(counts);
-}
-
-function fuzzLong(count: number, directory: string): void {
+function fuzzLong(count: number, file: string): void {
   const seen = { linearizable: 0, illegal: 0, undecided: 0 };
-  const toPeer: { readonly seed: number; readonly file: string; readonly verdict: string }[] = [];
   for (let seed = firstSeed; seed < firstSeed + count; seed++) {
     const history = longHistory(seededDraw(seed));
     const [best] = checkOperations(model, history, { budget: searchBudget }).partitions;
@@ -133,42 +102,30 @@ function fuzzLong(count: number, directory: string): void {
         decided.push({ name: 'search', verdict });
       }
     }
+    if (values.porcupine !== undefined && best.verdict !== 'undecided') {
+      const verdict = askPeer(values.porcupine, history, file);
+      if (verdict === 'undecided') console.log(`seed ${seed}: Porcupine undecided after ${peerSeconds} s`);
+      decided.push({ name: 'Porcupine', verdict });
+    }
     for (const { name, verdict } of decided) {
       if (verdict !== best.verdict && verdict !== 'undecided' && best.verdict !== 'undecided') {
         fail(seed, `${best.engine} says ${best.verdict}, ${name} says ${verdict}`, history);
       }
     }
-    if (values.porcupine !== undefined && best.verdict !== 'undecided') {
-      const file = join(directory, `${seed}.txt`);
-      writeFileSync(file, objects.register.format(history));
-      toPeer.push({ seed, file, verdict: best.verdict });
-    }
-    if ((seed - firstSeed + 1) % 100 === 0) {
-      askPeer(toPeer.splice(0));
-      console.log(`${seed - firstSeed + 1} long histories: ${JSON.stringify(seen)}`);
-    }
+    const done = seed - firstSeed + 1;
+    if (done % 100 === 0) console.log(`${done} long histories: ${JSON.stringify(seen)}`);
   }
-  askPeer(toPeer);
 }
 
-function askPeer(
-  asked: readonly { readonly seed: number; readonly file: string; readonly verdict: string }[],
-): void {
-  if (values.porcupine === undefined || asked.length === 0) return;
-  const argv = ['register', String(peerSeconds), String(peerMegabytes), ...asked.map(({ file }) => file)];
-  const { stdout, status, stderr } = spawnSync(values.porcupine, argv, { encoding: 'utf8' });
-  if (status !== 0) throw new Error(`${values.porcupine} ended with ${status}: ${stderr}`);
-  const verdicts = stdout
-    .trim()
-    .split('\n')
-    .map((line) => (JSON.parse(line) as { verdict: string }).verdict);
-  for (const [index, { seed, file, verdict }] of asked.entries()) {
-    rmSync(file);
-    if (verdicts[index] === verdict) continue;
-    if (verdicts[index] === 'undecided')
-      console.log(`seed ${seed}: Porcupine undecided after ${peerSeconds} s`);
-    else fail(seed, `the checker says ${verdict}, Porcupine ${verdicts[index]}`, []);
-  }
+function askPeer(program: string, history: readonly RegisterOperation[], file: string): string {
+  writeFileSync(
+    file,
+    forBothSides('register', history)
+      .map(({ line }) => `${line}\n`)
+      .join(''),
+  );
+  const answer = run(program, ['register', String(peerSeconds), String(peerMegabytes), file]);
+  return (JSON.parse(answer) as { verdict: string }).verdict;
 }
 
 /** The same program for each share of the seeds; true if all found nothing. */
@@ -190,12 +147,8 @@ async function inProcesses(jobs: number): Promise<boolean> {
   return ends.every(([code]) => code === 0);
 }
 
-function here(): void {
+if (Number(values.jobs) === 1) {
   fuzzSmall(Number(values.small));
-  fuzzLong(Number(values.long), temporaryDirectory('fuzz-checker'));
+  fuzzLong(Number(values.long), join(temporaryDirectory('fuzz-checker'), 'history.txt'));
   console.log('no disagreement');
-}
-
-if (values.record !== undefined) fuzzContainers(Number(values.small), values.record);
-else if (Number(values.jobs) === 1) here();
-else if (!(await inProcesses(Number(values.jobs)))) process.exitCode = 1;
+} else if (!(await inProcesses(Number(values.jobs)))) process.exitCode = 1;

@@ -1,193 +1,119 @@
-/** The objects that are measured. */
+/** The objects that are measured: our model of each, and its operations as the peers read them. */
 import {
-  type Appended,
   casRegister,
-  checkOperations,
-  type CheckResult,
   etcd,
-  type CasRegisterInput,
   kv,
-  type KvInput,
-  type KvOutput,
   listAppend,
-  type ListAppendInput,
-  type ListAppendOutput,
-  type ListValue,
-  type MicroOperation,
   type Model,
+  type ModelState,
   multiRegister,
-  type MultiRegisterInput,
-  type MultiRegisterOutput,
   mutex,
-  type MutexInput,
-  type MutexOutput,
-  parseEtcd,
+  type Operation,
   priorityQueue,
   queue,
-  type Recording,
-  type RegisterOutput,
   set,
-  type SetInput,
-  type SetOutput,
   stack,
 } from 'porcupine-ts';
-import { Measurable } from './measurable.ts';
+import { recordedByEtcd } from './etcd-history.ts';
+
+export interface Measured<Input, Output> {
+  readonly model: Model<ModelState, Input, Output>;
+  /**
+   * The line for the peer. `undefined` for an operation of unknown outcome that changes nothing: it decides nothing.
+   * @param key the number of the operation's key.
+   */
+  readonly peerLine: (operation: Operation<Input, Output>, key: number) => string | undefined;
+}
+
+/** The effect of an operation. `bench/peers/porcupine/objects.go` defines these numbers for each object. */
+type Effect = readonly [kind: number, a: number, b: number, ...list: number[]];
+
+/** An object whose peers read whole numbers, as `bench/peers/porcupine/main.go` describes them. */
+function inNumbers<State extends ModelState, Input, Output>(
+  model: Model<State, Input, Output>,
+  effectOf: (input: Input, output: Output | undefined) => Effect | undefined,
+): Measured<Input, Output> {
+  return {
+    model: withAnyState(model),
+    peerLine: ({ process, input, output, call, return: end, outcome }, key) => {
+      const effect = effectOf(input, output);
+      if (effect === undefined) return undefined;
+      const [kind, a, b, ...list] = effect;
+      const times = outcome === 'ok' ? [1, call, end] : [0, call, 0];
+      return [process, key, kind, a, b, ...times, ...list].join(' ');
+    },
+  };
+}
+
+/** Only the checker looks at states. */
+function withAnyState<State extends ModelState, Input, Output>(model: Model<State, Input, Output>) {
+  return model as unknown as Model<ModelState, Input, Output>;
+}
 
 /** Stands for a value that an answer does not tell, and for the front of an empty queue. */
 const nothing = -1;
 
-/** An object that numbers are put into, and taken out of. */
-function container<Input extends { readonly f: string }, Value extends ListValue>(
-  put: string,
-  take: string,
-  model: Model<readonly Value[], Input, { readonly value?: Value | null }>,
-) {
-  return new Measurable({
-    model,
-    encode: (input, output) =>
-      'value' in input
-        ? { kind: 0, a: Number(input.value), b: 0 }
-        : { kind: 1, a: Number(output?.value ?? nothing), b: 0 },
-    decode: ({ kind, a }, key) =>
-      kind === 0
-        ? { input: { f: put, key, value: a } as unknown as Input, output: {} }
-        : {
-            input: { f: take, key } as unknown as Input,
-            output: { value: a === nothing ? null : (a as Value) },
-          },
-  });
+function putOrTake(input: object, output: { readonly value?: unknown } | undefined): Effect {
+  return 'value' in input ? [0, Number(input.value), 0] : [1, Number(output?.value ?? nothing), 0];
 }
 
 export const markOf = (mark: number): string => `x ${mark} y`;
 export const marksIn = (text: string): number[] =>
   [...text.matchAll(/x (\d+) y/g)].map(([, mark]) => Number(mark));
 
-/** By the names that the peer knows them by. */
+/** By the names that the peers know them by. */
 export const objects = {
-  register: new Measurable<number, CasRegisterInput<number>, RegisterOutput<number>>({
-    model: casRegister<number>({ initial: 0 }),
-    encode: (input, output) => {
-      switch (input.f) {
-        case 'read':
-          return output?.value === undefined ? undefined : { kind: 0, a: output.value, b: 0 };
-        case 'write':
-          return { kind: 1, a: input.value, b: 0 };
-        case 'cas':
-          if (output?.swapped !== false) return { kind: 2, a: input.from, b: input.to };
-          return { kind: 3, a: input.from, b: output.value ?? nothing };
-      }
-    },
-    decode: ({ kind, a, b }, key) => {
-      switch (kind) {
-        case 0:
-          return { input: { f: 'read', key }, output: { value: a } };
-        case 1:
-          return { input: { f: 'write', key, value: a }, output: {} };
-        case 2:
-          return { input: { f: 'cas', key, from: a, to: b }, output: { swapped: true } };
-        default:
-          return {
-            input: { f: 'cas', key, from: a, to: nothing },
-            output: b === nothing ? { swapped: false } : { swapped: false, value: b },
-          };
-      }
-    },
+  register: inNumbers(casRegister<number>({ initial: 0 }), (input, output) => {
+    if (input.f === 'read') return output?.value === undefined ? undefined : [0, output.value, 0];
+    if (input.f === 'write') return [1, input.value, 0];
+    return output?.swapped === false ? [3, input.from, output.value ?? nothing] : [2, input.from, input.to];
   }),
-  queue: container('enqueue', 'dequeue', queue()),
-  stack: container('push', 'pop', stack()),
+  queue: inNumbers(queue(), putOrTake),
+  stack: inNumbers(stack(), putOrTake),
   /** A stack with the fields that every model needs, and no others. */
-  ownStack: container('push', 'pop', { name: 'own-stack', init: stack().init, step: stack().step }),
-  priorityQueue: container('insert', 'extract', priorityQueue()),
-  mutex: new Measurable<string | boolean, MutexInput, MutexOutput>({
-    model: mutex(),
-    encode: ({ f, owner }) => ({ kind: f === 'acquire' ? 0 : 1, a: Number(owner), b: 0 }),
-    decode: ({ kind, a }, key) => ({
-      input: { f: kind === 0 ? 'acquire' : 'release', key, owner: String(a) },
-      output: {},
-    }),
+  ownStack: inNumbers({ name: 'own-stack', init: stack().init, step: stack().step }, putOrTake),
+  priorityQueue: inNumbers(priorityQueue(), putOrTake),
+  mutex: inNumbers(mutex(), ({ f, owner }) => [f === 'acquire' ? 0 : 1, Number(owner), 0]),
+  set: inNumbers(set(), (input, output) => {
+    if (input.f === 'read') throw new RangeError('Reads of whole sets are not measured: give none.');
+    if (input.f === 'contains') return output && [2, Number(input.value), Number(output.contains)];
+    return [input.f === 'add' ? 0 : 1, Number(input.value), 0];
   }),
-  set: new Measurable<ReadonlySet<ListValue>, SetInput, SetOutput>({
-    model: set(),
-    encode: (input, output) => {
-      switch (input.f) {
-        case 'add':
-          return { kind: 0, a: Number(input.value), b: 0 };
-        case 'remove':
-          return { kind: 1, a: Number(input.value), b: 0 };
-        case 'contains':
-          return output && { kind: 2, a: Number(input.value), b: output.contains === true ? 1 : 0 };
-        case 'read':
-          throw new RangeError('Reads of whole sets are not measured: give none.');
-      }
-    },
-    decode: ({ kind, a, b }, key) => {
-      if (kind === 2) return { input: { f: 'contains', key, value: a }, output: { contains: b === 1 } };
-      return { input: { f: kind === 0 ? 'add' : 'remove', key, value: a }, output: {} };
-    },
-  }),
-  list: new Measurable<Appended | null, ListAppendInput, ListAppendOutput>({
-    model: listAppend(),
-    encode: (input, output) =>
-      input.f === 'append'
-        ? { kind: 0, a: Number(input.value), b: 0 }
-        : output && { kind: 1, a: 0, b: 0, list: (output.value ?? []).map(Number) },
-    decode: ({ kind, a, list = [] }, key) =>
-      kind === 0
-        ? { input: { f: 'append', key, value: a }, output: {} }
-        : { input: { f: 'read', key }, output: { value: list } },
-  }),
+  list: inNumbers(listAppend(), (input, output) =>
+    input.f === 'append'
+      ? [1, Number(input.value), 0]
+      : output && [2, 0, 0, ...(output.value ?? []).map(Number)],
+  ),
   /** A text of marks, as Porcupine's own histories of a store have it. */
-  text: new Measurable<string | null, KvInput, KvOutput>({
-    model: kv({ absent: '' }),
-    encode: (input, output) => {
-      if (input.f === 'delete') throw new RangeError('Deletions are not measured: give none.');
-      if (input.f !== 'get')
-        return { kind: input.f === 'put' ? 0 : 1, a: marksIn(input.value)[0] ?? 0, b: 0 };
-      return output && { kind: 2, a: 0, b: 0, list: marksIn(output.value ?? '') };
-    },
-    decode: ({ kind, a, list = [] }, key) =>
-      kind === 2
-        ? { input: { f: 'get', key }, output: { value: list.map(markOf).join('') } }
-        : { input: { f: kind === 0 ? 'put' : 'append', key, value: markOf(a) }, output: {} },
+  text: inNumbers(kv({ absent: '' }), (input, output) => {
+    if (input.f === 'delete') throw new RangeError('Deletions are not measured: give none.');
+    if (input.f === 'get') return output && [2, 0, 0, ...marksIn(output.value ?? '')];
+    return [input.f === 'put' ? 0 : 1, marksIn(input.value)[0] ?? 0, 0];
   }),
-  /** In the list three numbers for each read and write: 0 or 1, the register, and its value, 0 before the first. */
-  transaction: new Measurable<
-    ReadonlyMap<string, number>,
-    MultiRegisterInput<number>,
-    MultiRegisterOutput<number>
-  >({
-    model: multiRegister<number>(),
-    encode: (input, output) => {
-      if (output === undefined && input.value.every(([f]) => f === 'r')) return undefined;
-      const list = (output ?? input).value.flatMap(([f, register, value]) => [
-        f === 'r' ? 0 : 1,
-        Number(register),
-        value ?? 0,
-      ]);
-      return { kind: 0, a: 0, b: 0, list };
-    },
-    decode: ({ list = [] }) => {
-      const output = Array.from({ length: list.length / 3 }, (_, at): MicroOperation<number> => {
-        const [f, register, value = 0] = list.slice(at * 3);
-        return [f === 0 ? 'r' : 'w', String(register), value === 0 ? null : value];
-      });
-      const input = output.map(([f, register, value]): MicroOperation<number> => [
-        f,
-        register,
-        f === 'r' ? null : value,
-      ]);
-      return { input: { f: 'txn', value: input }, output: { value: output } };
-    },
+  transaction: inNumbers(multiRegister<number>(), (input, output) => {
+    if (output === undefined && input.value.every(([f]) => f === 'r')) return undefined;
+    const steps = (output ?? input).value;
+    return [
+      0,
+      0,
+      0,
+      ...steps.flatMap(([f, register, value]) => [f === 'r' ? 0 : 1, Number(register), value ?? 0]),
+    ];
   }),
-  /** Its files are those of etcd's own tests. */
-  etcd: {
-    load: async (lines: AsyncIterable<string>): Promise<() => CheckResult> => {
-      const recorded: Recording[] = [];
-      for await (const text of lines) recorded.push({ name: 'history', text });
-      const history = parseEtcd(recorded);
-      return () => checkOperations(etcd(), history);
-    },
-  },
+  etcd: { model: withAnyState(etcd()), peerLine: recordedByEtcd },
 } as const;
 
 export type ObjectName = keyof typeof objects;
+
+/** The operations that both sides get, each with its line for the peer. Porcupine has no word for refused ones. */
+export function forBothSides(name: ObjectName, history: readonly Operation<unknown, unknown>[]) {
+  const { model, peerLine } = objects[name] as Measured<unknown, unknown>;
+  const keys = new Map<string, number>();
+  return history.flatMap((operation) => {
+    const key = model.partition?.(operation.input) ?? '';
+    const line = operation.outcome === 'fail' ? undefined : peerLine(operation, keys.get(key) ?? keys.size);
+    if (line === undefined) return [];
+    if (!keys.has(key)) keys.set(key, keys.size);
+    return { operation, line };
+  });
+}

@@ -1,12 +1,17 @@
 /** Checks a history in a process of its own: `ours.ts OBJECT FILE` prints the verdict, times and memory as JSON. */
 import { open } from 'node:fs/promises';
-import { type ObjectName, objects } from './objects.ts';
+import { checkOperations, type Operation } from 'porcupine-ts';
+import { operationOf } from './history-file.ts';
+import { type Measured, type ObjectName, objects } from './objects.ts';
 
 const [name = '', file = ''] = process.argv.slice(2);
 if (!Object.hasOwn(objects, name)) {
   throw new RangeError(`OBJECT is one of ${Object.keys(objects).join(', ')}, not ${JSON.stringify(name)}.`);
 }
-const check = await objects[name as ObjectName].load((await open(file)).readLines());
+const { model } = objects[name as ObjectName] as Measured<unknown, unknown>;
+const history: Operation<unknown, unknown>[] = [];
+// Line by line: the whole text at once would count as the checker's memory.
+for await (const line of (await open(file)).readLines()) history.push(operationOf(line, history.length));
 /**
  * The check is warm when the compiler has done its work, which takes processor time and not rounds: when it got no
  * faster, by a tenth, for this long.
@@ -29,7 +34,8 @@ while (
   (rounds < leastRounds || (processorMs() - warmFrom < mostMs && processorMs() - coldUntil < enoughMs))
 ) {
   const begun = performance.now();
-  ({ verdict } = check());
+  // It stops as Porcupine does, which says of no key which one it was.
+  ({ verdict } = checkOperations(model, history, { stopAtIllegal: true }));
   const tookMs = performance.now() - begun;
   if (rounds++ === 0) {
     msCold = tookMs;

@@ -1,5 +1,5 @@
 /**
- * Measures the checker beside others: the same files, a fresh process for each side and history, verdicts
+ * Measures the checker beside others: the same histories, a fresh process for each side and history, verdicts
  * compared.
  *
  *     node --conditions=raft-lab:source bench/checker/run.ts [--seeds 3] [--scale 1] [--seconds 10] [--tries 1] [--families ABC] [--out DIRECTORY]
@@ -9,17 +9,16 @@
  * histories, `--scale 10` has ten times the operations; `--seconds` limits the peer to less than each cell allows it, and `--tries 3` takes the best of
  * three processes of either side, for a busy machine. Leaves checker.json and checker.md; families that are left out keep their rows.
  */
-import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { createWriteStream, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
+import { pipeline } from 'node:stream/promises';
 import { parseArgs } from 'node:util';
-import { home, machine, temporaryDirectory, writeResults } from '../session.ts';
-import type { Cell } from './cell.ts';
-import { cells, families } from './cells.ts';
-import { buildPeer } from './peers.ts';
-import { type Row, summarize } from './summary.ts';
-import { describeRow, table } from './table.ts';
+import { home, machine, run, temporaryDirectory, writeResults } from '../session.ts';
+import { type Cell, families, type Peer } from './cells.ts';
+import { lineOf } from './history-file.ts';
+import { forBothSides } from './objects.ts';
+import { describeRow, page, type Row, summarize } from './report.ts';
 
 const { values } = parseArgs({
   options: {
@@ -33,57 +32,63 @@ const { values } = parseArgs({
 });
 const scale = Number(values.scale);
 const peerMegabytes = 6_000;
-/** The limit of either side's output. */
-const mostOutputBytes = 1 << 20;
+const directory = temporaryDirectory('bench-checker');
 
-function run(command: string, argv: readonly string[]): string {
-  const options = { cwd: home, encoding: 'utf8', maxBuffer: mostOutputBytes } as const;
-  const { stdout, stderr, status, error } = spawnSync(command, argv, options);
-  if (error !== undefined) {
-    throw new Error(`${command} could not be run (${error.message}): it must be installed and on the path.`);
+/** Checkers in C++, which have no package. */
+const sources = {
+  fastlin: { commit: 'cabc1d10eecf618d848376c853d49cfb45df7a19', standard: 'c++20' },
+  fptlin: { commit: '271f0e2fe3dbb96282fa73afc6327fc3c99c93d9', standard: 'c++23' },
+} as const;
+
+/** Leaves the program in `directory`, under the peer's name. */
+function build(peer: Peer): void {
+  const program = join(directory, peer);
+  if (peer === 'porcupine' || peer === 'etcd') {
+    run('go', ['build', '-C', `bench/peers/${peer}`, '-o', program, '.']);
+    return;
   }
-  if (status !== 0) throw new Error(`${command} ${argv.join(' ')} ended with ${status}: ${stderr}`);
-  return stdout;
+  const { commit, standard } = sources[peer];
+  let folder = process.env[peer.toUpperCase()];
+  if (folder === undefined) {
+    folder = `${program}-source`;
+    run('git', ['clone', '--quiet', `https://github.com/solarrabbit99/${peer}`, folder]);
+    run('git', ['-C', folder, 'checkout', '--quiet', commit]);
+  }
+  const adapter = `bench/peers/containers/${peer}.cpp`;
+  run('g++', ['-O3', `-std=${standard}`, '-I', join(folder, 'include'), adapter, '-o', program]);
 }
 
-function runOurs(...argv: readonly string[]): Row['ours'] {
-  const program = ['--conditions=raft-lab:source', join(import.meta.dirname, 'ours.ts')];
-  return JSON.parse(run(process.execPath, [...program, ...argv])) as Row['ours'];
-}
-
-/** The fastest of several processes. */
-function best<Result>(run: () => Result, msOf: (result: Result) => number): Result {
-  return Array.from({ length: Number(values.tries) }, run).reduce((a, b) => (msOf(b) < msOf(a) ? b : a));
-}
-
-function measure(peer: string, file: string, cell: Cell, seed: number): Row {
-  const text = cell.text(seed, scale);
-  writeFileSync(file, text);
-  const ours = best(
-    () => runOurs(cell.object, file),
-    ({ msWarm }) => msWarm,
+/** The answer of the fastest of several processes. */
+function best<Answer>(command: string, argv: readonly string[], msOf: (answer: Answer) => number): Answer {
+  const answers = Array.from(
+    { length: Number(values.tries) },
+    () => JSON.parse(run(command, argv)) as Answer,
   );
-  const seconds = Math.min(cell.peerSeconds, Number(values.seconds));
-  const peerArguments = [cell.object, String(seconds), String(peerMegabytes), file];
-  const { verdict, reason, msCold, ms, rssMb } = best(
-    () => JSON.parse(run(peer, peerArguments)) as Row['theirs'],
-    (theirs) => theirs.ms,
+  return answers.reduce((a, b) => (msOf(b) < msOf(a) ? b : a));
+}
+
+async function measure(family: string, cell: Cell, seed: number): Promise<Row> {
+  const { peer = 'porcupine', peerSeconds = 10 } = families[family] ?? {};
+  const { object, clients, infoPercent: info = 0, detail } = cell;
+  const both = forBothSides(object, cell.history(seed, scale));
+  const [ourFile, theirFile] = [join(directory, 'ours.jsonl'), join(directory, 'theirs.txt')];
+  await pipeline(
+    both.values().map(({ operation }) => `${lineOf(operation)}\n`),
+    createWriteStream(ourFile),
   );
-  const { family, clients, infoPercent, detail } = cell;
-  return {
-    family,
-    n: text.split('\n').length - 1,
-    clients,
-    info: infoPercent,
-    ...(detail !== undefined && { detail }),
-    seed,
-    verdict: ours.verdict,
-    peer: cell.peer ?? 'porcupine',
-    theirs: { verdict, ms, msCold, rssMb, ...(reason !== undefined && { reason }) },
-    ours,
-    // An undecided check has no time, nor has one that is over before the clock moves: they have no ratio.
-    ratio: verdict === 'undecided' || ours.verdict === 'undecided' || ms === 0 ? null : ms / ours.msWarm,
-  };
+  await pipeline(
+    both.values().map(({ line }) => `${line}\n`),
+    createWriteStream(theirFile),
+  );
+  const ourArguments = ['--conditions=raft-lab:source', 'bench/checker/ours.ts', object, ourFile];
+  const ours = best<Row['ours']>(process.execPath, ourArguments, ({ msWarm }) => msWarm);
+  const limits = [Math.min(peerSeconds, Number(values.seconds)), peerMegabytes].map(String);
+  const theirs = best<Row['theirs']>(join(directory, peer), [object, ...limits, theirFile], ({ ms }) => ms);
+  const { verdict } = ours;
+  // An undecided check has no time, nor has one that is over before the clock moves: they have no ratio.
+  const hasRatio = verdict !== 'undecided' && theirs.verdict !== 'undecided' && theirs.ms > 0;
+  const ratio = hasRatio ? theirs.ms / ours.msWarm : null;
+  return { family, n: both.length, clients, info, detail, seed, verdict, peer, theirs, ours, ratio };
 }
 
 /** The rows of families that are not measured now stay in the table. */
@@ -97,35 +102,32 @@ function rowsBefore(): readonly Row[] {
 function report(rows: readonly Row[], about: object): void {
   const summary = summarize([...rowsBefore(), ...rows].sort((a, b) => a.family.localeCompare(b.family)));
   writeResults(join(values.out, 'checker.json'), { machine: about, scale, ...summary });
-  writeFileSync(join(values.out, 'checker.md'), table(summary, about));
+  writeFileSync(join(values.out, 'checker.md'), page(summary, about));
   console.table(summary.families);
   console.log(
     `geometric mean ${summary.geometricMean?.toFixed(1)}, smallest ratio ${summary.smallestRatio?.toFixed(2)}, undecided ${summary.undecided}`,
   );
 }
 
-const directory = temporaryDirectory('bench-checker');
 const about = { ...machine, go: run('go', ['version']).trim().split(' ')[2], loadBefore: loadavg()[0] };
-const chosen = cells.filter(({ family }) => values.families.includes(family));
-const peerOf = ({ peer = 'porcupine' }: Cell) => peer;
-const programs = new Map(
-  [...new Set(chosen.map(peerOf))].map((peer) => [peer, buildPeer(peer, directory, run)]),
+const chosen = Object.entries(families).filter(([family]) => values.families.includes(family));
+for (const peer of new Set(chosen.map(([, { peer = 'porcupine' }]) => peer))) build(peer);
+const cells = chosen.flatMap(([family, its]) =>
+  its.cells().map((cell) => ({ family, cell, rows: [] as Row[] })),
 );
-const rows: { readonly place: number; readonly row: Row }[] = [];
 // Seed by seed, so that a run that is stopped leaves its results.
 for (let seed = 1; seed <= Number(values.seeds); seed++) {
-  for (const [place, cell] of chosen.entries()) {
+  for (const { family, cell, rows } of cells) {
     if (seed > 1 && cell.isRecorded === true) continue;
-    const row = measure(programs.get(peerOf(cell)) ?? '', join(directory, 'history.txt'), cell, seed);
+    const row = await measure(family, cell, seed);
     console.log(describeRow(row));
     if (row.ratio !== null && row.theirs.verdict !== row.ours.verdict) {
       throw new Error('The verdicts differ: one of the two is wrong.');
     }
-    rows.push({ place, row });
+    rows.push(row);
   }
-  const inOrder = rows.toSorted((a, b) => a.place - b.place || a.row.seed - b.row.seed);
   report(
-    inOrder.map(({ row }) => row),
+    cells.flatMap(({ rows }) => rows),
     { ...about, loadAfter: loadavg()[0] },
   );
 }

@@ -1,5 +1,5 @@
 // Checks a history of a container in as many rounds as half a second has room for, of which the best counts.
-// bench/peers/porcupine/history.go describes the file.
+// bench/peers/porcupine/main.go describes the file.
 #include <sys/resource.h>
 
 #include <algorithm>

@@ -1,89 +1,86 @@
-// Command porcupine checks histories with Porcupine at its best: partitioned by key, with a hash, not verbose, in as many rounds as
-// half a second has room for, of which the best counts.
-//
-// history.go describes the files. A round that holds more memory than allowed ends as undecided.
+// Command porcupine checks a history with Porcupine: partitioned by key, and with a hash.
 package main
 
 import (
+	"bufio"
 	"fmt"
 	"maps"
 	"os"
-	"runtime"
 	"slices"
-	"strconv"
 	"strings"
-	"time"
 
 	"github.com/anishathalye/porcupine"
 	"raft-lab/bench/peers/porcupine/peer"
 )
 
-const enoughRounds = 500 * time.Millisecond
+// An operation as a file has it, a line of whole numbers apart by blanks: process, key, kind, a, b, known (1 or 0), call, return, and
+// what else an object has, such as the elements read. objects.go defines kind, a, b and these for each object.
+//
+// An unknown operation may take effect until the end of the history, where it changes no answer: so it is given an end after everything,
+// and one that cannot take effect does nothing.
+type input struct {
+	key, kind, a, b int
+	known           bool
+	list            string
+	// The same list, for objects that look at its numbers.
+	numbers []int
+}
+
+const numbersInLine = 8
 
 func main() {
-	if len(os.Args) < 5 {
-		peer.Fail(fmt.Errorf("usage: porcupine MODEL SECONDS MEGABYTES FILE..."))
-	}
-	object, found := objects[os.Args[1]]
-	if !found {
-		peer.Fail(fmt.Errorf("MODEL is one of %s", strings.Join(slices.Sorted(maps.Keys(objects)), ", ")))
-	}
-	limit, megabytes := peer.Limits(os.Args[2], os.Args[3])
-	for _, path := range os.Args[4:] {
-		history, err := read(path)
-		if err != nil {
-			peer.Fail(err)
+	peer.Main(func(name string, file *os.File) (porcupine.Model, []porcupine.Operation) {
+		model, found := objects[name]
+		if !found {
+			peer.Check(fmt.Errorf("OBJECT is one of %s", strings.Join(slices.Sorted(maps.Keys(objects)), ", ")))
 		}
-		check(object, history, path, limit, megabytes).Print()
-	}
+		return model, read(file)
+	})
 }
 
-func check(object object, history []porcupine.Operation, path string, limit time.Duration, megabytes float64) peer.Answer {
-	model := porcupine.Model{
-		Partition: partition, Init: object.init, Step: object.step, Equal: object.equal, Hash: object.hash,
-	}
-	stop := make(chan struct{})
-	defer close(stop)
-	start := time.Now()
-	go watchMemory(stop, megabytes, func() { peer.End(path, "undecided", fmt.Sprintf("held %.0f MB", megabytes), start) })
-	result := peer.Answer{File: path}
-	for begun := time.Now(); ; {
-		runtime.GC()
-		start = time.Now()
-		verdict := porcupine.CheckOperationsTimeout(model, history, limit)
-		ms := peer.Milliseconds(time.Since(start))
-		if result.Verdict == "" {
-			result = peer.Answer{File: path, Verdict: peer.Verdicts[verdict], MsCold: ms, Ms: ms, RssMb: peer.PeakMb()}
-			if verdict == porcupine.Unknown {
-				result.Reason = fmt.Sprintf("took %.0f s", limit.Seconds())
-			}
+func read(file *os.File) []porcupine.Operation {
+	history := []porcupine.Operation{}
+	unknown := []int{}
+	last := int64(0)
+	lines := bufio.NewScanner(file)
+	lines.Buffer(nil, 1<<24)
+	for lines.Scan() {
+		fields := strings.Fields(lines.Text())
+		if len(fields) < numbersInLine {
+			peer.Check(fmt.Errorf("%s: a line has %d numbers instead of %d", file.Name(), len(fields), numbersInLine))
 		}
-		result.Ms = min(result.Ms, ms)
-		if time.Since(begun) > enoughRounds {
-			return result
+		n := make([]int, len(fields))
+		for i, field := range fields {
+			n[i] = peer.Number(field)
 		}
+		op := porcupine.Operation{
+			ClientId: n[0],
+			Input:    input{n[1], n[2], n[3], n[4], n[5] == 1, strings.Join(fields[numbersInLine:], " "), slices.Clone(n[numbersInLine:])},
+			Call:     int64(n[6]),
+			Return:   int64(n[7]),
+		}
+		if n[5] == 0 {
+			unknown = append(unknown, len(history))
+		}
+		last = max(last, op.Call, op.Return)
+		history = append(history, op)
 	}
+	peer.Check(lines.Err())
+	for offset, index := range unknown {
+		history[index].Return = last + 1 + int64(offset)
+	}
+	return history
 }
 
-func watchMemory(stop chan struct{}, megabytes float64, exceeded func()) {
-	for {
-		select {
-		case <-stop:
-			return
-		case <-time.After(peer.MemoryLooks):
-			if heldMb() > megabytes {
-				exceeded()
-			}
+// Keys are numbered from 0, in the order in which they first occur.
+func partition(history []porcupine.Operation) [][]porcupine.Operation {
+	parts := [][]porcupine.Operation{}
+	for _, op := range history {
+		key := op.Input.(input).key
+		for len(parts) <= key {
+			parts = append(parts, nil)
 		}
+		parts[key] = append(parts[key], op)
 	}
-}
-
-func heldMb() float64 {
-	stat, err := os.ReadFile("/proc/self/statm")
-	if err != nil {
-		return peer.PeakMb()
-	}
-	fields := strings.Fields(string(stat))
-	pages, _ := strconv.Atoi(fields[1])
-	return float64(pages*os.Getpagesize()) / (1 << 20)
+	return parts
 }

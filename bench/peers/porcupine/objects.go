@@ -5,17 +5,12 @@ import (
 	"hash/maphash"
 	"strconv"
 	"strings"
+
+	"github.com/anishathalye/porcupine"
 )
 
-// An object's behaviour, as Porcupine wants it. States are integers, strings or short rows of integers, so that they are compared and hashed at little cost.
-type object struct {
-	init  func() interface{}
-	step  func(state, in, out interface{}) (bool, interface{})
-	equal func(a, b interface{}) bool
-	hash  func(state interface{}) uint64
-}
-
-var objects = map[string]object{
+// States are integers, strings or short rows of integers, so that they are compared and hashed at little cost.
+var objects = map[string]porcupine.Model{
 	"register":      integers(stepRegister),
 	"mutex":         integers(stepMutex),
 	"queue":         strung(stepQueue),
@@ -23,7 +18,7 @@ var objects = map[string]object{
 	"ownStack":      strung(stepStack),
 	"priorityQueue": strung(stepPriorityQueue),
 	"set":           strung(stepSet),
-	"list":          strung(stepList),
+	"list":          strung(stepText),
 	"text":          strung(stepText),
 	"transaction":   rowed(stepTransaction),
 }
@@ -127,18 +122,7 @@ func stepSet(members string, op input) (bool, string) {
 	}
 }
 
-// List: 0 appends a; 1 reads all elements.
-func stepList(elements string, op input) (bool, string) {
-	if op.kind == 1 {
-		return elements == op.list, elements
-	}
-	if elements == "" {
-		return true, strconv.Itoa(op.a)
-	}
-	return true, elements + " " + strconv.Itoa(op.a)
-}
-
-// Text: 0 puts a; 1 appends a; 2 reads all marks.
+// Text and list: 0 puts a; 1 appends a; 2 reads all marks, or elements.
 func stepText(marks string, op input) (bool, string) {
 	if op.kind == 2 {
 		return !op.known || marks == op.list, marks
@@ -164,17 +148,17 @@ func stepTransaction(held row, op input) (bool, row) {
 	return true, held
 }
 
-func integers(step func(state int, op input) (bool, int)) object {
+func integers(step func(state int, op input) (bool, int)) porcupine.Model {
 	return objectOf(0, step, func(state int) uint64 { return uint64(state) })
 }
 
 var seed = maphash.MakeSeed()
 
-func strung(step func(state string, op input) (bool, string)) object {
+func strung(step func(state string, op input) (bool, string)) porcupine.Model {
 	return objectOf("", step, func(state string) uint64 { return maphash.String(seed, state) })
 }
 
-func rowed(step func(state row, op input) (bool, row)) object {
+func rowed(step func(state row, op input) (bool, row)) porcupine.Model {
 	return objectOf(row{}, step, func(state row) uint64 {
 		hash := uint64(0)
 		for _, value := range state {
@@ -184,14 +168,15 @@ func rowed(step func(state row, op input) (bool, row)) object {
 	})
 }
 
-func objectOf[State comparable](first State, step func(State, input) (bool, State), hash func(State) uint64) object {
-	return object{
-		init: func() interface{} { return first },
-		step: func(state, in, _ interface{}) (bool, interface{}) {
+func objectOf[State comparable](first State, step func(State, input) (bool, State), hash func(State) uint64) porcupine.Model {
+	return porcupine.Model{
+		Partition: partition,
+		Init:      func() interface{} { return first },
+		Step: func(state, in, _ interface{}) (bool, interface{}) {
 			possible, next := step(state.(State), in.(input))
 			return possible, next
 		},
-		equal: func(a, b interface{}) bool { return a.(State) == b.(State) },
-		hash:  func(state interface{}) uint64 { return hash(state.(State)) },
+		Equal: func(a, b interface{}) bool { return a.(State) == b.(State) },
+		Hash:  func(state interface{}) uint64 { return hash(state.(State)) },
 	}
 }

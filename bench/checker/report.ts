@@ -1,27 +1,70 @@
-/** The results as text: a line for each row while it is measured, and a page of tables in the end. */
-import { families } from './cells.ts';
-import type { FamilySummary, Row, Summary } from './summary.ts';
+/** The results: ratios, their geometric means and the growth of times, as data and as a page of tables. */
+import { slope } from '../statistics.ts';
+import { families, type Peer } from './cells.ts';
 
-export function describeRow({
-  family,
-  n,
-  clients,
-  info,
-  detail,
-  seed,
-  ours,
-  peer,
-  theirs,
-  ratio,
-}: Row): string {
-  const what = `${family} n=${n} clients=${clients}${info > 0 ? ` unknown=${info} %` : ''}${detail === undefined ? '' : ` (${detail})`} seed=${seed}`;
-  const us = `ours ${ours.verdict} ${time(ours.msWarm)} (cold ${time(ours.msCold)}, ${megabytes(ours.rssMb)})`;
-  const them = `${peer} ${theirs.reason ?? theirs.verdict} ${time(theirs.ms)} (cold ${time(theirs.msCold)}, ${megabytes(theirs.rssMb)})`;
-  return `${what}: ${us}, ${them}, ratio ${number(ratio)}`;
+/** The answer of one side about one history. */
+interface Answer {
+  readonly verdict: string;
+  readonly msCold: number;
+  readonly rssMb: number;
+}
+
+export interface Row {
+  readonly family: string;
+  readonly n: number;
+  readonly clients: number;
+  /** Percent of operations whose outcome stays unknown. */
+  readonly info: number;
+  readonly detail?: string | undefined;
+  readonly seed: number;
+  readonly verdict: string;
+  readonly peer: Peer;
+  /** `ms` is the best of several rounds; `reason` says why the peer is undecided. */
+  readonly theirs: Answer & { readonly ms: number; readonly reason?: string };
+  readonly ours: Answer & { readonly msWarm: number };
+  /** The peer's time over ours, warm; null if one of the two is undecided. */
+  readonly ratio: number | null;
+}
+
+export function summarize(rows: readonly Row[]) {
+  const byFamily = Map.groupBy(rows, ({ family }) => family);
+  const { geometricMean, smallestRatio, undecidedByUs } = summarizeFamily(rows);
+  const summaries = Object.fromEntries([...byFamily].map(([family, its]) => [family, summarizeFamily(its)]));
+  return { families: summaries, cells: rows, geometricMean, smallestRatio, undecided: undecidedByUs };
+}
+
+function summarizeFamily(rows: readonly Row[]) {
+  const ratios = rows.flatMap(({ ratio }) => ratio ?? []);
+  const meanLog = ratios.reduce((sum, ratio) => sum + Math.log(ratio), 0) / ratios.length;
+  const ours = rows.flatMap(({ n, ours }) => (ours.verdict === 'undecided' ? [] : { n, ms: ours.msWarm }));
+  const theirs = rows.flatMap(({ n, theirs }) =>
+    theirs.verdict === 'undecided' ? [] : { n, ms: theirs.ms },
+  );
+  return {
+    geometricMean: ratios.length === 0 ? null : Math.exp(meanLog),
+    smallestRatio: ratios.length === 0 ? null : Math.min(...ratios),
+    growth: growth(ours),
+    theirGrowth: growth(theirs),
+    cells: rows.length,
+    undecidedByUs: rows.length - ours.length,
+    undecidedByThem: rows.length - theirs.length,
+  };
+}
+
+/** The slope of log time over log length; null if all lengths are equal, or it was not measured. */
+function growth(times: readonly { readonly n: number; readonly ms: number }[]): number | null {
+  const measured = times.filter(({ n, ms }) => n > 0 && ms > 0);
+  const isVaried = new Set(measured.map(({ n }) => Math.round(Math.log2(n)))).size > 1;
+  return isVaried ? slope(measured.map(({ n, ms }) => [Math.log(n), Math.log(ms)])) : null;
+}
+
+/** A line for a row that was just measured. */
+export function describeRow(row: Row): string {
+  return rowColumns.map(([head, cell]) => `${head} ${cell(row)}`.trim()).join(', ');
 }
 
 /** As Markdown. */
-export function table(summary: Summary, machine: object): string {
+export function page(summary: ReturnType<typeof summarize>, machine: object): string {
   return [
     '# The checker beside others',
     '',
@@ -42,9 +85,9 @@ export function table(summary: Summary, machine: object): string {
 /** Each column has a head, and a function that gives its cell in a row. */
 type Columns<Row> = readonly (readonly [head: string, cell: (row: Row) => string | number])[];
 
-const familyColumns: Columns<readonly [name: string, family: FamilySummary]> = [
+const familyColumns: Columns<readonly [name: string, family: ReturnType<typeof summarizeFamily>]> = [
   ['family', ([name]) => name],
-  ['', ([name]) => families[name] ?? ''],
+  ['', ([name]) => families[name]?.title ?? ''],
   ['geometric mean', ([, each]) => number(each.geometricMean)],
   ['smallest ratio', ([, each]) => number(each.smallestRatio)],
   ['growth', ([, each]) => number(each.growth)],

@@ -1,0 +1,283 @@
+/** Draws the measured histories: clients on an object that behaves correctly, and perhaps one wrong answer. */
+import type {
+  EtcdOutput,
+  KvInput,
+  KvOutput,
+  ListAppendInput,
+  ListAppendOutput,
+  MicroOperation,
+  MultiRegisterInput,
+  MultiRegisterOutput,
+  MutexInput,
+  MutexOutput,
+  Operation,
+  SetInput,
+  SetOutput,
+} from 'porcupine-ts';
+import { simulateObject } from '../../checker/fuzz/clients.ts';
+import { chance, type Draw } from '../../checker/fuzz/draw.ts';
+import { simulate, type SimulationOptions } from '../../checker/fuzz/simulated-history.ts';
+import type { RegisterOperation } from '../../checker/fuzz/small-history.ts';
+import { etcdHistory } from './etcd-history.ts';
+import { markOf, marksIn, type ObjectName } from './objects.ts';
+
+export interface Shape extends SimulationOptions {
+  /** After how much of the history an answer is wrong. */
+  readonly wrongAtPercent?: number | undefined;
+  /** Of a register: a read of an overwritten value, of the initial value again, of a value that was never written. */
+  readonly fault?: 'stale read' | 'lost writes' | 'phantom';
+  /** How many registers there are, some in much use and most in little. */
+  readonly keys?: number;
+}
+
+type History = readonly Operation<unknown, unknown>[];
+
+/** Each kind of history, with the object that it is about. */
+export const histories = {
+  register: ['register', registerHistory],
+  shortRegister: [
+    'register',
+    (draw, shape) => simulate(draw, { ...shape, key: inTurn(shape.operations / 2) }),
+  ],
+  queue: ['queue', containerHistory('enqueue', 'dequeue', (held) => held.shift())],
+  /** Of three numbers, which repeat. */
+  repeatedQueue: [
+    'queue',
+    containerHistory(
+      'enqueue',
+      'dequeue',
+      (held) => held.shift(),
+      (_, draw) => 1 + draw(3),
+      (taken) => 1 + (taken % 3),
+    ),
+  ],
+  stack: ['stack', containerHistory('push', 'pop', (held) => held.pop())],
+  ownStack: ['ownStack', containerHistory('push', 'pop', (held) => held.pop())],
+  // Multiples of one prime modulo another: all different, and in no order.
+  priorityQueue: [
+    'priorityQueue',
+    containerHistory('insert', 'extract', takeSmallest, (nth) => (nth * 7_919) % 1_000_003),
+  ],
+  mutex: ['mutex', mutexHistory],
+  set: ['set', setHistory],
+  distinctSet: ['set', distinctSetHistory],
+  list: ['list', listHistory],
+  text: ['text', (draw, shape) => withWrongAnswer(textHistory(draw, shape, inTurn(10)), shape, oldText)],
+  shortText: ['text', (draw, shape) => textHistory(draw, shape, inTurn(shape.operations / 2))],
+  transaction: [
+    'transaction',
+    (draw, shape) => withWrongAnswer(transactionHistory(draw, shape), shape, lostReads),
+  ],
+  etcd: ['etcd', (draw, shape) => withWrongAnswer(etcdHistory(draw, shape), shape, lostKey)],
+} satisfies Record<string, readonly [ObjectName, (draw: Draw, shape: Shape) => History]>;
+
+const key = 'x';
+
+/** Gives out this many keys, one after the other and then again. */
+function inTurn(keys: number): () => string {
+  let next = 0;
+  return () => `k${next++ % keys}`;
+}
+
+/** Changes the first answer after `wrongAtPercent` of the history for which `wrong` gives another. */
+function withWrongAnswer<Input, Output>(
+  history: readonly Operation<Input, Output>[],
+  { wrongAtPercent = Infinity }: Shape,
+  wrong: (output: Output, operation: Operation<Input, Output>) => Output | undefined,
+): History {
+  for (const operation of history.slice((history.length * wrongAtPercent) / 100)) {
+    const output = operation.output && wrong(operation.output, operation);
+    if (output !== undefined) return history.with(history.indexOf(operation), { ...operation, output });
+  }
+  return history;
+}
+
+function registerHistory(draw: Draw, shape: Shape): History {
+  const { keys, fault, wrongAtPercent = 0 } = shape;
+  if (keys !== undefined) return spread(draw, shape, keys);
+  const history = simulate(draw, shape);
+  const reads = history.filter(({ input, outcome }) => input.f === 'read' && outcome === 'ok');
+  // Far enough back that its value is certainly gone.
+  const distance = Math.min(200, (history.length * wrongAtPercent) / 200);
+  return withWrongAnswer(history, shape, (_, { id, input }) => {
+    if (input.f !== 'read') return undefined;
+    if (fault === 'phantom') return { value: history.length * 2 };
+    if (fault === 'lost writes') return { value: 0 };
+    return (reads.findLast((earlier) => earlier.id < id - distance) ?? reads[0])?.output;
+  });
+}
+
+/** Every key has its own history, of a length by Zipf's law; all are laid over one another, by call. */
+function spread(draw: Draw, shape: Shape, keys: number): RegisterOperation[] {
+  const weights = Array.from({ length: Math.max(2, keys) }, (_, rank) => 1 / (rank + 1));
+  const sum = weights.reduce((total, weight) => total + weight, 0);
+  const parts = weights.flatMap((weight, rank) => {
+    const operations = Math.max(1, Math.round((shape.operations * weight) / sum));
+    return simulate(draw, { ...shape, operations, key: () => `k${rank}` });
+  });
+  return parts.sort((a, b) => a.call - b.call);
+}
+
+/**
+ * Numbers are put in, and taken out one by one. Slightly more is taken out than put in, so that little is held.
+ * @param takeFrom the numbers inside, the oldest first.
+ * @param valueOf the nth number that is put in.
+ * @param wrong another answer for a number that was taken; by default one that was given before.
+ */
+function containerHistory(
+  put: string,
+  take: string,
+  takeFrom: (held: number[]) => number | undefined,
+  valueOf: (nth: number, draw: Draw) => number = (nth) => nth,
+  wrong = (taken: number) => taken - 10,
+) {
+  return (draw: Draw, shape: Shape): History => {
+    const held: number[] = [];
+    let puts = 0;
+    const history = simulateObject<{ f: string; key: string; value?: number }, { value?: number | null }>(
+      draw,
+      shape,
+      {
+        next: () => (chance(draw, 40) ? { f: put, key, value: valueOf(++puts, draw) } : { f: take, key }),
+        apply: ({ value }) => {
+          if (value === undefined) return { value: takeFrom(held) ?? null };
+          held.push(value);
+          return {};
+        },
+      },
+    );
+    return withWrongAnswer(history, shape, ({ value }) =>
+      value != null && wrong(value) > 0 ? { value: wrong(value) } : undefined,
+    );
+  };
+}
+
+function takeSmallest(held: number[]): number | undefined {
+  return held.splice(held.indexOf(Math.min(...held)), 1)[0];
+}
+
+/**
+ * The client with the lock releases it next; all others try to acquire it, and are refused while it is held.
+ */
+function mutexHistory(draw: Draw, shape: Shape): History {
+  let holder: number | undefined;
+  return simulateObject<MutexInput, MutexOutput>(draw, shape, {
+    // In the file 0 stands for no owner.
+    next: (client) => ({ f: holder === client ? 'release' : 'acquire', key, owner: String(client + 1) }),
+    apply: ({ f }, client) => {
+      if (f === 'acquire' && holder !== undefined) return undefined;
+      holder = f === 'acquire' ? client : undefined;
+      return {};
+    },
+  });
+}
+
+/** A few elements that come and go. */
+function setHistory(draw: Draw, shape: Shape): History {
+  const elements = 8;
+  return simulateObject<SetInput, SetOutput>(draw, shape, {
+    next: () => {
+      const value = draw(elements);
+      if (chance(draw, 40)) return { f: 'contains', key, value };
+      return { f: chance(draw, 50) ? 'add' : 'remove', key, value };
+    },
+    apply: setOfNumbers(),
+  });
+}
+
+/** Every element is added once, and removed once at most, when it is inside. */
+function distinctSetHistory(draw: Draw, shape: Shape): History {
+  const recent = 10;
+  const held = new Set<number>();
+  let [added, removed] = [0, 0];
+  return simulateObject<SetInput, SetOutput>(draw, shape, {
+    next: () => {
+      if (chance(draw, 40)) return { f: 'contains', key, value: Math.max(1, added - draw(recent)) };
+      if (held.has(removed + 1) && chance(draw, 50)) return { f: 'remove', key, value: ++removed };
+      return { f: 'add', key, value: ++added };
+    },
+    apply: setOfNumbers(held),
+  });
+}
+
+function setOfNumbers(held = new Set<number>()): (input: SetInput) => SetOutput | undefined {
+  return (input) => {
+    if (input.f === 'read') return undefined;
+    const value = Number(input.value);
+    if (input.f === 'contains') return { contains: held.has(value) };
+    if (input.f === 'add') held.add(value);
+    else held.delete(value);
+    return {};
+  };
+}
+
+function listHistory(draw: Draw, shape: Shape): History {
+  const held: number[] = [];
+  return simulateObject<ListAppendInput, ListAppendOutput>(draw, shape, {
+    next: () =>
+      chance(draw, 40) ? { f: 'read', key } : { f: 'append', key, value: held.length * 100 + draw(100) },
+    apply: (input) => {
+      if (input.f === 'read') return { value: [...held] };
+      held.push(Number(input.value));
+      return {};
+    },
+  });
+}
+
+/** Texts that grow by marks, each written once. */
+function textHistory(draw: Draw, shape: Shape, nextKey: () => string) {
+  const held = new Map<string, string>();
+  let fresh = 0;
+  return simulateObject<KvInput, KvOutput>(draw, shape, {
+    next: () =>
+      chance(draw, 50)
+        ? { f: 'get', key: nextKey() }
+        : { f: 'append', key: nextKey(), value: markOf(++fresh) },
+    apply: (input) => {
+      const text = held.get(input.key) ?? '';
+      if (input.f !== 'append') return { value: text };
+      held.set(input.key, text + input.value);
+      return {};
+    },
+  });
+}
+
+/** A text as it was when half of it was written. */
+function oldText({ value }: KvOutput): KvOutput | undefined {
+  const marks = marksIn(value ?? '');
+  const half = marks.slice(0, marks.length / 2);
+  return half.length < 4 ? undefined : { value: half.map(markOf).join('') };
+}
+
+/** Each transaction reads or writes two of a few registers, or one of them twice. */
+function transactionHistory(draw: Draw, shape: Shape) {
+  const registers = 5;
+  const held = new Map<string, number>();
+  let fresh = 0;
+  const next = (): MicroOperation<number> => {
+    const register = String(draw(registers));
+    return chance(draw, 50) ? ['r', register, null] : ['w', register, ++fresh];
+  };
+  return simulateObject<MultiRegisterInput<number>, MultiRegisterOutput<number>>(draw, shape, {
+    next: () => ({ f: 'txn', value: [next(), next()] }),
+    apply: ({ value }) => ({
+      value: value.map(([f, register, written]): MicroOperation<number> => {
+        if (f === 'r') return [f, register, held.get(register) ?? null];
+        if (written !== null) held.set(register, written);
+        return [f, register, written];
+      }),
+    }),
+  });
+}
+
+/** Every register is read as if nobody had written it. */
+function lostReads(output: MultiRegisterOutput<number>): MultiRegisterOutput<number> | undefined {
+  if (output.value.every(([f, , value]) => f === 'w' || value === null)) return undefined;
+  return { value: output.value.map(([f, register, value]) => [f, register, f === 'r' ? null : value]) };
+}
+
+/** A range that found several keys, without one of them. */
+function lostKey(output: EtcdOutput): EtcdOutput | undefined {
+  const { kvs = [] } = output;
+  return kvs.length > 1 ? { ...output, kvs: kvs.slice(1) } : undefined;
+}

@@ -1,0 +1,28 @@
+/** The file from which our side reads a history: one operation a line, as JSON. The files in `recorded/` are such files. */
+import type { Operation } from 'porcupine-ts';
+
+/** An operation of unknown outcome has neither output nor end. */
+type Fields<Input, Output> = readonly [
+  process: number,
+  input: Input,
+  call: number,
+  output?: Output,
+  end?: number,
+];
+
+/** @param operation one that was not refused. */
+export function lineOf({
+  process,
+  input,
+  call,
+  output,
+  return: end,
+  outcome,
+}: Operation<unknown, unknown>): string {
+  return JSON.stringify(outcome === 'ok' ? [process, input, call, output, end] : [process, input, call]);
+}
+
+export function operationOf<Input, Output>(line: string, id: number): Operation<Input, Output> {
+  const [process, input, call, output, end = Infinity] = JSON.parse(line) as Fields<Input, Output>;
+  return { id, process, input, output, call, return: end, outcome: output === undefined ? 'info' : 'ok' };
+}

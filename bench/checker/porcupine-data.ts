@@ -1,0 +1,65 @@
+/**
+ * The histories of Porcupine's own tests, read from Go's module cache: a store of texts under 1, 10 and 50
+ * clients, and a hundred runs of Jepsen on an etcd that was wrong at times.
+ */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join, parse } from 'node:path';
+import { catalogue } from '../../checker/formats/catalogue.ts';
+import { EventReader, type Format, type ReadEvent } from '../../checker/formats/event-reader.ts';
+import { Pairing } from '../../checker/formats/event.ts';
+import { run } from '../session.ts';
+import type { Cell } from './cells.ts';
+import { markOf } from './objects.ts';
+
+/** Go has the files once it has built the peer. */
+export function porcupineCells(): readonly Cell[] {
+  const list = ['list', '-C', 'bench/peers/porcupine', '-m', '-f', '{{.Dir}}'];
+  const data = join(run('go', [...list, 'github.com/anishathalye/porcupine']).trim(), 'test_data');
+  const filesIn = (folder: string) => readdirSync(join(data, folder)).map((file) => join(data, folder, file));
+  return [
+    ...filesIn('kv').map((file): Cell => ({
+      ...{
+        object: 'text',
+        clients: Number(/\d+/.exec(parse(file).name)?.[0]),
+        detail: parse(file).name,
+        isRecorded: true,
+      },
+      history: () => read(file, 'edn', 'kv-empty', withNumberedMarks()),
+    })),
+    ...filesIn('jepsen').map((file): Cell => ({
+      ...{ object: 'register', clients: 5, detail: parse(file).name, isRecorded: true },
+      history: () => read(file, 'txt', 'cas-register', asRegisterEvent),
+    })),
+  ];
+}
+
+/** Reads a file as the checker's command does, but translates each event first. */
+function read(file: string, format: Format, model: string, translate: (event: ReadEvent) => ReadEvent) {
+  const words = catalogue[model]?.();
+  if (words === undefined) throw new RangeError(`There is no model ${model}.`);
+  const pairing = new Pairing(words);
+  const reader = new EventReader({ format }, (event) => pairing.add(translate(event)));
+  reader.add(readFileSync(file, 'utf8'));
+  reader.end();
+  return pairing.operations;
+}
+
+/** Gives each mark one number instead of two, as the peer reads them. */
+function withNumberedMarks(): (event: ReadEvent) => ReadEvent {
+  const numbers = new Map<string, number>();
+  const numbered = (mark: string) => {
+    if (!numbers.has(mark)) numbers.set(mark, numbers.size);
+    return markOf(numbers.get(mark) ?? 0);
+  };
+  return (event) =>
+    typeof event.value === 'string'
+      ? { ...event, value: event.value.replaceAll(/x \d+ \d+ y/g, numbered) }
+      : event;
+}
+
+/** In these logs a compare-and-set that failed has seen another value. Values count from 1: registers begin as 0. */
+function asRegisterEvent(event: ReadEvent): ReadEvent {
+  if (event.type === 'fail' && event.f === 'cas') return { ...event, type: 'ok', value: false };
+  const fromOne = (value: unknown) => (typeof value === 'number' ? value + 1 : 0);
+  return { ...event, value: Array.isArray(event.value) ? event.value.map(fromOne) : fromOne(event.value) };
+}
