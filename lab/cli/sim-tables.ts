@@ -32,7 +32,7 @@ export async function mutantBank(options: SimCommandOptions): Promise<number> {
   const runs = manyRuns(options, interrupt.signal);
   const { known, keep } = await keptResults(options, 'sim-mutants.json', emptyBank);
   const bank = await runMutantBank({
-    ...{ ...runs, known, seedsMax: seeds, names: mutant === undefined ? [] : [mutant] },
+    ...{ ...runs, known, seedsMax: seeds, mutants: namesOf(mutant) },
     onProgress: async (sofar, latest) => {
       const { caught } = latest ?? {};
       if (latest !== null)
@@ -46,7 +46,7 @@ export async function mutantBank(options: SimCommandOptions): Promise<number> {
   if (table !== undefined) {
     const named = await nameRules({
       ...{ ...runs, ...namedSeeds },
-      mutants: mutants.map(({ name }) => name).filter((name) => unseenBy[name] === undefined),
+      mutants: namesOf().filter((name) => unseenBy[name] === undefined),
       onNamed: ({ mutant: name, told }) => sayOf(name, told?.says ?? 'no rule is named'),
     });
     await replaceFile(table, mutantTable(mutants, bank, named));
@@ -74,7 +74,7 @@ export async function power(options: SimCommandOptions): Promise<number> {
   const powers = await measurePower({
     ...{ ...manyRuns(options, interrupt.signal), rate: realRate, known, firstSeed, seeds },
     referenceSeeds: seeds * referenceRunsPerSeed,
-    mutants: mutant === undefined ? mutants.map(({ name }) => name) : [mutant],
+    mutants: namesOf(mutant),
     onRun: async (runs, { mutant: name, seed, finding, isTold }) => {
       const how = finding?.property ?? (isTold ? 'not caught, and told by its lines' : 'not caught');
       sayOf(name ?? 'the reference', `seed ${seed}: ${how}`);
@@ -99,6 +99,11 @@ export async function rulesPower({ mutant, table }: SimCommandOptions): Promise<
   }
   await showPage(rulesPowerTable(mutants, found), table);
   return 0;
+}
+
+/** The mutant that was named, or all. */
+function namesOf(mutant?: string): readonly string[] {
+  return mutant === undefined ? mutants.map(({ name }) => name) : [mutant];
 }
 
 /** The results of an earlier call, with `--resume`, and the way to keep those of this one. */

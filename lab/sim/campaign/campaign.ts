@@ -5,7 +5,7 @@ import type { SeedSummary } from './seed-summary.ts';
 import { inSeeds, Workers, type ManyRuns } from './workers.ts';
 
 /** The content of `store/sim-latest.json`. */
-export type CampaignResult = ReturnType<typeof resultOf>;
+export type CampaignResult = Awaited<ReturnType<typeof runCampaign>>;
 
 export interface CampaignOptions extends ManyRuns {
   readonly firstSeed: number;
@@ -22,24 +22,12 @@ const failuresMax = 100;
 const operationsMinPerMinute = 500;
 const msPerMinute = 60_000;
 
-export async function runCampaign(options: CampaignOptions): Promise<CampaignResult> {
-  const { firstSeed, seeds, nodes, durationMs, rate, mutant, signal, onRun } = options;
+export async function runCampaign(options: CampaignOptions) {
+  const { firstSeed, seeds, durationMs, mutant, replay, onRun } = options;
   const beganMs = performance.now();
-  const summaries: SeedSummary[] = [];
-  await using workers = new Workers(Math.min(options.workers, seeds));
-  const tasks = inSeeds({ seed: firstSeed, nodes, durationMs, rate, mutant }, seeds);
-  await workers.run(tasks, signal, (summary) => {
-    summaries.push(summary);
-    onRun(summary);
-  });
-  return resultOf(summaries, options, (performance.now() - beganMs) / 1_000);
-}
-
-function resultOf(
-  summaries: readonly SeedSummary[],
-  { seeds, durationMs, replay }: Pick<CampaignOptions, 'seeds' | 'durationMs' | 'replay'>,
-  wallSeconds: number,
-) {
+  await using workers = new Workers(options, seeds);
+  const summaries = await workers.run(inSeeds({ seed: firstSeed, mutant }, seeds), onRun);
+  const wallSeconds = (performance.now() - beganMs) / 1_000;
   const counters = zeroCounts();
   for (const { counts } of summaries) addCounts(counters, counts);
   const ordered = summaries.toSorted((a, b) => a.seed - b.seed);

@@ -1,3 +1,4 @@
+/** Writes the pages of measurements in `docs/`. */
 type Row = readonly string[];
 
 /** A table in Markdown, aligned as the repository's formatter wants it. */
@@ -8,4 +9,9 @@ export function markdownTable(head: Row, rows: readonly Row[]): string[] {
     `| ${widths.map((width, column) => (row[column] ?? '').padEnd(width)).join(' | ')} |`;
   const [first = [], ...rest] = cells;
   return [line(first), `| ${widths.map((width) => '-'.repeat(width)).join(' | ')} |`, ...rest.map(line)];
+}
+
+/** Blocks are headings, paragraphs and tables, each as its line or lines. */
+export function markdownPage(...blocks: readonly (string | readonly string[])[]): string {
+  return `${blocks.map((block) => [block].flat().join('\n')).join('\n\n')}\n`;
 }

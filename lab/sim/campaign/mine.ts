@@ -10,8 +10,7 @@ import { drawPlan, movedTo, scheduleOf } from '../../plan/draw-plan.ts';
 import { faultKinds, stepNamed, targetsOf, type Plan, type Step } from '../../plan/plan.ts';
 import { drawSimRun } from '../sim-plan.ts';
 import type { Finding } from '../sim-run.ts';
-import type { SeedSummary, SeedTask } from './seed-summary.ts';
-import { inSeeds, Workers, type ManyRuns } from './workers.ts';
+import { hasFailed, inSeeds, Workers, type ManyRuns, type Task } from './workers.ts';
 
 export interface MineOptions extends ManyRuns {
   readonly mutant: string;
@@ -39,60 +38,44 @@ const seedsAgain = 10;
 
 /** The scenes that were found, one for each seed at most. */
 export async function mineScenes(options: MineOptions): Promise<readonly MinedPlan[]> {
-  const { mutant, firstSeed, seeds, nodes, durationMs, rate, signal, say } = options;
-  await using workers = new Workers(options.workers);
-  const world = { nodes, rate, mutant, blackBox: true } as const;
-
-  const play = async (
-    tasks: Iterable<SeedTask>,
-    isEnough: (summary: SeedSummary) => boolean = () => false,
-  ) => {
-    const played: { readonly task: SeedTask; readonly summary: SeedSummary }[] = [];
-    const enough = new AbortController();
-    await workers.run(tasks, AbortSignal.any([signal, enough.signal]), (summary, task) => {
-      played.push({ task, summary });
-      if (isEnough(summary)) enough.abort();
-    });
-    return played;
-  };
-  const fails = ({ verdict }: SeedSummary): boolean => verdict === 'fail';
-
-  const watched = await play(
+  const { mutant, firstSeed, seeds, nodes, durationMs, rate, say } = options;
+  await using workers = new Workers(options);
+  const world = { mutant, blackBox: true };
+  const watched = await workers.run(
     Array.from({ length: seeds }, (_, i) => {
       const seed = firstSeed + i;
       const { schedule } = drawPlan({ seed, nodes, durationMs, kinds: faultKinds, rate });
-      return { ...world, seed, schedule, durationMs, keepGoing: true };
+      return { ...world, seed, schedule, keepGoing: true };
     }),
   );
   const scenes: MinedPlan[] = [];
-  for (const { task: drawn, summary } of watched) {
-    const { seed } = drawn;
-    const moments = spread(summary.brokenAtMs);
+  for (const { task: drawn, seed, brokenAtMs } of watched) {
+    const moments = spread(brokenAtMs);
     if (moments.length === 0) continue;
     say(`seed ${seed}: a rule is broken after ${words(moments)}`);
-    const taskOf = (schedule: readonly Step[]): SeedTask => ({
+    const taskOf = (schedule: readonly Step[]): Task => ({
       ...world,
       seed,
       schedule: [...schedule],
       durationMs: endOf(schedule) + afterwardsMs,
     });
     const isShown = async (schedule: readonly Step[]): Promise<boolean> =>
-      (await play([taskOf(schedule)])).some((played) => fails(played.summary));
+      (await workers.run([taskOf(schedule)])).some(hasFailed);
     const tries = moments.flatMap((atMs) =>
       Array.from({ length: triesPerMoment }, (_, i) =>
         taskOf(followedBy(drawn.schedule ?? [], atMs, seededRandom(forkSeed(seed, `${atMs} ${i}`)))),
       ),
     );
-    const noticed = (await play(tries, fails)).find((played) => fails(played.summary));
+    const noticed = (await workers.run(tries, hasFailed)).find(hasFailed);
     if (noticed === undefined) continue;
     const task = taskOf(await fewest(noticed.task.schedule ?? [], isShown));
-    const [shown] = await play([task]);
-    const again = await play(inSeeds({ ...task, seed: seed + 1 }, seedsAgain));
-    if (shown?.summary.finding === undefined) continue;
+    const [shown] = await workers.run([task]);
+    const again = await workers.run(inSeeds({ ...task, seed: seed + 1 }, seedsAgain));
+    if (shown?.finding === undefined) continue;
     scenes.push({
-      plan: drawSimRun(task).plan,
-      finding: shown.summary.finding,
-      again: { seeds: again.length, shown: again.filter((played) => fails(played.summary)).length },
+      plan: drawSimRun(shown.task).plan,
+      finding: shown.finding,
+      again: { seeds: again.length, shown: again.filter(hasFailed).length },
     });
   }
   return scenes;

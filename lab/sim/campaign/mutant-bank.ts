@@ -3,9 +3,8 @@
  * soon.
  */
 import type { Finding } from '../sim-run.ts';
-import { mutants } from '../../mutant-named.ts';
 import { outOfReach } from './out-of-reach.ts';
-import { inSeeds, Workers, type ManyRuns } from './workers.ts';
+import { hasFailed, inSeeds, Workers, type ManyRuns } from './workers.ts';
 
 /** The first of some runs that failed. */
 export interface Caught extends Finding {
@@ -29,8 +28,7 @@ export interface MutantBank {
 
 export interface MutantBankOptions extends ManyRuns {
   readonly seedsMax: number;
-  /** Only these, if any are named. */
-  readonly names: readonly string[];
+  readonly mutants: readonly string[];
   /** Results that are known already; their mutants are not run again. */
   readonly known: MutantBank;
   /** Called with all there is after each mutant, and at the end. */
@@ -43,26 +41,25 @@ const vainSeeds = 200;
 export const emptyBank: MutantBank = { mutants: [], reference: null };
 
 export async function runMutantBank(options: MutantBankOptions): Promise<MutantBank> {
-  const { names, known, signal, onProgress } = options;
-  await using workers = new Workers(options.workers);
+  const { mutants, known, signal, onProgress } = options;
+  await using workers = new Workers(options);
   let bank = known;
-  for (const { name } of mutants) {
+  for (const name of mutants) {
     if (signal.aborted) return bank;
-    if (names.length > 0 && !names.includes(name)) continue;
     const seedsMax =
       outOfReach[name] === undefined ? options.seedsMax : Math.min(options.seedsMax, vainSeeds);
     const isKnown = known.mutants.some(
       ({ mutant, caught, runs }) => mutant === name && (caught !== null || runs >= seedsMax),
     );
     if (isKnown) continue;
-    const latest = { mutant: name, ...(await firstFailure(workers, options, seedsMax, name)) };
+    const latest = { mutant: name, ...(await firstFailure(workers, seedsMax, name)) };
     const others = bank.mutants.filter(({ mutant }) => mutant !== name);
     bank = { ...bank, mutants: [...others, latest] };
     await onProgress(bank, latest);
   }
   const seeds = Math.max(0, ...bank.mutants.map(({ caught }) => caught?.seed ?? 0));
   if (seeds > (bank.reference?.runs ?? 0) && !signal.aborted) {
-    bank = { ...bank, reference: await firstFailure(workers, options, seeds, undefined) };
+    bank = { ...bank, reference: await firstFailure(workers, seeds, undefined) };
     await onProgress(bank, null);
   }
   return bank;
@@ -71,20 +68,13 @@ export async function runMutantBank(options: MutantBankOptions): Promise<MutantB
 /** The lowest seed that fails: no seed is begun after a lower one failed. */
 async function firstFailure(
   workers: Workers,
-  { nodes, durationMs, rate, signal }: MutantBankOptions,
   seeds: number,
   mutant: string | undefined,
 ): Promise<Omit<MutantCatch, 'mutant'>> {
-  let runs = 0;
-  let caught: Caught | null = null;
-  const found = new AbortController();
-  const over = AbortSignal.any([signal, found.signal]);
-  const tasks = inSeeds({ seed: 1, nodes, durationMs, rate, mutant }, seeds);
-  await workers.run(tasks, over, ({ verdict, seed, finding }) => {
-    runs += 1;
-    if (verdict !== 'fail' || finding === undefined || (caught?.seed ?? Infinity) < seed) return;
-    caught = { seed, ...finding };
-    found.abort();
-  });
-  return { caught, runs };
+  const runs = await workers.run(inSeeds({ seed: 1, mutant }, seeds), hasFailed);
+  const [first] = runs.filter(hasFailed).sort((a, b) => a.seed - b.seed);
+  return {
+    caught: first?.finding === undefined ? null : { seed: first.seed, ...first.finding },
+    runs: runs.length,
+  };
 }

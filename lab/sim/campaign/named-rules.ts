@@ -28,14 +28,13 @@ export interface NamedRulesOptions extends ManyRuns {
 
 /** Of those that fail in any of the seeds. */
 export async function nameRules(options: NamedRulesOptions): Promise<readonly NamedRule[]> {
-  const { firstSeed, seeds, mutants, signal, onNamed, nodes, durationMs, rate } = options;
+  const { firstSeed, seeds, mutants, onNamed } = options;
   const found = new Map<string, NamedRule>();
-  await using workers = new Workers(options.workers);
+  await using workers = new Workers(options);
   for (let seed = firstSeed; seed < firstSeed + seeds; seed += 1) {
     const left = mutants.filter((mutant) => !found.has(mutant));
-    const run = { seed, nodes, durationMs, rate, blackBox: true, traced: true, keepGoing: true };
-    const tasks = left.map((mutant) => ({ ...run, mutant }));
-    await workers.run(tasks, signal, ({ verdict, exitCode, cause, hint, laws }, { mutant = '' }) => {
+    const tasks = left.map((mutant) => ({ seed, mutant, blackBox: true, traced: true, keepGoing: true }));
+    await workers.run(tasks, ({ task: { mutant = '' }, verdict, exitCode, cause, hint, laws }) => {
       if (verdict !== 'fail') return;
       const isUnsafe = exitCode === 1;
       const named = { mutant, seed, isUnsafe, told: cause ?? null, hinted: hint ?? null, laws };

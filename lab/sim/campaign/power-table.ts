@@ -1,7 +1,7 @@
 /** The power of a default run as a page to read, and as the figures that a pass is told with. */
 import type { NamedMutant } from '../../mutant-named.ts';
 import { chanceWithin } from '../../verdict/remarks/chance.ts';
-import { markdownTable } from './markdown-table.ts';
+import { markdownPage, markdownTable } from './markdown-table.ts';
 import type { Finding } from '../sim-run.ts';
 import type { Power } from './power.ts';
 import { unseenBy } from './unseen-by-clients.ts';
@@ -35,14 +35,14 @@ export function powerTable(
   const seeds = rows[0]?.runs ?? 0;
   const reference = powers.find((power) => power.mutant === null) ?? { runs: [] };
   const alarms = findingsOf(reference).length;
-  return [
+  return markdownPage(
     '# The power of a default run',
-    '',
-    'What does a pass say? The mutants are black boxes here: each runs under the plans that `raft-lab test` draws by default, for a minute, in a',
-    'world as calm as that of real nodes, without the laws of the simulator and without the assertions that the reference node has. Only its answers to clients,',
-    `its status and its messages to other nodes can give it away. \`make power\` runs them and writes this page; these are seeds ${firstSeed} to ${firstSeed + seeds - 1}, which no plan was made with.`,
-    '',
-    ...markdownTable(
+    [
+      'What does a pass say? The mutants are black boxes here: each runs under the plans that `raft-lab test` draws by default, for a minute, in a',
+      'world as calm as that of real nodes, without the laws of the simulator and without the assertions that the reference node has. Only its answers to clients,',
+      `its status and its messages to other nodes can give it away. \`make power\` runs them and writes this page; these are seeds ${firstSeed} to ${firstSeed + seeds - 1}, which no plan was made with.`,
+    ],
+    markdownTable(
       ['', 'mutants', 'caught by one run', `by one of ${Math.min(runsInEarnest, seeds)}`],
       [
         ['all', ...sharesOf(rows)],
@@ -53,11 +53,11 @@ export function powerTable(
         ],
       ],
     ),
-    '',
-    `The reference node ran ${reference.runs.length} times beside them, and failed ${alarms === 0 ? 'never' : `${alarms} times: a false alarm`}.`,
-    'If a run passes and the lines of the nodes show a broken rule, the lab says so beside the pass.',
-    '',
-    ...markdownTable(
+    [
+      `The reference node ran ${reference.runs.length} times beside them, and failed ${alarms === 0 ? 'never' : `${alarms} times: a false alarm`}.`,
+      'If a run passes and the lines of the nodes show a broken rule, the lab says so beside the pass.',
+    ],
+    markdownTable(
       ['mutant', 'what it does', 'caught', 'told', 'seconds', 'by'],
       visible.map(({ mutant, findings, runs, caught, told }) => [
         `\`${mutant.name}\``,
@@ -68,20 +68,18 @@ export function powerTable(
         [...new Set(findings.map(({ property }) => property))].join(', '),
       ]),
     ),
-    '',
-    'The seconds are the median time from the start of the nodes until the run ended with its violation. A mistake that only a status shows is judged after the run.',
-    '“Told” are further runs that passed, in which its lines told of a broken rule.',
-    '',
+    [
+      'The seconds are the median time from the start of the nodes until the run ended with its violation. A mistake that only a status shows is judged after the run.',
+      '“Told” are further runs that passed, in which its lines told of a broken rule.',
+    ],
     '## Not noticed by anybody outside',
-    '',
-    ...markdownTable(
+    markdownTable(
       ['mutant', 'what it does', 'why'],
       rows
         .filter((row) => !visible.includes(row))
         .map(({ mutant }) => [`\`${mutant.name}\``, mutant.does, unseenBy[mutant.name] ?? '']),
     ),
-    '',
-  ].join('\n');
+  );
 }
 
 function sharesOf(rows: readonly Row[]): string[] {

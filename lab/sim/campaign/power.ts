@@ -3,7 +3,7 @@
  * and statuses. The reference runs beside them, and must never be caught.
  */
 import type { Finding } from '../sim-run.ts';
-import { Workers, type ManyRuns } from './workers.ts';
+import { hasFailed, inSeeds, Workers, type ManyRuns, type Task } from './workers.ts';
 
 /** One run of a mutant, or of the reference if that is null. */
 export interface PowerRun {
@@ -36,33 +36,25 @@ export interface PowerOptions extends ManyRuns {
 
 /** Returns the nodes of which all runs were made. */
 export async function measurePower(options: PowerOptions): Promise<readonly Power[]> {
-  const { firstSeed, seeds, referenceSeeds, mutants, known, signal, onRun } = options;
-  const { nodes, durationMs, rate } = options;
-  const wanted = [
-    ...mutants.map((mutant) => ({ mutant, count: seeds })),
-    { mutant: null, count: referenceSeeds },
+  const { firstSeed, seeds, referenceSeeds, mutants, known, onRun } = options;
+  const asRealOnes = { seed: firstSeed, blackBox: true, traced: true, overheard: true };
+  const tasksOf = (mutant: string | null) => [
+    ...inSeeds({ ...asRealOnes, mutant: mutant ?? undefined }, mutant === null ? referenceSeeds : seeds),
   ];
-  const tasks = wanted.flatMap(({ mutant, count }) =>
-    Array.from({ length: count }, (_, i) => ({ mutant, seed: firstSeed + i })),
-  );
-  const isOf = (task: (typeof tasks)[number]) => (made: PowerRun) =>
-    made.mutant === task.mutant && made.seed === task.seed;
   const runs = [...known];
-  const asRealOnes = { nodes, durationMs, rate, blackBox: true, traced: true, overheard: true };
-  const left = tasks
-    .filter((task) => !known.some(isOf(task)))
-    .map(({ seed, mutant }) => ({ ...asRealOnes, seed, mutant: mutant ?? undefined }));
-  await using workers = new Workers(Math.min(options.workers, tasks.length));
-  await workers.run(left, signal, async ({ verdict, finding = null, cause }, { seed, mutant = null }) => {
-    const hasFailed = verdict === 'fail';
-    const isTold = !hasFailed && cause !== undefined;
-    const latest = { mutant, seed, finding: hasFailed ? finding : null, isTold };
+  const runOf = ({ seed, mutant }: Task) =>
+    runs.find((run) => run.seed === seed && run.mutant === (mutant ?? null));
+  const left = [...mutants, null].flatMap(tasksOf).filter((task) => runOf(task) === undefined);
+  await using workers = new Workers(options, left.length);
+  await workers.run(left, async (run) => {
+    const { seed, task, finding = null, cause } = run;
+    const isTold = !hasFailed(run) && cause !== undefined;
+    const latest = { mutant: task.mutant ?? null, seed, finding: hasFailed(run) ? finding : null, isTold };
     runs.push(latest);
     await onRun(runs, latest);
   });
-  return wanted.flatMap(({ mutant }) => {
-    const its = tasks.filter((task) => task.mutant === mutant).map((task) => runs.find(isOf(task)));
-    const made = its.filter((one) => one !== undefined);
-    return made.length === its.length ? [{ mutant, runs: made }] : [];
+  return [...mutants, null].flatMap((mutant) => {
+    const its = tasksOf(mutant).map(runOf);
+    return its.every((run) => run !== undefined) ? { mutant, runs: its } : [];
   });
 }

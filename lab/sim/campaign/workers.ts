@@ -1,4 +1,5 @@
 /** Runs seeds in worker threads, one at a time in each. */
+import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { LabError } from '../../lab-error.ts';
 import { moduleBeside } from '../../module-beside.ts';
@@ -17,37 +18,51 @@ export interface ManyRuns extends Pick<SimRunOptions, 'nodes' | 'durationMs' | '
   readonly signal: AbortSignal;
 }
 
+/** A run that is to be made; by default it has the size that all have. */
+export type Task = Pick<SeedTask, 'seed' | 'mutant'> & Partial<SeedTask>;
+
+/** A run that was made. */
+export interface FinishedRun extends SeedSummary {
+  readonly task: SeedTask;
+}
+
 export class Workers implements AsyncDisposable {
+  readonly #runs: ManyRuns;
   readonly #workers: readonly Worker[];
 
-  constructor(count: number) {
+  /** @param tasksMax more threads than tasks would only take time to start. */
+  constructor(runs: ManyRuns, tasksMax = Infinity) {
+    this.#runs = runs;
     const file = moduleBeside(import.meta.url, 'main');
     // If this runs from source, its threads do too, whichever program loaded it.
     const execArgv = file.endsWith('.ts') ? [...process.execArgv, sourceCondition] : process.execArgv;
     this.#workers = Array.from(
-      { length: count },
+      { length: Math.min(runs.workers, tasksMax) },
       () => new Worker(file, { execArgv, resourceLimits: { maxOldGenerationSizeMb: heapMbMax } }),
     );
   }
 
   /**
-   * Calls `see` with the summary of each task, in the order in which runs end. No run begins after the signal.
+   * Returns the runs in the order in which they ended.
+   * @param see is called with each of them. No run begins after it has returned true.
    * @throws LabError when a run could not be carried out, with the seed.
    */
-  async run(
-    tasks: Iterable<SeedTask>,
-    signal: AbortSignal,
-    see: (summary: SeedSummary, task: SeedTask) => unknown,
-  ): Promise<void> {
+  async run(tasks: Iterable<Task>, see?: (run: FinishedRun) => unknown): Promise<readonly FinishedRun[]> {
+    const { nodes, durationMs, rate, signal } = this.#runs;
     const left = Iterator.from(tasks);
+    const finished: FinishedRun[] = [];
+    let isEnough = false;
     await Promise.all(
       this.#workers.map(async (worker) => {
         for (const task of left) {
-          if (signal.aborted) return;
-          await see(await oneRun(worker, task), task);
+          if (signal.aborted || isEnough) return;
+          const run = await oneRun(worker, { nodes, durationMs, rate, ...task });
+          finished.push(run);
+          if ((await see?.(run)) === true) isEnough = true;
         }
       }),
     );
+    return finished;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -56,29 +71,19 @@ export class Workers implements AsyncDisposable {
 }
 
 /** The same task in `seeds` seeds, from its own on. */
-export function* inSeeds(task: SeedTask, seeds: number): Generator<SeedTask> {
+export function* inSeeds(task: Task, seeds: number): Generator<Task> {
   for (let at = 0; at < seeds; at += 1) yield { ...task, seed: task.seed + at };
 }
 
-function oneRun(worker: Worker, task: SeedTask): Promise<SeedSummary> {
-  return new Promise((resolve, reject) => {
-    const settle = (): void => {
-      worker.off('message', take);
-      worker.off('error', fail);
-    };
-    const take = (summary: SeedSummary): void => {
-      settle();
-      resolve(summary);
-    };
-    const fail = (cause: unknown): void => {
-      settle();
-      const reason = cause instanceof Error ? cause.message : String(cause);
-      reject(
-        new LabError('environment', `The run of seed ${task.seed} could not be made: ${reason}`, { cause }),
-      );
-    };
-    worker.once('message', take);
-    worker.once('error', fail);
-    worker.postMessage(task);
-  });
+export const hasFailed = ({ verdict }: SeedSummary): boolean => verdict === 'fail';
+
+async function oneRun(worker: Worker, task: SeedTask): Promise<FinishedRun> {
+  worker.postMessage(task);
+  try {
+    const [summary] = (await once(worker, 'message')) as [SeedSummary];
+    return { ...summary, task };
+  } catch (cause) {
+    const reason = cause instanceof Error ? cause.message : String(cause);
+    throw new LabError('environment', `The run of seed ${task.seed} could not be made: ${reason}`, { cause });
+  }
 }
