@@ -47,13 +47,13 @@ export function checkRegister<Input, Output>(
   switch (decided.kind) {
     case 'ordered': {
       const order = Array.from(decided.order, (index) => operations[index]?.id ?? index);
-      return { result: { key, verdict: 'linearizable', engine: 'blocks', order }, actions };
+      return { result: { key, verdict: 'linearizable', engine: 'blocks', order } };
     }
     case 'unsuited':
       return { actions };
     case 'finding': {
       const violation = explainCore(actions, findCore(actions, decided), key);
-      return { result: { key, verdict: 'illegal', engine: 'blocks', violation }, actions };
+      return { result: { key, verdict: 'illegal', engine: 'blocks', violation } };
     }
   }
 }

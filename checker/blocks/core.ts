@@ -1,12 +1,17 @@
 /** Reduces a finding to the few operations that show it. */
-import { type Actions, at, none, outcomeNumbers, type RecordedActions } from './actions.ts';
+import {
+  type Actions,
+  at,
+  initialValue,
+  none,
+  outcomeNumbers,
+  type RecordedActions,
+  timeAt,
+} from './actions.ts';
+import { type AnomalyDetail, type CandidateCore, chooseBetween, chooseInside } from './candidate-core.ts';
 import { type BlocksResult, decideBlocks } from './decide-register.ts';
-import type { Chains } from './chains.ts';
-import type { CandidateCore, AnomalyDetail } from './candidate-core.ts';
-import { chooseInside } from './prove-inside.ts';
-import { chooseBetween } from './prove-between.ts';
-import { deniedWriter } from './denied-writer.ts';
-import { restrict } from './restrict.ts';
+import { LinkedHistory } from './linked-history.ts';
+import { leftBy, sameValue } from './register-view.ts';
 
 /** Operations as indices into the actions; see `Violation` for the meaning of the three groups. */
 export interface Core {
@@ -43,11 +48,18 @@ export function findCore(
       break;
   }
   if (chains === undefined) throw new Error('A finding about times comes with the chains it was found in.');
-  const choice =
-    finding.kind === 'inside'
-      ? chooseInside(actions, chains, finding)
-      : chooseBetween(actions, chains, finding);
-  return bound(actions, chains, choice);
+  const history = new LinkedHistory(actions, chains);
+  if (finding.kind === 'between') return bound(history, chooseBetween(history, finding.blocks));
+  return bound(history, chooseInside(history, finding.earlier, finding.later));
+}
+
+/** The first operation that would have left this value, but was refused; `none` if there is none. */
+function deniedWriter({ operations, values, leaves, intent }: RecordedActions, value: number): number {
+  const wanted = values[value];
+  return operations.findIndex((_, index) => {
+    const would = at(leaves, index) === none ? leftBy(intent(index)) : undefined;
+    return would !== undefined && wanted !== undefined && sameValue(would, wanted);
+  });
 }
 
 /**
@@ -60,7 +72,7 @@ const mostTriedLinks = 32;
  * time, and of the candidates each that still leaves the rest illegal; the remaining ones bound. Then each
  * link gets its own time back, unless that adds nothing.
  */
-function bound(actions: Actions, chains: Chains, choice: CandidateCore): Core {
+function bound({ actions, chains }: LinkedHistory, choice: CandidateCore): Core {
   const named = inOrder([...choice.core, ...choice.candidates]);
   const everything = inOrder(
     [...named, ...choice.support].flatMap((index) => grounds(actions, chains.neededBy, index)),
@@ -84,6 +96,53 @@ function bound(actions: Actions, chains: Chains, choice: CandidateCore): Core {
   const core = inOrder([...timed]);
   const support = everything.filter((index) => !timed.has(index));
   return { core, support, bounding, detail: choice.detail };
+}
+
+/** Before all calls, and finite: the initial value, which has no call at all, comes before it. */
+const beforeAll = -Number.MAX_VALUE;
+
+/**
+ * Makes some operations a history of their own, for one trial.
+ * @param indices of operations that were not refused, in ascending order.
+ * @param timed those of them that keep their times; the others may run at any time.
+ */
+function restrict(actions: Actions, indices: readonly number[], timed: ReadonlySet<number>): Actions {
+  const count = indices.length;
+  const outcome = new Uint8Array(count);
+  const sees = new Int32Array(count);
+  const leaves = new Int32Array(count);
+  const call = new Float64Array(count).fill(beforeAll);
+  const end = new Float64Array(count).fill(Infinity);
+  const numbers = new Map([[initialValue, initialValue]]);
+  const numberOf = (value: number) => {
+    if (value === none) return none;
+    const known = numbers.get(value) ?? numbers.size;
+    numbers.set(value, known);
+    return known;
+  };
+  // By call, so those that may run at any time come first.
+  const byCall = [
+    ...indices.filter((index) => !timed.has(index)),
+    ...indices.filter((index) => timed.has(index)),
+  ];
+  for (const [place, index] of byCall.entries()) {
+    outcome[place] = actions.outcome[index] ?? 0;
+    sees[place] = numberOf(at(actions.sees, index));
+    leaves[place] = numberOf(at(actions.leaves, index));
+    if (!timed.has(index)) continue;
+    call[place] = timeAt(actions.call, index);
+    end[place] = timeAt(actions.end, index);
+  }
+  return {
+    valueCount: numbers.size,
+    outcome,
+    sees,
+    leaves,
+    misses: undefined,
+    call,
+    end,
+    contradiction: none,
+  };
 }
 
 /** The operation, and if its outcome is unknown, the operations that prove that it took effect. */

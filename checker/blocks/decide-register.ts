@@ -21,24 +21,23 @@ export type BlocksResult =
       readonly chains?: Chains;
     }
   /** The algorithm does not apply: values repeat, or an answer does not tell the value found. */
-  | { readonly kind: 'unsuited'; readonly why: 'repeated values' | 'unseen values' };
+  | { readonly kind: 'unsuited' };
 
 export function decideBlocks(actions: Actions): BlocksResult {
   if (actions.contradiction !== none) {
     const finding = { kind: 'contradiction', operation: actions.contradiction } as const;
     return { kind: 'finding', finding, neededBy: new Int32Array() };
   }
-  const found = findWriters(actions);
-  if (found.kind === 'finding') return found;
-  if (found.kind === 'repeated') return { kind: 'unsuited', why: 'repeated values' };
-  const { neededBy } = found.writers;
-  const chains = linkChains(actions, found.writers);
+  const writers = findWriters(actions);
+  if ('kind' in writers) return writers;
+  const { neededBy } = writers;
+  const chains = linkChains(actions, writers);
   if ('kind' in chains) return { kind: 'finding', finding: chains, neededBy };
   const bounds = boundBlocks(actions, chains);
   if ('kind' in bounds) return { kind: 'finding', finding: bounds, neededBy, chains };
   const order = orderBlocks(chains, bounds);
   if ('kind' in order) return { kind: 'finding', finding: order, neededBy, chains };
-  if (actions.misses !== undefined) return { kind: 'unsuited', why: 'unseen values' };
+  if (actions.misses !== undefined) return { kind: 'unsuited' };
 
   const operations = new Int32Array(actions.outcome.length);
   let count = 0;

@@ -40,6 +40,12 @@ export function valueAfter(held: RegisterValue, action: RegisterAction): Registe
   }
 }
 
+/** The value that an action puts in place; a compare-and-set of a value with itself leaves nothing new. */
+export function leftBy(action: RegisterAction): RegisterValue | undefined {
+  if (action.does === 'write') return action.value;
+  return action.does === 'swap' && !sameValue(action.from, action.to) ? action.to : undefined;
+}
+
 export function sameValue(a: RegisterValue, b: RegisterValue): boolean {
   return a === b || (Number.isNaN(a) && Number.isNaN(b));
 }

@@ -10,9 +10,9 @@ export interface Writers {
 }
 
 export type WritersResult =
-  | { readonly kind: 'unique'; readonly writers: Writers }
+  | Writers
   /** Some value may have been written twice: the block algorithm does not apply. */
-  | { readonly kind: 'repeated' }
+  | { readonly kind: 'unsuited' }
   | { readonly kind: 'finding'; readonly finding: Finding; readonly neededBy: Int32Array };
 
 /** Follows each value that was seen to its writer, and on to the value that this one found. O(n). */
@@ -65,10 +65,10 @@ export function findWriters(actions: Actions): WritersResult {
     let only: number = none;
     for (let index = at(lastWriter, value); index !== none; index = oneBefore(index)) {
       if (neededBy[value] === none && outcome[index] !== outcomeNumbers.ok) continue;
-      if (value === initialValue || only !== none) return { kind: 'repeated' };
+      if (value === initialValue || only !== none) return { kind: 'unsuited' };
       only = index;
     }
     writer[value] = only;
   }
-  return { kind: 'unique', writers: { writer, neededBy } };
+  return { writer, neededBy };
 }

@@ -116,7 +116,7 @@ export class Monitor<State extends ModelState, Input, Output> {
       if (action.does === 'mismatch') {
         this.#cannotTell(key, `operation ${id} does not say which value it saw`);
       }
-      this.#judge(key, id, register.complete(id, action, call, now));
+      this.#judge(key, id, register.complete(action, call, now));
     } else if (outcome === 'fail') {
       this.#judge(key, id, register.refuse(id, action));
     }

@@ -4,7 +4,7 @@
  * complete on it would be a violation, and so is a value. `docs/theorem.md` proves that no violation is
  * missed for it.
  */
-import { type RegisterAction, type RegisterValue, sameValue } from '../blocks/register-view.ts';
+import { leftBy, type RegisterAction, type RegisterValue } from '../blocks/register-view.ts';
 
 /** A block that some completed operation belongs to. */
 interface Block {
@@ -50,20 +50,10 @@ export class RegisterMonitor {
   #forgotten = -Infinity;
 
   constructor(initial: RegisterValue) {
-    const block: Block = {
-      firstEnd: -Infinity,
-      latestCall: -Infinity,
-      closedAt: Infinity,
-      values: new Set([initial]),
-    };
-    this.#blocks.add(block);
-    this.#placed.set(initial, {
-      block,
-      from: undefined,
-      leftAt: Infinity,
-      swapped: false,
-      writtenBy: undefined,
-    });
+    const block = this.#open(-Infinity);
+    block.values.add(initial);
+    const placed = { block, from: undefined, leftAt: Infinity, swapped: false, writtenBy: undefined };
+    this.#placed.set(initial, placed);
   }
 
   /** Blocks, values and possible writes that are remembered. */
@@ -73,24 +63,24 @@ export class RegisterMonitor {
 
   /** An operation began that may leave a value. */
   begin(id: number, action: RegisterAction, call: number): MonitorStep {
-    const writer = writerOf(id, action, call);
-    if (writer === undefined) return 'fine';
+    const value = leftBy(action);
+    if (value === undefined) return 'fine';
     // A forgotten value is as good as new: every later operation that sees it sees the new one.
-    if (this.#placed.has(writer.value) || this.#possible.has(writer.value)) return 'repeated value';
-    this.#possible.set(writer.value, writer);
+    if (this.#placed.has(value) || this.#possible.has(value)) return 'repeated value';
+    this.#possible.set(value, { id, call, from: action.does === 'swap' ? action.from : undefined, value });
     return 'fine';
   }
 
   /** The operation did nothing. If its value was seen, that has no possible writer any more: a violation. */
   refuse(id: number, action: RegisterAction): MonitorStep {
-    const value = writerOf(id, action, 0)?.value;
+    const value = leftBy(action);
     if (value === undefined) return 'fine';
     if (this.#possible.get(value)?.id === id) this.#possible.delete(value);
     return this.#placed.get(value)?.writtenBy?.id === id ? 'violation' : 'fine';
   }
 
   /** An operation called at `call` ended at `now` with this action. */
-  complete(id: number, action: RegisterAction, call: number, now: number): MonitorStep {
+  complete(action: RegisterAction, call: number, now: number): MonitorStep {
     switch (action.does) {
       case 'nothing':
       case 'mismatch':
@@ -100,7 +90,7 @@ export class RegisterMonitor {
       case 'read':
         return this.#see(action.value, call, now);
       case 'swap':
-        if (writerOf(id, action, call) === undefined) return this.#see(action.from, call, now);
+        if (leftBy(action) === undefined) return this.#see(action.from, call, now);
         return this.#write(action.to, call, now);
       case 'write':
         return this.#write(action.value, call, now);
@@ -197,11 +187,4 @@ export class RegisterMonitor {
     }
     return block.latestCall > block.closedAt ? 'violation' : 'fine';
   }
-}
-
-/** The operation as a writer; a compare-and-set of a value with itself leaves nothing new. */
-function writerOf(id: number, action: RegisterAction, call: number): Writer | undefined {
-  if (action.does === 'write') return { id, call, from: undefined, value: action.value };
-  if (action.does !== 'swap' || sameValue(action.from, action.to)) return undefined;
-  return { id, call, from: action.from, value: action.to };
 }
