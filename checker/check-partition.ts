@@ -5,7 +5,7 @@
 import { checkRegister } from './blocks/check-blocks.ts';
 import { verifyOrder } from './certificate.ts';
 import { breakingEnd } from './explain/breaking-end.ts';
-import { explainStuck, findStuck } from './explain/stuck.ts';
+import { explainStuck } from './explain/stuck.ts';
 import type { Decision, Model, ModelState } from './model.ts';
 import type { Operation } from './operation.ts';
 import type { PartitionResult } from './result.ts';
@@ -96,15 +96,14 @@ export function resultOfSearch<State extends ModelState, Input, Output>(
       return { key, verdict: 'undecided', engine: 'search', reason: searched.reason };
     case 'illegal': {
       const stuck = once(() =>
-        findStuck(model, operations, searched.completing ?? whereBroken(model, operations)),
+        explainStuck(model, key, operations, searched.completing ?? whereBroken(model, operations)),
       );
-      const violation = once(() => explainStuck(model, key, operations, stuck()));
       return {
         key,
         verdict: 'illegal',
         engine: 'search',
         get violation() {
-          return violation();
+          return stuck().violation;
         },
         get completing() {
           return stuck().completing;

@@ -4,23 +4,17 @@ import { type Operation, withoutEnd } from '../operation.ts';
 import type { Allowance } from '../search/budget.ts';
 import { hasOrder } from '../search/search.ts';
 
-export interface BreakingEnd<Input, Output> {
-  /** Up to its return the history has no order. */
-  readonly operation: Operation<Input, Output> | undefined;
-  /** Whether it has one up to the return before; else the allowance ended first. */
-  readonly isFirst: boolean;
-}
-
 /**
  * @param possible the operations of an illegal key, by call, without refused ones.
  * @param guess the id of an operation that ended no later than the breaking one; it is tried first.
+ * @returns an operation up to whose return the history has no order; it is the first such, unless the allowance ended.
  */
 export function breakingEnd<State extends ModelState, Input, Output>(
   model: Model<State, Input, Output>,
   possible: readonly Operation<Input, Output>[],
   allowance: Allowance,
   guess?: number,
-): BreakingEnd<Input, Output> {
+): { readonly operation: Operation<Input, Output> | undefined; readonly isFirst: boolean } {
   const ends = possible.filter(({ outcome }) => outcome === 'ok').sort((a, b) => a.return - b.return);
   const guessed = ends.findIndex(({ id }) => id === guess);
   let legal = Math.max(0, guessed) - 1;

@@ -16,69 +16,43 @@ const windowLength = 32;
  */
 const mostBeside = 20;
 
-/** A violation in ids and without functions, so that it can cross to another thread. */
-export interface Stuck {
-  /**
-   * No order was left at this operation's return; `undefined` if it is only known that the whole history has
-   * none.
-   */
-  readonly completing: number | undefined;
-  /** Answers that cannot all be right, by call. */
-  readonly core: readonly number[];
-  /**
-   * Others whose answers were taken for granted: within its effort the shrinking could not do without them.
-   */
-  readonly support: readonly number[];
-  /** Whether no single one of the core can be left out. */
-  readonly isMinimal: boolean;
-}
-
 /**
  * @param operations by call.
  * @param completing the index of the operation at whose completion no order was left; `undefined` for the end
  * of the history.
  */
-export function findStuck<State extends ModelState, Input, Output>(
+export function explainStuck<State extends ModelState, Input, Output>(
   model: Model<State, Input, Output>,
+  key: string,
   operations: readonly Operation<Input, Output>[],
   completing: number | undefined,
-): Stuck {
+): { readonly completing: number | undefined; readonly violation: Violation } {
   const stuck = completing === undefined ? undefined : operations[completing];
   const possible = operations.filter(({ outcome }) => outcome !== 'fail');
   const before = stuck === undefined ? possible : possible.filter(({ call }) => call <= stuck.return);
   const shrinker = new Shrinker(model, alongside(possible, before), before);
   const isWhole = before.length <= mostShrunkWhole;
   const window = new Set(isWhole ? before : latest(before));
+  /** Whether no single one of the core can be left out. */
   let isMinimal = shrinker.shrink(window, Math.max(1, window.size >> 1));
   const others = before.filter((operation) => !window.has(operation));
   const isDone = isWhole || shrinker.shrink(others, others.length);
   // With less taken for granted, more of the window may have become dispensable.
   if (!isWhole && isDone) isMinimal = shrinker.shrink(shrinker.kept, 1);
-  const ids = (isCore: boolean) =>
-    operations
-      .filter((each) => shrinker.kept.has(each) && (isDone || window.has(each)) === isCore)
-      .map(({ id }) => id);
-  return { completing: stuck?.id, core: ids(true), support: ids(false), isMinimal };
-}
-
-/** The explanation, from the operations that were searched. */
-export function explainStuck<State extends ModelState, Input, Output>(
-  model: Model<State, Input, Output>,
-  key: string,
-  operations: readonly Operation<Input, Output>[],
-  { completing, core, support, isMinimal }: Stuck,
-): Violation {
-  return {
+  const kept = operations.filter((each) => shrinker.kept.has(each));
+  const its = kept.filter((each) => isDone || window.has(each));
+  const core = its.map(({ id }) => id);
+  // Answers that are taken for granted: within its effort the shrinking could not do without them.
+  const support = kept.filter((each) => !isDone && !window.has(each)).map(({ id }) => id);
+  const violation: Violation = {
     anomaly: 'no order',
     core,
-    bounding: isMinimal || completing === undefined ? core : [completing],
+    bounding: isMinimal || stuck === undefined ? core : [stuck.id],
     support,
     explain: (wording) => {
       const say = speech(wording);
       const on = key === '' ? '' : ` on key ${excerpt(key)}`;
-      const named = new Set(core);
-      const its = operations.filter(({ id }) => named.has(id));
-      const place = operations.findLastIndex(({ id }) => named.has(id));
+      const place = operations.findLastIndex(({ id }) => id === core.at(-1));
       const beside = [...its, ...operations.slice(Math.max(0, place - mostBeside), place)];
       const others = beside.map((each) => inModelWords(model, each));
       const told = its.map(
@@ -94,6 +68,7 @@ export function explainStuck<State extends ModelState, Input, Output>(
       );
     },
   };
+  return { completing: stuck?.id, violation };
 }
 
 /** The operations, and those called while one of them was open, since it may have seen their effect. */

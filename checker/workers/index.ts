@@ -9,7 +9,6 @@ import type { Operation } from '../operation.ts';
 import { combineResults, splitByKey } from '../partitions.ts';
 import type { CheckResult, PartitionResult } from '../result.ts';
 import { Allowance, type Budget, defaultBudget } from '../search/budget.ts';
-import type { Task } from './messages.ts';
 import { loadModel, type ModelSource } from './model-source.ts';
 import { searchOnThreads } from './threads.ts';
 
@@ -44,9 +43,7 @@ export async function checkOperationsInWorkers<Input, Output>(
   const model = await loadModel<ModelState, Input, Output>(source);
   const partitions = splitByKey(model, operations);
   const results = partitions.map(([key, its]) => decideAtOnce(model, key, its, options));
-  const tasks = partitions
-    .flatMap(([, its], index): Task[] => (results[index] === undefined ? [{ index, operations: its }] : []))
-    .sort((a, b) => b.operations.length - a.operations.length);
+  const tasks = partitions.filter((_, index) => results[index] === undefined).map(([, its]) => its);
   const { threads = availableParallelism(), signal } = options;
   if (tasks.length < 2 || threads < 2) {
     return combineResults(
@@ -66,7 +63,7 @@ export async function checkOperationsInWorkers<Input, Output>(
     return combineResults(
       partitions.map(([key, its], index) => {
         const reason = 'no thread searched it';
-        const searched = found.get(index) ?? { kind: 'undecided', reason };
+        const searched = found.get(its) ?? { kind: 'undecided', reason };
         return results[index] ?? resultOfSearch(model, key, its, searched);
       }),
     );

@@ -2,8 +2,8 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { Allowance } from '../search/budget.ts';
 import { search } from '../search/search.ts';
-import type { Done, Task, ThreadSettings } from './messages.ts';
 import { loadModel } from './model-source.ts';
+import type { Task, ThreadSettings } from './threads.ts';
 
 const { source, budget, stopped } = workerData as ThreadSettings;
 const stop = new Int32Array(stopped);
@@ -14,10 +14,10 @@ const signal = {
 };
 const model = await loadModel(source);
 
-parentPort?.on('message', ({ index, operations }: Task) => {
+parentPort?.on('message', (operations: Task) => {
   const allowance = new Allowance({ budget, signal });
   const reason = allowance.interrupted();
-  const searched =
-    reason === undefined ? search(model, operations, allowance) : ({ kind: 'undecided', reason } as const);
-  parentPort?.postMessage({ index, searched } satisfies Done);
+  parentPort?.postMessage(
+    reason === undefined ? search(model, operations, allowance) : { kind: 'undecided', reason },
+  );
 });
