@@ -1,11 +1,12 @@
 /** The command `check`: reads a history, checks it, and prints the result. */
 import { writeFile } from 'node:fs/promises';
-import type { CheckOptions } from '../check.ts';
+import { checkOperations, checkOperationsVerbose, type CheckOptions } from '../check.ts';
 import { catalogue, type Subject } from '../formats/catalogue.ts';
 import { TextError } from '../formats/decode-text.ts';
 import { HistoryError } from '../operation.ts';
 import type { CheckResult, Verdict, Wording } from '../result.ts';
 import { timeLimit } from '../time-limit.ts';
+import { drawHistory } from '../visualize/draw.ts';
 import { type Arguments, parseArguments, usage, UsageError } from './arguments.ts';
 import { type Chunks, readHistory, type ReadHistory, readRequests } from './read-history.ts';
 import { hintsOn } from './hints.ts';
@@ -70,14 +71,13 @@ async function check(options: Arguments, { standardInput, print, complain }: Str
   const wording = wordingOf(read);
   const { html } = options;
   // Only the picture needs to know how far an order reaches.
-  const result = asChecked(
-    subject[html === undefined ? 'check' : 'checkVerbose'](read.history, limitsOf(options)),
-    read.history,
-  );
+  const checkHistory = html === undefined ? checkOperations : checkOperationsVerbose;
+  const result = asChecked(checkHistory(subject.model, read.history, limitsOf(options)), read.history);
   if (html !== undefined) await writePicture(html, subject, read, result, wording);
   print(options.json ? `${JSON.stringify(asJson(result, wording), null, 2)}\n` : told(result, wording));
   for (const remark of read.remarks) complain(`${remark}\n`);
-  const checkAgain = (history: ReadHistory['history']) => subject.check(history, limitsOf(options));
+  const checkAgain = (history: ReadHistory['history']) =>
+    checkOperations(subject.model, history, limitsOf(options));
   for (const hint of hintsOn(result, options, read, checkAgain)) complain(`${hint}\n`);
   return exitCodes[result.verdict];
 }
@@ -92,7 +92,7 @@ function limitsOf({ steps, bytes, seconds, first }: Arguments): CheckOptions {
 
 async function writePicture(
   path: string,
-  subject: Subject,
+  { model }: Subject,
   { history, timeOf }: ReadHistory,
   result: CheckResult,
   wording: Wording,
@@ -100,7 +100,7 @@ async function writePicture(
   const time = (position: number) => (timeOf(position) ?? 0) / nanosecondsInMillisecond;
   const axis = history.every(({ call }) => timeOf(call) !== undefined) ? { time } : {};
   try {
-    await writeFile(path, subject.draw(history, result, { wording, ...axis }));
+    await writeFile(path, drawHistory({ model, history, result, wording, ...axis }));
   } catch (error) {
     if (!isFileError(error)) throw error;
     throw new UsageError(`The picture cannot be written: ${error.message}.`);

@@ -1,6 +1,5 @@
 /** The models by name, each with the words that recorded histories use for its operations. */
 import type { RegisterValue } from '../blocks/register-view.ts';
-import { checkOperations, checkOperationsVerbose, type CheckOptions } from '../check.ts';
 import type { Model, ModelState } from '../model.ts';
 import { etcd } from '../models/etcd.ts';
 import { kv } from '../models/kv.ts';
@@ -13,9 +12,7 @@ import { casRegister, register, type RegisterOutput } from '../models/register.t
 import { set } from '../models/set.ts';
 import { stack } from '../models/stack.ts';
 import { inWords } from '../in-words.ts';
-import { HistoryError, type Operation } from '../operation.ts';
-import type { CheckResult, VerboseResult } from '../result.ts';
-import { type DrawingOptions, drawHistory } from '../visualize/draw.ts';
+import { HistoryError } from '../operation.ts';
 import type { RecordedCall, Words } from './event.ts';
 import { keyText } from './key-text.ts';
 import {
@@ -36,14 +33,7 @@ import {
 
 /** A model with the words of recorded histories. Operations are in its words. */
 export interface Subject extends Words<unknown, unknown> {
-  check(history: readonly Operation<unknown, unknown>[], options?: CheckOptions): CheckResult;
-  checkVerbose(history: readonly Operation<unknown, unknown>[], options?: CheckOptions): VerboseResult;
-  /** The page of `drawHistory`. */
-  draw(
-    history: readonly Operation<unknown, unknown>[],
-    result: VerboseResult,
-    options: DrawingOptions,
-  ): string;
+  readonly model: Model<ModelState, unknown, unknown>;
 }
 
 const read = gives(scalar);
@@ -106,19 +96,11 @@ function subject<State extends ModelState, Input, Output>(
     if (word === undefined) throw unknownCall(call, new Intl.ListFormat('en').format(byName.keys()));
     return word;
   };
-  const input = (call: RecordedCall) =>
-    ({ f: call.f, key: call.key ?? '', ...wordOf(call).input?.(call.value, call) }) as Input;
-  const output = (call: RecordedCall, answer: unknown) =>
-    (wordOf(call).output ?? done)(answer, call) as Output;
-  // `input` and `output` made them, or the model's own reader.
-  const its = (history: readonly Operation<unknown, unknown>[]) =>
-    history as readonly Operation<Input, Output>[];
   return {
-    input,
-    output,
-    check: (history, options) => checkOperations(model, its(history), options),
-    checkVerbose: (history, options) => checkOperationsVerbose(model, its(history), options),
-    draw: (history, result, options) => drawHistory({ ...options, model, history: its(history), result }),
+    // It is given only what `input` and `output` made, or its own reader.
+    model: model as unknown as Subject['model'],
+    input: (call) => ({ f: call.f, key: call.key ?? '', ...wordOf(call).input?.(call.value, call) }),
+    output: (call, answer) => (wordOf(call).output ?? done)(answer, call),
   };
 }
 

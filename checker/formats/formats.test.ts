@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { HistoryError } from '../operation.ts';
+import { checkOperations } from '../check.ts';
 import { catalogue } from './catalogue.ts';
 import { DataReader } from './data-reader.ts';
 import { eventsOf, type HistoryEvent, Pairing, pairEvents } from './event.ts';
@@ -132,7 +133,7 @@ describe('the catalogue', () => {
     const pairing = new Pairing(subject);
     for (const event of parseJsonLines(lines.map((line) => JSON.stringify(line)).join('\n')))
       pairing.add(event);
-    return subject.check(pairing.operations);
+    return checkOperations(subject.model, pairing.operations);
   };
   const pair = (f: string, asked: unknown, answered: unknown, process = 1) => [
     { process, type: 'invoke', f, key: 'k', value: asked },
