@@ -1,15 +1,18 @@
 /** The checks of the public API: each splits a history by key, checks each part, and combines the results. */
-import { checkKeys, type KeysOptions } from './check-keys.ts';
-import { checkAtOnce } from './check-partition.ts';
+import { checkAtOnce, checkPartition } from './check-partition.ts';
 import { type OperationEvent, toOperations } from './events.ts';
 import type { Model, ModelState } from './model.ts';
 import type { Operation } from './operation.ts';
-import { combineResults, splitByKey } from './partitions.ts';
+import { combineResults, type Partition, splitByKey } from './partitions.ts';
 import { longestPrefix } from './prefix.ts';
-import type { CheckResult, VerboseResult } from './result.ts';
+import type { CheckResult, PartitionResult, VerboseResult } from './result.ts';
 import { Allowance, type Budget, type StopSignal } from './search/budget.ts';
 
-export interface CheckOptions extends KeysOptions {
+export interface CheckOptions {
+  /** `search` searches registers too, to compare the search with the linear algorithm. */
+  readonly engine?: 'best' | 'search';
+  /** Whether the first key that is illegal ends the check: the others may then be undecided. */
+  readonly stopAtIllegal?: boolean;
   /** Limits of the search; the linear algorithm for registers needs none. Default: `defaultBudget`. */
   readonly budget?: Partial<Budget>;
   /** Asked before each key and every thousand steps; a check that it ends is undecided. */
@@ -75,4 +78,36 @@ export function checkEventsVerbose<State extends ModelState, Input, Output>(
   options: CheckOptions = {},
 ): VerboseResult {
   return checkOperationsVerbose(model, toOperations(events), options);
+}
+
+/** The steps that each key has at first. Most keys need none, or a few. */
+const stepsAtFirst = 50_000;
+
+/** Checks the keys of a history, so that a hard one does not keep the others waiting. */
+function checkKeys<State extends ModelState, Input, Output>(
+  model: Model<State, Input, Output>,
+  partitions: readonly Partition<Input, Output>[],
+  allowance: Allowance,
+  { engine, stopAtIllegal = false }: CheckOptions,
+): PartitionResult[] {
+  let isOver = false;
+  const check = ([key, operations]: Partition<Input, Output>, steps: number): PartitionResult => {
+    if (isOver) return { key, verdict: 'undecided', engine: 'search', reason: 'another key is illegal' };
+    allowance.putOffAfter(steps);
+    const result = checkPartition(model, key, operations, allowance, engine);
+    isOver = stopAtIllegal && result.verdict === 'illegal';
+    return result;
+  };
+  const steps = partitions.length === 1 ? Infinity : stepsAtFirst;
+  const waiting: number[] = [];
+  const results = partitions.map((partition, place) => {
+    const result = check(partition, steps);
+    if (result.verdict === 'undecided' && allowance.isPutOff) waiting.push(place);
+    return result;
+  });
+  for (const place of waiting) {
+    const partition = partitions[place];
+    if (partition !== undefined) results[place] = check(partition, Infinity);
+  }
+  return results;
 }

@@ -22,11 +22,9 @@ export class ColumnsBuilder {
   /** Adds an operation that may still be open, with the effect that it would have, and returns its row. */
   begin(id: number, process: number, key: string, call: number, action: RegisterAction): number {
     const open = { return: Infinity, outcome: outcomes.indexOf('info') };
+    const its = { id, process, key: numberOf(this.#keys, key), call, value: 0, swappedTo: 0, seen: 0 };
     const effect = { ...this.#effectOf(action), action: actions.indexOf(action.does) };
-    const none = { value: 0, swappedTo: 0, seen: 0 };
-    return (
-      this.#rows.push({ id, process, key: numberOf(this.#keys, key), call, ...open, ...none, ...effect }) - 1
-    );
+    return this.#rows.push({ ...its, ...open, ...effect }) - 1;
   }
 
   /**

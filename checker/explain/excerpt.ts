@@ -25,7 +25,7 @@ export function excerpt(text: string, others: Iterable<string> = []): string {
 }
 
 /** How many characters two texts begin with alike. */
-function sharedLength(a: string, b: string): number {
+export function sharedLength(a: string, b: string): number {
   const most = Math.min(a.length, b.length);
   let shared = 0;
   while (shared < most && a.charCodeAt(shared) === b.charCodeAt(shared)) shared++;

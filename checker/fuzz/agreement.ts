@@ -16,14 +16,10 @@ const timeless: readonly string[] = [
   'contradicting answer',
 ];
 
-/** A verdict with its order takes a tenth of the time of all engines and explanations. */
-export type Depth = 'verdict' | 'everything';
-
 /** Compares every engine with brute force on a small history of one key. The first disagreement in words. */
 export function disagreement<State extends ModelState, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],
-  depth: Depth = 'everything',
 ): string | undefined {
   const expected = bruteForce(model, operations) ? 'linearizable' : 'illegal';
   const { register, ...plain } = model;
@@ -40,9 +36,6 @@ export function disagreement<State extends ModelState, Input, Output>(
     if (result === undefined) continue;
     const name = `${result.engine} (${asked})`;
     if (result.verdict !== expected) return `${name} says ${result.verdict}, brute force ${expected}`;
-    if (depth === 'verdict') {
-      return expected === 'illegal' ? undefined : verifyOrder(model, operations, result.order ?? []);
-    }
     const wrong = wrongEvidence(model, operations, result);
     if (wrong !== undefined) return `${name}: ${wrong}`;
   }

@@ -17,7 +17,7 @@ import { set, type SetInput, type SetOutput } from '../models/set.ts';
 import { stack } from '../models/stack.ts';
 import type { Operation, Outcome } from '../operation.ts';
 import type { Verdict } from '../result.ts';
-import { type Depth, disagreement } from './agreement.ts';
+import { disagreement } from './agreement.ts';
 import { chance, type Draw } from './draw.ts';
 import { randomIntervals } from './intervals.ts';
 import { smallEtcdHistory } from './small-etcd-history.ts';
@@ -38,16 +38,16 @@ export interface Compared {
 }
 
 /** Draws a history of at most `most` operations, and compares all engines with brute force. */
-export type SmallObject = (draw: Draw, most: number, depth?: Depth) => Compared;
+export type SmallObject = (draw: Draw, most: number) => Compared;
 
 const key = 'k';
 const letter = (draw: Draw) => 'ab'.charAt(draw(2));
 const letters = (draw: Draw) => Array.from({ length: draw(3) }, () => letter(draw));
 
 export const smallObjects: Readonly<Record<string, SmallObject>> = {
-  'cas-register': (draw, most, depth) =>
-    compare(casRegister<number>({ initial: initialNumber }), smallHistory(draw, most), depth),
-  etcd: (draw, most, depth) => compare(etcd(), smallEtcdHistory(draw, most), depth),
+  'cas-register': (draw, most) =>
+    compare(casRegister<number>({ initial: initialNumber }), smallHistory(draw, most)),
+  etcd: (draw, most) => compare(etcd(), smallEtcdHistory(draw, most)),
   kv: object<string | null, KvInput, KvOutput>(kv(), {
     input: (draw) => {
       const f = (['get', 'get', 'put', 'append', 'delete'] as const)[draw(5)] ?? 'get';
@@ -151,7 +151,7 @@ export function object<State extends ModelState, Input, Output>(
   model: Model<State, Input, Output>,
   random: Random<Input, Output>,
 ): SmallObject {
-  return (draw, most, depth) => {
+  return (draw, most) => {
     const history = randomIntervals(draw, 1 + draw(most), chance(draw, 20)).map((interval, index) => {
       const input = random.input(draw, index);
       const outcome: Outcome = chance(draw, 80) ? 'ok' : chance(draw, 70) ? 'info' : 'fail';
@@ -166,15 +166,14 @@ export function object<State extends ModelState, Input, Output>(
         outcome,
       };
     });
-    return compare(model, history, depth);
+    return compare(model, history);
   };
 }
 
 function compare<State extends ModelState, Input, Output>(
   model: Model<State, Input, Output>,
   history: readonly Operation<Input, Output>[],
-  depth?: Depth,
 ): Compared {
   const { verdict } = checkOperations(model, history);
-  return { history, verdict, disagreement: disagreement(model, history, depth) };
+  return { history, verdict, disagreement: disagreement(model, history) };
 }

@@ -1,9 +1,7 @@
 /** Splits objects whose components never influence each other, and merges the orders found for each. */
+import { none } from '../blocks/actions.ts';
 import type { Model, ModelState } from '../model.ts';
 import type { Operation } from '../operation.ts';
-
-/** Stands for the lack of an operation. */
-const none = -1;
 
 export interface Component<Input, Output> {
   readonly operations: Operation<Input, Output>[];

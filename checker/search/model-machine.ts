@@ -1,10 +1,10 @@
 /** Any model as a machine. */
+import { inWords } from '../in-words.ts';
 import type { Model, ModelState } from '../model.ts';
 import { HistoryError, type Operation } from '../operation.ts';
 import type { Machine } from './machine.ts';
 import { sameStructure, structuralHash } from './structural-hash.ts';
 import { NotPlainDataError, structuralKey } from './structural-key.ts';
-import { takeEffect } from './take-effect.ts';
 
 /** Estimates of a small state, and of an element in a larger one. */
 const bytesPerState = 60;
@@ -80,4 +80,34 @@ export class ModelMachine<State extends ModelState, Input, Output> implements Ma
     if (operation === undefined) throw new RangeError(`There is no operation ${index}.`);
     return operation;
   }
+}
+
+/**
+ * The state after this operation, or `undefined` if its answer is impossible. Users write models, so it checks
+ * their convention.
+ * @throws TypeError if the model answers as Porcupine's models do.
+ */
+export function takeEffect<State extends ModelState, Input, Output>(
+  model: Model<State, Input, Output>,
+  state: State,
+  { input, output, outcome }: Operation<Input, Output>,
+): State | undefined {
+  const next = model.step(state, input, outcome === 'ok' ? output : undefined);
+  if (typeof next === 'boolean' || Array.isArray(next)) validateConvention(model, next);
+  return next;
+}
+
+/**
+ * In Porcupine a step returns whether the answer was right, and the state. Here that pair would be taken for
+ * the state.
+ */
+function validateConvention(
+  { name, init }: { readonly name: string; readonly init: () => unknown },
+  next: unknown,
+): void {
+  const says = Array.isArray(next) ? (next as readonly unknown[])[0] : next;
+  if (typeof says !== 'boolean' || typeof init() === typeof next) return;
+  throw new TypeError(
+    `A step of the model ${name} gave ${inWords(next)}: expected the state after the operation, or undefined where its answer is impossible.`,
+  );
 }

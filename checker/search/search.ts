@@ -4,10 +4,9 @@ import type { Model, ModelState } from '../model.ts';
 import type { Operation } from '../operation.ts';
 import type { Allowance } from './budget.ts';
 import { type Component, componentsOf, mergeOrders } from './components.ts';
-import { inOrderOfCalls } from './in-order-of-calls.ts';
 import { Search, type SearchResult } from './depth-first.ts';
 import type { Machine } from './machine.ts';
-import { ModelMachine } from './model-machine.ts';
+import { ModelMachine, takeEffect } from './model-machine.ts';
 import { RegisterMachine } from './register-machine.ts';
 import { layOut, type Timeline } from './timeline.ts';
 
@@ -17,6 +16,7 @@ export type { SearchResult } from './depth-first.ts';
 const turn = 20_000;
 /** An order that is found without turning back takes one step for each return, and few more. */
 const fewSteps = 16;
+const operationsBetweenLooks = 256;
 
 /**
  * @param operations of one partition, by call.
@@ -30,19 +30,13 @@ export function search<State extends ModelState, Input, Output>(
   actions: Actions | undefined = model.register && readActions(model.register, recorded),
 ): SearchResult {
   if (model.compact !== undefined) return search(model.compact, recorded, allowance);
-  const operations = settled(model, recorded);
-  if (operations === undefined) return { kind: 'illegal', completing: undefined };
-  if (model.decide?.(operations) === false) return { kind: 'illegal', completing: undefined };
+  const { settle } = model;
+  const operations = settle === undefined ? recorded : (settle(recorded) as typeof recorded | undefined);
+  if (operations === undefined || model.decide?.(operations) === false)
+    return { kind: 'illegal', completing: undefined };
   const result = searchAnyOrder(model, operations, allowance, actions);
   if (result.kind !== 'linearizable') return result;
   return { ...result, order: result.order.map((index) => operations[index]?.id ?? index) };
-}
-
-function settled<State extends ModelState, Input, Output>(
-  { settle }: Model<State, Input, Output>,
-  recorded: readonly Operation<Input, Output>[],
-): readonly Operation<Input, Output>[] | undefined {
-  return settle === undefined ? recorded : (settle(recorded) as typeof recorded | undefined);
 }
 
 /** Only whether there is an order, which some models know without a search. */
@@ -69,6 +63,33 @@ function searchAnyOrder<State extends ModelState, Input, Output>(
   return components === undefined
     ? searchWhole(model, operations, allowance, actions)
     : searchComponents(model, operations, components, allowance);
+}
+
+/**
+ * The first order to try: most histories of a few operations need no search behind it.
+ * The operations in the order of their calls, if that explains every answer; those of unknown outcome have no
+ * effect there. No operation was called before one that had ended, so any such order is a linearization.
+ * @param operations of one partition, by call.
+ * @returns their indices; `undefined` too if the caller stops the check.
+ */
+function inOrderOfCalls<State extends ModelState, Input, Output>(
+  model: Model<State, Input, Output>,
+  operations: readonly Operation<Input, Output>[],
+  allowance: Allowance,
+): readonly number[] | undefined {
+  const order: number[] = [];
+  let state = model.init();
+  for (let index = 0; index < operations.length; index++) {
+    // Each step may copy a large state.
+    if (index % operationsBetweenLooks === 0 && allowance.interrupted() !== undefined) return undefined;
+    const operation = operations[index];
+    if (operation?.outcome !== 'ok') continue;
+    const next = takeEffect(model, state, operation);
+    if (next === undefined) return undefined;
+    state = next;
+    order.push(index);
+  }
+  return order;
 }
 
 function searchWhole<State extends ModelState, Input, Output>(

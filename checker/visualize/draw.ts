@@ -2,8 +2,7 @@
 import type { Model, ModelState } from '../model.ts';
 import type { Operation } from '../operation.ts';
 import { splitByKey } from '../partitions.ts';
-import type { CheckResult, Verdict, VerboseResult, Wording } from '../result.ts';
-import { describedKey } from './described-key.ts';
+import type { CheckResult, Verdict, VerbosePartition, VerboseResult, Wording } from '../result.ts';
 import { keyData } from './key-data.ts';
 import { pageScript } from './page/script.ts';
 import { pageStyle } from './page/style.ts';
@@ -58,7 +57,7 @@ export function drawHistory<State extends ModelState, Input, Output>(
     time === undefined || !Number.isFinite(position) ? position : time(position);
   const keys =
     drawing.model === undefined
-      ? [describedKey(history, result, drawing.describe, placeOf, wording)]
+      ? [describedKey(drawing, placeOf, wording)]
       : keysOf(drawing, placeOf, wording);
   const data = {
     isTimed: time !== undefined,
@@ -102,6 +101,30 @@ function keysOf<State extends ModelState, Input, Output>(
   return result.partitions
     .toSorted((a, b) => verdicts.indexOf(a.verdict) - verdicts.indexOf(b.verdict))
     .map((each) => keyData(model, [each.key, operationsOf.get(each.key) ?? []], each, placeOf, wording));
+}
+
+/** A history without its model: one view of all keys, in the caller's words, that tells no states. */
+function describedKey<Input, Output>(
+  { history, result: { verdict, partitions }, describe }: DescribedDrawing<Input, Output>,
+  placeOf: (position: number) => number,
+  wording?: Wording,
+) {
+  const [only, ...others] = partitions;
+  const violation = partitions.find((each) => each.violation !== undefined)?.violation;
+  // Orders of several keys are not one order.
+  const whole: VerbosePartition =
+    only !== undefined && others.length === 0
+      ? only
+      : { key: '', verdict, engine: 'search', ...(violation && { violation }) };
+  const model = {
+    name: 'described',
+    init: () => null,
+    step: (state: null) => state,
+    describeOperation: (text: string) => text,
+  };
+  const described = history.map((each) => ({ ...each, input: describe(each), output: undefined }));
+  const [[, operations] = ['', []]] = splitByKey(model, described);
+  return { ...keyData(model, [whole.key, operations], whole, placeOf, wording), states: undefined };
 }
 
 /** Explanations that speak of the times on the axis. */

@@ -1,12 +1,11 @@
 /** The data of one key for the page. Operations are named by their indices. */
+import { outcomeNumbers } from '../blocks/actions.ts';
 import { inModelWords } from '../explain/wording.ts';
 import type { Model, ModelState } from '../model.ts';
 import { deadline, withoutEnd } from '../operation.ts';
 import type { Partition } from '../partitions.ts';
 import type { VerbosePartition, Wording } from '../result.ts';
 import { stateTexts } from './states.ts';
-
-const outcomes = { ok: 0, info: 1, fail: 2 } as const;
 
 /** @param time the place of a position on the axis. `Infinity`, an end that never came, is null in JSON. */
 export function keyData<State extends ModelState, Input, Output>(
@@ -38,7 +37,7 @@ export function keyData<State extends ModelState, Input, Output>(
       operation.process,
       time(operation.call),
       time(operation.outcome === 'info' ? Infinity : operation.return),
-      outcomes[operation.outcome],
+      outcomeNumbers[operation.outcome],
       inModelWords(model, operation),
     ]),
     order: inOrder,

@@ -2,6 +2,7 @@
  * The states along an order as text, each by how it differs from the one before: a queue of a thousand elements
  * changes by one.
  */
+import { sharedLength } from '../explain/excerpt.ts';
 import { inWords } from '../in-words.ts';
 import type { Model, ModelState } from '../model.ts';
 
@@ -46,8 +47,7 @@ export function stateTexts<State extends ModelState, Input, Output>(
 
 function changeBetween(before: string, after: string): TextChange {
   const most = Math.min(before.length, after.length);
-  let start = 0;
-  while (start < most && before.charCodeAt(start) === after.charCodeAt(start)) start++;
+  const start = sharedLength(before, after);
   let end = 0;
   while (
     end < most - start &&
