@@ -11,6 +11,7 @@ import {
   type Server,
   type ServerResponse,
 } from 'node:http';
+import { isDeepStrictEqual } from 'node:util';
 import { messageOf } from '../lab-error.ts';
 import type { Answer, Call } from '../history/rpc.ts';
 import { parseAddress } from '../links/built-in/address.ts';
@@ -106,7 +107,8 @@ class EtcdPeer implements PlayedPeer {
       const message = writeCall(call, isHeartbeat);
       if (call.type === 'InstallSnapshot') this.#post('/raft/snapshot', this.#framed(message, call.data));
       else this.#send(message);
-      if (call.type === 'TimeoutNow') this.#close(({ call: open }) => open === call, { term: call.term });
+      // It answers none, and an answer that the lab made up would tell a term that it may have left.
+      if (call.type === 'TimeoutNow') this.#close(({ call: open }) => open === call, undefined);
     });
   }
 
@@ -200,7 +202,11 @@ class EtcdPeer implements PlayedPeer {
     for (const open of this.#open) {
       const answer = readAnswer(message, open.call, open.isHeartbeat);
       if (answer === undefined) continue;
-      this.#close((one) => one === open, answer);
+      // It gives one answer to appends that came together. If the open ones took each later answer in turn, a call
+      // that is repeated would never get its own.
+      const isRepeated = (one: Open): boolean =>
+        one.isHeartbeat === open.isHeartbeat && isDeepStrictEqual(one.call, open.call);
+      this.#close(isRepeated, answer);
       return;
     }
   }

@@ -1,6 +1,6 @@
 /** How a follower treats the entries that it is sent (Raft §5.3, figure 2). */
 import { largeValue } from '../commands.ts';
-import { callsElection, follow, getVote, onlyVotesOf } from '../moves.ts';
+import { callsElection, follow, getVote, hastyAnswer, onlyVotesOf } from '../moves.ts';
 import * as must from '../must.ts';
 import { Broken } from '../outcome.ts';
 import type { PlayedLeader } from '../played-leader.ts';
@@ -48,7 +48,9 @@ export const appends: WrittenQuestions = {
       const leader = await follow(scene, 'one');
       const lost = leader.lastIndex + 1;
       leader.write('x', 'two', 'three', 'four', 'one');
-      const behind = [lost, lost + 1, lost + 2].map((previous) => leader.send(previous, previous + 1));
+      const behind = [lost, lost + 1, lost + 2].map((previous) =>
+        hastyAnswer(scene, leader.send(previous, previous + 1)),
+      );
       for (const answer of await Promise.all(behind))
         must.refuse(answer, `an entry behind entry ${lost}, which it lacks`);
       await leader.replicate();
