@@ -36,7 +36,9 @@ export async function askAgain(name: string, node: AskedNode, signal?: AbortSign
   return { ms: 0, conversation: [], outcome: 'undecided', why: 'it was broken off' };
 }
 
-/** The first question that the node fails: about this rule, or any if the rule is not known. */
+const timesToBeSure = 4;
+
+/** A question that the node fails, if possible each time: about this rule, or any if the rule is not known. */
 export async function failedQuestion(
   rule: RaftRuleName | undefined,
   node: AskedNode,
@@ -45,11 +47,24 @@ export async function failedQuestion(
   const about = questions.filter(
     (question) => (rule === undefined || question.rule === rule) && question.isAdvice !== true,
   );
-  if (about.length === 0) return undefined;
-  for await (const asked of askNode(node, { questions: about, signal }))
-    if (asked.outcome === 'broken' && asked.question.isAdvice !== true)
-      return { name: asked.question.name, play: playOf(asked) };
-  return undefined;
+  let unsure: BrokenAnswer | undefined;
+  for await (const failed of failuresIn(about, node, signal)) {
+    unsure ??= failed;
+    const repeated = Array.from({ length: timesToBeSure }, () => failed.question);
+    const again = await Array.fromAsync(failuresIn(repeated, node, signal));
+    if (again.length === timesToBeSure) return { name: failed.question.name, play: playOf(failed) };
+  }
+  return unsure && { name: unsure.question.name, play: playOf(unsure) };
+}
+
+async function* failuresIn(
+  asked: readonly Question[],
+  node: AskedNode,
+  signal: AbortSignal,
+): AsyncGenerator<BrokenAnswer> {
+  if (asked.length === 0 || signal.aborted) return;
+  for await (const answer of askNode(node, { questions: asked, signal }))
+    if (answer.outcome === 'broken' && answer.question.isAdvice !== true) yield answer;
 }
 
 function playOf({ ms, conversation, rule: mistake, seen }: BrokenAnswer): Broken {
