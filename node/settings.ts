@@ -17,7 +17,7 @@ export interface Settings {
   readonly snapshotEntries: number;
   /** Whether the leader answers reads by a lease, which assumes something of clocks (`core/lease.ts`). */
   readonly leaseReads: boolean;
-  /** Whether the node tells its story on standard output (`runtime/trace.ts`). */
+  /** Whether the node prints its trace on standard output (`runtime/trace.ts`). */
   readonly trace: boolean;
   /** Whether the node talks to its peers in the calls of `docs/rpc.md` (`transport/rpc/`). */
   readonly rpc: boolean;

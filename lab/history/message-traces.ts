@@ -8,12 +8,12 @@ import type { AppendEntries, LogEntry } from './rpc.ts';
 import type { Traces, Told, TraceLine } from './trace.ts';
 
 interface Sources {
-  readonly stories?: Traces | undefined;
+  readonly traces?: Traces | undefined;
   readonly messages?: readonly Passed[] | undefined;
 }
 
 /** The traces that nodes printed or, without them, those that their messages tell. */
-export function tracesIn({ stories: traces, messages = [] }: Sources): Traces {
+export function tracesIn({ traces, messages = [] }: Sources): Traces {
   return traces?.size ? traces : tracesOfMessages(messages);
 }
 

@@ -31,7 +31,7 @@ const pages: Readonly<Record<string, Judgement>> = {
     ...failing,
     properties: [...brokenThrice(), ...failing.properties.filter(({ verdict }) => verdict !== 'fail')],
   },
-  'failing, with what the nodes told': judge({ ...run, stories: smallTraces }),
+  'failing, with what the nodes told': judge({ ...run, traces: smallTraces }),
   undecided: judge(smallRun({ stale: false })),
   'ended at once': judge({ plan: run.plan, history: [] }),
   passing: {

@@ -23,7 +23,7 @@ describeInBrowser('the report in a browser', () => {
 
   beforeAll(async () => {
     directory = await mkdtemp(join(tmpdir(), 'raft-lab-page-'));
-    const run = { ...smallRun({ stale: true }), stories: smallTraces };
+    const run = { ...smallRun({ stale: true }), traces: smallTraces };
     await writeReports(judge(run), { ...smallRunInfo, directory });
     browser = await launchBrowser();
     page = await browser.newPage({ viewport: { width: 1_200, height: 900 }, hasTouch: true });

@@ -14,7 +14,7 @@ export interface SimRunOptions {
   readonly blackBox?: boolean | undefined;
   /** Whether a node goes on that breaks a law. With `blackBox` the laws then decide nothing. */
   readonly keepGoing?: boolean | undefined;
-  /** Whether the nodes tell their stories, which are judged too (`docs/trace.md`). */
+  /** Whether the nodes print their traces, which are judged too (`docs/trace.md`). */
   readonly traced?: boolean | undefined;
   /** Whether the run is also judged by the messages between the nodes. */
   readonly overheard?: boolean | undefined;

@@ -64,13 +64,13 @@ export async function simulate(
   const { counts } = cluster;
   const digest = new RunDigest();
   cluster.onEvent((event, atNs) => digest.event(event, atNs));
-  const stories = new Map<NodeId, Told[]>();
+  const traces = new Map<NodeId, Told[]>();
   cluster.onEvent((event, timeNs) => {
     if (event.kind !== 'told') return;
-    const story = stories.get(event.node) ?? [];
-    stories.set(event.node, story);
+    const trace = traces.get(event.node) ?? [];
+    traces.set(event.node, trace);
     // The same lines as those of a process, without the text between.
-    for (const line of event.lines) story.push({ line: line as TraceLine, at: story.length + 1, timeNs });
+    for (const line of event.lines) trace.push({ line: line as TraceLine, at: trace.length + 1, timeNs });
   });
   const overheard = new Overheard();
   if (options.overheard === true) cluster.onEvent((event, atNs) => overheard.see(event, atNs));
@@ -94,7 +94,7 @@ export async function simulate(
   const { violation } = cluster;
   // A broken law decides the run. The lab may then have failed only because a node was gone.
   if (failure !== undefined && violation === undefined) throw failure;
-  const judgement = judge({ plan, history, stories, messages: overheard.passed, brokenLaw: violation });
+  const judgement = judge({ plan, history, traces, messages: overheard.passed, brokenLaw: violation });
   const { verdict, exitCode } = judgement;
   const virtualSeconds = cluster.clock.nowNs() / nsPerSecond;
   return {

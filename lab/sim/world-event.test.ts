@@ -78,7 +78,7 @@ class Listener {
       case 'cut':
         this.cuts = Math.max(this.cuts, event.flows.length);
         return;
-      // Nobody asked for the nodes' stories.
+      // Nobody asked for the nodes' traces.
       case 'told':
       case 'law-broken':
         this.#expect(false, event);

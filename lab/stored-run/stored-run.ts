@@ -108,5 +108,5 @@ async function readRecords(directory: string, history: readonly HistoryEvent[]) 
     if (problem !== undefined) unread.push(`nodes/${problem}`);
   }
   const results = await readStoredResults(directory);
-  return { stories: traces, logs, messages, brokenLaw: brokenLawIn(results, history), unread };
+  return { traces, logs, messages, brokenLaw: brokenLawIn(results, history), unread };
 }

@@ -208,10 +208,10 @@ describe('coverage', () => {
 
   test('counts a snapshot that a node told of, and never came to say in its status', () => {
     const line = { raft: 'install', index: 9, term: 1, last: 9 } as const;
-    const stories = new Map([['n2', [{ at: 1, timeNs: 0, line }]]]);
+    const traces = new Map([['n2', [{ at: 1, timeNs: 0, line }]]]);
     const run = new RunBuilder().status(40, 'n2', { snapshotsInstalled: 0 });
     expect(seenCounts(run.build()).get('snapshot-installs')).toBe(0);
-    expect(seenCounts({ ...run.build(), stories }).get('snapshot-installs')).toBe(1);
+    expect(seenCounts({ ...run.build(), traces }).get('snapshot-installs')).toBe(1);
   });
 
   test('counts the snapshots that brought nodes up to date, life by life, and newcomers apart', () => {

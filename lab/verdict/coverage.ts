@@ -148,7 +148,7 @@ function deposedLeaders({ polls, operations }: Facts): number {
 /** The snapshots that brought each node up to date, by its status or, if it ended too soon, its lines. */
 function snapshotInstalls({
   history,
-  stories: traces = new Map(),
+  traces = new Map(),
 }: Facts): { readonly node: NodeId; readonly count: number }[] {
   // The nodes' own count begins anew with each life.
   const most = new Map<string, Map<number, number>>();

@@ -1,5 +1,5 @@
 /**
- * Tells a node's story, so that others can say which rule of Raft it breaks (`docs/trace.md`): a line at each
+ * Makes a node's trace, so that others can say which rule of Raft it breaks (`docs/trace.md`): a line at each
  * moment that counts. A promise is told when the disk has it and before anybody hears of it, and a loss
  * before it happens.
  */
@@ -21,18 +21,18 @@ export interface TraceLine {
 
 /** The same parts, which tell their actions. */
 export function traced(parts: Composition, tell: (lines: readonly TraceLine[]) => void): Composition {
-  const story = new Story(tell);
+  const trace = new Trace(tell);
   return {
     ...parts,
     async openStorage(options) {
       const storage = await parts.openStorage(options);
       const { log, recovered } = storage;
-      story.begins(recovered);
+      trace.begins(recovered);
       const append = log.append.bind(log);
       log.append = (write, done) => {
-        story.loses(write.truncateFrom);
+        trace.loses(write.truncateFrom);
         append(write, () => {
-          story.wrote();
+          trace.wrote();
           done();
         });
       };
@@ -44,12 +44,12 @@ export function traced(parts: Composition, tell: (lines: readonly TraceLine[]) =
       core.step = (input, nowMs) => {
         const before = core.status;
         step(input, nowMs);
-        if (before.role === 'leader' && core.status.role !== 'leader') story.stepsDown(before);
+        if (before.role === 'leader' && core.status.role !== 'leader') trace.stepsDown(before);
       };
       const takeEffects = core.takeEffects.bind(core);
       core.takeEffects = () => {
         const effects = takeEffects();
-        story.does(effects, core.status);
+        trace.does(effects, core.status);
         return effects;
       };
       return core;
@@ -73,7 +73,7 @@ interface Pending {
   readonly installedUpTo: LogIndex | null;
 }
 
-class Story {
+class Trace {
   readonly #tell: (lines: readonly TraceLine[]) => void;
   readonly #pending: Pending[] = [];
   /** Of the entries that are not committed yet, and of the last one that is. */

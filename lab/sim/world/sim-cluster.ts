@@ -40,7 +40,7 @@ export interface SimOptions extends Pick<
   readonly keepGoing?: boolean;
   /** Whether the laws look at every step. Default true. */
   readonly isLawful?: boolean;
-  /** Whether the nodes tell their stories (`docs/trace.md`). */
+  /** Whether the nodes print their traces (`docs/trace.md`). */
   readonly isTraced?: boolean;
 }
 

@@ -30,7 +30,7 @@ export interface World {
   readonly mutant: Mutant | undefined;
   /** Whether the laws look at every step. */
   readonly isLawful: boolean;
-  /** Whether the nodes tell their stories. */
+  /** Whether the nodes print their traces. */
   readonly isTraced: boolean;
   /** The names of all registers that were ever written. */
   readonly keys: Set<string>;

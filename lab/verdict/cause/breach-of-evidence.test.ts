@@ -24,7 +24,7 @@ test('of breaches of one rule, the one by an answer of the evidence', () => {
 
 test('else one that is proved by its entry, and else the last one in the term in which it became one', () => {
   const told: Told = { line: { raft: 'append', index: 4, term: 3, command: 'put x c2-1' }, at: 1, timeNs: 0 };
-  const told3 = { ...facts, stories: new Map([['n1', [told]]]) };
+  const told3 = { ...facts, traces: new Map([['n1', [told]]]) };
   const votes = [breach(1), breach(3)];
   expect(breachOfEvidence(votes, [lineOf('c2-1')], told3)).toBe(votes[1]);
   const reads = [breach(2, { proof: [{ node: 'n2', told }] }), breach(3)];

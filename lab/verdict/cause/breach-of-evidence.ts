@@ -13,7 +13,7 @@ import { lastWord } from '../rules/places.ts';
 export function breachOfEvidence(
   breaches: readonly Breach[],
   lines: readonly number[],
-  { operations, stories: traces = new Map() }: Facts,
+  { operations, traces = new Map() }: Facts,
 ): Breach | undefined {
   if (breaches.length < 2) return undefined;
   const values = new Set(

@@ -7,13 +7,13 @@ import { brokenRules } from '../rules/broken-rules.ts';
 
 /** The rules that the lines show broken; undefined without lines, or if one node's are unreliable. */
 export function brokenByTraces(facts: Facts): readonly Breach[] | undefined {
-  const { stories: traces, plan, operations } = facts;
+  const { traces, plan, operations } = facts;
   if (traces === undefined || traces.size === 0 || lateNode(facts) !== undefined) return undefined;
   return brokenRules(traces, { voters: plan.voters, outgoing: [] }, operations);
 }
 
 /** A node whose lines come too late to prove anything. */
-export function lateNode({ stories: traces = new Map(), pollsByNode }: Facts): NodeId | undefined {
+export function lateNode({ traces = new Map(), pollsByNode }: Facts): NodeId | undefined {
   for (const [node, trace] of traces) if (isLate(trace, pollsByNode.get(node) ?? [])) return node;
   return undefined;
 }

@@ -19,7 +19,7 @@ export interface Run {
   readonly plan: Plan;
   readonly history: readonly HistoryEvent[];
   /** The traces of nodes with the feature `trace`. Users of the library give them to `judge` by this name. */
-  readonly stories?: Traces | undefined;
+  readonly traces?: Traces | undefined;
   /** The output of nodes that print more than these lines. */
   readonly logs?: NodeLogs | undefined;
   /** The messages between the nodes, if the lab understood them. */
