@@ -51,7 +51,8 @@ export async function failedQuestion(
   for await (const failed of failuresIn(about, node, signal)) {
     unsure ??= failed;
     const repeated = Array.from({ length: timesToBeSure }, () => failed.question);
-    const again = await Array.fromAsync(failuresIn(repeated, node, signal));
+    const again: BrokenAnswer[] = [];
+    for await (const answer of failuresIn(repeated, node, signal)) again.push(answer);
     if (again.length === timesToBeSure) return { name: failed.question.name, play: playOf(failed) };
   }
   return unsure && { name: unsure.question.name, play: playOf(unsure) };
