@@ -21,7 +21,7 @@ import { supplyFor } from '../lab/small-test/taught.ts';
 import { home } from './session.ts';
 import { median } from './statistics.ts';
 
-/** A default run catches them (docs/power.md), and the search for steps was not made with them. */
+/** A default run may catch them (docs/power.md), and the search for steps was not made with them. */
 const wrongNodes = [
   ...['empty-is-null', 'outlives-its-lease', 'tells-read-index-as-follower'],
   ...['commits-with-those-who-answer', 'appends-as-follower', 'forgets-sessions'],
@@ -34,7 +34,9 @@ const wrongNodes = [
   ...['votes-before-disk', 'begins-with-first-configuration', 'installs-without-configuration'],
   ...['keeps-matches-of-earlier-terms', 'keeps-votes-of-lost-elections', 'votes-twice'],
   ...['commits-what-union-holds', 'votes-as-candidate', 'demotes-at-once', 'stays-joint'],
-  ...['snapshots-without-configuration'],
+  ...['snapshots-without-configuration', 'applies-before-restoring', 'counts-answers-not-voters'],
+  // These two were used to make the search. With them 30 runs fail.
+  ...['snapshot-cut-short', 'swaps-voters-at-once'],
 ];
 const times = 10;
 const atATime = 5;
