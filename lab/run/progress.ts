@@ -92,6 +92,7 @@ export class Progress {
       case 'bad-answer':
       case 'lag':
       case 'processor-wait':
+      case 'emptied':
       case 'cut-off':
       case 'usage':
     }
