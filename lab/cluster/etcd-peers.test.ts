@@ -27,7 +27,7 @@ async function played() {
   return {
     call: (call: Call) => peers.call('n2', call),
     acknowledge(index: number) {
-      const message = writeMessage({ type: appResp, from: '1', term: 5, index });
+      const message = writeMessage({ type: appResp, from: '1', to: '2', term: 5, index });
       const length = Buffer.alloc(8);
       length.writeBigUInt64BE(BigInt(message.length));
       toPeer.write(Buffer.concat([length, message]));

@@ -16,8 +16,8 @@ import { messageOf } from '../lab-error.ts';
 import type { Answer, Call } from '../history/rpc.ts';
 import { parseAddress } from '../links/built-in/address.ts';
 import type { NodeId } from '../links/links.ts';
-import { identitiesOf } from '../wires/etcd/identities.ts';
 import { readAnswer, readCall, writeAnswer, writeCall } from '../wires/etcd/messages.ts';
+import { PlayedMembers } from '../wires/etcd/played-members.ts';
 import { readMessage, writeMessage, type Message } from '../wires/etcd/raftpb.ts';
 import {
   openEach,
@@ -38,31 +38,23 @@ export function openEtcdPeers(
   events: PeerEvents,
   { voters, names, token }: PeersCluster,
 ): Promise<PlayedPeers> {
-  const { cluster, members } = identitiesOf(voters, names, token);
-  const to = members.get(addresses.name) ?? '';
+  const members = new PlayedMembers(addresses.name, voters, names, token);
   return openEach(addresses.peers, (name) => {
-    const from = members.get(name) ?? '';
-    const headers = {
-      'x-server-from': hexadecimal(from),
-      'x-raft-to': hexadecimal(to),
-      'x-etcd-cluster-id': cluster,
-      'x-server-version': version,
-      'x-min-cluster-version': '3.0.0',
-      // A member that has lost its log knows nobody. To this address it answers all the same.
-      'x-peerurls': `http://${names.get(name)}`,
-    };
-    const way = { node: addresses.node, headers, ends: { from, to }, isMember: voters.includes(name) };
-    return new EtcdPeer(name, way, events);
+    const way = { node: addresses.node, to: addresses.name, url: `http://${names.get(name)}`, members };
+    return new EtcdPeer(name, { ...way, isMember: voters.includes(name) }, events);
   });
 }
 
 const hexadecimal = (member: string): string => BigInt(member).toString(16);
 
 interface Way {
+  /** The address of the real member, and its name. */
   readonly node: string;
-  readonly headers: Readonly<Record<string, string>>;
-  readonly ends: Pick<Message, 'from' | 'to'>;
-  /** Otherwise the node does not know it. */
+  readonly to: NodeId;
+  /** The peer's own address. */
+  readonly url: string;
+  readonly members: PlayedMembers;
+  /** Otherwise the node does not know it in the beginning. */
   readonly isMember: boolean;
 }
 
@@ -103,8 +95,8 @@ class EtcdPeer implements PlayedPeer {
   call(call: Call, isHeartbeat: boolean): Promise<Answer | undefined> {
     if (this.#isOver) return Promise.resolve(undefined);
     return new Promise((resolve) => {
+      const message = writeCall(this.#way.members.write(call), isHeartbeat);
       this.#open.push({ call, isHeartbeat, resolve });
-      const message = writeCall(call, isHeartbeat);
       if (call.type === 'InstallSnapshot') this.#post('/raft/snapshot', this.#framed(message, call.data));
       else this.#send(message);
       // It answers none, and an answer that the lab made up would tell a term that it may have left.
@@ -126,9 +118,26 @@ class EtcdPeer implements PlayedPeer {
     await closed;
   }
 
+  get #ends(): Pick<Message, 'from' | 'to'> {
+    const { members, to } = this.#way;
+    return { from: members.idOf(this.#name), to: members.idOf(to) };
+  }
+
+  get #headers() {
+    const { from, to } = this.#ends;
+    return {
+      'x-server-from': hexadecimal(from),
+      'x-raft-to': hexadecimal(to),
+      'x-etcd-cluster-id': this.#way.members.cluster,
+      'x-server-version': version,
+      'x-min-cluster-version': '3.0.0',
+      // A member that has lost its log knows nobody. To this address it answers all the same.
+      'x-peerurls': this.#way.url,
+    };
+  }
+
   #serve(incoming: IncomingMessage, answer: ServerResponse): void {
-    const { 'x-server-version': own } = this.#way.headers;
-    answer.setHeader('x-server-version', own ?? '');
+    answer.setHeader('x-server-version', version);
     if (incoming.method === 'GET' && incoming.url?.startsWith('/raft/stream/') === true) {
       answer.flushHeaders();
       // Appends may go on a stream of their own, but need not.
@@ -156,7 +165,7 @@ class EtcdPeer implements PlayedPeer {
   /** Asks the member for its messages, again and again until it is there. */
   #ask(): void {
     if (this.#isOver) return;
-    const { node, headers } = this.#way;
+    const [{ node }, headers] = [this.#way, this.#headers];
     this.#fromMember = get(`http://${node}/raft/stream/message/${headers['x-server-from']}`, {
       headers,
       agent: false,
@@ -186,10 +195,11 @@ class EtcdPeer implements PlayedPeer {
       const message = readMessage(bytes);
       // Some only keep the stream open.
       if (message.from === '0') return;
+      this.#way.members.isCalled(this.#name, message.to);
       const call = readCall(message, database);
       if (call === undefined) this.#answered(message);
       else
-        this.#events.onCall(this.#name, call, (given) => {
+        this.#events.onCall(this.#name, this.#way.members.read(call), (given) => {
           const answer = writeAnswer(message, given);
           if (answer !== undefined) this.#send(answer);
         });
@@ -218,13 +228,13 @@ class EtcdPeer implements PlayedPeer {
   }
 
   #send(message: Partial<Message>): void {
-    if (this.#toMember === undefined) this.#post('/raft', writeMessage({ ...this.#way.ends, ...message }));
+    if (this.#toMember === undefined) this.#post('/raft', writeMessage({ ...this.#ends, ...message }));
     else this.#toMember.write(this.#framed(message));
   }
 
   #post(path: string, body: Buffer): void {
-    const { node, headers } = this.#way;
-    const sent = request(`http://${node}${path}`, { method: 'POST', headers, agent: this.#agent });
+    const options = { method: 'POST', headers: this.#headers, agent: this.#agent };
+    const sent = request(`http://${this.#way.node}${path}`, options);
     sent.on('response', (answer) => answer.resume());
     // It is down.
     sent.on('error', () => this.#close(() => true, undefined));
@@ -233,7 +243,7 @@ class EtcdPeer implements PlayedPeer {
 
   /** A message behind its length, and a file after it. */
   #framed(message: Partial<Message>, file = ''): Buffer {
-    const written = writeMessage({ ...this.#way.ends, ...message });
+    const written = writeMessage({ ...this.#ends, ...message });
     const length = Buffer.alloc(lengthBytes);
     length.writeBigUInt64BE(BigInt(written.length));
     return Buffer.concat([length, written, Buffer.from(file, 'latin1')]);

@@ -4,7 +4,6 @@ import type { Launch, Seat } from '../systems/adapter.ts';
 import type { Endpoint } from '../systems/endpoint.ts';
 import { hasHeardLeader, Joins, type NodeControl } from '../systems/joins.ts';
 import { SpokenEndpoint } from '../systems/spoken-endpoint.ts';
-import { tellsConfigurations } from '../wires/wire-for.ts';
 import type { DiskFailure } from '../plan/plan.ts';
 import type { Cluster, ClusterKind, ClusterOptions, Entrance, NodeExit } from './cluster.ts';
 import { watchDisks } from './disk-limit.ts';
@@ -103,8 +102,7 @@ export class SupervisedCluster implements Cluster {
 
   constructor(parts: SupervisedClusterOptions) {
     const { kind, options, token, links, remove, resources } = parts;
-    const { members, wire } = options.adapter ?? {};
-    const canChange = options.alone === undefined || tellsConfigurations(wire);
+    const members = options.adapter?.members;
     const names = namesIn(options.nodes, (node) => parts.placeOf(node).peers);
     this.kind = kind;
     this.#isAlone = options.alone !== undefined;
@@ -127,10 +125,7 @@ export class SupervisedCluster implements Cluster {
         return played;
       });
     this.#resources = resources.move();
-    this.#joins =
-      canChange && members
-        ? new Joins(members, options.voters, this.#controlWith(names, options.alone))
-        : undefined;
+    this.#joins = members && new Joins(members, options.voters, this.#controlWith(names, options.alone));
     this.promotesLearners = this.#joins !== undefined;
     const running = options.alone === undefined ? this.nodes : [options.alone];
     this.#members = new Map(running.map((node) => [node, this.#makeMember(node, parts, names)]));

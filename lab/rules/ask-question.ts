@@ -1,5 +1,6 @@
 /** Asks a node one question, as often as the answer needs to be sure. */
 import type { RaftRuleName } from '../verdict/rules/raft-rules.ts';
+import { Untranslatable } from '../wires/wire.ts';
 import { askedNode } from './asked-cluster.ts';
 import { compareWithLog, mayContradictLog } from './closing.ts';
 import type { Said } from './conversation.ts';
@@ -149,7 +150,8 @@ async function askOnce(question: Question, parts: SceneParts): Promise<Asked> {
       const { step, seen, owed } = cause;
       return { ...ended(), outcome: 'not-set-up', step, seen, owed, wasBusy: scene.wasBusy };
     }
-    if (cause instanceof NotApplicable) return { ...ended(), outcome: 'not-asked', why: cause.message };
+    if (cause instanceof NotApplicable || cause instanceof Untranslatable)
+      return { ...ended(), outcome: 'not-asked', why: cause.message };
     throw cause;
   } finally {
     await clearAway(scene, cluster);

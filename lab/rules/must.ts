@@ -19,7 +19,7 @@ import {
   hearHeartbeats,
   onlyAppendsTo,
 } from './moves.ts';
-import { Broken, NotSetUp } from './outcome.ts';
+import { Broken, isSilence, NotApplicable, NotSetUp } from './outcome.ts';
 import type { PlayedLeader } from './played-leader.ts';
 import { outcomeInWords } from './scene-client.ts';
 import type { ScenePeers } from './scene-peers.ts';
@@ -213,7 +213,10 @@ export async function knowVoters(
   why: string,
   outgoing: readonly NodeId[] = [],
 ): Promise<void> {
-  const answer = await scene.client.operate('GET', '/membership');
+  const answer = await scene.client.operate('GET', '/membership').catch((error: unknown) => {
+    if (!isSilence(error) || !scene.commands.prepares) throw error;
+    throw new NotApplicable('n1 lists its members only when a leader has committed its own entries');
+  });
   const seen = membershipIn(answer);
   if (seen === undefined)
     throw new NotSetUp('n1 tells its configuration', `it answered ${answer.status} ${answer.body}`);

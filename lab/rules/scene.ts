@@ -44,7 +44,8 @@ export class Scene extends ScenePeers {
     await this.play();
     await this.#start();
     // A snapshot would contradict what the node has committed.
-    if (this.commands.prepares && this.commands.snapshot === undefined) await this.#prepare();
+    const { prepares, snapshot } = this.commands;
+    if (prepares && snapshot === undefined && this.peers.length > 0) await this.#prepare();
   }
 
   /** The node leads until it has written its own entries. Then n2 leads, and all logs begin with these. */

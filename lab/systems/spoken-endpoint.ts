@@ -111,7 +111,9 @@ export class SpokenEndpoint implements Endpoint {
     const timesJoined = joins?.timesJoined(id) ?? 0;
     const idle: OwnStatus = { role: 'idle', leader: null };
     const telling = isOutside ? Promise.resolve(idle) : this.#adapter.status(asked);
-    const [own, configuration] = await Promise.all([telling, joins?.standing(asked, telling)]);
+    // A node that nobody hears may not list its members, and the questions ask for them apart.
+    const standing = isAlone === true ? undefined : joins?.standing(asked, telling);
+    const [own, configuration] = await Promise.all([telling, standing]);
     if (timesJoined > this.#timesJoined) this.#termAtLeast = this.#term;
     this.#timesJoined = timesJoined;
     const kept = this.#keptTerm.after(own);

@@ -8,11 +8,6 @@ export type KnownWire = 'rpc' | 'etcd' | HashicorpRaft['library'] | HashicorpRaf
 
 export const libraries: readonly string[] = ['rpc', 'etcd', 'hashicorp-raft'] satisfies KnownWire[];
 
-/** Whether the lab can read and write configurations: an entry of etcd only tells how one differs from the one before. */
-export function tellsConfigurations(wire: KnownWire | undefined): boolean {
-  return wire !== 'etcd';
-}
-
 /** The protocol on single connections. That of etcd goes over HTTP, and has peers of its own. */
 export function wireFor(
   wire: Exclude<KnownWire, 'etcd'> | undefined,

@@ -50,3 +50,8 @@ export interface AnswerRead {
   readonly re: number;
   readonly answer: Answer;
 }
+
+/** A library has no message for a call of the lab. The error's message says why, as a clause. */
+export class Untranslatable extends Error {
+  override readonly name = 'Untranslatable';
+}

@@ -47,6 +47,8 @@ export const membership: WrittenQuestions = needing(['membership'], {
     says: 'No change begins before an entry of the leader’s own term is committed.',
     reports: ['atomix/copycat#23, 2015'],
     async ask(scene) {
+      // If configurations count when they are applied, a leader that has applied its whole log need not wait.
+      await follow(scene, 'one');
       scene.fate = onlyAppendsTo();
       const term = await scene.letLead();
       await changeMembers(scene, 2 * scene.settings.electionMs[0], five.slice(0, 4));

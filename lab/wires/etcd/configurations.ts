@@ -8,7 +8,7 @@ import { parseJson } from '../../parse-json.ts';
 import { readConfChange, readConfState, type ConfChange } from './raftpb.ts';
 
 /** The numbers of `ConfChangeType`. */
-const changes = { addVoter: 0, remove: 1, addLearner: 3 };
+export const changes = { addVoter: 0, remove: 1, addLearner: 3 };
 /** Nobody leads this term: its entries are in every log from the beginning. */
 const firstTerm = 1;
 
@@ -28,10 +28,20 @@ export class Configurations {
     this.#names.set(id, name);
   }
 
+  /** The number that a member got last. */
+  idOf(name: NodeId): string | undefined {
+    return [...this.#names].findLast(([, one]) => one === name)?.[0];
+  }
+
+  /** The configuration of a log that ends with this entry. */
+  at(index: number, term: number): Configuration | undefined {
+    return term <= firstTerm ? this.#first : this.#at.get(placeOf(index, term));
+  }
+
   /** Tells the configurations among the entries of an append. */
   ofEntries(call: AppendEntries): AppendEntries {
     const { prevLogIndex, prevLogTerm } = call;
-    let present = prevLogTerm <= firstTerm ? this.#first : this.#at.get(placeOf(prevLogIndex, prevLogTerm));
+    let present = this.at(prevLogIndex, prevLogTerm);
     const entries = call.entries.map((entry, at): LogEntry => {
       const change = entry.term === firstTerm ? undefined : changeIn(entry);
       if (present === undefined) return entry;
@@ -68,7 +78,7 @@ export class Configurations {
 const placeOf = (index: number, term: number): string => `${index} ${term}`;
 
 /** The number of `EntryConfChange`. */
-const changeKind = 1;
+export const changeKind = 1;
 
 function changeIn({ kind, own }: LogEntry): ConfChange | undefined {
   return kind === changeKind ? readConfChange(Buffer.from(String(own), 'latin1')) : undefined;

@@ -96,6 +96,10 @@ export function readConfChange(bytes: Buffer): ConfChange {
   return confChangeSchema.toObject(confChangeSchema.decode(bytes), asObject) as ConfChange;
 }
 
+export function writeConfChange(change: ConfChange): Buffer {
+  return Buffer.from(confChangeSchema.encode(confChangeSchema.fromObject(change)).finish());
+}
+
 /** The configuration in a snapshot, by the numbers of its members. */
 export interface ConfState {
   readonly voters: readonly string[];
