@@ -1,7 +1,7 @@
 /**
  * Compares the checker's engines with each other, with brute force and with Porcupine on random histories.
  *
- *     node --conditions=raft-lab:source bench/checker/fuzz.ts [--small N] [--long N] [--seed N] [--porcupine COMMAND] [--jobs N]
+ *     node --conditions=raft-lab:source bench/checker/fuzz.ts [--small N] [--model NAME] [--long N] [--seed N] [--porcupine COMMAND] [--jobs N]
  *
  * Each processor gets a process, and a share of the seeds. The first disagreement is printed with the seed
  * that shows it again, and the exit code is 1.
@@ -24,6 +24,8 @@ import { forBothSides } from './objects.ts';
 const { values } = parseArgs({
   options: {
     small: { type: 'string', default: '1000000' },
+    /** Small histories only of the models whose names begin so. */
+    model: { type: 'string', default: '' },
     long: { type: 'string', default: '2000' },
     seed: { type: 'string', default: '1' },
     porcupine: { type: 'string' },
@@ -72,7 +74,9 @@ function longHistory(draw: Draw): RegisterOperation[] {
 
 /** Every model in turn. */
 function fuzzSmall(count: number): void {
-  const objects = Object.entries(smallObjects);
+  const objects = Object.entries(smallObjects).filter(([name]) => name.startsWith(values.model));
+  if (objects.length === 0)
+    throw new Error(`No model is called "${values.model}": ${Object.keys(smallObjects).join(', ')}.`);
   for (let seed = firstSeed; seed < firstSeed + count; seed++) {
     const [name, object] = objects[seed % objects.length] ?? [];
     const { history = [], disagreement } = object?.(seededDraw(seed), 8) ?? {};
@@ -138,6 +142,7 @@ async function inProcesses(jobs: number): Promise<boolean> {
     // and repeats none.
     const first = firstSeed + Math.ceil(Math.max(small, long) / jobs) * job;
     const argv = ['--small', share(small), '--long', share(long), '--seed', first, '--jobs', 1].map(String);
+    argv.push('--model', values.model);
     if (values.porcupine !== undefined) argv.push('--porcupine', values.porcupine);
     return spawn(process.execPath, [...process.execArgv, import.meta.filename, ...argv], {
       stdio: 'inherit',
