@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { AppendEntries, Call, Configuration } from '../../history/rpc.ts';
+import type { AppendEntries, Configuration } from '../../history/rpc.ts';
 import { readCall, writeCall } from './messages.ts';
 import { PlayedMembers } from './played-members.ts';
 import { readMessage, writeMessage } from './raftpb.ts';
@@ -20,7 +20,7 @@ test('a member that is added, promoted and removed comes through as changes of e
     { voters: ['n1', 'n2', 'n4'], learners: [] },
   ];
   const sent = writeMessage(writeCall(played().write(append(...configurations)), false));
-  const heard = played().read(readCall(readMessage(sent)) as Call) as AppendEntries;
+  const heard = played().read(readCall(readMessage(sent)) as AppendEntries) as AppendEntries;
   expect(heard.entries.map(({ configuration }) => configuration)).toEqual(configurations);
 });
 
