@@ -89,7 +89,7 @@ export interface Members {
   list(node: AskedNode): Promise<Membership>;
   /** Adds a node that only receives the log. It is started after that. */
   add(node: AskedNode, newcomer: NodeId, address: string): Promise<void>;
-  /** Makes it a voter. The lab asks when it has heard from a leader, and again as long as this is refused. */
+  /** Makes it a voter. The lab asks when the learner has heard from a leader, and again as long as this is refused. */
   promote(node: AskedNode, learner: NodeId): Promise<void>;
   /** The removed node may end by itself. */
   remove(node: AskedNode, member: NodeId): Promise<void>;

@@ -12,7 +12,7 @@ import type { Item, PlanItem, RulesItem } from '../rubric/rubric.ts';
 /** The evidence of one run or examination about an item. */
 export interface Shown extends Evidence {
   readonly seed?: number;
-  /** What the node did in the first question that it failed. */
+  /** The wrong behaviour of the node in the first question that it failed. */
   readonly seen?: string | undefined;
 }
 

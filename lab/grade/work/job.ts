@@ -35,7 +35,7 @@ const checkSchema = z.strictObject({
   outcome: z.enum(['pass', 'fail', 'not-tried']),
   /** Why it was not tried, as the doctor names the causes. */
   cause: z.string().optional(),
-  /** What the node did, of a question about a rule that it breaks. */
+  /** The wrong behaviour of the node, if the check is a question that it failed. */
   seen: z.string().optional(),
   /** The report of it. */
   text: z.string(),
