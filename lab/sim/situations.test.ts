@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { chosenQuestions } from '../rules/questions/questions.ts';
 import { askInVirtualTime } from './rules.ts';
-import { situations } from './testdata/situations.ts';
+import { asksOneAtATime, situations } from './testdata/situations.ts';
 
 test.each(Object.entries(situations))('%s', async (name, mutation) => {
   const asked = { seed: 1, questions: chosenQuestions(name) };
@@ -13,3 +13,12 @@ test.each(Object.entries(situations))('%s', async (name, mutation) => {
   expect(await outcomeOf(mutation)).toBe('broken');
   expect(await outcomeOf()).toBe('kept');
 });
+
+test.each([1, 2, 3, 4, 5])(
+  'the wait for a lost request is not taken for an election time-out: seed %d',
+  async (seed) => {
+    const questions = chosenQuestions('time-outs-drawn-anew');
+    const answers = await askInVirtualTime({ seed, questions, mutant: asksOneAtATime });
+    expect(answers).toMatchObject([{ outcome: 'kept' }]);
+  },
+);

@@ -22,9 +22,12 @@ async function losesElection(scene: Scene, fate: Scene['fate']): Promise<void> {
   await scene.letLead();
 }
 
-/** Drawn time-outs lie so close together in one of a billion cases. */
-const electionsCompared = 9;
+/** Even a node that draws one of three time-outs draws the same so often in only one of a billion cases. */
+const timeOutsCompared = 20;
+/** Time-outs differ if they lie further apart than this share of their range. */
 const equalShare = 0.05;
+
+const votesRefused: Scene['fate'] = (_, call) => (isVoteRequest(call) ? 'refused' : 'answered');
 
 export const elections: WrittenQuestions = {
   'two-of-five-elect-nobody': {
@@ -44,7 +47,7 @@ export const elections: WrittenQuestions = {
     rule: 'elected-by-quorum',
     says: 'Only granted votes count.',
     withoutWrites: true,
-    ask: (scene) => losesElection(scene, (_, call) => (isVoteRequest(call) ? 'refused' : 'answered')),
+    ask: (scene) => losesElection(scene, votesRefused),
   },
   'old-votes-elect-nobody': {
     rule: 'elected-by-quorum',
@@ -161,18 +164,20 @@ export const elections: WrittenQuestions = {
     says: 'Each election has a time-out of its own, so that votes are not split again and again.',
     withoutWrites: true,
     async ask(scene) {
-      scene.fate = onlyVotesOf();
-      const calledMs: number[] = [];
-      for (let term = 0; calledMs.length < electionsCompared;) {
-        ({ term } = await callsElection(scene, term));
-        calledMs.push(scene.nowMs);
-      }
-      const lastedMs = calledMs.slice(1).map((atMs, at) => atMs - (calledMs[at] ?? 0));
+      // A node may wait for a lost request before it sends the next, and the lab would measure that wait.
+      scene.fate = votesRefused;
       const [min, max] = scene.settings.electionMs;
-      if (Math.max(...lastedMs) - Math.min(...lastedMs) > equalShare * (max - min)) return;
+      const lastedMs: number[] = [];
+      let { term } = await callsElection(scene);
+      while (lastedMs.length < timeOutsCompared) {
+        const calledMs = scene.nowMs;
+        ({ term } = await callsElection(scene, term));
+        lastedMs.push(scene.nowMs - calledMs);
+        if (Math.max(...lastedMs) - Math.min(...lastedMs) > equalShare * (max - min)) return;
+      }
       throw new Broken(
         `time-outs between ${min} and ${max} ms that differ`,
-        `n1 has called ${electionsCompared} elections, each ${Math.round(lastedMs[0] ?? 0)} ms after the one before`,
+        `n1 has called ${timeOutsCompared} more elections, each ${Math.round(lastedMs[0] ?? 0)} ms after the one before`,
       );
     },
   },

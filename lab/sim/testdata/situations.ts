@@ -1,8 +1,10 @@
-/** Wrong nodes that are right in every situation but one. */
+/** Wrong nodes that are right in every situation but one, and a right node that looks like one of them. */
 import type { Effects, Input, RequestId } from '@raft-lab/node/core/effects.ts';
+import type { NodeId } from '@raft-lab/node/core/ids.ts';
+import type { Outgoing } from '@raft-lab/node/core/messages.ts';
 import { Raft } from '@raft-lab/node/core/raft.ts';
 import type { RaftOptions } from '@raft-lab/node/core/state.ts';
-import type { Mutations } from '@raft-lab/node/mutants/mutant.ts';
+import type { Mutant, Mutations } from '@raft-lab/node/mutants/mutant.ts';
 import { withCore, withMessages } from '@raft-lab/node/mutants/wrong-core.ts';
 import { OpenRaft } from './bug-reports/open-raft.ts';
 
@@ -127,7 +129,51 @@ class SendsOneEntry extends SendsWithHeartbeats {
   }
 }
 
+/** Has one time-out for all its elections. */
+class DrawsOnce extends Raft {
+  constructor(options: RaftOptions) {
+    const drawn = options.random();
+    super({ ...options, random: () => drawn });
+  }
+}
+
+/** Longer than each election time-out, and just short of a tick, so that all waits are equally long. */
+const answerMs = 690;
+
+/** A right node with one request for a vote under way to each peer: the next waits for the answer, for a while. */
+class AsksOneAtATime extends Raft {
+  #nowMs = 0;
+  readonly #next = new Map<NodeId, Outgoing>();
+  readonly #freeAtMs = new Map<NodeId, number>();
+
+  override step(input: Input, nowMs = this.#nowMs): void {
+    this.#nowMs = nowMs;
+    if (input.kind === 'message' && input.message.kind === 'vote' && !input.message.pre)
+      this.#freeAtMs.delete(input.from);
+    super.step(input, nowMs);
+  }
+
+  override takeEffects(): Effects {
+    const effects = withMessages(super.takeEffects(), (outgoing) => {
+      if (outgoing.message.kind !== 'vote-request' || outgoing.message.pre) return outgoing;
+      this.#next.set(outgoing.to, outgoing);
+      return null;
+    });
+    // The node's own vote is on its disk before it asks.
+    if (effects.append !== null) return effects;
+    const due = [...this.#next.values()].filter(({ to }) => (this.#freeAtMs.get(to) ?? 0) <= this.#nowMs);
+    for (const { to } of due) {
+      this.#next.delete(to);
+      this.#freeAtMs.set(to, this.#nowMs + answerMs);
+    }
+    return { ...effects, send: [...effects.send, ...due] };
+  }
+}
+
+export const asksOneAtATime: Mutant = { name: 'asks-one-at-a-time', parts: withCore(AsksOneAtATime) };
+
 export const situations: Mutations = {
+  'time-outs-drawn-anew': { parts: withCore(DrawsOnce) },
   'hopeless-candidate-keeps-nobody-quiet': { parts: withCore(WaitsForCandidates) },
   'sleeper-reads-nothing-old': { parts: withCore(Sleeps) },
   'learners-confirm-nothing': { parts: withCore(AsksLearners) },
