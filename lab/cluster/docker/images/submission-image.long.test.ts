@@ -104,7 +104,8 @@ containerCases('the image of a submission', (echoImage) => {
     expect(problem).toBeUndefined();
     made.push(tag);
     expect(output).toContain('leads-out -> /etc/hostname');
-    expect(output).not.toMatch(/pipe|caf/);
+    // At the start of a line: the name of a layer may hold "caf", too.
+    expect(output).not.toMatch(/^(pipe|caf)/m);
   });
 
   test('needs a Dockerfile of its own', async () => {
