@@ -4,9 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { mutantNamed, mutants } from '../lab/mutant-named.ts';
 import { questions as all } from '../lab/rules/questions/questions.ts';
-import { drawnSteps } from '../lab/sim/campaign/rules-power.ts';
-import { askInVirtualTime, loneSimulatedNode } from '../lab/sim/rules.ts';
-import { searchDrawn, usualPlays } from '../lab/small-test/play-drawn.ts';
+import { askInVirtualTime } from '../lab/sim/rules.ts';
 
 const page = readFileSync(join(import.meta.dirname, 'rules-power.md'), 'utf8');
 const cells = page
@@ -25,13 +23,6 @@ describe('the page of the rules', () => {
   test.each(found.map(([, mutant = '', , , , question = '']) => ({ mutant, question })))(
     '$mutant fails $question',
     async ({ mutant, question }) => {
-      if (question === drawnSteps) {
-        const open = loneSimulatedNode({ seed: 1, mutant: mutantNamed(mutant) });
-        const { signal } = new AbortController();
-        const { first } = await searchDrawn({ open }, { ...usualPlays, atATime: 1, signal });
-        expect(first).toBeDefined();
-        return;
-      }
       const questions = all.filter(({ name }) => name === question);
       const answers = await askInVirtualTime({ seed: 1, mutant: mutantNamed(mutant), questions });
       expect(answers.map(({ outcome }) => outcome)).toEqual(['broken']);

@@ -23,7 +23,7 @@ import {
   questionToJson,
 } from '../rules/render-answers.ts';
 import { shellWord } from '../shell-word.ts';
-import { playDrawn, usualPlays, type Drawn, type DrawnOptions } from '../small-test/play-drawn.ts';
+import { playDrawn, type Drawn, type DrawnOptions } from '../small-test/play-drawn.ts';
 import { writeSmallTest } from '../small-test/small-test.ts';
 import { nodeRecord } from '../stored-run/node-record.ts';
 import { requireWire } from '../systems/systems.ts';
@@ -31,9 +31,6 @@ import { interruptSignal } from './interrupt.ts';
 import { duration, numberOption, seedMax } from './option-values.ts';
 import { addNodeOptions, addSpeaksOption, sameNode, type NodeOptions } from './run-options.ts';
 import { say } from './say.ts';
-
-/** Beside the questions, one play goes on for so many of them. */
-const besideShare = 3;
 
 interface RulesOptions extends NodeOptions {
   readonly only?: string;
@@ -49,7 +46,7 @@ export function defineRules(command: Command, finish: (exitCode: number) => void
     .option('--only <which>', 'a section of the paper (5.4), a rule or a question by its name')
     .option('--list', 'print the questions, and who made these mistakes; ask nothing', false)
     .addOption(
-      new Option('--for <time>', 'go on with drawn steps for 30s, 5m, 1h (default: a few plays)').argParser(
+      new Option('--for <time>', 'then put the node through drawn steps, for 30s, 5m, 1h').argParser(
         duration,
       ),
     )
@@ -89,34 +86,27 @@ async function rules(options: RulesOptions): Promise<number> {
   const began = performance.now();
   const node = { ...chosen, env: options.env };
   const answers: Asked[] = [];
-  const enough = new AbortController();
-  const drawing = {
-    record: nodeRecord(choice, chosen, options.env),
-    interrupted: AbortSignal.any([interrupt.signal, enough.signal]),
-  };
-  const isWhole = options.for === undefined && options.only === undefined && options.speaks === undefined;
-  // Most of a question is waiting, and these plays use the time.
-  const beside = isWhole ? play(node, options, drawing) : undefined;
-  let drawn: Drawn | undefined;
   try {
     if (questions.length > 0)
       for await (const answer of askNode(node, { questions, signal: interrupt.signal })) {
         answers.push(answer);
         tell(renderAsked(answer));
       }
-    if (interrupt.signal.aborted)
-      throw new LabError('interrupted', 'interrupted before all rules were asked');
-    // A rule that is known to be broken would only be found again.
-    if (brokenAnswers(answers).length === 0)
-      drawn = await (options.for === undefined ? beside : play(node, options, drawing));
   } catch (error) {
     if (!(error instanceof NodeNotAskable)) throw error;
     tell(renderNotAskable(error));
     return 3;
-  } finally {
-    enough.abort();
-    await beside?.catch(() => undefined);
   }
+  if (interrupt.signal.aborted) throw new LabError('interrupted', 'interrupted before all rules were asked');
+  // A rule that is known to be broken would only be found again.
+  const drawn =
+    options.for === undefined || brokenAnswers(answers).length > 0
+      ? undefined
+      : await playFor(node, options.for, {
+          firstSeed: options.seed ?? drawnSeed(),
+          record: nodeRecord(choice, chosen, options.env),
+          interrupted: interrupt.signal,
+        });
   const plays = drawn?.plays;
   const { cmd, course, image, mutant } = options;
   await mkdir(options.out, { recursive: true });
@@ -138,24 +128,17 @@ async function rules(options: RulesOptions): Promise<number> {
   return exitCodeOf(answers, plays);
 }
 
-/** Until enough is played, the node shows a mistake, or the user has seen enough. */
-async function play(
+/** Until the time is over, the node shows a mistake, or the user has seen enough. */
+async function playFor(
   node: AskedNode,
-  { for: ms, seed = drawnSeed() }: Pick<RulesOptions, 'for' | 'seed'>,
-  options: Pick<DrawnOptions, 'record' | 'interrupted'>,
+  ms: number,
+  options: Omit<DrawnOptions, 'atATime' | 'signal'>,
 ): Promise<Drawn> {
-  const atATime = askedAtATime(node);
-  const search =
-    ms === undefined
-      ? { ...usualPlays, signal: options.interrupted, atATime: Math.ceil(atATime / besideShare) }
-      : {
-          ...{ firstSeed: seed, atATime },
-          signal: AbortSignal.any([options.interrupted, AbortSignal.timeout(ms)]),
-        };
-  if (ms !== undefined) say(`Drawn steps, from seed ${seed} on, for ${ms / 1_000} s; Ctrl-C ends them.`);
+  say(`Drawn steps, from seed ${options.firstSeed} on, for ${ms / 1_000} s; Ctrl-C ends them.`);
+  const signal = AbortSignal.any([options.interrupted, AbortSignal.timeout(ms)]);
   try {
     await using nodes = await LoneNodes.prepare(node);
-    return await playDrawn(nodes, { ...options, ...search });
+    return await playDrawn(nodes, { ...options, atATime: askedAtATime(node), signal });
   } catch (error) {
     if (!(error instanceof NodeNotAskable)) throw error;
     return { plays: { held: 0, undecided: [error.message], failure: undefined }, found: undefined };

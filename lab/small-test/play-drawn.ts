@@ -1,4 +1,4 @@
-/** Drawn steps, played to one real node: several tests at a time, until enough are played or one shows a mistake. */
+/** Drawn steps, played to one real node: several tests at a time, until the time is over or one shows a mistake. */
 import type { DrawnPlays } from '../rules/drawn-plays.ts';
 import type { NodeRecord } from '../stored-run/node-record.ts';
 import { raftRules, type RaftRuleName } from '../verdict/rules/raft-rules.ts';
@@ -8,18 +8,13 @@ import { smallTest, type PlayedTest, type SmallTest } from './small-test.ts';
 import { sendsNoSnapshot, Stage, type Opener, type Play } from './stage.ts';
 import { tellSteps } from './tell-steps.ts';
 
-export interface SearchOptions {
+export interface DrawnOptions {
   /** Of the first steps; later ones have the next numbers. */
   readonly firstSeed: number;
-  /** The number of plays; without it they go on until the signal. */
-  readonly plays?: number | undefined;
   /** The number of plays side by side. */
   readonly atATime: number;
   /** Given when the time is over, or by Ctrl-C. */
   readonly signal: AbortSignal;
-}
-
-export interface DrawnOptions extends SearchOptions {
   /** Names the node in the small test. */
   readonly record: NodeRecord | undefined;
   /** Breaks the shrinking off as well. */
@@ -37,8 +32,6 @@ interface Searched extends Pick<DrawnPlays, 'held' | 'undecided'> {
   readonly first: (PlayedTest & Shown & { readonly seed: number }) | undefined;
 }
 
-/** The plays of each round of the rules: always the same, so that two rounds of one node can be compared. */
-export const usualPlays = { firstSeed: 1, plays: 10 } as const;
 /** More than drawn steps use up. */
 const supply = { pairs: 25, requests: 40 };
 const snapshotEntries = 8;
@@ -68,21 +61,12 @@ export async function playDrawn(nodes: Opener, options: DrawnOptions): Promise<D
   };
 }
 
-/** Finds a mistake, and does not look for the steps that it needs. */
-export async function searchDrawn(nodes: Opener, options: SearchOptions): Promise<Searched> {
-  await using stage = new Stage(nodes, supply);
-  return await searchOn(stage, options);
-}
-
 /** Undefined if only the answers to clients contradict each other, or the node has ended. */
-export function ruleOf({ play: { mistake } }: Shown): RaftRuleName | undefined {
+function ruleOf({ play: { mistake } }: Shown): RaftRuleName | undefined {
   return mistake in raftRules ? (mistake as RaftRuleName) : undefined;
 }
 
-async function searchOn(
-  stage: Stage,
-  { firstSeed, plays = Infinity, atATime, signal }: SearchOptions,
-): Promise<Searched> {
+async function searchOn(stage: Stage, { firstSeed, atATime, signal }: DrawnOptions): Promise<Searched> {
   const features = await stage.features();
   const found = new AbortController();
   const over = AbortSignal.any([signal, found.signal]);
@@ -91,7 +75,7 @@ async function searchOn(
   let first: Searched['first'];
   const isOver = (): boolean => over.aborted;
   const lane = async (): Promise<void> => {
-    while (!isOver() && begun < plays) {
+    while (!isOver()) {
       const seed = (firstSeed + begun) % seeds;
       begun += 1;
       const steps = drawSteps(seed, features, stage.steadyPower === undefined);
