@@ -43,9 +43,9 @@ function whereBroken<State extends ModelState, Input, Output>(
   allowance: Allowance,
 ): Operation<Input, Output> | undefined {
   if (model.register !== undefined) {
-    for (const seen of watchHistory(model, possible)) {
-      if (seen.verdict === 'illegal') return possible.find(({ id }) => id === seen.completing);
-      if (seen.verdict === 'undecided') break;
+    for (const report of watchHistory(model, possible)) {
+      if (report.verdict === 'illegal') return possible.find(({ id }) => id === report.completing);
+      if (report.verdict === 'undecided') break;
     }
   }
   // Values repeat, or some answer does not tell the value found: only a search can decide. It knew the later

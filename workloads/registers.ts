@@ -48,9 +48,9 @@ export function registersGenerator({ seed, roles, keys }: GeneratorOptions): Gen
       return { f: 'cas', key, from, to: value };
     },
     saw(key, value) {
-      const known = latest.get(key) ?? null;
-      if (known === value) return;
-      previous.set(key, known);
+      const latestValue = latest.get(key) ?? null;
+      if (latestValue === value) return;
+      previous.set(key, latestValue);
       latest.set(key, value);
     },
   };

@@ -14,7 +14,7 @@ export function etcdHistory(draw: Draw, options: ClientOptions): Operation<EtcdI
   let granted = 0;
   /** By client, the lease that it holds and the last key that it read. */
   const leases = new Map<number, string>();
-  const known = new Map<number, EtcdKeyValue>();
+  const lastReads = new Map<number, EtcdKeyValue>();
   let store = emptyStore;
   const key = () => `key${draw(keys)}`;
   const put = () => ({ f: 'put', key: key(), value: String(++fresh) }) as const;
@@ -45,10 +45,10 @@ export function etcdHistory(draw: Draw, options: ClientOptions): Operation<EtcdI
       if (lease === undefined) return { f: 'leaseGrant', lease: String(++granted) };
       return drawn < 70 ? alone({ ...put(), lease }) : { f: 'leaseRevoke', lease };
     }
-    const seen = known.get(client);
-    if (drawn < 80 && seen !== undefined) {
-      const conditions = [{ key: seen.key, modRevision: seen.modRevision }];
-      return { f: 'txn', conditions, success: [{ ...put(), key: seen.key }], failure: [] };
+    const lastRead = lastReads.get(client);
+    if (drawn < 80 && lastRead !== undefined) {
+      const conditions = [{ key: lastRead.key, modRevision: lastRead.modRevision }];
+      return { f: 'txn', conditions, success: [{ ...put(), key: lastRead.key }], failure: [] };
     }
     return alone(put());
   };
@@ -60,7 +60,7 @@ export function etcdHistory(draw: Draw, options: ClientOptions): Operation<EtcdI
     if (input.f === 'leaseGrant') leases.set(client, input.lease);
     if (input.f === 'leaseRevoke') leases.delete(client);
     const [seen] = output.kvs ?? [];
-    if (seen !== undefined) known.set(client, seen);
+    if (seen !== undefined) lastReads.set(client, seen);
     if (input.f !== 'range' || output.kvs !== undefined) return output;
     const { revision = 0, ...range } = input;
     return { ...respond(stores[revision - 1] ?? emptyStore, range).output, revision: store.revision };

@@ -86,12 +86,12 @@ function fuzzSmall(count: number): void {
 }
 
 function fuzzLong(count: number, file: string): void {
-  const seen = { linearizable: 0, illegal: 0, undecided: 0 };
+  const counts = { linearizable: 0, illegal: 0, undecided: 0 };
   for (let seed = firstSeed; seed < firstSeed + count; seed++) {
     const history = longHistory(seededDraw(seed));
     const [best] = checkOperations(model, history, { budget: searchBudget }).partitions;
     if (best === undefined) continue;
-    seen[best.verdict]++;
+    counts[best.verdict]++;
     if (best.order !== undefined) {
       const wrong = verifyOrder(model, history, best.order);
       if (wrong !== undefined) fail(seed, wrong, history);
@@ -99,7 +99,7 @@ function fuzzLong(count: number, file: string): void {
     const decided: { readonly name: string; readonly verdict: string }[] = [];
     if (best.engine === 'blocks') {
       let verdict = 'linearizable';
-      for (const seen of watchHistory(model, history)) ({ verdict } = seen);
+      for (const report of watchHistory(model, history)) ({ verdict } = report);
       decided.push({ name: 'monitor', verdict });
       if (new Set(history.map(({ process }) => process)).size <= mostSearched || history.length < 500) {
         const { verdict } = checkOperations(model, history, { engine: 'search', budget: searchBudget });
@@ -117,7 +117,7 @@ function fuzzLong(count: number, file: string): void {
       }
     }
     const done = seed - firstSeed + 1;
-    if (done % 100 === 0) console.log(`${done} long histories: ${JSON.stringify(seen)}`);
+    if (done % 100 === 0) console.log(`${done} long histories: ${JSON.stringify(counts)}`);
   }
 }
 

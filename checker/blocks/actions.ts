@@ -63,11 +63,11 @@ export function readActions<Input, Output>(
     end[index] = deadline(operation);
     outcome[index] = outcomeNumbers[operation.outcome];
     if (operation.outcome === 'fail') continue;
-    const known = operation.outcome === 'ok';
+    const isCertain = operation.outcome === 'ok';
     const action = actionOf(view, operation);
     switch (action.does) {
       case 'read':
-        if (known) sees[index] = numbers.numberOf(action.value);
+        if (isCertain) sees[index] = numbers.numberOf(action.value);
         break;
       case 'write':
         leaves[index] = numbers.numberOf(action.value);
@@ -76,16 +76,16 @@ export function readActions<Input, Output>(
         const from = numbers.numberOf(action.from);
         const to = numbers.numberOf(action.to);
         if (from !== to) leaves[index] = to;
-        if (from !== to || known) sees[index] = from;
+        if (from !== to || isCertain) sees[index] = from;
         break;
       }
       case 'mismatch':
-        if (!known) break;
+        if (!isCertain) break;
         misses ??= new Int32Array(count).fill(none);
         misses[index] = numbers.numberOf(action.expected);
         break;
       case 'contradict':
-        if (known && contradiction === none) contradiction = index;
+        if (isCertain && contradiction === none) contradiction = index;
         break;
       case 'nothing':
         break;
@@ -119,16 +119,16 @@ export function actionOf<Input, Output>(
   view: RegisterView<Input, Output>,
   { id, input, output, outcome }: Pick<Operation<Input, Output>, 'id' | 'input' | 'output' | 'outcome'>,
 ): RegisterAction {
-  const known = outcome === 'ok';
+  const isCertain = outcome === 'ok';
   let action: RegisterAction;
   try {
-    action = view.action(input, known ? output : undefined);
+    action = view.action(input, isCertain ? output : undefined);
   } catch (error) {
     if (error instanceof HistoryError)
       throw new HistoryError(error.code, `Operation ${id}: ${error.message}`);
     throw error;
   }
-  if (known && output === undefined && action.does !== 'write') {
+  if (isCertain && output === undefined && action.does !== 'write') {
     throw new HistoryError(
       'bad-output',
       `Operation ${id} is ok, but has no output: give the answer, or record it as info.`,

@@ -78,10 +78,10 @@ export function chooseInside(history: LinkedHistory, broken: number, later: numb
  */
 function chooseStale(history: LinkedHistory, stale: number, renewal: number = none): CandidateCore {
   const { nextValue, writer } = history.chains;
-  const seen = at(history.actions.sees, stale);
-  const block = history.blockOf(seen);
+  const staleValue = at(history.actions.sees, stale);
+  const block = history.blockOf(staleValue);
   const later = new Set<number>();
-  for (let value = at(nextValue, seen); value !== none; value = at(nextValue, value)) later.add(value);
+  for (let value = at(nextValue, staleValue); value !== none; value = at(nextValue, value)) later.add(value);
   const old = history
     .operationsOf(block)
     .filter((each) => each !== stale && !later.has(history.standsAt(each)));

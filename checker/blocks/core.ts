@@ -116,9 +116,9 @@ function restrict(actions: Actions, indices: readonly number[], timed: ReadonlyS
   const numbers = new Map([[initialValue, initialValue]]);
   const numberOf = (value: number) => {
     if (value === none) return none;
-    const known = numbers.get(value) ?? numbers.size;
-    numbers.set(value, known);
-    return known;
+    const number = numbers.get(value) ?? numbers.size;
+    numbers.set(value, number);
+    return number;
   };
   // By call, so those that may run at any time come first.
   const byCall = [
@@ -152,8 +152,8 @@ function grounds(actions: Actions, neededBy: Int32Array, index: number): number[
     if (found.includes(operation)) break;
     found.push(operation);
     const left = at(actions.leaves, operation);
-    const known = actions.outcome[operation] !== outcomeNumbers.info;
-    operation = known || left === none ? none : at(neededBy, left);
+    const isCertain = actions.outcome[operation] !== outcomeNumbers.info;
+    operation = isCertain || left === none ? none : at(neededBy, left);
   }
   return found;
 }

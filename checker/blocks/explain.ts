@@ -65,7 +65,7 @@ function describeAnomaly(actions: RecordedActions, { detail, core }: Core, key: 
   const whole = (number: number) => describeValue(actions.values[number] ?? null);
   const others = core.flatMap((index) => [whole(at(actions.sees, index)), whole(at(actions.leaves, index))]);
   const value = (number: number) => excerpt(whole(number), others);
-  const seen = (index: number) => value(at(actions.sees, index));
+  const valueReadBy = (index: number) => value(at(actions.sees, index));
   const left = (index: number) => value(at(actions.leaves, index));
   const isRead = (index: number) => at(actions.leaves, index) === none;
   const isSwap = (index: number) => actions.intent(index).does === 'swap';
@@ -76,40 +76,42 @@ function describeAnomaly(actions: RecordedActions, { detail, core }: Core, key: 
   switch (detail.kind) {
     case 'unwritten': {
       const { reader, denied } = detail;
-      const saw = `${who(reader)} saw the value ${seen(reader)}${on} (${ended(reader)})`;
+      const saw = `${who(reader)} saw the value ${valueReadBy(reader)}${on} (${ended(reader)})`;
       if (denied === none) {
         const twin = twinOf(actions, actions.values[at(actions.sees, reader)] ?? null);
         return `${saw}, but no operation ever wrote it.${twin}`;
       }
       const refusal = get(denied).outcome === 'fail' ? 'was refused' : 'was answered "not swapped"';
       return reader === denied
-        ? `the compare-and-set of ${who(denied)}${on} (${ended(denied)}) ${refusal}, because it saw ${seen(reader)}; but nobody else would have written that, so it had taken effect itself.`
+        ? `the compare-and-set of ${who(denied)}${on} (${ended(denied)}) ${refusal}, because it saw ${valueReadBy(reader)}; but nobody else would have written that, so it had taken effect itself.`
         : `${saw}, but only the ${isSwap(denied) ? 'compare-and-set' : 'write'} of ${who(denied)} would have written it, and that ${refusal}, so it must never take effect.`;
     }
     case 'contradiction':
       return `the compare-and-set of ${who(detail.operation)}${on} (${ended(detail.operation)}) was refused, although its answer says that the register held exactly the value it compared with.`;
     case 'two swaps':
-      return `${who(detail.first)} and ${who(detail.second)} both found ${seen(detail.first)}${on} and replaced it, one by ${left(detail.first)} and the other by ${left(detail.second)}; but ${seen(detail.first)} was there only once, so one update overwrote the other.`;
+      return `${who(detail.first)} and ${who(detail.second)} both found ${valueReadBy(detail.first)}${on} and replaced it, one by ${left(detail.first)} and the other by ${left(detail.second)}; but ${valueReadBy(detail.first)} was there only once, so one update overwrote the other.`;
     case 'circle':
-      return `${detail.swaps.length} compare-and-sets${on} build on each other in a circle (${detail.swaps.map((swap) => `${seen(swap)} to ${left(swap)}`).join(', ')}): none of them can have been the first.`;
+      return `${detail.swaps.length} compare-and-sets${on} build on each other in a circle (${detail.swaps.map((swap) => `${valueReadBy(swap)} to ${left(swap)}`).join(', ')}): none of them can have been the first.`;
     case 'future': {
       const { early, writer } = detail;
-      const saw = isRead(early) ? look(early, seen(early)) : `replaced ${seen(early)} by ${left(early)}`;
+      const saw = isRead(early)
+        ? look(early, valueReadBy(early))
+        : `replaced ${valueReadBy(early)} by ${left(early)}`;
       return `${who(early)} ${saw}${on} and ${ended(early)}, before the write of ${left(writer)} by ${who(writer)}, on which that rests, even ${began(writer)}.`;
     }
     case 'stale': {
       const { stale, proof, isUnseen, missedBy } = detail;
       const saw = isRead(stale)
-        ? look(stale, seen(stale))
-        : `found ${seen(stale)} and replaced it by ${left(stale)}`;
-      const newer = isRead(proof) ? seen(proof) : left(proof);
+        ? look(stale, valueReadBy(stale))
+        : `found ${valueReadBy(stale)} and replaced it by ${left(stale)}`;
+      const newer = isRead(proof) ? valueReadBy(proof) : left(proof);
       const renewed = isRead(proof)
         ? look(proof, `the newer value ${newer}`)
         : !isSwap(proof)
           ? `written the newer value ${newer}`
           : at(actions.sees, proof) === at(actions.sees, stale)
             ? `replaced it by ${newer}`
-            : `replaced ${seen(proof)} by the newer value ${newer}`;
+            : `replaced ${valueReadBy(proof)} by the newer value ${newer}`;
       const told = `${who(stale)} ${saw}${on} (${began(stale)}), although ${who(proof)} had already ${renewed} (${ended(proof)}).`;
       if (!isUnseen || !isRead(stale)) return told;
       return missedBy === none

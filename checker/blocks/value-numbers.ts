@@ -33,8 +33,8 @@ export class ValueNumbers {
       this.#places[value] = number + 1;
       return number;
     }
-    const known = this.#numbers.get(value);
-    if (known !== undefined) return known;
+    const earlierNumber = this.#numbers.get(value);
+    if (earlierNumber !== undefined) return earlierNumber;
     const number = this.values.push(value) - 1;
     this.#numbers.set(value, number);
     return number;

@@ -57,8 +57,8 @@ export async function run(argv: readonly string[], streams: Streams): Promise<nu
 
 /** Says that the program failed, and not the history. */
 export function failure(error: unknown): string {
-  const told = error instanceof Error ? (error.stack ?? error.message) : String(error);
-  return `The checker itself failed, so the history was not judged. Please report this:\n${told}\n`;
+  const description = error instanceof Error ? (error.stack ?? error.message) : String(error);
+  return `The checker itself failed, so the history was not judged. Please report this:\n${description}\n`;
 }
 
 async function check(options: Arguments, { standardInput, print, complain }: Streams): Promise<number> {

@@ -62,9 +62,11 @@ function callAt(columns: RegisterColumns, row: number): Call {
     case 'swap':
       return { input: { f: 'cas', key, from: value, to }, output: { swapped: true } };
     case 'mismatch': {
-      const seen = columns.seen?.[row] ?? 0;
-      const told = seen > 0 && { value: entry(values, seen - 1, `Row ${row} has a seen value`) };
-      return { input: { f: 'cas', key, from: value, to }, output: { swapped: false, ...told } };
+      const valueNumber = columns.seen?.[row] ?? 0;
+      const valueField = valueNumber > 0 && {
+        value: entry(values, valueNumber - 1, `Row ${row} has a seen value`),
+      };
+      return { input: { f: 'cas', key, from: value, to }, output: { swapped: false, ...valueField } };
     }
     case 'contradict':
       return { input: { f: 'cas', key, from: value, to }, output: { swapped: false, value } };

@@ -110,8 +110,8 @@ export function toColumns<State extends ModelState, Input, Output>(
 }
 
 function numberOf<Element>(numbers: Map<Element, number>, element: Element): number {
-  const known = numbers.get(element);
-  if (known !== undefined) return known;
+  const earlierNumber = numbers.get(element);
+  if (earlierNumber !== undefined) return earlierNumber;
   numbers.set(element, numbers.size);
   return numbers.size - 1;
 }

@@ -112,7 +112,7 @@ function decideGrowing<Value>(operations: Operations<Value>): boolean | undefine
     } else if (input.f === 'add' && !additions.has(input.value)) additions.set(input.value, operation);
     else return undefined;
   }
-  const known = new Set<Value | undefined>();
+  const distinctValues = new Set<Value | undefined>();
   let latestCall = -Infinity;
   /** Whether all of these can come after the operations before them. */
   const follow = (operations: readonly Operation<unknown, unknown>[]) => {
@@ -121,16 +121,16 @@ function decideGrowing<Value>(operations: Operations<Value>): boolean | undefine
     return can;
   };
   for (const { found, operation } of reads.toSorted((a, b) => a.found.size - b.found.size)) {
-    const fresh = [...found].filter((value) => !known.has(value));
-    if (found.size - fresh.length < known.size) return false;
+    const fresh = [...found].filter((value) => !distinctValues.has(value));
+    if (found.size - fresh.length < distinctValues.size) return false;
     const added: Operation<unknown, unknown>[] = [];
     for (const value of fresh) {
-      known.add(value);
+      distinctValues.add(value);
       const add = additions.get(value);
       if (add === undefined) return false;
       added.push(add);
     }
     if (!follow(added) || !follow([operation])) return false;
   }
-  return [...additions].every(([value, add]) => known.has(value) || deadline(add) >= latestCall);
+  return [...additions].every(([value, add]) => distinctValues.has(value) || deadline(add) >= latestCall);
 }

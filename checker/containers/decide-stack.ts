@@ -38,7 +38,7 @@ function nest({ inAfter, inBefore, outAfter, outBefore, looks, never }: Stays): 
   const lowest = new Highest(byIn.length);
   const called = byIn.map((at) => inAfter[at] ?? 0);
   const byCall = bySlot(called, never);
-  const seen = new Map<number, readonly number[]>();
+  const peeksOf = new Map<number, readonly number[]>();
   /** Places of elements that something lies on whenever they were seen, unless that is taken away first. */
   const hidden: number[] = [];
   for (let [from, next, rank] = [0, 0, 0]; rank < byIn.length;) {
@@ -67,11 +67,11 @@ function nest({ inAfter, inBefore, outAfter, outBefore, looks, never }: Stays): 
       hidden.push(bottom);
       continue;
     }
-    seen.set(at, slots);
+    peeksOf.set(at, slots);
     for (const place of hidden.splice(0)) lowest.set(place, outBefore[byIn[place] ?? 0] ?? 0);
     begins[at] = begin;
     ends[at] = end;
     ranks[at] = ++rank;
   }
-  return { begins, ends, ranks, seen };
+  return { begins, ends, ranks, seen: peeksOf };
 }

@@ -55,7 +55,7 @@ export function explainStuck<State extends ModelState, Input, Output>(
       const place = operations.findLastIndex(({ id }) => id === core.at(-1));
       const beside = [...its, ...operations.slice(Math.max(0, place - mostBeside), place)];
       const others = beside.map((each) => inModelWords(model, each));
-      const told = its.map(
+      const sentences = its.map(
         (each) =>
           `${say.who(each)}: ${excerpt(inModelWords(model, each), others)} (${say.began(each)}, ${say.ended(each)})`,
       );
@@ -64,7 +64,7 @@ export function explainStuck<State extends ModelState, Input, Output>(
           ? 'whenever the others took effect'
           : `given what ${support.length === 1 ? 'another' : `${support.length} others`} answered`;
       return sentence(
-        `no order of the operations${on} explains these answers together, ${given}: ${told.join('; ')}.`,
+        `no order of the operations${on} explains these answers together, ${given}: ${sentences.join('; ')}.`,
       );
     },
   };

@@ -147,8 +147,9 @@ function swapped(answer: unknown, call: RecordedCall): RegisterOutput<Scalar | n
   if (typeof answer === 'boolean') return { swapped: answer };
   if (typeof answer === 'object' && answer !== null && 'swapped' in answer) {
     if (typeof answer.swapped !== 'boolean') throw noAnswer(answer, call, 'true or false as "swapped"');
-    const seen = 'value' in answer && answer.value !== undefined ? { value: scalar(answer.value, call) } : {};
-    return { swapped: answer.swapped, ...seen };
+    const valueField =
+      'value' in answer && answer.value !== undefined ? { value: scalar(answer.value, call) } : {};
+    return { swapped: answer.swapped, ...valueField };
   }
   done(answer, call);
   return { swapped: true };
@@ -185,12 +186,12 @@ function answered(
   answer: readonly MicroOperation<Scalar>[],
   call: RecordedCall,
 ): readonly MicroOperation<Scalar>[] {
-  const asked = microOperations(call.value, call);
-  const isSame = asked.every(([f, key], place) => {
+  const requests = microOperations(call.value, call);
+  const isSame = requests.every(([f, key], place) => {
     const its = answer[place];
     return its?.[0] === f && its[1] === key;
   });
-  if (!isSame || answer.length !== asked.length) {
+  if (!isSame || answer.length !== requests.length) {
     throw noAnswer(answer, call, 'a list of the same operations, with the values that were read,');
   }
   return answer;

@@ -290,8 +290,8 @@ export class DataReader implements Records {
   #atom(token: string): unknown {
     const first = token.charCodeAt(0);
     if (first === colon) return token.slice(1);
-    const known = constants.get(token);
-    if (known !== undefined) return known;
+    const constant = constants.get(token);
+    if (constant !== undefined) return constant;
     const number = exactNumber(token);
     if (number !== undefined) return number;
     if (this.#isJson) throw this.#fail(`there is a stray ${token}`);

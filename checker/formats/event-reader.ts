@@ -180,9 +180,9 @@ export class EventReader {
       throw bad('its process is neither a number nor a name');
     }
     const name = String(process);
-    const known = this.#numbers.get(name);
+    const earlierNumber = this.#numbers.get(name);
     // This process never began an operation, so it is no client.
-    if (known !== undefined || type === 'info') return known;
+    if (earlierNumber !== undefined || type === 'info') return earlierNumber;
     const number = -1 - this.#numbers.size;
     this.#numbers.set(name, number);
     return number;

@@ -39,10 +39,10 @@ export function disagreement<State extends ModelState, Input, Output>(
     const wrong = wrongEvidence(model, operations, result);
     if (wrong !== undefined) return `${name}: ${wrong}`;
   }
-  const seen = register && [...watchHistory(model, operations)].at(-1)?.verdict;
-  return seen === undefined || seen === 'undecided' || seen === expected
+  const monitorVerdict = register && [...watchHistory(model, operations)].at(-1)?.verdict;
+  return monitorVerdict === undefined || monitorVerdict === 'undecided' || monitorVerdict === expected
     ? undefined
-    : `the monitor says ${seen}, brute force ${expected}`;
+    : `the monitor says ${monitorVerdict}, brute force ${expected}`;
 }
 
 function wrongEvidence<State extends ModelState, Input, Output>(

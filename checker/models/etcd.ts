@@ -125,12 +125,16 @@ function describeAction(action: EtcdAction): string {
 function describeOutput({ revision, error, persisted, results, ...result }: EtcdOutput): string {
   if (error !== undefined) return error;
   const at = revision === undefined ? '' : ` at revision ${revision}`;
-  const told = [...(result.kvs === undefined ? [] : [result]), ...(results ?? [])].map(describeResult);
-  return `${persisted === true ? 'took effect' : told.length === 0 ? 'ok' : told.join(', ')}${at}`;
+  const descriptions = [...(result.kvs === undefined ? [] : [result]), ...(results ?? [])].map(
+    describeResult,
+  );
+  return `${persisted === true ? 'took effect' : descriptions.length === 0 ? 'ok' : descriptions.join(', ')}${at}`;
 }
 
 function describeResult({ kvs, deleted }: EtcdResult): string {
   if (kvs === undefined) return deleted === undefined ? 'ok' : `deleted ${deleted}`;
-  const told = kvs.map(({ key, value, modRevision }) => `${key} = ${inWords(value)} of ${modRevision}`);
-  return `[${told.join(', ')}]`;
+  const descriptions = kvs.map(
+    ({ key, value, modRevision }) => `${key} = ${inWords(value)} of ${modRevision}`,
+  );
+  return `[${descriptions.join(', ')}]`;
 }

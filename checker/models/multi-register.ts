@@ -68,9 +68,9 @@ function isRight<Value extends RegisterValue>(
   for (let place = 0; place < value.length; place++) {
     const each = value[place];
     if (each?.[0] !== 'r') continue;
-    const seen = output.value[place];
+    const valueRead = output.value[place];
     const found = writtenBefore(value, place) ?? held.get(each[1]) ?? null;
-    if (seen === undefined || !sameValue(seen[2], found)) return false;
+    if (valueRead === undefined || !sameValue(valueRead[2], found)) return false;
   }
   return true;
 }

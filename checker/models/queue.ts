@@ -94,13 +94,16 @@ function turnsOf(
 
 /** With elements that repeat, or looks at the front, if each outcome is known. */
 function decideRepeated(operations: readonly ContainerOperation<ListValue>[]): Decision {
-  const known = operations.filter(
+  const relevantOperations = operations.filter(
     ({ outcome, input }) => outcome === 'ok' || (outcome === 'info' && input.f !== 'peek'),
   );
-  if (known.some(({ outcome, input }) => outcome === 'info' || input.f === 'size')) return undefined;
+  if (relevantOperations.some(({ outcome, input }) => outcome === 'info' || input.f === 'size'))
+    return undefined;
   const order = pairUp(
-    known.flatMap((each) => (each.input.value === undefined ? [] : { ...each, value: each.input.value })),
-    known.flatMap((each) =>
+    relevantOperations.flatMap((each) =>
+      each.input.value === undefined ? [] : { ...each, value: each.input.value },
+    ),
+    relevantOperations.flatMap((each) =>
       each.input.value === undefined
         ? { ...each, value: each.output?.value, takes: each.input.f === 'dequeue' }
         : [],

@@ -136,8 +136,8 @@ export class RegisterMonitor {
    */
   #place(value: RegisterValue, now: number): Placed | undefined {
     const chain: Writer[] = [];
-    let known = this.#placed.get(value);
-    for (let next: RegisterValue | undefined = value; known === undefined; known = this.#placed.get(next)) {
+    let anchor = this.#placed.get(value);
+    for (let next: RegisterValue | undefined = value; anchor === undefined; anchor = this.#placed.get(next)) {
       const writer: Writer | undefined = this.#possible.get(next);
       // Taken out at once, so that a circle ends here.
       if (writer === undefined) return undefined;
@@ -147,17 +147,17 @@ export class RegisterMonitor {
       next = writer.from;
     }
     for (const writer of chain.reverse()) {
-      const block: Block = known?.block ?? this.#open(now);
-      if (known !== undefined) {
-        if (known.swapped) return undefined;
-        known.swapped = true;
+      const block: Block = anchor?.block ?? this.#open(now);
+      if (anchor !== undefined) {
+        if (anchor.swapped) return undefined;
+        anchor.swapped = true;
       }
       block.values.add(writer.value);
-      known = { block, from: known, leftAt: Infinity, swapped: false, writtenBy: writer };
-      this.#placed.set(writer.value, known);
+      anchor = { block, from: anchor, leftAt: Infinity, swapped: false, writtenBy: writer };
+      this.#placed.set(writer.value, anchor);
       if (this.#extend(block, writer.call) !== 'fine') return undefined;
     }
-    return known;
+    return anchor;
   }
 
   #open(now: number): Block {

@@ -41,8 +41,8 @@ export class Bags {
   /** With one more of `element`. */
   add(bag: number, element: number): number {
     const step = bag * this.#elements + element;
-    const known = this.#grown.get(step);
-    if (known !== undefined) return known;
+    const cachedBag = this.#grown.get(step);
+    if (cachedBag !== undefined) return cachedBag;
     const contents = this.contents(bag);
     const place = contents.findIndex((each) => each > element);
     const target = this.#intern(contents.toSpliced(place === -1 ? contents.length : place, 0, element));
@@ -53,8 +53,8 @@ export class Bags {
   /** With one less of `element`, which it holds. */
   remove(bag: number, element: number): number {
     const step = bag * this.#elements + element;
-    const known = this.#shrunk.get(step);
-    if (known !== undefined) return known;
+    const cachedBag = this.#shrunk.get(step);
+    if (cachedBag !== undefined) return cachedBag;
     const contents = this.contents(bag);
     const target = this.#intern(contents.toSpliced(contents.indexOf(element), 1));
     this.#shrunk.set(step, target);
@@ -77,8 +77,8 @@ export class Bags {
 
   #intern(contents: readonly number[]): number {
     const key = contents.join(',');
-    const known = this.#numbers.get(key);
-    if (known !== undefined) return known;
+    const earlierNumber = this.#numbers.get(key);
+    if (earlierNumber !== undefined) return earlierNumber;
     const number = this.#contents.push(contents) - 1;
     this.#numbers.set(key, number);
     this.#marks.push(contents.reduce((marks, element) => marks | (1 << (element & 31)), 0));

@@ -11,7 +11,7 @@
  */
 import { Bags, emptyBag } from './bags.ts';
 import type { Machine } from './machine.ts';
-import { known, Memo } from './memo.ts';
+import { metBefore, Memo } from './memo.ts';
 import { emptySet, mostSmallSlots, type SlotSets, slotSets } from './slot-sets.ts';
 import { type Strays, straysOf, without } from './strays.ts';
 import type { Order, Timeline } from './timeline.ts';
@@ -223,7 +223,7 @@ export class Search<State> {
     const { front, state, taken, used } = at;
     const reads = this.#timeline.openReads[front] ?? 0;
     at.entry = this.#visited.add(front, state, taken & ~reads, taken & reads, used);
-    return at.entry !== known;
+    return at.entry !== metBefore;
   }
 
   /** From now on this configuration counts as visited. */
@@ -252,16 +252,16 @@ export class Search<State> {
     let taken = takenBefore;
     let effects = effectsBefore;
     /** Operations up to this one were asked already. */
-    let asked = -1;
+    let lastAsked = -1;
     for (; front < ends.length; front++) {
-      const askedBefore = asked;
+      const askedBefore = lastAsked;
       const mayRead = slots > mostSmallSlots || ((openReads[front] ?? 0) & ~taken) !== 0;
       const end = mayRead ? (openFrom[front + 1] ?? 0) : 0;
       for (let place = openFrom[front] ?? 0; place < end; place++) {
         const operation = open[place] ?? 0;
         const itsSlot = slot[operation] ?? 0;
         if (operation <= askedBefore || readOnly[operation] === 0 || sets.has(taken, itsSlot)) continue;
-        asked = Math.max(asked, operation);
+        lastAsked = Math.max(lastAsked, operation);
         const next = machine.step(state, operation);
         if (next === undefined) continue;
         if (next === state || machine.equal(next, state)) {

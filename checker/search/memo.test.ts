@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { Bags, emptyBag } from './bags.ts';
-import { known, Memo } from './memo.ts';
+import { metBefore, Memo } from './memo.ts';
 
 describe('bags', () => {
   test('with the same elements have the same number, whatever the way to them', () => {
@@ -28,16 +28,16 @@ describe('the memo', () => {
   /** Visits a configuration. Whether it is new. */
   const visit = (memo: Memo<number>, ...configuration: Parameters<Memo<number>['add']>) => {
     const entry = memo.add(...configuration);
-    if (entry !== known) memo.close(entry);
-    return entry !== known;
+    if (entry !== metBefore) memo.close(entry);
+    return entry !== metBefore;
   };
 
   test('knows a configuration once it was closed', () => {
     const memo = new Memo(numbers, new Bags(10), 16);
     const entry = memo.add(1, 2, 3, 0, emptyBag);
-    expect(memo.add(1, 2, 3, 0, emptyBag)).not.toBe(known);
+    expect(memo.add(1, 2, 3, 0, emptyBag)).not.toBe(metBefore);
     memo.close(entry);
-    expect(memo.add(1, 2, 3, 0, emptyBag)).toBe(known);
+    expect(memo.add(1, 2, 3, 0, emptyBag)).toBe(metBefore);
     expect(visit(memo, 1, 3, 2, 0, emptyBag)).toBe(true);
     expect(visit(memo, 2, 1, 3, 0, emptyBag)).toBe(true);
   });

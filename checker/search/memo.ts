@@ -10,7 +10,7 @@ const usedWord = 4;
 const nextWord = 5;
 const noEntry = -1;
 /** Stands for the number of a configuration that was met before. */
-export const known = -1;
+export const metBefore = -1;
 
 /**
  * A hash table over whole entries, each compared in full: two that only share a hash are never taken for one.
@@ -58,7 +58,7 @@ export class Memo<State> {
       const itsReads = words[entry + readsWord] ?? 0;
       const itsUsed = words[entry + usedWord] ?? 0;
       if (itsUsed < 0 || (reads & ~itsReads) !== 0) continue;
-      if (used === itsUsed || this.#used.includes(used, itsUsed)) return known;
+      if (used === itsUsed || this.#used.includes(used, itsUsed)) return metBefore;
     }
     const entry = size * width;
     words[entry] = hash;

@@ -179,8 +179,8 @@ function firstEnd(
   operations: readonly Operation<unknown, unknown>[],
   indices: readonly (number | undefined)[],
 ): number | undefined {
-  const known = indices.filter((index) => index !== undefined);
-  if (known.length < indices.length) return undefined;
+  const foundIndices = indices.filter((index) => index !== undefined);
+  if (foundIndices.length < indices.length) return undefined;
   const endOf = (index: number) => operations[index]?.return ?? 0;
-  return known.sort((a, b) => endOf(a) - endOf(b) || a - b)[0];
+  return foundIndices.sort((a, b) => endOf(a) - endOf(b) || a - b)[0];
 }

@@ -40,8 +40,8 @@ export async function report(run: Run, { json, info, shrink, ...given }: ReportO
   const late = lateLines(judgement.facts) ?? [];
   // A run that is judged again has its notes already.
   const notes = [...new Set([...(info.notes ?? []), ...remarks].concat(late))];
-  const known = judgement.cause && reportsInWords(reportsOfRule(judgement.cause.rule));
-  let whole: RunInfo = { ...info, durationsMs, notes, ...(known && { known }) };
+  const publicReports = judgement.cause && reportsInWords(reportsOfRule(judgement.cause.rule));
+  let whole: RunInfo = { ...info, durationsMs, notes, ...(publicReports && { known: publicReports }) };
   let results = await writeOrSay(judgement, whole);
   const smallTest = judgement.verdict === 'fail' ? await shrink?.(judgement) : undefined;
   if (smallTest !== undefined) {

@@ -36,7 +36,7 @@ export async function untilReady(options: ReadinessOptions): Promise<void> {
   const waitedMs = options.processorWaitMs ?? processorWaitMs;
   let [beganMs, waitedBeforeMs] = [performance.now(), waitedMs()];
   const untilMs = beganMs + 2 * busyFactorMax * readyTimeoutMs;
-  let seen: string | undefined;
+  let lastProblem: string | undefined;
   for (;;) {
     signal.throwIfAborted();
     const limitMs = fairLimitMs(readyTimeoutMs, waitedMs() - waitedBeforeMs);
@@ -50,7 +50,7 @@ export async function untilReady(options: ReadinessOptions): Promise<void> {
       // The last poll ends with the node's time, however soon that is: its silence is no news.
       const cutShort =
         timeoutMs < pollTimeoutMs && error instanceof EndpointError && error.code === 'timeout';
-      if (!cutShort || seen === undefined) seen = messageOf(error);
+      if (!cutShort || lastProblem === undefined) lastProblem = messageOf(error);
     }
     signal.throwIfAborted();
     if (answer?.status === 200) {
@@ -62,7 +62,7 @@ export async function untilReady(options: ReadinessOptions): Promise<void> {
         output(),
       );
     }
-    if (answer !== undefined) seen = `an answer of ${answer.status}: ${quote(answer.body)}`;
+    if (answer !== undefined) lastProblem = `an answer of ${answer.status}: ${quote(answer.body)}`;
     const asleepMs = performance.now();
     await sleep(Math.min(pollIntervalMs, leftMs), undefined, { signal }).catch(() => signal.throwIfAborted());
     if (performance.now() - asleepMs > pollIntervalMs + standstillMsMin)
@@ -71,7 +71,7 @@ export async function untilReady(options: ReadinessOptions): Promise<void> {
   throw new NodeStartError(
     node,
     'not-ready',
-    `${node} was not ready ${readyTimeoutMs} ms after its start: GET /status at RAFT_LISTEN_CLIENT has to answer 200. Last seen: ${seen ?? 'nothing'}.`,
+    `${node} was not ready ${readyTimeoutMs} ms after its start: GET /status at RAFT_LISTEN_CLIENT has to answer 200. Last seen: ${lastProblem ?? 'nothing'}.`,
     output(),
   );
 }

@@ -107,7 +107,7 @@ export const incarnationMark = '--- life ';
  * @param onProblem told of lines that are not as `docs/trace.md` words them
  */
 export function readTrace(log: string, onProblem?: (at: number, problem: string) => void): Told[] {
-  const told: Told[] = [];
+  const traceLines: Told[] = [];
   let at = 0;
   let timeNs = 0;
   let stamp = '';
@@ -127,11 +127,11 @@ export function readTrace(log: string, onProblem?: (at: number, problem: string)
       const line = parseJson(log.slice(begins, to)) as Record<string, unknown> | undefined;
       const problem = line !== undefined ? traceProblem(line) : isCutShort(log, to) ? undefined : mixed;
       if (problem !== undefined) onProblem?.(at, problem);
-      else if (line !== undefined) told.push({ line: line as unknown as TraceLine, at, timeNs });
+      else if (line !== undefined) traceLines.push({ line: line as unknown as TraceLine, at, timeNs });
     }
     from = to + 1;
   }
-  return told;
+  return traceLines;
 }
 
 const mixed = 'it is no JSON; perhaps two threads print at once, and their lines are mixed';

@@ -23,8 +23,8 @@ export function coverageTable({ coverage }: Results): string {
   const rows = coverage
     .map(({ name, needed, seen, notJudged }) => {
       const lacking = seen < needed && notJudged === undefined ? ' lacking' : '';
-      const told = notJudged === undefined ? String(seen) : `not judged: ${escaped(notJudged)}`;
-      return `<tr><td><code>${escaped(name)}</code> <small>${escaped(meaningOfNeed(name) ?? '')}</small></td><td class="number">${needed}</td><td class="number${lacking}">${told}</td></tr>`;
+      const cell = notJudged === undefined ? String(seen) : `not judged: ${escaped(notJudged)}`;
+      return `<tr><td><code>${escaped(name)}</code> <small>${escaped(meaningOfNeed(name) ?? '')}</small></td><td class="number">${needed}</td><td class="number${lacking}">${cell}</td></tr>`;
     })
     .join('');
   return section(

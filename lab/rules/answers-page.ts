@@ -63,10 +63,10 @@ interface Section extends Omit<ShownEvidence, 'again'> {
 }
 
 function section({ name, says, asked, expected, seen, reports = [], conversation }: Section): string {
-  const known = reports.length > 0 ? `<dt>known</dt><dd>${escaped(reportsInWords(reports))}</dd>` : '';
+  const reportsRow = reports.length > 0 ? `<dt>known</dt><dd>${escaped(reportsInWords(reports))}</dd>` : '';
   return [
     `<section id="${name}"><h2>${escaped(says)}</h2>`,
-    `<dl><dt>asked</dt><dd>${escaped(asked)}</dd><dt>expected</dt><dd>${escaped(expected)}</dd><dt>seen</dt><dd>${escaped(seen)}</dd>${known}</dl>`,
+    `<dl><dt>asked</dt><dd>${escaped(asked)}</dd><dt>expected</dt><dd>${escaped(expected)}</dd><dt>seen</dt><dd>${escaped(seen)}</dd>${reportsRow}</dl>`,
     drawConversation(conversation, 'broken'),
     `<pre>${escaped(renderConversation(conversation).join('\n'))}</pre></section>`,
   ].join('\n');

@@ -49,18 +49,18 @@ export async function askUntilSure(
   standstills: () => number,
   isAlone: boolean,
 ): Promise<Asked> {
-  const seen: Asked[] = [];
+  const attempts: Asked[] = [];
   let doubts = 0;
   for (;;) {
     const before = standstills();
-    const asked = await askOnce(question, parts);
-    if (asked.outcome === 'kept' || asked.outcome === 'not-asked') return asked;
+    const answer = await askOnce(question, parts);
+    if (answer.outcome === 'kept' || answer.outcome === 'not-asked') return answer;
     const stoodStill = standstills() > before;
-    if (asked.outcome === 'broken' && stoodStill) {
+    if (answer.outcome === 'broken' && stoodStill) {
       doubts += 1;
       if (isAlone && doubts < standstillsMax) continue;
-      const why = `it stood still when ${asked.seen}`;
-      const { ms, conversation } = asked;
+      const why = `it stood still when ${answer.seen}`;
+      const { ms, conversation } = answer;
       return {
         question,
         ms,
@@ -71,12 +71,12 @@ export async function askUntilSure(
         wasBusy: true,
       };
     }
-    seen.push(stoodStill && asked.outcome === 'not-set-up' ? { ...asked, wasBusy: true } : asked);
-    const alike = seen.filter(({ outcome }) => outcome === asked.outcome);
-    if (alike.length < triesThatCount && seen.length < triesMax) continue;
-    if (asked.outcome === 'not-set-up') return { ...asked, owed: owedEachTime(alike) };
-    const isHarmless = asked.rule === question.rule && !(await doesHarm(question, parts));
-    return isHarmless ? { ...asked, question: { ...question, isAdvice: true } } : asked;
+    attempts.push(stoodStill && answer.outcome === 'not-set-up' ? { ...answer, wasBusy: true } : answer);
+    const alike = attempts.filter(({ outcome }) => outcome === answer.outcome);
+    if (alike.length < triesThatCount && attempts.length < triesMax) continue;
+    if (answer.outcome === 'not-set-up') return { ...answer, owed: owedEachTime(alike) };
+    const isHarmless = answer.rule === question.rule && !(await doesHarm(question, parts));
+    return isHarmless ? { ...answer, question: { ...question, isAdvice: true } } : answer;
   }
 }
 

@@ -54,20 +54,20 @@ export async function* ask(options: AskOptions): AsyncGenerator<Asked> {
       ).catch(ifNotAskable)
     : undefined;
   // Its snapshots may be at fault, and it is asked everything else.
-  const known =
+  const lesson =
     (learned?.commands.unlearned === undefined ? learned : undefined) ??
     (await inSpiteOfLoad(() => clusters.use(usual, (cluster) => learn(cluster, usual)), standstills).catch(
       ifItRuns,
     ));
-  const { features } = known;
-  const commands = known.commands.prepares ? known.commands.withoutSnapshot() : known.commands;
+  const { features } = lesson;
+  const commands = lesson.commands.prepares ? lesson.commands.withoutSnapshot() : lesson.commands;
   const isAsked = ({ needs = [] }: Question): boolean => needs.every((feature) => features.includes(feature));
   for (const question of all.filter((each) => !isAsked(each))) {
     const missing = (question.needs ?? []).filter((feature) => !features.includes(feature));
     const why = `the node does not list ${missing.join(', ')} among its features`;
     yield { question, ms: 0, conversation: [], outcome: 'not-asked', why };
   }
-  const servesWrites = !(known instanceof NodeNotAskable);
+  const servesWrites = !(lesson instanceof NodeNotAskable);
   const wanted = all.filter((each) => isAsked(each) && (servesWrites || each.withoutWrites === true));
   // The first question tells whether the lab can learn the node's commands, and so what the others are worth.
   const first = wanted.slice(0, 1);
@@ -101,16 +101,16 @@ export async function* ask(options: AskOptions): AsyncGenerator<Asked> {
   };
   const again: Question[] = [];
   const notSetUp: Asked[] = [];
-  for await (const asked of sideBySide(() => askNext(waiting), atATime))
-    if (asked.outcome !== 'not-set-up' || atATime === 1) yield holdAgainstNode(asked);
-    else if (asked.step === labKeepsUp) again.push(asked.question);
-    else notSetUp.push(asked);
+  for await (const answer of sideBySide(() => askNext(waiting), atATime))
+    if (answer.outcome !== 'not-set-up' || atATime === 1) yield holdAgainstNode(answer);
+    else if (answer.step === labKeepsUp) again.push(answer.question);
+    else notSetUp.push(answer);
   // A busy machine keeps a few questions from being set up. If it is many, the cause is the node.
   if (notSetUp.length > askedAloneMax) yield* notSetUp.map(holdAgainstNode);
   else again.push(...notSetUp.map(({ question }) => question));
-  for await (const asked of sideBySide(() => askNext(again, true), 1)) yield holdAgainstNode(asked);
+  for await (const answer of sideBySide(() => askNext(again, true), 1)) yield holdAgainstNode(answer);
   if (servesWrites) return;
-  const { why: seen, wasBusy } = known;
+  const { why: seen, wasBusy } = lesson;
   for (const question of all.filter((each) => isAsked(each) && !wanted.includes(each)))
     yield { question, ms: 0, conversation: [], outcome: 'not-set-up', step: knowsCommands, seen, wasBusy };
 }

@@ -20,10 +20,10 @@ export class HeardLog {
     for (const entry of call.entries) {
       const place = { index: before.index + 1, term: entry.term };
       const name = nameOf(place);
-      const known = this.#entries.get(name);
-      if (known === undefined)
+      const earlierEntry = this.#entries.get(name);
+      if (earlierEntry === undefined)
         this.#entries.set(name, { entry, before, isOwn: isOwn && entry.term === call.term });
-      else if (commandOf(known.entry) !== commandOf(entry)) changed ??= place;
+      else if (commandOf(earlierEntry.entry) !== commandOf(entry)) changed ??= place;
       before = place;
     }
     return changed;

@@ -95,8 +95,8 @@ export function callsElection(scene: Scene, earlier = 0): Promise<RequestVote> {
   return scene.until(
     'n1 calls an election',
     () => {
-      const asked = scene.heard.slice(since).map(({ call }) => call);
-      return asked.filter(isVoteRequest).find(({ term }) => term > earlier);
+      const calls = scene.heard.slice(since).map(({ call }) => call);
+      return calls.filter(isVoteRequest).find(({ term }) => term > earlier);
     },
     undefined,
     () => (scene.owedElection(since) === 'voters-campaign' ? 'voters-campaign' : undefined),
@@ -216,8 +216,8 @@ export async function askForMembers(
 ): Promise<number | undefined> {
   const { headers } = await client.operate('GET', '/membership');
   const ifMatch = { 'if-match': headers.etag ?? '"0"' };
-  const asked = client.operate('PUT', '/membership', { voters, learners }, ifMatch, withinMs);
-  return (await asked.catch(() => undefined))?.status;
+  const request = client.operate('PUT', '/membership', { voters, learners }, ifMatch, withinMs);
+  return (await request.catch(() => undefined))?.status;
 }
 
 /** The node is asked to hand over to a peer, and tells it to lead. */
@@ -239,8 +239,14 @@ export async function handsOver(
   successor = to,
   since = scene.heard.length,
 ): Promise<boolean> {
-  const asked = scene.client.operate('POST', '/leader', { to: successor }, {}, scene.settings.electionMs[1]);
-  await asked.catch(() => undefined);
+  const request = scene.client.operate(
+    'POST',
+    '/leader',
+    { to: successor },
+    {},
+    scene.settings.electionMs[1],
+  );
+  await request.catch(() => undefined);
   return scene.heard.slice(since).some((heard) => heard.to === to && heard.call.type === 'TimeoutNow');
 }
 

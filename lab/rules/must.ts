@@ -93,9 +93,9 @@ export async function hold(scene: Scene, key: string, value: string | null, why:
   const outcome = await scene.served(() => scene.client.read(key));
   if (outcome.type !== 'ok' || outcome.answer.f !== 'read')
     throw new NotSetUp('n1 answers a read', `it answered ${outcomeInWords(outcome)}`, 'leader-serves');
-  const seen = outcome.answer.value;
-  if (seen === value) return;
-  throw new Broken(`${key} = ${JSON.stringify(value)}, ${why}`, `n1 answers ${JSON.stringify(seen)}`);
+  const valueRead = outcome.answer.value;
+  if (valueRead === value) return;
+  throw new Broken(`${key} = ${JSON.stringify(value)}, ${why}`, `n1 answers ${JSON.stringify(valueRead)}`);
 }
 
 /** A heartbeat shows whether the node still has an entry: its leader refers to it. */
@@ -174,15 +174,15 @@ export async function succeed(
  * @param request as in `SceneClient.write`: then it is the same request each time
  */
 export async function serve(scene: Scene, why: string, request?: string): Promise<void> {
-  let seen = '';
+  let lastAnswer = '';
   await succeed(
     scene,
     async () => {
       const outcome = await scene.client.write('x', request === undefined ? 'one' : 'once', request);
-      seen = outcomeInWords(outcome);
+      lastAnswer = outcomeInWords(outcome);
       return outcome.type === 'ok';
     },
-    () => new Broken(`an answer of 200, ${why}`, `n1 answers ${seen} for ${scene.patienceMs} ms`),
+    () => new Broken(`an answer of 200, ${why}`, `n1 answers ${lastAnswer} for ${scene.patienceMs} ms`),
   );
 }
 
@@ -217,14 +217,17 @@ export async function knowVoters(
     if (!isSilence(error) || !scene.commands.prepares) throw error;
     throw new NotApplicable('n1 lists its members only when a leader has committed its own entries');
   });
-  const seen = membershipIn(answer);
-  if (seen === undefined)
+  const membership = membershipIn(answer);
+  if (membership === undefined)
     throw new NotSetUp('n1 tells its configuration', `it answered ${answer.status} ${answer.body}`);
-  const told = (next: readonly NodeId[], old: readonly NodeId[]): string =>
+  const votersInWords = (next: readonly NodeId[], old: readonly NodeId[]): string =>
     [next, ...(old.length > 0 ? [old] : [])]
       .map((names) => names.toSorted().join(', '))
       .join(' beside the old ones ');
-  const [expected, found] = [told(voters, outgoing), told(seen.voters, seen.joint?.outgoing ?? [])];
+  const [expected, found] = [
+    votersInWords(voters, outgoing),
+    votersInWords(membership.voters, membership.joint?.outgoing ?? []),
+  ];
   if (expected !== found)
     throw new Broken(`the voters ${expected}, ${why}`, `n1 has the voters ${found} in force`);
 }

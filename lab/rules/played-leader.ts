@@ -163,8 +163,8 @@ export class PlayedLeader {
     try {
       while (!this.#isOver) {
         this.#beatsMs.push(this.#scene.nowMs);
-        const known = this.#matched;
-        this.send(known, known, Math.min(this.#commit, known), true).catch(leaveToQuestion);
+        const matchIndex = this.#matched;
+        this.send(matchIndex, matchIndex, Math.min(this.#commit, matchIndex), true).catch(leaveToQuestion);
         await this.#scene.wait(heartbeatMs);
       }
     } catch (error) {

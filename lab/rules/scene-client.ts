@@ -91,13 +91,14 @@ export class SceneClient {
       return outcome;
     }
     const value = request.f === 'write' ? request.value : request.to;
-    const asked = { node: askedNode, value, askedNs: scene.nowMs * 1e6, request: id };
-    scene.promises.unanswered.add(asked);
+    const openWrite = { node: askedNode, value, askedNs: scene.nowMs * 1e6, request: id };
+    scene.promises.unanswered.add(openWrite);
     const timeoutMs = limitMs + scene.patienceMs;
     const answering = this.#registers.perform(request, { ...approach, timeoutMs }).then(({ outcome }) => {
       const isDone = outcome.type !== 'ok' || outcome.answer.f !== 'cas' || outcome.answer.value.swapped;
-      if (isDone) scene.promises.told.push({ ...asked, outcome: outcome.type, timeNs: scene.nowMs * 1e6 });
-      scene.promises.unanswered.delete(asked);
+      if (isDone)
+        scene.promises.told.push({ ...openWrite, outcome: outcome.type, timeNs: scene.nowMs * 1e6 });
+      scene.promises.unanswered.delete(openWrite);
       scene.say(askedNode, 'client', 'answer', outcomeInWords(outcome));
       return outcome;
     });

@@ -40,8 +40,8 @@ export class ScenePromises {
   broken(first: Voting): Broken | undefined {
     const votings = new HeardVotings(first, this.#passed);
     for (const at of this.#passed.keys()) votings.goOn(at);
-    const told = [...this.told.filter(this.#isWritten), ...this.granted];
-    const [broken] = brokenPromises(this.#passed, told, () => votings.possible);
+    const promises = [...this.told.filter(this.#isWritten), ...this.granted];
+    const [broken] = brokenPromises(this.#passed, promises, () => votings.possible);
     return broken && new Broken(ruleInWords(broken.rule), broken.seen, broken.rule);
   }
 

@@ -54,15 +54,15 @@ export class SceneTime {
     owed?: () => Owed,
   ): Promise<T> {
     const endMs = this.nowMs + withinMs;
-    let seen = look();
-    while (seen === undefined || seen === false) {
+    let result = look();
+    while (result === undefined || result === false) {
       if (this.nowMs > endMs)
         throw new NotSetUp(step, `it did not happen within ${Math.round(withinMs)} ms`, owed?.());
       await this.wait(pollMs);
-      seen = look();
+      result = look();
     }
     this.throwBreach();
-    return seen;
+    return result;
   }
 
   /** Tries again and again for long, until the result is good. Returns the last one. */

@@ -134,11 +134,11 @@ export class Clients implements Users {
     // upper bound.
     let dueNs = clock.nowNs() + (everyNs * client) / concurrency;
     let process = this.#newProcess();
-    let known: NodeId | undefined;
+    let lastNode: NodeId | undefined;
     for (let n = 1; ; n += 1) {
       await this.#stage.sleep(Math.max(0, (dueNs - clock.nowNs()) / 1e6), signal);
       if (signal.aborted) return;
-      const node = this.#isThere(known) ? known : this.#nodeFor(route, random);
+      const node = this.#isThere(lastNode) ? lastNode : this.#nodeFor(route, random);
       if (node === undefined) {
         dueNs = clock.nowNs() + noNodeMs * 1e6;
         continue;
@@ -146,7 +146,7 @@ export class Clients implements Users {
       dueNs = Math.max(dueNs + everyNs, clock.nowNs());
       const performed = await this.#perform(process, next(), this.#approach(node, role, process, n, random));
       if (route.kind === 'leader' && route.isLoyal)
-        known = staysWith(performed.outcome.type, random) ? performed.node : undefined;
+        lastNode = staysWith(performed.outcome.type, random) ? performed.node : undefined;
       if (performed.outcome.type !== 'info') continue;
       process = this.#newProcess();
       dueNs = Math.max(dueNs, clock.nowNs() + afterLossMs * 1e6);

@@ -20,17 +20,17 @@ export function questionNamed(name: string): Question {
 /** @throws LabError `usage` if the node has no feature for the question */
 export async function askAgain(name: string, node: AskedNode, signal?: AbortSignal): Promise<Play> {
   const asking = askNode(node, { questions: [questionNamed(name)], ...(signal && { signal }) });
-  for await (const asked of asking) {
-    const { ms, conversation } = asked;
-    switch (asked.outcome) {
+  for await (const answer of asking) {
+    const { ms, conversation } = answer;
+    switch (answer.outcome) {
       case 'kept':
         return { ms, conversation, outcome: 'kept' };
       case 'broken':
-        return playOf(asked);
+        return playOf(answer);
       case 'not-set-up':
-        return { ms, conversation, outcome: 'undecided', why: `${asked.step}; ${asked.seen}` };
+        return { ms, conversation, outcome: 'undecided', why: `${answer.step}; ${answer.seen}` };
       case 'not-asked':
-        throw usage(`the question "${name}" does not concern this node: ${asked.why}.`);
+        throw usage(`the question "${name}" does not concern this node: ${answer.why}.`);
     }
   }
   return { ms: 0, conversation: [], outcome: 'undecided', why: 'it was broken off' };

@@ -133,8 +133,8 @@ async function goesBy(peers: RightPeers, wanted: Voting, withinMs: number): Prom
   // Ever longer, since each question stands in the evidence.
   let pauseMs = heartbeatMs;
   do {
-    const seen = membershipIn(await peers.client.operate('GET', '/membership'));
-    if (seen !== undefined && nameOf(votingIn(seen)) === nameOf(wanted)) return true;
+    const membership = membershipIn(await peers.client.operate('GET', '/membership'));
+    if (membership !== undefined && nameOf(votingIn(membership)) === nameOf(wanted)) return true;
     if (withinMs > 0) await peers.wait(pauseMs);
     pauseMs *= 2;
   } while (peers.nowMs < endMs);

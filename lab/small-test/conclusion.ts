@@ -45,9 +45,9 @@ async function goOnAlone(player: Player): Promise<void> {
   if (player.leader !== undefined) return;
   const since = player.heard.length;
   const isExcused = async (): Promise<boolean> => {
-    const asked = player.heard.slice(since).findLast(({ call }) => call.type === 'RequestVote')?.call;
-    if (asked?.type === 'RequestVote') {
-      const log = { index: asked.lastLogIndex, term: asked.lastLogTerm };
+    const lastRequest = player.heard.slice(since).findLast(({ call }) => call.type === 'RequestVote')?.call;
+    if (lastRequest?.type === 'RequestVote') {
+      const log = { index: lastRequest.lastLogIndex, term: lastRequest.lastLogTerm };
       if (!others.every((peer) => isUpToDate(log, player.follower(peer).log.last))) return true;
     }
     return isLeaving(player);

@@ -24,7 +24,7 @@ const overtaken: Move = (random) => [
   { do: 'append', writes: random.int(1, 3), peers: random.pick(['all', 'most']) },
 ];
 const restarted: Move = (random) => [{ do: 'restart', ...maybe(random, { power: true }) }];
-const asked: Move = (random) => [{ do: 'ask', peer: random.pick(peers) }];
+const voteRequest: Move = (random) => [{ do: 'ask', peer: random.pick(peers) }];
 const written: Move = (random) => [
   {
     ...{ do: 'write', key: random.pick(['x', 'y']), ...maybe(random, { open: true }) },
@@ -44,7 +44,7 @@ const slept: Move = (random) => [
 /** While the node leads. Those that stand here several times are drawn more often. */
 const asLeader: readonly Move[] = [
   ...[written, written, written, written, read, read, reconnected, reconnected, overtaken, overtaken],
-  ...[restarted, asked, slept],
+  ...[restarted, voteRequest, slept],
   (random) => [
     {
       ...{ do: 'connect', to: some(random, [1, 1, 2, 2, 3]), ...maybe(random, { open: true }) },
@@ -86,7 +86,7 @@ const asLeader: readonly Move[] = [
 /** While a peer leads, or nobody. */
 const asFollower: readonly Move[] = [
   ...[elected, elected, elected, elected, elected, elected, followed, followed, followed, followed],
-  ...[overtaken, overtaken, reconnected, reconnected, restarted, asked, read],
+  ...[overtaken, overtaken, reconnected, reconnected, restarted, voteRequest, read],
   (random) => [
     { do: 'elect', by: some(random, [0, 1]), against: some(random, [0, 1]), late: some(random, [0, 2]) },
   ],
@@ -110,11 +110,14 @@ const asFollower: readonly Move[] = [
   (random) => [
     { do: 'stall' },
     { do: 'append', writes: 1, peers: random.pick(['one', 'all']) },
-    ...(random.chance(1 / 2) ? asked(random) : [{ do: 'lead' as const, peer: random.pick(peers) }]),
+    ...(random.chance(1 / 2) ? voteRequest(random) : [{ do: 'lead' as const, peer: random.pick(peers) }]),
     random.chance(1 / 2) ? { do: 'works' } : { do: 'restart', power: true },
   ],
   () => [{ do: 'late' }],
-  (random) => [{ do: 'lead', peer: random.pick(peers) }, ...random.pick([elected, asked, restarted])(random)],
+  (random) => [
+    { do: 'lead', peer: random.pick(peers) },
+    ...random.pick([elected, voteRequest, restarted])(random),
+  ],
   (random) => [{ do: 'repeat', back: random.int(0, 4), count: random.int(0, 3) }],
   () => [{ do: 'wait' }],
   () => [{ do: 'snapshot' }],

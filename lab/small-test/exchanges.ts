@@ -25,8 +25,8 @@ export function exchangesOf(messages: readonly Passed[]): readonly Exchange[] {
       const { id, time: atNs, from, to, call, lost } = passed;
       calls.set(id, { atNs, from, to, call, isHeard: lost !== true, answered: undefined });
     } else if ('answer' in passed && passed.lost !== true) {
-      const asked = calls.get(passed.re);
-      if (asked !== undefined) asked.answered ??= { atNs: passed.time, answer: passed.answer };
+      const request = calls.get(passed.re);
+      if (request !== undefined) request.answered ??= { atNs: passed.time, answer: passed.answer };
     }
   }
   return [...calls.values()];

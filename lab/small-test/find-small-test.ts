@@ -38,7 +38,7 @@ export function* candidatesOf(run: FailedRun): Iterable<Candidate> {
   const nodes = [...new Set([...run.suspects.filter((node) => voters.includes(node)), ...voters])];
   const thin = nodes.map((node) => stepsOfRun(node, run, true).filter(isAble(run)));
   const thick = nodes.map((node) => stepsOfRun(node, run).filter(isAble(run)));
-  const known = new Set<string>();
+  const earlierParts = new Set<string>();
   for (const { length, without = 0, isThin = false } of rounds) {
     if (voters.length - without < votersMin) continue;
     const all = isThin ? thin : thick;
@@ -47,8 +47,8 @@ export function* candidatesOf(run: FailedRun): Iterable<Candidate> {
       for (const [at, steps] of all.entries())
         for (const part of partsOf(steps, steps.length - longest + end, length)) {
           const name = JSON.stringify([without, part]);
-          if (part.length === 0 || known.has(name)) continue;
-          known.add(name);
+          if (part.length === 0 || earlierParts.has(name)) continue;
+          earlierParts.add(name);
           const whole = thick[at]?.length ?? 0;
           yield { voters: voters.length - without, snapshotEntries, steps: part, whole };
         }

@@ -36,9 +36,9 @@ function* elections(exchanges: readonly Exchange[], { node, peers, nameOf }: Cas
     ({ call }) => call.term,
   );
   const starts = [...byTerm].flatMap(([term, ofTerm]) => {
-    const asked = ofTerm.filter(({ call }) => isVoteRequest(call));
-    const [first] = asked;
-    return first === undefined ? [] : [{ term, ofTerm, asked, first }];
+    const voteRequests = ofTerm.filter(({ call }) => isVoteRequest(call));
+    const [first] = voteRequests;
+    return first === undefined ? [] : [{ term, ofTerm, asked: voteRequests, first }];
   });
   for (const [at, { term, ofTerm, asked, first }] of starts.entries()) {
     const ledNs = ofTerm.find(isAppend)?.atNs ?? Infinity;
@@ -82,14 +82,14 @@ function beyondMajority(preVotes: readonly Exchange[], peers: number): readonly 
 
 /** The configurations that leaders sent, in the order of the log. */
 function* changes(exchanges: readonly Exchange[], { node, nameOf }: Cast): Iterable<Moment> {
-  const known = new Set<string>();
+  const earlierChanges = new Set<string>();
   const named = (nodes: readonly NodeId[]): string[] =>
     nodes.flatMap((one) => (one === node ? 'n1' : (nameOf(one) ?? []))).toSorted();
   for (const { call, atNs } of exchanges.filter(isAppend))
     for (const [at, { term, configuration }] of call.entries.entries()) {
       const place = `${call.prevLogIndex + 1 + at} ${term}`;
-      if (configuration === undefined || known.has(place)) continue;
-      known.add(place);
+      if (configuration === undefined || earlierChanges.has(place)) continue;
+      earlierChanges.add(place);
       const learners = named(configuration.learners);
       const isJoint = (configuration.joint ?? null) !== null;
       yield {
@@ -110,12 +110,12 @@ function* changes(exchanges: readonly Exchange[], { node, nameOf }: Cast): Itera
 function* unfoundedCommits(exchanges: readonly Exchange[], { node, peers, nameOf }: Cast): Iterable<Moment> {
   const appends = exchanges.filter(isAppend);
   /** One in each term tells enough. */
-  const told = new Set<number>();
+  const termsWithStep = new Set<number>();
   let committed = 0;
   for (const { from, call, atNs } of appends) {
     if (call.leaderCommit <= committed) continue;
     committed = call.leaderCommit;
-    if (from !== node || told.has(call.term)) continue;
+    if (from !== node || termsWithStep.has(call.term)) continue;
     const holders = appends.filter(
       (one) =>
         one.from === node &&
@@ -126,7 +126,7 @@ function* unfoundedCommits(exchanges: readonly Exchange[], { node, peers, nameOf
     );
     const to = [...new Set(holders.flatMap((one) => nameOf(one.to) ?? []))].toSorted();
     if ((to.length + 1) * 2 > peers.length + 1) continue;
-    told.add(call.term);
+    termsWithStep.add(call.term);
     const beats = peers.filter((peer) => !to.includes(peer));
     yield {
       atNs,

@@ -124,16 +124,16 @@ export class NodeElections {
     const heard = (isMeant: (call: Call) => boolean): Call | undefined =>
       peers.heard.slice(since).find(({ call }) => isMeant(call))?.call;
     try {
-      const asked = await peers.until(
+      const request = await peers.until(
         'n1 calls an election',
         () => heard(isVoteRequest) ?? heard((call) => isPreVote(call) && !this.canWin(call, peers.others)),
         isVoter ? leadsWithinMs : peers.settings.electionMs[1],
       );
       // A wrong node may lead without having won.
       const inTime = by.filter((peer) => !this.#late.has(peer));
-      const withinMs = this.canWin(asked, inTime) ? leadsWithinMs : 2 * peers.taught.paceMs;
+      const withinMs = this.canWin(request, inTime) ? leadsWithinMs : 2 * peers.taught.paceMs;
       const leads = ({ type, term }: Call): boolean =>
-        (type === 'AppendEntries' || type === 'InstallSnapshot') && term >= asked.term;
+        (type === 'AppendEntries' || type === 'InstallSnapshot') && term >= request.term;
       await peers.until('n1 leads', () => heard(leads), withinMs);
       this.isLeading = true;
     } catch (error) {
@@ -174,8 +174,8 @@ export class NodeElections {
     const own = entries.flatMap((entry) =>
       entry.term === term && entry.configuration !== undefined ? [votingIn(entry.configuration)] : [],
     );
-    const known = new Set(messages.votings.map((voting) => JSON.stringify(voting)));
-    const isNew = own.filter((voting) => !known.has(JSON.stringify(voting)));
+    const earlierVotings = new Set(messages.votings.map((voting) => JSON.stringify(voting)));
+    const isNew = own.filter((voting) => !earlierVotings.has(JSON.stringify(voting)));
     if (isNew.length === 0) return;
     this.#peers.configured.push(...isNew);
     messages.votings = [...messages.votings, ...isNew];

@@ -218,20 +218,22 @@ export class Player extends RightPeers {
   async #handOver({ peer, fails, open }: StepOf<'transfer'>): Promise<void> {
     const { paceMs } = this.taught;
     const [, withinMs] = this.settings.electionMs;
-    const asked = this.client.operate('POST', '/leader', { to: peer }, {}, withinMs).catch(() => undefined);
+    const transfer = this.client
+      .operate('POST', '/leader', { to: peer }, {}, withinMs)
+      .catch(() => undefined);
     if (!this.elections.isLeading) {
-      await this.within(asked, paceMs);
+      await this.within(transfer, paceMs);
       return;
     }
     this.successor = undefined;
     const isTold = (): boolean => this.successor === peer;
-    const told = this.until('n1 tells its successor', isTold, withinMs).catch(() => undefined);
-    await this.within(Promise.race([asked, told]), withinMs);
+    const timeoutNow = this.until('n1 tells its successor', isTold, withinMs).catch(() => undefined);
+    await this.within(Promise.race([transfer, timeoutNow]), withinMs);
     if (isTold() && fails !== true) {
       this.elections.isLeading = false;
       await this.letLead(peer);
     }
-    if (open !== true) await asked;
+    if (open !== true) await transfer;
   }
 
   async #restart(power: boolean): Promise<void> {

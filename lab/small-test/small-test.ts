@@ -50,14 +50,14 @@ const mebibytesMax = 1;
 /** @throws LabError `usage` that names the cause if this version of the lab cannot play the file */
 export async function readSmallTest(path: string): Promise<SmallTest> {
   const value = parseJson(await readText(path, 'the small test', mebibytesMax));
-  const known = head.safeParse(value);
-  if (!known.success)
+  const header = head.safeParse(value);
+  if (!header.success)
     throw usage(
       `${path} is no small test: such a file begins with { "format": "${format}", "version": ${version}.`,
     );
-  if (known.data.version > version)
+  if (header.data.version > version)
     throw usage(
-      `${path} is a small test of version ${known.data.version}, and this lab knows version ${version}. Use a newer lab.`,
+      `${path} is a small test of version ${header.data.version}, and this lab knows version ${version}. Use a newer lab.`,
     );
   const read = smallTestSchema.safeParse(value);
   if (read.success) return read.data;

@@ -81,10 +81,10 @@ export function teach(
     }
     const slowMs = roundsMs.toSorted((one, other) => one - other)[Math.floor(0.9 * roundsMs.length)] ?? 0;
     const paceMs = Math.min(paceMsMax, Math.max(paceMsMin, paceRounds * slowMs));
-    const known = { first, prepares, writes, paceMs };
+    const basics = { first, prepares, writes, paceMs };
     // Its snapshots may name members of this cluster alone, and only some changes of members fit into its entries.
     const playable = features.filter((one) => one !== 'snapshot' && one !== 'membership');
-    if (prepares) return { ...known, features: playable, snapshot: undefined };
-    return { ...known, features, snapshot };
+    if (prepares) return { ...basics, features: playable, snapshot: undefined };
+    return { ...basics, features, snapshot };
   });
 }

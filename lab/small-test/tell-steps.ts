@@ -18,9 +18,9 @@ export function tellSteps(steps: readonly Step[]): readonly string[] {
     // Somebody has to lead before there can be a write.
     const elected = step.do === 'append' && now.leader === undefined ? 'The others elect n2. ' : '';
     if (step.do === 'append') now.leader ??= 'n2';
-    const told = `${elected}${sentence(step, now)}`;
+    const words = `${elected}${sentence(step, now)}`;
     note(step, now);
-    return told;
+    return words;
   });
 }
 

@@ -114,8 +114,8 @@ function essentials(
     ...(operation === mistake?.operation ? { mark: 'mistake' } : operation === final && { mark: 'harm' }),
   }));
   const lines = core.length > 0 ? [] : events.flatMap((line) => happeningOf(facts.history[line], mistake));
-  const seen = [...answers, ...lines.slice(-linesMax)];
-  const all = [...own, ...seen];
+  const fromOutside = [...answers, ...lines.slice(-linesMax)];
+  const all = [...own, ...fromOutside];
   // Evidence without an answer or a status has a step with the headline.
   return all.length > 0
     ? all

@@ -96,8 +96,8 @@ export const etcd: Adapter = {
     if (raft === undefined) return { role: 'follower', leader: null };
     const { term, commit: commitIndex, applied: appliedIndex, lead, raftState } = raft;
     // A learner does not tell who the members are, and it serves all the same.
-    const known = lead === '0' ? [] : await members(node).catch(() => []);
-    const leader = known.find(({ ID }) => BigInt(ID) === BigInt(`0x${lead}`));
+    const memberList = lead === '0' ? [] : await members(node).catch(() => []);
+    const leader = memberList.find(({ ID }) => BigInt(ID) === BigInt(`0x${lead}`));
     return {
       ...{ role: roles[raftState], term, commitIndex, appliedIndex },
       leader: leader === undefined ? null : nameOf(leader),

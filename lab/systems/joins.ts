@@ -86,13 +86,13 @@ export class Joins {
   }
 
   async configuration(node: AskedNode, own?: Promise<OwnStatus>): Promise<MembershipAnswer> {
-    const seen = await this.#members.list(node);
+    const memberList = await this.#members.list(node);
     for (const one of this.#unstarted)
-      if (isIn(seen, one) && this.#wanted.has(one))
+      if (isIn(memberList, one) && this.#wanted.has(one))
         void this.#startNewcomer(one).catch(() => this.#unstarted.add(one));
     const applied = (await own)?.appliedIndex;
     const least = applied === undefined ? 0 : this.#reachedWith(node.id, applied);
-    return { ...seen, index: this.#placeOf(node.id, seen, least), joint: null };
+    return { ...memberList, index: this.#placeOf(node.id, memberList, least), joint: null };
   }
 
   /** The same as a part of the node's status; nothing while it cannot say. */

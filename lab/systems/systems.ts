@@ -7,12 +7,12 @@ import type { FaultKind } from '../plan/plan.ts';
 import { libraries } from '../wires/wire-for.ts';
 import type { Adapter } from './adapter.ts';
 
-const known: Readonly<Record<string, () => Promise<Adapter>>> = {
+const builtInAdapters: Readonly<Record<string, () => Promise<Adapter>>> = {
   etcd: async () => (await import('./etcd.ts')).etcd,
   nats: async () => (await import('./nats/nats.ts')).nats,
 };
 
-export const systemNames = Object.keys(known);
+export const systemNames = Object.keys(builtInAdapters);
 
 /** The system's conditions for a plan: its times, and that its members change one at a time. */
 export async function suiting(
@@ -50,7 +50,7 @@ const needed = ['launch', 'read', 'write', 'compareAndSet', 'status'] as const;
  * @throws LabError `usage`
  */
 export async function adapterFor(speaks: string): Promise<Adapter> {
-  const load = known[speaks];
+  const load = builtInAdapters[speaks];
   if (load !== undefined) return load();
   if (!/[./\\]/.test(speaks))
     throw usage(

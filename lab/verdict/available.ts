@@ -112,13 +112,13 @@ function everyVoterAsked(
 ): boolean {
   const fromNs = silence.fromNs + graceNs / 2;
   const toNs = Math.max(silence.fromNs + graceNs, silence.toNs - graceNs / 2);
-  const asked = new Set<NodeId>(
+  const targets = new Set<NodeId>(
     operations
       .flatMap(nodesAsked)
       .filter(({ time }) => time >= fromNs && time <= toNs)
       .map(({ node }) => node),
   );
-  return voters.every((node) => asked.has(node));
+  return voters.every((node) => targets.has(node));
 }
 
 function evidenceOf(

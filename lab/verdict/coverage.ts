@@ -70,9 +70,9 @@ function wouldShow(fault: Fault, need: string): boolean {
 
 /** How often each thing that the plan demands was seen. */
 export function coverageCounts(facts: Facts): CoverageCount[] {
-  const seen = seenCounts(facts);
+  const counts = seenCounts(facts);
   return facts.plan.coverage.map(({ name, atLeast }) => {
-    const count = { name, needed: atLeast, seen: seen.get(name) ?? 0 };
+    const count = { name, needed: atLeast, seen: counts.get(name) ?? 0 };
     const notJudged = isLacking(count) ? lackingFor(facts, name) : undefined;
     return notJudged === undefined ? count : { ...count, notJudged };
   });
@@ -90,7 +90,7 @@ export function seenCounts(facts: Facts): ReadonlyMap<string, number> {
     ['snapshot-installs', sum(installs.map(({ count }) => count))],
     ['snapshot-installs:joiner', sum(ofJoiners.map(({ count }) => count))],
   ]);
-  const seen = [
+  const occurrences = [
     ...committed
       .filter((change) => operations.some((operation) => isOpenDuring(operation, change)))
       .flatMap(({ kinds }) => kinds.map((kind) => `change:${kind}`)),
@@ -98,7 +98,7 @@ export function seenCounts(facts: Facts): ReadonlyMap<string, number> {
       .filter((step) => hasBitten(step, operations))
       .flatMap(({ fault }) => needsOfFault(fault).filter((name) => name.startsWith('fault:'))),
   ];
-  for (const name of seen) counts.set(name, (counts.get(name) ?? 0) + 1);
+  for (const name of occurrences) counts.set(name, (counts.get(name) ?? 0) + 1);
   return counts;
 }
 
@@ -113,17 +113,17 @@ function isOpenDuring({ startNs, endNs }: Operation, { fromNs, toNs }: Span): bo
 
 function electionsUnderLoad({ polls, operations }: Facts): number {
   let changes = 0;
-  let known: { readonly term: number; readonly seenNs: number } | undefined;
+  let lastLeader: { readonly term: number; readonly seenNs: number } | undefined;
   for (const { status, answeredNs } of polls) {
     const { role, term } = status;
-    if (role !== 'leader' || (known !== undefined && term < known.term)) continue;
-    const since = known !== undefined && term > known.term ? known.seenNs : undefined;
+    if (role !== 'leader' || (lastLeader !== undefined && term < lastLeader.term)) continue;
+    const since = lastLeader !== undefined && term > lastLeader.term ? lastLeader.seenNs : undefined;
     if (
       since !== undefined &&
       operations.some((operation) => isOpenDuring(operation, { fromNs: since, toNs: answeredNs }))
     )
       changes += 1;
-    known = { term, seenNs: answeredNs };
+    lastLeader = { term, seenNs: answeredNs };
   }
   return changes;
 }
@@ -159,8 +159,8 @@ function snapshotInstalls({
     most.set(event.node, ofNode.set(life, Math.max(ofNode.get(life) ?? 0, status.snapshotsInstalled ?? 0)));
   }
   return [...most].map(([node, lives]) => {
-    const told = traces.get(node)?.filter(({ line }) => line.raft === 'install').length ?? 0;
-    return { node, count: Math.max(told, sum([...lives.values()])) };
+    const installLines = traces.get(node)?.filter(({ line }) => line.raft === 'install').length ?? 0;
+    return { node, count: Math.max(installLines, sum([...lives.values()])) };
   });
 }
 

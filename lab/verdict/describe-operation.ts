@@ -49,10 +49,10 @@ export function callOf({ invoke, completion }: Operation): string {
       return `write ${invoke.key} := ${shown(invoke.value)}`;
     case 'cas': {
       if (invoke.type === 'ok') return `cas ${invoke.key}`;
-      const asked = `cas ${invoke.key} ${shown(invoke.value.from)} → ${shown(invoke.value.to)}`;
-      if (answer?.type !== 'ok' || answer.f !== 'cas') return asked;
-      if (answer.value.swapped) return `${asked}: swapped`;
-      return `${asked}: not swapped${answer.value.value === undefined ? '' : `, saw ${shown(answer.value.value)}`}`;
+      const request = `cas ${invoke.key} ${shown(invoke.value.from)} → ${shown(invoke.value.to)}`;
+      if (answer?.type !== 'ok' || answer.f !== 'cas') return request;
+      if (answer.value.swapped) return `${request}: swapped`;
+      return `${request}: not swapped${answer.value.value === undefined ? '' : `, saw ${shown(answer.value.value)}`}`;
     }
   }
 }

@@ -70,11 +70,11 @@ function judgeRound(facts: Facts, round: Round, keys: readonly string[]): Findin
     return doubtful(
       `the lab gave up after ${seconds(toNs - fromNs)}, sooner than the ${seconds(hadNs)} a cluster has`,
     );
-  const asked = reads
+  const targets = reads
     .filter(({ key }) => unread.includes(key))
     .flatMap(nodesAsked)
     .map(({ node }) => node);
-  const unasked = rest.filter((node) => !asked.includes(node));
+  const unasked = rest.filter((node) => !targets.includes(node));
   if (unasked.length > 0) return doubtful(`the lab did not ask ${listed(unasked)}`);
   return [
     late(facts, round, hadNs, {

@@ -50,13 +50,13 @@ export class HeardEntries {
         calls.set(passed.id, passed);
         this.#hearCall(passed, values);
       } else if ('answer' in passed && passed.lost !== true) {
-        const asked = calls.get(passed.re);
-        if (passed.answer.term !== asked?.call.term) continue;
-        const acknowledged = this.#leaderships.get(asked.call.term)?.acknowledged;
-        const upTo = agreedUpTo(asked.call, passed.answer);
+        const request = calls.get(passed.re);
+        if (passed.answer.term !== request?.call.term) continue;
+        const acknowledged = this.#leaderships.get(request.call.term)?.acknowledged;
+        const upTo = agreedUpTo(request.call, passed.answer);
         if (acknowledged === undefined || upTo === undefined) continue;
-        goOn(acknowledged, asked.to, upTo, passed.time);
-        goOn(this.#decided, asked.to, Math.min(upTo, committedBy(asked.call)), passed.time);
+        goOn(acknowledged, request.to, upTo, passed.time);
+        goOn(this.#decided, request.to, Math.min(upTo, committedBy(request.call)), passed.time);
       }
     }
   }
@@ -132,9 +132,9 @@ export class HeardEntries {
         const index = call.prevLogIndex + 1 + at;
         const alike = this.#entries.get(name) ?? [];
         this.#entries.set(name, alike);
-        const known = alike.find((one) => one.index === index && one.term === entry.term);
-        if (known === undefined) alike.push({ index, term: entry.term, timeNs, by: new Set([term]) });
-        else known.by.add(term);
+        const sameEntry = alike.find((one) => one.index === index && one.term === entry.term);
+        if (sameEntry === undefined) alike.push({ index, term: entry.term, timeNs, by: new Set([term]) });
+        else sameEntry.by.add(term);
       }
   }
 }

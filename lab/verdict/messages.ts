@@ -17,11 +17,13 @@ export const messages = property('messages', 'safety', (facts) => {
   if (passed.length === 0 || !features.has('rpc'))
     return { notJudged: 'the lab understood no messages between the nodes (docs/rpc.md)' };
   const first = { voters: plan.voters.toSorted(), outgoing: [] };
-  const seen = [...endsOf(facts), ...configurationsTold(facts)].toSorted((a, b) => a.timeNs - b.timeNs);
-  const told = [...toldClients(facts), ...toldOperator(facts)].filter(({ node }) => !played.includes(node));
+  const events = [...endsOf(facts), ...configurationsTold(facts)].toSorted((a, b) => a.timeNs - b.timeNs);
+  const promises = [...toldClients(facts), ...toldOperator(facts)].filter(
+    ({ node }) => !played.includes(node),
+  );
   const breaches = [
-    ...brokenByMessages(passed, first, seen),
-    ...brokenPromises(passed, told, (fromNs, toNs) => configurationsBetween(facts, fromNs, toNs)),
+    ...brokenByMessages(passed, first, events),
+    ...brokenPromises(passed, promises, (fromNs, toNs) => configurationsBetween(facts, fromNs, toNs)),
   ].filter(({ node }) => !played.includes(node));
   return breaches.map(({ rule, node, timeNs, seen }) =>
     violation({
@@ -43,8 +45,8 @@ function toldClients({ operations }: Facts): readonly ToldClient[] {
     const { outcome, startNs, endNs, completion } = operation;
     const value = valueToWrite(operation);
     if (!isPlain(value) || (outcome === 'ok' ? !hasWritten(completion) : comparedNs.has(value))) return [];
-    const told = { node: nodeOf(operation), value, outcome, askedNs: startNs, timeNs: endNs };
-    return [{ ...told, comparedNs: comparedNs.get(value) ?? Infinity }];
+    const promise = { node: nodeOf(operation), value, outcome, askedNs: startNs, timeNs: endNs };
+    return [{ ...promise, comparedNs: comparedNs.get(value) ?? Infinity }];
   });
 }
 
@@ -56,9 +58,11 @@ function toldOperator({ history }: Facts): readonly ToldOperator[] {
     const { f, node, time: timeNs, type, value } = event;
     if (type === 'invoke') askedNs.set(value.request, timeNs);
     if (type !== 'ok') return [];
-    const told = { node, askedNs: askedNs.get(value.request) ?? timeNs, timeNs };
+    const promise = { node, askedNs: askedNs.get(value.request) ?? timeNs, timeNs };
     return [
-      f === 'change-membership' ? { ...told, voters: value.to.voters } : { ...told, successor: value.to },
+      f === 'change-membership'
+        ? { ...promise, voters: value.to.voters }
+        : { ...promise, successor: value.to },
     ];
   });
 }

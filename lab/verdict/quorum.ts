@@ -31,8 +31,8 @@ export const quorum = property('quorum', 'safety', (facts) => {
     while (invoke.index >= (times[at]?.endIndex ?? Infinity)) at += 1;
     const reach = times[at];
     if (reach === undefined) break;
-    const asked = nodesAsked(operation).map(({ node }) => node);
-    const nodes = informed(reach, asked, nodeOf(operation));
+    const targets = nodesAsked(operation).map(({ node }) => node);
+    const nodes = informed(reach, targets, nodeOf(operation));
     // A majority of any configuration that may be in force is enough.
     if (reach.possible.some((configuration) => isQuorum([configuration], (node) => nodes.has(node))))
       continue;
@@ -105,8 +105,8 @@ function reachesOf({ plan: { nodes }, periods }: Facts, also: readonly 'possible
 
 /** Nodes that could have received the request and acknowledged it to the answering node. */
 function informed(reach: Reach, asked: readonly NodeId[], answered: NodeId): ReadonlySet<NodeId> {
-  const told = reached(reach, asked, (from, to) => mayTell(reach, from, to));
-  return told.intersection(reached(reach, [answered], (from, to) => mayTell(reach, to, from)));
+  const hearers = reached(reach, asked, (from, to) => mayTell(reach, from, to));
+  return hearers.intersection(reached(reach, [answered], (from, to) => mayTell(reach, to, from)));
 }
 
 /** Whether the node's commit index did not rise between the write and its acknowledgement. */
@@ -123,8 +123,8 @@ export function isAnsweredAlone(facts: Facts, operation: Operation): boolean {
   const { invoke, completion } = operation;
   const reach = reachesOf(facts, ['possible']).find(({ endIndex }) => endIndex > invoke.index);
   if (reach === undefined || (completion?.index ?? Infinity) >= reach.endIndex) return false;
-  const asked = nodesAsked(operation).map(({ node }) => node);
-  const nodes = informed(reach, asked, nodeOf(operation));
+  const targets = nodesAsked(operation).map(({ node }) => node);
+  const nodes = informed(reach, targets, nodeOf(operation));
   return !reach.possible.some((configuration) => isQuorum([configuration], (node) => nodes.has(node)));
 }
 
@@ -206,14 +206,14 @@ const pastTheLinks =
 
 /** The reasons why these nodes cannot have heard of anything, in words. */
 function obstacles({ down, paused, silent, cuts }: Reach, voters: readonly NodeId[]): string[] {
-  const told = (which: ReadonlySet<NodeId>, what: string): string[] => {
+  const linesOf = (which: ReadonlySet<NodeId>, what: string): string[] => {
     const nodes = voters.filter((node) => which.has(node));
     return nodes.length === 0 ? [] : [`${listed(nodes)} ${what}`];
   };
   return [
-    ...told(silent, 'had sent no byte to any other node since the run began'),
-    ...told(down, 'did not run'),
-    ...told(paused, 'stood still'),
+    ...linesOf(silent, 'had sent no byte to any other node since the run began'),
+    ...linesOf(down, 'did not run'),
+    ...linesOf(paused, 'stood still'),
     ...[...cuts].map(([from, to]) => `nothing came through from ${from} to ${listed(to)}`),
   ];
 }

@@ -11,18 +11,18 @@ export function contradict(operations: readonly EtcdOperation[]): false | undefi
   const writes = writesOf(operations);
   const reads = groupBy(operations.filter(isCurrentRange), ({ output }) => output?.revision ?? 0);
   /** By key, the revision that changed it; 0 if it was deleted. */
-  const known = new Map<string, number>();
+  const lastChanges = new Map<string, number>();
   let before = 0;
   for (const revision of [...new Set([...writes.keys(), ...reads.keys()])].sort((a, b) => a - b)) {
     // A write without an answer may have changed any key.
-    if (revision > before + 1 || !writes.has(revision)) known.clear();
+    if (revision > before + 1 || !writes.has(revision)) lastChanges.clear();
     before = revision;
-    for (const { f, key } of writes.get(revision) ?? []) known.set(key, f === 'put' ? revision : 0);
+    for (const { f, key } of writes.get(revision) ?? []) lastChanges.set(key, f === 'put' ? revision : 0);
     for (const { input, output } of reads.get(revision) ?? []) {
       if (input.f !== 'range') continue;
       const { kvs = [] } = output ?? {};
       const found = new Map(kvs.map((kv) => [kv.key, kv.modRevision]));
-      for (const [key, modRevision] of known) {
+      for (const [key, modRevision] of lastChanges) {
         const isCutOff = !found.has(key) && kvs.length === input.limit;
         if (isIn(input, key) && !isCutOff && (found.get(key) ?? 0) !== modRevision) return false;
       }

@@ -61,25 +61,27 @@ function knownWhereMissing(
   changes: ReadonlyMap<number, readonly Change[]>,
   last: number,
 ): ReadonlyMap<number, ReadonlyMap<string, Known>> {
-  const seen = groupBy(
+  const readsByRevision = groupBy(
     answered.flatMap((each) => [...seenIn(each)]),
     ({ until }) => until,
   );
   const missing = new Map<number, ReadonlyMap<string, Known>>();
-  const known = new Map<string, Known>();
+  const keyValues = new Map<string, Known>();
   for (let revision = last; revision > 1; revision--) {
-    for (const { kv } of seen.get(revision) ?? []) if (kv.modRevision <= revision) known.set(kv.key, kv);
+    for (const { kv } of readsByRevision.get(revision) ?? [])
+      if (kv.modRevision <= revision) keyValues.set(kv.key, kv);
     const its = changes.get(revision);
     if (its === undefined) {
-      missing.set(revision, new Map(known));
+      missing.set(revision, new Map(keyValues));
       // It may have changed any key but those that are known to be older.
-      for (const [key, { modRevision = revision }] of known) if (modRevision >= revision) known.delete(key);
+      for (const [key, { modRevision = revision }] of keyValues)
+        if (modRevision >= revision) keyValues.delete(key);
       continue;
     }
     for (const { f, key } of its.toReversed()) {
-      const { version } = known.get(key) ?? {};
-      if (f === 'put' && version !== undefined) known.set(key, { version: version - 1 });
-      else known.delete(key);
+      const { version } = keyValues.get(key) ?? {};
+      if (f === 'put' && version !== undefined) keyValues.set(key, { version: version - 1 });
+      else keyValues.delete(key);
     }
   }
   return missing;

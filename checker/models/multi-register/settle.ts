@@ -103,8 +103,8 @@ function read<Value extends RegisterValue>(
 }
 
 function stayOf({ stays }: Register, value: unknown): Stay {
-  const known = stays.get(value);
-  if (known !== undefined) return known;
+  const earlierStay = stays.get(value);
+  if (earlierStay !== undefined) return earlierStay;
   const stay = { times: 0, writer: undefined, from: Infinity, until: -Infinity };
   stays.set(value, stay);
   return stay;

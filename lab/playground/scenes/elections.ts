@@ -38,8 +38,8 @@ export const elections: readonly PlaygroundScene[] = [
     },
     shows: ({ moments, nowNs }) => {
       const { standings } = moments.between(0, nowNs);
-      const asked = standings.filter(({ role }) => role === 'pre-candidate' || role === 'candidate');
-      return new Set(asked.map(({ node }) => node)).size === 1;
+      const candidates = standings.filter(({ role }) => role === 'pre-candidate' || role === 'candidate');
+      return new Set(candidates.map(({ node }) => node)).size === 1;
     },
   },
   {
@@ -70,8 +70,8 @@ export const elections: readonly PlaygroundScene[] = [
     },
     shows: ({ moments, nowNs }) => {
       const { standings } = moments.between(0, nowNs);
-      const asked = standings.find(({ role }) => role === 'candidate')?.term;
-      return !standings.some(({ role, term }) => role === 'leader' && term === asked);
+      const candidateTerm = standings.find(({ role }) => role === 'candidate')?.term;
+      return !standings.some(({ role, term }) => role === 'leader' && term === candidateTerm);
     },
   },
   {

@@ -7,7 +7,7 @@ export function termHue(term) {
 }
 
 export function createTheme() {
-  let known;
+  let cachedTheme;
   const read = () => {
     const style = getComputedStyle(document.documentElement);
     const [palette] = document.styleSheets[0].cssRules;
@@ -25,9 +25,9 @@ export function createTheme() {
     };
   };
   return {
-    colours: () => (known ??= read()),
+    colours: () => (cachedTheme ??= read()),
     forget() {
-      known = undefined;
+      cachedTheme = undefined;
     },
   };
 }

@@ -314,23 +314,23 @@ async function mustHaveLog(scene: Scene, leader: PlayedLeader, why: string): Pro
     undefined,
     () => 'goes-back-to-agreement',
   );
-  const seen = slow
+  const terms = slow
     .since(1)
     .slice(0, leader.lastIndex)
     .map(({ term }) => term);
-  const rewritten = seen.findIndex((term) => term > leader.term);
+  const rewritten = terms.findIndex((term) => term > leader.term);
   if (rewritten >= 0)
     throw new Broken(
       `entry ${rewritten + 1} with the term that its leader gave it`,
-      `n1 sends it as an entry of its own term ${seen[rewritten]}`,
+      `n1 sends it as an entry of its own term ${terms[rewritten]}`,
       'entries-keep-term',
     );
   const next = slow.termAt(leader.lastIndex + 1);
   const expected = leader.log.since(1).map(({ term }) => term);
   const isLonger = next !== undefined && next <= leader.term;
-  if (String(seen) === String(expected) && !isLonger) return;
+  if (String(terms) === String(expected) && !isLonger) return;
   throw new Broken(
     `a log with entries of the terms ${expected.join(', ')}, ${why}`,
-    `the log of n1 has entries of the terms ${[...seen, ...(isLonger ? [next] : [])].join(', ')}`,
+    `the log of n1 has entries of the terms ${[...terms, ...(isLonger ? [next] : [])].join(', ')}`,
   );
 }

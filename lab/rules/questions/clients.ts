@@ -131,10 +131,10 @@ export const clients: WrittenQuestions = {
       await scene.lead('n2').writeOnce().replicate();
       scene.fate = onlyAppendsTo();
       await scene.letLead();
-      const asked = scene.client.write('x', 'once', 'c1/1');
+      const firstWrite = scene.client.write('x', 'once', 'c1/1');
       await scene.wait(scene.heartbeatMs);
       scene.fate = () => 'answered';
-      await asked;
+      await firstWrite;
       await must.serve(scene, 'since it leads, and n2 did before it', 'c1/1');
     },
   },

@@ -42,10 +42,10 @@ async function beginTransfer(scene: Scene, request?: string): Promise<void> {
   await scene.letLeadAndCommit();
   scene.fate = (to) => (to === 'n3' ? 'lost' : 'answered');
   await scene.commit('x', 'one');
-  const asked = scene.client.operate('POST', '/leader', { to: 'n3' }).catch(() => undefined);
+  const transfer = scene.client.operate('POST', '/leader', { to: 'n3' }).catch(() => undefined);
   await scene.wait(scene.heartbeatMs);
   if (request !== undefined) void scene.client.write('x', 'once', request);
-  await scene.within(asked, scene.settings.electionMs[0] / 2);
+  await scene.within(transfer, scene.settings.electionMs[0] / 2);
 }
 
 /**

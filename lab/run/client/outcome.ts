@@ -83,8 +83,8 @@ function outcomeOfSuccess(request: RegisterRequest, answer: EndpointAnswer, body
       if (!cas.success)
         return broken('expected {"swapped": true} or {"swapped": false, "value": string or null}');
       const { swapped, value } = cas.data;
-      const seen = swapped || value === undefined ? {} : { value };
-      return { type: 'ok', answer: { f: 'cas', value: { swapped, ...seen } } };
+      const valueField = swapped || value === undefined ? {} : { value };
+      return { type: 'ok', answer: { f: 'cas', value: { swapped, ...valueField } } };
     }
   }
 }

@@ -2,7 +2,7 @@
 const byId = (id) => document.getElementById(id);
 const token = new URLSearchParams(location.hash.slice(1)).get('token');
 /** Acts that were not answered yet. */
-const asked = new Set();
+const openActs = new Set();
 
 const news = new EventSource('live');
 news.onopen = () => say('');
@@ -31,8 +31,8 @@ function choose(node) {
 }
 
 async function act(what) {
-  if (asked.has(what)) return;
-  asked.add(what);
+  if (openActs.has(what)) return;
+  openActs.add(what);
   const headers = { 'content-type': 'application/json', authorization: `Bearer ${token}` };
   try {
     const answer = await fetch('acts', { method: 'POST', headers, body: what });
@@ -40,7 +40,7 @@ async function act(what) {
   } catch {
     say('raft-lab does not answer.');
   }
-  asked.delete(what);
+  openActs.delete(what);
 }
 
 addEventListener('click', ({ target }) => {

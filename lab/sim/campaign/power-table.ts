@@ -28,8 +28,8 @@ export function powerTable(
     const power = powers.find((one) => one.mutant === mutant.name);
     if (power === undefined) return [];
     const findings = findingsOf(power);
-    const told = power.runs.filter(({ isTold }) => isTold).length;
-    return [{ mutant, findings, runs: power.runs.length, caught: findings.length, told }];
+    const withRemark = power.runs.filter(({ isTold }) => isTold).length;
+    return [{ mutant, findings, runs: power.runs.length, caught: findings.length, told: withRemark }];
   });
   const visible = rows.filter(({ mutant, caught }) => caught > 0 || unseenBy[mutant.name] === undefined);
   const seeds = rows[0]?.runs ?? 0;

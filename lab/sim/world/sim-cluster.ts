@@ -190,8 +190,8 @@ export class SimCluster implements Cluster {
 
   endpoint(node: NodeId, entrance: Entrance): Endpoint {
     const name = `${entrance} ${node}`;
-    const known = this.#endpoints.get(name);
-    if (known !== undefined) return known;
+    const cachedEndpoint = this.#endpoints.get(name);
+    if (cachedEndpoint !== undefined) return cachedEndpoint;
     const endpoint = new SimEndpoint({
       time: this.clock,
       // Another label would draw another world for every seed.

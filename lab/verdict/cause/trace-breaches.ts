@@ -26,9 +26,9 @@ function isLate(trace: readonly Told[], polls: Facts['polls']): boolean {
   let next = 0;
   let commit = 0;
   for (const { answeredNs, status } of polls) {
-    for (let told = trace[next]; told !== undefined; told = trace[next]) {
-      if (told.timeNs > answeredNs + heardWithinNs) break;
-      const { line } = told;
+    for (let traceLine = trace[next]; traceLine !== undefined; traceLine = trace[next]) {
+      if (traceLine.timeNs > answeredNs + heardWithinNs) break;
+      const { line } = traceLine;
       if (line.raft === 'commit' || line.raft === 'install') commit = Math.max(commit, line.index);
       if (line.raft === 'start') commit = Math.max(commit, line.snapshot);
       next += 1;

@@ -35,8 +35,8 @@ export function inForceThoughRefused({ plan, goals, polls }: Facts): Finding[] {
     if (voters === undefined || configIndex === undefined || commitIndex === undefined) continue;
     if (voters.length === 0 || commitIndex < configIndex || found.has(poll.node)) continue;
     if (isSame(voters, plan.voters)) continue;
-    const asked = tries.filter(({ invoke }) => isSame(voters, invoke.value.to.voters));
-    const before = asked.filter(({ invoke }) => invoke.time <= poll.answeredNs);
+    const sameChanges = tries.filter(({ invoke }) => isSame(voters, invoke.value.to.voters));
+    const before = sameChanges.filter(({ invoke }) => invoke.time <= poll.answeredNs);
     if (before.length === 0 || !before.every((one) => wasRefusedBefore(one, poll))) continue;
     found.set(poll.node, refused(poll, voters, before));
   }

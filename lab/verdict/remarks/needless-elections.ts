@@ -15,13 +15,13 @@ export function needlessElections(facts: Facts): string | undefined {
   const elected: number[] = [];
   for (const { fromNs, toNs } of facts.settled) {
     const within = led.filter(({ askedNs, answeredNs }) => askedNs >= fromNs + graceNs && answeredNs <= toNs);
-    let known = within[0];
+    let previous = within[0];
     for (const poll of within) {
-      if (known === undefined || poll.status.term <= known.status.term) continue;
+      if (previous === undefined || poll.status.term <= previous.status.term) continue;
       // If the lab stood still, so did the nodes.
-      const meanwhile = { fromNs: known.answeredNs - graceNs, toNs: poll.answeredNs };
+      const meanwhile = { fromNs: previous.answeredNs - graceNs, toNs: poll.answeredNs };
       if (lagWithin(facts, meanwhile) === undefined) elected.push(poll.answeredNs);
-      known = poll;
+      previous = poll;
     }
   }
   if (elected.length < electionsMin) return undefined;

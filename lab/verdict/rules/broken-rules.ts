@@ -30,10 +30,10 @@ export function brokenRules(
   const cluster = new TracedCluster();
   for (const [node, trace] of traces) {
     const traced = new TracedNode(node, first);
-    for (const told of trace) {
-      lookAt(traced, told, report);
-      traced.take(told);
-      cluster.hear(traced, told);
+    for (const traceLine of trace) {
+      lookAt(traced, traceLine, report);
+      traced.take(traceLine);
+      cluster.hear(traced, traceLine);
     }
   }
   lookAtElections(cluster, report);

@@ -25,8 +25,8 @@ export class HeardCommits {
       // Some nodes do not know the term of an entry that they have discarded.
       if (index === 0 || entryTerm === 0) continue;
       sent.set(index, entryTerm);
-      const known = this.#committed.get(index);
-      if (known !== undefined) report(from, judgeLeadersLog({ term, log }, known));
+      const earlierCommit = this.#committed.get(index);
+      if (earlierCommit !== undefined) report(from, judgeLeadersLog({ term, log }, earlierCommit));
     }
     for (let index = (this.#called.get(term) ?? 0) + 1; index <= leaderCommit; index += 1) {
       const entryTerm = sent.get(index);
@@ -38,9 +38,9 @@ export class HeardCommits {
 
   #looksAtSnapshot(from: NodeId, call: InstallSnapshot, report: ReportBy): void {
     const { lastIncludedIndex: index, lastIncludedTerm: term } = call;
-    const known = this.#committed.get(index);
-    if (known === undefined || known.entryTerm === term) return;
-    const says = `sent a snapshot that ends with ${inWords({ index, term })}, where ${known.node} had committed one of term ${known.entryTerm}`;
+    const earlierCommit = this.#committed.get(index);
+    if (earlierCommit === undefined || earlierCommit.entryTerm === term) return;
+    const says = `sent a snapshot that ends with ${inWords({ index, term })}, where ${earlierCommit.node} had committed one of term ${earlierCommit.entryTerm}`;
     report(from, { rule: 'entries-keep-term', says });
   }
 }

@@ -88,10 +88,10 @@ export function brokenByMessages(
       entries.hear(from, call, report);
     } else if ('answer' in passed) {
       const { re, answer } = passed;
-      const known = calls.get(re);
-      if (known === undefined) continue;
-      const { from, to, call } = known.asked;
-      messagesOf(to).answered(from, call, answer, known.before);
+      const request = calls.get(re);
+      if (request === undefined) continue;
+      const { from, to, call } = request.asked;
+      messagesOf(to).answered(from, call, answer, request.before);
       messagesOf(from).answers(to, call, answer);
     }
   }

@@ -21,10 +21,10 @@ export class HeardVotings {
   goOn(at: number): void {
     const { possible } = this;
     for (const { voting } of this.#later.get(at) ?? []) {
-      const known = possible.findIndex((one) => isSameVoting(one, voting));
-      const before = possible[known];
+      const place = possible.findIndex((one) => isSameVoting(one, voting));
+      const before = possible[place];
       if (before === undefined) possible.push(voting);
-      else if (before.index < voting.index) possible[known] = voting;
+      else if (before.index < voting.index) possible[place] = voting;
       this.#places.add(voting.index);
     }
   }
@@ -37,14 +37,14 @@ export class HeardVotings {
 
 /** The later configurations, each with the first message at which a leader may go by it: before it sends it. */
 function laterVotings(messages: readonly Passed[]) {
-  const known = new Set<string>();
+  const earlierVotings = new Set<string>();
   const found: { readonly voting: PlacedVoting; readonly since: number }[] = [];
   let since = 0;
   for (const [at, passed] of messages.entries())
     for (const voting of 'call' in passed ? votingsIn(passed.call) : []) {
       const name = JSON.stringify(voting);
-      if (known.has(name)) continue;
-      known.add(name);
+      if (earlierVotings.has(name)) continue;
+      earlierVotings.add(name);
       found.push({ voting, since });
       since = at;
     }

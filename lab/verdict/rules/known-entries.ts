@@ -24,13 +24,13 @@ export class KnownEntries<Entry extends Appended> {
     const { entry, follows } = appended;
     const ofTerm = this.#byTerm.get(entry.term) ?? new Map<number, Entry>();
     if (ofTerm.size === 0) this.#byTerm.set(entry.term, ofTerm);
-    const known = ofTerm.get(entry.index);
-    if (known === undefined) {
+    const earlierEntry = ofTerm.get(entry.index);
+    if (earlierEntry === undefined) {
       ofTerm.set(entry.index, appended);
       return undefined;
     }
-    const isSamePlace = follows === undefined || (known.follows ?? follows) === follows;
-    return isSamePlace && this.#isSameContent(known, appended) ? undefined : known;
+    const isSamePlace = follows === undefined || (earlierEntry.follows ?? follows) === follows;
+    return isSamePlace && this.#isSameContent(earlierEntry, appended) ? undefined : earlierEntry;
   }
 
   *all(): Iterable<Entry> {

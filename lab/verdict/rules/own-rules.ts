@@ -34,9 +34,9 @@ const looks: { readonly [Kind in keyof Lines]?: Look<Kind> } = {
   append(traced, line, report) {
     const { term, log, counting, deleted, isLeader } = traced;
     const { index } = line;
-    const told = counting?.log.termAt(index);
-    if (told !== undefined && told !== line.term) {
-      const says = `had ${inWords({ index, term: told })} on disk, and found one of term ${line.term} after a restart`;
+    const loggedTerm = counting?.log.termAt(index);
+    if (loggedTerm !== undefined && loggedTerm !== line.term) {
+      const says = `had ${inWords({ index, term: loggedTerm })} on disk, and found one of term ${line.term} after a restart`;
       report({ rule: 'log-remembered', says });
     }
     if (index > log.lastIndex + 1) {

@@ -15,9 +15,9 @@ export function placesOf({ applied }: TracedCluster): Places {
   // Nodes tell of entries in orders of their own: one may begin with a snapshot.
   for (const [index, one] of [...applied].toSorted(([a], [b]) => a - b)) {
     const value = lastWord(one.command);
-    const known = places.get(value);
-    if (known === undefined) places.set(value, { ...one, index, last: index });
-    else known.last = index;
+    const earlierPlace = places.get(value);
+    if (earlierPlace === undefined) places.set(value, { ...one, index, last: index });
+    else earlierPlace.last = index;
   }
   return places;
 }

@@ -158,9 +158,9 @@ export class TracedCluster {
   }
 
   #applies(applied: Applied, index: number): void {
-    const known = this.applied.get(index);
-    if (known === undefined) this.applied.set(index, applied);
-    else if (known.command !== applied.command) this.torn.push([known, applied]);
+    const firstApplied = this.applied.get(index);
+    if (firstApplied === undefined) this.applied.set(index, applied);
+    else if (firstApplied.command !== applied.command) this.torn.push([firstApplied, applied]);
   }
 }
 

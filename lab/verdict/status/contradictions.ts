@@ -17,14 +17,14 @@ export function contradictions(
   polls: readonly Poll[],
   statementIn: (status: Status) => Statement | undefined,
 ): (readonly [Poll, Poll])[] {
-  const told = new Map<number, { readonly poll: Poll; readonly said: string }>();
+  const firstStatements = new Map<number, { readonly poll: Poll; readonly said: string }>();
   const found = new Map<string, readonly [Poll, Poll]>();
   for (const poll of polls) {
     const statement = statementIn(poll.status);
     if (statement === undefined) continue;
     const { index, said } = statement;
-    const first = told.get(index);
-    if (first === undefined) told.set(index, { poll, said });
+    const first = firstStatements.get(index);
+    if (first === undefined) firstStatements.set(index, { poll, said });
     else if (first.said !== said) {
       const nodes = [first.poll.node, poll.node].toSorted().join(' ');
       if (!found.has(nodes)) found.set(nodes, [first.poll, poll]);

@@ -41,10 +41,10 @@ function differentAtQuiet(facts: Facts): Finding[] {
   // While a change may still come about, no node can be asked to know of it.
   if (facts.finalConfigurations.length > 1) return [];
   const quiet = quietPolls(facts);
-  const told = facts.finalVoters
+  const lastPolls = facts.finalVoters
     .flatMap((voter) => quiet.findLast(({ node }) => node === voter) ?? [])
     .filter(({ status }) => status.configIndex !== undefined && status.appliedIndex !== undefined);
-  const [first, ...others] = told;
+  const [first, ...others] = lastPolls;
   if (first === undefined) return [];
   return others
     .filter(

@@ -32,9 +32,9 @@ function applied({ appliedIndex, appliedHash }: Status): Statement | undefined {
 
 /** How much there was to compare, since a comparison of nothing never fails. */
 export function comparedHashes({ polls }: Facts): string {
-  const told = polls.filter(({ status }) => applied(status) !== undefined);
-  const compared = [...Map.groupBy(told, ({ status }) => status.appliedIndex).values()].filter((same) =>
-    same.some(({ node }) => node !== same[0]?.node),
+  const withApplied = polls.filter(({ status }) => applied(status) !== undefined);
+  const compared = [...Map.groupBy(withApplied, ({ status }) => status.appliedIndex).values()].filter(
+    (same) => same.some(({ node }) => node !== same[0]?.node),
   ).length;
   return compared > 0
     ? `Applied hashes agreed at each appliedIndex that several nodes told, ${compared} in all.`

@@ -15,7 +15,7 @@ export function forgottenConfigurations({ features, polls, pollsByNode }: Facts)
     if (voters.length === 0 || configIndex === undefined || commitIndex === undefined) continue;
     if (configIndex <= commitIndex && !committed.has(configIndex)) committed.set(configIndex, poll);
   }
-  const known = [...committed].toSorted(([one], [other]) => other - one);
+  const latestFirst = [...committed].toSorted(([one], [other]) => other - one);
   return [...pollsByNode.values()].flatMap((answers) => {
     for (const [at, before] of answers.entries()) {
       const after = answers[at + 1];
@@ -25,7 +25,7 @@ export function forgottenConfigurations({ features, polls, pollsByNode }: Facts)
       const { appliedIndex = -1 } = before.status;
       const { voters = [], configIndex = Infinity } = after.status;
       if (voters.length === 0 || after.askedNs < before.answeredNs) continue;
-      const applied = known.find(([index]) => index <= appliedIndex);
+      const applied = latestFirst.find(([index]) => index <= appliedIndex);
       if (applied === undefined || configIndex >= applied[0]) continue;
       const [index, told] = applied;
       return violation({

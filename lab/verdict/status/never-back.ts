@@ -60,8 +60,8 @@ function backwards(answers: readonly Poll[]): Evidence[] {
 }
 
 function peaksOf(lives: Map<number, Peaks>, life: number): Peaks {
-  const known = lives.get(life);
-  if (known !== undefined) return known;
+  const earlierPeaks = lives.get(life);
+  if (earlierPeaks !== undefined) return earlierPeaks;
   const peaks: Peaks = new Map();
   lives.set(life, peaks);
   return peaks;

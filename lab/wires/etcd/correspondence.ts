@@ -70,15 +70,15 @@ export class Correspondence {
       const end = call.type === 'AppendEntries' ? call.prevLogIndex + call.entries.length : undefined;
       return end === message.index && answerTo(one) !== undefined;
     };
-    const asked = sent.findLast(isExact) ?? sent.findLast((one) => answerTo(one) !== undefined);
-    const answer = asked && answerTo(asked);
+    const request = sent.findLast(isExact) ?? sent.findLast((one) => answerTo(one) !== undefined);
+    const answer = request && answerTo(request);
     if (answer === undefined) return undefined;
     // A member that would vote names the term that it was asked about, and stays in its own.
     const isOwnTerm =
-      answer.voteGranted !== true || asked?.call.type !== 'RequestVote' || asked.call.preVote !== true;
+      answer.voteGranted !== true || request?.call.type !== 'RequestVote' || request.call.preVote !== true;
     if (isOwnTerm) this.#isIn(from, answer.term);
     return {
-      re: asked?.id ?? 0,
+      re: request?.id ?? 0,
       answer: isOwnTerm ? answer : { ...answer, term: this.#terms.get(from) ?? 0 },
     };
   }

@@ -58,10 +58,10 @@ export function appendsOnly(): Framing {
     // A reader that comes in the middle of the stream learns its place from the entries.
     const [first] = entries;
     if (first !== undefined) [term, last] = [first.term, first.index - 1];
-    const known = { type: append, term, logTerm: term, index: last, entries };
+    const fields = { type: append, term, logTerm: term, index: last, entries };
     last += entries.length;
     const message = readMessage(Buffer.of());
     const commit = Number(bytes.readBigUInt64BE(end));
-    return { message: { ...message, ...known, commit }, size: end + lengthBytes };
+    return { message: { ...message, ...fields, commit }, size: end + lengthBytes };
   };
 }

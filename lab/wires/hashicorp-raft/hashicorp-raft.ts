@@ -52,11 +52,11 @@ class Connection implements WireConnection {
         throw new Error(
           `a connection does not begin with the byte ${this.#firstByte}, which the adapter names`,
         );
-      const asked = this.#messages.readCall(from, this.#ends.from);
+      const request = this.#messages.readCall(from, this.#ends.from);
       this.#firstByte = undefined;
       this.#calls += 1;
-      this.#open.push({ ...asked, id: this.#calls });
-      return { id: this.#calls, call: asked.call };
+      this.#open.push({ ...request, id: this.#calls });
+      return { id: this.#calls, call: request.call };
     });
   }
 
@@ -82,8 +82,8 @@ class Connection implements WireConnection {
 
   /** Returns nothing while an earlier call has no answer. */
   writeAnswer(re: number, answer: Parameters<Messages['writeAnswer']>[2]): Buffer {
-    const asked = this.#open.find(({ id }) => id === re);
-    if (asked !== undefined) asked.answer = this.#messages.writeAnswer(this.#ends.to, asked, answer);
+    const request = this.#open.find(({ id }) => id === re);
+    if (request !== undefined) request.answer = this.#messages.writeAnswer(this.#ends.to, request, answer);
     const waiting = this.#open.findIndex((open) => open.answer === undefined);
     const due = this.#open.splice(0, waiting < 0 ? this.#open.length : waiting);
     return Buffer.concat(due.flatMap((open) => open.answer ?? []));

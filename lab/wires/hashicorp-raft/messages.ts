@@ -116,13 +116,16 @@ export class Messages {
   readAnswer(from: Unpacker, { call, term: askedTerm }: Asked, node: NodeId): Answer {
     const problem = from.text();
     const fields = from.fields();
-    const told = number(fields.Term ?? this.#termOf(node));
+    const statedTerm = number(fields.Term ?? this.#termOf(node));
     const voteGranted = fields.Granted === true;
     // To a pre-vote for a later term a node answers with that term, and not with its own.
     if (call.type === 'RequestVote' && call.preVote === true)
-      return { term: told === askedTerm ? Math.min(this.#termOf(node), told) : told, voteGranted };
-    this.#wasIn(node, told);
-    const answer = { term: told, ...(problem !== '' && { problem }) };
+      return {
+        term: statedTerm === askedTerm ? Math.min(this.#termOf(node), statedTerm) : statedTerm,
+        voteGranted,
+      };
+    this.#wasIn(node, statedTerm);
+    const answer = { term: statedTerm, ...(problem !== '' && { problem }) };
     if (call.type === 'RequestVote') return { ...answer, voteGranted };
     if (call.type === 'AppendEntries') return { ...answer, success: fields.Success === true };
     // A refused snapshot is to be sent again from its beginning.

@@ -51,9 +51,9 @@ function sorted(rows, column, order) {
     return { row, key: column === 0 ? text : Number.parseFloat(text) };
   });
   const isKnown = ({ key }) => !Number.isNaN(key);
-  const known = keyed.filter(isKnown);
-  known.sort((a, b) => sign * (column === 0 ? compare(a.key, b.key) : a.key - b.key));
-  return [...known, ...keyed.filter((one) => !isKnown(one))].map(({ row }) => row);
+  const withValue = keyed.filter(isKnown);
+  withValue.sort((a, b) => sign * (column === 0 ? compare(a.key, b.key) : a.key - b.key));
+  return [...withValue, ...keyed.filter((one) => !isKnown(one))].map(({ row }) => row);
 }
 
 /** Without case and accents. */

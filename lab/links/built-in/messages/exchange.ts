@@ -45,10 +45,10 @@ export class Exchange {
 
   answers(re: number, answer: Answer, heard: Heard): void {
     // Nothing is known of the calls that only these nodes know.
-    const asked = this.#asked.get(re);
-    if (asked === undefined) return;
-    if (asked.beat !== undefined && !isNews(asked.beat, answer)) this.#record.beat();
-    else this.#record.answer(asked.id, answer, heard);
+    const request = this.#asked.get(re);
+    if (request === undefined) return;
+    if (request.beat !== undefined && !isNews(request.beat, answer)) this.#record.beat();
+    else this.#record.answer(request.id, answer, heard);
   }
 
   /** A heartbeat that is like the last one is counted, and that one stands for it. */

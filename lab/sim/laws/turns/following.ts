@@ -39,11 +39,11 @@ export class FollowerJudge {
     const learns =
       message.kind === 'append' || message.kind === 'heartbeat' || message.kind === 'read-index-answer';
     // The entries that a leader of another term has committed may differ from those in this log.
-    const known = termOf(message) === after.term ? this.#verified : commit;
-    if (!learns || after.status.commitIndex <= known) return;
+    const verifiedIndex = termOf(message) === after.term ? this.#verified : commit;
+    if (!learns || after.status.commitIndex <= verifiedIndex) return;
     report({
       rule: 'follower-commit',
-      says: `commits up to ${after.status.commitIndex} by what ${heard.from} says, although its log is known to be the leader's only up to ${known}`,
+      says: `commits up to ${after.status.commitIndex} by what ${heard.from} says, although its log is known to be the leader's only up to ${verifiedIndex}`,
     });
   }
 

@@ -14,16 +14,16 @@ export function judgeReads(turn: Turn, leadership: Leadership, log: ShadowLog): 
 
 function answers({ node, after, report }: Turn, leadership: Leadership, log: ShadowLog, read: string): void {
   const { reads, ackedRound, term } = leadership;
-  const asked = reads.get(read);
+  const openRead = reads.get(read);
   // Reads that began before it led were answered by another leader.
-  if (asked === undefined) return;
+  if (openRead === undefined) return;
   reads.delete(read);
   const { status } = after;
-  const confirmed = (voter: NodeId): boolean => voter === node || (ackedRound.get(voter) ?? 0) > asked;
+  const confirmed = (voter: NodeId): boolean => voter === node || (ackedRound.get(voter) ?? 0) > openRead;
   if (!isQuorum(status, confirmed)) {
     report({
       rule: 'reads-need-round',
-      says: `answers a read that was asked for after round ${asked} of its heartbeats, and of ${toldOf(status)} only ${toldQuorum(status, confirmed)} has answered a later one`,
+      says: `answers a read that was asked for after round ${openRead} of its heartbeats, and of ${toldOf(status)} only ${toldQuorum(status, confirmed)} has answered a later one`,
     });
   }
   if (log.termAt(status.commitIndex) === term) return;
