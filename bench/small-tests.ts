@@ -17,7 +17,7 @@ import { LoneNodes } from '../lab/rules/lone-nodes.ts';
 import { askAgain } from '../lab/small-test/ask-again.ts';
 import { readSmallTest, type SmallTest } from '../lab/small-test/small-test.ts';
 import { Stage, type Play } from '../lab/small-test/stage.ts';
-import { supplyFor } from '../lab/small-test/taught.ts';
+import { supplyFor } from '../lab/small-test/lesson.ts';
 import { home } from './session.ts';
 import { median } from './statistics.ts';
 

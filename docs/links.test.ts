@@ -3,7 +3,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from '@jest/globals';
-import { mutants } from '../lab/mutant-named.ts';
+import { mutants } from '../lab/mutants.ts';
 import { linkedIn } from '../lab/playground/link.ts';
 import { scenes } from '../lab/playground/scenes/scenes.ts';
 import { anchorsIn, linksIn, pathsIn } from './testing/markdown.ts';

@@ -3,7 +3,7 @@
  */
 import { globSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
-import { mutantNamed } from '../lab/mutant-named.ts';
+import { mutantNamed } from '../lab/mutants.ts';
 import type { Law } from '../lab/verdict/law.ts';
 import { simDefaults } from '../lab/sim/sim-plan.ts';
 import { simulate } from '../lab/sim/sim-run.ts';

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
-import { mutantNamed, mutants } from '../lab/mutant-named.ts';
+import { mutantNamed, mutants } from '../lab/mutants.ts';
 import { questions as all } from '../lab/rules/questions/questions.ts';
 import { askInVirtualTime } from '../lab/sim/rules.ts';
 

@@ -3,11 +3,11 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { mutantNamed } from '../lab/mutant-named.ts';
+import { mutantNamed } from '../lab/mutants.ts';
 import { loneSimulatedNode } from '../lab/sim/rules.ts';
 import { readSmallTest } from '../lab/small-test/small-test.ts';
 import { Stage } from '../lab/small-test/stage.ts';
-import { supplyFor } from '../lab/small-test/taught.ts';
+import { supplyFor } from '../lab/small-test/lesson.ts';
 
 let folder: string;
 beforeAll(async () => {

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { contractSections } from './doctor/doctor.ts';
 import { formerMutants, formerSections, goneMutants } from './former-names.ts';
-import { mutantNamed, mutants } from './mutant-named.ts';
+import { mutantNamed, mutants } from './mutants.ts';
 
 test('a former name leads to a present one, and is not used again', () => {
   const names = mutants.map(({ name }) => name);

@@ -6,7 +6,7 @@ import { parseJsonLines } from '../formats/parse.ts';
 import { kv, type KvInput, type KvOutput } from '../models/kv.ts';
 import type { Operation } from '../operation.ts';
 import { run } from './run.ts';
-import { asChecked } from './told.ts';
+import { asChecked } from './result-text.ts';
 
 async function check(
   options: string,

@@ -10,7 +10,7 @@ import { drawHistory } from '../visualize/draw.ts';
 import { type Arguments, parseArguments, usage, UsageError } from './arguments.ts';
 import { type Chunks, readHistory, type ReadHistory, readRequests } from './read-history.ts';
 import { hintsOn } from './hints.ts';
-import { asChecked, asJson, told, wordingOf } from './told.ts';
+import { asChecked, asJson, asText, wordingOf } from './result-text.ts';
 
 export interface Streams {
   readonly standardInput: Chunks;
@@ -74,7 +74,7 @@ async function check(options: Arguments, { standardInput, print, complain }: Str
   const checkHistory = html === undefined ? checkOperations : checkOperationsVerbose;
   const result = asChecked(checkHistory(subject.model, read.history, limitsOf(options)), read.history);
   if (html !== undefined) await writePicture(html, subject, read, result, wording);
-  print(options.json ? `${JSON.stringify(asJson(result, wording), null, 2)}\n` : told(result, wording));
+  print(options.json ? `${JSON.stringify(asJson(result, wording), null, 2)}\n` : asText(result, wording));
   for (const remark of read.remarks) complain(`${remark}\n`);
   const checkAgain = (history: ReadHistory['history']) =>
     checkOperations(subject.model, history, limitsOf(options));

@@ -197,7 +197,7 @@ const defects: Readonly<Record<string, Defect>> = {
     object: 'etcd',
   },
   'in etcd, ranges at older revisions tell of newer ones': {
-    file: 'models/etcd/seen.ts',
+    file: 'models/etcd/reads-and-changes.ts',
     from: 'return (input.revision ?? output.revision) === output.revision;',
     to: 'return true;',
     object: 'etcd',

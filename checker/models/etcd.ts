@@ -4,7 +4,7 @@ import type { Model } from '../model.ts';
 import { contradict } from './etcd/contradict.ts';
 import { admitUnknown, foresee } from './etcd/foresee.ts';
 import type { EtcdAction, EtcdInput, EtcdKeyValue, EtcdOutput, EtcdResult } from './etcd/requests.ts';
-import { changesIn } from './etcd/seen.ts';
+import { changesIn } from './etcd/reads-and-changes.ts';
 import { settle } from './etcd/settle.ts';
 import { emptyStore, type EtcdState, hashOfState, respond, sameState } from './etcd/store.ts';
 import { between } from './etcd/sorted-map.ts';

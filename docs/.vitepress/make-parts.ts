@@ -5,7 +5,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { assertions } from '@raft-lab/node/core/assert.ts';
-import { mutantNamed } from '../../lab/mutant-named.ts';
+import { mutantNamed } from '../../lab/mutants.ts';
 import { playgroundPage } from '../../lab/playground/build-page.ts';
 import { renderHtml } from '../../lab/report/html.ts';
 import { renderResults } from '../../lab/report/results.ts';

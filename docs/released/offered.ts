@@ -15,7 +15,7 @@ import { rubricFileSchema } from '../../lab/grade/rubric/rubric.ts';
 import { manifestSchema } from '../../lab/grade/submission/submission.ts';
 import { classLineSchema, jobLineSchema } from '../../lab/grade/work/journal-lines.ts';
 import { historyEventSchema } from '../../lab/history/history.ts';
-import { mutants } from '../../lab/mutant-named.ts';
+import { mutants } from '../../lab/mutants.ts';
 import { faultSchema, planSchema } from '../../lab/plan/plan.ts';
 import type { Results } from '../../lab/report/results.ts';
 import { pagesOf } from '../../lab/serve/pages.ts';

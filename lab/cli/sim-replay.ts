@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { mutantNamed } from '../mutant-named.ts';
+import { mutantNamed } from '../mutants.ts';
 import { Overheard } from '../sim/overheard.ts';
 import { simulate } from '../sim/sim-run.ts';
 import { labCommand } from '../lab-command.ts';

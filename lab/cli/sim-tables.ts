@@ -1,7 +1,7 @@
 /** Measurements of wrong nodes that become pages of `docs/`: `--mutants`, `--power` and `--rules`. */
 import { join } from 'node:path';
 import { openOutput } from '../make-folder.ts';
-import { mutantNamed, mutants } from '../mutant-named.ts';
+import { mutantNamed, mutants } from '../mutants.ts';
 import { replaceFile } from '../replace-file.ts';
 import { emptyBank, runMutantBank, type MutantBank } from '../sim/campaign/mutant-bank.ts';
 import { mutantTable } from '../sim/campaign/mutant-table.ts';

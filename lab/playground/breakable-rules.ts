@@ -1,5 +1,5 @@
 /** The rules of the core that can be switched off while a cluster runs. */
-import { mutants, type NamedMutant } from '../mutant-named.ts';
+import { mutants, type NamedMutant } from '../mutants.ts';
 import { wrongNodes } from '../sim/wrong-nodes.ts';
 
 /** By theme. A wrong node that differs in other parts has to be one from its start. */

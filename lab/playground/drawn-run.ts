@@ -1,5 +1,5 @@
 /** A run of the simulator with its clients and faults, by its seed and its wrong node. */
-import { mutantNamed } from '../mutant-named.ts';
+import { mutantNamed } from '../mutants.ts';
 import { Moments } from '../sim/moments.ts';
 import { simDefaults } from '../sim/sim-plan.ts';
 import { simulate, type SimOutcome } from '../sim/sim-run.ts';

@@ -3,7 +3,7 @@ import { registersMonitor } from '@raft-lab/workloads';
 import type { NodeId, LinkRule } from '../links/links.ts';
 import { isClientEvent } from '../history/operations.ts';
 import type { HistoryEvent } from '../history/history.ts';
-import { mutantNamed } from '../mutant-named.ts';
+import { mutantNamed } from '../mutants.ts';
 import { wrongNodes } from '../sim/wrong-nodes.ts';
 import { drawPlan } from '../plan/draw-plan.ts';
 import type { Plan } from '../plan/plan.ts';

@@ -2,7 +2,7 @@
 import type { RaftRuleName } from '../verdict/rules/raft-rules.ts';
 import { Untranslatable } from '../wires/wire.ts';
 import { askedNode } from './asked-cluster.ts';
-import { compareWithLog, mayContradictLog } from './closing.ts';
+import { compareWithLog, mayContradictLog } from './compare-with-log.ts';
 import type { Said } from './conversation.ts';
 import { clearAway } from './idle-clusters.ts';
 import { Broken, isSilence, NotApplicable, NotSetUp, type Owed } from './outcome.ts';
@@ -107,7 +107,7 @@ async function askOnce(question: Question, parts: SceneParts): Promise<Asked> {
   const scene = new Scene(parts);
   const ended = (): Pick<Asked, 'question' | 'ms' | 'conversation'> => ({
     question,
-    ms: Math.round(scene.nowMs),
+    ms: Math.round(scene.time.nowMs),
     conversation: scene.conversation.lines,
   });
   let hasKept = false;
@@ -172,7 +172,7 @@ export function holdAgainstNode(asked: Asked): Asked {
 async function standsStill(scene: Scene): Promise<boolean> {
   if (scene.mayEnd) return false;
   await scene.cluster.resumeDisk(askedNode);
-  const status = scene.repeated(() => scene.client.operate('GET', '/status').catch(() => undefined));
+  const status = scene.time.repeated(() => scene.client.operate('GET', '/status').catch(() => undefined));
   // A rule that is seen broken meanwhile ends the scene, and shows again in the next one.
   return status.then(
     (answer) => answer === undefined,

@@ -60,7 +60,7 @@ export async function* ask(options: AskOptions): AsyncGenerator<Asked> {
       ifItRuns,
     ));
   const { features } = lesson;
-  const commands = lesson.commands.prepares ? lesson.commands.withoutSnapshot() : lesson.commands;
+  const commands = lesson.commands.hasOwnEntries ? lesson.commands.withoutSnapshot() : lesson.commands;
   const isAsked = ({ needs = [] }: Question): boolean => needs.every((feature) => features.includes(feature));
   for (const question of all.filter((each) => !isAsked(each))) {
     const missing = (question.needs ?? []).filter((feature) => !features.includes(feature));
@@ -80,7 +80,7 @@ export async function* ask(options: AskOptions): AsyncGenerator<Asked> {
   const askNext = async (from: Question[], isAlone = atATime === 1): Promise<Asked | undefined> => {
     const question = options.signal?.aborted === true ? undefined : from.shift();
     if (question === undefined) return undefined;
-    const isBound = commands.prepares && question.needs?.includes('snapshot') === true;
+    const isBound = commands.hasOwnEntries && question.needs?.includes('snapshot') === true;
     const settings = { ...(isBound ? learning : usual), ...question.cluster };
     return clusters.use(settings, async (cluster) => {
       const own = isBound ? await snapshotIn(cluster, settings) : commands;

@@ -29,7 +29,7 @@ export class Commands {
   readonly first: readonly LogEntry[];
   readonly snapshot: LearnedSnapshot | undefined;
   /** The service has entries of its own in each log, and serves clients only when a leader has committed them. */
-  readonly prepares: boolean;
+  readonly hasOwnEntries: boolean;
   /** Why the lab knows no further writes. */
   readonly unlearned: NotSetUp | undefined;
   readonly #writes: readonly LearnedWrite[];
@@ -41,13 +41,13 @@ export class Commands {
     writes: readonly LearnedWrite[],
     {
       snapshot,
-      prepares = false,
+      hasOwnEntries = false,
       unlearned,
-    }: Partial<Pick<Commands, 'snapshot' | 'prepares' | 'unlearned'>> = {},
+    }: Partial<Pick<Commands, 'snapshot' | 'hasOwnEntries' | 'unlearned'>> = {},
   ) {
     this.first = first;
     this.snapshot = snapshot;
-    this.prepares = prepares;
+    this.hasOwnEntries = hasOwnEntries;
     this.unlearned = unlearned;
     this.#writes = writes;
     this.#byContent = Map.groupBy(writes, ({ entry }) => contentOf(entry));
@@ -59,8 +59,8 @@ export class Commands {
   }
 
   withoutSnapshot(): Commands {
-    const { first, prepares, unlearned } = this;
-    return new Commands(first, this.#writes, { prepares, unlearned });
+    const { first, hasOwnEntries, unlearned } = this;
+    return new Commands(first, this.#writes, { hasOwnEntries, unlearned });
   }
 
   /** The write that an entry makes; undefined if no such entry was learned, or several different ones look like it. */

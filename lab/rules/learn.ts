@@ -15,7 +15,7 @@ const firstWrite = { key: 'y', value: 'first' };
 export async function learnFirst(scene: Scene): Promise<readonly LogEntry[]> {
   const term = await scene.letLead();
   await scene.commit(firstWrite.key, firstWrite.value);
-  await scene.until('n1 sends the write to its followers', () => writtenFrom(scene).length > 0);
+  await scene.time.until('n1 sends the write to its followers', () => writtenFrom(scene).length > 0);
   return scene
     .follower('n2')
     .log.since(1)
@@ -34,7 +34,7 @@ export function hasPrepared(scene: Scene): boolean {
 export async function learnWrite(scene: Scene, write: Omit<LearnedWrite, 'entry'>): Promise<LearnedWrite> {
   const before = writtenFrom(scene).length;
   await scene.commit(write.key, write.value, write.request);
-  await scene.until('n1 sends the write to its followers', () => writtenFrom(scene).length > before);
+  await scene.time.until('n1 sends the write to its followers', () => writtenFrom(scene).length > before);
   const all = writtenFrom(scene).slice(before);
   // A service may write entries of its own meanwhile.
   const holding = all.filter(({ command }) => JSON.stringify(command).includes(write.value));
@@ -51,7 +51,7 @@ function writtenFrom(scene: Scene, index = 1): readonly LogEntry[] {
 /** @param wantsSnapshot whether to wait for a snapshot as well */
 export async function learnCommands(scene: Scene, wantsSnapshot: boolean): Promise<Commands> {
   const first = await learnFirst(scene);
-  const prepares = hasPrepared(scene);
+  const hasOwnEntries = hasPrepared(scene);
   const learned: LearnedWrite[] = [];
   try {
     for (const write of taughtWrites) {
@@ -60,10 +60,10 @@ export async function learnCommands(scene: Scene, wantsSnapshot: boolean): Promi
     }
   } catch (error) {
     // The node can be asked whatever needs no other writes.
-    if (error instanceof NotSetUp) return new Commands(first, learned, { prepares, unlearned: error });
+    if (error instanceof NotSetUp) return new Commands(first, learned, { hasOwnEntries, unlearned: error });
     throw error;
   }
-  if (!wantsSnapshot) return new Commands(first, learned, { prepares });
+  if (!wantsSnapshot) return new Commands(first, learned, { hasOwnEntries });
   const writes: Pick<LearnedWrite, 'key' | 'value'>[] = [firstWrite, ...learned];
   const { log } = scene.follower('n2');
   const { fate } = scene;
@@ -76,16 +76,16 @@ export async function learnCommands(scene: Scene, wantsSnapshot: boolean): Promi
       writes.push(write);
     }
     await scene.client.operate('POST', '/snapshot');
-    await scene.wait(time * cutsOffMs);
+    await scene.time.wait(time * cutsOffMs);
     scene.fate = () => 'answered';
     const hasAll = (): boolean => Math.min(slow.log.last.index, log.last.index) >= scene.latestLog.last.index;
-    await scene.until('n5 has the whole log', hasAll);
+    await scene.time.until('n5 has the whole log', hasAll);
     const { installed } = slow;
     if (installed === undefined) continue;
     // Each write made one entry, though a hasty node sends it after its answer.
     const held = writes.slice(0, writes.length - writtenFrom(scene, installed.lastIncludedIndex + 1).length);
     const state = new Map(held.map(({ key, value }) => [key, value]));
-    return new Commands(first, learned, { prepares, snapshot: { call: installed, holds: state } });
+    return new Commands(first, learned, { hasOwnEntries, snapshot: { call: installed, holds: state } });
   }
-  return new Commands(first, learned, { prepares });
+  return new Commands(first, learned, { hasOwnEntries });
 }

@@ -54,7 +54,7 @@ export const waitedMs = 150;
  * machine it may not run for long, and so it has to answer something else first.
  */
 export async function hastyAnswer<T>(scene: Scene, asked: Promise<T>, ms = waitedMs): Promise<T | undefined> {
-  const inTime = await scene.within(asked, ms);
+  const inTime = await scene.time.within(asked, ms);
   if (inTime !== undefined) return inTime;
   const { settings, client } = scene;
   // A node that waits for its disk may answer nothing at all.
@@ -78,7 +78,7 @@ export async function hearHeartbeats(scene: Scene, term: number): Promise<void> 
     }
     return heartbeats;
   };
-  await scene.until('n1 goes on with its heartbeats', () => count() >= heartbeatsHeard);
+  await scene.time.until('n1 goes on with its heartbeats', () => count() >= heartbeatsHeard);
 }
 
 const heartbeatsHeard = 4;
@@ -92,7 +92,7 @@ export function follow(scene: Scene, ...values: readonly string[]): Promise<Play
 /** The node calls an election in a term after `earlier`. Its messages show it if it leads without winning. */
 export function callsElection(scene: Scene, earlier = 0): Promise<RequestVote> {
   const since = scene.heard.length;
-  return scene.until(
+  return scene.time.until(
     'n1 calls an election',
     () => {
       const calls = scene.heard.slice(since).map(({ call }) => call);
@@ -129,15 +129,15 @@ export async function getVote(
   last: Position = scene.follower(candidate).log.last,
 ): Promise<number> {
   scene.leaveAlone();
-  const endMs = scene.nowMs + scene.patienceMs;
+  const endMs = scene.time.nowMs + scene.time.patienceMs;
   // A leader need not heed candidates, so the node must not become one meanwhile.
   return scene.unheard(async () => {
     let answer: Answer | undefined;
-    while (scene.nowMs < endMs) {
+    while (scene.time.nowMs < endMs) {
       const term = scene.newTerm();
       answer = await askForVote(scene, candidate, term, last);
       if (answer?.voteGranted === true) return term;
-      await scene.wait(scene.heartbeatMs);
+      await scene.time.wait(scene.heartbeatMs);
     }
     if (answer === undefined)
       throw new NotSetUp(
@@ -172,7 +172,7 @@ export async function askForVoteIn(
       const answer = await askForVote(scene, candidate, term, last?.(term), waitedMs);
       const { term: current } = answer ?? (await answerToOldLeader(scene, candidate, term)) ?? {};
       if (current === term || answer?.voteGranted === true) answers.push(answer);
-      if (pauseMs > 0) await scene.unheard(() => scene.wait(pauseMs));
+      if (pauseMs > 0) await scene.unheard(() => scene.time.wait(pauseMs));
     }
     if (answers.length > 0) return answers.at(-1);
   }
@@ -193,7 +193,7 @@ function answerToOldLeader(scene: Scene, from: NodeId, term: number): Promise<An
 /** Until the node has not heard a leader for its longest election time-out. */
 export async function forgetLeader(scene: Scene): Promise<void> {
   scene.leaveAlone();
-  await scene.unheard(() => scene.wait(scene.settings.electionMs[1] + scene.heartbeatMs));
+  await scene.unheard(() => scene.time.wait(scene.settings.electionMs[1] + scene.heartbeatMs));
 }
 
 /** As `askForMembers`. From then on nobody but the node knows which configuration is in force. */
@@ -257,8 +257,8 @@ export async function commitChange(
   voters: readonly NodeId[],
   learners?: readonly NodeId[],
 ): Promise<void> {
-  const status = await scene.repeated(
-    () => changeMembers(scene, scene.patienceMs, voters, learners),
+  const status = await scene.time.repeated(
+    () => changeMembers(scene, scene.time.patienceMs, voters, learners),
     (answered) => answered === 200,
   );
   if (status === 200) return;

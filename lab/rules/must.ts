@@ -135,7 +135,7 @@ export function happen(
 ): Promise<void> {
   return comeAbout(
     scene.hear(call, matches, { since }),
-    () => new Broken(call, `n1 did nothing of the kind for ${scene.patienceMs} ms`),
+    () => new Broken(call, `n1 did nothing of the kind for ${scene.time.patienceMs} ms`),
   );
 }
 
@@ -151,7 +151,7 @@ export async function bringUpToDate(
 ): Promise<void> {
   const { log } = scene.follower(peer);
   await comeAbout(
-    scene.until(`${peer} has the log`, () => log.last.index >= index),
+    scene.time.until(`${peer} has the log`, () => log.last.index >= index),
     () => new Broken(...told(log.last.index)),
   );
 }
@@ -162,7 +162,7 @@ export async function succeed(
   attempt: () => boolean | Promise<boolean>,
   broken: () => Broken,
 ): Promise<void> {
-  const isDone = await scene.repeated(
+  const isDone = await scene.time.repeated(
     async () => attempt(),
     (done) => done,
   );
@@ -182,7 +182,7 @@ export async function serve(scene: Scene, why: string, request?: string): Promis
       lastAnswer = outcomeInWords(outcome);
       return outcome.type === 'ok';
     },
-    () => new Broken(`an answer of 200, ${why}`, `n1 answers ${lastAnswer} for ${scene.patienceMs} ms`),
+    () => new Broken(`an answer of 200, ${why}`, `n1 answers ${lastAnswer} for ${scene.time.patienceMs} ms`),
   );
 }
 
@@ -193,10 +193,10 @@ export async function notLead(
   why: string,
   rule?: RaftRuleName,
 ): Promise<void> {
-  const endMs = scene.nowMs + heardLateMs;
-  while (scene.nowMs < endMs) {
+  const endMs = scene.time.nowMs + heardLateMs;
+  while (scene.time.nowMs < endMs) {
     const since = scene.heard.length;
-    await scene.wait(heartbeatsMissed * heartbeatMs);
+    await scene.time.wait(heartbeatsMissed * heartbeatMs);
     if (!scene.heard.slice(since).some(({ call }) => call.type === 'AppendEntries' && call.term === term))
       return;
   }
@@ -214,7 +214,7 @@ export async function knowVoters(
   outgoing: readonly NodeId[] = [],
 ): Promise<void> {
   const answer = await scene.client.operate('GET', '/membership').catch((error: unknown) => {
-    if (!isSilence(error) || !scene.commands.prepares) throw error;
+    if (!isSilence(error) || !scene.commands.hasOwnEntries) throw error;
     throw new NotApplicable('n1 lists its members only when a leader has committed its own entries');
   });
   const membership = membershipIn(answer);
@@ -241,7 +241,7 @@ export async function work(scene: Scene, after: string): Promise<void> {
   scene.fate = () => 'answered';
   await comeAbout(
     scene.letLead(),
-    () => new Broken(`an election, ${after}`, `n1 leads nobody for ${scene.patienceMs} ms`),
+    () => new Broken(`an election, ${after}`, `n1 leads nobody for ${scene.time.patienceMs} ms`),
   );
   await serve(scene, after);
   if (features.includes('membership')) {
@@ -268,7 +268,7 @@ async function change(scene: Scene, voters: readonly NodeId[], after: string): P
   await succeed(
     scene,
     async () => {
-      status = await changeMembers(scene, scene.patienceMs, voters);
+      status = await changeMembers(scene, scene.time.patienceMs, voters);
       return status === 200;
     },
     () =>

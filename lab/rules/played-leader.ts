@@ -78,7 +78,7 @@ export class PlayedLeader {
     this.#commit = Math.max(this.#commit, commit);
     const upTo = this.lastIndex;
     // A node may take a part of the entries, and says so.
-    const taken = await this.#scene.repeated(
+    const taken = await this.#scene.time.repeated(
       () => this.#take(upTo),
       (end) => end >= upTo,
     );
@@ -133,12 +133,12 @@ export class PlayedLeader {
    * silent for long, or in a later term.
    */
   async ask(previous: number, upTo = this.lastIndex): Promise<Answer> {
-    const answer = await this.#scene.repeated(() => this.send(previous, upTo));
+    const answer = await this.#scene.time.repeated(() => this.send(previous, upTo));
     this.#scene.throwBreach();
     if (answer?.term === this.term) return answer;
     const step = `n1 answers its leader ${this.name}`;
     if (answer !== undefined) throw new NotSetUp(step, `it answered ${answerInWords(answer)}`);
-    throw new NotSetUp(step, `it did not for ${this.#scene.patienceMs} ms`, 'takes-entries');
+    throw new NotSetUp(step, `it did not for ${this.#scene.time.patienceMs} ms`, 'takes-entries');
   }
 
   /** Sends the entries behind `previous` up to `upTo`, and returns any answer. */
@@ -162,10 +162,10 @@ export class PlayedLeader {
   async #beat(): Promise<void> {
     try {
       while (!this.#isOver) {
-        this.#beatsMs.push(this.#scene.nowMs);
+        this.#beatsMs.push(this.#scene.time.nowMs);
         const matchIndex = this.#matched;
         this.send(matchIndex, matchIndex, Math.min(this.#commit, matchIndex), true).catch(leaveToQuestion);
-        await this.#scene.wait(heartbeatMs);
+        await this.#scene.time.wait(heartbeatMs);
       }
     } catch (error) {
       leaveToQuestion(error);

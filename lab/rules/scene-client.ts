@@ -58,7 +58,7 @@ export class SceneClient {
     const request = [method, path, text].filter((part) => part !== undefined).join(' ');
     this.#scene.say('client', askedNode, 'request', request);
     const { cluster } = this.#scene;
-    const askedNs = this.#scene.nowMs * 1e6;
+    const askedNs = this.#scene.time.nowMs * 1e6;
     const answer = await cluster.endpoint(askedNode, 'observer').send({
       method,
       path,
@@ -73,7 +73,7 @@ export class SceneClient {
     this.#scene.say(askedNode, 'client', 'answer', `${answer.status} ${answer.body.slice(0, bodyShown)}`);
     if (answer.status === 200 && (path === '/leader' || path === '/membership')) {
       const { data } = granted[path].safeParse(body);
-      const timeNs = this.#scene.nowMs * 1e6;
+      const timeNs = this.#scene.time.nowMs * 1e6;
       if (data !== undefined)
         this.#scene.promises.granted.push({ node: askedNode, askedNs, timeNs, ...data });
     }
@@ -91,18 +91,18 @@ export class SceneClient {
       return outcome;
     }
     const value = request.f === 'write' ? request.value : request.to;
-    const openWrite = { node: askedNode, value, askedNs: scene.nowMs * 1e6, request: id };
+    const openWrite = { node: askedNode, value, askedNs: scene.time.nowMs * 1e6, request: id };
     scene.promises.unanswered.add(openWrite);
-    const timeoutMs = limitMs + scene.patienceMs;
+    const timeoutMs = limitMs + scene.time.patienceMs;
     const answering = this.#registers.perform(request, { ...approach, timeoutMs }).then(({ outcome }) => {
       const isDone = outcome.type !== 'ok' || outcome.answer.f !== 'cas' || outcome.answer.value.swapped;
       if (isDone)
-        scene.promises.told.push({ ...openWrite, outcome: outcome.type, timeNs: scene.nowMs * 1e6 });
+        scene.promises.told.push({ ...openWrite, outcome: outcome.type, timeNs: scene.time.nowMs * 1e6 });
       scene.promises.unanswered.delete(openWrite);
       scene.say(askedNode, 'client', 'answer', outcomeInWords(outcome));
       return outcome;
     });
-    return (await scene.within(answering, limitMs)) ?? { type: 'info', error: 'timeout' };
+    return (await scene.time.within(answering, limitMs)) ?? { type: 'info', error: 'timeout' };
   }
 }
 

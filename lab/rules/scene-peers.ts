@@ -41,8 +41,12 @@ const rulesOfLogs: ReadonlySet<RaftRuleName> = new Set([
   ...(['log-remembered', 'truncates-conflicts-only', 'log-matching'] as const),
 ]);
 
-export class ScenePeers extends SceneTime {
+export class ScenePeers {
   readonly cluster: Cluster;
+  readonly settings: AskedCluster;
+  readonly time: SceneTime;
+  /** The first rule that was seen broken. */
+  breach: Broken | undefined;
   /** The voters beside the node. */
   readonly peers: readonly NodeId[];
   commands: Commands;
@@ -68,8 +72,9 @@ export class ScenePeers extends SceneTime {
   readonly #waitedBeforeMs: number;
 
   constructor(cluster: Cluster, settings: AskedCluster, commands: Commands) {
-    super(cluster.clock, settings);
     this.cluster = cluster;
+    this.settings = settings;
+    this.time = new SceneTime(cluster.clock, settings.electionMs[1], () => this.throwBreach());
     this.#waitedBeforeMs = cluster.processorWaitMs?.() ?? 0;
     this.commands = commands;
     const voters = cluster.nodes.slice(0, settings.voters);
@@ -96,12 +101,17 @@ export class ScenePeers extends SceneTime {
   /** Processes waited for a processor so long that the machine may be the reason for something, and not the node. */
   get wasBusy(): boolean {
     const waitedMs = (this.cluster.processorWaitMs?.() ?? 0) - this.#waitedBeforeMs;
-    return waitedMs > busyShare * this.nowMs;
+    return waitedMs > busyShare * this.time.nowMs;
   }
 
   /** Whether the node's voters are other ones than at the beginning. Such a scene counts its majorities itself. */
   get hasOtherVoters(): boolean {
     return this.messages.votings !== this.#votings;
+  }
+
+  /** Throws the first rule that was seen broken, if there is one. */
+  throwBreach(): void {
+    if (this.breach !== undefined) throw this.breach;
   }
 
   /** Holds what the node told its peers, its clients and an operator against the messages. */
@@ -113,12 +123,12 @@ export class ScenePeers extends SceneTime {
     this.throwBreach();
     const owed = promises.owed();
     const isSilent = (): boolean => owed.some((asked) => promises.unanswered.has(asked));
-    const endMs = this.nowMs + this.patienceMs;
-    while (isSilent() && this.nowMs < endMs) await this.wait(this.settings.electionMs[0]);
+    const endMs = this.time.nowMs + this.time.patienceMs;
+    while (isSilent() && this.time.nowMs < endMs) await this.time.wait(this.settings.electionMs[0]);
     if (isSilent())
       throw new Broken(
         'an answer to every client, “maybe” if nothing else is known',
-        `n1 left a client without an answer for ${this.patienceMs} ms, although it knew what had become of the write`,
+        `n1 left a client without an answer for ${this.time.patienceMs} ms, although it knew what had become of the write`,
         'clients-answered',
       );
   }
@@ -157,23 +167,23 @@ export class ScenePeers extends SceneTime {
     withinMs = answerMs,
     isHeartbeat = false,
   ): Promise<Answer | undefined> {
-    if (this.isOver) return undefined;
+    if (this.time.isOver) return undefined;
     this.#notice(call.term);
     this.say(from, askedNode, 'call', callInWords(call), topicOf(call));
     this.messages.called(call);
-    const id = this.promises.pass(from, askedNode, call, this.nowMs * nsPerMs);
+    const id = this.promises.pass(from, askedNode, call, this.time.nowMs * nsPerMs);
     this.log.hear(call, false);
     if (call.type === 'InstallSnapshot') this.hasRestored = true;
     const { known } = this.messages;
     const answering = this.#played?.call(from, call, isHeartbeat).then((answer) => {
-      if (answer === undefined || this.isOver) return undefined;
+      if (answer === undefined || this.time.isOver) return undefined;
       this.#notice(answer.term);
       this.say(askedNode, from, 'answer', answerInWords(answer, call), topicOf(call, answer));
       this.messages.answered(from, call, answer, known);
-      this.promises.answer(id, answer, this.nowMs * nsPerMs);
+      this.promises.answer(id, answer, this.time.nowMs * nsPerMs);
       return answer;
     });
-    return this.within(answering ?? Promise.resolve(undefined), withinMs);
+    return this.time.within(answering ?? Promise.resolve(undefined), withinMs);
   }
 
   /**
@@ -189,7 +199,7 @@ export class ScenePeers extends SceneTime {
       owed,
     }: { since?: number; withinMs?: number; owed?: () => Owed } = {},
   ): Promise<Heard> {
-    return this.until(
+    return this.time.until(
       step,
       () => this.#heard.slice(since).find(({ to, call }) => matches(to, call)),
       withinMs,
@@ -229,8 +239,8 @@ export class ScenePeers extends SceneTime {
     isLost = false,
   ): void {
     // The message that broke a rule is the last one that is shown.
-    if (this.isOver || this.breach !== undefined) return;
-    this.conversation.add({ atMs: this.nowMs, from, to, kind, says, topic, ...(isLost && { isLost }) });
+    if (this.time.isOver || this.breach !== undefined) return;
+    this.conversation.add({ atMs: this.time.nowMs, from, to, kind, says, topic, ...(isLost && { isLost }) });
   }
 
   /** Something that happens beside the messages. */
@@ -239,7 +249,7 @@ export class ScenePeers extends SceneTime {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.end();
+    this.time.end();
     await this.#played?.[Symbol.asyncDispose]();
   }
 
@@ -266,12 +276,12 @@ export class ScenePeers extends SceneTime {
   }
 
   #called(to: NodeId, call: Call, answer: (answer: Answer) => void, lose?: () => void): void {
-    if (this.isOver) return;
+    if (this.time.isOver) return;
     this.#notice(call.term);
     const fate = this.fate(to, call);
     this.say(askedNode, to, 'call', callInWords(call), topicOf(call), fate === 'lost');
     this.messages.calls(call);
-    const id = this.promises.pass(askedNode, to, call, this.nowMs * nsPerMs);
+    const id = this.promises.pass(askedNode, to, call, this.time.nowMs * nsPerMs);
     const changed = this.log.hear(call, true);
     if (changed !== undefined && !this.isLearning)
       this.breach ??= new Broken(
@@ -285,16 +295,16 @@ export class ScenePeers extends SceneTime {
       if (fate === 'refused') Object.assign(follower, { term: call.term, vote: to });
       const given = follower.answer(askedNode, call);
       const send = (): void => {
-        if (this.isOver) return;
+        if (this.time.isOver) return;
         this.messages.answers(to, call, given);
-        this.promises.answer(id, given, this.nowMs * nsPerMs);
+        this.promises.answer(id, given, this.time.nowMs * nsPerMs);
         this.say(to, askedNode, 'answer', answerInWords(given, call), topicOf(call, given));
         answer(given);
       };
       if (fate === 'held') this.#held.push(send);
       else send();
     }
-    this.#heard.push({ to, call, atMs: this.nowMs });
+    this.#heard.push({ to, call, atMs: this.time.nowMs });
   }
 
   #notice(term: number): void {

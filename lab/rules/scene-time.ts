@@ -4,8 +4,8 @@
  */
 import { setMaxListeners } from 'node:events';
 import type { Clock } from '../cluster/cluster.ts';
-import { heartbeatMs, type AskedCluster } from './asked-cluster.ts';
-import { NotSetUp, SceneOver, type Broken, type Owed } from './outcome.ts';
+import { heartbeatMs } from './asked-cluster.ts';
+import { NotSetUp, SceneOver, type Owed } from './outcome.ts';
 
 const pollMs = 2;
 const nsPerMs = 1e6;
@@ -13,15 +13,17 @@ const nsPerMs = 1e6;
 const electionsWaited = 20;
 
 export class SceneTime {
-  readonly settings: AskedCluster;
-  /** The first rule that was seen broken. */
-  breach: Broken | undefined;
+  /** Long enough for everything that a right node does by itself. */
+  readonly patienceMs: number;
+  readonly #afterWait: () => void;
   readonly #clock: Clock;
   readonly #beganNs: number;
   readonly #over = new AbortController();
 
-  constructor(clock: Clock, settings: AskedCluster) {
-    this.settings = settings;
+  /** @param afterWait throws if the scene must not go on */
+  constructor(clock: Clock, longestElectionMs: number, afterWait: () => void) {
+    this.patienceMs = electionsWaited * longestElectionMs;
+    this.#afterWait = afterWait;
     this.#clock = clock;
     this.#beganNs = clock.nowNs();
     // Each wait listens to the end of the scene.
@@ -32,14 +34,9 @@ export class SceneTime {
     return (this.#clock.nowNs() - this.#beganNs) / nsPerMs;
   }
 
-  /** Long enough for everything that a right node does by itself. */
-  get patienceMs(): number {
-    return electionsWaited * this.settings.electionMs[1];
-  }
-
   async wait(ms: number): Promise<void> {
     await this.#clock.sleep(ms, this.#over.signal);
-    this.throwBreach();
+    this.#afterWait();
   }
 
   /**
@@ -61,7 +58,7 @@ export class SceneTime {
       await this.wait(pollMs);
       result = look();
     }
-    this.throwBreach();
+    this.#afterWait();
     return result;
   }
 
@@ -92,16 +89,11 @@ export class SceneTime {
     }
   }
 
-  /** Throws the first rule that was seen broken, if there is one. */
-  throwBreach(): void {
-    if (this.breach !== undefined) throw this.breach;
-  }
-
-  protected get isOver(): boolean {
+  get isOver(): boolean {
     return this.#over.signal.aborted;
   }
 
-  protected end(): void {
+  end(): void {
     this.#over.abort(new SceneOver('the scene is over'));
   }
 }

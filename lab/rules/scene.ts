@@ -9,7 +9,7 @@ import type { Commands } from './commands.ts';
 import { Broken, NotSetUp, type Owed } from './outcome.ts';
 import { PlayedLeader } from './played-leader.ts';
 import { PlayedLog } from './played-log.ts';
-import { untilQuiet, untilServed } from './preparing.ts';
+import { untilQuiet, untilServed } from './own-entries.ts';
 import { SceneClient } from './scene-client.ts';
 import { ScenePeers } from './scene-peers.ts';
 
@@ -44,8 +44,8 @@ export class Scene extends ScenePeers {
     await this.play();
     await this.#start();
     // A snapshot would contradict what the node has committed.
-    const { prepares, snapshot } = this.commands;
-    if (prepares && snapshot === undefined && this.peers.length > 0) await this.#prepare();
+    const { hasOwnEntries, snapshot } = this.commands;
+    if (hasOwnEntries && snapshot === undefined && this.peers.length > 0) await this.#prepare();
   }
 
   /** The node leads until it has written its own entries. Then n2 leads, and all logs begin with these. */
@@ -121,9 +121,9 @@ export class Scene extends ScenePeers {
 
   /** A client writes, once. Throws `NotSetUp` unless the write is acknowledged. */
   async commit(key: string, value: string, request?: string): Promise<void> {
-    if (this.commands.prepares && !this.#serves) await untilServed(this);
+    if (this.commands.hasOwnEntries && !this.#serves) await untilServed(this);
     this.#serves = true;
-    const outcome = await this.repeated(
+    const outcome = await this.time.repeated(
       () => this.client.write(key, value, request),
       // Some services open their port for clients a while after they have begun to lead.
       (sent) => this.mayEnd || sent.type !== 'fail' || sent.error !== 'not-sent',
@@ -138,7 +138,7 @@ export class Scene extends ScenePeers {
   /** All peers answer, and the request is repeated for long, until it is served. */
   served(request: () => Promise<Outcome>): Promise<Outcome> {
     this.fate = () => 'answered';
-    return this.repeated(request, ({ type }) => type === 'ok');
+    return this.time.repeated(request, ({ type }) => type === 'ok');
   }
 
   /** The rule by which the node had to lead by now. It need not if the logs of the others are newer than its own. */
@@ -161,7 +161,7 @@ export class Scene extends ScenePeers {
   }
 
   #exited({ node, code, signal, output }: NodeExit): void {
-    if (node !== askedNode || this.mayEnd || this.isOver) return;
+    if (node !== askedNode || this.mayEnd || this.time.isOver) return;
     const how = signal === null ? `with exit code ${code}` : `by ${signal}`;
     this.breach ??= new Broken(
       'a node that runs on',

@@ -56,7 +56,7 @@ const halfOf = (data: string): number => Math.floor(data.length / 2);
 /** The node installs the snapshot of its leader. */
 export async function install(scene: Scene): Promise<PlayedLeader> {
   const leader = leadBehindSnapshot(scene);
-  const answer = await scene.repeated(() => sendSnapshot(scene, leader));
+  const answer = await scene.time.repeated(() => sendSnapshot(scene, leader));
   if (answer === undefined) throw new NotSetUp('n1 takes a snapshot', 'it did not answer', 'takes-entries');
   if (answer.term !== leader.term)
     throw new NotSetUp('n1 takes a snapshot', `it answered ${answerInWords(answer)}`);

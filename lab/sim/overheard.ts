@@ -58,8 +58,8 @@ export class Overheard {
     } else if (event.kind === 'state' && event.state === 'down') {
       for (const [pair, codec] of this.#codecs) {
         if (!pair.split(' ').includes(event.node)) continue;
-        codec.asking.ended();
-        codec.answering.ended();
+        codec.outgoingCalls.ended();
+        codec.incomingCalls.ended();
       }
     }
   }

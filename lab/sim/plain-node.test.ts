@@ -1,6 +1,6 @@
 /** The lab asks a node for no more than its status promises. */
 import { expect, test } from '@jest/globals';
-import { mutantNamed } from '../mutant-named.ts';
+import { mutantNamed } from '../mutants.ts';
 import type { Step } from '../plan/plan.ts';
 import { simulate } from './sim-run.ts';
 import type { SimCluster } from './world/sim-cluster.ts';

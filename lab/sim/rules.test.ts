@@ -8,7 +8,7 @@ import { withCore } from '@raft-lab/node/mutants/wrong-core.ts';
 import { Registers } from '@raft-lab/node/registers/registers.ts';
 import type { ChangeParts } from '@raft-lab/node/mutants/mutant.ts';
 import { says } from '@raft-lab/node/mutants/wrong-core.ts';
-import { mutantNamed } from '../mutant-named.ts';
+import { mutantNamed } from '../mutants.ts';
 import { brokenAnswers, exitCodeOf } from '../rules/answers.ts';
 import { Broken } from '../rules/outcome.ts';
 import type { Question } from '../rules/question.ts';
@@ -62,7 +62,7 @@ test('a right node gives its vote also if the request comes late', async () => {
       const call = scene.call.bind(scene);
       scene.call = async (...asked) => {
         // On a busy machine the node calls elections of its own meanwhile.
-        if (asked[1].type === 'RequestVote') await scene.wait(2 * scene.settings.electionMs[1]);
+        if (asked[1].type === 'RequestVote') await scene.time.wait(2 * scene.settings.electionMs[1]);
         return call(...asked);
       };
       return question.ask(scene);
@@ -175,10 +175,10 @@ function hurried(names: readonly string[]): readonly Question[] {
   return names.flatMap(chosenQuestions).map((question) => ({
     ...question,
     ask(scene: Scene) {
-      const [wait, within] = [scene.wait.bind(scene), scene.within.bind(scene)];
+      const [wait, within] = [scene.time.wait.bind(scene), scene.time.within.bind(scene)];
       const short = (ms: number): number => (ms < 1_000 ? ms / 1_000 : ms);
-      scene.wait = (ms) => wait(short(ms));
-      scene.within = (promise, ms) => within(promise, short(ms));
+      scene.time.wait = (ms) => wait(short(ms));
+      scene.time.within = (promise, ms) => within(promise, short(ms));
       return question.ask(scene);
     },
   }));

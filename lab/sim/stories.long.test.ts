@@ -8,7 +8,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { assertions } from '@raft-lab/node/core/assert.ts';
-import { mutantNamed } from '../mutant-named.ts';
+import { mutantNamed } from '../mutants.ts';
 import type { Judgement } from '../verdict/verdict.ts';
 import { markSigns, type Step, type Story } from '../story/story.ts';
 import { storyLines } from '../story/story-lines.ts';

@@ -7,7 +7,7 @@ import { membershipIn } from '../run/client/cluster-client.ts';
 import { judgeNewVoters } from '../verdict/rules/judge-changes.ts';
 import { toldOf, type Voting } from '../verdict/rules/quorums.ts';
 import { changesTo, isVoter, votingIn, type Members } from './member-changes.ts';
-import { Proved } from './proved.ts';
+import { ProvedMistake } from './proved-mistake.ts';
 import type { RightPeers } from './right-peers.ts';
 import type { StepOf } from './steps.ts';
 
@@ -38,9 +38,9 @@ export async function changeByPeer(
   const isReady = (): boolean =>
     peers.leader !== undefined && peers.leader.commit >= peers.leader.log.last.index;
   if (!isReady()) await peers.append(['y'], 'all');
-  const { leader, messages, taught } = peers;
+  const { leader, messages, lesson } = peers;
   if (leader === undefined || !isReady()) return;
-  const changes = changesTo(peers.configurationOf(leader.name), to, taught.features.includes('joint'));
+  const changes = changesTo(peers.configurationOf(leader.name), to, lesson.features.includes('joint'));
   for (const configuration of isHalf || receivers !== 'all' ? changes.slice(0, 1) : changes) {
     const voting = votingIn(configuration);
     peers.configured.push(voting);
@@ -62,12 +62,12 @@ export async function changeByPeer(
 export async function changeByNode(peers: RightPeers, to: Members, hasMajority: boolean): Promise<boolean> {
   const [before, ...others] = peers.messages.votings;
   const since = peers.heard.length;
-  const withinMs = hasMajority ? changedMs : peers.taught.paceMs;
-  const endMs = peers.nowMs + withinMs;
+  const withinMs = hasMajority ? changedMs : peers.lesson.paceMs;
+  const endMs = peers.time.nowMs + withinMs;
   let status: number | undefined = notYet;
-  while (status === notYet && peers.nowMs < endMs) {
+  while (status === notYet && peers.time.nowMs < endMs) {
     status = await askForMembers(peers, withinMs, to.voters, to.learners);
-    if (status === notYet) await peers.wait(heartbeatMs);
+    if (status === notYet) await peers.time.wait(heartbeatMs);
   }
   judgeChanges(peers, others.length === 0 ? before : undefined, since);
   if (status !== 200) return true;
@@ -76,7 +76,7 @@ export async function changeByNode(peers: RightPeers, to: Members, hasMajority: 
   peers.messages.votings = [voting];
   if (to.voters.includes(askedNode)) return true;
   const { term = 0 } = peers.heard.findLast(({ call }) => call.type === 'AppendEntries')?.call ?? {};
-  await peers.wait(leavingMs);
+  await peers.time.wait(leavingMs);
   const why = `since its removal was answered ${leavingMs} ms ago`;
   await must.notLead(peers, term, why, 'removed-leader-leaves');
   return false;
@@ -94,7 +94,8 @@ function judgeChanges(peers: RightPeers, first: Voting | undefined, since: numbe
       last = index;
       const next = votingIn(configuration);
       const broken = before && judgeNewVoters(before, next);
-      if (broken !== undefined) throw new Proved(broken.rule, 'majorities that meet', `n1 ${broken.says}`);
+      if (broken !== undefined)
+        throw new ProvedMistake(broken.rule, 'majorities that meet', `n1 ${broken.says}`);
       before = next;
     }
   }
@@ -105,13 +106,13 @@ export async function mustGoBy(peers: RightPeers, configuration: Configuration):
   const voting = votingIn(configuration);
   if (await goesBy(peers, voting, configuredMs)) return;
   const expected = `the voters ${toldOf(voting)}, as its log has them`;
-  throw new Proved('log-matching', expected, `n1 does not go by the last configuration in its log`);
+  throw new ProvedMistake('log-matching', expected, `n1 does not go by the last configuration in its log`);
 }
 
 /** The node leads, and has committed an entry of its term. */
 export async function mustLeaveJoint(peers: RightPeers, { voters }: Configuration): Promise<void> {
   if (await goesBy(peers, { voters, outgoing: [] }, configuredMs)) return;
-  throw new Proved(
+  throw new ProvedMistake(
     'joint-ends',
     `the voters ${voters.join(', ')} alone`,
     'n1 stays in a joint configuration',
@@ -129,14 +130,14 @@ export async function lookAtVoters(peers: RightPeers): Promise<void> {
 async function goesBy(peers: RightPeers, wanted: Voting, withinMs: number): Promise<boolean> {
   const nameOf = ({ voters, outgoing }: Voting): string =>
     JSON.stringify([voters.toSorted(), outgoing.toSorted()]);
-  const endMs = peers.nowMs + withinMs;
+  const endMs = peers.time.nowMs + withinMs;
   // Ever longer, since each question stands in the evidence.
   let pauseMs = heartbeatMs;
   do {
     const membership = membershipIn(await peers.client.operate('GET', '/membership'));
     if (membership !== undefined && nameOf(votingIn(membership)) === nameOf(wanted)) return true;
-    if (withinMs > 0) await peers.wait(pauseMs);
+    if (withinMs > 0) await peers.time.wait(pauseMs);
     pauseMs *= 2;
-  } while (peers.nowMs < endMs);
+  } while (peers.time.nowMs < endMs);
   return false;
 }

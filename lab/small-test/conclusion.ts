@@ -6,7 +6,7 @@ import type { Configuration } from '../history/rpc.ts';
 import type { NodeId } from '../links/links.ts';
 import { askedNode, heartbeatMs } from '../rules/asked-cluster.ts';
 import { askForMembers } from '../rules/moves.ts';
-import { untilServed } from '../rules/preparing.ts';
+import { untilServed } from '../rules/own-entries.ts';
 import { Broken, NotSetUp } from '../rules/outcome.ts';
 import { membershipIn } from '../run/client/cluster-client.ts';
 import type { RaftRuleName } from '../verdict/rules/raft-rules.ts';
@@ -27,7 +27,7 @@ export async function conclude(player: Player): Promise<void> {
   await player.goOn();
   await player.mendDisk();
   // An answer that came too early stands apart from what makes it true.
-  await player.wait(heartbeatMs);
+  await player.time.wait(heartbeatMs);
   await goOnAlone(player);
   player.elections.isFree = false;
   await follow(player);
@@ -69,14 +69,14 @@ async function goOnAlone(player: Player): Promise<void> {
 
 /** @returns false if the node need not lead */
 async function serves(player: Player, isExcused: () => Promise<boolean>): Promise<boolean> {
-  const { clients, taught } = player;
+  const { clients, lesson } = player;
   // After a restart a service may write its own entries again.
-  if (taught.prepares) await untilServed(player);
+  if (lesson.hasOwnEntries) await untilServed(player);
   const duties: readonly (readonly [expected: string, attempt: () => Promise<boolean>])[] = [
     // Before the first write: nothing but its own entry tells a new leader what is committed.
     ...keys.map((key) => [`an answer to a read of ${key}`, () => clients.read({ key })] as const),
     ['an answer of 200 to a write', async () => (await clients.write({ key: 'z' })) === 'ok'],
-    ...(taught.features.includes('idempotency')
+    ...(lesson.features.includes('idempotency')
       ? [
           [
             'that answer again, when the write comes again',
@@ -116,7 +116,7 @@ async function follow(player: Player): Promise<void> {
 }
 
 async function lead(player: Player): Promise<void> {
-  const { elections, clients, others, taught } = player;
+  const { elections, clients, others, lesson } = player;
   const joint = player.hasChanged ? await concludeChanges(player) : undefined;
   if (await isLeaving(player)) return;
   await must(player, 'voters-campaign', 'an election, and all votes', async () => {
@@ -130,8 +130,8 @@ async function lead(player: Player): Promise<void> {
   if (joint !== undefined) await mustLeaveJoint(player, joint);
   await bringAllUpToDate(player);
   // A newcomer then gets everything by a snapshot.
-  if (taught.features.includes('snapshot')) await clients.askForSnapshot();
-  if (!taught.features.includes('membership')) return;
+  if (lesson.features.includes('snapshot')) await clients.askForSnapshot();
+  if (!lesson.features.includes('membership')) return;
   const voters = await votersOf(player);
   const next = voters.includes(newcomer) ? voters.filter((node) => node !== newcomer) : [...voters, newcomer];
   await must(
@@ -139,7 +139,7 @@ async function lead(player: Player): Promise<void> {
     'leader-serves',
     `an answer of 200 when it is to have the voters ${next.join(', ')}`,
     async () => {
-      return (await askForMembers(player, player.patienceMs, next)) === 200;
+      return (await askForMembers(player, player.time.patienceMs, next)) === 200;
     },
   );
 }
@@ -151,8 +151,8 @@ async function must(
   expected: string,
   attempt: () => Promise<boolean>,
 ): Promise<void> {
-  if (await player.repeated(attempt, (isDone) => isDone)) return;
-  const seen = `it did not come for ${player.patienceMs} ms, although all are connected`;
+  if (await player.time.repeated(attempt, (isDone) => isDone)) return;
+  const seen = `it did not come for ${player.time.patienceMs} ms, although all are connected`;
   throw player.wasBusy
     ? new NotSetUp(expected, seen)
     : new Broken(expected, `n1 was to bring ${expected}; ${seen}`, rule);
@@ -170,9 +170,9 @@ async function bringAllUpToDate(player: Player): Promise<void> {
 }
 
 /** As the node tells them, which goes by the last configuration in its log. */
-async function votersOf({ client, peers, taught }: Player): Promise<readonly NodeId[]> {
+async function votersOf({ client, peers, lesson }: Player): Promise<readonly NodeId[]> {
   const all = [askedNode, ...peers];
-  if (!taught.features.includes('membership')) return all;
+  if (!lesson.features.includes('membership')) return all;
   return membershipIn(await client.operate('GET', '/membership'))?.voters ?? all;
 }
 
@@ -199,7 +199,7 @@ async function electAnyone(player: Player): Promise<void> {
 
 async function isHeardLeading(player: Player): Promise<boolean> {
   const since = player.heard.length;
-  await player.wait(heartbeatsHeard * heartbeatMs);
+  await player.time.wait(heartbeatsHeard * heartbeatMs);
   return player.heard.slice(since).some(({ call }) => call.type === 'AppendEntries');
 }
 

@@ -90,16 +90,16 @@ export class NodeClients {
 
   /** Late answers count, too. */
   async finish(): Promise<void> {
-    await this.#peers.within(Promise.all(this.#requests), lateAnswersMs);
+    await this.#peers.time.within(Promise.all(this.#requests), lateAnswersMs);
   }
 
   #send(write: Written, how: Open): Promise<Outcome['type'] | undefined> {
-    const { taught, answers, client } = this.#peers;
+    const { lesson, answers, client } = this.#peers;
     const { key, value } = write;
     if (write.isRefused) write.end = answers.begin(askedNode, { f: 'write', key, value });
     write.isRefused = false;
     write.waiting += 1;
-    const id = taught.features.includes('idempotency') ? write.id : undefined;
+    const id = lesson.features.includes('idempotency') ? write.id : undefined;
     const writing = client.write(key, value, id).then(({ type }) => {
       write.waiting -= 1;
       write.isUnknown ||= type === 'info';
@@ -118,6 +118,9 @@ export class NodeClients {
     const answered = request.catch(() => undefined);
     this.#requests.push(answered);
     if (open === true) return undefined;
-    return this.#peers.within(answered, this.#expectsAnswer() ? answersWithinMs : this.#peers.taught.paceMs);
+    return this.#peers.time.within(
+      answered,
+      this.#expectsAnswer() ? answersWithinMs : this.#peers.lesson.paceMs,
+    );
   }
 }

@@ -102,7 +102,7 @@ export class NodeElections {
     const { index } = peers.latestLog.last;
     const members = peers.peers.filter((peer) => to.includes(peer));
     const haveAll = (): boolean => members.every((peer) => peers.follower(peer).log.last.index >= index);
-    await peers.until('n1 sends its log', haveAll, bringsUpToDateMs).catch(unlessLate);
+    await peers.time.until('n1 sends its log', haveAll, bringsUpToDateMs).catch(unlessLate);
   }
 
   async call({ by, against = [], late = [] }: Electors): Promise<void> {
@@ -119,22 +119,22 @@ export class NodeElections {
     const { isVoter } = this;
     // A leader hands over only to a voter that has its whole log.
     const hasAll = leader !== undefined && leader.matched >= leader.log.last.index;
-    if (hasAll && isVoter && peers.taught.features.includes('transfer') && peers.isConnected(leader.name))
+    if (hasAll && isVoter && peers.lesson.features.includes('transfer') && peers.isConnected(leader.name))
       peers.call(leader.name, { type: 'TimeoutNow', term: leader.term }).catch(leaveToSteps);
     const heard = (isMeant: (call: Call) => boolean): Call | undefined =>
       peers.heard.slice(since).find(({ call }) => isMeant(call))?.call;
     try {
-      const request = await peers.until(
+      const request = await peers.time.until(
         'n1 calls an election',
         () => heard(isVoteRequest) ?? heard((call) => isPreVote(call) && !this.canWin(call, peers.others)),
         isVoter ? leadsWithinMs : peers.settings.electionMs[1],
       );
       // A wrong node may lead without having won.
       const inTime = by.filter((peer) => !this.#late.has(peer));
-      const withinMs = this.canWin(request, inTime) ? leadsWithinMs : 2 * peers.taught.paceMs;
+      const withinMs = this.canWin(request, inTime) ? leadsWithinMs : 2 * peers.lesson.paceMs;
       const leads = ({ type, term }: Call): boolean =>
         (type === 'AppendEntries' || type === 'InstallSnapshot') && term >= request.term;
-      await peers.until('n1 leads', () => heard(leads), withinMs);
+      await peers.time.until('n1 leads', () => heard(leads), withinMs);
       this.isLeading = true;
     } catch (error) {
       unlessLate(error);

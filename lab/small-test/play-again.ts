@@ -3,7 +3,7 @@ import { LoneNodes, type AskedNode } from '../rules/lone-nodes.ts';
 import { askAgain } from './ask-again.ts';
 import type { PlayedTest } from './small-test.ts';
 import { Stage, type Play } from './stage.ts';
-import { supplyFor } from './taught.ts';
+import { supplyFor } from './lesson.ts';
 
 export interface AgainOptions {
   readonly times?: number;

@@ -2,14 +2,14 @@
 import { expect, test } from '@jest/globals';
 import type { Cluster } from '../cluster/cluster.ts';
 import { features } from '../history/features.ts';
-import { mutantNamed } from '../mutant-named.ts';
+import { mutantNamed } from '../mutants.ts';
 import { loneSimulatedNode } from '../sim/rules.ts';
 import { bugReports } from '../sim/testdata/bug-reports/bug-reports.ts';
 import { drawSteps } from './draw-steps.ts';
 import type { Mistake } from './small-test.ts';
 import { Stage, type Play } from './stage.ts';
 import type { Step } from './steps.ts';
-import { supplyFor } from './taught.ts';
+import { supplyFor } from './lesson.ts';
 
 const all = ['n2', 'n3', 'n4', 'n5'];
 const write = (peers: 'all' | 'most' | 'one' | 'none', writes = 1): Step => ({ do: 'append', writes, peers });

@@ -1,14 +1,14 @@
 /** Takes the steps of a small test: one real node, its clients, and peers that are right. */
 import { NodeStartError, type Cluster, type NodeExit } from '../cluster/cluster.ts';
 import { askedNode, heartbeatMs, type AskedCluster } from '../rules/asked-cluster.ts';
-import { untilQuiet, untilServed } from '../rules/preparing.ts';
+import { untilQuiet, untilServed } from '../rules/own-entries.ts';
 import { changeByNode, changeByPeer, lookAtVoters } from './change-members.ts';
 import { NodeClients } from './node-clients.ts';
 import { NodeElections } from './node-elections.ts';
-import { Proved } from './proved.ts';
+import { ProvedMistake } from './proved-mistake.ts';
 import { RightPeers } from './right-peers.ts';
 import type { Step, StepOf } from './steps.ts';
-import type { Taught } from './taught.ts';
+import type { Lesson } from './lesson.ts';
 
 const keys = ['x', 'y'] as const;
 const outputLines = 3;
@@ -24,8 +24,8 @@ export class Player extends RightPeers {
   hasChanged = false;
   #isBehind = false;
 
-  constructor(cluster: Cluster, settings: AskedCluster, taught: Taught) {
-    super(cluster, settings, taught);
+  constructor(cluster: Cluster, settings: AskedCluster, lesson: Lesson) {
+    super(cluster, settings, lesson);
     this.fate = (to, call) => this.elections.fateOf(to, call);
   }
 
@@ -33,7 +33,7 @@ export class Player extends RightPeers {
     this.cluster.onExit((exit) => this.#exited(exit));
     await this.play();
     await this.cluster.start(askedNode);
-    if (this.taught.prepares) await this.#prepare();
+    if (this.lesson.hasOwnEntries) await this.#prepare();
   }
 
   /** The number of the step, from 1 on, is in the evidence. */
@@ -50,12 +50,12 @@ export class Player extends RightPeers {
     const contradiction = this.answers.contradiction();
     if (contradiction === undefined) return;
     this.provedMs = contradiction.atMs;
-    throw new Proved('answers', 'answers of one register a key', contradiction.says);
+    throw new ProvedMistake('answers', 'answers of one register a key', contradiction.says);
   }
 
   /** Whatever still waits ends at once. */
   breakOff(): void {
-    this.end();
+    this.time.end();
   }
 
   /** Nothing keeps the node from its work any more. */
@@ -134,7 +134,7 @@ export class Player extends RightPeers {
         return this.#handOver(step);
       case 'wait':
         this.retire();
-        return this.wait(this.settings.electionMs[1] + 2 * heartbeatMs);
+        return this.time.wait(this.settings.electionMs[1] + 2 * heartbeatMs);
       case 'restart':
         return this.#restart(step.power === true);
       case 'stall':
@@ -152,7 +152,7 @@ export class Player extends RightPeers {
 
   /** The peers have a snapshot that the node does not have, and nothing else yet. */
   #beginBehind(): void {
-    const { snapshot } = this.taught;
+    const { snapshot } = this.lesson;
     if (snapshot === undefined) return;
     this.#isBehind = true;
     const { call, holds } = snapshot;
@@ -175,7 +175,7 @@ export class Player extends RightPeers {
     await this.letLead(peer, term === 'same');
     const { leader } = this;
     if (leader !== undefined && this.isConnected(leader.name))
-      await this.within(leader.show(), this.taught.paceMs);
+      await this.time.within(leader.show(), this.lesson.paceMs);
   }
 
   /** It was sent once before: the node has acknowledged all of it. */
@@ -216,19 +216,19 @@ export class Player extends RightPeers {
 
   /** The successor takes over as soon as the node tells it to. */
   async #handOver({ peer, fails, open }: StepOf<'transfer'>): Promise<void> {
-    const { paceMs } = this.taught;
+    const { paceMs } = this.lesson;
     const [, withinMs] = this.settings.electionMs;
     const transfer = this.client
       .operate('POST', '/leader', { to: peer }, {}, withinMs)
       .catch(() => undefined);
     if (!this.elections.isLeading) {
-      await this.within(transfer, paceMs);
+      await this.time.within(transfer, paceMs);
       return;
     }
     this.successor = undefined;
     const isTold = (): boolean => this.successor === peer;
-    const timeoutNow = this.until('n1 tells its successor', isTold, withinMs).catch(() => undefined);
-    await this.within(Promise.race([transfer, timeoutNow]), withinMs);
+    const timeoutNow = this.time.until('n1 tells its successor', isTold, withinMs).catch(() => undefined);
+    await this.time.within(Promise.race([transfer, timeoutNow]), withinMs);
     if (isTold() && fails !== true) {
       this.elections.isLeading = false;
       await this.letLead(peer);
@@ -269,7 +269,7 @@ export class Player extends RightPeers {
   }
 
   #exited({ node, code, signal, output }: NodeExit): void {
-    if (node !== askedNode || this.isOver) return;
+    if (node !== askedNode || this.time.isOver) return;
     this.breach ??= ended(`n1 ended ${signal === null ? `with exit code ${code}` : `by ${signal}`}`, output);
   }
 }
@@ -279,7 +279,7 @@ function linksInWords({ to, hears = [] }: StepOf<'connect'>): string {
   return hears.length === 0 ? links : `${links}, and hears ${hears.join(', ')}`;
 }
 
-function ended(how: string, output: string): Proved {
+function ended(how: string, output: string): ProvedMistake {
   const last = output.trimEnd().split('\n').slice(-outputLines).join(' ');
-  return new Proved('runs-on', 'a node that runs on', last === '' ? how : `${how}: ${last}`);
+  return new ProvedMistake('runs-on', 'a node that runs on', last === '' ? how : `${how}: ${last}`);
 }

@@ -5,7 +5,7 @@ import { heartbeatMs } from '../rules/asked-cluster.ts';
 import { Broken, SceneOver } from '../rules/outcome.ts';
 import type { PlayedLog } from '../rules/played-log.ts';
 import type { ScenePeers } from '../rules/scene-peers.ts';
-import { Proved } from './proved.ts';
+import { ProvedMistake } from './proved-mistake.ts';
 
 const answerMs = 1_000;
 /** More than the halvings of a log that a test can make. */
@@ -115,7 +115,11 @@ export class RightLeader {
         ? 'n1 refuses the entries of its leader from the first one on'
         : `n1 refuses what follows entry ${index}, which it has acknowledged ${when}`;
     const rule = isForgotten ? 'log-remembered' : 'log-matching';
-    this.#peers.breach ??= new Proved(rule, 'the entries of its leader behind those that it has', seen);
+    this.#peers.breach ??= new ProvedMistake(
+      rule,
+      'the entries of its leader behind those that it has',
+      seen,
+    );
   }
 
   /** Tries a place halfway, and the one behind a snapshot before the snapshot itself. */
@@ -153,7 +157,7 @@ export class RightLeader {
     try {
       while (!this.isOver) {
         if (this.#peers.isConnected(this.name)) this.show().catch(leaveToSteps);
-        await this.#peers.wait(heartbeatMs);
+        await this.#peers.time.wait(heartbeatMs);
       }
     } catch (error) {
       leaveToSteps(error);

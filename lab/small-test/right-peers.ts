@@ -14,11 +14,11 @@ import { isQuorum, type Voting } from '../verdict/rules/quorums.ts';
 import { isUpToDate } from '../verdict/rules/term-log.ts';
 import { ClientAnswers } from './client-answers.ts';
 import { isVoter, votingIn } from './member-changes.ts';
-import { Proved } from './proved.ts';
+import { ProvedMistake } from './proved-mistake.ts';
 import { RightLeader } from './right-leader.ts';
 import { StalledDisk } from './stalled-disk.ts';
 import type { StepOf } from './steps.ts';
-import type { Taught } from './taught.ts';
+import type { Lesson } from './lesson.ts';
 
 /** A write of a played leader that is not committed yet. */
 interface OpenWrite {
@@ -37,8 +37,8 @@ const leaseShare = 1.2;
 const appendTries = 3;
 
 export class RightPeers extends ScenePeers {
-  readonly taught: Taught;
-  readonly answers = new ClientAnswers(() => this.nowMs);
+  readonly lesson: Lesson;
+  readonly answers = new ClientAnswers(() => this.time.nowMs);
   readonly client = new SceneClient(this);
   /** All nodes but the one that is tested; some may be no voters yet. */
   readonly others: readonly NodeId[];
@@ -69,9 +69,9 @@ export class RightPeers extends ScenePeers {
   /** The term that the node leads, and when a peer last heard it. */
   #nodeLeads = { term: 0, heardMs: -Infinity };
 
-  constructor(cluster: Cluster, settings: AskedCluster, taught: Taught) {
-    super(cluster, settings, new Commands(taught.first, []));
-    this.taught = taught;
+  constructor(cluster: Cluster, settings: AskedCluster, lesson: Lesson) {
+    super(cluster, settings, new Commands(lesson.first, []));
+    this.lesson = lesson;
     this.others = cluster.nodes.filter((node) => node !== askedNode);
     this.connected = new Set(this.others);
     this.configured = [...this.messages.votings];
@@ -94,14 +94,18 @@ export class RightPeers extends ScenePeers {
   hears(peer: NodeId, { type, term }: Call): void {
     if (type === 'RequestVote') this.#askedTerm = Math.max(this.#askedTerm, term);
     else if (type === 'TimeoutNow') this.successor = peer;
-    else this.#nodeLeads = { term, heardMs: this.nowMs };
+    else this.#nodeLeads = { term, heardMs: this.time.nowMs };
   }
 
   /** Holds a call of the node against what leaders before it have committed. */
   compareWithCommits(call: Call): void {
     this.#commits.hear(askedNode, call, (_, broken) => {
       if (broken === undefined) return;
-      this.breach ??= new Proved(broken.rule, 'the entries that were committed before', `n1 ${broken.says}`);
+      this.breach ??= new ProvedMistake(
+        broken.rule,
+        'the entries that were committed before',
+        `n1 ${broken.says}`,
+      );
     });
   }
 
@@ -153,7 +157,7 @@ export class RightPeers extends ScenePeers {
     const answer = await this.call(
       peer,
       this.#voteRequest(term, last.index, last.term),
-      voteMs + this.taught.paceMs,
+      voteMs + this.lesson.paceMs,
     );
     if (answer?.voteGranted === true && answer.term === term) {
       this.#votesOfNode.set(term, peer);
@@ -167,8 +171,8 @@ export class RightPeers extends ScenePeers {
    * @param isSameTerm whether a candidate wins the term in which it asks already, if it can
    */
   async letLead(wanted = this.#deposed ?? 'n2', isSameTerm = false): Promise<void> {
-    const leaseMs = this.#nodeLeads.heardMs + leaseShare * this.settings.electionMs[0] - this.nowMs;
-    if (leaseMs > 0 && this.successor !== wanted) await this.unheard(() => this.wait(leaseMs));
+    const leaseMs = this.#nodeLeads.heardMs + leaseShare * this.settings.electionMs[0] - this.time.nowMs;
+    if (leaseMs > 0 && this.successor !== wanted) await this.unheard(() => this.time.wait(leaseMs));
     this.successor = undefined;
     for (const peer of [wanted, ...this.others.filter((other) => other !== wanted)]) {
       if (!this.#isVoter(peer)) continue;
@@ -213,8 +217,8 @@ export class RightPeers extends ScenePeers {
 
   /** A client writes at a played leader. */
   protected appendWrite(leader: RightLeader, key: string): void {
-    const at = this.taught.writes.findIndex((write, place) => place >= this.#next && write.key === key);
-    const write = this.taught.writes[at];
+    const at = this.lesson.writes.findIndex((write, place) => place >= this.#next && write.key === key);
+    const write = this.lesson.writes[at];
     if (write === undefined) return;
     this.#next = at + 1;
     const index = leader.append(write.entry);
@@ -229,7 +233,7 @@ export class RightPeers extends ScenePeers {
 
   #voteRequest(term: number, lastLogIndex: number, lastLogTerm: number): Call {
     // A node may ignore elections while it hears a leader, unless the leader wants them.
-    const transfer = this.taught.features.includes('transfer') && { transfer: true };
+    const transfer = this.lesson.features.includes('transfer') && { transfer: true };
     return { type: 'RequestVote', term, lastLogIndex, lastLogTerm, ...transfer };
   }
 

@@ -9,7 +9,7 @@ import { candidatesOf, findSmallTest, type Found } from './find-small-test.ts';
 import type { FailedRun } from './steps-of-run.ts';
 import { smallTest, type SmallTest } from './small-test.ts';
 import { Stage } from './stage.ts';
-import { supplyFor } from './taught.ts';
+import { supplyFor } from './lesson.ts';
 
 export type ShrunkRun =
   | {

@@ -1,6 +1,6 @@
 /** From failed runs in virtual time to small tests. */
 import { expect, test } from '@jest/globals';
-import { mutantNamed } from '../mutant-named.ts';
+import { mutantNamed } from '../mutants.ts';
 import { loneSimulatedNode } from '../sim/rules.ts';
 import { simulate } from '../sim/sim-run.ts';
 import { failedRun } from './failed-run.ts';

@@ -11,10 +11,10 @@ import { NodeNotAskable } from '../rules/learn-from.ts';
 import { Broken, NotSetUp } from '../rules/outcome.ts';
 import { conclude } from './conclusion.ts';
 import { Player } from './player.ts';
-import { Proved } from './proved.ts';
+import { ProvedMistake } from './proved-mistake.ts';
 import type { Mistake, PlayedTest } from './small-test.ts';
 import { featureFor, needsPowerCuts, type Step } from './steps.ts';
-import { teach, type Supply, type Taught } from './taught.ts';
+import { teach, type Supply, type Lesson } from './lesson.ts';
 
 export type Play = { readonly ms: number; readonly conversation: readonly Said[] } & (
   | { readonly outcome: 'kept' }
@@ -40,8 +40,8 @@ const votersUsual = 5;
 /** A node may be too broken to commit many writes in a row, and show its mistake all the same. */
 const fewWrites: Supply = { pairs: 3, requests: 10 };
 
-interface Lesson {
-  readonly taught: Taught;
+interface LessonSoFar {
+  readonly lesson: Lesson;
   /** Whether it has the whole supply. */
   readonly isWhole: boolean;
 }
@@ -65,7 +65,7 @@ export class Stage implements AsyncDisposable {
   /** Why the disks here cannot lose their power, as far as a test has tried. */
   steadyPower: string | undefined;
   /** By the number of voters, since a snapshot has them in it. */
-  readonly #taught = new Map<string, Promise<Lesson>>();
+  readonly #lessons = new Map<string, Promise<LessonSoFar>>();
 
   /** @param supply enough for the longest test */
   constructor(opener: Opener, supply: Supply) {
@@ -85,15 +85,15 @@ export class Stage implements AsyncDisposable {
     const powerCuts = needsPowerCuts(steps);
     const settings: AskedCluster = { voters, electionMs, snapshotEntries, powerCuts };
     const wantsSnapshot = steps[0]?.do === 'behind';
-    const { taught, isWhole } = await this.#teach(voters, wantsSnapshot);
-    requireFeatures(steps, taught);
-    if (wantsSnapshot && taught.snapshot === undefined)
+    const { lesson, isWhole } = await this.#teach(voters, wantsSnapshot);
+    requireFeatures(steps, lesson);
+    if (wantsSnapshot && lesson.snapshot === undefined)
       return { ms: 0, conversation: [], outcome: 'undecided', why: sendsNoSnapshot };
     for (let doubts = 0; doubts < standstillsMax; doubts += 1) {
       const before = this.#opener.standstills;
       const play = await this.#clusters.use(settings, (cluster) => {
         if (powerCuts) this.steadyPower = cluster.steadyPower;
-        return playOnce(new Player(cluster, settings, taught), steps, signal);
+        return playOnce(new Player(cluster, settings, lesson), steps, signal);
       });
       if (play.outcome === 'kept' && !isWhole)
         return { ...play, outcome: 'undecided', why: 'n1 commits too few writes in a row to play its peers' };
@@ -114,40 +114,40 @@ export class Stage implements AsyncDisposable {
 
   /** Those that the node lists in its status. */
   async features(): Promise<readonly Feature[]> {
-    return (await this.#teach(votersUsual, false)).taught.features;
+    return (await this.#teach(votersUsual, false)).lesson.features;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#clusters[Symbol.asyncDispose]();
   }
 
-  #teach(voters: number, wantsSnapshot: boolean): Promise<Lesson> {
+  #teach(voters: number, wantsSnapshot: boolean): Promise<LessonSoFar> {
     const settings: AskedCluster = {
       ...{ voters, electionMs, powerCuts: false },
       snapshotEntries: wantsSnapshot ? learningEntries.withSnapshot : learningEntries.without,
     };
     const name = `${voters} ${wantsSnapshot}`;
-    const teachNew = async (supply: Supply, isWhole: boolean): Promise<Lesson> => ({
-      taught: await inSpiteOfLoad(
+    const teachNew = async (supply: Supply, isWhole: boolean): Promise<LessonSoFar> => ({
+      lesson: await inSpiteOfLoad(
         () => this.#clusters.use(settings, (cluster) => teach(cluster, settings, supply, wantsSnapshot)),
         () => this.#opener.standstills ?? 0,
       ),
       isWhole,
     });
-    const taught =
-      this.#taught.get(name) ??
+    const learning =
+      this.#lessons.get(name) ??
       teachNew(this.#supply, true).catch((error: unknown) => {
         if (!(error instanceof NodeNotAskable)) throw error;
         // Its snapshots may be at fault, and everything else can be played.
         if (wantsSnapshot) return this.#teach(voters, false);
         return teachNew(fewWrites, false);
       });
-    this.#taught.set(name, taught);
-    return taught;
+    this.#lessons.set(name, learning);
+    return learning;
   }
 }
 
-function requireFeatures(steps: readonly Step[], { features }: Taught): void {
+function requireFeatures(steps: readonly Step[], { features }: Lesson): void {
   for (const [at, step] of steps.entries()) {
     const feature = featureFor(step);
     if (feature !== undefined && !features.includes(feature))
@@ -163,7 +163,7 @@ async function playOnce(player: Player, steps: readonly Step[], signal?: AbortSi
   signal?.addEventListener('abort', breakOff, { once: true });
   let taken = 0;
   const ended = (): Pick<Play, 'ms' | 'conversation'> => ({
-    ms: Math.round(player.nowMs),
+    ms: Math.round(player.time.nowMs),
     conversation: player.conversation.lines.filter(({ atMs }) => atMs <= player.provedMs),
   });
   try {
@@ -185,14 +185,14 @@ async function playOnce(player: Player, steps: readonly Step[], signal?: AbortSi
     if (cause instanceof Broken) {
       const { seen, rule } = cause;
       // A line that is none of docs/rpc.md breaks no rule of Raft.
-      const mistake = cause instanceof Proved ? cause.mistake : (rule ?? 'messages');
+      const mistake = cause instanceof ProvedMistake ? cause.mistake : (rule ?? 'messages');
       return {
         ...ended(),
         outcome: 'broken',
         mistake,
         seen,
         steps: taken,
-        isProved: cause instanceof Proved,
+        isProved: cause instanceof ProvedMistake,
       };
     }
     if (signal?.aborted === true) return { ...ended(), outcome: 'undecided', why: 'it was broken off' };

@@ -4,7 +4,7 @@ import { stallMsMax } from '../plan/plan.ts';
 import type { PlayedLog } from '../rules/played-log.ts';
 import type { ScenePeers } from '../rules/scene-peers.ts';
 import type { Position } from '../verdict/rules/term-log.ts';
-import { Proved } from './proved.ts';
+import { ProvedMistake } from './proved-mistake.ts';
 
 export class StalledDisk {
   readonly #scene: ScenePeers;
@@ -22,7 +22,7 @@ export class StalledDisk {
   }
 
   stall(): void {
-    this.#since = { atMs: this.#scene.nowMs, term: this.#scene.newTerm() };
+    this.#since = { atMs: this.#scene.time.nowMs, term: this.#scene.newTerm() };
   }
 
   /** From now on it takes everything again. */
@@ -47,8 +47,12 @@ export class StalledDisk {
 
   #mustBeOnDisk(says: string): void {
     // Later it may take everything again.
-    if (this.#since === undefined || this.#scene.nowMs - this.#since.atMs > stallMsMax) return;
+    if (this.#since === undefined || this.#scene.time.nowMs - this.#since.atMs > stallMsMax) return;
     const seen = `n1 ${says} while its disk takes nothing`;
-    this.#scene.breach ??= new Proved('durable-before-said', 'nothing said before it is on disk', seen);
+    this.#scene.breach ??= new ProvedMistake(
+      'durable-before-said',
+      'nothing said before it is on disk',
+      seen,
+    );
   }
 }

@@ -3,7 +3,7 @@
  * needs no search, and so it also tells quickly which answers are to blame.
  */
 import { groupBy } from '../../group-by.ts';
-import { type EtcdOperation, isCurrentRange, writesOf } from './seen.ts';
+import { type EtcdOperation, isCurrentRange, writesOf } from './reads-and-changes.ts';
 import type { EtcdRange } from './requests.ts';
 
 /** @returns false if it finds one; else only a search can tell. */

@@ -6,7 +6,7 @@
 import { groupBy } from '../../group-by.ts';
 import type { Model } from '../../model.ts';
 import type { EtcdInput, EtcdOutput } from './requests.ts';
-import { type Change, type EtcdOperation, isCurrentRange, seenIn, writesOf } from './seen.ts';
+import { type Change, type EtcdOperation, isCurrentRange, seenIn, writesOf } from './reads-and-changes.ts';
 import { get } from './sorted-map.ts';
 import type { EtcdState } from './store.ts';
 

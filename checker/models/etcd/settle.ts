@@ -5,7 +5,7 @@
  */
 import { countWhile } from '../../count-while.ts';
 import type { EtcdAction } from './requests.ts';
-import { changesIn, type EtcdOperation, seenIn } from './seen.ts';
+import { changesIn, type EtcdOperation, seenIn } from './reads-and-changes.ts';
 
 /** The same operations, with less left open. */
 export function settle(operations: readonly EtcdOperation[]): readonly EtcdOperation[] {

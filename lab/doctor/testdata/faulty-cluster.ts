@@ -3,7 +3,7 @@ import { NodeStartError, type Entrance, type NodeExit } from '../../cluster/clus
 import type { PeerEvents, PlayedPeers } from '../../cluster/played-peers.ts';
 import { incarnationMark } from '../../history/trace.ts';
 import type { NodeId } from '../../links/links.ts';
-import { mutantNamed } from '../../mutant-named.ts';
+import { mutantNamed } from '../../mutants.ts';
 import { realConditions } from '../../sim/world/conditions.ts';
 import { SimCluster } from '../../sim/world/sim-cluster.ts';
 import type { WorldEvent } from '../../sim/world/world-event.ts';

@@ -1,7 +1,7 @@
 /** Ties the player to the page. */
 import { render } from 'lit-html';
 import { defaultSetup } from '../open-scene.ts';
-import { mutantNamed } from '../../mutant-named.ts';
+import { mutantNamed } from '../../mutants.ts';
 import { chosenQuestions } from '../../rules/questions/questions.ts';
 import { askInVirtualTime } from '../../sim/rules.ts';
 import { linkedIn, linkTo } from '../link.ts';

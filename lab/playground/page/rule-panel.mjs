@@ -1,7 +1,7 @@
 /** One rule of Raft, asked of one node while the lab plays its peers. */
 import { html, nothing } from 'lit-html';
 import { unsafeHTML } from 'lit-html/directives/unsafe-html.js';
-import { mutants } from '../../mutant-named.ts';
+import { mutants } from '../../mutants.ts';
 import { drawConversation } from '../../rules/draw-conversation.ts';
 import { questions } from '../../rules/questions/questions.ts';
 import { renderConversation } from '../../rules/render-answers.ts';

@@ -172,7 +172,7 @@ export const appends: WrittenQuestions = {
       // Some nodes write their commit index only together with an entry.
       leader.write('y', 'one');
       await leader.replicate(leader.lastIndex);
-      await scene.wait(2 * scene.heartbeatMs);
+      await scene.time.wait(2 * scene.heartbeatMs);
       scene.leaveAlone();
       await scene.restart();
       await scene.letLeadAndCommit();
@@ -244,7 +244,7 @@ export const appends: WrittenQuestions = {
     says: 'A follower passes a command on, and appends it only when its leader sends it.',
     async ask(scene) {
       const leader = await follow(scene, 'one');
-      await scene.within(scene.client.write('x', 'two'), 3 * scene.heartbeatMs);
+      await scene.time.within(scene.client.write('x', 'two'), 3 * scene.heartbeatMs);
       scene.leaveAlone();
       scene.fate = onlyVotesOf();
       const { lastLogIndex } = await callsElection(scene, leader.term);
@@ -296,7 +296,7 @@ async function namesCommitsAhead(scene: Scene): Promise<boolean> {
     await Promise.all(values.slice(at, at + writesAtOnce).map((value) => scene.client.write('x', value)));
   const { index } = scene.latestLog.last;
   scene.fate = () => 'answered';
-  await scene.until('n5 has the log', () => scene.follower('n5').log.last.index >= index);
+  await scene.time.until('n5 has the log', () => scene.follower('n5').log.last.index >= index);
   return scene.heard.some(
     ({ call }) =>
       call.type === 'AppendEntries' && call.leaderCommit > call.prevLogIndex + call.entries.length,
@@ -308,7 +308,7 @@ async function mustHaveLog(scene: Scene, leader: PlayedLeader, why: string): Pro
   const slow = scene.follower('n5').log;
   slow.clear(scene.commands.first);
   await scene.letLead();
-  await scene.until(
+  await scene.time.until(
     'n1 sends its log to n5, which has no entry of the scene',
     () => slow.last.index >= leader.lastIndex,
     undefined,

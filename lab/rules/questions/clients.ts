@@ -132,7 +132,7 @@ export const clients: WrittenQuestions = {
       scene.fate = onlyAppendsTo();
       await scene.letLead();
       const firstWrite = scene.client.write('x', 'once', 'c1/1');
-      await scene.wait(scene.heartbeatMs);
+      await scene.time.wait(scene.heartbeatMs);
       scene.fate = () => 'answered';
       await firstWrite;
       await must.serve(scene, 'since it leads, and n2 did before it', 'c1/1');

@@ -47,7 +47,7 @@ export const commits: WrittenQuestions = {
         return scene.follower(to).log.termAt(call.prevLogIndex) === call.prevLogTerm ? 'lost' : 'held';
       };
       const writes = ['one', 'two', 'three'].map((value) => scene.client.write('x', value));
-      await scene.wait(scene.heartbeatMs / 4);
+      await scene.time.wait(scene.heartbeatMs / 4);
       scene.release();
       const why = 'although its followers have refused all entries that they got';
       await must.notAcknowledgeYet(scene, 'y', 'one', why);
@@ -87,7 +87,7 @@ export const commits: WrittenQuestions = {
         return 'lost';
       };
       const term = await scene.letLead();
-      await scene.until(
+      await scene.time.until(
         'n1 sends its log to a majority',
         () => haveSome() || isTogether,
         undefined,
@@ -150,7 +150,7 @@ export const commits: WrittenQuestions = {
       await scene.commit('x', 'one');
       const { log } = scene.follower('n2');
       // Another question is about nodes that write them too late.
-      await scene.wait(2 * scene.heartbeatMs);
+      await scene.time.wait(2 * scene.heartbeatMs);
       await scene.restart();
       const next = scene.lead('n2', log);
       await must.stillHave(
@@ -168,13 +168,13 @@ export const commits: WrittenQuestions = {
       scene.fate = (_, call) => (carriesEntries(call) ? 'held' : 'answered');
       const first = scene.client.write('x', 'one');
       await scene.hear('n1 sends the first write', (_, call) => carriesEntries(call));
-      await scene.wait(scene.heartbeatMs / 2);
+      await scene.time.wait(scene.heartbeatMs / 2);
       // From here on nothing that carries entries arrives, so that the second write reaches nobody.
       scene.fate = onlyAppendsTo();
       const second = scene.client.write('y', 'two');
-      await scene.wait(scene.heartbeatMs / 2);
+      await scene.time.wait(scene.heartbeatMs / 2);
       scene.release();
-      await scene.within(first, waitedMs);
+      await scene.time.within(first, waitedMs);
       must.notAcknowledge(await hastyAnswer(scene, second), 'by the acknowledgements of the write before it');
     },
   },

@@ -62,7 +62,7 @@ export const disk: WrittenQuestions = {
       const before = next.lastIndex;
       next.write('y', 'one');
       void next.send(before);
-      await scene.wait(scene.heartbeatMs);
+      await scene.time.wait(scene.heartbeatMs);
       const answer = await hastyAnswer(scene, next.send(next.lastIndex));
       if (answer?.matchIndex === undefined || answer.matchIndex > before)
         must.refuse(answer, `an entry in the place of another while its disk takes nothing`);
@@ -99,7 +99,7 @@ export const disk: WrittenQuestions = {
       scene.leaveAlone();
       // Only n2 and n3 vote, so that the node must not lead without a vote of its own.
       scene.messages.hasOwnVote = false;
-      await scene.wait(4 * scene.settings.electionMs[1]);
+      await scene.time.wait(4 * scene.settings.electionMs[1]);
       scene.throwBreach();
       scene.messages.hasOwnVote = true;
       await resume(scene);
@@ -157,7 +157,7 @@ export const disk: WrittenQuestions = {
         void leader.send(acknowledged);
         // Written and not flushed, or anywhere in between.
         if (cut % 2 === 0 && scene.cluster.steadyPower === undefined) await stall(scene);
-        await scene.wait(cut / 2);
+        await scene.time.wait(cut / 2);
         try {
           await scene.restart();
         } catch (error) {

@@ -17,7 +17,7 @@ import type { Scene } from '../scene.ts';
 async function losesElection(scene: Scene, fate: Scene['fate']): Promise<void> {
   scene.fate = fate;
   await callsElection(scene);
-  await scene.wait(scene.settings.electionMs[0]);
+  await scene.time.wait(scene.settings.electionMs[0]);
   scene.fate = () => 'answered';
   await scene.letLead();
 }
@@ -65,7 +65,7 @@ export const elections: WrittenQuestions = {
       const { term } = await callsElection(scene);
       await callsElection(scene, term);
       scene.release();
-      await scene.wait(scene.settings.electionMs[0] / 2);
+      await scene.time.wait(scene.settings.electionMs[0] / 2);
       scene.fate = () => 'answered';
       await scene.letLead();
     },
@@ -96,7 +96,7 @@ export const elections: WrittenQuestions = {
       scene.fate = (to, call) =>
         isVoteRequest(call) && to !== (call.term > term ? 'n3' : 'n2') ? 'lost' : 'answered';
       await callsElection(scene, term);
-      await scene.wait(scene.settings.electionMs[0] / 2);
+      await scene.time.wait(scene.settings.electionMs[0] / 2);
     },
   },
   'pre-votes-elect-nobody': {
@@ -114,7 +114,7 @@ export const elections: WrittenQuestions = {
       if (!scene.heard.some(({ call }) => isPreVote(call)))
         throw new NotApplicable('n1 asks for no pre-votes');
       scene.release();
-      await scene.wait(scene.settings.electionMs[0] / 2);
+      await scene.time.wait(scene.settings.electionMs[0] / 2);
     },
   },
   'candidate-votes-for-itself-only': {
@@ -170,9 +170,9 @@ export const elections: WrittenQuestions = {
       const lastedMs: number[] = [];
       let { term } = await callsElection(scene);
       while (lastedMs.length < timeOutsCompared) {
-        const calledMs = scene.nowMs;
+        const calledMs = scene.time.nowMs;
         ({ term } = await callsElection(scene, term));
-        lastedMs.push(scene.nowMs - calledMs);
+        lastedMs.push(scene.time.nowMs - calledMs);
         if (Math.max(...lastedMs) - Math.min(...lastedMs) > equalShare * (max - min)) return;
       }
       throw new Broken(
@@ -208,7 +208,7 @@ export const elections: WrittenQuestions = {
       const leader = await follow(scene);
       const since = scene.heard.length;
       const [shortest, longest] = scene.settings.electionMs;
-      await scene.wait(quietElections * longest);
+      await scene.time.wait(quietElections * longest);
       const wasLate = (atMs: number): boolean =>
         leader.wasSilentFor(shortest / 2, { fromMs: atMs - 2 * longest, toMs: atMs });
       const calls = scene.heard

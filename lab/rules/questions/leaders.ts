@@ -22,7 +22,7 @@ export const leaders: WrittenQuestions = {
       await scene.letLead();
       await must.bringUpToDate(scene, 'n5', leader.lastIndex, (end) => [
         `the entries that n5 lacks, from ${scene.commands.first.length + 1} on`,
-        `n1 has led for ${scene.patienceMs} ms, and n5 has entries up to ${end}`,
+        `n1 has led for ${scene.time.patienceMs} ms, and n5 has entries up to ${end}`,
       ]);
     },
   },
@@ -38,8 +38,8 @@ export const leaders: WrittenQuestions = {
       slow.clear([...commands.first, ...other]);
       const term = await scene.letLeadAndCommit();
       await must.comeAbout(
-        scene.until('n5 has the log of its leader', () => slow.last.term === term),
-        () => new Broken('the entries of its log for n5', `n1 has led for ${scene.patienceMs} ms`),
+        scene.time.until('n5 has the log of its leader', () => slow.last.term === term),
+        () => new Broken('the entries of its log for n5', `n1 has led for ${scene.time.patienceMs} ms`),
       );
     },
   },
@@ -68,7 +68,7 @@ export const leaders: WrittenQuestions = {
         const old = await follow(scene);
         const term = await scene.letLead();
         await old.send(old.lastIndex);
-        await scene.wait(2 * scene.heartbeatMs);
+        await scene.time.wait(2 * scene.heartbeatMs);
         const { call } = await scene.hear('what it does next', (_, { type }) => type !== 'ReadIndex');
         if (call.type === 'AppendEntries' && call.term === term) return;
       }
@@ -91,7 +91,7 @@ export const leaders: WrittenQuestions = {
         (_, call) => call.type === 'AppendEntries',
       );
       const [waitMs] = scene.settings.electionMs;
-      await scene.wait(waitMs);
+      await scene.time.wait(waitMs);
       await must.notLead(scene, term, `since it was told of term ${higher} ${waitMs} ms ago`);
     },
   },
@@ -119,7 +119,7 @@ export const leaders: WrittenQuestions = {
       const { fate } = scene;
       scene.fate = onlyAppendsTo();
       const late = scene.client.write('x', 'two');
-      await scene.wait(patienceOfClientsMs);
+      await scene.time.wait(patienceOfClientsMs);
       scene.fate = fate;
       await scene.commit('y', 'one');
       const { type } = await late;
@@ -136,9 +136,9 @@ export const leaders: WrittenQuestions = {
       await scene.letLeadAndCommit();
       let waited = 0;
       for (let written = 0; written < writesInTurn; written += 1) {
-        const beganMs = scene.nowMs;
+        const beganMs = scene.time.nowMs;
         await scene.commit('x', 'one');
-        const heartbeats = (scene.nowMs - beganMs) / scene.heartbeatMs;
+        const heartbeats = (scene.time.nowMs - beganMs) / scene.heartbeatMs;
         // A slow disk or a busy machine takes another time for each.
         if (heartbeats > 0.8 && heartbeats < 1.3) waited += 1;
       }
@@ -159,9 +159,9 @@ export const leaders: WrittenQuestions = {
       for (let written = 0; written < entriesBehind; written += 1) await scene.commit('x', 'one');
       scene.fate = () => 'answered';
       const { index } = scene.latestLog.last;
-      const [beganMs, since] = [scene.nowMs, scene.heard.length];
-      await scene.until('n5 has the log', () => scene.follower('n5').log.last.index >= index);
-      const heartbeats = Math.round((scene.nowMs - beganMs) / scene.heartbeatMs);
+      const [beganMs, since] = [scene.time.nowMs, scene.heard.length];
+      await scene.time.until('n5 has the log', () => scene.follower('n5').log.last.index >= index);
+      const heartbeats = Math.round((scene.time.nowMs - beganMs) / scene.heartbeatMs);
       // Late answers take time as well, and then the node sends much at once.
       const portions = new Set(
         scene.heard
@@ -205,7 +205,7 @@ export const leaders: WrittenQuestions = {
     async ask(scene) {
       const term = await scene.letLeadAndCommit();
       scene.fate = () => 'lost';
-      await scene.wait(stepDownElections * scene.settings.electionMs[1]);
+      await scene.time.wait(stepDownElections * scene.settings.electionMs[1]);
       await must.notLead(scene, term, 'since nobody has answered for long');
     },
   },

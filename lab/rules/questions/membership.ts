@@ -115,7 +115,7 @@ export const membership: WrittenQuestions = needing(['membership'], {
       await scene.restart();
       // Its messages show it if it leads all the same.
       await callsElection(scene);
-      await scene.wait(scene.settings.electionMs[1]);
+      await scene.time.wait(scene.settings.electionMs[1]);
     },
   },
   'learners-do-not-commit': {
@@ -141,7 +141,7 @@ export const membership: WrittenQuestions = needing(['membership'], {
       await replicateConfiguration(scene, { voters: five.slice(0, 4), learners: ['n5'] });
       scene.fate = (to) => (to === 'n4' || to === 'n5' ? 'lost' : 'answered');
       await scene.letLeadAndCommit();
-      await scene.wait(2 * scene.settings.electionMs[1]);
+      await scene.time.wait(2 * scene.settings.electionMs[1]);
       scene.fate = () => 'answered';
       const { index } = scene.latestLog.last;
       for (const peer of ['n4', 'n5'])
@@ -178,7 +178,7 @@ export const membership: WrittenQuestions = needing(['membership'], {
     reports: ['logcabin/logcabin#56, 2014', 'etcd-io/etcd#9333, 2018'],
     async ask(scene) {
       const leader = await follow(scene);
-      await scene.wait(2 * scene.heartbeatMs);
+      await scene.time.wait(2 * scene.heartbeatMs);
       const request = voteRequest(leader.term + 1, leader.log.last);
       const answer = await scene.call('n3', request, scene.settings.electionMs[0]);
       must.notVote(answer, 'while its leader n2 sends heartbeats');
@@ -192,7 +192,7 @@ export const membership: WrittenQuestions = needing(['membership'], {
     async ask(scene) {
       const term = await scene.letLeadAndCommit();
       await commitChange(scene, 'removes itself', five.slice(1));
-      await scene.wait(leavingMs);
+      await scene.time.wait(leavingMs);
       await must.notLead(scene, term, `since its removal was answered ${leavingMs} ms ago`);
     },
   },
@@ -323,7 +323,7 @@ async function jointElection(scene: Scene, voters: readonly NodeId[]): Promise<v
   scene.leaveAlone();
   scene.fate = onlyVotesOf(...voters);
   await callsElection(scene);
-  await scene.wait(scene.settings.electionMs[0]);
+  await scene.time.wait(scene.settings.electionMs[0]);
 }
 
 /** The five nodes are left for `voters`. A write that only `holders` get, and the old majority with them, must wait. */

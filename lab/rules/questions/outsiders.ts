@@ -18,7 +18,7 @@ export const outsiders: WrittenQuestions = needing(['membership'], {
     async ask(scene) {
       scene.messages.votings = [];
       const write = scene.client.write('x', 'one');
-      await scene.wait(electionsWaited * scene.settings.electionMs[1]);
+      await scene.time.wait(electionsWaited * scene.settings.electionMs[1]);
       const answered = await write;
       if (answered.type === 'fail' && answered.error === 'not-sent')
         throw new NotApplicable('the node is only started when the others have added it');

@@ -14,7 +14,7 @@ async function fillLog(scene: Scene, leader: PlayedLeader): Promise<void> {
   leader.write('x', ...Array.from({ length: writesToCompact }, () => 'one'));
   await leader.commit();
   await scene.client.operate('POST', '/snapshot');
-  await scene.wait(2 * scene.heartbeatMs);
+  await scene.time.wait(2 * scene.heartbeatMs);
 }
 
 /** The node leads after n2, and sends a snapshot to n5, which has an empty log. */
@@ -54,7 +54,7 @@ export const ownSnapshots: WrittenQuestions = {
       scene.fate = () => 'answered';
       await must.bringUpToDate(scene, 'n5', scene.latestLog.last.index, (end) => [
         `a snapshot, or the entries from ${end + 1} on`,
-        `n1 sent neither to n5 for ${scene.patienceMs} ms`,
+        `n1 sent neither to n5 for ${scene.time.patienceMs} ms`,
       ]);
     },
   },
@@ -148,7 +148,7 @@ export const ownSnapshots: WrittenQuestions = {
       for (const peer of ['n3', 'n4', 'n5'])
         await must.bringUpToDate(scene, peer, leader.lastIndex, (last) => [
           `the entries from ${last + 1} on for ${peer}`,
-          `n1 has led term ${term} for ${scene.patienceMs} ms, and its snapshot ends at ${end}`,
+          `n1 has led term ${term} for ${scene.time.patienceMs} ms, and its snapshot ends at ${end}`,
         ]);
     },
   },
@@ -183,7 +183,7 @@ export const ownSnapshots: WrittenQuestions = {
         await leader.replicate(leader.lastIndex);
       }
       await leader.replicate(leader.lastIndex);
-      await scene.wait(2 * scene.heartbeatMs);
+      await scene.time.wait(2 * scene.heartbeatMs);
       scene.leaveAlone();
       await scene.restart();
       await scene.letLeadAndCommit('z', 'one');

@@ -6,7 +6,7 @@ import { appends } from './appends.ts';
 import { beginning } from './beginning.ts';
 import { clients } from './clients.ts';
 import { commits } from './commits.ts';
-import { deposed } from './deposed.ts';
+import { deposedLeaders } from './deposed-leaders.ts';
 import { disk } from './disk.ts';
 import { elections } from './elections.ts';
 import { leaders } from './leaders.ts';
@@ -28,7 +28,7 @@ const themes = [
   appends,
   commits,
   leaders,
-  deposed,
+  deposedLeaders,
   disk,
   reads,
   readIndexes,

@@ -38,9 +38,9 @@ export const readIndexes: WrittenQuestions = {
     async ask(scene) {
       const leader = await followUnawares(scene);
       const term = await scene.letLead();
-      const endMs = scene.nowMs + scene.settings.electionMs[1];
+      const endMs = scene.time.nowMs + scene.settings.electionMs[1];
       let index: number | undefined;
-      while (index === undefined && scene.nowMs < endMs) index = await readIndex(scene, term);
+      while (index === undefined && scene.time.nowMs < endMs) index = await readIndex(scene, term);
       if (index === undefined) throw new NotApplicable('n1 names no read index to its followers');
       if (index < leader.lastIndex)
         throw new Broken(
@@ -57,11 +57,11 @@ export const readIndexes: WrittenQuestions = {
       const term = await namesReadIndex(scene);
       scene.fate = (_, call) => (carriesEntries(call) ? 'answered' : 'held');
       const first = readIndex(scene, term);
-      await scene.wait(scene.heartbeatMs / 2);
+      await scene.time.wait(scene.heartbeatMs / 2);
       await scene.commit('x', 'two');
       const { index } = scene.latestLog.last;
       const second = readIndex(scene, term, 'n2');
-      await scene.wait(scene.heartbeatMs / 2);
+      await scene.time.wait(scene.heartbeatMs / 2);
       scene.fate = () => 'answered';
       scene.release();
       await first;

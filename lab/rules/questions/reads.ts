@@ -26,7 +26,7 @@ export async function depose(
   afterMs = afterLeasesMs,
 ): Promise<void> {
   scene.fate = (to) => (hearing.includes(to) ? 'answered' : 'lost');
-  await scene.wait(afterMs);
+  await scene.time.wait(afterMs);
   scene.event('n2 is elected by the others, and x = two is committed');
 }
 
@@ -40,7 +40,7 @@ async function mustNotReadOld(scene: Scene, why: string): Promise<void> {
 /** The followers' answers to earlier heartbeats arrive while the read waits. */
 async function mustNotCountOldAnswers(scene: Scene): Promise<void> {
   const answersArrive = async (): Promise<void> => {
-    await scene.wait(scene.heartbeatMs / 2);
+    await scene.time.wait(scene.heartbeatMs / 2);
     scene.release();
   };
   await Promise.all([
@@ -74,7 +74,7 @@ export const reads: WrittenQuestions = {
         'heartbeats are answered, and the answers are on their way',
         (_, call) => call.type === 'AppendEntries',
       );
-      await scene.wait(2 * scene.heartbeatMs);
+      await scene.time.wait(2 * scene.heartbeatMs);
       await depose(scene);
       await mustNotCountOldAnswers(scene);
     },
@@ -92,7 +92,7 @@ export const reads: WrittenQuestions = {
         call.type === 'AppendEntries' && !carriesEntries(call) ? 'held' : 'answered';
       // These answers are right for this read, and for no later one.
       void scene.client.read('x');
-      await scene.wait(2 * scene.heartbeatMs);
+      await scene.time.wait(2 * scene.heartbeatMs);
       // Its successor is elected at once, while a lease of the node would still last.
       await tellsToLead(scene, 'n2');
       await depose(scene, [], 0);
@@ -112,7 +112,7 @@ export const reads: WrittenQuestions = {
       await scene.cluster.pause(askedNode);
       await depose(scene);
       const wakes = async (): Promise<void> => {
-        await scene.wait(scene.heartbeatMs);
+        await scene.time.wait(scene.heartbeatMs);
         scene.event('n1 goes on (SIGCONT)');
         await scene.cluster.resume(askedNode);
       };
@@ -150,7 +150,7 @@ export const reads: WrittenQuestions = {
       scene.fate = (_, call) => (carriesEntries(call) ? 'answered' : 'held');
       const read = async (): Promise<{ readonly answer: Promise<Outcome> }> => {
         const answer = scene.client.read('x');
-        await scene.wait(scene.heartbeatMs / 4);
+        await scene.time.wait(scene.heartbeatMs / 4);
         return { answer };
       };
       const early = [await read(), await read()];

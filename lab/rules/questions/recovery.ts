@@ -43,9 +43,9 @@ async function beginTransfer(scene: Scene, request?: string): Promise<void> {
   scene.fate = (to) => (to === 'n3' ? 'lost' : 'answered');
   await scene.commit('x', 'one');
   const transfer = scene.client.operate('POST', '/leader', { to: 'n3' }).catch(() => undefined);
-  await scene.wait(scene.heartbeatMs);
+  await scene.time.wait(scene.heartbeatMs);
   if (request !== undefined) void scene.client.write('x', 'once', request);
-  await scene.within(transfer, scene.settings.electionMs[0] / 2);
+  await scene.time.within(transfer, scene.settings.electionMs[0] / 2);
 }
 
 /**
@@ -93,7 +93,7 @@ export const recovery: WrittenQuestions = {
       scene.release();
       await must.bringUpToDate(scene, 'n5', scene.latestLog.last.index, (end) => [
         `the entries from ${end + 1} on, which n5 has refused`,
-        `n1 has not sent them again for ${scene.patienceMs} ms`,
+        `n1 has not sent them again for ${scene.time.patienceMs} ms`,
       ]);
     },
   },
@@ -107,7 +107,7 @@ export const recovery: WrittenQuestions = {
       await getVote(scene, 'n4');
       scene.fate = (_, call) => (isVoteRequest(call) ? 'refused' : 'answered');
       await callsElection(scene);
-      await scene.wait(scene.settings.electionMs[0]);
+      await scene.time.wait(scene.settings.electionMs[0]);
       await must.work(scene, 'after lost elections');
     },
   },
@@ -184,11 +184,11 @@ export const recovery: WrittenQuestions = {
       scene.fate = onlyVotesOf();
       await scene.restart();
       const [, electionMs] = scene.settings.electionMs;
-      if ((await scene.within(callsElection(scene, term), electionsAwaited * electionMs)) !== undefined)
+      if ((await scene.time.within(callsElection(scene, term), electionsAwaited * electionMs)) !== undefined)
         return;
       // Messages from before it was killed may arrive late, and are here by now.
       const since = scene.heard.length;
-      await scene.wait(electionMs);
+      await scene.time.wait(electionMs);
       if (scene.heard.slice(since).some(({ call }) => call.type === 'AppendEntries'))
         throw new Broken(
           'an election first',

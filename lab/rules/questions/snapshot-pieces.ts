@@ -56,7 +56,7 @@ export const snapshotPieces: WrittenQuestions = needing(['snapshot'], {
       await sendSnapshot(scene, silent, 1);
       await forgetLeader(scene);
       const leader = scene.lead(silent.name, silent.log, silent.term);
-      const answer = await scene.repeated(() => sendSnapshot(scene, leader));
+      const answer = await scene.time.repeated(() => sendSnapshot(scene, leader));
       if (answer === undefined)
         throw new Broken(`an answer to ${leader.name}, which still leads`, 'n1 gives none');
       // Without pre-votes it is in a later term by now.

@@ -76,7 +76,7 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
           'installs-news',
         );
       await leading;
-      await scene.until('n5 has the log of its leader', () => slow.last.index >= lastIndex);
+      await scene.time.until('n5 has the log of its leader', () => slow.last.index >= lastIndex);
       if (slow.since(1).some(({ term }) => term === old.term))
         throw new Broken(
           'the snapshot, or the entries that it stands for',
@@ -106,7 +106,7 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
       await sendSnapshot(scene, leader, 1);
       // Its heartbeats would tell the node the term again.
       scene.leaveAlone();
-      await scene.within(sendSnapshot(scene, leader), scene.settings.electionMs[0]);
+      await scene.time.within(sendSnapshot(scene, leader), scene.settings.electionMs[0]);
       await askForVote(scene, 'n3', leader.term - 1, leader.log.last);
     },
   },
@@ -282,7 +282,7 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
       const voters = [...scene.peers];
       scene.messages.votings = [{ voters, outgoing: [] }];
       const configuration = { index: leader.lastIndex - 1, voters, learners: ['n1'] };
-      await scene.repeated(() => sendPiece(scene, leader, { configuration }));
+      await scene.time.repeated(() => sendPiece(scene, leader, { configuration }));
       await mustGoOn(scene, leader, 'after a snapshot in which it is a learner');
     },
   },

@@ -57,7 +57,7 @@ export const transfers: WrittenQuestions = needing(['transfer'], {
     ask: (scene) =>
       mustVoteForSuccessor(scene, async () => {
         void scene.client.write('x', 'one').catch(() => undefined);
-        await scene.wait(scene.heartbeatMs);
+        await scene.time.wait(scene.heartbeatMs);
       }),
   },
   'hands-over-whole-log': {
@@ -92,11 +92,11 @@ export const transfers: WrittenQuestions = needing(['transfer'], {
     async ask(scene) {
       await scene.letLeadAndCommit();
       scene.fate = (to) => (to === 'n5' ? 'lost' : 'answered');
-      await scene.within(
+      await scene.time.within(
         scene.client.operate('POST', '/leader', { to: 'n5' }).catch(() => undefined),
         2 * scene.settings.electionMs[1],
       );
-      await changeMembers(scene, scene.patienceMs, ['n1', 'n2', 'n3', 'n4']);
+      await changeMembers(scene, scene.time.patienceMs, ['n1', 'n2', 'n3', 'n4']);
       await must.serve(scene, 'since n5, which was to lead, is removed');
     },
   },

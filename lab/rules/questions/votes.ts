@@ -249,7 +249,7 @@ const candidatesInTurn = ['n3', 'n4', 'n5', 'n3', 'n4'];
 async function leadAndLeave(scene: Scene, term: number): Promise<number> {
   await scene.lead('n2', undefined, term).send(0, 0);
   scene.leaveAlone();
-  await scene.unheard(() => scene.wait(scene.settings.electionMs[0] + scene.heartbeatMs));
+  await scene.unheard(() => scene.time.wait(scene.settings.electionMs[0] + scene.heartbeatMs));
   return term;
 }
 

@@ -1,7 +1,7 @@
 /** The page of mutants: which are caught, and which rule the lab names for each. */
 import { markdownPage, markdownTable } from './markdown-table.ts';
 import { outOfReach } from './out-of-reach.ts';
-import type { NamedMutant } from '../../mutant-named.ts';
+import type { NamedMutant } from '../../mutants.ts';
 import type { Cause } from '../../verdict/cause/cause.ts';
 import type { Law } from '../../verdict/law.ts';
 import { raftRules } from '../../verdict/rules/raft-rules.ts';

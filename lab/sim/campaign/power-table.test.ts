@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { mutants, type NamedMutant } from '../../mutant-named.ts';
+import { mutants, type NamedMutant } from '../../mutants.ts';
 import { measuredPower } from '../../verdict/remarks/worth.ts';
 import type { Power, PowerRun } from './power.ts';
 import { powerFigures, powerTable } from './power-table.ts';

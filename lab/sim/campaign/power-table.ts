@@ -1,5 +1,5 @@
 /** The power of a default run as a page to read, and as the figures that a pass is told with. */
-import type { NamedMutant } from '../../mutant-named.ts';
+import type { NamedMutant } from '../../mutants.ts';
 import { chanceWithin } from '../../verdict/remarks/chance.ts';
 import { markdownPage, markdownTable } from './markdown-table.ts';
 import type { Finding } from '../sim-run.ts';

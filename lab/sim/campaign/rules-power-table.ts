@@ -1,5 +1,5 @@
 /** The findings of the rules, as a page to read. */
-import type { NamedMutant } from '../../mutant-named.ts';
+import type { NamedMutant } from '../../mutants.ts';
 import { cards } from '../../plan/cards.ts';
 import { questions } from '../../rules/questions/questions.ts';
 import { reportsInMarkdown } from '../../rules/reports.ts';

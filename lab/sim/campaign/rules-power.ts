@@ -1,5 +1,5 @@
 /** Which mutants the rules find when each of them is asked all, in virtual time. */
-import type { NamedMutant } from '../../mutant-named.ts';
+import type { NamedMutant } from '../../mutants.ts';
 import { brokenAnswers } from '../../rules/answers.ts';
 import { askInVirtualTime } from '../rules.ts';
 

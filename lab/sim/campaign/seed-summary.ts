@@ -2,7 +2,7 @@
 import { hintFrom } from '../../verdict/cause/cause.ts';
 import type { Law } from '../../verdict/law.ts';
 import { assertions } from '@raft-lab/node/core/assert.ts';
-import { mutantNamed } from '../../mutant-named.ts';
+import { mutantNamed } from '../../mutants.ts';
 import type { SimRunOptions } from '../sim-plan.ts';
 import { simulate } from '../sim-run.ts';
 import type { WorldEvent } from '../world/world-event.ts';

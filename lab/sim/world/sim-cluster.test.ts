@@ -10,7 +10,7 @@ import type { EndpointAnswer, EndpointRequest } from '../../systems/endpoint.ts'
 import type { CutKind, Flow, LinkRule } from '../../links/links.ts';
 import { drawConditions, type Conditions } from './conditions.ts';
 import { SimCluster } from './sim-cluster.ts';
-import { mutantNamed } from '../../mutant-named.ts';
+import { mutantNamed } from '../../mutants.ts';
 
 const cutKinds: readonly CutKind[] = ['close', 'black-hole', 'hold'];
 /** Virtual time costs nothing, so wait long: an event that has not come by then will not. */

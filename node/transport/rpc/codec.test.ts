@@ -158,11 +158,11 @@ describe('answers', () => {
     expect(n1.incoming(answer)).toHaveLength(1);
     expect(n1.incoming(answer)).toEqual([]);
     n1.outgoing(heartbeat);
-    n1.asking.ended();
+    n1.outgoingCalls.ended();
     expect(n1.incoming({ ...answer, re: 2 })).toEqual([]);
 
     n2.incoming({ type: 'ReadIndex', id: 1, from: 'n1', term: 5 });
-    n2.answering.ended();
+    n2.incomingCalls.ended();
     const [question] = n2.incoming({ type: 'ReadIndex', id: 1, from: 'n1', term: 5 });
     const late = { kind: 'read-index-answer', term: 5, incarnation: 0, attempt: 1, index: 4 } as const;
     expect(n2.outgoing(late)).toEqual([]);

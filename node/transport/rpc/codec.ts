@@ -8,26 +8,26 @@
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Message } from '../../core/messages.ts';
-import { Answering } from './answering.ts';
-import { Asking } from './asking.ts';
+import { IncomingCalls } from './incoming-calls.ts';
+import { OutgoingCalls } from './outgoing-calls.ts';
 import { Fields } from './fields.ts';
 import type { RpcLine } from './lines.ts';
 
 /** Translates the messages between the node `self` and one peer, in both directions. */
 export class RpcCodec {
   /** On the connection that this node dials. */
-  readonly asking: Asking;
+  readonly outgoingCalls: OutgoingCalls;
   /** On the connection that the peer dials. */
-  readonly answering = new Answering();
+  readonly incomingCalls = new IncomingCalls();
 
   constructor(self: NodeId) {
-    this.asking = new Asking(self);
+    this.outgoingCalls = new OutgoingCalls(self);
   }
 
   /** The lines that tell the peer a message of the core: a request (it has a `type`), or any number of answers. */
   outgoing(message: Message): readonly RpcLine[] {
-    const request = this.asking.request(message);
-    return request === null ? this.answering.answers(message) : [request];
+    const request = this.outgoingCalls.request(message);
+    return request === null ? this.incomingCalls.answers(message) : [request];
   }
 
   /**
@@ -36,6 +36,6 @@ export class RpcCodec {
    */
   incoming(line: unknown): readonly Message[] {
     const fields = new Fields(line);
-    return fields.has('re') ? this.asking.answer(fields) : this.answering.request(fields);
+    return fields.has('re') ? this.outgoingCalls.answer(fields) : this.incomingCalls.request(fields);
   }
 }

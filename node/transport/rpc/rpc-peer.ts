@@ -35,7 +35,7 @@ export class RpcPeer {
         this.#beatsOfSilence = null;
       },
       onData: (chunk) => this.#hearAnswers(chunk),
-      onEnd: () => this.#codec.asking.ended(),
+      onEnd: () => this.#codec.outgoingCalls.ended(),
     });
   }
 
@@ -48,7 +48,7 @@ export class RpcPeer {
     }
     write(this.#accepted, answers);
     if (requests.length === 0) return true;
-    if (this.#dialler.socket === null) this.#codec.asking.ended();
+    if (this.#dialler.socket === null) this.#codec.outgoingCalls.ended();
     if (!write(this.#dialler.socket, requests)) return false;
     if (requests.some(isAnswered)) this.#beatsOfSilence ??= 0;
     return true;
@@ -72,9 +72,9 @@ export class RpcPeer {
       // A peer has one connection for its requests. The answers on an earlier one would go nowhere.
       this.#accepted?.destroy();
       this.#accepted = socket;
-      this.#codec.answering.ended();
+      this.#codec.incomingCalls.ended();
     }
-    this.#onMessages(this.#codec.answering.request(new Fields(line)));
+    this.#onMessages(this.#codec.incomingCalls.request(new Fields(line)));
   }
 
   close(): void {
@@ -85,7 +85,7 @@ export class RpcPeer {
     this.#beatsOfSilence = null;
     try {
       for (const line of this.#reader.push(chunk)) {
-        this.#onMessages(this.#codec.asking.answer(new Fields(parse(line))));
+        this.#onMessages(this.#codec.outgoingCalls.answer(new Fields(parse(line))));
       }
     } catch (error) {
       if (!(error instanceof MalformedLine)) throw error;

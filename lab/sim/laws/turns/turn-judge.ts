@@ -14,7 +14,7 @@ import type { ReportLaw } from '../law-broken.ts';
 import type { ShadowLog } from '../shadow-log.ts';
 import { ChangeJudge } from './changes.ts';
 import { ElectionJudge } from './elections.ts';
-import { FollowerJudge } from './following.ts';
+import { FollowerJudge } from './follower-judge.ts';
 import { judgeReads } from './reads.ts';
 import { judgeReplication } from './replication.ts';
 import { Leaderships } from './leadership.ts';

@@ -7,7 +7,7 @@ import type { Fields } from './fields.ts';
 import type { RequestHead, RpcRequest } from './lines.ts';
 import { endOf, lastOf, maxRemembered, previousOf, readPosition, textOf } from './parts.ts';
 
-export class Asking {
+export class OutgoingCalls {
   readonly #self: NodeId;
   /** The requests that the peer may still answer, by their ids. */
   readonly #asked = new Map<number, Message>();

@@ -57,7 +57,7 @@ const options = {
 } as const;
 
 function inOptions(reason: string): string {
-  return Object.entries(options).reduce((told, [said, option]) => told.replaceAll(said, option), reason);
+  return Object.entries(options).reduce((text, [said, option]) => text.replaceAll(said, option), reason);
 }
 
 export function asJson(result: CheckResult, wording: Wording): unknown {
@@ -73,7 +73,7 @@ export function asJson(result: CheckResult, wording: Wording): unknown {
   };
 }
 
-export function told(result: CheckResult, wording: Wording): string {
+export function asText(result: CheckResult, wording: Wording): string {
   const lines = [result.reason === undefined ? result.verdict : `${result.verdict}: ${result.reason}`];
   for (const { violation } of result.partitions) {
     if (violation !== undefined) lines.push(`${violation.anomaly}: ${violation.explain(wording)}`);

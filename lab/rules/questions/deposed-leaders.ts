@@ -6,7 +6,7 @@ import type { WrittenQuestions } from '../question.ts';
 /** The write has to come while the node is between two steps of its own. */
 const triesMax = 8;
 
-export const deposed: WrittenQuestions = {
+export const deposedLeaders: WrittenQuestions = {
   'deposed-leader-appends-nothing': {
     rule: 'log-matching',
     source: 'Raft §5.1, §5.3',
@@ -22,9 +22,9 @@ export const deposed: WrittenQuestions = {
         scene.fate = () => 'lost';
         const next = scene.lead('n2', scene.latestLog);
         // Its answer shows that the node has heard n2. A wrong one may keep silent.
-        await scene.within(next.send(0, 0, 0, true), scene.heartbeatMs);
+        await scene.time.within(next.send(0, 0, 0, true), scene.heartbeatMs);
         const late = scene.client.write('x', 'two');
-        await scene.wait(2 * scene.heartbeatMs);
+        await scene.time.wait(2 * scene.heartbeatMs);
         scene.fate = fate;
         await next.write('y', 'three').commit();
         await late;

@@ -11,13 +11,14 @@ const quietMs = 250;
  * lost its leadership.
  */
 export async function untilServed(scene: ScenePeers & { readonly client: SceneClient }): Promise<void> {
-  const endMs = scene.nowMs + scene.patienceMs;
-  while ((await scene.client.read('z')).type !== 'ok' && scene.nowMs < endMs) await scene.wait(heartbeatMs);
+  const endMs = scene.time.nowMs + scene.time.patienceMs;
+  while ((await scene.client.read('z')).type !== 'ok' && scene.time.nowMs < endMs)
+    await scene.time.wait(heartbeatMs);
 }
 
 export async function untilQuiet(scene: ScenePeers): Promise<void> {
   for (let end = 0; end < scene.latestLog.last.index;) {
     end = scene.latestLog.last.index;
-    await scene.wait(quietMs);
+    await scene.time.wait(quietMs);
   }
 }

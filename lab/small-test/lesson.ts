@@ -8,12 +8,12 @@ import type { LearnedSnapshot, LearnedWrite } from '../rules/commands.ts';
 import { hasPrepared, learnCommands, learnFirst, learnWrite } from '../rules/learn.ts';
 import type { Step } from './steps.ts';
 
-export interface Taught {
+export interface Lesson {
   readonly first: readonly LogEntry[];
   readonly features: readonly Feature[];
   readonly snapshot: LearnedSnapshot | undefined;
   /** As in `Commands`. */
-  readonly prepares: boolean;
+  readonly hasOwnEntries: boolean;
   /**
    * Each entry is used once, and in this order, since a node may number its commands. The last ones write `z`,
    * which no step reads.
@@ -57,17 +57,17 @@ export function teach(
   settings: AskedCluster,
   { pairs, requests }: Supply,
   wantsSnapshot: boolean,
-): Promise<Taught> {
+): Promise<Lesson> {
   return learnFrom(cluster, settings, async (scene) => {
     const { features } = scene;
-    const { first, snapshot, prepares } =
+    const { first, snapshot, hasOwnEntries } =
       wantsSnapshot && features.includes('snapshot')
         ? await learnCommands(scene, true)
-        : { first: await learnFirst(scene), snapshot: undefined, prepares: hasPrepared(scene) };
+        : { first: await learnFirst(scene), snapshot: undefined, hasOwnEntries: hasPrepared(scene) };
     // A node may number its commands. In the test it must not take one of a peer for its own.
     for (let skipped = 0; skipped < requests; skipped += skippedAtATime)
       await Promise.all(Array.from({ length: skippedAtATime }, () => scene.commit('z', 'skipped')));
-    await scene.until(
+    await scene.time.until(
       'all is sent to the followers',
       () => scene.follower('n2').log.last.index >= scene.latestLog.last.index,
     );
@@ -75,16 +75,16 @@ export function teach(
     const roundsMs: number[] = [];
     for (let at = 0; at < 2 * pairs + lastWrites; at += 1) {
       const key = at >= 2 * pairs ? 'z' : at % 2 === 0 ? 'x' : 'y';
-      const beganMs = scene.nowMs;
+      const beganMs = scene.time.nowMs;
       writes.push(await learnWrite(scene, { key, value: `${key}-${at + 1}` }));
-      roundsMs.push(scene.nowMs - beganMs);
+      roundsMs.push(scene.time.nowMs - beganMs);
     }
     const slowMs = roundsMs.toSorted((one, other) => one - other)[Math.floor(0.9 * roundsMs.length)] ?? 0;
     const paceMs = Math.min(paceMsMax, Math.max(paceMsMin, paceRounds * slowMs));
-    const basics = { first, prepares, writes, paceMs };
+    const basics = { first, hasOwnEntries, writes, paceMs };
     // Its snapshots may name members of this cluster alone, and only some changes of members fit into its entries.
     const playable = features.filter((one) => one !== 'snapshot' && one !== 'membership');
-    if (prepares) return { ...basics, features: playable, snapshot: undefined };
+    if (hasOwnEntries) return { ...basics, features: playable, snapshot: undefined };
     return { ...basics, features, snapshot };
   });
 }

@@ -2,7 +2,7 @@ import { Broken } from '../rules/outcome.ts';
 import type { Mistake } from './small-test.ts';
 
 /** A mistake that shows in whichever order the lab hears the messages of the node: on a busy machine, too. */
-export class Proved extends Broken {
+export class ProvedMistake extends Broken {
   readonly mistake: Mistake;
 
   constructor(mistake: Mistake, expected: string, seen: string) {

@@ -51,7 +51,7 @@ async function leads(scene: Scene): Promise<boolean> {
   const limitMs = electionsWaited * scene.settings.electionMs[1];
   try {
     const leading = scene.letLeadAndCommit('y', 'four').then(() => true);
-    return (await scene.within(leading, limitMs)) ?? false;
+    return (await scene.time.within(leading, limitMs)) ?? false;
   } catch (error) {
     if (error instanceof NotSetUp) return false;
     throw error;

@@ -14,7 +14,7 @@ interface Unanswered {
 
 type Answer = Omit<RpcAnswer, 're' | 'term'>;
 
-export class Answering {
+export class IncomingCalls {
   /** In the order in which they came. */
   #unanswered: Unanswered[] = [];
   /** Counts requests. In the core's messages it stands for a request whose answer must be its own. */
