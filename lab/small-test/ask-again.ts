@@ -38,34 +38,31 @@ export async function askAgain(name: string, node: AskedNode, signal?: AbortSign
 
 const timesToBeSure = 4;
 
-/** A question that the node fails, if possible each time: about this rule, or any if the rule is not known. */
+/**
+ * A question that the node fails, if possible each time. Those about the rule of the run come first. The others
+ * follow, since a run often shows only a consequence: a log is lost after a restart, because it was never flushed.
+ */
 export async function failedQuestion(
   rule: RaftRuleName | undefined,
-  node: AskedNode,
+  ask: (questions: readonly Question[]) => AsyncIterable<Asked>,
   signal: AbortSignal,
 ): Promise<{ readonly name: string; readonly play: Broken } | undefined> {
-  const about = questions.filter(
-    (question) => (rule === undefined || question.rule === rule) && question.isAdvice !== true,
-  );
-  let unsure: BrokenAnswer | undefined;
-  for await (const failed of failuresIn(about, node, signal)) {
-    unsure ??= failed;
-    const repeated = Array.from({ length: timesToBeSure }, () => failed.question);
-    const again: BrokenAnswer[] = [];
-    for await (const answer of failuresIn(repeated, node, signal)) again.push(answer);
-    if (again.length === timesToBeSure) return { name: failed.question.name, play: playOf(failed) };
+  async function* failuresIn(some: readonly Question[]): AsyncGenerator<BrokenAnswer> {
+    if (some.length === 0 || signal.aborted) return;
+    for await (const answer of ask(some))
+      if (answer.outcome === 'broken' && answer.question.isAdvice !== true) yield answer;
   }
+  const duties = questions.filter(({ isAdvice }) => isAdvice !== true);
+  let unsure: BrokenAnswer | undefined;
+  for (const isAboutRule of [true, false])
+    for await (const failed of failuresIn(duties.filter((one) => (one.rule === rule) === isAboutRule))) {
+      unsure ??= failed;
+      const again: BrokenAnswer[] = [];
+      for await (const answer of failuresIn(Array.from({ length: timesToBeSure }, () => failed.question)))
+        again.push(answer);
+      if (again.length === timesToBeSure) return { name: failed.question.name, play: playOf(failed) };
+    }
   return unsure && { name: unsure.question.name, play: playOf(unsure) };
-}
-
-async function* failuresIn(
-  asked: readonly Question[],
-  node: AskedNode,
-  signal: AbortSignal,
-): AsyncGenerator<BrokenAnswer> {
-  if (asked.length === 0 || signal.aborted) return;
-  for await (const answer of askNode(node, { questions: asked, signal }))
-    if (answer.outcome === 'broken' && answer.question.isAdvice !== true) yield answer;
 }
 
 function playOf({ ms, conversation, rule: mistake, seen }: BrokenAnswer): Broken {

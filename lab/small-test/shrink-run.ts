@@ -1,6 +1,6 @@
 /** Makes a small test of a failed run, with the node that was tested in it. */
 import type { NodeRecord } from '../stored-run/node-record.ts';
-import { askedAtATime } from '../rules/ask-node.ts';
+import { askedAtATime, askNode } from '../rules/ask-node.ts';
 import { LoneNodes, type AskedNode } from '../rules/lone-nodes.ts';
 import type { Judgement } from '../verdict/verdict.ts';
 import { failedQuestion, questionNamed } from './ask-again.ts';
@@ -56,8 +56,11 @@ export async function shrinkRun(
     const { whole, play, ...rest } = found;
     return { test: smallTest({ ...rest, mistake: play.mistake, seen: play.seen, node: record }), whole };
   }
-  const rule = judgement.cause?.rule;
-  const failed = over.aborted ? undefined : await failedQuestion(rule, node, over);
+  const failed = await failedQuestion(
+    judgement.cause?.rule,
+    (questions) => askNode(node, { questions, signal: over }),
+    over,
+  );
   if (signal.aborted) return { whyNot: 'the search was interrupted' };
   if (failed === undefined)
     return { whyNot: over.aborted ? 'the time was over' : 'no node shows the mistake alone' };
