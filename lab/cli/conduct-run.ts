@@ -1,4 +1,4 @@
-/** A run from the command line, from its folder to its exit code. `test` and `replay` share it. */
+/** A run from the command line, from its folder to its last screen. `test` and `replay` share it. */
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { HandConductor } from '../run/hand-conductor.ts';

@@ -11,7 +11,7 @@ import { partition } from './partition.ts';
 import { burst, pause, rest } from './node-fault.ts';
 import { slowLinks } from './slow-links.ts';
 
-/** Every fault package there is, by the kind of fault it brings about. */
+/** The nemesis of each kind of fault. */
 const nemeses: NemesisTable = {
   partition,
   latency: slowLinks,

@@ -1,6 +1,6 @@
 /**
  * The steps of a small test (docs/small-test-file.md). A step says what happens to one node by its meaning, without
- * terms, indices, commands or times, so that it fits any node.
+ * terms, indices, commands or times, so that it fits any node. `player.ts` carries the steps out.
  */
 import * as z from 'zod';
 import type { Feature } from '../history/features.ts';
@@ -15,7 +15,7 @@ const writesMax = 12;
 const few = z.int().min(0).max(writesMax);
 const holders = z.enum(['all', 'most', 'one', 'none']);
 const yes = z.literal(true).optional();
-/** The next step begins before the answer comes. */
+/** The field `open`: the next step begins before this one is answered. */
 const open = yes;
 
 export const stepSchema = z.discriminatedUnion('do', [

@@ -72,6 +72,7 @@ export function brokenPromises(
     // The voters before the change may decide it, or those after it.
     if ('voters' in one) return judgeChange(heard, one, [...configurations, one]);
     if (one.outcome === 'ok') return judgeWrite(heard, one, configurations);
+    // If two requests write one value, the entry may be that of the other request.
     return one.outcome === 'fail' && times.get(one.value)?.length === 1
       ? judgeRefusal(heard, one)
       : undefined;

@@ -1,4 +1,4 @@
-/** From a run to its verdict: every property, then the one that decides. */
+/** From a run to its verdict: every property, then the one that decides, and the exit code. */
 import { alive } from './alive.ts';
 import { answers } from './answers.ts';
 import { available } from './available.ts';

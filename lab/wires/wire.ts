@@ -1,6 +1,6 @@
 /**
- * The port behind which the protocols between nodes stand. A protocol knows its library's messages, and nothing of
- * the questions that are asked with them.
+ * What a translator of a library's messages implements; `wire-for.ts` lists them. A translator knows nothing of the
+ * questions that are asked with these messages.
  */
 import type { SecureContextOptions } from 'node:tls';
 import type { NodeId } from '../history/history.ts';

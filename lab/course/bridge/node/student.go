@@ -7,7 +7,7 @@ import (
 	"bridge/raft"
 )
 
-// A student is somebody's Raft, with the persister that it was given. Years differ in the types, and in where they are: hence the reflection.
+// A student is somebody's Raft, with the persister that it was given. Each year of the course has other types, in other packages: hence the reflection.
 type student struct{ raft, persister reflect.Value }
 
 // makeStudent calls Make(peers, me, persister, applyCh). A persister that forgets keeps nothing on disk.
