@@ -156,7 +156,7 @@ const defects: Readonly<Record<string, Defect>> = {
   },
   'a read of a set may miss what a smaller one found': {
     file: 'containers/decide-set.ts',
-    from: 'found.size - fresh.length < known.size',
+    from: 'found.size - fresh.length < distinctValues.size',
     to: 'false',
     object: 'set that only grows',
   },

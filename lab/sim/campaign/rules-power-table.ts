@@ -62,9 +62,7 @@ export function rulesPowerTable(mutants: readonly NamedMutant[], all: readonly F
   });
   const found = rows.filter(({ broken }) => broken.length > 0);
   const missed = rows.filter(({ broken }) => broken.length === 0);
-  const unsafe = found.filter(({ broken }) =>
-    broken.some(({ rule }) => rule === undefined || !rulesOfProgress.has(rule)),
-  );
+  const unsafe = found.filter(({ broken }) => broken.some(({ rule }) => !rulesOfProgress.has(rule)));
   const unsafeAndMissed = missed.filter(
     ({ mutant }) => !(mutant in unseenBy || mutant in beyondRulesAndSafe),
   );
@@ -81,7 +79,7 @@ export function rulesPowerTable(mutants: readonly NamedMutant[], all: readonly F
       found.map((row) => [
         `\`${row.mutant}\``,
         row.of.does,
-        row.broken[0]?.rule === undefined ? 'answers contradict each other' : ruleInWords(row.broken[0].rule),
+        row.broken[0] === undefined ? '' : ruleInWords(row.broken[0].rule),
         namesItsRule(row) ? '✓' : '✗',
         row.broken[0]?.question ?? '',
         `${row.broken.length - 1}`,
@@ -133,7 +131,7 @@ function reportsTable(): readonly string[] {
 
 /** Whether the first rule has the same source as the mutant. */
 function namesItsRule({ of, broken: [first] }: Row): boolean {
-  if (first?.rule === undefined) return false;
+  if (first === undefined) return false;
   const places = `${raftRules[first.rule].source}, ${first.source}`.split(betweenSources);
   return places.some((place) => of.source.includes(place));
 }
