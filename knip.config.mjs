@@ -27,7 +27,7 @@ export default {
         'lab/**/main.ts',
         'lab/**/testdata/*.{ts,mjs}',
       ],
-      // Of the packages that are published with the lab.
+      // Dependencies of the packages that are published with the lab.
       ignoreDependencies: ['pino', 'pure-rand'],
       ignoreBinaries: ['go', 'make', 'mkfifo', 'mount', 'openssl', 'redis-server', 'sinfo', 'umount'],
     },

@@ -9,7 +9,7 @@ export function inWords(value: unknown): string {
       return held instanceof Set ? [...held] : held;
     });
   } catch {
-    // It contains itself.
+    // JSON cannot print a value that contains itself.
     return Object.prototype.toString.call(value);
   }
 }

@@ -104,7 +104,7 @@ function isAnswered(isAnswer: Repertoire['isAnswer'], operation: Operation<unkno
   try {
     return isAnswer(input as never, output as never);
   } catch {
-    // It has not even the fields that are looked at.
+    // The output lacks the fields that the model reads.
     return false;
   }
 }

@@ -15,7 +15,7 @@ export const formerMutants: ReadonlyMap<string, string> = new Map([
   ['no-sessions', 'applies-twice'],
   ['reads-alone', 'stale-reads'],
   ['refuses-what-is-out', 'denies-appended'],
-  // Its disk had everything in the end: `never-flushes` is another mistake.
+  // Not `never-flushes`: this mutant did flush everything in the end.
   ['speaks-before-disk', 'says-done-early'],
   ['truncates-always', 'always-truncates'],
   ['truncates-never', 'never-truncates'],

@@ -40,7 +40,7 @@ export const histories = {
     (draw, shape) => simulate(draw, { ...shape, key: inTurn(shape.operations / 2) }),
   ],
   queue: ['queue', containerHistory('enqueue', 'dequeue', (held) => held.shift())],
-  /** Of three numbers, which repeat. */
+  /** A queue of only three different numbers, so that values repeat. */
   repeatedQueue: [
     'queue',
     containerHistory(

@@ -34,7 +34,7 @@ while (
   (rounds < leastRounds || (processorMs() - warmFrom < mostMs && processorMs() - coldUntil < enoughMs))
 ) {
   const begun = performance.now();
-  // It stops as Porcupine does, which says of no key which one it was.
+  // Stop at the first illegal key, as Porcupine does: checking the others would be extra work.
   ({ verdict } = checkOperations(model, history, { stopAtIllegal: true }));
   const tookMs = performance.now() - begun;
   if (rounds++ === 0) {

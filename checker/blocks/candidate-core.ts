@@ -98,7 +98,7 @@ function chooseStale(history: LinkedHistory, stale: number, renewal: number = no
     return { core: [...path.links, ...candidates], support: path.ancestry, candidates, detail };
   }
 
-  // That the initial value came first needs no showing.
+  // The initial value always comes first, so no operation has to show that.
   const shown = writer[block] === none ? [] : old.filter(endsBefore(opening));
   const nearest = history.standsAt(shown.at(-1) ?? none);
   const mine = [stale, ...shown.filter((operation) => history.standsAt(operation) === nearest).slice(0, 1)];

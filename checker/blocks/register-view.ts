@@ -7,9 +7,9 @@ export type RegisterAction =
   /** It saw a value and changed nothing; also a compare-and-set that tells the value it did not match. */
   | { readonly does: 'read'; readonly value: RegisterValue }
   | { readonly does: 'write'; readonly value: RegisterValue }
-  /** It found `from` and left `to`. */
+  /** The operation found `from` and left `to`. */
   | { readonly does: 'swap'; readonly from: RegisterValue; readonly to: RegisterValue }
-  /** It found another value than `expected`, and does not tell which. */
+  /** The operation found another value than `expected`, and does not tell which. */
   | { readonly does: 'mismatch'; readonly expected: RegisterValue }
   /** It found exactly `expected` and refused all the same: no register does that. */
   | { readonly does: 'contradict'; readonly expected: RegisterValue }

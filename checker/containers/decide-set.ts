@@ -89,7 +89,7 @@ function settle(times: Float64Array, at: number): boolean {
   if (latestIn === Infinity && seen === never) return true;
   if (added === never || latestIn < -added) return false;
   const [called, gone] = [times[at + removing] ?? 0, times[at + removed] ?? 0];
-  // It need not come out, or came out before it went in.
+  // The element can stay in the set if its removal is unknown, or may precede its addition.
   const mayStay = called <= latestIn || gone === Infinity;
   if (mayStay && (times[at + lastMissed] ?? 0) <= latestIn) return true;
   if (called === never) return false;

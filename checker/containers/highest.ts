@@ -23,7 +23,7 @@ export class Highest {
     }
   }
 
-  /** Its place, from `from` to before `to`; there must be one. */
+  /** The place of the highest number, from `from` to before `to`; there must be one. */
   placeIn(from: number, to: number): number {
     let winner = from;
     let [low, high] = [from + this.#numbers.length, to + this.#numbers.length];

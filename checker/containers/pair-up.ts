@@ -120,7 +120,7 @@ class Side<Its extends Enqueue> {
     return this.#operations[this.#timeline.ends[front] ?? -1]?.return ?? Infinity;
   }
 
-  /** Those that can be next. */
+  /** The operations that can be next. */
   open({ front, taken }: Front): readonly Its[] {
     const { open, openFrom, slot } = this.#timeline;
     return open

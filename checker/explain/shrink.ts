@@ -37,7 +37,7 @@ export class Shrinker<State extends ModelState, Input, Output> {
     this.#kept = new Set([...kept].filter(({ outcome }) => outcome === 'ok'));
   }
 
-  /** Those whose answers still count; no order explains them all. */
+  /** The operations whose answers still count; no order explains them all. */
   get kept(): ReadonlySet<Operation<Input, Output>> {
     return this.#kept;
   }

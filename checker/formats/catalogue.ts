@@ -74,7 +74,7 @@ export const catalogue: Readonly<Record<string, (initial?: unknown) => Subject>>
       read: gives(list),
     }),
   mutex: () => subject(mutex(), { acquire: { input: owner }, release: { input: owner } }),
-  /** Its own reader has translated already. */
+  /** Needs no words: the reader of etcd's histories translates them. */
   etcd: () => subject(etcd(), {}),
   'multi-register': (initial = {}) =>
     subject(multiRegister<Scalar>({ initial: initialValues(initial) }), {
@@ -97,7 +97,7 @@ function subject<State extends ModelState, Input, Output>(
     return word;
   };
   return {
-    // It is given only what `input` and `output` made, or its own reader.
+    // The cast is safe: the model gets only what `input` and `output`, or its own reader, have made.
     model: model as unknown as Subject['model'],
     input: (call) => ({ f: call.f, key: call.key ?? '', ...wordOf(call).input?.(call.value, call) }),
     output: (call, answer) => (wordOf(call).output ?? done)(answer, call),

@@ -159,7 +159,7 @@ export class DataReader implements Records {
       this.#at = end;
       return event;
     } catch {
-      // It goes on behind the line, or says in its place what is wrong with it.
+      // The slower reader takes over: it reads on behind the line, or reports the mistake with its place.
       return undefined;
     }
   }

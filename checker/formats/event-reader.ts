@@ -52,7 +52,7 @@ export interface ReadOptions {
 const observers: ReadonlySet<unknown> = new Set(['nemesis', 'operator', 'observer']);
 const fields = new Set([
   ...['process', 'type', 'f', 'value', 'key', 'time', 'index'],
-  // These decide nothing.
+  // These fields are allowed, and have no effect on the verdict.
   ...['error', 'node', 'attempts', 'exception', 'latency'],
 ]);
 /** Other names for a key. */

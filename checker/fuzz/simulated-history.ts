@@ -12,7 +12,7 @@ export interface SimulationOptions extends ClientOptions {
   readonly values?: number;
   /** Whether a compare-and-set that did not match hides the value that it found. */
   readonly hidesSeen?: boolean;
-  /** Of the next operation. */
+  /** Gives the key of the next operation. */
   readonly key?: () => string;
 }
 

@@ -23,7 +23,7 @@ export interface Appended {
   readonly before: Appended | null;
   readonly value: ListValue;
   readonly length: number;
-  /** Of all elements in their order. */
+  /** The hash of all elements in their order. */
   readonly hash: number;
 }
 

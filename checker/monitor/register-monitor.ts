@@ -8,7 +8,7 @@ import { leftBy, type RegisterAction, type RegisterValue } from '../blocks/regis
 
 /** A block that some completed operation belongs to. */
 interface Block {
-  /** Of its operations: the first end, and the latest call. */
+  /** The first end, and the latest call, among the operations of the block. */
   readonly firstEnd: number;
   latestCall: number;
   /** The earliest first end of a block that this one must precede: no operation called later fits here. */

@@ -14,7 +14,7 @@ export class Bags {
   /** For each bag a bit for each element, shared by some: shows quickly that it does not include another. */
   readonly #marks: number[] = [0];
   readonly #numbers = new Map<string, number>([['', emptyBag]]);
-  /** What `add` and `remove` gave, by bag and element. */
+  /** The results of `add` and `remove`, by bag and element. */
   readonly #grown = new Map<number, number>();
   readonly #shrunk = new Map<number, number>();
   #bagBytes = 0;

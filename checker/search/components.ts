@@ -5,7 +5,7 @@ import type { Operation } from '../operation.ts';
 
 export interface Component<Input, Output> {
   readonly operations: Operation<Input, Output>[];
-  /** Their indices in the whole history. */
+  /** The indices of the operations in the whole history. */
   readonly indices: number[];
 }
 

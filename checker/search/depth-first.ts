@@ -36,9 +36,9 @@ interface Configuration<State> {
   readonly state: State;
   /** The first return whose operation has not taken effect. */
   readonly front: number;
-  /** Those open there that have, as a set of slots. */
+  /** The operations that are open there and have taken effect, as a set of slots. */
   readonly taken: number;
-  /** The classes of the unknown operations that have, as a bag. */
+  /** The classes of the unknown operations that have taken effect, as a bag. */
   readonly used: number;
   readonly effects: Effects | undefined;
   /** The unknown operations that may be next, and those of them that were not tried. */
@@ -46,7 +46,7 @@ interface Configuration<State> {
   untried: Strays | undefined;
   /** How many of the open operations were tried next. */
   tried: number;
-  /** Its entry among the visited ones. */
+  /** The entry of this configuration among the visited ones. */
   entry: number;
   /** The search goes on there if nothing else can come next here. */
   resume: Configuration<State> | undefined;

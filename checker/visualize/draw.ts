@@ -26,7 +26,7 @@ export interface DrawingOptions {
 }
 
 export interface Drawing<State extends ModelState, Input, Output> extends DrawingOptions {
-  /** It describes the operations and states. */
+  /** The model, which describes the operations and states. */
   readonly model: Model<State, Input, Output>;
   readonly history: readonly Operation<Input, Output>[];
   /**

@@ -42,7 +42,7 @@ function linkOnSite(href: string, page: string): Link {
   if (path === '' || /^[a-z]+:/.test(href)) return { href };
   const hash = anchor === undefined ? '' : `#${anchor}`;
   const target = join(dirname(page), path).replace(/\/$/, '');
-  // It is built, and its name is that of the page which tells of it.
+  // The built page has the same name as the page that describes it, so it lies in a folder.
   if (target === 'docs/playground.html')
     return { href: `${path.replace(/\.html$/, '/index.html')}${hash}`, target: '_self' };
   if (existsSync(join(root, target, 'README.md')))

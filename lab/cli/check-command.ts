@@ -20,7 +20,7 @@ export function defineCheck(command: Command, finish: (exitCode: number) => void
     .allowExcessArguments(isForeign)
     .action(async (path: string, { json, model }: { readonly json: boolean; readonly model?: string }) => {
       if (model !== undefined) {
-        // It reads the same command line as this program, and sets the exit code.
+        // The checker's own command reads the same command line, and sets the exit code.
         await import(import.meta.resolve('porcupine-ts').replace(/index(\.\w+)$/, 'cli/main$1'));
         finish(Number(process.exitCode));
         return;

@@ -36,7 +36,7 @@ export interface ConductOptions {
   readonly open: boolean;
   /** Replaces the plan's schedule if the run is driven from its page until Ctrl-C. */
   readonly conductor?: HandConductor;
-  /** Of a replay: the recorded run, and the targets of its steps. */
+  /** In a replay: the recorded run, and the targets of its steps. */
   readonly replayed?: { readonly run: string; readonly pins: Pins };
   /** Remarks for the run's reader that are known before it begins. */
   readonly notes?: readonly string[];

@@ -49,7 +49,7 @@ export async function report(run: Run, { json, info, shrink, ...given }: ReportO
     results = await writeOrSay(judgement, whole);
   }
   const { columns, isTTY } = process.stdout;
-  // It knows NO_COLOR, too.
+  // `hasColors` respects NO_COLOR.
   const colour = isTTY && process.stdout.hasColors();
   process.stdout.write(
     json
@@ -92,7 +92,7 @@ export async function storedInfo(directory: string, history: readonly HistoryEve
 }
 
 async function brokenOffInfo(directory: string, history: readonly HistoryEvent[]): Promise<UnjudgedInfo> {
-  // Its own name, since `latest` is soon another one.
+  // Resolve `latest`: the next run will point it elsewhere.
   const folder = await realpath(directory);
   const record = await readNodeRecord(folder);
   const phases = phasesOf(history);

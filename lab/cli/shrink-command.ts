@@ -50,7 +50,7 @@ export function defineShrink(command: Command, finish: (exitCode: number) => voi
 async function shrink(run: string, options: ShrinkOptions): Promise<number> {
   if (existsSync(join(run, answersFile))) return shrinkAnswers(run, options);
   const plan = await readStoredPlan(join(run, 'plan.json'));
-  // Its own name, since `latest` is soon another one.
+  // Resolve `latest`: the next run will point it elsewhere.
   const folder = realpathSync(run);
   const { events: history } = await readHistory(join(folder, 'history.jsonl'));
   const { choice, env } = chosenNode(run, await readNodeRecord(folder), options);

@@ -9,11 +9,11 @@ export interface BuildLimits {
    */
   readonly memoryBytes: number;
   readonly processes: number;
-  /** Of each file that is written. */
+  /** The limit for each file that the build writes. */
   readonly fileBytes: number;
   readonly diskBytes: number;
   readonly files: number;
-  /** Of all that is printed. */
+  /** The limit for all that the build prints. */
   readonly outputBytes: number;
 }
 

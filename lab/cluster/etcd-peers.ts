@@ -236,7 +236,7 @@ class EtcdPeer implements PlayedPeer {
     const options = { method: 'POST', headers: this.#headers, agent: this.#agent };
     const sent = request(`http://${this.#way.node}${path}`, options);
     sent.on('response', (answer) => answer.resume());
-    // It is down.
+    // The node is down.
     sent.on('error', () => this.#close(() => true, undefined));
     sent.end(body);
   }

@@ -78,7 +78,7 @@ export class SupervisedCluster implements Cluster {
   readonly #exitListeners: ((exit: NodeExit) => void)[] = [];
   readonly #emptiedListeners: ((node: NodeId) => void)[] = [];
   readonly #resources: AsyncDisposableStack;
-  /** Of a system in which a node is added before it starts. */
+  /** Only for a system in which a node is added before it starts. */
   readonly #joins: Joins | undefined;
   readonly #isAlone: boolean;
 

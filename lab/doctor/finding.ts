@@ -6,7 +6,7 @@ interface Point {
   readonly check: string;
   /** The contract's words, in one sentence. */
   readonly says: string;
-  /** Its section: a page of this repository with an anchor. */
+  /** The section of the contract: a page of this repository with an anchor. */
   readonly link: string;
 }
 

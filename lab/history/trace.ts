@@ -36,7 +36,7 @@ export type TraceLine =
 
 export interface Told {
   readonly line: TraceLine;
-  /** Its line in the log of its node, counted from 1. */
+  /** The number of the line in the log of its node, counted from 1. */
   readonly at: number;
   /** When the lab heard it, which may be late by an unknown amount. Use it only for drawing. */
   readonly timeNs: number;

@@ -13,7 +13,7 @@ const faultsMax = 10;
 /** The broken properties with their evidence, the faults meanwhile, and the files that say more. */
 export function describeFailure(run: RunHistory, properties: readonly PropertyResult[]): string {
   const culprits = properties.filter(({ verdict }) => verdict !== 'pass');
-  // That a node died may be why a cluster answered nothing.
+  // A dead node may be the reason why the cluster answered nothing.
   const deaths = run.property('alive');
   const isNews = deaths?.verdict === 'fail' && !culprits.includes(deaths);
   const { cause } = run.judgement;

@@ -7,7 +7,7 @@ import { describeApi } from './toxiproxy-api.conformance.ts';
 import { describeStreams, type Quirks } from './toxiproxy-streams.conformance.ts';
 
 export interface RunningProxy extends AsyncDisposable {
-  /** Of the API, such as `http://127.0.0.1:8474`. */
+  /** The address of the API, such as `http://127.0.0.1:8474`. */
   readonly url: string;
 }
 

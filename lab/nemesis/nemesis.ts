@@ -12,7 +12,7 @@ import type { Edit } from './edit.ts';
 export interface View {
   /** Every node the lab has started, in the plan's order, whether it runs or not. */
   readonly nodes: readonly NodeId[];
-  /** Those that run and are not paused. */
+  /** The nodes that run and are not paused. */
   readonly running: readonly NodeId[];
   /** The leader of the highest term that a running node reports, if any. */
   readonly leader: NodeId | null;
@@ -116,7 +116,7 @@ export interface Resolved<F extends Fault = Fault> {
 export interface Begun {
   readonly nodes: readonly NodeId[];
   readonly givenUp?: string;
-  /** Its difference from the planned fault. */
+  /** How the fault differs from the planned one. */
   readonly remark?: string;
 }
 

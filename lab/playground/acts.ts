@@ -36,7 +36,7 @@ export const setupSchema = z.strictObject({
   mutant: z.string().max(60).optional(),
   /** Entries after which a node takes a snapshot. */
   snapshotEntries: z.int().min(5).optional(),
-  /** Of the time-out, drawn anew each time. */
+  /** The range from which each election time-out is drawn. */
   electionMs: z.tuple([z.int(), z.int()]).optional(),
   /** Entries in one message. */
   entriesMax: z.int().min(1).optional(),

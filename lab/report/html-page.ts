@@ -25,7 +25,7 @@ const baseCss = [
 const policies = {
   'no scripts': '',
   scripts: "; script-src 'unsafe-inline'",
-  /** They may also speak to the server that the page came from. */
+  /** These scripts may also speak to the server that the page came from. */
   'connected scripts': "; script-src 'unsafe-inline'; connect-src 'self'",
 };
 export type Scripts = keyof typeof policies;

@@ -14,7 +14,7 @@ export interface StatusRow {
   readonly applied: number;
   readonly last: number;
   readonly snapshot: number;
-  /** Its place among the configurations, or -1. */
+  /** The place of the node's configuration among all configurations, or -1. */
   readonly configuration: number;
 }
 

@@ -15,7 +15,7 @@ export interface SummaryOptions {
   readonly colour: boolean;
   /** Columns of the screen; sentences are broken to fit. */
   readonly columns?: number;
-  /** Of the verdict and the story; the rest is English. */
+  /** The language of the verdict and the story; the rest is English. */
   readonly language?: Language;
 }
 

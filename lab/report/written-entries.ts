@@ -4,7 +4,7 @@ import type { Traces, Told } from '../history/trace.ts';
 import { packed, type Packed } from './packed-rows.ts';
 
 export interface WrittenEntry {
-  /** Its place among the operations. */
+  /** The place of the write among the operations. */
   readonly operation: number;
   readonly index: number;
   readonly term: number;

@@ -18,7 +18,7 @@ export interface AskOptions {
   readonly open: (
     settings: AskedCluster & Pick<ClusterOptions, 'nodes' | 'alone' | 'heartbeatMs'>,
   ) => Promise<Cluster>;
-  /** Those of the paper by default. */
+  /** The questions of the paper by default. */
   readonly questions?: readonly Question[];
   /** The number of nodes that run at a time. */
   readonly atATime?: number;
@@ -53,7 +53,7 @@ export async function* ask(options: AskOptions): AsyncGenerator<Asked> {
         standstills,
       ).catch(ifNotAskable)
     : undefined;
-  // Its snapshots may be at fault, and it is asked everything else.
+  // If learning failed, try without a snapshot: a node with broken snapshots can be asked everything else.
   const lesson =
     (learned?.commands.unlearned === undefined ? learned : undefined) ??
     (await inSpiteOfLoad(() => clusters.use(usual, (cluster) => learn(cluster, usual)), standstills).catch(

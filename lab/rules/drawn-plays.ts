@@ -18,7 +18,7 @@ export interface DrawnFailure {
   readonly rule: RaftRuleName | undefined;
   readonly expected: string;
   readonly seen: string;
-  /** Those that the mistake needs, in words. */
+  /** The steps that the mistake needs, in words. */
   readonly steps: readonly string[];
   readonly conversation: readonly Said[];
 }

@@ -251,7 +251,7 @@ export async function work(scene: Scene, after: string): Promise<void> {
   }
   if (!features.includes('transfer')) return;
   const since = scene.heard.length;
-  // It may refuse while something else is under way.
+  // The node may refuse a transfer while something else is under way.
   await succeed(
     scene,
     () => handsOver(scene, 'n3', 'n3', since),

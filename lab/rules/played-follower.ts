@@ -8,11 +8,11 @@ export class PlayedFollower {
   term = 0;
   vote: NodeId | null = null;
   log: PlayedLog;
-  /** Its answer to `ReadIndex`, if it leads. */
+  /** This peer's answer to `ReadIndex`, if it leads. */
   readIndex: number | null = null;
   /** The last snapshot that it was sent whole, as one piece. */
   installed: InstallSnapshot | undefined;
-  /** Of the snapshot that is on its way. */
+  /** The pieces of the snapshot that have arrived so far. */
   #data = '';
 
   constructor(log: PlayedLog) {

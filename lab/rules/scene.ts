@@ -25,7 +25,7 @@ const outputLines = 3;
 export class Scene extends ScenePeers {
   readonly heartbeatMs = heartbeatMs;
   readonly client = new SceneClient(this);
-  /** Those that the node lists in its status. */
+  /** The features that the node lists in its status. */
   features: readonly Feature[];
   /** Whether the node may end, since its disk refuses every write. */
   mayEnd = false;

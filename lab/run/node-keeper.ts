@@ -62,7 +62,7 @@ export class NodeKeeper implements NodeControl {
     return this.nodes.filter((node) => this.#of(node).life > 0);
   }
 
-  /** Those that run and are not paused. */
+  /** The nodes that run and are not paused. */
   get running(): readonly NodeId[] {
     return this.nodes.filter((node) => this.#of(node).state === 'up');
   }

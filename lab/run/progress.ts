@@ -20,7 +20,7 @@ export class Progress {
   phaseBeganNs = 0;
   /** The user has asked the run to end. */
   isInterrupted = false;
-  /** It goes on until its user ends it. */
+  /** The run goes on until its user ends it. */
   isOpenEnded = false;
   readonly counts = { ok: 0, fail: 0, info: 0 };
   leader: string | undefined;

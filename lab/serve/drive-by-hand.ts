@@ -19,7 +19,7 @@ export async function driveByHand(conductor: HandConductor, act: Act): Promise<v
     const struck = await conductor.strike(fault);
     if (isMomentary(fault)) await struck.lift();
   } catch (error) {
-    // Its own message speaks to the author of a test.
+    // The message of `RunOver` is for the author of a test, and would confuse here.
     throw error instanceof RunOver ? new Error('The run is over.', { cause: error }) : error;
   }
 }

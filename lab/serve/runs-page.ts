@@ -69,7 +69,7 @@ function row(store: string, run: StoredRun): string {
   const { id, state } = run;
   const name = escaped(id);
   const isJudged = state.kind === 'judged';
-  // Of a run that passed there is nothing to tell.
+  // A run that passed has no finding.
   const text = isJudged && state.results.verdict === 'pass' ? '' : finding(store, run);
   return [
     `<tbody class="run"><tr><td>${isJudged ? `<input type="checkbox" name="run" value="${name}" aria-label="compare ${name}">` : ''}</td>`,

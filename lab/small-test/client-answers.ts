@@ -14,7 +14,7 @@ type Request =
 type End =
   | {
       readonly type: 'ok';
-      /** Of a read, or of a compare-and-set. */
+      /** The answer to a read, or to a compare-and-set. */
       readonly value?: string | null | { readonly swapped: boolean; readonly value?: string | null };
     }
   | { readonly type: 'fail' };

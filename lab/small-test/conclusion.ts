@@ -120,7 +120,7 @@ async function lead(player: Player): Promise<void> {
   const joint = player.hasChanged ? await concludeChanges(player) : undefined;
   if (await isLeaving(player)) return;
   await must(player, 'voters-campaign', 'an election, and all votes', async () => {
-    // It may not have heeded the last candidate, and lead on.
+    // The node may have ignored the last candidate, and still lead.
     if (player.leader === undefined && (await isHeardLeading(player))) return true;
     await elections.call({ by: [...others] });
     return elections.isLeading;

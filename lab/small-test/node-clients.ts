@@ -10,7 +10,7 @@ import type { StepOf } from './steps.ts';
 interface Written {
   readonly key: string;
   readonly value: string;
-  /** Of the client and its request. */
+  /** Names the client and its request. */
   readonly id: string;
   /** Undefined when it is known whether it took effect. */
   end: ReturnType<ClientAnswers['begin']> | undefined;

@@ -35,13 +35,13 @@ export class NodeElections {
   readonly #peers: RightPeers;
   /** The peers that hear the node. */
   #reached: ReadonlySet<NodeId>;
-  /** These answer heartbeats of the node, and its entries are lost. */
+  /** Peers that answer the heartbeats of the node, and lose its entries. */
   #beating: ReadonlySet<NodeId> = new Set();
-  /** Their answers to entries arrive when the node is connected anew. */
+  /** Peers whose answers to entries arrive when the node is connected anew. */
   #slow: ReadonlySet<NodeId> = new Set();
   /** The peers that hear the node call an election. */
   #electors: ReadonlyMap<NodeId, Fate> | undefined;
-  /** Their answers arrive when the node asks for votes the next time. */
+  /** Peers whose answers arrive when the node asks for votes the next time. */
   #late: ReadonlySet<NodeId> = new Set();
   #askedTerm = 0;
 

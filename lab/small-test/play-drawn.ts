@@ -9,7 +9,7 @@ import { sendsNoSnapshot, Stage, type Opener, type Play } from './stage.ts';
 import { tellSteps } from './tell-steps.ts';
 
 export interface DrawnOptions {
-  /** Of the first steps; later ones have the next numbers. */
+  /** The seed of the first play; later plays have the next numbers. */
   readonly firstSeed: number;
   /** The number of plays side by side. */
   readonly atATime: number;

@@ -178,7 +178,7 @@ export class Player extends RightPeers {
       await this.time.within(leader.show(), this.lesson.paceMs);
   }
 
-  /** It was sent once before: the node has acknowledged all of it. */
+  /** Sends an append again whose entries the node has all acknowledged. */
   async #repeat({ back, count }: StepOf<'repeat'>): Promise<void> {
     const { leader } = this;
     if (leader === undefined || !this.isConnected(leader.name)) return;

@@ -43,7 +43,7 @@ export class RightLeader {
     this.name = name;
     this.term = term;
     this.log = peers.follower(name).log.copy();
-    // It may begin at any place, and finds the rest by the answers.
+    // A leader may begin at any place: the refusals of the node lead it back.
     const { base, last } = this.log;
     this.#next = peers.echoes ? Math.max(base.index, Math.ceil(last.index / 2)) + 1 : last.index + 1;
     void this.#beat();

@@ -85,7 +85,7 @@ export class RightPeers extends ScenePeers {
     const [from, call] = args;
     this.#commits.hear(from, call, () => undefined);
     const answer = await super.call(...args);
-    // It leads no more, and reads by no lease.
+    // A node in a later term no longer leads, so it has no lease to read by.
     if ((answer?.term ?? 0) > this.#nodeLeads.term) this.#nodeLeads.heardMs = -Infinity;
     return answer;
   }

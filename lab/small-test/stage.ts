@@ -112,7 +112,7 @@ export class Stage implements AsyncDisposable {
     return { ...second, outcome: 'undecided', why: `it showed only once that ${first.seen}` };
   }
 
-  /** Those that the node lists in its status. */
+  /** The features that the node lists in its status. */
   async features(): Promise<readonly Feature[]> {
     return (await this.#teach(votersUsual, false)).lesson.features;
   }
@@ -138,7 +138,7 @@ export class Stage implements AsyncDisposable {
       this.#lessons.get(name) ??
       teachNew(this.#supply, true).catch((error: unknown) => {
         if (!(error instanceof NodeNotAskable)) throw error;
-        // Its snapshots may be at fault, and everything else can be played.
+        // A node with broken snapshots can still be played all steps that need none.
         if (wantsSnapshot) return this.#teach(voters, false);
         return teachNew(fewWrites, false);
       });
@@ -176,7 +176,7 @@ async function playOnce(player: Player, steps: readonly Step[], signal?: AbortSi
     taken += 1;
     await conclude(player);
     player.throwBreach();
-    // What needs a disk that loses data was not tried.
+    // Without a disk that loses data the steps were not really tried, so this is no pass.
     if (settings.powerCuts && cluster.steadyPower !== undefined)
       return { ...ended(), outcome: 'undecided', why: `the disk cannot stall here: ${cluster.steadyPower}` };
     return { ...ended(), outcome: 'kept' };

@@ -35,7 +35,7 @@ export interface Story {
   readonly steps: readonly Step[];
   /** The node that broke it, if it is known. */
   readonly node: NodeId | undefined;
-  /** Its mistake, in English with the terms and entries concerned. */
+  /** The node's mistake, in English with the terms and entries concerned. */
   readonly did: Text | undefined;
   /** The mistake as clients, or the lab, saw it. */
   readonly seen: Text;
@@ -43,6 +43,6 @@ export interface Story {
   readonly does: Text | undefined;
   /** The key of the evidence. */
   readonly key: string | undefined;
-  /** Its entries in the log, as far as they are known. */
+  /** The entries of the log that the mistake concerns, as far as they are known. */
   readonly marked: readonly number[];
 }

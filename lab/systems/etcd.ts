@@ -89,7 +89,7 @@ export const etcd: Adapter = {
 
   async status(node) {
     const { json } = await node.http('GET', '/debug/vars', undefined, { withinMs: statusMs }).catch(() => {
-      // So it runs, if it does, and knows of no leader.
+      // If the peer port answers, the member runs and knows of no leader.
       return node.http('GET', '/version', undefined, { port: 'peer' }).then(() => ({ json: undefined }));
     });
     const raft = (json as { 'raft.status'?: RaftStatus } | undefined)?.['raft.status'];
@@ -108,7 +108,7 @@ export const etcd: Adapter = {
     await ask(node, 'maintenance/transfer-leadership', { targetID: await idOf(node, to) });
   },
 
-  /** It takes them by itself. */
+  /** etcd takes its snapshots by itself. */
   snapshot: () => Promise.resolve(),
 
   members: {

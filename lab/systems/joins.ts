@@ -18,7 +18,7 @@ export interface NodeControl {
   start(node: NodeId): Promise<void>;
   /** Empties the disk of a node that is down. */
   wipe(node: NodeId): Promise<void>;
-  /** Its end is no failure from now on. */
+  /** From now on it is no failure if this node ends. */
   expectEnd(node: NodeId): void;
   end(node: NodeId): Promise<void>;
   /** Whether a newcomer has heard from a leader. False if it does not tell in time. */

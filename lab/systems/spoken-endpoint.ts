@@ -119,7 +119,7 @@ export class SpokenEndpoint implements Endpoint {
     const kept = this.#keptTerm.after(own);
     this.#term = Math.max(kept, this.#termAtLeast);
     if (own.term !== undefined && kept >= this.#termAtLeast) this.#termAtLeast = 0;
-    // It follows its leader in the term that it has in memory.
+    // Name no leader with an older term: the node follows that leader in the term that it has in memory.
     const leader = own.term === undefined || own.term === this.#term ? own.leader : null;
     // Without its place the lab cannot tell whether a snapshot was taken.
     if (isAlone === true || own.snapshotIndex !== undefined) features.push(...can('snapshot', 'snapshot'));

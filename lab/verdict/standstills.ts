@@ -5,7 +5,7 @@ import type { Facts } from './facts/facts.ts';
 
 interface Standstill {
   readonly node: NodeId;
-  /** Its last answer to `GET /status`. */
+  /** The time of the node's last answer to `GET /status`. */
   readonly fromNs: number;
   /** The lines of its code at which it waits. */
   readonly waits: readonly string[];

@@ -98,7 +98,7 @@ export function left(joint: Configuration): Configuration {
 }
 
 function withRemoved(previous: Configuration, next: Omit<Configuration, 'index' | 'removed'>): Configuration {
-  // Its own place it gets when it comes into force.
+  // The configuration gets its index when it comes into force.
   const configuration = { ...next, index: 0, removed: [] };
   const removed = [...new Set([...previous.removed, ...members(previous)])]
     .filter((node) => !isMember(configuration, node))

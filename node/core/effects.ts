@@ -26,7 +26,7 @@ export type Input =
   | { readonly kind: 'snapshot-taken'; readonly snapshot: Snapshot }
   /** The snapshot that an `install` effect asked for is on disk. */
   | { readonly kind: 'snapshot-stored'; readonly snapshot: Snapshot }
-  /** It could not be put on disk, and is given up. */
+  /** The snapshot could not be put on disk, and is given up. */
   | { readonly kind: 'snapshot-failed' }
   /** Another configuration is asked for, on top of the one at index `onTopOf`. */
   | {

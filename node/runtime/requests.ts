@@ -10,9 +10,9 @@ import type { Answer } from '../registers/sessions.ts';
 
 export type WriteResult =
   | { readonly kind: 'done'; readonly answer: Answer }
-  /** It certainly did not happen, and never will. */
+  /** The write certainly did not happen, and never will. */
   | { readonly kind: 'refused'; readonly reason: 'no-leader' | 'out-of-space' }
-  /** It may have happened, or may yet. */
+  /** The write may have happened, or may yet. */
   | { readonly kind: 'maybe' };
 
 export type ReadResult =

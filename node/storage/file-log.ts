@@ -98,7 +98,7 @@ class FileLog implements LogStorage {
   readonly #directory: string;
   readonly #snapshots: SnapshotFiles;
   #handle: DiskFile;
-  /** Those before the one that is written to, oldest first. */
+  /** The files before the one that is written to, oldest first. */
   readonly #fullFiles: LogFile[];
   #file: LogFile;
   /** A new file begins with the node's name and these two. */

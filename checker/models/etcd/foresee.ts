@@ -73,7 +73,7 @@ function knownWhereMissing(
     const its = changes.get(revision);
     if (its === undefined) {
       missing.set(revision, new Map(keyValues));
-      // It may have changed any key but those that are known to be older.
+      // The missing revision may have changed any key but those that are known to be older.
       for (const [key, { modRevision = revision }] of keyValues)
         if (modRevision >= revision) keyValues.delete(key);
       continue;

@@ -70,7 +70,7 @@ export interface EtcdOutput extends EtcdResult {
   /** Whether the conditions of a transaction held, and the result of each action of that branch. */
   readonly succeeded?: boolean;
   readonly results?: readonly EtcdResult[];
-  /** It was refused, and had no effect. */
+  /** The request was refused, and had no effect. */
   readonly error?: EtcdError;
   /**
    * Nobody received the answer, but it is known that the request took effect: a watch or a log has shown it,

@@ -14,7 +14,7 @@ interface Branch<Value> {
   readonly left: SortedMap<Value>;
   readonly right: SortedMap<Value>;
   readonly priority: number;
-  /** Of the key and its value. */
+  /** The hash of this key and its value, without the branches below. */
   readonly ownHash: number;
   /** Of all keys and values. The order in which they were set does not count. */
   readonly hash: number;

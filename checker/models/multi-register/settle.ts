@@ -23,17 +23,17 @@ interface Touch {
 
 /** A value in its register. */
 interface Stay {
-  /** How often it was brought there. Nothing is concluded unless it was once. */
+  /** How often the value was written to the register. Nothing is concluded unless it was once. */
   times: number;
   writer: Transaction | undefined;
-  /** It is there at this time at the latest, and at this one still. */
+  /** The register has the value at `from` at the latest, and still has it at `until`. */
   from: number;
   until: number;
 }
 
 interface Register {
   readonly stays: Map<unknown, Stay>;
-  /** Those that certainly last for some time, in their order. */
+  /** The stays that certainly last for some time, in their order. */
   lasting: readonly Stay[];
   /** How many of them lasted, or were over, when the transaction was called that is narrowed. */
   begun: number;
@@ -135,7 +135,7 @@ function narrow(transaction: Transaction): void {
   const call = transaction.from;
   for (const { register, sees, leaves } of transaction.touches) {
     while (isBefore(register, register.begun, call)) register.begun++;
-    // It brought the one, and ended the other.
+    // The transaction begins the stay of the value that it leaves, and ends that of the value that it sees.
     if (leaves?.times === 1) transaction.until = Math.min(transaction.until, leaves.from);
     if (sees?.times === 1) {
       const since = leaves === undefined ? (sees.writer?.from ?? -Infinity) : sees.until;

@@ -31,7 +31,7 @@ for (const key of data.keys) {
     if (change) key.turns.push({ place: place + 1, point: key.order[place].point });
   });
   key.remembered = [key.states?.initial];
-  // Of long states only the first are known.
+  // If states are long, the page has only the first of them.
   key.statesUntil = key.order[key.states?.changes.length]?.point ?? key.until;
 }
 

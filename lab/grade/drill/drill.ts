@@ -32,7 +32,7 @@ export interface DrillOptions {
 export interface ItemResult {
   readonly standing: ItemStanding;
   readonly exitCode: ExitCode;
-  /** Of a run. */
+  /** Only if the item is a run. */
   readonly judgement?: Judgement;
 }
 

@@ -50,7 +50,7 @@ function testOf(part: PartGrade, item: ItemGrade, number: string) {
 export function renderPrairieLearn(grade: Grade): string {
   const points = scaledPoints(grade);
   const results = {
-    // Then the attempt does not count, and no points are lost.
+    // An attempt that is not gradable does not count, so the student loses no points.
     gradable: points !== undefined,
     ...(points === undefined ? {} : { score: points / grade.points }),
     message: gradeWords(grade).join('\n'),

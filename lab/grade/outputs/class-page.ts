@@ -20,7 +20,7 @@ const script = joinedScript(new URL('./page/main.mjs', import.meta.url));
 export interface ClassInfo {
   readonly title: string;
   readonly cluster: 'docker' | 'process';
-  /** Those at work now; none when everything is graded. */
+  /** The workers that are at work now; none when everything is graded. */
   readonly workers: readonly WorkerNote[];
 }
 

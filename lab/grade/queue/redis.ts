@@ -63,7 +63,7 @@ async function pinged(where: string, access: RedisAddress): Promise<string | und
   const client = new Redis({
     ...access,
     lazyConnect: true,
-    // It would ask for more than a ping.
+    // The ready check sends more commands than a ping.
     enableReadyCheck: false,
     connectTimeout: connectTimeoutMs,
     retryStrategy: () => null,

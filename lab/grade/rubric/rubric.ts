@@ -145,7 +145,7 @@ export type RulesItem = z.infer<typeof rulesItemSchema>;
 export const rubricSchema = z.strictObject({
   title: z.string(),
   buildSeconds: z.number(),
-  /** Of the rubric and its plans: another rubric gives other grades. */
+  /** A digest of the rubric and its plans: another rubric gives other grades. */
   digest: z.string(),
   parts: z
     .array(

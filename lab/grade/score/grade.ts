@@ -30,7 +30,7 @@ export function gradeOf(rubric: Rubric, submission: HandedIn, progress: Progress
     earned: sum(({ earned }) => earned),
     /** Without the items that were not graded. */
     maximum: sum(({ maximum }) => maximum),
-    /** Of the whole rubric. */
+    /** The points of the whole rubric. */
     points: sum(({ points }) => points),
     parts,
     /** The reason why the rest was not tried. */

@@ -25,7 +25,7 @@ export interface SlurmOptions {
   readonly jobs: number;
   /** The shell command that grades a share. Both arguments are words of a shell. */
   readonly command: (share: string, out: string) => string;
-  /** Of sbatch. */
+  /** Options for sbatch. */
   readonly options: readonly string[];
   readonly signal: AbortSignal;
   readonly say: (line: string) => void;
@@ -43,7 +43,7 @@ export async function gradeWithSlurm({
 }: SlurmOptions): Promise<readonly Grade[]> {
   await openOutput(out);
   const realOut = await realpath(out);
-  /** Of a folder for each share, and its job's log beside it. */
+  /** Holds a folder for each share, and the log of its job beside it. */
   const shares = join(realOut, 'shares');
   const jobsName = `raft-lab-${hash('sha256', realOut).slice(0, 16)}`;
   const logOf = (number: string, folder = shares): string => join(folder, `${number}.log`);

@@ -74,7 +74,7 @@ export type Problem = z.infer<typeof problemSchema>;
 export const handedInSchema = z.strictObject({
   /** The folder's printable name, unique in the class. It also names the folder among the outputs. */
   id: z.string(),
-  /** Of everything in the folder: a changed submission is graded anew. */
+  /** A digest of everything in the folder: a changed submission is graded anew. */
   digest: z.string(),
   /** The folder's manifest, or its problems, line by line. */
   manifest: z.union([manifestSchema, problemSchema]),

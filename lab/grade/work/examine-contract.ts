@@ -36,7 +36,7 @@ export async function examineContract(
 }
 
 interface Examination {
-  /** Of docs/contract.md. */
+  /** Sections of docs/contract.md. */
   readonly sections: readonly string[];
   readonly limits: Partial<DoctorLimits>;
   readonly widening: Pick<Widening, 'factor'>;

@@ -123,7 +123,7 @@ export interface Tried {
   /** Whether it is not tried again. */
   readonly settled: boolean;
   readonly attempts: number;
-  /** Of all attempts together. */
+  /** The time of all attempts together. */
   readonly ms: number;
   /** By how much time limits were widened, at most. */
   readonly widening: number;

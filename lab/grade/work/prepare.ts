@@ -105,7 +105,7 @@ export async function ownImage(
     directory: copy,
     dockerfile: manifest.dockerfile,
     tag: imageOf(digest),
-    // Its base image may have to be pulled meanwhile.
+    // Twice the time, since the base image may have to be pulled first.
     limits: { ...buildLimits, timeMs: 2 * buildSeconds * 1_000 },
     signal,
   });

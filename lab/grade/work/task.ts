@@ -47,7 +47,7 @@ export const smallTestFile = 'small-test.json';
 export interface Places {
   /** The submission as it was handed in. */
   readonly source: string;
-  /** Its copy, which `prepare` makes and builds. */
+  /** The copy of the submission, which `prepare` makes and builds. */
   readonly copy: string;
   readonly outputs: string;
 }

@@ -10,7 +10,7 @@ export interface Workforce extends AsyncDisposable {
   do(task: Task, places: Places, turn: Turn): Promise<Done>;
   /** Gives up the tasks under way. They end soon, most of them `stopped`. */
   stop(): void;
-  /** Those at work now. */
+  /** The workers that are at work now. */
   workers(): readonly WorkerNote[];
 }
 
@@ -39,6 +39,6 @@ export interface WorkerNote {
   readonly name: string;
   readonly processes: number;
   readonly busy: number;
-  /** Its calibration with the lab's own node; undefined before that. */
+  /** The worker's calibration with the lab's own node; undefined before that. */
   readonly measured: { readonly factor: number; readonly says: string } | undefined;
 }

@@ -20,7 +20,7 @@ export const reads: readonly PlaygroundScene[] = [
       hand.do({ do: 'isolate', node: old });
       await hand.tell('cut-off', { node: old, value: 'old' });
       const next = await hand.leader(old);
-      // It believes in itself for a while only.
+      // Be quick: the old leader soon notices that it is cut off.
       hand.do({ do: 'write', node: next, key: 'x', value: 'new' });
       await hand.wait(60);
       hand.do({ do: 'read', node: old, key: 'x' });
@@ -43,7 +43,7 @@ export const reads: readonly PlaygroundScene[] = [
     },
     section: 'Raft §8',
     lab: 4,
-    // Its entries take longer than its heartbeats.
+    // With a slow disk, the entries of a leader take longer than its heartbeats.
     setup: { flushMs: 40 },
     play: async (hand) => {
       hand.do({ do: 'break', rule: 'reads-too-early' });

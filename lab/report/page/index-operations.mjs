@@ -13,7 +13,7 @@ export function indexOperations(operations, lanes) {
   const endedBefore = (outcome, us) => firstPlace(ends[outcome], (end) => end >= us);
 
   return {
-    /** Those of a lane never overlap, so that their ends are in order too. */
+    /** The operations of a lane never overlap, so that their ends are in order too. */
     inLane(lane, fromUs, toUs) {
       const places = byLane[lane];
       return places.subarray(
@@ -34,7 +34,7 @@ export function indexOperations(operations, lanes) {
       }
       return counts;
     },
-    /** Those that began or ended with one of these lines of the history. */
+    /** The operations that began or ended with one of these lines of the history. */
     withLines(lines) {
       return operations.line.flatMap((line, at) =>
         lines.has(line) || lines.has(operations.endLine[at]) ? [at] : [],

@@ -260,7 +260,7 @@ export const appends: WrittenQuestions = {
     says: 'A request for votes tells how the candidate’s log ends.',
     reports: ['microsoft/CCF#519, 2019'],
     async ask(scene) {
-      // Its log was longer once.
+      // The node first gets a longer log, which the next leader cuts.
       await follow(scene, 'one', 'two', 'three');
       const leader = await scene.lead('n3').write('y', 'one').replicate();
       scene.leaveAlone();

@@ -113,7 +113,7 @@ export const membership: WrittenQuestions = needing(['membership'], {
       scene.leaveAlone();
       scene.fate = onlyVotesOf();
       await scene.restart();
-      // Its messages show it if it leads all the same.
+      // If the node leads without votes, the judge of messages sees it.
       await callsElection(scene);
       await scene.time.wait(scene.settings.electionMs[1]);
     },
@@ -257,7 +257,7 @@ export const membership: WrittenQuestions = needing(['membership'], {
     says: 'A leader does not count its own copy among voters to which it does not belong.',
     reports: ['RedisLabs/raft#5, 2021', 'nats-io/nats-server#7600, 2025'],
     needs: ['joint'],
-    // Of an even number, so that one copy too many makes a majority.
+    // Four voters: a node that counts one copy too many then sees a majority.
     ask: (scene) => jointCommit(scene, five.slice(1), ['n2', 'n3']),
   },
   'outgoing-voter-campaigns': {

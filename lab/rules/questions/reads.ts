@@ -90,7 +90,7 @@ export const reads: WrittenQuestions = {
       await scene.letLeadAndCommit('x', 'one');
       scene.fate = (_, call) =>
         call.type === 'AppendEntries' && !carriesEntries(call) ? 'held' : 'answered';
-      // These answers are right for this read, and for no later one.
+      // The held answers confirm this read, and no later one.
       void scene.client.read('x');
       await scene.time.wait(2 * scene.heartbeatMs);
       // Its successor is elected at once, while a lease of the node would still last.

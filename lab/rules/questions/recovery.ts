@@ -230,7 +230,7 @@ export const recovery: WrittenQuestions = {
       void scene.client.write('x', 'one').catch(() => undefined);
       await scene.hear('an append with the write', (_, call) => carriesEntries(call));
       await scene.restart();
-      // Its own disk may lack what the others have committed.
+      // The disk of the node may lack what the others have committed.
       const next = scene.lead('n2', scene.latestLog);
       await next.replicate(next.lastIndex);
       await must.work(scene, 'after it was started again');

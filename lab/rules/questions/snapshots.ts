@@ -104,7 +104,7 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
     async ask(scene) {
       const leader = leadBehindSnapshot(scene);
       await sendSnapshot(scene, leader, 1);
-      // Its heartbeats would tell the node the term again.
+      // The leader's heartbeats would tell the node the term again.
       scene.leaveAlone();
       await scene.time.within(sendSnapshot(scene, leader), scene.settings.electionMs[0]);
       await askForVote(scene, 'n3', leader.term - 1, leader.log.last);

@@ -9,9 +9,9 @@ import { parseJson } from '../../parse-json.ts';
 import { isProblemType, statusOfProblem } from '../../systems/problem-types.ts';
 
 export type Outcome =
-  /** It happened, with this answer. */
+  /** The operation happened, with this answer. */
   | { readonly type: 'ok'; readonly answer: Answered }
-  /** It did not happen and never will. */
+  /** The operation did not happen and never will. */
   | { readonly type: 'fail'; readonly error: string; readonly leader?: string | null }
   /** It may take effect now, later or never. `broken` if the answer itself breaks the contract. */
   | {

@@ -41,7 +41,7 @@ export class DurableLog {
   readOn(): void {
     const directory = this.#root.flushedNames.get('log');
     if (!(directory instanceof SimDirectory)) return;
-    // They are in the order in which they were made.
+    // The files are in the order in which they were made.
     for (const [name, file] of directory.flushedNames) {
       if (!(file instanceof SimFile) || !name.endsWith('.log') || name < this.#name) continue;
       if (name !== this.#name) this.#readTo = 0;

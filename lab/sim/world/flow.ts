@@ -13,7 +13,7 @@ export interface Parcel {
   readonly bytes: number;
   /** On the way, without the delay of the link's effects. */
   readonly delayMs: number;
-  /** It need not wait for earlier parcels. */
+  /** The parcel need not wait for earlier ones. */
   readonly overtakes: boolean;
   readonly deliver: () => void;
   /** Called if it is lost after it was sent. */

@@ -170,7 +170,7 @@ export class SimCluster implements Cluster {
 
   pause(node: NodeId): Promise<void> {
     const found = this.#node(node);
-    // It may just have ended by itself, and then there is nothing to pause.
+    // The node may just have ended by itself, and then there is nothing to pause.
     if (found.state === 'up') found.pause();
     return Promise.resolve();
   }

@@ -48,7 +48,7 @@ export class SimNode implements Receiver {
   readonly #open = new Set<(reply: Reply) => void>();
   readonly #output: string[] = [];
   #lastTickNs = 0;
-  /** Its clock runs this much slower than true time. */
+  /** The node's clock runs this much slower than true time. */
   #drift = 1;
 
   constructor(id: NodeId, world: World) {
@@ -269,7 +269,7 @@ export class SimNode implements Receiver {
     this.#world.tell({ kind: 'state', node: this.id, state });
   }
 
-  /** It cannot go on. */
+  /** Ends the node after an error from which it cannot go on. */
   #fail(error: unknown): void {
     this.end(error instanceof Error ? error.message : String(error));
     this.#world.failed(this.id, error);

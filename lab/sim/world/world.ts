@@ -34,7 +34,7 @@ export interface World {
   readonly isTraced: boolean;
   /** The names of all registers that were ever written. */
   readonly keys: Set<string>;
-  /** Those of every node, looked up whenever one is asked. */
+  /** The rules of every node, looked up whenever one is asked. */
   readonly rules: Rules;
   /** The nodes that lead now, as far as they know, with their logs. */
   readonly leaders: () => Iterable<Leader>;

@@ -41,7 +41,7 @@ const clusters = new Map<string, Cluster>();
 const connections = new Map<string, Promise<NatsConnection>>();
 
 export const nats: Adapter = {
-  // Its own, which cannot be set.
+  // The times of NATS, which cannot be set.
   times: { heartbeatMs: 1_000, electionMs: [4_000, 9_000] },
   // It flushes every two minutes: https://docs.nats.io/reference/config/jetstream/sync_interval
   acknowledgesUnflushed: true,

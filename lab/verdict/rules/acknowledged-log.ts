@@ -25,7 +25,7 @@ function placesIn({ prevLogIndex, prevLogTerm, entries }: AppendEntries): readon
 }
 
 export class AcknowledgedLog {
-  /** Of the latest leader that called the node. */
+  /** The term of the latest leader that called the node. */
   #leaderTerm = 0;
   #last: Acknowledged | undefined;
   /** The terms of the entries up to the last one, as far as they are known, by index. */

@@ -64,7 +64,7 @@ function lookAtLostWrite(
     return;
   }
   const { index, term } = entry.entry;
-  // That it was lost later is another matter.
+  // An entry that was committed and lost later breaks another rule.
   const isSaid = cluster.commits.some(
     (commit) => commit.index >= index && (commit.term === term || commit.entryTerm === term),
   );

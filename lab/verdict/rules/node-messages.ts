@@ -139,7 +139,7 @@ export class NodeMessages {
     if (upTo === undefined) return;
     const ofTerm = inMap(this.#acknowledged, call.term, () => new Map<NodeId, number>());
     ofTerm.set(peer, Math.max(ofTerm.get(peer) ?? 0, upTo));
-    // Of an earlier life the answer may come late.
+    // The answer may come late, to a call from before the node's restart.
     if (call.type === 'AppendEntries' && this.keepsOwnEntries)
       this.#log.leads(call, upTo, this.#led.get(call.term) ?? 0);
     this.#advance(call.term);

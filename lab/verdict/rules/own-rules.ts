@@ -60,7 +60,7 @@ const looks: { readonly [Kind in keyof Lines]?: Look<Kind> } = {
   },
 
   truncate({ commit, commitTerm, log }, { index }, report) {
-    // It may hear that an entry is committed before it has that on disk.
+    // A node may hear that an entry is committed before it has that entry on disk.
     if (index > commit || log.termAt(commit) !== commitTerm) return;
     const says = `deleted entry ${index}, although everything up to ${commit} was committed`;
     report({ rule: 'committed-never-changes', says });

@@ -15,7 +15,7 @@ export interface Vote extends Statement {
 }
 
 export interface Leadership extends Statement {
-  /** Its log when it was elected. */
+  /** The leader's log when it was elected. */
   readonly log: TermLog;
   /** The configurations that were in force for it. */
   readonly votings: Set<Voting>;

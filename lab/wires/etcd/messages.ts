@@ -149,7 +149,7 @@ export function readAnswer(message: Message, call: Call, isHeartbeat: boolean): 
     case 'RequestVote': {
       const isPreVote = call.preVote === true;
       if (type !== (isPreVote ? types.preVoteResp : types.voteResp)) return undefined;
-      // It says nothing to a candidate of an earlier term.
+      // etcd says nothing to a candidate of an earlier term.
       if (!isPreVote && term !== call.term) return undefined;
       return { term: isPreVote && !reject ? call.term : term, voteGranted: !reject };
     }

@@ -6,7 +6,7 @@ const newline = 0x0a;
 const maxBytes = 2 ** 24;
 
 export class LineReader {
-  /** Of the line that has not ended yet. */
+  /** The pieces of the line that has not ended yet. */
   #parts: Buffer[] = [];
   #bytes = 0;
 

@@ -8,7 +8,7 @@ export type RpcEntry =
   | { readonly term: Term; readonly configuration: RpcConfiguration };
 
 export interface RpcConfiguration {
-  /** Its place in the log; told with a snapshot. */
+  /** The configuration's place in the log; sent with a snapshot. */
   readonly index?: LogIndex;
   readonly voters: readonly NodeId[];
   readonly learners: readonly NodeId[];

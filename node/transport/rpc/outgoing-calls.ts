@@ -80,7 +80,7 @@ export class OutgoingCalls {
     const id = fields.number('re');
     const term = fields.count('term');
     const request = this.#asked.get(id);
-    // It came twice, or too late.
+    // The answer came twice, or too late.
     if (request === undefined) return [];
     this.#asked.delete(id);
     const isPreVote = request.kind === 'vote-request' && request.pre;

@@ -90,7 +90,7 @@ class BuildStep {
   readonly #engine: Docker;
   readonly #processes: number;
   #container: Docker.Container | undefined;
-  /** Of all files, those of the image to begin with included. */
+  /** The size of all files at the first look, those of the base image included. */
   #firstBytes: number | undefined;
   #lastBytes = 0;
 
@@ -104,7 +104,7 @@ class BuildStep {
     const id = /^ ---> Running in ([0-9a-f]+)\s*$/.exec(text)?.[1];
     if (id === undefined) return;
     this.#container = this.#engine.getContainer(id);
-    // Of a command that has ended already nothing is left to be bounded.
+    // The update fails if the command has ended already, and then no limit is needed.
     this.#container.update({ PidsLimit: this.#processes }).catch(() => undefined);
   }
 

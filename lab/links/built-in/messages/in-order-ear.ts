@@ -7,7 +7,7 @@ import { StrikingEar, type EarOptions } from './striking-ear.ts';
 
 interface ReadCall {
   readonly call: Call;
-  /** Its first byte in the piece that ends it. */
+  /** The place of the call's first byte in the piece that ends it. */
   readonly from: number;
   /** A connection that begins with this makes the same call. */
   readonly again: Buffer;
@@ -22,7 +22,7 @@ export class InOrderEar extends StrikingEar implements Outlet {
   /** Takes requests apart while faults are in force. */
   #words: WireConnection | undefined;
   #hasBegun = false;
-  /** Of a request that has not come whole. */
+  /** The bytes of a request that has not come whole. */
   #begunBytes = 0;
 
   constructor(options: EarOptions, wire: Wire) {

@@ -18,9 +18,9 @@ export const wiretapSchema = z.object({
   beganNs: z.string().regex(/^-?\d+$/),
   /** The proxies between nodes, by name, with the node that dials and the one that is dialled. */
   links: z.record(z.string(), z.object({ from: z.string(), to: z.string() })),
-  /** Of the first configuration, which the messages of etcd do not tell. */
+  /** The voters of the first configuration, which the messages of etcd do not tell. */
   voters: z.array(z.string()).default([]),
-  /** That of `docs/rpc.md` by default. */
+  /** The protocol; that of `docs/rpc.md` by default. */
   wire: z
     .union([
       z.literal('etcd'),
@@ -37,7 +37,7 @@ export interface HeardConnection {
   readonly upstream: string;
   /** Undefined for that of etcd, in which each message stands for itself. */
   readonly wire: Wire | undefined;
-  /** Those in force, by name. */
+  /** The faults in force, by name. */
   readonly faults: ReadonlyMap<string, MessageFault>;
   /** The calls that came while a fault was in force. */
   readonly asked: Map<number, Call>;
@@ -55,7 +55,7 @@ export class Wiretap implements Disposable {
   readonly #path: string;
   readonly #beganNs: bigint;
   readonly #links: z.infer<typeof wiretapSchema>['links'];
-  /** Of the first configuration. */
+  /** The voters of the first configuration. */
   readonly #voters: readonly NodeId[];
   readonly #spool: Spool;
   readonly #wire: Wire | undefined;
