@@ -21,13 +21,13 @@ import { supplyFor } from '../lab/small-test/lesson.ts';
 import { home } from './session.ts';
 import { median } from './statistics.ts';
 
-/** A default run may catch them (docs/power.md), and the search for steps was not made with them. */
+/** A default run may catch them (docs/power.md), and the search was not made with them, but for the last five. */
 const wrongNodes = [
   ...['empty-is-null', 'outlives-its-lease', 'tells-read-index-as-follower'],
   ...['commits-with-those-who-answer', 'appends-as-follower', 'forgets-sessions'],
   ...['answers-repetitions-anew', 'snapshots-without-sessions', 'reads-before-applying'],
-  ...['answers-before-applying', 'forgets-names', 'never-flushes', 'acknowledges-all-it-has'],
-  ...['says-done-early', 'breaks-ties-by-name', 'ignores-refused-writes', 'knows-latest-request-only'],
+  ...['forgets-names', 'never-flushes', 'acknowledges-all-it-has'],
+  ...['breaks-ties-by-name', 'knows-latest-request-only'],
   ...['compares-last-terms-only', 'commits-with-half', 'counts-its-vote-early', 'promotes-laggards'],
   ...['snapshot-with-wrong-term', 'takes-next-for-matched', 'begins-with-all-committed'],
   ...['counts-old-votes', 'forgets-no-ops', 'sends-entries-as-its-own', 'sends-late-in-new-term'],
@@ -35,8 +35,8 @@ const wrongNodes = [
   ...['keeps-matches-of-earlier-terms', 'keeps-votes-of-lost-elections', 'votes-twice'],
   ...['commits-what-union-holds', 'votes-as-candidate', 'demotes-at-once', 'stays-joint'],
   ...['snapshots-without-configuration', 'applies-before-restoring', 'counts-answers-not-voters'],
-  // These two were used to make the search. With them 30 runs fail.
   ...['snapshot-cut-short', 'swaps-voters-at-once'],
+  ...['answers-before-applying', 'says-done-early', 'ignores-refused-writes'],
 ];
 const times = 10;
 const atATime = 5;

@@ -137,7 +137,7 @@ async function lead(player: Player): Promise<void> {
   await must(
     player,
     'leader-serves',
-    `an answer of 200 when it is to have the voters ${next.join(', ')}`,
+    `an answer of 200 to a change of the voters to ${next.join(', ')}`,
     async () => {
       return (await askForMembers(player, player.time.patienceMs, next)) === 200;
     },
@@ -155,7 +155,7 @@ async function must(
   const seen = `it did not come for ${player.time.patienceMs} ms, although all are connected`;
   throw player.wasBusy
     ? new NotSetUp(expected, seen)
-    : new Broken(expected, `n1 was to bring ${expected}; ${seen}`, rule);
+    : new Broken(expected, `n1 owed ${expected}; ${seen}`, rule);
 }
 
 /** The node leads, and sends all voters what they lack. */
