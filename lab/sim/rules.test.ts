@@ -175,7 +175,7 @@ function hurried(names: readonly string[]): readonly Question[] {
   return names.flatMap(chosenQuestions).map((question) => ({
     ...question,
     ask(scene: Scene) {
-      const [wait, within] = [scene.time.wait.bind(scene), scene.time.within.bind(scene)];
+      const [wait, within] = [scene.time.wait.bind(scene.time), scene.time.within.bind(scene.time)];
       const short = (ms: number): number => (ms < 1_000 ? ms / 1_000 : ms);
       scene.time.wait = (ms) => wait(short(ms));
       scene.time.within = (promise, ms) => within(promise, short(ms));
