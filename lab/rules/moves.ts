@@ -28,6 +28,9 @@ export function onlyVotesOf(...voters: readonly NodeId[]): Scene['fate'] {
   return (to, call) => (isVoteRequest(call) && !voters.includes(to) ? 'lost' : 'answered');
 }
 
+/** Each peer refuses its vote at once. */
+export const votesRefused: Scene['fate'] = (_, call) => (isVoteRequest(call) ? 'refused' : 'answered');
+
 /** Appends with entries reach these peers only. Heartbeats reach everyone. */
 export function onlyAppendsTo(...receivers: readonly NodeId[]): Scene['fate'] {
   return (to, call) => (carriesEntries(call) && !receivers.includes(to) ? 'lost' : 'answered');

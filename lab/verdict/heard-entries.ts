@@ -24,7 +24,7 @@ interface Leadership {
   readonly leader: NodeId;
   /** The last entry that the leader called committed. */
   readonly committed: Progress;
-  /** What the other nodes acknowledged to this leader. */
+  /** The progress that each other node has acknowledged to this leader. */
   readonly acknowledged: Map<NodeId, Progress>;
 }
 

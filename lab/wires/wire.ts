@@ -1,5 +1,5 @@
 /**
- * What a translator of a library's messages implements; `wire-for.ts` lists them. A translator knows nothing of the
+ * The interface of a translator of a library's messages; `wire-for.ts` lists the translators. They know nothing of the
  * questions that are asked with these messages.
  */
 import type { SecureContextOptions } from 'node:tls';

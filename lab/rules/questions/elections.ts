@@ -7,6 +7,7 @@ import {
   isPreVote,
   isVoteRequest,
   onlyVotesOf,
+  votesRefused,
 } from '../moves.ts';
 import * as must from '../must.ts';
 import { Broken, NotApplicable, NotSetUp } from '../outcome.ts';
@@ -26,8 +27,6 @@ async function losesElection(scene: Scene, fate: Scene['fate']): Promise<void> {
 const timeOutsCompared = 20;
 /** Time-outs differ if they lie further apart than this share of their range. */
 const equalShare = 0.05;
-
-const votesRefused: Scene['fate'] = (_, call) => (isVoteRequest(call) ? 'refused' : 'answered');
 
 export const elections: WrittenQuestions = {
   'two-of-five-elect-nobody': {

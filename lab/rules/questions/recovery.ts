@@ -9,9 +9,9 @@ import {
   changeMembers,
   follow,
   getVote,
-  isVoteRequest,
   once,
   onlyVotesOf,
+  votesRefused,
 } from '../moves.ts';
 import * as must from '../must.ts';
 import { Broken } from '../outcome.ts';
@@ -105,7 +105,7 @@ export const recovery: WrittenQuestions = {
     async ask(scene) {
       await follow(scene, 'one');
       await getVote(scene, 'n4');
-      scene.fate = (_, call) => (isVoteRequest(call) ? 'refused' : 'answered');
+      scene.fate = votesRefused;
       await callsElection(scene);
       await scene.time.wait(scene.settings.electionMs[0]);
       await must.work(scene, 'after lost elections');
