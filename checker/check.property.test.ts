@@ -2,10 +2,10 @@ import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { bruteForce } from './brute-force.ts';
 import { checkOperations } from './check.ts';
-import { disagreement } from './fuzz/agreement.ts';
-import { seededDraw } from './fuzz/draw.ts';
-import { simulate, type SimulationOptions } from './fuzz/simulated-history.ts';
-import { initialNumber, smallHistory } from './fuzz/small-history.ts';
+import { disagreement } from './testing/agreement.ts';
+import { seededDraw } from './testing/draw.ts';
+import { simulate, type SimulationOptions } from './testing/simulated-history.ts';
+import { initialNumber, smallHistory } from './testing/small-history.ts';
 import { verifyOrder } from './certificate.ts';
 import { casRegister } from './models/register.ts';
 

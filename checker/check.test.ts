@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { checkOperations } from './check.ts';
-import { seededDraw } from './fuzz/draw.ts';
-import { simulate } from './fuzz/simulated-history.ts';
+import { seededDraw } from './testing/draw.ts';
+import { simulate } from './testing/simulated-history.ts';
 import { casRegister, register } from './models/register.ts';
 import type { Model } from './model.ts';
 import { HistoryError, type Operation } from './operation.ts';

@@ -4,8 +4,8 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { build } from 'esbuild';
 import type { Browser } from 'playwright-core';
 import { describeInBrowser, launchBrowser } from '../lab/report/testdata/browser.ts';
-import { seededDraw } from './fuzz/draw.ts';
-import { simulate } from './fuzz/simulated-history.ts';
+import { seededDraw } from './testing/draw.ts';
+import { simulate } from './testing/simulated-history.ts';
 import { casRegister, checkOperationsVerbose, drawHistory } from './index.ts';
 
 /** The main entry as a page sees it, under the name porcupine. Fails if a module imports one of Node's. */

@@ -2,9 +2,9 @@ import { describe, expect, test } from '@jest/globals';
 import { bruteForce } from './brute-force.ts';
 import { verifyOrder } from './certificate.ts';
 import { checkOperations, checkOperationsVerbose } from './check.ts';
-import { seededDraw } from './fuzz/draw.ts';
-import { simulate } from './fuzz/simulated-history.ts';
-import { initialNumber, type RegisterOperation, smallHistory } from './fuzz/small-history.ts';
+import { seededDraw } from './testing/draw.ts';
+import { simulate } from './testing/simulated-history.ts';
+import { initialNumber, type RegisterOperation, smallHistory } from './testing/small-history.ts';
 import { casRegister } from './models/register.ts';
 
 const model = casRegister<number>({ initial: initialNumber });

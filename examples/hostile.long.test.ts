@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { parse } from 'csv-parse/sync';
 import { openEngine } from '../lab/cluster/docker/engine.ts';
-import { describeWithEngine } from '../lab/cluster/docker/test-engine.ts';
+import { describeWithEngine } from '../lab/cluster/docker/testing/test-engine.ts';
 import { hasInEnvironment, livingProcesses } from '../lab/cluster/process/proc.ts';
 import { eventually } from '../lab/cluster/testdata/eventually.ts';
 

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Operation } from 'porcupine-ts';
-import { seededDraw } from '../../checker/fuzz/draw.ts';
+import { seededDraw } from '../../checker/testing/draw.ts';
 import { histories, type Shape } from './histories.ts';
 import { operationOf } from './history-file.ts';
 import type { ObjectName } from './objects.ts';

@@ -1,7 +1,7 @@
 /** Histories of clients on an etcd that behaves correctly, with the mix of requests of its robustness tests. */
 import type { EtcdAction, EtcdInput, EtcdKeyValue, EtcdOutput, EtcdResult, Operation } from 'porcupine-ts';
-import { type ClientOptions, simulateObject } from '../../checker/fuzz/clients.ts';
-import { chance, type Draw } from '../../checker/fuzz/draw.ts';
+import { type ClientOptions, simulateObject } from '../../checker/testing/clients.ts';
+import { chance, type Draw } from '../../checker/testing/draw.ts';
 import type { EtcdRange } from '../../checker/models/etcd/requests.ts';
 import { emptyStore, respond } from '../../checker/models/etcd/store.ts';
 

@@ -14,10 +14,10 @@ import type {
   SetInput,
   SetOutput,
 } from 'porcupine-ts';
-import { simulateObject } from '../../checker/fuzz/clients.ts';
-import { chance, type Draw } from '../../checker/fuzz/draw.ts';
-import { simulate, type SimulationOptions } from '../../checker/fuzz/simulated-history.ts';
-import type { RegisterOperation } from '../../checker/fuzz/small-history.ts';
+import { simulateObject } from '../../checker/testing/clients.ts';
+import { chance, type Draw } from '../../checker/testing/draw.ts';
+import { simulate, type SimulationOptions } from '../../checker/testing/simulated-history.ts';
+import type { RegisterOperation } from '../../checker/testing/small-history.ts';
 import { etcdHistory } from './etcd-history.ts';
 import { markOf, marksIn, type ObjectName } from './objects.ts';
 

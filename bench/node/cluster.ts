@@ -4,7 +4,7 @@ import { mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { reservePorts } from '../../lab/cluster/process/ports.ts';
-import { seededDraw } from '../../checker/fuzz/draw.ts';
+import { seededDraw } from '../../checker/testing/draw.ts';
 import type { Place, Request, System } from './systems.ts';
 
 export type Operation = 'put' | 'get';

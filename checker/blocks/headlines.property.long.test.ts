@@ -5,9 +5,9 @@
 import { expect, test } from '@jest/globals';
 import { bruteForce } from '../brute-force.ts';
 import { checkOperations } from '../check.ts';
-import { seededDraw } from '../fuzz/draw.ts';
-import { simulate } from '../fuzz/simulated-history.ts';
-import { initialNumber, type RegisterOperation, smallHistory } from '../fuzz/small-history.ts';
+import { seededDraw } from '../testing/draw.ts';
+import { simulate } from '../testing/simulated-history.ts';
+import { initialNumber, type RegisterOperation, smallHistory } from '../testing/small-history.ts';
 import { casRegister } from '../models/register.ts';
 import type { Anomaly, Violation } from '../result.ts';
 

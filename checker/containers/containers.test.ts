@@ -2,8 +2,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { verifyOrder } from '../certificate.ts';
 import { checkOperations } from '../check.ts';
-import { simulateObject } from '../fuzz/clients.ts';
-import { chance, seededDraw } from '../fuzz/draw.ts';
+import { simulateObject } from '../testing/clients.ts';
+import { chance, seededDraw } from '../testing/draw.ts';
 import type { Model, ModelState } from '../model.ts';
 import {
   priorityQueue,

@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { checkOperations } from '../check.ts';
-import { disagreement } from '../fuzz/agreement.ts';
-import { smallEtcdHistory } from '../fuzz/small-etcd-history.ts';
+import { disagreement } from '../testing/agreement.ts';
+import { smallEtcdHistory } from '../testing/small-etcd-history.ts';
 import type { Operation } from '../operation.ts';
 import { etcd } from './etcd.ts';
 import type { EtcdAction, EtcdInput, EtcdOutput } from './etcd/requests.ts';

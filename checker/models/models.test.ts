@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { checkOperations } from '../check.ts';
-import { chance, seededDraw } from '../fuzz/draw.ts';
-import { object, type SmallObject, smallObjects } from '../fuzz/small-objects.ts';
+import { chance, seededDraw } from '../testing/draw.ts';
+import { object, type SmallObject, smallObjects } from '../testing/small-objects.ts';
 import { determinize, type NondeterministicModel } from '../nondeterministic.ts';
 import type { Operation } from '../operation.ts';
 import type { ListValue } from './list-append.ts';

@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { checkOperations } from '../check.ts';
-import { chance, type Draw, seededDraw } from '../fuzz/draw.ts';
-import { simulate } from '../fuzz/simulated-history.ts';
-import { initialNumber, type RegisterOperation, smallHistory } from '../fuzz/small-history.ts';
+import { chance, type Draw, seededDraw } from '../testing/draw.ts';
+import { simulate } from '../testing/simulated-history.ts';
+import { initialNumber, type RegisterOperation, smallHistory } from '../testing/small-history.ts';
 import { casRegister } from '../models/register.ts';
 import { Monitor } from './monitor.ts';
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { verifyOrder } from '../certificate.ts';
 import { checkOperations } from '../check.ts';
-import { chance, type Draw, seededDraw } from '../fuzz/draw.ts';
+import { chance, type Draw, seededDraw } from '../testing/draw.ts';
 import { set, type SetInput, type SetOutput } from '../models/set.ts';
 import type { Operation } from '../operation.ts';
 import { mergeOrders } from './components.ts';

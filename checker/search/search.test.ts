@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { verifyOrder } from '../certificate.ts';
 import { checkOperations } from '../check.ts';
-import { seededDraw } from '../fuzz/draw.ts';
-import { simulate } from '../fuzz/simulated-history.ts';
+import { seededDraw } from '../testing/draw.ts';
+import { simulate } from '../testing/simulated-history.ts';
 import { casRegister, type CasRegisterInput, type RegisterOutput } from '../models/register.ts';
 import type { Operation } from '../operation.ts';
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { checkOperations } from '../check.ts';
-import { seededDraw } from '../fuzz/draw.ts';
-import { simulate } from '../fuzz/simulated-history.ts';
-import { initialNumber, type RegisterOperation } from '../fuzz/small-history.ts';
+import { seededDraw } from '../testing/draw.ts';
+import { simulate } from '../testing/simulated-history.ts';
+import { initialNumber, type RegisterOperation } from '../testing/small-history.ts';
 import { casRegister } from '../models/register.ts';
 import type { CheckResult } from '../result.ts';
 import { checkOperationsInWorkers, type ModelSource } from './index.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { openEngine } from '../cluster/docker/engine.ts';
 import { importRoot } from '../cluster/docker/images/base-image.ts';
-import { describeWithEngine } from '../cluster/docker/test-engine.ts';
+import { describeWithEngine } from '../cluster/docker/testing/test-engine.ts';
 
 const home = join(import.meta.dirname, '../..');
 const containerCases = await describeWithEngine();

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { buildLimits } from '../cluster/build-watch.ts';
-import { describeWithEngine } from '../cluster/docker/test-engine.ts';
+import { describeWithEngine } from '../cluster/docker/testing/test-engine.ts';
 import { livingProcesses } from '../cluster/process/proc.ts';
 import { describeAsRoot } from '../cluster/testdata/as-root.ts';
 import { eventually } from '../cluster/testdata/eventually.ts';

@@ -3,7 +3,7 @@
  * one is caught. The quickest of them are in `jepsen.test.ts`.
  */
 import { describe, expect, jest, test as inTurn } from '@jest/globals';
-import { describeWithEngine } from '../cluster/docker/test-engine.ts';
+import { describeWithEngine } from '../cluster/docker/testing/test-engine.ts';
 import { hasLoopDevices } from '../cluster/testdata/loop-devices.ts';
 import { caught, decided, jepsen, judged, nothing, troubles } from './testdata/jepsen-run.ts';
 

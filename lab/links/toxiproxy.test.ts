@@ -6,7 +6,7 @@ import { createServer, type AddressInfo } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { eventually } from '../cluster/testdata/eventually.ts';
 import { ProxyProcess } from './built-in/proxy-process.ts';
-import { describeToxiproxy, type RunningProxy } from './toxiproxy.conformance.ts';
+import { describeToxiproxy, type RunningProxy } from './testing/toxiproxy.conformance.ts';
 
 describeToxiproxy('our own proxy', () => ProxyProcess.start(), { letsGoOfHead: false });
 

@@ -3,7 +3,7 @@ import { mkdtemp, readdir, readFile, readlink, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { describeDisk } from './disk.conformance.ts';
+import { describeDisk } from './testing/disk.conformance.ts';
 import type { Disk } from './disk.ts';
 import { fileSystemDisk } from './file-system-disk.ts';
 

@@ -11,7 +11,7 @@ import { containedBuild } from './contained-build.ts';
 import { openEngine } from './engine.ts';
 import { userIn } from './mounted-folder.ts';
 import { runLabel } from './run-label.ts';
-import { describeWithEngine } from './test-engine.ts';
+import { describeWithEngine } from './testing/test-engine.ts';
 
 const containerCases = await describeWithEngine();
 

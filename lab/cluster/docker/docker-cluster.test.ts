@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
-import { describeCluster } from '../cluster.conformance.ts';
+import { describeCluster } from '../testing/cluster.conformance.ts';
 import { createDockerCluster } from './docker-cluster.ts';
 import { findLabelled } from './remove-labelled.ts';
-import { describeWithEngine } from './test-engine.ts';
+import { describeWithEngine } from './testing/test-engine.ts';
 
 const describeContainers = await describeWithEngine();
 

@@ -10,7 +10,7 @@ import { NodeStartError, type ClusterOptions, type NodeSource } from '../cluster
 import { eventually } from '../testdata/eventually.ts';
 import { createDockerCluster } from './docker-cluster.ts';
 import { findLabelled } from './remove-labelled.ts';
-import { describeWithEngine } from './test-engine.ts';
+import { describeWithEngine } from './testing/test-engine.ts';
 import { optionsOf } from '../testdata/options.ts';
 
 /** Tests run side by side: each has a run of its own. */

@@ -5,7 +5,7 @@ import { requireEngine } from './engine.ts';
 import { containerShell } from './engine-shell.ts';
 import { removeLabelled } from './remove-labelled.ts';
 import { runLabel } from './run-label.ts';
-import { describeWithEngine } from './test-engine.ts';
+import { describeWithEngine } from './testing/test-engine.ts';
 
 (await describeWithEngine())('a lab that is not root', () => {
   test('mounts disks over volumes by way of a container', async () => {

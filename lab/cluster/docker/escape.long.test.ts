@@ -13,7 +13,7 @@ import type { Cluster } from '../cluster.ts';
 import { createDockerCluster } from './docker-cluster.ts';
 import { openEngine } from './engine.ts';
 import { adminPort, clientPort, peerPort } from './ports.ts';
-import { describeWithEngine } from './test-engine.ts';
+import { describeWithEngine } from './testing/test-engine.ts';
 import { optionsOf } from '../testdata/options.ts';
 
 const describeContainers = await describeWithEngine();

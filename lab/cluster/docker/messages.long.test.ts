@@ -1,8 +1,8 @@
-import { testMessages } from '../messages.conformance.ts';
+import { testMessages } from '../testing/messages.conformance.ts';
 import { createDockerCluster } from './docker-cluster.ts';
 import { requireEngine } from './engine.ts';
 import { prepareNodeImage } from './images/lab-images.ts';
-import { describeWithEngine } from './test-engine.ts';
+import { describeWithEngine } from './testing/test-engine.ts';
 
 const describeContainers = await describeWithEngine();
 

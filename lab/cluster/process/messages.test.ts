@@ -1,4 +1,4 @@
-import { testMessages } from '../messages.conformance.ts';
+import { testMessages } from '../testing/messages.conformance.ts';
 import { referenceCommand, referenceNodeDirectory } from '../reference-node.ts';
 import { createProcessCluster } from './process-cluster.ts';
 

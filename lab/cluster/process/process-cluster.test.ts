@@ -3,7 +3,7 @@ import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { describeCluster } from '../cluster.conformance.ts';
+import { describeCluster } from '../testing/cluster.conformance.ts';
 import { NodeStartError, type ClusterOptions } from '../cluster.ts';
 import { leftoversOf } from '../testdata/leftovers.ts';
 import { createProcessCluster } from './process-cluster.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Disk } from '@raft-lab/node/storage/disk.ts';
-import { describeDisk } from '@raft-lab/node/storage/disk.conformance.ts';
+import { describeDisk } from '@raft-lab/node/storage/testing/disk.conformance.ts';
 import { DiskInTest } from './testdata/disk-in-test.ts';
 
 describeDisk('a simulated disk', (work) => work(new DiskInTest(1).start(), ''));

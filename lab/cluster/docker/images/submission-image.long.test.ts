@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { buildLimits, type BuildLimits } from '../../build-watch.ts';
 import { eventually } from '../../testdata/eventually.ts';
 import { openEngine } from '../engine.ts';
-import { describeWithEngine } from '../test-engine.ts';
+import { describeWithEngine } from '../testing/test-engine.ts';
 import { hasImage } from './pull-image.ts';
 import { buildSubmissionImage } from './submission-image.ts';
 

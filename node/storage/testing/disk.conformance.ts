@@ -1,6 +1,6 @@
 /** The behaviour of every implementation of `Disk` while nothing crashes. */
 import { describe, expect, test } from '@jest/globals';
-import { createWhole, type Disk } from './disk.ts';
+import { createWhole, type Disk } from '../disk.ts';
 
 /** @param use calls back with a disk, and a directory on it that is there and empty. */
 export function describeDisk(

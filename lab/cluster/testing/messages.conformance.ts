@@ -3,11 +3,11 @@ import { expect, test } from '@jest/globals';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { messagesFile, readMessages } from '../history/messages.ts';
-import type { MessageEffect } from '../links/links.ts';
-import type { CreateCluster, NodeSource } from './cluster.ts';
-import { eventually } from './testdata/eventually.ts';
-import { optionsOf } from './testdata/options.ts';
+import { messagesFile, readMessages } from '../../history/messages.ts';
+import type { MessageEffect } from '../../links/links.ts';
+import type { CreateCluster, NodeSource } from '../cluster.ts';
+import { eventually } from '../testdata/eventually.ts';
+import { optionsOf } from '../testdata/options.ts';
 
 const nodes = ['n1', 'n2', 'n3'];
 const flows = nodes.flatMap((from) => nodes.filter((to) => to !== from).map((to) => ({ from, to })));

@@ -2,7 +2,7 @@
  * The same cases for our proxy and for Toxiproxy itself: the answers of the API, and the treatment of bytes.
  */
 import { afterAll, beforeAll, describe } from '@jest/globals';
-import { Api } from './testdata/api.ts';
+import { Api } from '../testdata/api.ts';
 import { describeApi } from './toxiproxy-api.conformance.ts';
 import { describeStreams, type Quirks } from './toxiproxy-streams.conformance.ts';
 

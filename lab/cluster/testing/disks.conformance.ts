@@ -1,8 +1,8 @@
 /** The cases of `cluster.conformance.ts` on the nodes' disks. */
 import { expect, test } from '@jest/globals';
-import { EndpointError } from '../systems/endpoint.ts';
-import { lostRequestTimeoutMs, type Trial } from './testdata/echo-client.ts';
-import { eventually } from './testdata/eventually.ts';
+import { EndpointError } from '../../systems/endpoint.ts';
+import { lostRequestTimeoutMs, type Trial } from '../testdata/echo-client.ts';
+import { eventually } from '../testdata/eventually.ts';
 
 /** @param hasPowerCuts whether this machine has disks that can lose their power */
 export function testDisks(trial: () => Trial, hasPowerCuts: boolean): void {

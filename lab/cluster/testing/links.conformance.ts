@@ -1,9 +1,9 @@
 /** The cases of `cluster.conformance.ts` on faults of the links. */
 import { expect, test } from '@jest/globals';
-import type { CutKind, Flow, LinkRule } from '../links/links.ts';
-import { EndpointError } from '../systems/endpoint.ts';
-import { lostRequestTimeoutMs, silenceMs, type Trial } from './testdata/echo-client.ts';
-import { eventually } from './testdata/eventually.ts';
+import type { CutKind, Flow, LinkRule } from '../../links/links.ts';
+import { EndpointError } from '../../systems/endpoint.ts';
+import { lostRequestTimeoutMs, silenceMs, type Trial } from '../testdata/echo-client.ts';
+import { eventually } from '../testdata/eventually.ts';
 
 const cutKinds: readonly CutKind[] = ['close', 'black-hole', 'hold'];
 

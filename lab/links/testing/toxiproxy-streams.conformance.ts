@@ -3,9 +3,9 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { createHash, randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { eventually } from '../cluster/testdata/eventually.ts';
-import type { Api, ProxyBody } from './testdata/api.ts';
-import { Upstream, Wire } from './testdata/wire.ts';
+import { eventually } from '../../cluster/testdata/eventually.ts';
+import type { Api, ProxyBody } from '../testdata/api.ts';
+import { Upstream, Wire } from '../testdata/wire.ts';
 
 /** Bytes that are not stopped would have arrived by then: the same test shows them arriving otherwise. */
 const quietMs = 150;

@@ -2,7 +2,7 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
-import type { Api } from './testdata/api.ts';
+import type { Api } from '../testdata/api.ts';
 
 const upstream = '127.0.0.1:9';
 const listen = '127.0.0.1:0';

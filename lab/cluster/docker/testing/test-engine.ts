@@ -1,11 +1,11 @@
 /** For tests that need a container engine. Without one they are skipped, and say so aloud. */
 import { describe } from '@jest/globals';
 import type Docker from 'dockerode';
-import { LabError } from '../../lab-error.ts';
-import { requireEngine } from './engine.ts';
-import { prepareCheckoutImage } from './images/checkout-image.ts';
-import { prepareLabImages } from './images/lab-images.ts';
-import { requireWorkspace } from './images/workspace.ts';
+import { LabError } from '../../../lab-error.ts';
+import { requireEngine } from '../engine.ts';
+import { prepareCheckoutImage } from '../images/checkout-image.ts';
+import { prepareLabImages } from '../images/lab-images.ts';
+import { requireWorkspace } from '../images/workspace.ts';
 
 /** Set to `required`, it makes a missing engine fail the tests instead of skipping them. */
 const modeVariable = 'RAFT_LAB_ENGINE_TESTS';

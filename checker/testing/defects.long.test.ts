@@ -221,8 +221,8 @@ beforeAll(() => {
   const leftOut = ['node_modules', 'dist'];
   cpSync(home, directory, { recursive: true, filter: (source) => !leftOut.includes(basename(source)) });
   const compare = `
-    import { seededDraw } from './fuzz/draw.ts';
-    import { smallObjects } from './fuzz/small-objects.ts';
+    import { seededDraw } from './testing/draw.ts';
+    import { smallObjects } from './testing/small-objects.ts';
     const [, , histories, object] = process.argv;
     for (let seed = 1; seed <= Number(histories); seed++) {
       const { disagreement } = smallObjects[object](seededDraw(seed), 7);

@@ -4,11 +4,11 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Cluster, CreateCluster, NodeExit, NodeSource } from './cluster.ts';
+import type { Cluster, CreateCluster, NodeExit, NodeSource } from '../cluster.ts';
 import { testDisks } from './disks.conformance.ts';
 import { testLinks } from './links.conformance.ts';
-import { EchoClient, lostRequestTimeoutMs, type Trial } from './testdata/echo-client.ts';
-import { eventually } from './testdata/eventually.ts';
+import { EchoClient, lostRequestTimeoutMs, type Trial } from '../testdata/echo-client.ts';
+import { eventually } from '../testdata/eventually.ts';
 
 export interface ClusterSubject {
   readonly create: CreateCluster;
