@@ -1,9 +1,8 @@
 import type { Fault } from '../plan/plan.ts';
-import { missingFeature } from './missing-feature.ts';
 import { linkFault } from './link-fault.ts';
 import type { Nemesis, View } from './nemesis.ts';
 import { bothWays } from './partition.ts';
-import { resolveTarget } from './targets.ts';
+import { missingFeature, resolveTarget } from './targets.ts';
 
 type FallBehind = Extract<Fault, { kind: 'fall-behind' }>;
 

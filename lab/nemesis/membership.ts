@@ -1,9 +1,8 @@
 import type { NodeId } from '../links/links.ts';
 import type { Fault } from '../plan/plan.ts';
 import { editOf, type Edit } from './edit.ts';
-import { missingFeature } from './missing-feature.ts';
 import { skipped, type Asked, type Context, type Nemesis, type Resolution, type View } from './nemesis.ts';
-import { resolveTarget } from './targets.ts';
+import { missingFeature, resolveTarget } from './targets.ts';
 
 type Change = Extract<Fault, { kind: 'membership' }>;
 

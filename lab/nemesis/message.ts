@@ -1,9 +1,8 @@
 import type { Fault } from '../plan/plan.ts';
-import { missingFeature } from './missing-feature.ts';
 import { linkFault } from './link-fault.ts';
 import { skipped, type Nemesis } from './nemesis.ts';
 import { between } from './partition.ts';
-import { resolveOthers, resolveTarget } from './targets.ts';
+import { missingFeature, resolveEnds } from './targets.ts';
 
 type Message = Extract<Fault, { kind: 'message' }>;
 
@@ -13,12 +12,9 @@ const lookEveryMs = 20;
 
 const onMessage = linkFault<Message>({
   resolve(fault, view, random) {
-    const unable = missingFeature(view, view.running, 'rpc');
-    if (unable !== undefined) return unable;
-    const nodes = resolveTarget(fault.target, view, random);
-    if ('reason' in nodes) return nodes;
-    const others = resolveOthers(fault.others, view, random);
-    if ('reason' in others) return others;
+    const ends = missingFeature(view, view.running, 'rpc') ?? resolveEnds(fault, view, random);
+    if ('reason' in ends) return ends;
+    const { nodes, others } = ends;
     const flows = between(nodes, others).filter(({ from, to }) => from !== to);
     return flows.length === 0 ? skipped('nobody is left on the other side') : { nodes, flows };
   },

@@ -1,18 +1,18 @@
-import type { Fault } from '../plan/plan.ts';
+import type { Fault, FaultKind } from '../plan/plan.ts';
 import { lostAnswers, lostRequests } from './client-links.ts';
 import { failingDisk, powerCut, stalledDisk } from './disks.ts';
 import { fallBehind } from './fall-behind.ts';
 import { kill } from './kill.ts';
 import { membership } from './membership.ts';
 import { message } from './message.ts';
-import type { Nemesis, NemesisTable } from './nemesis.ts';
+import type { Nemesis } from './nemesis.ts';
 import { snapshot, transfer } from './operations.ts';
 import { partition } from './partition.ts';
 import { burst, pause, rest } from './node-fault.ts';
 import { slowLinks } from './slow-links.ts';
 
 /** The nemesis of each kind of fault. */
-const nemeses: NemesisTable = {
+const nemeses: { readonly [Kind in FaultKind]: Nemesis<Extract<Fault, { kind: Kind }>> } = {
   partition,
   latency: slowLinks,
   bandwidth: slowLinks,

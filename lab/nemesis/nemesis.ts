@@ -5,7 +5,7 @@
 import type { Random } from '@raft-lab/workloads';
 import type { Membership, Status } from '../history/history.ts';
 import type { LinkRule, Links, NodeId } from '../links/links.ts';
-import type { DiskFailure, Fault, FaultKind } from '../plan/plan.ts';
+import type { DiskFailure, Fault } from '../plan/plan.ts';
 import type { Edit } from './edit.ts';
 
 /** The state of the cluster at the moment a step begins. */
@@ -127,5 +127,3 @@ export interface Nemesis<F extends Fault = Fault> {
   isDone?(resolved: Resolved<F>, context: Context): boolean;
   end(resolved: Resolved<F>, context: Context): Promise<void>;
 }
-
-export type NemesisTable = { readonly [K in FaultKind]: Nemesis<Extract<Fault, { kind: K }>> };

@@ -1,8 +1,7 @@
 import type { Fault } from '../plan/plan.ts';
-import { missingFeature } from './missing-feature.ts';
 import { skipped, type Nemesis } from './nemesis.ts';
 import { nodeFault } from './node-fault.ts';
-import { resolveNodes } from './targets.ts';
+import { missingFeature, resolveNodes } from './targets.ts';
 
 type Snapshot = Extract<Fault, { kind: 'snapshot' }>;
 type Transfer = Extract<Fault, { kind: 'transfer' }>;

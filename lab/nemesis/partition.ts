@@ -3,7 +3,7 @@ import type { Flow, LinkEffect, NodeId } from '../links/links.ts';
 import { isQuorum } from '../history/configurations.ts';
 import type { Fault } from '../plan/plan.ts';
 import { linkFault } from './link-fault.ts';
-import { largestMinority, resolveOthers, resolveTarget } from './targets.ts';
+import { largestMinority, resolveEnds } from './targets.ts';
 import { skipped, type Nemesis, type View } from './nemesis.ts';
 
 /** Orders in which nodes join the leader's side. */
@@ -11,15 +11,14 @@ const ordersTried = 40;
 
 type Partition = Extract<Fault, { kind: 'partition' }>;
 
-/** Cuts between nodes, in five shapes and three kinds. */
+/** Cuts between nodes, in six shapes and three kinds. */
 export const partition: Nemesis<Partition> = linkFault({
   resolve(fault, view, random) {
     const { shape } = fault;
     if (shape === 'isolate' || shape === 'one-way') {
-      const side = resolveTarget(fault.target, view, random);
-      if ('reason' in side) return side;
-      const others = resolveOthers(fault.others, view, random);
-      if ('reason' in others) return others;
+      const ends = resolveEnds(fault, view, random);
+      if ('reason' in ends) return ends;
+      const { nodes: side, others } = ends;
       const rest = others.filter((node) => !side.includes(node));
       if (rest.length === 0) return skipped('nobody is left on the other side');
       const outbound = between(side, rest);

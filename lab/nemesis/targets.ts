@@ -1,4 +1,5 @@
 import type { Random } from '@raft-lab/workloads';
+import type { Feature } from '../history/features.ts';
 import type { NodeId } from '../links/links.ts';
 import { stepNamed, type Fault, type Target } from '../plan/plan.ts';
 import { skipped, type Resolution, type Skipped, type View } from './nemesis.ts';
@@ -30,10 +31,7 @@ export function resolveTarget(target: Target, view: View, random: Random): reado
     case 'minority':
       return atLeastOne(random.sample(voting, largestMinority(size)), 'minority');
     case 'majority':
-      return atLeastOne(
-        random.sample(voting, largestMinority(size) + 1 + (size % 2 === 0 ? 1 : 0)),
-        'majority',
-      );
+      return atLeastOne(random.sample(voting, size - largestMinority(size)), 'majority');
     default: {
       const like = stepNamed(target);
       if (like !== undefined) {
@@ -72,17 +70,29 @@ export function largestMinority(size: number): number {
   return Math.floor((size - 1) / 2);
 }
 
-/** The other ends of the links that a fault strikes: every node, unless it names some. */
-export function resolveOthers(
-  others: Target | undefined,
+/** Both ends of the links that a fault strikes: its target, and every node unless it names `others`. */
+export function resolveEnds(
+  fault: { readonly target: Target; readonly others?: Target | undefined },
   view: View,
   random: Random,
-): ReturnType<typeof resolveTarget> {
-  return others === undefined ? view.nodes : resolveTarget(others, view, random);
+): Readonly<Record<'nodes' | 'others', readonly NodeId[]>> | Skipped {
+  const nodes = resolveTarget(fault.target, view, random);
+  if ('reason' in nodes) return nodes;
+  const others = fault.others === undefined ? view.nodes : resolveTarget(fault.others, view, random);
+  return 'reason' in others ? others : { nodes, others };
 }
 
 /** For faults that concern single nodes and no links. */
 export function resolveNodes({ target }: Pick<Fault, 'target'>, view: View, random: Random): Resolution {
   const nodes = resolveTarget(target, view, random);
   return 'reason' in nodes ? nodes : { kind: 'resolved', nodes, rules: [] };
+}
+
+/** Why a fault that needs a feature of the nodes is left out, or undefined if each of them lists it. */
+export function missingFeature(view: View, nodes: readonly NodeId[], feature: Feature): Skipped | undefined {
+  const unheard = nodes.filter((node) => view.status(node) === undefined);
+  const without = nodes.filter((node) => view.status(node)?.features.includes(feature) === false);
+  if (without.length > 0)
+    return { ...skipped(`${without.join(', ')} does not list the feature "${feature}"`), isFinal: true };
+  return unheard.length > 0 ? skipped(`${unheard.join(', ')} is silent`) : undefined;
 }
