@@ -80,12 +80,8 @@ async function tried<Result>(path: Buffer, reading: Promise<Result>): Promise<Re
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     const shown = path.length === 0 ? 'The folder' : printableName(path);
-    throw new FolderError(
-      `${shown.slice(0, shownMax)} cannot be read (${code}). Mend it, and hand it in again.`,
-      {
-        cause: error,
-      },
-    );
+    const message = `${shown.slice(0, shownMax)} cannot be read (${code}). Mend it, and hand it in again.`;
+    throw new FolderError(message, { cause: error });
   }
 }
 

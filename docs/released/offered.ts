@@ -8,7 +8,7 @@ import { parse } from 'yaml';
 import * as z from 'zod';
 import { usage as checkerUsage } from '../../checker/cli/arguments.ts';
 import { catalogue } from '../../checker/formats/catalogue.ts';
-import { everyCommand } from '../../lab/cli/every-command.ts';
+import { everyCommand } from '../../lab/cli/commands.ts';
 import { contractSections, features } from '../../lab/doctor/doctor.ts';
 import { formerMutants, formerSections, goneMutants } from '../../lab/former-names.ts';
 import { rubricFileSchema } from '../../lab/grade/rubric/rubric.ts';
@@ -22,7 +22,7 @@ import { pagesOf } from '../../lab/serve/pages.ts';
 import { nodeRecordSchema } from '../../lab/stored-run/node-record.ts';
 import { raftRuleNames } from '../../lab/verdict/rules/raft-rules.ts';
 import { propertyNames } from '../../lab/verdict/verdict.ts';
-import { judgedAgain } from './judged-again.ts';
+import { judgeAgain } from './judge-again.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 const read = (file: string): string => readFileSync(join(root, file), 'utf8');
@@ -168,7 +168,7 @@ async function failedResults(): Promise<Results> {
   await cp(join(import.meta.dirname, 'testdata/d14cd4e/runs/sim-stale-read'), folder.path, {
     recursive: true,
   });
-  return await judgedAgain(folder.path);
+  return await judgeAgain(folder.path);
 }
 
 /** Objects by kinds of operations and of faults have names of the run, not of the format. */

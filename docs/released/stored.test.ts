@@ -15,7 +15,7 @@ import { keyVariable } from '../../lab/grade/work/journal-key.ts';
 import { drawPlan } from '../../lab/plan/draw-plan.ts';
 import { readPlan } from '../../lab/plan/read-plan.ts';
 import type { Results } from '../../lab/report/results.ts';
-import { judgedAgain } from './judged-again.ts';
+import { judgeAgain } from './judge-again.ts';
 
 const stored = join(import.meta.dirname, 'testdata');
 const first = join(stored, '7d7b012');
@@ -38,7 +38,7 @@ test.each(below(...[first, second, third].map((version) => join(version, 'runs')
   async (_, folder) => {
     await cp(folder, copy, { recursive: true });
     const then = JSON.parse(await readFile(join(folder, 'results.json'), 'utf8')) as Results;
-    const now = await judgedAgain(copy);
+    const now = await judgeAgain(copy);
     const { verdict, exitCode, seed, cluster, nodes, operations } = then;
     expect(now).toMatchObject({ verdict, exitCode, seed, cluster, nodes, operations });
     expect(Object.keys(now)).toEqual(expect.arrayContaining(Object.keys(then)));

@@ -1,10 +1,10 @@
 /** The commands by name. The help needs no more than this; the module of a command is loaded when it is called. */
-import type { Command } from 'commander';
+import { Command } from 'commander';
 
 /** Adds a command's arguments, options and action. `finish` takes the exit code of the program. */
 export type Define = (command: Command, finish: (exitCode: number) => void) => void;
 
-interface KnownCommand {
+interface CommandEntry {
   readonly name: string;
   /** The arguments behind the name, as the help shows them, unless there are only options. */
   readonly usage?: string;
@@ -12,7 +12,7 @@ interface KnownCommand {
   readonly load: () => Promise<Define>;
 }
 
-export const commands: readonly KnownCommand[] = [
+export const commands: readonly CommandEntry[] = [
   {
     name: 'test',
     description: 'run clients and faults against a cluster, and judge what it answered',
@@ -92,3 +92,10 @@ export const commands: readonly KnownCommand[] = [
     load: async () => (await import('./sim-command.ts')).defineSim,
   },
 ];
+
+/** The program with the options of all its commands. A call loads one alone. */
+export async function everyCommand(): Promise<Command> {
+  const program = new Command('raft-lab');
+  for (const { name, load } of commands) (await load())(program.command(name), () => undefined);
+  return program;
+}

@@ -18,22 +18,13 @@ import { shellWord } from '../shell-word.ts';
 import { interruptSignal } from './interrupt.ts';
 import { replayNotes } from './replay-notes.ts';
 import { report } from './report.ts';
-import { sameNode } from './run-options.ts';
+import { sameNode, type RunOptions } from './run-options.ts';
 import { openScreen } from './screen.ts';
 import { say } from './say.ts';
 
-export interface ConductOptions {
+export interface ConductOptions extends RunOptions {
   readonly plan: Plan;
   readonly choice: NodeChoice;
-  readonly env: Readonly<Record<string, string>>;
-  readonly out: string;
-  readonly firstPort?: number;
-  readonly keepGoing: boolean;
-  readonly json: boolean;
-  /** Whether a failure becomes a small test. */
-  readonly shrink: boolean;
-  /** Whether a browser shows the run. */
-  readonly open: boolean;
   /** Replaces the plan's schedule if the run is driven from its page until Ctrl-C. */
   readonly conductor?: HandConductor;
   /** In a replay: the recorded run, and the targets of its steps. */

@@ -38,6 +38,7 @@ export function duration(text: string): number {
 
 /** Nodes run in containers or as processes; `auto` takes whichever this machine has. */
 export const clusterKinds = ['auto', 'docker', 'process'] as const;
+export type ClusterChoice = (typeof clusterKinds)[number];
 export const clusterOption = (): Option =>
   new Option('--cluster <kind>', 'where nodes run').choices(clusterKinds).default('auto');
 

@@ -4,11 +4,11 @@ import { planByHand } from '../plan/plan-by-hand.ts';
 import { drawnSeed } from '../plan/draw-plan.ts';
 import { suiting } from '../systems/systems.ts';
 import { conductRun } from './conduct-run.ts';
-import { clusterOption, numberOption, rateOption } from './option-values.ts';
+import { clusterOption, numberOption, rateOption, type ClusterChoice } from './option-values.ts';
 import { addRunOptions, type RunOptions } from './run-options.ts';
 
 interface PlayOptions extends RunOptions {
-  readonly cluster: 'auto' | 'docker' | 'process';
+  readonly cluster: ClusterChoice;
   readonly nodes: number;
   readonly rate: number;
 }

@@ -9,12 +9,12 @@ import { conductRun } from './conduct-run.ts';
 import { labCommand } from '../lab-command.ts';
 import { readNodeRecord } from '../stored-run/node-record.ts';
 import { chosenNode } from './chosen-node.ts';
-import { clusterKinds } from './option-values.ts';
+import { clusterKinds, type ClusterChoice } from './option-values.ts';
 import { addRunOptions, type RunOptions } from './run-options.ts';
 import { usage } from '../lab-error.ts';
 
 interface ReplayOptions extends RunOptions {
-  readonly cluster?: 'auto' | 'docker' | 'process';
+  readonly cluster?: ClusterChoice;
 }
 
 export function defineReplay(command: Command, finish: (exitCode: number) => void): void {

@@ -21,10 +21,7 @@ export function replayNotes(run: string, pins: Pins, history: readonly HistoryEv
       remarks.push(`step ${step} was skipped: ${reason ?? 'no reason was given'}`);
     if (stage === 'begins' && reason !== undefined) remarks.push(`step ${step}: ${reason}`);
   }
-  const recorded = pins
-    .values()
-    .filter(({ kind }) => kind === 'resolved')
-    .toArray().length;
+  const recorded = [...pins.values()].filter(({ kind }) => kind === 'resolved').length;
   return [
     `A replay of ${run}: ${pinned} of the ${recorded} faults that came in force there did so here, each with the same targets.`,
     ...(remarks.length === 0 ? [] : [`${sentenceOf(firstOf(remarks))}.`]),

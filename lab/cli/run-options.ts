@@ -20,8 +20,10 @@ export interface RunOptions extends NodeOptions {
   readonly out: string;
   readonly firstPort?: number;
   readonly keepGoing: boolean;
+  /** Whether a browser shows the run. */
   readonly open: boolean;
   readonly json: boolean;
+  /** Whether a failure becomes a small test. */
   readonly shrink: boolean;
 }
 

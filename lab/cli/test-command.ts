@@ -7,11 +7,19 @@ import { usage } from '../lab-error.ts';
 import { notPromised, suiting } from '../systems/systems.ts';
 import { worthwhileRuns } from '../verdict/remarks/worth.ts';
 import { conductRun } from './conduct-run.ts';
-import { clusterOption, nemesisList, numberOption, rateOption, seedMax } from './option-values.ts';
+import {
+  clusterOption,
+  nemesisList,
+  numberOption,
+  rateOption,
+  seedMax,
+  type ClusterChoice,
+} from './option-values.ts';
 import { addRunOptions, type RunOptions } from './run-options.ts';
+import { say } from './say.ts';
 
 interface TestOptions extends RunOptions {
-  readonly cluster: 'auto' | 'docker' | 'process';
+  readonly cluster: ClusterChoice;
   readonly nodes: number;
   readonly time: number;
   readonly rate: number;
@@ -55,15 +63,13 @@ async function test(options: TestOptions): Promise<number> {
   const runs = worthwhileRuns();
   const firstSeed = options.seed ?? drawnSeed();
   for (let run = 1; run <= runs; run += 1) {
-    process.stderr.write(`Run ${run} of ${runs}\n`);
+    say(`Run ${run} of ${runs}`);
     const seed = (firstSeed + run - 1) % (seedMax + 1);
     // The first page leads to those of the other runs.
     const exitCode = await testOnce({ ...options, seed, open: options.open && run === 1 });
     if (exitCode !== 0) return exitCode;
   }
-  process.stderr.write(
-    `${runs} runs passed. As far as was measured (docs/power.md), another one would hardly show more.\n`,
-  );
+  say(`${runs} runs passed. As far as was measured (docs/power.md), another one would hardly show more.`);
   return 0;
 }
 

@@ -7,7 +7,7 @@ import { createRunDirectory, keepPlan } from '../stored-run/run-directory.ts';
 import { judgeAndReport, runInto } from '../stored-run/stored-run.ts';
 import { pinsOf, pinsSomething } from '../nemesis/pins.ts';
 import type { Plan } from '../plan/plan.ts';
-import type { Conductor } from '../run/conductor.ts';
+import type { Conductor } from '../run/phases.ts';
 import type { RunOutcome } from '../run/run.ts';
 import { RunHistory } from './run-history.ts';
 import { choiceFrom, type NodeSettings } from './settings.ts';

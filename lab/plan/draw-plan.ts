@@ -188,7 +188,7 @@ function lane(
       const lengthMs = lengthOf(card, moves);
       const fromMs = freeFrom(atMs, lengthMs, taken);
       if (fromMs + lengthMs > untilMs) continue;
-      dealt.push({ card, moves: movedTo(fromMs, moves), fromMs, toMs: fromMs + lengthMs });
+      dealt.push(dealtAt(fromMs, card, random, moves));
       atMs = fromMs + lengthMs + restMs;
     }
     if (dealt.length === before) return dealt;

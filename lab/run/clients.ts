@@ -212,8 +212,7 @@ export class Clients implements Users {
   }
 
   #newProcess(): number {
-    this.#processes += 1;
-    return this.#processes - 1;
+    return this.#processes++;
   }
 }
 

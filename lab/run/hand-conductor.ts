@@ -1,11 +1,11 @@
 /** Drives a run by hand: a test begins and ends the faults. Its actions become the run's plan. */
-import { once } from 'node:events';
 import { usage } from '../lab-error.ts';
 import type { NodeId } from '../links/links.ts';
 import { faultSchema, type Fault, type Plan, type Step } from '../plan/plan.ts';
 import { contradictions, stepNeeds } from '../plan/read-plan.ts';
-import type { Conductor } from './conductor.ts';
+import { isDoneBefore } from './is-done-before.ts';
 import type { NemesisRunner } from './nemesis-runner.ts';
+import type { Conductor } from './phases.ts';
 import type { Stage } from './stage.ts';
 import { RunOver } from './run-over.ts';
 
@@ -54,7 +54,7 @@ export class HandConductor implements Conductor {
     const { stage } = nemesis;
     this.#nemesis = nemesis;
     this.#staged.resolve(stage);
-    await Promise.race([this.#wanted.promise, whenAborted(stage.signal)]);
+    await isDoneBefore(stage.signal, this.#wanted.promise);
     return this.#chosen;
   }
 
@@ -63,7 +63,7 @@ export class HandConductor implements Conductor {
     const phase: { readonly from: number; to?: number } = { from: clock.nowNs() };
     this.#phaseNs = phase;
     this.#working.resolve(undefined);
-    await Promise.race([this.#finished.promise, whenAborted(signal)]);
+    await isDoneBefore(signal, this.#finished.promise);
     await this.liftAll(() => true);
     for (const { ending } of this.#steps) ending.abort();
     await Promise.all(this.#steps.map(({ over }) => over));
@@ -181,8 +181,4 @@ function parsed(fault: Fault): Fault {
   if (read.success) return read.data;
   const [issue] = read.error.issues;
   throw usage(`${fault.kind}: ${issue?.path.join('.') ?? ''} ${issue?.message ?? ''} (docs/plan.md)`);
-}
-
-async function whenAborted(signal: AbortSignal): Promise<void> {
-  if (!signal.aborted) await once(signal, 'abort');
 }

@@ -8,8 +8,8 @@ import type { HistoryEvent } from '../history/history.ts';
 import { hasWritten, isClientEvent } from '../history/operations.ts';
 import { LabError, messageOf } from '../lab-error.ts';
 import type { Pins } from '../nemesis/pins.ts';
+import type { Plan } from '../plan/plan.ts';
 import { Clients } from './clients.ts';
-import type { Conductor } from './conductor.ts';
 import { finalReads } from './final-reads.ts';
 import { NemesisRunner } from './nemesis-runner.ts';
 import { Operator } from './operator.ts';
@@ -31,6 +31,20 @@ const silentMsMin = 6_000;
 const lookEveryMs = 500;
 /** How long a node outside the configuration is watched. */
 const watchMs = 2_500;
+
+/** Decides during the run about clients and faults, in the place of a plan. */
+export interface Conductor {
+  /**
+   * Every node is up. Clients begin this workload when it resolves, which it does at once when the signal of
+   * the stage is given.
+   */
+  begin(nemesis: NemesisRunner): Promise<Plan['workload']>;
+  /**
+   * Clients are at work. Resolves when none of its faults is in force any more: then the cluster is healed
+   * and judged.
+   */
+  drive(): Promise<void>;
+}
 
 /** The settings of a run that its phases follow. */
 export interface PhaseSettings {
@@ -59,20 +73,18 @@ export async function carryOut(
 
   const resting = new AbortController();
   const watching = new AbortController();
+  // A task beside the phases that throws has found a fault of the lab, and ends the run at once.
+  const fail = (error: unknown): void => stage.stopWith(asLabError(error));
   const observing = observer.observe(watching.signal);
-  // A task beside the phases that throws has found a fault of the lab; it is seen when the run ends, or at
-  // once here.
-  observing.catch((error: unknown) => stage.stopWith(asLabError(error)));
+  observing.catch(fail);
   try {
     await stage.until(() => observer.leader !== null, firstLeaderWithinMs);
     const isLed = observer.leader !== null;
     const workload = (await conductor?.begin(nemesis)) ?? plan.workload;
     if (isStuck !== undefined && conductor === undefined)
-      stopWhenStuck(stage, isStuck, resting.signal).catch((error: unknown) =>
-        stage.stopWith(asLabError(error)),
-      );
+      stopWhenStuck(stage, isStuck, resting.signal).catch(fail);
     const working = clients.work(workload, AbortSignal.any([signal, resting.signal]));
-    working.catch((error: unknown) => stage.stopWith(asLabError(error)));
+    working.catch(fail);
     try {
       if (isLed) {
         recorder.enter('faults');

@@ -88,13 +88,7 @@ export class Progress {
       case 'lab-failure':
         this.alarms.push(event.value.message);
         return;
-      case 'bad-status':
-      case 'bad-answer':
-      case 'lag':
-      case 'processor-wait':
-      case 'emptied':
-      case 'cut-off':
-      case 'usage':
+      default:
     }
   }
 }

@@ -17,9 +17,9 @@ import { readTrace, type Told } from '../history/trace.ts';
 import { messageOf } from '../lab-error.ts';
 import { brokenLawIn, readStoredResults } from './stored-results.ts';
 
-type Given = 'createCluster' | 'clusterOptions' | 'lacking' | 'isStuck' | 'openHistory';
+type OwnSettings = 'createCluster' | 'clusterOptions' | 'lacking' | 'isStuck' | 'openHistory';
 
-export interface StoredRunSettings extends Omit<RunSettings, Given> {
+export interface StoredRunSettings extends Omit<RunSettings, OwnSettings> {
   /** Differences from an ordinary run's cluster. */
   readonly clusterOptions?: Partial<RunSettings['clusterOptions']>;
 }

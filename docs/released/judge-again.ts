@@ -6,7 +6,7 @@ import { renderResults, type Results } from '../../lab/report/results.ts';
 import { judgeAndReport } from '../../lab/stored-run/stored-run.ts';
 
 /** Judges a stored run as `raft-lab check` does, and writes the reports into its folder. */
-export async function judgedAgain(folder: string): Promise<Results> {
+export async function judgeAgain(folder: string): Promise<Results> {
   const plan = await readStoredPlan(join(folder, 'plan.json'));
   const { events: history } = await readHistory(join(folder, 'history.jsonl'));
   const { judgement, info } = await judgeAndReport({ plan, history }, await storedInfo(folder, history));
