@@ -104,7 +104,7 @@ class Raft(Elections, Replication, Reads, Membership, Snapshots):
         self.progress: Dict[str, Progress] = {}
         self.heartbeat_elapsed = 0
         self.quorum_elapsed = 0
-        self.first_index = 0  # of the leader's own term: its blank entry
+        self.first_index = 0  # of the leader's own term: its no-op entry
         self.round = 0  # of heartbeats
         self.waiting_reads: List[Any] = []
         self.asked_reads: List[Any] = []  # answered when a majority has answered the heartbeats of `read_round`

@@ -63,43 +63,39 @@ func trace(kind string, fields ...any) {
 
 // ---- Chapter 2: the state machine.
 
-// Registers is one map, and a lock, because each request has a goroutine of its own.
+// Object is the body of an answer.
+type Object = map[string]any
+
+// Registers is one map, and a lock, because each request has a goroutine of its own. The value of a key that was never written is nil.
 type Registers struct {
 	lock   sync.Mutex
-	values map[string]string
+	values map[string]*string
 }
 
-var registers = Registers{values: map[string]string{}}
+var registers = Registers{values: map[string]*string{}}
 
-// Read returns nil where the key was never written.
-func (r *Registers) Read(key string) *string {
+func (r *Registers) Read(key string) Object {
 	r.lock.Lock()
 	defer r.lock.Unlock()
-	if value, isWritten := r.values[key]; isWritten {
-		return &value
+	return Object{"value": r.values[key]}
+}
+
+func (r *Registers) Write(key, value string) Object {
+	r.lock.Lock()
+	defer r.lock.Unlock()
+	r.values[key] = &value
+	return Object{}
+}
+
+func (r *Registers) CompareAndSet(key string, old *string, value string) Object {
+	r.lock.Lock()
+	defer r.lock.Unlock()
+	current := r.values[key]
+	if (current == nil) != (old == nil) || current != nil && *current != *old {
+		return Object{"swapped": false, "value": current}
 	}
-	return nil
-}
-
-func (r *Registers) Write(key, value string) {
-	r.lock.Lock()
-	defer r.lock.Unlock()
-	r.values[key] = value
-}
-
-// CompareAndSet writes a value if the register holds the old one, where nil is "never written". If not, it returns what it found.
-func (r *Registers) CompareAndSet(key string, old *string, value string) (swapped bool, found *string) {
-	r.lock.Lock()
-	defer r.lock.Unlock()
-	current, isWritten := r.values[key]
-	if isWritten != (old != nil) || isWritten && current != *old {
-		if isWritten {
-			found = &current
-		}
-		return false, found
-	}
-	r.values[key] = value
-	return true, nil
+	r.values[key] = &value
+	return Object{"swapped": true}
 }
 
 // ---- Chapter 3: the contract's HTTP side. Go's server keeps connections and sends answers without delay by itself.
@@ -153,46 +149,41 @@ func serve(writer http.ResponseWriter, request *http.Request) {
 	writer.Write(mustMarshal(body))
 }
 
-// route returns the body of a 200, or a Problem.
+// A call of a client names a register. It returns the body of a 200, or a Problem.
+type call func(key string, request *http.Request) (any, error)
+
 func route(request *http.Request) (any, error) {
 	// The path is split before its percent-encoding is taken off: an encoded slash is part of a key, and makes it a bad one.
 	path := strings.Split(request.URL.EscapedPath(), "/")[1:]
 	method := strings.Replace(request.Method, "HEAD", "GET", 1)
+	var calls map[string]call // by method
 	switch {
 	case len(path) == 1 && path[0] == "status":
 		if method == "GET" {
 			return status(), nil
 		}
 	case len(path) == 2 && path[0] == "registers":
-		switch method {
-		case "GET":
-			return read(path[1])
-		case "PUT":
-			return put(path[1], request)
-		}
+		calls = map[string]call{"GET": read, "PUT": put}
 	case len(path) == 3 && path[0] == "registers" && path[2] == "cas":
-		if method == "POST" {
-			return compareAndSet(path[1], request)
-		}
+		calls = map[string]call{"POST": compareAndSet}
 	default:
 		return nil, notFound
 	}
-	return nil, notAllowed
+	if calls[method] == nil {
+		return nil, notAllowed
+	}
+	key, err := url.PathUnescape(path[1])
+	if err != nil || !keyPattern.MatchString(key) || key == "." || key == ".." {
+		return nil, badRequest("a key is 1 to 256 characters out of A-Z a-z 0-9 . _ -, and not . or ..")
+	}
+	return calls[method](key, request)
 }
 
-func read(part string) (any, error) {
-	key, err := keyOf(part)
-	if err != nil {
-		return nil, err
-	}
-	return map[string]any{"value": registers.Read(key)}, nil
+func read(key string, _ *http.Request) (any, error) {
+	return registers.Read(key), nil
 }
 
-func put(part string, request *http.Request) (any, error) {
-	key, err := keyOf(part)
-	if err != nil {
-		return nil, err
-	}
+func put(key string, request *http.Request) (any, error) {
 	fields, err := fieldsOf(request, "value")
 	if err != nil {
 		return nil, err
@@ -200,15 +191,10 @@ func put(part string, request *http.Request) (any, error) {
 	if fields["value"] == nil {
 		return nil, badRequest("value must be a string")
 	}
-	registers.Write(key, *fields["value"])
-	return struct{}{}, nil
+	return registers.Write(key, *fields["value"]), nil
 }
 
-func compareAndSet(part string, request *http.Request) (any, error) {
-	key, err := keyOf(part)
-	if err != nil {
-		return nil, err
-	}
+func compareAndSet(key string, request *http.Request) (any, error) {
 	fields, err := fieldsOf(request, "from", "to")
 	if err != nil {
 		return nil, err
@@ -216,19 +202,7 @@ func compareAndSet(part string, request *http.Request) (any, error) {
 	if fields["to"] == nil {
 		return nil, badRequest("to must be a string")
 	}
-	swapped, found := registers.CompareAndSet(key, fields["from"], *fields["to"])
-	if swapped {
-		return map[string]any{"swapped": true}, nil
-	}
-	return map[string]any{"swapped": false, "value": found}, nil
-}
-
-func keyOf(part string) (string, error) {
-	key, err := url.PathUnescape(part)
-	if err != nil || !keyPattern.MatchString(key) || key == "." || key == ".." {
-		return "", badRequest("a key is 1 to 256 characters out of A-Z a-z 0-9 . _ -, and not . or ..")
-	}
-	return key, nil
+	return registers.CompareAndSet(key, fields["from"], *fields["to"]), nil
 }
 
 // fieldsOf reads a body: a JSON object with just these fields, each a string or null.
@@ -331,7 +305,7 @@ func appendEntries(request AppendRequest) AppendAnswer {
 
 // status is written by chapter 5. Until then there is no leader, and every node says so.
 func status() any {
-	return map[string]any{"id": me, "role": "follower", "term": 0, "leader": nil, "features": []string{}}
+	return Object{"id": me, "role": "follower", "term": 0, "leader": nil, "features": []string{}}
 }
 
 // ---- Chapter 6: replication (Raft §5.3, §5.4.2). Yours.
