@@ -2,10 +2,10 @@
 
 /** Bytes that are not in the expected format. */
 export class MalformedBytes extends Error {
-  override readonly name = 'MalformedBytes';
+  override readonly name: string = 'MalformedBytes';
 }
 
-/** The largest number that 48 bits hold: indices, terms and lives are below it. */
+/** The largest number that 48 bits hold: indices, terms and incarnations are below it. */
 export const maxUint48 = 2 ** 48 - 1;
 
 /**
@@ -50,12 +50,12 @@ export class ByteWriter {
   }
 
   u8(value: number): void {
-    const at = this.#reserve(1);
+    const at = this.reserve(1);
     this.#bytes[at] = value;
   }
 
   u32(value: number): void {
-    this.patchU32(this.#reserve(4), value);
+    this.patchU32(this.reserve(4), value);
   }
 
   u48(value: number): void {
@@ -78,7 +78,7 @@ export class ByteWriter {
 
   /** Bytes without their length. */
   raw(value: Uint8Array): void {
-    const at = this.#reserve(value.length);
+    const at = this.reserve(value.length);
     this.#bytes.set(value, at);
   }
 
@@ -88,17 +88,12 @@ export class ByteWriter {
       return;
     }
     this.u32(value.length);
-    const at = this.#reserve(value.length);
+    const at = this.reserve(value.length);
     const bytes = this.#bytes;
     for (let i = 0; i < value.length; i += 1) bytes[at + i] = value.charCodeAt(i);
   }
 
-  /** Leaves room for `length` bytes that are filled in later, and returns their place. */
-  skip(length: number): number {
-    return this.#reserve(length);
-  }
-
-  /** Overwrites skipped bytes. */
+  /** Fills in bytes that were reserved. */
   patchU32(at: number, value: number): void {
     const bytes = this.#bytes;
     bytes[at] = value;
@@ -117,8 +112,8 @@ export class ByteWriter {
     return this.#bytes.subarray(0, this.#length);
   }
 
-  /** Makes room, perhaps in another array: so it comes before the array is named. */
-  #reserve(length: number): number {
+  /** Makes room for `length` bytes, and returns their place. It may replace `#bytes`, so call it before that is read. */
+  reserve(length: number): number {
     const at = this.#length;
     const needed = at + length;
     if (needed > this.#bytes.length) {

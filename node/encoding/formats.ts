@@ -56,6 +56,21 @@ export function listOf<Item>(format: Format<Item>, bytesMin: number): Format<rea
   };
 }
 
+/** A value behind the name of its format, so that bytes of another version are refused instead of misread. */
+export function versioned<Value>(version: string, format: Format<Value>): Format<Value> {
+  return {
+    write(writer, value) {
+      writer.text(version);
+      format.write(writer, value);
+    },
+    read(reader) {
+      const actual = reader.text();
+      if (actual !== version) throw new MalformedBytes(`expected ${version}, saw ${actual.slice(0, 32)}`);
+      return format.read(reader);
+    },
+  };
+}
+
 type Fields<Value> = { readonly [Name in keyof Value]: Format<Value[Name]> };
 
 /** The fields of an object, in the order in which they stand in `fields`. */

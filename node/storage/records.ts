@@ -39,7 +39,7 @@ const headerBytes = 12;
 const sectorBytes = 512;
 
 export function writeRecord(writer: ByteWriter, record: LogRecord): void {
-  const header = writer.skip(headerBytes);
+  const header = writer.reserve(headerBytes);
   const start = writer.length;
   recordFormat.write(writer, record);
   writer.patchU32(header, writer.length - start);

@@ -1,6 +1,6 @@
-/** A connection to one address, dialled again for as long as the node lives. */
-import type { Socket } from 'node:net';
-import { connect } from 'node:net';
+/** A connection to one address, dialled again for as long as the node runs. */
+import { connect, type Socket } from 'node:net';
+import { MalformedBytes } from '../encoding/bytes.ts';
 import type { Address } from './transport.ts';
 
 /**
@@ -9,12 +9,15 @@ import type { Address } from './transport.ts';
 export const beatMs = 50;
 const connectBeats = 10;
 const redialBeats = 4;
+/** Bytes that may wait for a peer; beyond them messages are dropped, and Raft sends again those that matter. */
+export const maxWaitingBytes = 2 ** 24;
 
 export interface DiallerEvents {
   onOpen(socket: Socket): void;
+  /** If it throws `MalformedBytes`, bytes were lost on the way, and the connection is replaced. */
   onData(chunk: Buffer): void;
   /** An open connection ended. */
-  onEnd(): void;
+  onEnd?(): void;
 }
 
 export class Dialler {
@@ -72,7 +75,12 @@ export class Dialler {
     socket.on('data', (chunk) => {
       if (this.#socket !== socket) return;
       this.#isAlive = true;
-      this.#events.onData(chunk);
+      try {
+        this.#events.onData(chunk);
+      } catch (error) {
+        if (!(error instanceof MalformedBytes)) throw error;
+        this.replace();
+      }
     });
     socket.once('error', () => this.#drop(socket, redialBeats));
     socket.once('close', () => this.#drop(socket, redialBeats));
@@ -85,6 +93,6 @@ export class Dialler {
     this.#socket = null;
     this.#isOpen = false;
     this.#beats = this.#isAlive ? 0 : redialIn;
-    if (wasOpen) this.#events.onEnd();
+    if (wasOpen) this.#events.onEnd?.();
   }
 }

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { BrokenStream, FrameReader, FrameWriter } from './frames.ts';
+import { MalformedBytes } from '../encoding/bytes.ts';
+import { FrameReader, FrameWriter } from './frames.ts';
 
 const contents = fc.array(fc.uint8Array({ maxLength: 300 }), { minLength: 1, maxLength: 8 });
 
@@ -35,7 +36,7 @@ describe('frames', () => {
         expect(() => {
           read.push(...reader.push(bytes.subarray(0, start)));
           read.push(...reader.push(bytes.subarray(start + lost)));
-        }).toThrow(BrokenStream);
+        }).toThrow(MalformedBytes);
         expect(read).toEqual(parts.slice(0, read.length).map((part) => Buffer.from(part)));
       }),
     );

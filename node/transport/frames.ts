@@ -3,6 +3,7 @@
  * place; so each frame's header has a checksum of its own and a number that counts up by one, and a reader
  * that sees anything else gives the connection up.
  */
+import { MalformedBytes } from '../encoding/bytes.ts';
 import { crc32c } from '../encoding/crc32c.ts';
 
 /** Length, number, checksum of the content, checksum of these twelve bytes. */
@@ -11,12 +12,7 @@ const headerBytes = 16;
  * The most that one frame may hold: far more than an append, and a bound on the memory that a stranger can
  * take.
  */
-export const maxFrameBytes = 2 ** 23;
-
-/** The stream is broken; nothing that follows can be trusted. */
-export class BrokenStream extends Error {
-  override readonly name = 'BrokenStream';
-}
+const maxFrameBytes = 2 ** 23;
 
 /** Makes the frames of one direction of one connection. */
 export class FrameWriter {
@@ -42,7 +38,7 @@ export class FrameReader {
 
   /**
    * Adds bytes as they arrived, and returns the contents that are complete.
-   * @throws BrokenStream when the bytes are not the next frame's.
+   * @throws MalformedBytes when the bytes are not the next frame's; nothing that follows them can be trusted.
    */
   push(chunk: Buffer): Buffer[] {
     const bytes = this.#rest.length === 0 ? chunk : Buffer.concat([this.#rest, chunk]);
@@ -54,7 +50,7 @@ export class FrameReader {
       if (start + length > bytes.length) break;
       const content = bytes.subarray(start, start + length);
       if (crc32c(content) !== bytes.readUInt32LE(at + 8)) {
-        throw new BrokenStream('the checksum of a frame is wrong');
+        throw new MalformedBytes('the checksum of a frame is wrong');
       }
       contents.push(content);
       this.#number = (this.#number + 1) >>> 0;
@@ -66,15 +62,15 @@ export class FrameReader {
 
   #readHeader(header: Buffer): number {
     if (crc32c(header.subarray(0, 12)) !== header.readUInt32LE(12)) {
-      throw new BrokenStream('bytes were lost: expected the header of a frame, its checksum is wrong');
+      throw new MalformedBytes('bytes were lost: expected the header of a frame, its checksum is wrong');
     }
     const number = header.readUInt32LE(4);
     const expected = (this.#number + 1) >>> 0;
     if (number !== expected)
-      throw new BrokenStream(`frames were lost: expected frame ${expected}, saw ${number}`);
+      throw new MalformedBytes(`frames were lost: expected frame ${expected}, saw ${number}`);
     const length = header.readUInt32LE(0);
     if (length > maxFrameBytes) {
-      throw new BrokenStream(`expected a frame of at most ${maxFrameBytes} bytes, saw ${length}`);
+      throw new MalformedBytes(`expected a frame of at most ${maxFrameBytes} bytes, saw ${length}`);
     }
     return length;
   }

@@ -5,8 +5,18 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import type { NodeId } from '../core/ids.ts';
 import type { Message } from '../core/messages.ts';
-import { ByteWriter, MalformedBytes } from '../encoding/bytes.ts';
-import { bytes, decode, encode, type Format, oneOf, record, text, u48 } from '../encoding/formats.ts';
+import { ByteWriter } from '../encoding/bytes.ts';
+import {
+  bytes,
+  decode,
+  encode,
+  type Format,
+  oneOf,
+  record,
+  text,
+  u48,
+  versioned,
+} from '../encoding/formats.ts';
 import { messageFormat } from './messages.ts';
 
 /**
@@ -28,21 +38,11 @@ export type Parcel =
 
 /** A parcel that has grown to this takes no more messages. */
 const fullParcelBytes = 2 ** 20;
-/** Changes with the protocol, so that nodes of different versions refuse each other instead of misreading. */
-const protocol = 'raft-lab-peer/2';
 
-const ends = record<Greeting>({ from: text, incarnation: u48, connection: u48, to: text });
-const greetingFormat: Format<Greeting> = {
-  write(writer, greeting) {
-    writer.text(protocol);
-    ends.write(writer, greeting);
-  },
-  read(reader) {
-    const version = reader.text();
-    if (version !== protocol) throw new MalformedBytes(`expected ${protocol}, saw ${version.slice(0, 32)}`);
-    return ends.read(reader);
-  },
-};
+const greetingFormat = versioned(
+  'raft-lab-peer/2',
+  record<Greeting>({ from: text, incarnation: u48, connection: u48, to: text }),
+);
 const messagesFormat: Format<readonly Message[]> = {
   write(writer, messages) {
     for (const message of messages) messageFormat.write(writer, message);

@@ -5,20 +5,14 @@
 import type { Socket } from 'node:net';
 import type { NodeId } from '../core/ids.ts';
 import type { Message } from '../core/messages.ts';
-import { Dialler } from './dialler.ts';
+import { Dialler, maxWaitingBytes } from './dialler.ts';
 import { FrameReader, FrameWriter } from './frames.ts';
-import type { Parcel } from './parcels.ts';
-import { decodeParcel, encodeMessages, encodeParcel, proofOf } from './parcels.ts';
+import { decodeParcel, encodeMessages, encodeParcel, type Parcel, proofOf } from './parcels.ts';
 import type { Address, TransportOptions } from './transport.ts';
 
 /** In beats. */
 const pingBeats = 3;
 const stallBeats = 20;
-/**
- * Bytes that may wait for a peer; beyond them messages are dropped, and the protocol sends again those that
- * mattered.
- */
-export const maxWaitingBytes = 2 ** 24;
 
 export class PeerLink {
   readonly #options: TransportOptions;
@@ -26,17 +20,20 @@ export class PeerLink {
   readonly #dialler: Dialler;
   #writer = new FrameWriter();
   #reader = new FrameReader();
-  #sincePing = 0;
-  #unanswered = 0;
-  #dialled = 0;
+  #beatsSincePing = 0;
+  #beatsSincePong = 0;
+  #connections = 0;
 
   constructor(options: TransportOptions, peer: NodeId, address: Address) {
     this.#options = options;
     this.#peer = peer;
     this.#dialler = new Dialler(address, {
       onOpen: (socket) => this.#greet(socket),
-      onData: (chunk) => this.#receive(chunk),
-      onEnd: () => undefined,
+      onData: (chunk) => {
+        for (const content of this.#reader.push(chunk)) {
+          if (decodeParcel(content).kind === 'pong') this.#beatsSincePong = 0;
+        }
+      },
     });
   }
 
@@ -55,11 +52,11 @@ export class PeerLink {
       this.#dialler.beat();
       return;
     }
-    this.#unanswered += 1;
-    this.#sincePing += 1;
-    if (this.#unanswered >= stallBeats) this.#dialler.replace();
-    else if (this.#sincePing >= pingBeats) {
-      this.#sincePing = 0;
+    this.#beatsSincePong += 1;
+    this.#beatsSincePing += 1;
+    if (this.#beatsSincePong >= stallBeats) this.#dialler.replace();
+    else if (this.#beatsSincePing >= pingBeats) {
+      this.#beatsSincePing = 0;
       this.#write(socket, { kind: 'ping' });
     }
   }
@@ -71,27 +68,16 @@ export class PeerLink {
   #greet(socket: Socket): void {
     this.#writer = new FrameWriter();
     this.#reader = new FrameReader();
-    this.#sincePing = 0;
-    this.#unanswered = 0;
-    this.#dialled += 1;
+    this.#beatsSincePing = 0;
+    this.#beatsSincePong = 0;
+    this.#connections += 1;
     const { id: from, incarnation, token } = this.#options;
-    const greeting = { from, incarnation, connection: this.#dialled, to: this.#peer };
+    const greeting = { from, incarnation, connection: this.#connections, to: this.#peer };
     this.#write(socket, { kind: 'greeting', greeting, proof: proofOf(token, greeting) });
     this.#write(socket, { kind: 'ping' });
   }
 
   #write(socket: Socket, parcel: Exclude<Parcel, { kind: 'messages' }>): void {
     socket.write(this.#writer.frame(encodeParcel(parcel)));
-  }
-
-  #receive(chunk: Buffer): void {
-    try {
-      for (const content of this.#reader.push(chunk)) {
-        if (decodeParcel(content).kind === 'pong') this.#unanswered = 0;
-      }
-    } catch {
-      // Pongs were lost on the way; a new connection begins to count afresh.
-      this.#dialler.replace();
-    }
   }
 }

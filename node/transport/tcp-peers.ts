@@ -1,14 +1,72 @@
-/** Peers over TCP: each node dials one connection to each peer for its own messages, and listens for theirs. */
+/**
+ * Peers in this node's own protocol: each node dials one connection to each peer for its own messages
+ * (`peer-link.ts`), and listens for theirs. A connection that does not greet properly, and soon, is closed.
+ */
+import type { Socket } from 'node:net';
+import type { NodeId } from '../core/ids.ts';
+import { MalformedBytes } from '../encoding/bytes.ts';
+import { FrameReader, FrameWriter } from './frames.ts';
+import { decodeParcel, encodeParcel, type Greeting, isProven, type Parcel } from './parcels.ts';
 import { PeerLink } from './peer-link.ts';
-import { listenToPeers } from './peer-listener.ts';
-import { Peers } from './peers.ts';
+import { type Accept, openPeers } from './peers.ts';
 import type { Transport, TransportOptions } from './transport.ts';
 
-/** Resolves when the listening port is bound; peers are dialled from then on. */
-export async function openTcpPeers(options: TransportOptions): Promise<Transport> {
-  const listener = await listenToPeers(options);
-  const links = [...options.peers].map(
-    ([peer, address]) => [peer, new PeerLink(options, peer, address)] as const,
+/** Counted from the beginning of a connection: a byte now and then does not prolong it. */
+const greetingLimitMs = 2_000;
+/** How long a connection may be silent after its greeting; a peer pings several times a second. */
+const silenceLimitMs = 10_000;
+/** The most bytes before the greeting ends. */
+const maxGreetingBytes = 2 ** 12;
+
+export function openTcpPeers(options: TransportOptions): Promise<Transport> {
+  const links = new Map(
+    [...options.peers].map(([peer, address]) => [peer, new PeerLink(options, peer, address)]),
   );
-  return new Peers(new Map(links), listener);
+  return openPeers(options, links, acceptParcels(options));
+}
+
+function acceptParcels({ id, peers, token, events }: TransportOptions): Accept {
+  /** The latest connection of each peer. */
+  const latest = new Map<NodeId, Greeting & { readonly socket: Socket }>();
+
+  /** Checks the first parcel of a connection, and returns the peer that has sent it. */
+  const admit = (socket: Socket, parcel: Parcel): NodeId => {
+    if (parcel.kind !== 'greeting') throw new MalformedBytes(`expected a greeting first, saw ${parcel.kind}`);
+    const { greeting, proof } = parcel;
+    const { from, to, incarnation, connection } = greeting;
+    if (!isProven(token, greeting, proof)) throw new MalformedBytes('the greeting proves another token');
+    if (to !== id) throw new MalformedBytes(`the greeting is for ${to}, this is ${id}`);
+    if (!peers.has(from)) throw new MalformedBytes(`${from} is not in RAFT_PEERS`);
+    const earlier = latest.get(from);
+    if (earlier?.incarnation === incarnation && earlier.connection > connection) {
+      throw new MalformedBytes(`connection ${connection} of ${from} was already replaced`);
+    }
+    latest.set(from, { ...greeting, socket });
+    socket.setTimeout(silenceLimitMs, () => socket.destroy());
+    earlier?.socket.destroy();
+    if (earlier !== undefined && earlier.incarnation !== incarnation) events.onPeerRestarted(from);
+    return from;
+  };
+
+  return (connection) => {
+    const { socket } = connection;
+    const greetingLimit = setTimeout(() => {
+      if (connection.peer === null) socket.destroy();
+    }, greetingLimitMs);
+    socket.once('close', () => clearTimeout(greetingLimit));
+    const reader = new FrameReader();
+    const writer = new FrameWriter();
+    return (chunk) => {
+      if (connection.peer === null && socket.bytesRead > maxGreetingBytes) {
+        throw new MalformedBytes(`expected a greeting within ${maxGreetingBytes} bytes`);
+      }
+      for (const content of reader.push(chunk)) {
+        const parcel = decodeParcel(content);
+        if (connection.peer === null) connection.peer = admit(socket, parcel);
+        else if (parcel.kind === 'messages') events.onMessages(connection.peer, parcel.messages);
+        else if (parcel.kind === 'ping') socket.write(writer.frame(encodeParcel({ kind: 'pong' })));
+        else throw new MalformedBytes(`expected messages or a ping, saw a ${parcel.kind}`);
+      }
+    };
+  };
 }

@@ -1,8 +1,8 @@
 /** Reads the fields of a JSON object that another node sent, and believes nothing of it. */
-import { maxUint48 } from '../../encoding/bytes.ts';
+import { MalformedBytes, maxUint48 } from '../../encoding/bytes.ts';
 
 /** A line that breaks `docs/rpc.md`. */
-export class MalformedLine extends Error {
+export class MalformedLine extends MalformedBytes {
   override readonly name = 'MalformedLine';
 }
 

@@ -7,7 +7,7 @@ import type { RpcAnswer } from './lines.ts';
 import { bytesOf, endOf, lastOf, maxRemembered, previousOf, readPosition } from './parts.ts';
 
 /** A request that this node may still answer. */
-interface Unanswered {
+interface OpenRequest {
   readonly id: number;
   readonly message: Message;
 }
@@ -16,20 +16,20 @@ type Answer = Omit<RpcAnswer, 're' | 'term'>;
 
 export class IncomingCalls {
   /** In the order in which they came. */
-  #unanswered: Unanswered[] = [];
+  #openRequests: OpenRequest[] = [];
   /** Counts requests. In the core's messages it stands for a request whose answer must be its own. */
-  #heard = 0;
+  #requestCount = 0;
 
   /** Turns a request of the peer into messages for the core. */
   request(fields: Fields): readonly Message[] {
     const type = fields.text('type');
     const id = fields.number('id');
     const term = fields.count('term');
-    this.#heard += 1;
-    const attempt = this.#heard;
+    this.#requestCount += 1;
+    const attempt = this.#requestCount;
     const remember = (message: Message): Message => {
-      this.#unanswered.push({ id, message });
-      if (this.#unanswered.length > maxRemembered) this.#unanswered.shift();
+      this.#openRequests.push({ id, message });
+      if (this.#openRequests.length > maxRemembered) this.#openRequests.shift();
       return message;
     };
     switch (type) {
@@ -148,7 +148,7 @@ export class IncomingCalls {
 
   /** The connection has ended, or another took its place: requests on it cannot be answered. */
   ended(): void {
-    this.#unanswered = [];
+    this.#openRequests = [];
   }
 
   #settleFirst(term: Term, answerTo: (open: Message) => Answer | false): readonly RpcAnswer[] {
@@ -163,7 +163,7 @@ export class IncomingCalls {
   /** Forgets the requests that have an answer now. */
   #settle(term: Term, answerTo: (open: Message) => Answer | false): readonly RpcAnswer[] {
     const answers: RpcAnswer[] = [];
-    this.#unanswered = this.#unanswered.filter(({ id, message }) => {
+    this.#openRequests = this.#openRequests.filter(({ id, message }) => {
       const answer = answerTo(message);
       if (answer !== false) answers.push({ re: id, term, ...answer });
       return answer === false;

@@ -10,7 +10,7 @@ import { endOf, lastOf, maxRemembered, previousOf, readPosition, textOf } from '
 export class OutgoingCalls {
   readonly #self: NodeId;
   /** The requests that the peer may still answer, by their ids. */
-  readonly #asked = new Map<number, Message>();
+  readonly #openRequests = new Map<number, Message>();
   #lastId = 0;
 
   constructor(self: NodeId) {
@@ -79,10 +79,10 @@ export class OutgoingCalls {
   answer(fields: Fields): readonly Message[] {
     const id = fields.number('re');
     const term = fields.count('term');
-    const request = this.#asked.get(id);
+    const request = this.#openRequests.get(id);
     // The answer came twice, or too late.
     if (request === undefined) return [];
-    this.#asked.delete(id);
+    this.#openRequests.delete(id);
     const isPreVote = request.kind === 'vote-request' && request.pre;
     // A later term in an answer means that the term of the request is over; nothing else in it counts.
     if (term > (isPreVote ? request.term - 1 : request.term)) return [{ kind: 'stale', term }];
@@ -134,14 +134,14 @@ export class OutgoingCalls {
 
   /** The connection has ended: requests on it will not be answered. */
   ended(): void {
-    this.#asked.clear();
+    this.#openRequests.clear();
   }
 
   #ask(message: Message, term = message.term): RequestHead {
     this.#lastId += 1;
-    this.#asked.set(this.#lastId, message);
-    const [oldest = 0] = this.#asked.keys();
-    if (this.#asked.size > maxRemembered) this.#asked.delete(oldest);
+    this.#openRequests.set(this.#lastId, message);
+    const [oldest = 0] = this.#openRequests.keys();
+    if (this.#openRequests.size > maxRemembered) this.#openRequests.delete(oldest);
     return { id: this.#lastId, from: this.#self, term };
   }
 }

@@ -1,9 +1,8 @@
-/** Helpers for both sides of the codec. */
+/** The parts of calls that requests and answers both need: places in the log, and the bytes of a snapshot as text. */
 import type { Position } from '../../core/entry.ts';
 import type { LogIndex } from '../../core/ids.ts';
 import type { Append, Heartbeat, SnapshotChunk } from '../../core/messages.ts';
-import type { Fields } from './fields.ts';
-import { MalformedLine } from './fields.ts';
+import { type Fields, MalformedLine } from './fields.ts';
 
 /** Requests remembered for each peer and direction; some are never answered, and the oldest goes first. */
 export const maxRemembered = 1_024;

@@ -2,8 +2,7 @@
 import type { Socket } from 'node:net';
 import type { NodeId } from '../../core/ids.ts';
 import type { Message } from '../../core/messages.ts';
-import { Dialler } from '../dialler.ts';
-import { maxWaitingBytes } from '../peer-link.ts';
+import { Dialler, maxWaitingBytes } from '../dialler.ts';
 import type { Address } from '../transport.ts';
 import { RpcCodec } from './codec.ts';
 import { Fields, MalformedLine } from './fields.ts';
@@ -22,7 +21,7 @@ export class RpcPeer {
   readonly #onMessages: (messages: readonly Message[]) => void;
   #reader = new LineReader();
   /** The latest connection that the peer dialled. */
-  #accepted: Socket | null = null;
+  #peerSocket: Socket | null = null;
   /** Since a request was sent and nothing has come back; null if nothing is awaited. */
   #beatsOfSilence: number | null = null;
 
@@ -34,7 +33,11 @@ export class RpcPeer {
         this.#reader = new LineReader();
         this.#beatsOfSilence = null;
       },
-      onData: (chunk) => this.#hearAnswers(chunk),
+      onData: (chunk) => {
+        this.#beatsOfSilence = null;
+        for (const line of this.#reader.push(chunk))
+          onMessages(this.#codec.outgoingCalls.answer(fieldsOf(line)));
+      },
       onEnd: () => this.#codec.outgoingCalls.ended(),
     });
   }
@@ -46,7 +49,7 @@ export class RpcPeer {
     for (const message of messages) {
       for (const line of this.#codec.outgoing(message)) ('type' in line ? requests : answers).push(line);
     }
-    write(this.#accepted, answers);
+    write(this.#peerSocket, answers);
     if (requests.length === 0) return true;
     if (this.#dialler.socket === null) this.#codec.outgoingCalls.ended();
     if (!write(this.#dialler.socket, requests)) return false;
@@ -67,39 +70,27 @@ export class RpcPeer {
    * Takes in a request that came on a connection which the peer dialled.
    * @throws MalformedLine
    */
-  request(socket: Socket, line: unknown): void {
-    if (this.#accepted !== socket) {
+  request(socket: Socket, fields: Fields): void {
+    if (this.#peerSocket !== socket) {
       // A peer has one connection for its requests. The answers on an earlier one would go nowhere.
-      this.#accepted?.destroy();
-      this.#accepted = socket;
+      this.#peerSocket?.destroy();
+      this.#peerSocket = socket;
       this.#codec.incomingCalls.ended();
     }
-    this.#onMessages(this.#codec.incomingCalls.request(new Fields(line)));
+    this.#onMessages(this.#codec.incomingCalls.request(fields));
   }
 
   close(): void {
     this.#dialler.close();
   }
-
-  #hearAnswers(chunk: Buffer): void {
-    this.#beatsOfSilence = null;
-    try {
-      for (const line of this.#reader.push(chunk)) {
-        this.#onMessages(this.#codec.outgoingCalls.answer(new Fields(parse(line))));
-      }
-    } catch (error) {
-      if (!(error instanceof MalformedLine)) throw error;
-      this.#dialler.replace();
-    }
-  }
 }
 
 /** @throws MalformedLine */
-export function parse(line: string): unknown {
+export function fieldsOf(line: string): Fields {
   try {
-    return JSON.parse(line) as unknown;
-  } catch {
-    throw new MalformedLine('expected a line of JSON');
+    return new Fields(JSON.parse(line));
+  } catch (error) {
+    throw error instanceof SyntaxError ? new MalformedLine('expected a line of JSON') : error;
   }
 }
 
