@@ -118,7 +118,7 @@ function parseNames(text: string): readonly string[] | undefined {
 function parsePeers(text: string): ReadonlyMap<NodeId, Address> | undefined {
   const peers = new Map<NodeId, Address>();
   for (const item of text.split(',')) {
-    const [name = '', rest = ''] = splitAt(item, item.indexOf('='));
+    const [, name = '', rest = ''] = /^(.*?)=(.*)$/s.exec(item) ?? [];
     const address = parseAddress(rest);
     if (!namePattern.test(name) || address === undefined || peers.has(name)) return undefined;
     peers.set(name, address);
@@ -128,7 +128,7 @@ function parsePeers(text: string): ReadonlyMap<NodeId, Address> | undefined {
 
 /** `host:port`; an IPv6 host stands in brackets. */
 function parseAddress(text: string): Address | undefined {
-  const [host = '', rest = ''] = splitAt(text, text.lastIndexOf(':'));
+  const [, host = '', rest = ''] = /^(.*):(.*)$/s.exec(text) ?? [];
   const port = parseCount(rest);
   const bare = /^\[.+\]$/.test(host) ? host.slice(1, -1) : host;
   if (bare === '' || port === undefined || port > 65_535) return undefined;
@@ -148,8 +148,4 @@ function parseRange(text: string): readonly [number, number] | undefined {
   const [min, max, ...more] = text.split('-').map(parseCount);
   if (min === undefined || max === undefined || more.length > 0) return undefined;
   return min <= max && max <= maxMs ? [min, max] : undefined;
-}
-
-function splitAt(text: string, place: number): readonly string[] {
-  return place < 0 ? [text] : [text.slice(0, place), text.slice(place + 1)];
 }

@@ -2,35 +2,25 @@
 
 /** The reflected polynomial 0x1EDC6F41. */
 const polynomial = 0x82f63b78;
-const tables = makeTables();
 
-function makeTables(): readonly Uint32Array[] {
-  const first = new Uint32Array(256);
-  for (let byte = 0; byte < 256; byte += 1) {
-    let remainder = byte;
-    for (let bit = 0; bit < 8; bit += 1) {
-      remainder = (remainder & 1) === 1 ? (remainder >>> 1) ^ polynomial : remainder >>> 1;
-    }
-    first[byte] = remainder;
+/** The remainder of each byte. */
+const t0 = Uint32Array.from({ length: 256 }, (_, byte) => {
+  let remainder = byte;
+  for (let bit = 0; bit < 8; bit += 1) {
+    remainder = (remainder & 1) === 1 ? (remainder >>> 1) ^ polynomial : remainder >>> 1;
   }
-  const all = [first];
-  for (let distance = 1; distance < 8; distance += 1) {
-    const nearer = all[distance - 1] ?? first;
-    all.push(nearer.map((remainder) => (first[remainder & 0xff] ?? 0) ^ (remainder >>> 8)));
-  }
-  return all;
-}
-
-const [t0, t1, t2, t3, t4, t5, t6, t7] = tables as [
-  Uint32Array,
-  Uint32Array,
-  Uint32Array,
-  Uint32Array,
-  Uint32Array,
-  Uint32Array,
-  Uint32Array,
-  Uint32Array,
-];
+  return remainder;
+});
+/** The remainders with one more zero byte behind: `t3` has those of a byte that three others follow. */
+const shifted = (table: Uint32Array): Uint32Array =>
+  table.map((remainder) => (t0[remainder & 0xff] ?? 0) ^ (remainder >>> 8));
+const t1 = shifted(t0);
+const t2 = shifted(t1);
+const t3 = shifted(t2);
+const t4 = shifted(t3);
+const t5 = shifted(t4);
+const t6 = shifted(t5);
+const t7 = shifted(t6);
 
 /** The checksum of `bytes`, continuing from the checksum of the bytes before them. Unsigned, 32 bits. */
 export function crc32c(bytes: Uint8Array, previous = 0): number {

@@ -23,8 +23,6 @@ const statuses = {
   internal: 500,
 } as const;
 
-export type ProblemType = keyof typeof statuses;
-
 interface ProblemOptions {
   readonly headers?: Readonly<Record<string, string>>;
   /** Further members of the answer. */
@@ -34,27 +32,17 @@ interface ProblemOptions {
 /** Thrown by a route in place of a response. */
 export class Problem extends Error {
   override readonly name = 'Problem';
-  readonly type: ProblemType;
-  readonly options: ProblemOptions;
+  readonly response: HttpResponse;
 
   /** @param detail the expected value, the actual one, and the next step. */
-  constructor(type: ProblemType, detail: string, options: ProblemOptions = {}) {
+  constructor(type: keyof typeof statuses, detail: string, { headers, extensions }: ProblemOptions = {}) {
     super(detail);
-    this.type = type;
-    this.options = options;
+    const status = statuses[type];
+    const title = type.charAt(0).toUpperCase() + type.slice(1).replaceAll('-', ' ');
+    this.response = {
+      status,
+      headers: { ...headers, 'content-type': 'application/problem+json' },
+      body: JSON.stringify({ type, title, status, detail, ...extensions }),
+    };
   }
-}
-
-export function responseTo({ type, message: detail, options }: Problem): HttpResponse {
-  const status = statuses[type];
-  return {
-    status,
-    headers: { ...options.headers, 'content-type': 'application/problem+json' },
-    body: JSON.stringify({ type, title: titleOf(type), status, detail, ...options.extensions }),
-  };
-}
-
-function titleOf(type: ProblemType): string {
-  const words = type.replaceAll('-', ' ');
-  return words.charAt(0).toUpperCase() + words.slice(1);
 }

@@ -3,7 +3,7 @@
  */
 import { clusterRoutes, type ClusterServices } from './cluster-routes.ts';
 import type { Handler, HttpRequest, HttpResponse, Route } from './exchange.ts';
-import { Problem, responseTo } from './problems.ts';
+import { Problem } from './problems.ts';
 import { compareAndSetRoute, registerRoute, type RegisterServices } from './register-routes.ts';
 
 /** Answers a request. Never rejects. */
@@ -34,9 +34,9 @@ export function createRoutes(services: Services): Respond {
       const [, key, suffix] = registerPath.exec(request.path) ?? [];
       return await handlerOf(routeOf(request.path, key, suffix), request)(request, key ?? '');
     } catch (error) {
-      if (error instanceof Problem) return responseTo(error);
+      if (error instanceof Problem) return error.response;
       services.onError(error);
-      return responseTo(new Problem('internal', 'The node failed to answer. Its log says why.'));
+      return new Problem('internal', 'The node failed to answer. Its log says why.').response;
     }
   };
 }

@@ -6,8 +6,7 @@
 import { assert } from '../core/assert.ts';
 import type { AppendEffect, ChangeAnswer, Effects, Input } from '../core/effects.ts';
 import type { Snapshot } from '../core/entry.ts';
-import type { Outgoing } from '../core/messages.ts';
-import type { Message } from '../core/messages.ts';
+import type { Message, Outgoing } from '../core/messages.ts';
 import type { Raft } from '../core/raft.ts';
 import type { Registers } from '../registers/registers.ts';
 import type { LogStorage } from '../storage/storage.ts';

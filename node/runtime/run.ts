@@ -1,8 +1,8 @@
 /** A node as a process: from the environment to the exit code. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { pino } from 'pino';
 import { InvariantViolation } from '../core/assert.ts';
-import type { Settings } from '../settings.ts';
-import { readSettings, SettingsError } from '../settings.ts';
+import { readSettings, type Settings, SettingsError } from '../settings.ts';
 import { StorageError } from '../storage/storage.ts';
 import { referenceComposition, type OwnComposition } from './composition.ts';
 import { startNode } from './start-node.ts';
@@ -11,6 +11,9 @@ import { traced, type TraceLine } from './trace.ts';
 const exitCodes = { stopped: 0, failed: 1, usage: 64 } as const;
 /** A node answers SIGTERM within 5 s, and leaves unfinished work behind then. */
 const stopLimitMs = 4_000;
+/** An election that nobody contests takes some milliseconds; without a quorum it takes for ever. */
+const handOverLimitMs = 1_500;
+const handOverPollMs = 5;
 
 /** Runs a node of this composition until SIGTERM or SIGINT, then ends the process. */
 export async function runNode(own: OwnComposition): Promise<never> {
@@ -25,20 +28,23 @@ export async function runNode(own: OwnComposition): Promise<never> {
   }
   const logger = pino({ base: { node: settings.id } });
   try {
-    const node = await startNode(settings, settings.trace ? traced(composition, print) : composition, logger);
-    const stopAsked = new Promise<'stop'>((resolve) => {
-      for (const signal of ['SIGTERM', 'SIGINT'] as const) process.once(signal, () => resolve('stop'));
+    const parts = settings.trace ? traced(composition, print) : composition;
+    const { node, resources, failure } = await startNode(settings, parts, logger);
+    const signal = new Promise<'stop'>((resolve) => {
+      for (const name of ['SIGTERM', 'SIGINT'] as const) process.once(name, () => resolve('stop'));
     });
-    const ended = await Promise.race([stopAsked, node.failed.then((error) => ({ error }))]);
-    if (ended !== 'stop') {
+    const end = await Promise.race([signal, failure.then((error) => ({ error }))]);
+    if (end !== 'stop') {
       // The dump: the status of the node when it found that it must not go on.
-      logger.fatal({ err: ended.error, status: node.status() }, describe(ended.error));
+      logger.fatal({ err: end.error, status: node.status }, describe(end.error));
       process.exit(exitCodes.failed);
     }
     logger.info('stopping');
     setTimeout(() => process.exit(exitCodes.stopped), stopLimitMs).unref();
-    await node.handOver();
-    await node.stop();
+    node.handOver();
+    const untilMs = performance.now() + handOverLimitMs;
+    while (node.status.role === 'leader' && performance.now() < untilMs) await sleep(handOverPollMs);
+    await resources[Symbol.asyncDispose]();
     process.exit(exitCodes.stopped);
   } catch (error) {
     logger.fatal({ err: error }, describe(error));

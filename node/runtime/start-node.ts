@@ -1,6 +1,5 @@
 /** Surrounds a node with the parts of a process: a data directory, TCP, HTTP, timers and a log. */
 import { randomInt } from 'node:crypto';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import { votersOnly } from '../core/configuration.ts';
 import { maxUint48 } from '../encoding/bytes.ts';
@@ -12,24 +11,21 @@ import { openRpcPeers } from '../transport/rpc/rpc-peers.ts';
 import { openTcpPeers } from '../transport/tcp-peers.ts';
 import type { Transport } from '../transport/transport.ts';
 import type { Composition } from './composition.ts';
-import type { NodeStatus } from './node-status.ts';
 import { Node } from './node.ts';
-import { startTicks, tickMsFor } from './ticks.ts';
 
 export interface RunningNode {
-  /** Lets another node lead, if this one does. Resolves when it leads no more, or cannot be relieved soon. */
-  handOver(): Promise<void>;
-  /** Stops serving, answers waiting clients, and lets the disk finish. */
-  stop(): Promise<void>;
-  /** The node's status, also when it cannot go on. */
-  status(): NodeStatus;
+  readonly node: Node;
+  /** Disposing of them stops serving, answers waiting clients, and lets the disk finish. */
+  readonly resources: AsyncDisposable;
   /** Resolves, with the reason, when the node cannot go on. */
-  readonly failed: Promise<unknown>;
+  readonly failure: Promise<unknown>;
 }
 
-/** An election that nobody contests takes some milliseconds; without a quorum it takes for ever. */
-const handOverLimitMs = 1_500;
-const handOverPollMs = 5;
+/** Ticks are this long unless heartbeats are so frequent that they must be shorter: each wakes the process. */
+const tickMsMax = 20;
+const ticksPerHeartbeat = 5;
+/** More missed ticks than this are not told apart. */
+const maxMissed = 10_000;
 
 /** Resolves when the node answers `GET /status`. */
 export async function startNode(
@@ -38,13 +34,11 @@ export async function startNode(
   logger: Logger,
 ): Promise<RunningNode> {
   const failure = Promise.withResolvers<unknown>();
-  const fail = (error: unknown): void => failure.resolve(error);
-  const nowMs = (): number => performance.now();
   const incarnation = randomInt(1, maxUint48);
-  const tickMs = tickMsFor(settings.heartbeatMs);
+  const tickMs = Math.max(1, Math.min(tickMsMax, Math.floor(settings.heartbeatMs / ticksPerHeartbeat)));
 
-  await using started = new AsyncDisposableStack();
-  started.use(await lockDirectory(settings.dataDirectory));
+  await using resources = new AsyncDisposableStack();
+  resources.use(await lockDirectory(settings.dataDirectory));
   const storage = await composition.openStorage({
     disk: fileSystemDisk,
     directory: settings.dataDirectory,
@@ -54,9 +48,9 @@ export async function startNode(
       logger.warn({ full }, full ? 'the disk is full: writes are refused' : 'the disk has room again');
       node.storageIsFull(full);
     },
-    onFailure: fail,
+    onFailure: failure.resolve,
   });
-  started.use(storage.log);
+  resources.use(storage.log);
 
   const network: { transport: Transport | null } = { transport: null };
   const node = new Node({
@@ -67,13 +61,13 @@ export async function startNode(
     tickMs,
     storage,
     transport: { send: (to, messages) => network.transport?.send(to, messages) ?? false },
-    nowMs,
+    nowMs: () => performance.now(),
     nextTurn: setImmediate,
     random: Math.random,
     onError: (what, error) => logger.error({ err: error }, what),
-    onFailure: fail,
+    onFailure: failure.resolve,
   });
-  started.defer(() => node.stop());
+  resources.defer(() => node.stop());
   node.begin();
 
   const openPeers = settings.rpc ? openRpcPeers : openTcpPeers;
@@ -89,15 +83,15 @@ export async function startNode(
     },
     note: (message, details) => logger.info(details, message),
   });
-  started.use(network.transport);
+  resources.use(network.transport);
   const noteChange = changeNoter(node, logger);
-  started.use(
-    startTicks(tickMs, nowMs, (missed) => {
+  resources.use(
+    startTicks(tickMs, (missed) => {
       node.tick(missed);
       noteChange();
     }),
   );
-  started.use(
+  resources.use(
     await openHttpServer({
       listen: settings.listenClient,
       respond: node.respond,
@@ -105,26 +99,30 @@ export async function startNode(
     }),
   );
   logger.info({ status: node.status, incarnation }, 'the node is up');
-  const resources = started.move();
-  return {
-    handOver: async () => {
-      const since = nowMs();
-      node.handOver();
-      while (node.status.role === 'leader' && nowMs() - since < handOverLimitMs) await sleep(handOverPollMs);
-    },
-    stop: () => resources.disposeAsync(),
-    status: () => node.status,
-    failed: failure.promise,
-  };
+  return { node, resources: resources.move(), failure: failure.promise };
+}
+
+/**
+ * Calls `onTick` about every `tickMs`. After this process stood still it is called once, with the number of ticks
+ * that it missed: the silence of another node cannot be judged by those.
+ */
+function startTicks(tickMs: number, onTick: (missed: number) => void): Disposable {
+  let lastMs = performance.now();
+  return setInterval(() => {
+    const nowMs = performance.now();
+    const missed = Math.max(0, Math.min(maxMissed, Math.floor((nowMs - lastMs) / tickMs) - 1));
+    lastMs = nowMs;
+    onTick(missed);
+  }, tickMs);
 }
 
 /** Called now and then, it logs every change of role, term or leader. */
 function changeNoter(node: Node, logger: Logger): () => void {
-  let noted = '';
+  let lastRole = '';
   return () => {
     const { role, term, leader } = node.status;
     const now = `${role} ${term} ${leader ?? ''}`;
-    if (now !== noted) logger.info({ role, term, leader }, 'role');
-    noted = now;
+    if (now !== lastRole) logger.info({ role, term, leader }, 'role');
+    lastRole = now;
   };
 }

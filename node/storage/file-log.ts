@@ -8,12 +8,10 @@ import type { HardState, Snapshot } from '../core/entry.ts';
 import type { LogIndex } from '../core/ids.ts';
 import { ByteWriter } from '../encoding/bytes.ts';
 import { createWhole, type Disk, type DiskFile } from './disk.ts';
-import type { LogRecord } from './records.ts';
-import { formatVersion, readRecords, writeRecord } from './records.ts';
+import { formatVersion, type LogRecord, readRecords, writeRecord } from './records.ts';
 import { Recovery } from './recovery.ts';
 import { SnapshotFiles } from './snapshot-files.ts';
-import type { LogStorage, OpenedStorage, StorageOptions } from './storage.ts';
-import { StorageError } from './storage.ts';
+import { type LogStorage, type OpenedStorage, StorageError, type StorageOptions } from './storage.ts';
 
 const defaultFileBytesMax = 2 ** 24;
 /**
@@ -24,7 +22,7 @@ const compactedShare = 1 / 64;
 /** How soon a write that found no room is tried again. */
 const fullRetryMs = 250;
 
-interface Queued {
+interface QueuedWrite {
   readonly write: LogWrite;
   readonly done: () => void;
 }
@@ -33,15 +31,17 @@ interface Queued {
 export async function openFileLog(options: StorageOptions): Promise<OpenedStorage> {
   const { disk } = options;
   const directory = `${options.directory}/log`;
+  const snapshotDirectory = `${options.directory}/snapshots`;
   try {
     await disk.makeDirectory(directory);
-    const snapshots = await SnapshotFiles.open(disk, options.directory);
+    await disk.makeDirectory(snapshotDirectory);
+    const snapshots = new SnapshotFiles(disk, snapshotDirectory);
     const recovery = new Recovery(options.node);
     let names = await logFiles(disk, directory);
     if (names.length === 0) {
       const base: LogBase = { position: { index: 0, term: 0 }, configuration: options.firstConfiguration };
       const hardState: HardState = { term: 0, votedFor: null, commit: 0 };
-      const head = encode(headOf(options.node, base, hardState));
+      const head = headOf(options.node, base, hardState);
       await (await createWhole(disk, directory, fileName(1), head)).close();
       names = await logFiles(disk, directory);
     }
@@ -104,7 +104,7 @@ class FileLog implements LogStorage {
   /** A new file begins with the node's name and these two. */
   #base: LogBase;
   #hardState: HardState;
-  #queue: Queued[] = [];
+  #queue: QueuedWrite[] = [];
   /** The records of all that is queued. */
   #records = new ByteWriter();
   #flushing: Promise<void> | null = null;
@@ -129,9 +129,7 @@ class FileLog implements LogStorage {
   }
 
   append(write: LogWrite, done: () => void): void {
-    const records = recordsOf(write);
-    assert(records.length === 0 || write.hardState !== null, 'a write ends with the hard state');
-    for (const record of records) writeRecord(this.#records, record);
+    writeRecords(this.#records, write);
     this.#queue.push({ write, done });
     this.#flushing ??= this.#flush().catch((error: unknown) => {
       // After a failed flush nobody knows how much is on disk, so nothing is tried again.
@@ -210,7 +208,7 @@ class FileLog implements LogStorage {
   async #nextFile(): Promise<boolean> {
     const number = this.#file.number + 1;
     const { disk, node } = this.#options;
-    const head = encode(headOf(node, this.#base, this.#hardState));
+    const head = headOf(node, this.#base, this.#hardState);
     try {
       const next = await createWhole(disk, this.#directory, fileName(number), head);
       await this.#handle.close();
@@ -236,12 +234,22 @@ class FileLog implements LogStorage {
   }
 }
 
-function headOf(node: string, { position, configuration }: LogBase, hardState: HardState): LogRecord[] {
-  return [
-    { kind: 'file', version: formatVersion, node },
-    { kind: 'base', base: position, configuration },
-    { kind: 'hard-state', hardState },
-  ];
+/** The beginning of a file. */
+function headOf(node: string, base: LogBase, hardState: HardState): Uint8Array {
+  const writer = new ByteWriter();
+  writeRecord(writer, { kind: 'file', version: formatVersion, node });
+  writeRecords(writer, { base, truncateFrom: null, entries: [], hardState });
+  return writer.finish();
+}
+
+function writeRecords(writer: ByteWriter, { base, truncateFrom, entries, hardState }: LogWrite): void {
+  const isEmpty = base === null && truncateFrom === null && entries.length === 0;
+  assert(isEmpty || hardState !== null, 'a write ends with the hard state');
+  if (base !== null)
+    writeRecord(writer, { kind: 'base', base: base.position, configuration: base.configuration });
+  if (truncateFrom !== null) writeRecord(writer, { kind: 'truncate', from: truncateFrom });
+  for (const entry of entries) writeRecord(writer, { kind: 'entry', entry });
+  if (hardState !== null) writeRecord(writer, { kind: 'hard-state', hardState });
 }
 
 function lastIndexOf(records: readonly LogRecord[]): LogIndex {
@@ -249,23 +257,6 @@ function lastIndexOf(records: readonly LogRecord[]): LogIndex {
     (last, record) => (record.kind === 'entry' ? Math.max(last, record.entry.index) : last),
     0,
   );
-}
-
-function recordsOf({ base, truncateFrom, entries, hardState }: LogWrite): LogRecord[] {
-  return [
-    ...(base === null
-      ? []
-      : [{ kind: 'base', base: base.position, configuration: base.configuration } as const]),
-    ...(truncateFrom === null ? [] : [{ kind: 'truncate', from: truncateFrom } as const]),
-    ...entries.map((entry) => ({ kind: 'entry', entry }) as const),
-    ...(hardState === null ? [] : [{ kind: 'hard-state', hardState } as const]),
-  ];
-}
-
-function encode(records: readonly LogRecord[]): Uint8Array {
-  const writer = new ByteWriter();
-  for (const record of records) writeRecord(writer, record);
-  return writer.finish();
 }
 
 function fileName(number: number): string {

@@ -1,10 +1,9 @@
 /** The disk of a process: the file system of the computer that it runs on. */
 import { constants, write } from 'node:fs';
-import type { FileHandle } from 'node:fs/promises';
 import { mkdir, open, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import type { Disk, DiskFile } from './disk.ts';
+import type { Disk } from './disk.ts';
 
 /**
  * On Linux a write to a file opened so also does the work of `fdatasync`, and saves a way to the thread pool
@@ -24,7 +23,18 @@ export const fileSystemDisk: Disk = {
   async open(path, state, flushes = true) {
     const begin = state === 'new' ? constants.O_CREAT | constants.O_TRUNC : 0;
     const flag = flushes ? flushOnWrite : 0;
-    return new File(await open(path, constants.O_RDWR | begin | flag), flushes && flag === 0);
+    const handle = await open(path, constants.O_RDWR | begin | flag);
+    return {
+      async write(bytes, position) {
+        for (let at = 0; at < bytes.length;) {
+          at += (await writeAt(handle.fd, bytes, at, bytes.length - at, position + at)).bytesWritten;
+        }
+        if (flushes && flag === 0) await handle.datasync();
+      },
+      truncate: (length) => handle.truncate(length),
+      flush: () => handle.sync(),
+      close: () => handle.close(),
+    };
   },
   rename,
   remove: (path) => rm(path, { force: true }),
@@ -34,32 +44,3 @@ export const fileSystemDisk: Disk = {
   },
   sleep: (ms) => sleep(ms),
 };
-
-class File implements DiskFile {
-  readonly #handle: FileHandle;
-  readonly #flushesAfterWrite: boolean;
-
-  constructor(handle: FileHandle, flushesAfterWrite: boolean) {
-    this.#handle = handle;
-    this.#flushesAfterWrite = flushesAfterWrite;
-  }
-
-  async write(bytes: Uint8Array, position: number): Promise<void> {
-    for (let at = 0; at < bytes.length;) {
-      at += (await writeAt(this.#handle.fd, bytes, at, bytes.length - at, position + at)).bytesWritten;
-    }
-    if (this.#flushesAfterWrite) await this.#handle.datasync();
-  }
-
-  truncate(length: number): Promise<void> {
-    return this.#handle.truncate(length);
-  }
-
-  flush(): Promise<void> {
-    return this.#handle.sync();
-  }
-
-  close(): Promise<void> {
-    return this.#handle.close();
-  }
-}

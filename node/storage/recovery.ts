@@ -1,20 +1,19 @@
 /** Adds up a log's records to the state that a node starts from. */
-import type { Configuration } from '../core/configuration.ts';
-import type { Entry, HardState, Position } from '../core/entry.ts';
+import type { LogBase } from '../core/effects.ts';
+import type { Entry, HardState } from '../core/entry.ts';
+import type { NodeId } from '../core/ids.ts';
 import type { Recovered } from '../core/state.ts';
-import type { LogRecord } from './records.ts';
-import { formatVersion } from './records.ts';
+import { formatVersion, type LogRecord } from './records.ts';
 import { StorageError } from './storage.ts';
 
 /** Replays records in order, file by file, and keeps the final state. */
 export class Recovery {
-  readonly #node: string;
-  #base: Position = { index: 0, term: 0 };
-  #configuration: Configuration | null = null;
+  readonly #node: NodeId;
+  #base: LogBase | null = null;
   #hardState: HardState = { term: 0, votedFor: null, commit: 0 };
   #entries: Entry[] = [];
 
-  constructor(node: string) {
+  constructor(node: NodeId) {
     this.#node = node;
   }
 
@@ -23,37 +22,28 @@ export class Recovery {
       if ((record.kind === 'file') !== (position === 0)) {
         throw new StorageError('damaged', `${file}: its first record, and only that, must say whose it is.`);
       }
-      this.#replayRecord(file, record);
-    }
-  }
-
-  #replayRecord(file: string, record: LogRecord): void {
-    switch (record.kind) {
-      case 'file':
-        this.#checkOwner(file, record.version, record.node);
-        return;
-      case 'base':
-        this.#base = record.base;
-        this.#configuration = record.configuration;
-        return;
-      case 'entry':
-        // Files before this one may be gone with the entries in them; whether they are needed shows at the
-        // end.
-        if (record.entry.index !== (this.#entries.at(-1)?.index ?? NaN) + 1) this.#entries = [];
-        this.#entries.push(record.entry);
-        return;
-      case 'truncate': {
-        const first = this.#entries[0]?.index ?? record.from;
-        this.#entries.length = Math.max(0, Math.min(this.#entries.length, record.from - first));
-        return;
+      switch (record.kind) {
+        case 'file':
+          this.#checkOwner(file, record.version, record.node);
+          break;
+        case 'base':
+          this.#base = { position: record.base, configuration: record.configuration };
+          break;
+        case 'entry':
+          // Earlier files may be gone with their entries; `result` checks that these are not needed.
+          if (record.entry.index !== (this.#entries.at(-1)?.index ?? NaN) + 1) this.#entries = [];
+          this.#entries.push(record.entry);
+          break;
+        case 'truncate':
+          while ((this.#entries.at(-1)?.index ?? -1) >= record.from) this.#entries.pop();
+          break;
+        case 'hard-state':
+          this.#hardState = record.hardState;
       }
-      case 'hard-state':
-        this.#hardState = record.hardState;
-        return;
     }
   }
 
-  #checkOwner(file: string, version: number, node: string): void {
+  #checkOwner(file: string, version: number, node: NodeId): void {
     if (version !== formatVersion) {
       throw new StorageError(
         'foreign',
@@ -69,20 +59,16 @@ export class Recovery {
   }
 
   result(directory: string): Omit<Recovered, 'snapshot'> {
-    const { index } = this.#base;
+    const index = this.#base?.position.index ?? 0;
     const entries = this.#entries.filter((entry) => entry.index > index);
     const first = entries[0]?.index ?? index + 1;
-    if (this.#configuration === null || first !== index + 1) {
+    if (this.#base === null || first !== index + 1) {
       throw new StorageError(
         'damaged',
         `${directory}: the log follows on index ${index} but its first entry is ${first}. A file of it is missing.`,
       );
     }
-    return {
-      hardState: this.#hardState,
-      base: this.#base,
-      entries,
-      configuration: this.#configuration,
-    };
+    const { position: base, configuration } = this.#base;
+    return { hardState: this.#hardState, base, entries, configuration };
   }
 }

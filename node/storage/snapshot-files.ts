@@ -3,19 +3,17 @@
  * so that one is there whole or not at all.
  */
 import type { Position, Snapshot } from '../core/entry.ts';
-import { ByteReader, ByteWriter, MalformedBytes } from '../encoding/bytes.ts';
+import { ByteWriter, MalformedBytes } from '../encoding/bytes.ts';
 import { crc32c } from '../encoding/crc32c.ts';
 import { configurationFormat, positionFormat } from '../encoding/entries.ts';
-import { bytes, record } from '../encoding/formats.ts';
+import { bytes, decode, record, u32, versioned } from '../encoding/formats.ts';
 import { createWhole, type Disk } from './disk.ts';
 import { StorageError } from './storage.ts';
 
-const formatName = 'raft-lab-snapshot/1';
-const format = record<Snapshot>({
-  base: positionFormat,
-  configuration: configurationFormat,
-  data: bytes,
-});
+const format = versioned(
+  'raft-lab-snapshot/1',
+  record<Snapshot>({ base: positionFormat, configuration: configurationFormat, data: bytes }),
+);
 const checksumBytes = 4;
 
 export class SnapshotFiles {
@@ -23,15 +21,9 @@ export class SnapshotFiles {
   readonly #directory: string;
   #saves = 0;
 
-  private constructor(disk: Disk, directory: string) {
+  constructor(disk: Disk, directory: string) {
     this.#disk = disk;
     this.#directory = directory;
-  }
-
-  static async open(disk: Disk, dataDirectory: string): Promise<SnapshotFiles> {
-    const directory = `${dataDirectory}/snapshots`;
-    await disk.makeDirectory(directory);
-    return new SnapshotFiles(disk, directory);
   }
 
   /** Resolves when the snapshot would survive a loss of power. */
@@ -39,13 +31,8 @@ export class SnapshotFiles {
     const name = nameOf(snapshot.base);
     // A snapshot of this node's own and one from the leader may stand at the same place.
     this.#saves += 1;
-    const file = await createWhole(
-      this.#disk,
-      this.#directory,
-      name,
-      encode(snapshot),
-      `${name}.${this.#saves}.new`,
-    );
+    const unfinished = `${name}.${this.#saves}.new`;
+    const file = await createWhole(this.#disk, this.#directory, name, fileOf(snapshot), unfinished);
     await file.close();
   }
 
@@ -56,7 +43,7 @@ export class SnapshotFiles {
   async load(base: Position): Promise<Snapshot> {
     const path = `${this.#directory}/${nameOf(base)}`;
     try {
-      return decode(await this.#disk.read(path));
+      return snapshotIn(await this.#disk.read(path));
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
       throw new StorageError(
@@ -90,26 +77,18 @@ function nameOf({ index, term }: Position): string {
   return `${index}-${term}.snapshot`;
 }
 
-function encode(snapshot: Snapshot): Uint8Array {
+/** The snapshot, and then its checksum. */
+function fileOf(snapshot: Snapshot): Uint8Array {
   const writer = new ByteWriter(snapshot.data.length + 1_024);
-  writer.text(formatName);
   format.write(writer, snapshot);
   writer.u32(crc32c(writer.view(0)));
   return writer.finish();
 }
 
-function decode(file: Uint8Array): Snapshot {
+function snapshotIn(file: Uint8Array): Snapshot {
   const content = file.subarray(0, -checksumBytes);
-  if (
-    file.length < checksumBytes ||
-    crc32c(content) !== new ByteReader(file.subarray(-checksumBytes)).u32()
-  ) {
+  if (file.length < checksumBytes || crc32c(content) !== decode(u32, file.subarray(-checksumBytes))) {
     throw new MalformedBytes('its checksum is wrong');
   }
-  const reader = new ByteReader(content);
-  const header = reader.text();
-  if (header !== formatName) throw new MalformedBytes(`expected ${formatName}, saw ${header}`);
-  const snapshot = format.read(reader);
-  reader.end();
-  return snapshot;
+  return decode(format, content);
 }
