@@ -5,13 +5,9 @@ import type { Ends, Wire, WireConnection } from './wire.ts';
 
 const space = ' '.charCodeAt(0);
 
-export const rpcLines: Wire = {
-  answersInOrder: false,
-  greeting: Buffer.of(),
-  open: (ends) => connection(ends),
-};
+export const rpcLines: Wire = { answersInOrder: false, greeting: Buffer.of(), open: openConnection };
 
-function connection({ from }: Ends): WireConnection {
+function openConnection({ from }: Ends): WireConnection {
   const splitter = new LineSplitter();
   const linesIn = (bytes: Buffer): (RpcLine & { readonly bytes: Buffer })[] => {
     const first = bytes.find((byte) => byte > space) ?? brace;

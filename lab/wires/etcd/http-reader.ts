@@ -1,5 +1,4 @@
 /** Takes one direction of an HTTP/1.1 connection apart, in whatever pieces it comes (RFC 9112). */
-const none: Buffer = Buffer.of();
 const lineEnd = '\r\n';
 const headEnd = '\r\n\r\n';
 /** A head, or the length of a chunk, that is longer than this is something else. */
@@ -7,22 +6,21 @@ const headBytesMax = 64 * 1024;
 /** Answers of these kinds have no body, whatever their heads say. */
 const bodiless = /^HTTP\/1\.1 (1\d\d|204|304) /;
 
-/** Takes a message: its first line once, and the bytes of its body as they come. */
-export interface HttpListener {
-  begins(head: string): void;
-  reads(body: Buffer): void;
-}
+/** Takes the bytes of one message's body as they come. */
+export type BodyReader = (piece: Buffer) => void;
 
 export class HttpReader {
-  readonly #listener: HttpListener;
-  #rest = none;
+  readonly #bodyReaderFor: (head: string) => BodyReader | undefined;
+  #readBody: BodyReader | undefined;
+  #rest: Buffer = Buffer.of();
   #state: 'head' | 'body' | 'chunk' | 'end of chunk' | 'end' = 'head';
   #isChunked = false;
   /** Bytes of the body, or of the chunk, that are still to come. */
   #left = 0;
 
-  constructor(listener: HttpListener) {
-    this.#listener = listener;
+  /** @param bodyReaderFor is called with each message's head; undefined skips the body */
+  constructor(bodyReaderFor: (head: string) => BodyReader | undefined) {
+    this.#bodyReaderFor = bodyReaderFor;
   }
 
   push(bytes: Buffer): void {
@@ -39,7 +37,7 @@ export class HttpReader {
         this.#isChunked = /^transfer-encoding: *chunked/im.test(head);
         this.#left = bodiless.test(head) ? 0 : Number(/^content-length: *(\d+)/im.exec(head)?.[1] ?? 0);
         this.#state = this.#isChunked ? 'chunk' : this.#left > 0 ? 'body' : 'head';
-        this.#listener.begins(head);
+        this.#readBody = this.#bodyReaderFor(head);
         return true;
       }
       case 'chunk': {
@@ -55,7 +53,7 @@ export class HttpReader {
         this.#rest = this.#rest.subarray(body.length);
         this.#left -= body.length;
         if (this.#left === 0) this.#state = this.#isChunked ? 'end of chunk' : 'head';
-        if (body.length > 0) this.#listener.reads(body);
+        if (body.length > 0) this.#readBody?.(body);
         return this.#left === 0;
       }
       case 'end of chunk':

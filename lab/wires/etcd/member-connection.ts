@@ -3,28 +3,43 @@
  * long as it lasts, or sends messages of its own, each in a request.
  */
 import { afterLength, appendsOnly, type Framing } from './framings.ts';
-import { HttpReader } from './http-reader.ts';
+import { HttpReader, type BodyReader } from './http-reader.ts';
 import { readMessage, type Message } from './raftpb.ts';
-
-export type Side = 'request' | 'answer';
 
 export class MemberConnection {
   /** The forms of the answers that are still to come; undefined for one without messages. */
-  readonly #asked: (Framing | undefined)[] = [];
-  readonly #bodies = {
-    request: new Body((head) => {
-      this.#asked.push(streamOf(head));
-      return framingOf(head);
+  readonly #answerFramings: (Framing | undefined)[] = [];
+  readonly #readers = {
+    request: new HttpReader((head) => {
+      this.#answerFramings.push(streamOf(head));
+      const framing = framingOf(head);
+      return framing && this.#bodyReader(framing);
     }),
-    answer: new Body((head) => {
-      const framing = this.#asked.shift();
-      return head.startsWith('HTTP/1.1 200 ') ? framing : undefined;
+    answer: new HttpReader((head) => {
+      const framing = this.#answerFramings.shift();
+      return framing && head.startsWith('HTTP/1.1 200 ') ? this.#bodyReader(framing) : undefined;
     }),
   };
+  #messages: Message[] = [];
 
   /** @returns the messages that end in these bytes */
-  read(side: Side, bytes: Buffer): readonly Message[] {
-    return this.#bodies[side].read(bytes);
+  read(side: 'request' | 'answer', bytes: Buffer): readonly Message[] {
+    this.#messages = [];
+    this.#readers[side].push(bytes);
+    return this.#messages;
+  }
+
+  #bodyReader(framing: Framing): BodyReader {
+    let rest = Buffer.of();
+    return (piece) => {
+      rest = Buffer.concat([rest, piece]);
+      while (rest.length > 0) {
+        const first = framing(rest);
+        if (first === undefined) return;
+        rest = rest.subarray(first.size);
+        if (first.message !== undefined) this.#messages.push(first.message);
+      }
+    };
   }
 }
 
@@ -46,40 +61,4 @@ function framingOf(head: string): Framing | undefined {
     isRead ||= read !== undefined;
     return read;
   };
-}
-
-/** The messages in the bodies of one direction. */
-class Body {
-  readonly #reader: HttpReader;
-  #framing: Framing | undefined;
-  #rest: Buffer = Buffer.of();
-  #messages: Message[] = [];
-
-  /** @param framingIn tells the form of a body by its head */
-  constructor(framingIn: (head: string) => Framing | undefined) {
-    this.#reader = new HttpReader({
-      begins: (head) => {
-        this.#framing = framingIn(head);
-        this.#rest = Buffer.of();
-      },
-      reads: (body) => this.#take(body),
-    });
-  }
-
-  read(bytes: Buffer): readonly Message[] {
-    this.#messages = [];
-    this.#reader.push(bytes);
-    return this.#messages;
-  }
-
-  #take(body: Buffer): void {
-    if (this.#framing === undefined) return;
-    this.#rest = Buffer.concat([this.#rest, body]);
-    while (this.#rest.length > 0) {
-      const read = this.#framing(this.#rest);
-      if (read === undefined) return;
-      this.#rest = this.#rest.subarray(read.size);
-      if (read.message !== undefined) this.#messages.push(read.message);
-    }
-  }
 }

@@ -6,23 +6,23 @@ import type { Answer, Call, InstallSnapshot, LogEntry } from '../../history/rpc.
 import type { Entry, Message } from './raftpb.ts';
 
 /** The numbers of `MessageType`. */
-const types = {
+export const types = {
   ...{ app: 3, appResp: 4, vote: 5, voteResp: 6, snap: 7, heartbeat: 8, heartbeatResp: 9 },
   ...{ timeoutNow: 14, readIndex: 15, readIndexResp: 16, preVote: 17, preVoteResp: 18 },
 };
 /** With this a candidate says that its leader has chosen it. */
 const transfer = Buffer.from('CampaignTransfer');
+const logBeginning = { prevLogIndex: 0, prevLogTerm: 0 };
 
 /** As much of the call that a message answers as the answer alone tells. */
 export function callAnsweredBy({ type, term }: Message): Call | undefined {
-  const place = { prevLogIndex: 0, prevLogTerm: 0, leaderCommit: 0 };
   switch (type) {
     case types.voteResp:
       return { type: 'RequestVote', term, lastLogIndex: 0, lastLogTerm: 0 };
     case types.appResp:
-      return { type: 'AppendEntries', term, ...place, entries: [{ term }] };
+      return { type: 'AppendEntries', term, ...logBeginning, entries: [{ term }], leaderCommit: 0 };
     case types.heartbeatResp:
-      return { type: 'AppendEntries', term, ...place, entries: [] };
+      return { type: 'AppendEntries', term, ...logBeginning, entries: [], leaderCommit: 0 };
     default:
       return undefined;
   }
@@ -67,31 +67,18 @@ export function writeCall(call: Call, isHeartbeat: boolean): Partial<Message> {
  */
 export function readCall(message: Message, database = ''): Call | undefined {
   const { type, term, index, logTerm, commit, snapshot, context } = message;
+  const last = { lastLogIndex: index, lastLogTerm: logTerm };
   switch (type) {
-    case types.vote: {
-      const isChosen = context.equals(transfer);
-      return { type: 'RequestVote', term, lastLogIndex: index, lastLogTerm: logTerm, transfer: isChosen };
-    }
+    case types.vote:
+      return { type: 'RequestVote', term, ...last, transfer: context.equals(transfer) };
     case types.preVote:
-      return {
-        type: 'RequestVote',
-        term: term - 1,
-        lastLogIndex: index,
-        lastLogTerm: logTerm,
-        preVote: true,
-      };
+      return { type: 'RequestVote', term: term - 1, ...last, preVote: true };
     case types.app: {
       const place = { prevLogIndex: index, prevLogTerm: logTerm, leaderCommit: commit };
       return { type: 'AppendEntries', term, ...place, entries: message.entries.map(readEntry) };
     }
     case types.heartbeat:
-      return {
-        type: 'AppendEntries',
-        term,
-        ...{ prevLogIndex: 0, prevLogTerm: 0 },
-        entries: [],
-        leaderCommit: commit,
-      };
+      return { type: 'AppendEntries', term, ...logBeginning, entries: [], leaderCommit: commit };
     case types.snap: {
       if (snapshot === null) return undefined;
       const { metadata, data } = snapshot;
@@ -110,25 +97,19 @@ export function readCall(message: Message, database = ''): Call | undefined {
   }
 }
 
-/** @param asked the message with the call */
-export function writeAnswer(
-  asked: Message,
-  { term, success, voteGranted, index: readable }: Answer,
-): Partial<Message> | undefined {
-  const { type, index, entries, context, snapshot } = asked;
+/** @param request the message with the call */
+export function writeAnswer(request: Message, answer: Answer): Partial<Message> | undefined {
+  const { type, index, entries, context, snapshot } = request;
+  const { term, success, voteGranted, index: readable } = answer;
   const reject = voteGranted !== true;
   switch (type) {
     case types.vote:
       return { type: types.voteResp, term, reject };
     case types.preVote:
-      return { type: types.preVoteResp, term: reject ? term : asked.term, reject };
+      return { type: types.preVoteResp, term: reject ? term : request.term, reject };
     case types.app:
-      return {
-        type: types.appResp,
-        term,
-        index: index + (success === true ? entries.length : 0),
-        reject: success !== true,
-      };
+      if (success !== true) return { type: types.appResp, term, index, reject: true };
+      return { type: types.appResp, term, index: index + entries.length, reject: false };
     case types.heartbeat:
       return { type: types.heartbeatResp, term, context };
     case types.snap:

@@ -2,15 +2,15 @@
  * The members of a cluster of which the lab plays all but one. The lab thinks in whole configurations, and etcd in
  * changes of one member.
  */
+import { hash } from 'node:crypto';
 import type { NodeId } from '../../history/history.ts';
 import type { AppendEntries, Call, Configuration, LogEntry } from '../../history/rpc.ts';
 import { Untranslatable } from '../wire.ts';
 import { changeKind, changes, Configurations } from './configurations.ts';
-import { identitiesOf } from './identities.ts';
 import { writeConfChange } from './raftpb.ts';
 
 export class PlayedMembers {
-  /** The number of the cluster. */
+  /** The number of the cluster, in hexadecimal digits. */
   readonly cluster: string;
   readonly #node: NodeId;
   readonly #addresses: ReadonlyMap<NodeId, string>;
@@ -26,12 +26,12 @@ export class PlayedMembers {
     addresses: ReadonlyMap<NodeId, string>,
     token: string,
   ) {
-    const { cluster, members } = identitiesOf(voters, addresses, token);
-    this.cluster = cluster;
+    const ids = new Map([...addresses].map(([name, address]) => [name, idFrom(`http://${address}${token}`)]));
+    this.cluster = clusterIdOf(voters.map((name) => ids.get(name) ?? 0n));
     this.#node = node;
     this.#addresses = addresses;
     this.#configurations = new Configurations(voters);
-    for (const [name, id] of members) this.#configurations.knows(id, name);
+    for (const [name, id] of ids) this.#configurations.knows(String(id), name);
   }
 
   /** The real member gives a new number to each one that it adds. */
@@ -90,6 +90,18 @@ export class PlayedMembers {
     const own = writeConfChange({ type, nodeId, context: Buffer.from(member) }).toString('latin1');
     return { command: null, kind: changeKind, own };
   }
+}
+
+/** etcd numbers a member by a hash of its address and the cluster's token. */
+const idFrom = (content: string | Buffer): bigint => hash('sha1', content, 'buffer').readBigUInt64BE();
+
+/** etcd numbers a cluster by a hash of the numbers of its first members, in their order. */
+function clusterIdOf(members: readonly bigint[]): string {
+  const all = Buffer.alloc(8 * members.length);
+  members
+    .toSorted((one, other) => (one < other ? -1 : 1))
+    .forEach((id, at) => all.writeBigUInt64BE(id, 8 * at));
+  return idFrom(all).toString(16);
 }
 
 function roleIn({ voters, learners }: Configuration, name: NodeId): 'voter' | 'learner' | 'none' {

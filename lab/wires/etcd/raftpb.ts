@@ -41,10 +41,6 @@ const { root } = protobuf.parse(`
     optional uint32 rejectHint = 11;
     optional bytes context = 12;
   }`);
-const schema = root.lookupType('Message');
-const entrySchema = root.lookupType('Entry');
-const confChangeSchema = root.lookupType('ConfChange');
-const confStateSchema = root.lookupType('ConfState');
 
 /** Numbers that nobody counted up in a test are texts: those of members are hashes of 64 bits. */
 export interface Message {
@@ -74,16 +70,6 @@ export interface Snapshot {
   readonly metadata: { readonly confState: Buffer; readonly index: number; readonly term: number };
 }
 
-const asObject = { longs: String, defaults: true };
-
-export function readMessage(bytes: Buffer): Message {
-  return schema.toObject(schema.decode(bytes), asObject) as Message;
-}
-
-export function readEntry(bytes: Buffer): Entry {
-  return entrySchema.toObject(entrySchema.decode(bytes), asObject) as Entry;
-}
-
 /** The next configuration, as its difference from the one before. */
 export interface ConfChange {
   readonly type: number;
@@ -92,24 +78,21 @@ export interface ConfChange {
   readonly context: Buffer;
 }
 
-export function readConfChange(bytes: Buffer): ConfChange {
-  return confChangeSchema.toObject(confChangeSchema.decode(bytes), asObject) as ConfChange;
-}
-
-export function writeConfChange(change: ConfChange): Buffer {
-  return Buffer.from(confChangeSchema.encode(confChangeSchema.fromObject(change)).finish());
-}
-
 /** The configuration in a snapshot, by the numbers of its members. */
 export interface ConfState {
   readonly voters: readonly string[];
   readonly learners: readonly string[];
 }
 
-export function readConfState(bytes: Buffer): ConfState {
-  return confStateSchema.toObject(confStateSchema.decode(bytes), { ...asObject, arrays: true }) as ConfState;
-}
+export const { read: readMessage, write: writeMessage } = codecOf<Message>('Message');
+export const { read: readConfChange, write: writeConfChange } = codecOf<ConfChange>('ConfChange');
+export const { read: readEntry } = codecOf<Entry>('Entry');
+export const { read: readConfState } = codecOf<ConfState>('ConfState');
 
-export function writeMessage(message: Partial<Message>): Buffer {
-  return Buffer.from(schema.encode(schema.fromObject(message)).finish());
+function codecOf<Value extends object>(name: string) {
+  const type = root.lookupType(name);
+  return {
+    read: (bytes: Buffer) => type.toObject(type.decode(bytes), { longs: String, defaults: true }) as Value,
+    write: (value: Partial<Value>): Buffer => Buffer.from(type.encode(type.fromObject(value)).finish()),
+  };
 }

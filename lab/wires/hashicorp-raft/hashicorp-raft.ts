@@ -1,8 +1,9 @@
 /** The protocol of hashicorp/raft: each connection answers its calls one after another. */
 import type { SecureContextOptions } from 'node:tls';
 import type { NodeId } from '../../history/history.ts';
-import type { CallRead, Ends, Wire, WireConnection } from '../wire.ts';
-import { Messages, type Asked } from './messages.ts';
+import type { Answer, Call } from '../../history/rpc.ts';
+import type { AnswerRead, CallRead, Ends, Wire, WireConnection } from '../wire.ts';
+import { Messages } from './messages.ts';
 import { Unfinished, Unpacker } from './msgpack.ts';
 
 /** The nodes' messages are those of hashicorp/raft, over its own transport. The server IDs are the nodes' names. */
@@ -24,8 +25,9 @@ export function hashicorpRaft(names: ReadonlyMap<NodeId, string>, { firstByte, t
   };
 }
 
-interface Open extends Asked {
+interface OpenCall {
   readonly id: number;
+  readonly call: Call;
   answer?: Buffer;
 }
 
@@ -33,7 +35,7 @@ class Connection implements WireConnection {
   readonly #ends: Ends;
   readonly #messages: Messages;
   /** The calls that have no answer yet, the oldest first. */
-  readonly #open: Open[] = [];
+  readonly #open: OpenCall[] = [];
   /** To be sent, or read, before the first call. */
   #firstByte: number | undefined;
   /** The calls and the answers that have not come whole yet. */
@@ -52,28 +54,27 @@ class Connection implements WireConnection {
         throw new Error(
           `a connection does not begin with the byte ${this.#firstByte}, which the adapter names`,
         );
-      const request = this.#messages.readCall(from, this.#ends.from);
+      const call = this.#messages.readCall(from, this.#ends.from);
       this.#firstByte = undefined;
-      this.#calls += 1;
-      this.#open.push({ ...request, id: this.#calls });
-      return { id: this.#calls, call: request.call };
+      const id = ++this.#calls;
+      this.#open.push({ id, call });
+      return { id, call };
     });
   }
 
-  readAnswers(bytes: Buffer) {
+  readAnswers(bytes: Buffer): AnswerRead[] {
     return this.#read('answers', bytes, (from) => {
-      const [asked] = this.#open;
-      if (asked === undefined) throw new Error('an answer came to no call');
-      const answer = this.#messages.readAnswer(from, asked, this.#ends.to);
+      const [oldest] = this.#open;
+      if (oldest === undefined) throw new Error('an answer came to no call');
+      const answer = this.#messages.readAnswer(from, oldest.call, this.#ends.to);
       this.#open.shift();
-      return { re: asked.id, answer };
+      return { re: oldest.id, answer };
     });
   }
 
-  writeCall(id: number, call: Asked['call'], isHeartbeat: boolean): Buffer | undefined {
+  writeCall(id: number, call: Call, isHeartbeat: boolean): Buffer | undefined {
     if (call.type === 'ReadIndex') return undefined;
-    const term = call.type === 'RequestVote' && call.preVote === true ? call.term + 1 : call.term;
-    this.#open.push({ id, call, term });
+    this.#open.push({ id, call });
     const written = this.#messages.writeCall(this.#ends.from, call, isHeartbeat);
     const first = this.#firstByte;
     this.#firstByte = undefined;
@@ -81,32 +82,27 @@ class Connection implements WireConnection {
   }
 
   /** Returns nothing while an earlier call has no answer. */
-  writeAnswer(re: number, answer: Parameters<Messages['writeAnswer']>[2]): Buffer {
-    const request = this.#open.find(({ id }) => id === re);
-    if (request !== undefined) request.answer = this.#messages.writeAnswer(this.#ends.to, request, answer);
-    const waiting = this.#open.findIndex((open) => open.answer === undefined);
+  writeAnswer(re: number, answer: Answer): Buffer {
+    const open = this.#open.find(({ id }) => id === re);
+    if (open !== undefined) open.answer = this.#messages.writeAnswer(this.#ends.to, open.call, answer);
+    const waiting = this.#open.findIndex((one) => one.answer === undefined);
     const due = this.#open.splice(0, waiting < 0 ? this.#open.length : waiting);
-    return Buffer.concat(due.flatMap((open) => open.answer ?? []));
+    return Buffer.concat(due.flatMap((one) => one.answer ?? []));
   }
 
-  #read<Message>(
-    which: 'calls' | 'answers',
-    bytes: Buffer,
-    next: (from: Unpacker) => Message,
-  ): (Message & { readonly bytes: Buffer })[] {
-    let rest = Buffer.concat([this.#begun[which], bytes]);
-    const read: (Message & { readonly bytes: Buffer })[] = [];
+  #read<Message>(which: 'calls' | 'answers', bytes: Buffer, next: (from: Unpacker) => Message) {
+    const messages: (Message & { readonly bytes: Buffer })[] = [];
+    const begun = this.#begun;
+    begun[which] = Buffer.concat([begun[which], bytes]);
     try {
-      while (rest.length > 0) {
-        this.#begun[which] = rest;
-        const from = new Unpacker(rest);
-        read.push({ ...next(from), bytes: rest.subarray(0, from.at) });
-        rest = rest.subarray(from.at);
+      while (begun[which].length > 0) {
+        const from = new Unpacker(begun[which]);
+        messages.push({ ...next(from), bytes: begun[which].subarray(0, from.at) });
+        begun[which] = begun[which].subarray(from.at);
       }
-      this.#begun[which] = rest;
     } catch (error) {
       if (!(error instanceof Unfinished)) throw error;
     }
-    return read;
+    return messages;
   }
 }

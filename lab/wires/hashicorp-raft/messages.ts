@@ -12,12 +12,6 @@ const entryTypes = { command: 0, noOp: 1, configuration: 5 };
 const protocolVersion = 3;
 const none = Buffer.of();
 
-export interface Asked {
-  readonly call: Call;
-  /** The term in the message: a pre-vote names the one that it would like to begin. */
-  readonly term: number;
-}
-
 export class Messages {
   readonly #addresses: ReadonlyMap<NodeId, string>;
   /** By node, the latest term in which it certainly was. */
@@ -29,7 +23,7 @@ export class Messages {
   }
 
   /** @param node the one that calls */
-  readCall(from: Unpacker, node: NodeId): Asked {
+  readCall(from: Unpacker, node: NodeId): Call {
     const type = types[from.natural(1)];
     if (type === undefined) throw new Error('a call begins with a byte that hashicorp/raft does not have');
     const fields = from.fields();
@@ -37,38 +31,33 @@ export class Messages {
     const last = { lastLogIndex: number(fields.LastLogIndex), lastLogTerm: number(fields.LastLogTerm) };
     switch (type) {
       case 'RequestVote':
-        this.#wasIn(node, term);
-        return { term, call: { type, term, ...last, transfer: fields.LeadershipTransfer === true } };
+        this.#noteTerm(node, term);
+        return { type, term, ...last, transfer: fields.LeadershipTransfer === true };
       case 'RequestPreVote':
-        return { term, call: { type: 'RequestVote', term: term - 1, ...last, preVote: true } };
+        // A pre-vote names the term that it would like to begin.
+        return { type: 'RequestVote', term: term - 1, ...last, preVote: true };
       case 'AppendEntries': {
-        const entries = ((fields.Entries ?? []) as readonly Fields[]).map((entry) => this.#readEntry(entry));
+        const entries = ((fields.Entries ?? []) as readonly Fields[]).map(readEntry);
         const place = { prevLogIndex: number(fields.PrevLogEntry), prevLogTerm: number(fields.PrevLogTerm) };
-        return {
-          term,
-          call: { type, term, ...place, entries, leaderCommit: number(fields.LeaderCommitIndex) },
-        };
+        return { type, term, ...place, entries, leaderCommit: number(fields.LeaderCommitIndex) };
       }
       case 'InstallSnapshot': {
         const { voters, learners } = readConfiguration(fields.Configuration);
         return {
-          term,
-          call: {
-            ...{ type, term, offset: 0, done: true },
-            lastIncludedIndex: last.lastLogIndex,
-            lastIncludedTerm: last.lastLogTerm,
-            data: from.bytes(number(fields.Size)).toString('latin1'),
-            configuration: { voters, learners, index: number(fields.ConfigurationIndex) },
-          },
+          ...{ type, term, offset: 0, done: true },
+          lastIncludedIndex: last.lastLogIndex,
+          lastIncludedTerm: last.lastLogTerm,
+          data: from.bytes(number(fields.Size)).toString('latin1'),
+          configuration: { voters, learners, index: number(fields.ConfigurationIndex) },
         };
       }
       case 'TimeoutNow':
-        return { term: this.#termOf(node), call: { type, term: this.#termOf(node) } };
+        return { type, term: this.#termOf(node) };
     }
   }
 
-  writeAnswer(from: NodeId, asked: Asked, answer: Answer): Buffer {
-    return Buffer.concat([pack(none), pack({ ...this.#header(from), ...answerFields(asked, answer) })]);
+  writeAnswer(from: NodeId, call: Call, answer: Answer): Buffer {
+    return Buffer.concat([pack(none), pack({ ...this.#header(from), ...answerFields(call, answer) })]);
   }
 
   writeCall(from: NodeId, call: Call, isHeartbeat: boolean): Buffer {
@@ -98,10 +87,8 @@ export class Messages {
         const fields = {
           ...{ SnapshotVersion: 1, Term, Leader, Size: data.length },
           ...{ LastLogIndex: call.lastIncludedIndex, LastLogTerm: call.lastIncludedTerm },
-          ...{
-            Configuration: this.#writeConfiguration(configuration),
-            ConfigurationIndex: configuration.index,
-          },
+          Configuration: this.#writeConfiguration(configuration),
+          ConfigurationIndex: configuration.index,
         };
         return Buffer.concat([written('InstallSnapshot', fields), data]);
       }
@@ -113,18 +100,17 @@ export class Messages {
   }
 
   /** @param node the one that answers */
-  readAnswer(from: Unpacker, { call, term: askedTerm }: Asked, node: NodeId): Answer {
+  readAnswer(from: Unpacker, call: Call, node: NodeId): Answer {
     const problem = from.text();
     const fields = from.fields();
     const statedTerm = number(fields.Term ?? this.#termOf(node));
     const voteGranted = fields.Granted === true;
     // To a pre-vote for a later term a node answers with that term, and not with its own.
-    if (call.type === 'RequestVote' && call.preVote === true)
-      return {
-        term: statedTerm === askedTerm ? Math.min(this.#termOf(node), statedTerm) : statedTerm,
-        voteGranted,
-      };
-    this.#wasIn(node, statedTerm);
+    if (call.type === 'RequestVote' && call.preVote === true) {
+      const term = statedTerm === call.term + 1 ? Math.min(this.#termOf(node), statedTerm) : statedTerm;
+      return { term, voteGranted };
+    }
+    this.#noteTerm(node, statedTerm);
     const answer = { term: statedTerm, ...(problem !== '' && { problem }) };
     if (call.type === 'RequestVote') return { ...answer, voteGranted };
     if (call.type === 'AppendEntries') return { ...answer, success: fields.Success === true };
@@ -136,7 +122,7 @@ export class Messages {
     return this.#terms.get(node) ?? 0;
   }
 
-  #wasIn(node: NodeId, term: number): void {
+  #noteTerm(node: NodeId, term: number): void {
     this.#terms.set(node, Math.max(this.#termOf(node), term));
   }
 
@@ -146,13 +132,6 @@ export class Messages {
 
   #address(node: NodeId): Buffer {
     return Buffer.from(this.#addresses.get(node) ?? node);
-  }
-
-  #readEntry({ Term, Type, Data, Extensions }: Fields): LogEntry {
-    const term = number(Term);
-    if (Type === entryTypes.configuration) return { term, configuration: readConfiguration(Data) };
-    if (Type !== entryTypes.command) return { term, command: null, kind: Type };
-    return { term, command: { data: text(Data), extensions: text(Extensions) } };
   }
 
   #writeEntry({ term: Term, command, configuration, kind }: LogEntry, Index: number): Fields {
@@ -175,11 +154,11 @@ export class Messages {
 
 const heartbeat = { prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 };
 
-function answerFields({ call, term: askedTerm }: Asked, answer: Answer): Fields {
+function answerFields(call: Call, answer: Answer): Fields {
   const { term: Term, success: Success = false, voteGranted: Granted = false } = answer;
   switch (call.type) {
     case 'RequestVote':
-      return { Term: call.preVote === true ? Math.max(Term, askedTerm) : Term, Granted };
+      return { Term: call.preVote === true ? Math.max(Term, call.term + 1) : Term, Granted };
     case 'AppendEntries': {
       // The leader goes on behind this entry.
       const LastLog = Success ? call.prevLogIndex + call.entries.length : Math.max(0, call.prevLogIndex - 1);
@@ -191,6 +170,13 @@ function answerFields({ call, term: askedTerm }: Asked, answer: Answer): Fields 
     case 'ReadIndex':
       return {};
   }
+}
+
+function readEntry({ Term, Type, Data, Extensions }: Fields): LogEntry {
+  const term = number(Term);
+  if (Type === entryTypes.configuration) return { term, configuration: readConfiguration(Data) };
+  if (Type !== entryTypes.command) return { term, command: null, kind: Type };
+  return { term, command: { data: text(Data), extensions: text(Extensions) } };
 }
 
 function readConfiguration(data: Packed | undefined): Configuration {
