@@ -2,20 +2,12 @@
  * Peers for a member of etcd. Both ends of a link ask each other for a stream of messages, and keep it open. Snapshots
  * go by requests of their own.
  */
-import {
-  Agent,
-  createServer,
-  get,
-  request,
-  type IncomingMessage,
-  type Server,
-  type ServerResponse,
-} from 'node:http';
+import { Agent, createServer, get, request, type IncomingMessage, type ServerResponse } from 'node:http';
 import { isDeepStrictEqual } from 'node:util';
 import { messageOf } from '../lab-error.ts';
 import type { Answer, Call } from '../history/rpc.ts';
-import { parseAddress } from '../links/built-in/address.ts';
 import type { NodeId } from '../links/links.ts';
+import { frameAt, frameOf, nobody } from '../wires/etcd/framings.ts';
 import { readAnswer, readCall, writeAnswer, writeCall } from '../wires/etcd/messages.ts';
 import { PlayedMembers } from '../wires/etcd/played-members.ts';
 import { readMessage, writeMessage, type Message } from '../wires/etcd/raftpb.ts';
@@ -25,7 +17,6 @@ import {
   type PeerEvents,
   type PeersCluster,
   type PlayedPeer,
-  type PlayedPeers,
 } from './played-peers.ts';
 
 /** Before it asks again for the stream of a member that is down. */
@@ -33,11 +24,8 @@ const againMs = 20;
 /** Members of all later versions take this one for compatible. */
 const version = '3.4.0';
 
-export function openEtcdPeers(
-  addresses: PeerAddresses,
-  events: PeerEvents,
-  { voters, names, token }: PeersCluster,
-): Promise<PlayedPeers> {
+export function openEtcdPeers(addresses: PeerAddresses, events: PeerEvents, cluster: PeersCluster) {
+  const { voters, names, token } = cluster;
   const members = new PlayedMembers(addresses.name, voters, names, token);
   return openEach(addresses.peers, (name) => {
     const way = { node: addresses.node, to: addresses.name, url: `http://${names.get(name)}`, members };
@@ -58,18 +46,18 @@ interface Way {
   readonly isMember: boolean;
 }
 
-interface Open {
+interface OpenCall {
   readonly call: Call;
   readonly isHeartbeat: boolean;
   readonly resolve: (answer: Answer | undefined) => void;
 }
 
 class EtcdPeer implements PlayedPeer {
+  readonly server = createServer((incoming, answer) => this.#serve(incoming, answer));
   readonly #name: NodeId;
   readonly #way: Way;
   readonly #events: PeerEvents;
-  readonly #server: Server;
-  #open: Open[] = [];
+  #open: OpenCall[] = [];
   /** The stream on which the member hears this peer, once it has asked for it. */
   #toMember: ServerResponse | undefined;
   /** One connection, so that messages keep their order. */
@@ -81,15 +69,7 @@ class EtcdPeer implements PlayedPeer {
     this.#name = name;
     this.#way = way;
     this.#events = events;
-    this.#server = createServer((incoming, answer) => this.#serve(incoming, answer));
-  }
-
-  async listen(address: string): Promise<void> {
-    await new Promise<void>((resolve, reject) => {
-      this.#server.once('error', reject);
-      this.#server.listen(parseAddress(address), () => resolve());
-    });
-    if (this.#way.isMember) this.#ask();
+    if (way.isMember) this.server.once('listening', () => this.#ask());
   }
 
   call(call: Call, isHeartbeat: boolean): Promise<Answer | undefined> {
@@ -97,7 +77,7 @@ class EtcdPeer implements PlayedPeer {
     return new Promise((resolve) => {
       const message = writeCall(this.#way.members.write(call), isHeartbeat);
       this.#open.push({ call, isHeartbeat, resolve });
-      if (call.type === 'InstallSnapshot') this.#post('/raft/snapshot', this.#framed(message, call.data));
+      if (call.type === 'InstallSnapshot') this.#sendSnapshot(message, call.data);
       else this.#send(message);
       // It answers none, and an answer that the lab made up would tell a term that it may have left.
       if (call.type === 'TimeoutNow') this.#close(({ call: open }) => open === call, undefined);
@@ -107,15 +87,13 @@ class EtcdPeer implements PlayedPeer {
   hangUp(): void {
     this.#fromMember?.destroy();
     this.#agent.destroy();
-    this.#server.closeAllConnections();
+    this.server.closeAllConnections();
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
+  end(): void {
     this.#isOver = true;
-    const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
     this.hangUp();
-    this.#close(() => true, undefined);
-    await closed;
+    this.#leaveUnanswered();
   }
 
   get #ends(): Pick<Message, 'from' | 'to'> {
@@ -157,8 +135,10 @@ class EtcdPeer implements PlayedPeer {
       if (!isMessage) return;
       const body = Buffer.concat(parts);
       if (incoming.url === '/raft') this.#hear(body);
-      const snapshot = incoming.url === '/raft' ? undefined : firstIn(body);
-      if (snapshot !== undefined) this.#hear(snapshot.message, snapshot.rest.toString('latin1'));
+      else {
+        const frame = frameAt(body, 0);
+        if (frame !== undefined) this.#hear(frame.content, body.toString('latin1', frame.end));
+      }
     });
   }
 
@@ -170,20 +150,19 @@ class EtcdPeer implements PlayedPeer {
       headers,
       agent: false,
     });
-    const leaveUnanswered = (): void => this.#close(() => true, undefined);
-    this.#fromMember.on('error', leaveUnanswered);
+    this.#fromMember.on('error', this.#leaveUnanswered);
     this.#fromMember.once('close', () => setTimeout(() => this.#ask(), againMs).unref());
     this.#fromMember.once('response', (stream) => {
       let rest: Buffer = Buffer.of();
       stream.on('error', () => undefined);
       // It refuses peers that it does not know, and may answer them by requests of its own.
       if (stream.statusCode !== 200) return void stream.resume();
-      stream.once('close', leaveUnanswered);
+      stream.once('close', this.#leaveUnanswered);
       stream.on('data', (data: Buffer) => {
         rest = Buffer.concat([rest, data]);
-        for (let first = firstIn(rest); first !== undefined; first = firstIn(rest)) {
-          this.#hear(first.message);
-          rest = first.rest;
+        for (let frame = frameAt(rest, 0); frame !== undefined; frame = frameAt(rest, 0)) {
+          this.#hear(frame.content);
+          rest = rest.subarray(frame.end);
         }
       });
     });
@@ -193,14 +172,13 @@ class EtcdPeer implements PlayedPeer {
     if (this.#isOver) return;
     try {
       const message = readMessage(bytes);
-      // Some only keep the stream open.
-      if (message.from === '0') return;
+      if (message.from === nobody) return;
       this.#way.members.isCalled(this.#name, message.to);
       const call = readCall(message, database);
-      if (call === undefined) this.#answered(message);
+      if (call === undefined) this.#takeAnswer(message);
       else
-        this.#events.onCall(this.#name, this.#way.members.read(call), (given) => {
-          const answer = writeAnswer(message, given);
+        this.#events.onCall(this.#name, this.#way.members.read(call), (reply) => {
+          const answer = writeAnswer(message, reply);
           if (answer !== undefined) this.#send(answer);
         });
     } catch (error) {
@@ -208,55 +186,44 @@ class EtcdPeer implements PlayedPeer {
     }
   }
 
-  #answered(message: Message): void {
+  #takeAnswer(message: Message): void {
     for (const open of this.#open) {
       const answer = readAnswer(message, open.call, open.isHeartbeat);
       if (answer === undefined) continue;
       // It gives one answer to appends that came together. If the open ones took each later answer in turn, a call
       // that is repeated would never get its own.
-      const isRepeated = (one: Open): boolean =>
+      const isRepeated = (one: OpenCall): boolean =>
         one.isHeartbeat === open.isHeartbeat && isDeepStrictEqual(one.call, open.call);
       this.#close(isRepeated, answer);
       return;
     }
   }
 
-  #close(isMeant: (open: Open) => boolean, answer: Answer | undefined): void {
+  readonly #leaveUnanswered = (): void => this.#close(() => true, undefined);
+
+  #close(isMeant: (open: OpenCall) => boolean, answer: Answer | undefined): void {
     const closed = this.#open.filter(isMeant);
     this.#open = this.#open.filter((open) => !closed.includes(open));
     for (const { resolve } of closed) resolve(answer);
   }
 
   #send(message: Partial<Message>): void {
-    if (this.#toMember === undefined) this.#post('/raft', writeMessage({ ...this.#ends, ...message }));
-    else this.#toMember.write(this.#framed(message));
+    const bytes = writeMessage({ ...this.#ends, ...message });
+    if (this.#toMember === undefined) this.#post('/raft', bytes);
+    else this.#toMember.write(frameOf(bytes));
+  }
+
+  #sendSnapshot(message: Partial<Message>, database: string): void {
+    const frame = frameOf(writeMessage({ ...this.#ends, ...message }));
+    this.#post('/raft/snapshot', Buffer.concat([frame, Buffer.from(database, 'latin1')]));
   }
 
   #post(path: string, body: Buffer): void {
     const options = { method: 'POST', headers: this.#headers, agent: this.#agent };
-    const sent = request(`http://${this.#way.node}${path}`, options);
-    sent.on('response', (answer) => answer.resume());
+    const outgoing = request(`http://${this.#way.node}${path}`, options);
+    outgoing.on('response', (answer) => answer.resume());
     // The node is down.
-    sent.on('error', () => this.#close(() => true, undefined));
-    sent.end(body);
-  }
-
-  /** A message behind its length, and a file after it. */
-  #framed(message: Partial<Message>, file = ''): Buffer {
-    const written = writeMessage({ ...this.#ends, ...message });
-    const length = Buffer.alloc(lengthBytes);
-    length.writeBigUInt64BE(BigInt(written.length));
-    return Buffer.concat([length, written, Buffer.from(file, 'latin1')]);
+    outgoing.on('error', this.#leaveUnanswered);
+    outgoing.end(body);
   }
 }
-
-/** Takes the first message from `bytes`, with the rest behind it; undefined unless it is whole. */
-function firstIn(bytes: Buffer): { readonly message: Buffer; readonly rest: Buffer } | undefined {
-  if (bytes.length < lengthBytes) return undefined;
-  const end = lengthBytes + Number(bytes.readBigUInt64BE());
-  return bytes.length < end
-    ? undefined
-    : { message: bytes.subarray(lengthBytes, end), rest: bytes.subarray(end) };
-}
-
-const lengthBytes = 8;

@@ -1,4 +1,7 @@
 /** The lab in the place of all peers of one node: they call the node, and answer its calls. */
+import { once } from 'node:events';
+import type { Server } from 'node:net';
+import { parseAddress } from '../links/built-in/address.ts';
 import type { NodeId } from '../links/links.ts';
 import type { Answer, Call } from '../history/rpc.ts';
 
@@ -40,11 +43,14 @@ export interface PeersCluster {
   readonly token: string;
 }
 
-/** One of them. */
-export interface PlayedPeer extends AsyncDisposable {
-  listen(address: string): Promise<void>;
+/** One peer, which makes and takes calls in the node's protocol. */
+export interface PlayedPeer {
+  /** Takes the node's connections. `openEach` has it listen, and closes it. */
+  readonly server: Server;
   call(call: Call, isHeartbeat: boolean): Promise<Answer | undefined>;
   hangUp(): void;
+  /** Hangs up for good: another node may listen at this node's address by the next call. */
+  end(): void;
 }
 
 /** Resolves when the lab listens in the place of every peer. */
@@ -55,20 +61,27 @@ export async function openEach(
   await using opened = new AsyncDisposableStack();
   const played = new Map<NodeId, PlayedPeer>();
   for (const [name, address] of peers) {
-    const peer = opened.use(make(name));
+    const peer = make(name);
     played.set(name, peer);
-    await peer.listen(address);
+    opened.defer(async () => {
+      const closed = new Promise((resolve) => peer.server.close(resolve));
+      peer.end();
+      await closed;
+    });
+    // After the server listens, its errors are those of accepting, which close nothing that lives.
+    peer.server.on('error', () => undefined).listen(parseAddress(address));
+    await once(peer.server, 'listening');
   }
   const resources = opened.move();
-  const peer = (name: NodeId): PlayedPeer => {
-    const found = played.get(name);
-    if (found === undefined)
+  const peerOf = (name: NodeId): PlayedPeer => {
+    const peer = played.get(name);
+    if (peer === undefined)
       throw new Error(`${name} is not one of the peers ${[...played.keys()].join(', ')}`);
-    return found;
+    return peer;
   };
   return {
-    call: (from, call, isHeartbeat = false) => peer(from).call(call, isHeartbeat),
-    hangUp: (name) => peer(name).hangUp(),
+    call: (from, call, isHeartbeat = false) => peerOf(from).call(call, isHeartbeat),
+    hangUp: (name) => peerOf(name).hangUp(),
     [Symbol.asyncDispose]: () => resources.disposeAsync(),
   };
 }

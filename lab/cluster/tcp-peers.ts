@@ -4,124 +4,103 @@ import * as tls from 'node:tls';
 import { messageOf } from '../lab-error.ts';
 import { parseAddress } from '../links/built-in/address.ts';
 import type { NodeId } from '../links/links.ts';
-import {
-  openEach,
-  type PeerAddresses,
-  type PeerEvents,
-  type PlayedPeer,
-  type PlayedPeers,
-} from './played-peers.ts';
+import { openEach, type PeerAddresses, type PeerEvents, type PlayedPeer } from './played-peers.ts';
 import type { Answer, Call } from '../history/rpc.ts';
 import { rpcLines } from '../wires/rpc-lines.ts';
 import type { Wire, WireConnection } from '../wires/wire.ts';
 
 /** Resolves when the lab listens in the place of every peer. */
-export function openTcpPeers(
-  addresses: PeerAddresses,
-  events: PeerEvents,
-  wire: Wire = rpcLines,
-): Promise<PlayedPeers> {
+export function openTcpPeers(addresses: PeerAddresses, events: PeerEvents, wire: Wire = rpcLines) {
   return openEach(addresses.peers, (name) => new TcpPeer(name, addresses, events, wire));
 }
 
 class TcpPeer implements PlayedPeer {
+  readonly server: Server;
   readonly #name: NodeId;
-  readonly #node: Pick<PeerAddresses, 'node' | 'name'>;
+  readonly #node: PeerAddresses;
   readonly #events: PeerEvents;
   readonly #wire: Wire;
-  readonly #server: Server;
-  readonly #accepted = new Set<Socket>();
+  readonly #incoming = new Set<Socket>();
   /** The connection on which this peer calls the node, while there is one. */
-  #dialled: { readonly socket: Socket; readonly words: WireConnection } | undefined;
+  #outgoing: { readonly socket: Socket; readonly translator: WireConnection } | undefined;
   #calls = 0;
   #isOver = false;
   readonly #open = new Map<number, (answer: Answer | undefined) => void>();
 
-  constructor(name: NodeId, node: Pick<PeerAddresses, 'node' | 'name'>, events: PeerEvents, wire: Wire) {
+  constructor(name: NodeId, node: PeerAddresses, events: PeerEvents, wire: Wire) {
     this.#name = name;
     this.#node = node;
     this.#events = events;
     this.#wire = wire;
     const accept = (socket: Socket): void => this.#accept(socket);
-    this.#server =
+    this.server =
       wire.tls === undefined
         ? createServer({ noDelay: true }, accept)
         : tls.createServer({ ...wire.tls, noDelay: true }, accept);
   }
 
-  async listen(address: string): Promise<void> {
-    await new Promise<void>((resolve, reject) => {
-      this.#server.once('error', reject);
-      this.#server.listen(parseAddress(address), () => resolve());
-    });
-  }
-
   call(call: Call, isHeartbeat: boolean): Promise<Answer | undefined> {
-    // Another node may listen there by now.
     if (this.#isOver) return Promise.resolve(undefined);
     return new Promise((resolve) => {
-      const { socket, words } = (this.#dialled ??= this.#dial());
+      const { socket, translator } = (this.#outgoing ??= this.#dial());
       const id = ++this.#calls;
-      const written = words.writeCall(id, call, isHeartbeat);
-      if (written === undefined) resolve(undefined);
+      const bytes = translator.writeCall(id, call, isHeartbeat);
+      if (bytes === undefined) resolve(undefined);
       else {
         this.#open.set(id, resolve);
-        socket.write(written);
+        socket.write(bytes);
       }
     });
   }
 
   hangUp(): void {
-    for (const socket of [...this.#accepted, this.#dialled?.socket]) socket?.destroy();
+    for (const socket of [...this.#incoming, this.#outgoing?.socket]) socket?.destroy();
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
+  end(): void {
     this.#isOver = true;
-    const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
     this.hangUp();
-    await closed;
   }
 
-  #dial(): { readonly socket: Socket; readonly words: WireConnection } {
+  #dial(): { readonly socket: Socket; readonly translator: WireConnection } {
     const { node, name } = this.#node;
     const address = parseAddress(node);
     // The lab tests the node's conduct, and not its certificate.
-    const secured = { ...address, ...this.#wire.tls, rejectUnauthorized: false };
+    const tlsOptions = { ...address, ...this.#wire.tls, rejectUnauthorized: false };
     const socket =
       this.#wire.tls === undefined
         ? connect({ ...address, noDelay: true })
-        : tls.connect(secured).setNoDelay();
-    const words = this.#wire.open({ from: this.#name, to: name });
+        : tls.connect(tlsOptions).setNoDelay();
+    const translator = this.#wire.open({ from: this.#name, to: name });
     this.#read(socket, (data) => {
-      for (const { re, answer } of words.readAnswers(data)) {
+      for (const { re, answer } of translator.readAnswers(data)) {
         this.#open.get(re)?.(answer);
         this.#open.delete(re);
       }
     });
     socket.once('close', () => {
-      if (this.#dialled?.socket !== socket) return;
-      this.#dialled = undefined;
-      const unanswered = [...this.#open.values()];
+      if (this.#outgoing?.socket !== socket) return;
+      this.#outgoing = undefined;
+      for (const resolve of this.#open.values()) resolve(undefined);
       this.#open.clear();
-      for (const resolve of unanswered) resolve(undefined);
     });
-    return { socket, words };
+    return { socket, translator };
   }
 
   #accept(socket: Socket): void {
-    this.#accepted.add(socket);
-    socket.once('close', () => this.#accepted.delete(socket));
-    const words = this.#wire.open({ from: this.#node.name, to: this.#name });
+    this.#incoming.add(socket);
+    socket.once('close', () => this.#incoming.delete(socket));
+    const translator = this.#wire.open({ from: this.#node.name, to: this.#name });
     const lose = (): void => {
       if (this.#wire.answersInOrder) socket.destroy();
     };
     this.#read(socket, (data) => {
-      for (const { id, call } of words.readCalls(data)) {
+      for (const { id, call } of translator.readCalls(data)) {
         let isAnswered = false;
-        const answer = (given: Answer): void => {
+        const answer = (reply: Answer): void => {
           if (isAnswered || socket.destroyed) return;
           isAnswered = true;
-          socket.write(words.writeAnswer(id, given));
+          socket.write(translator.writeAnswer(id, reply));
         };
         this.#events.onCall(this.#name, call, answer, lose);
       }
