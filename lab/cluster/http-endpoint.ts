@@ -3,6 +3,7 @@ import {
   EndpointError,
   type Endpoint,
   type EndpointAnswer,
+  type EndpointErrorCode,
   type EndpointRequest,
 } from '../systems/endpoint.ts';
 
@@ -43,7 +44,7 @@ export class HttpEndpoint implements Endpoint, AsyncDisposable {
       // A request that undici refuses to send (a path with a line break, a closed pool) has not left the lab.
       call.onResponseError(undefined, error instanceof Error ? error : new Error(String(error)));
     }
-    return call.answer;
+    return call.answer.promise;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -51,35 +52,30 @@ export class HttpEndpoint implements Endpoint, AsyncDisposable {
   }
 }
 
-/** One request on its way: it settles once, and knows whether a byte of the request can have left. */
+/** One request on its way. Its first outcome counts. */
 class Call implements Dispatcher.DispatchHandler {
+  readonly answer = Promise.withResolvers<EndpointAnswer>();
   readonly #label: string;
-  readonly #timeoutMs: number;
-  readonly #answer = Promise.withResolvers<EndpointAnswer>();
   readonly #timer: NodeJS.Timeout;
   readonly #chunks: Buffer[] = [];
+  /** Undefined as long as no byte of the request can have left. */
   #controller: Dispatcher.DispatchController | undefined;
   #status = 0;
   #headers: Record<string, string> = {};
   #answerBytes = 0;
-  #settled = false;
+  #hasFailed = false;
 
   constructor(label: string, timeoutMs: number) {
     this.#label = label;
-    this.#timeoutMs = timeoutMs;
     this.#timer = setTimeout(() => {
-      this.#giveUp('timeout', `${label}: no whole answer within ${timeoutMs} ms`);
+      if (this.#controller === undefined) this.#fail('not-sent', `no connection within ${timeoutMs} ms`);
+      else this.#giveUp('timeout', `no whole answer within ${timeoutMs} ms`);
     }, timeoutMs);
-  }
-
-  /** Rejects with an `EndpointError`, and with nothing else. */
-  get answer(): Promise<EndpointAnswer> {
-    return this.#answer.promise;
   }
 
   /** undici calls this when it has a connection, right before it writes the first byte. */
   onRequestStart(controller: Dispatcher.DispatchController): void {
-    if (this.#settled) controller.abort(new Error('given up before it was sent'));
+    if (this.#hasFailed) controller.abort(new Error('given up before it was sent'));
     else this.#controller = controller;
   }
 
@@ -99,43 +95,30 @@ class Call implements Dispatcher.DispatchHandler {
 
   onResponseData(_controller: Dispatcher.DispatchController, chunk: Buffer): void {
     this.#answerBytes += chunk.length;
-    if (this.#answerBytes > answerBytesMax) {
-      this.#giveUp('closed', `${this.#label}: the answer is longer than ${answerBytesMax} bytes`);
-    } else this.#chunks.push(chunk);
+    if (this.#answerBytes <= answerBytesMax) this.#chunks.push(chunk);
+    else this.#giveUp('closed', `the answer is longer than ${answerBytesMax} bytes`);
   }
 
   onResponseEnd(): void {
-    if (!this.#settle()) return;
+    clearTimeout(this.#timer);
     const body = Buffer.concat(this.#chunks).toString('utf8');
-    this.#answer.resolve({ status: this.#status, headers: this.#headers, body });
+    this.answer.resolve({ status: this.#status, headers: this.#headers, body });
   }
 
   onResponseError(_controller: unknown, error: Error): void {
-    if (!this.#settle()) return;
-    this.#answer.reject(
-      this.#controller === undefined
-        ? new EndpointError('not-sent', `${this.#label}: no connection (${reasonOf(error)})`)
-        : new EndpointError('closed', `${this.#label}: the connection ended (${reasonOf(error)})`),
-    );
+    if (this.#controller === undefined) this.#fail('not-sent', `no connection (${reasonOf(error)})`);
+    else this.#fail('closed', `the connection ended (${reasonOf(error)})`);
   }
 
-  #giveUp(code: 'timeout' | 'closed', message: string): void {
-    if (!this.#settle()) return;
-    if (this.#controller === undefined) {
-      this.#answer.reject(
-        new EndpointError('not-sent', `${this.#label}: no connection within ${this.#timeoutMs} ms`),
-      );
-    } else {
-      this.#answer.reject(new EndpointError(code, message));
-      this.#controller.abort(new Error(message));
-    }
+  #giveUp(code: EndpointErrorCode, problem: string): void {
+    this.#fail(code, problem);
+    this.#controller?.abort(new Error(problem));
   }
 
-  #settle(): boolean {
-    if (this.#settled) return false;
-    this.#settled = true;
+  #fail(code: EndpointErrorCode, problem: string): void {
+    this.#hasFailed = true;
     clearTimeout(this.#timer);
-    return true;
+    this.answer.reject(new EndpointError(code, `${this.#label}: ${problem}`));
   }
 }
 
