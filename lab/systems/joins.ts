@@ -7,6 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isSameMembership } from '../history/configurations.ts';
 import type { Membership, MembershipAnswer, Status } from '../history/history.ts';
 import type { NodeId } from '../links/links.ts';
+import { retry } from '../links/retry.ts';
 import type { AskedNode, Members, OwnStatus, Seat } from './adapter.ts';
 import type { Endpoint } from './endpoint.ts';
 import { Refusal } from './refusal.ts';
@@ -32,7 +33,7 @@ export class Joins {
   readonly #members: Members;
   readonly #control: NodeControl;
   /** Every configuration that was asked for, in turn. The place of one is its index for the lab. */
-  readonly #asked: Membership[];
+  readonly #configurations: Membership[];
   /** How far each node has come in these. */
   readonly #places = new Map<NodeId, number>();
   /** By place, the least that a node had applied there. Every node that has applied as much has reached it. */
@@ -40,7 +41,7 @@ export class Joins {
   /** The place of each node that has run since it was last asked. */
   readonly #latestPlaces = new Map<NodeId, number>();
   /** How often each node came to a cluster that ran already. */
-  readonly #joined = new Map<NodeId, number>();
+  readonly #joinCounts = new Map<NodeId, number>();
   /** Nodes that run, as far as the lab is concerned. */
   readonly #wanted = new Set<NodeId>();
   /** Nodes that were added, and have not started since. */
@@ -50,7 +51,7 @@ export class Joins {
   constructor(members: Members, first: readonly NodeId[], control: NodeControl) {
     this.#members = members;
     this.#control = control;
-    this.#asked = [{ voters: first.toSorted(), learners: [] }];
+    this.#configurations = [{ voters: first.toSorted(), learners: [] }];
   }
 
   async start(node: NodeId): Promise<void> {
@@ -60,9 +61,10 @@ export class Joins {
 
   /** Forgets all changes: the nodes have empty disks, and begin a cluster of the first members. */
   beginAnew(): void {
-    this.#asked.length = 1;
+    this.#configurations.length = 1;
     this.#appliedAt.length = 0;
-    for (const kept of [this.#places, this.#latestPlaces, this.#joined, this.#unstarted]) kept.clear();
+    for (const record of [this.#places, this.#latestPlaces, this.#joinCounts, this.#unstarted])
+      record.clear();
   }
 
   goesDown(node: NodeId): void {
@@ -76,7 +78,7 @@ export class Joins {
   }
 
   timesJoined(node: NodeId): number {
-    return this.#joined.get(node) ?? 0;
+    return this.#joinCounts.get(node) ?? 0;
   }
 
   /** The configuration for the node's start. */
@@ -120,15 +122,13 @@ export class Joins {
   async #changeInSteps(node: AskedNode, to: Membership): Promise<MembershipAnswer> {
     const now = await this.#members.list(node);
     // A request of unknown outcome may not have come about.
-    this.#ask(now);
+    this.#append(now);
     const isDemoted = (one: NodeId): boolean => now.voters.includes(one) && !to.voters.includes(one);
     const gone = [...now.voters, ...now.learners].filter((one) => !isIn(to, one) || isDemoted(one));
     const isNew = (one: NodeId): boolean => !isIn(now, one) || gone.includes(one);
     for (const one of gone) {
-      const next = ({ voters, learners }: Membership) => ({
-        voters: without(voters, one),
-        learners: without(learners, one),
-      });
+      const { voters, learners } = this.#latest;
+      const next = { voters: without(voters, one), learners: without(learners, one) };
       this.#control.expectEnd(one);
       this.#unstarted.delete(one);
       await this.#step(next, () => this.#members.remove(node, one));
@@ -142,16 +142,14 @@ export class Joins {
       if (to.voters.includes(one) && !now.voters.includes(one)) await this.#promote(node, one);
     }
     // The node that was asked may hear of it later than others.
-    return { ...this.#latest, index: this.#asked.length - 1, joint: null };
+    return { ...this.#latest, index: this.#configurations.length - 1, joint: null };
   }
 
   async #add(node: AskedNode, newcomer: NodeId): Promise<void> {
-    const next = ({ voters, learners }: Membership) => ({
-      voters,
-      learners: [...learners, newcomer].toSorted(),
-    });
+    const { voters, learners } = this.#latest;
+    const next = { voters, learners: [...learners, newcomer].toSorted() };
     this.#unstarted.add(newcomer);
-    this.#joined.set(newcomer, this.timesJoined(newcomer) + 1);
+    this.#joinCounts.set(newcomer, this.timesJoined(newcomer) + 1);
     await this.#step(next, () => this.#members.add(node, newcomer, this.#control.names.get(newcomer) ?? ''));
   }
 
@@ -161,7 +159,7 @@ export class Joins {
    */
   async #startNewcomer(newcomer: NodeId): Promise<void> {
     this.#unstarted.delete(newcomer);
-    this.#places.set(newcomer, this.#asked.length - 1);
+    this.#places.set(newcomer, this.#configurations.length - 1);
     const untilMs = performance.now() + startsForMs;
     for (;;) {
       await this.#control.wipe(newcomer);
@@ -176,45 +174,35 @@ export class Joins {
     }
   }
 
-  async #promote(node: AskedNode, learner: NodeId): Promise<void> {
-    const next = ({ voters, learners }: Membership) => ({
-      voters: [...voters, learner].toSorted(),
-      learners: without(learners, learner),
-    });
-    await this.#step(next, () => this.#promoteWhenReady(node, learner));
-  }
-
   /** Some libraries promote whomever their operator names. The lab is that operator, and must not blame them for its haste. */
-  async #promoteWhenReady(node: AskedNode, learner: NodeId): Promise<void> {
-    for (;;) {
-      try {
-        if (!(await this.#control.isReached(learner, node.leftMs)))
-          throw new Refusal('change-in-progress', `${learner} has not heard from a leader yet.`);
-        await this.#members.promote(node, learner);
-        return;
-      } catch (error) {
-        if (!(error instanceof Refusal) || node.leftMs <= againEveryMs) throw error;
-        await sleep(againEveryMs);
-      }
-    }
+  async #promote(node: AskedNode, learner: NodeId): Promise<void> {
+    const { voters, learners } = this.#latest;
+    const next = { voters: [...voters, learner].toSorted(), learners: without(learners, learner) };
+    const promoteIfReady = async (): Promise<void> => {
+      if (!(await this.#control.isReached(learner, node.leftMs)))
+        throw new Refusal('change-in-progress', `${learner} has not heard from a leader yet.`);
+      await this.#members.promote(node, learner);
+    };
+    const mayRepeat = (error: unknown): boolean => error instanceof Refusal && node.leftMs > againEveryMs;
+    await this.#step(next, () => retry(promoteIfReady, mayRepeat, againEveryMs));
   }
 
   get #latest(): Membership {
-    return this.#asked.at(-1) ?? { voters: [], learners: [] };
+    return this.#configurations.at(-1) ?? { voters: [], learners: [] };
   }
 
-  #ask(next: Membership): void {
-    if (!isSameMembership(next, this.#latest)) this.#asked.push(next);
+  #append(next: Membership): void {
+    if (!isSameMembership(next, this.#latest)) this.#configurations.push(next);
   }
 
   /** The next configuration counts from the moment when it is asked for, unless it is refused. */
-  async #step(next: (before: Membership) => Membership, act: () => Promise<void>): Promise<void> {
+  async #step(next: Membership, act: () => Promise<void>): Promise<void> {
     const before = this.#latest;
-    this.#ask(next(before));
+    this.#append(next);
     try {
       await act();
     } catch (error) {
-      if (error instanceof Refusal) this.#ask(before);
+      if (error instanceof Refusal) this.#append(before);
       throw error;
     }
   }
@@ -231,9 +219,11 @@ export class Joins {
    * A node passes through the configurations in their order. One that was cut off may see the same members as
    * before: then only what it has applied tells that others came and went meanwhile.
    */
-  #placeOf(node: NodeId, seen: Membership, least: number): number {
+  #placeOf(node: NodeId, members: Membership, least: number): number {
     const from = this.#places.get(node) ?? 0;
-    const alike = this.#asked.flatMap((one, at) => (at >= from && isSameMembership(one, seen) ? [at] : []));
+    const alike = this.#configurations.flatMap((one, at) =>
+      at >= from && isSameMembership(one, members) ? [at] : [],
+    );
     const place = alike.find((at) => at >= least) ?? alike[0] ?? from;
     this.#places.set(node, place);
     this.#latestPlaces.set(node, place);
@@ -242,7 +232,7 @@ export class Joins {
 
   #lastOf(node: NodeId): MembershipAnswer {
     const index = this.#places.get(node) ?? 0;
-    return { ...(this.#asked[index] ?? this.#latest), index, joint: null };
+    return { ...(this.#configurations[index] ?? this.#latest), index, joint: null };
   }
 }
 

@@ -20,7 +20,7 @@ interface ApiAnswer {
   readonly state?: { readonly last_seq: number };
 }
 
-interface Said {
+interface Leadership {
   readonly leader: NodeId | null;
   readonly term: number;
 }
@@ -34,7 +34,7 @@ interface Cluster {
    * The last leader that each node named, with the term that it got. A leader that was cut off goes on saying
    * the same.
    */
-  readonly said: Map<NodeId, Said>;
+  readonly leaderships: Map<NodeId, Leadership>;
 }
 
 const clusters = new Map<string, Cluster>();
@@ -50,7 +50,7 @@ export const nats: Adapter = {
     // A node that starts again finds the terms that were counted: two leaders never get the same.
     if (!clusters.has(token)) {
       const replicas = Math.min(replicasMax, members.length);
-      clusters.set(token, { replicas, term: 0, leader: null, said: new Map() });
+      clusters.set(token, { replicas, term: 0, leader: null, leaderships: new Map() });
     }
     const [host, port] = listenClient.split(':');
     const others = members.filter((node) => node !== id);
@@ -90,13 +90,13 @@ export const nats: Adapter = {
 function standing(node: AskedNode, leader: NodeId | null, lastIndex: number | undefined): OwnStatus {
   const cluster = clusters.get(node.token);
   if (cluster === undefined || leader === null) return { role: 'follower', leader: null };
-  const before = cluster.said.get(node.id);
+  const before = cluster.leaderships.get(node.id);
   if (before?.leader !== leader && cluster.leader !== leader) {
     cluster.term += 1;
     cluster.leader = leader;
   }
   const term = before?.leader === leader ? before.term : cluster.term;
-  cluster.said.set(node.id, { leader, term });
+  cluster.leaderships.set(node.id, { leader, term });
   const role = leader === node.id ? 'leader' : 'follower';
   return { role, leader, term, ...(lastIndex !== undefined && { lastLogIndex: lastIndex }) };
 }

@@ -1,0 +1,17 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+
+/** Calls `attempt` until it succeeds. Rejects with the first error for which `mayRepeat` is false. */
+export async function retry<Result>(
+  attempt: () => Promise<Result>,
+  mayRepeat: (error: unknown, attempts: number) => boolean,
+  pauseMs = 0,
+): Promise<Result> {
+  for (let attempts = 1; ; attempts++) {
+    try {
+      return await attempt();
+    } catch (error) {
+      if (!mayRepeat(error, attempts)) throw error;
+    }
+    await sleep(pauseMs);
+  }
+}
