@@ -70,11 +70,11 @@ async function chooseAmong(choice: NodeChoice, say: (line: string) => void): Pro
     throw needsImage('usage', 'In containers', cmd);
 
   const wanted = image !== undefined ? 'docker' : cmd !== undefined ? 'process' : cluster;
-  if (wanted === 'process') return inProcesses(choice, undefined);
+  if (wanted === 'process') return inProcesses(choice);
   if (wanted === 'docker') return inContainers(choice, say);
-  const { isEngineAvailable } = await import('./docker/engine.ts');
-  const engine = await isEngineAvailable();
-  if (!engine.available) return inProcesses(choice, engine.reason);
+  const { whyNoEngine } = await import('./docker/engine.ts');
+  const reason = await whyNoEngine();
+  if (reason !== undefined) return inProcesses(choice, reason);
   try {
     return await inContainers(choice, say);
   } catch (error) {
@@ -85,10 +85,7 @@ async function chooseAmong(choice: NodeChoice, say: (line: string) => void): Pro
 }
 
 /** Processes are watched through `/proc`, which Linux alone has. */
-async function inProcesses(
-  { cmd, directory, mutant }: NodeChoice,
-  reason: string | undefined,
-): Promise<ChosenCluster> {
+async function inProcesses({ cmd, directory, mutant }: NodeChoice, reason?: string): Promise<ChosenCluster> {
   if (process.platform !== 'linux') {
     const system = `On ${systems[process.platform] ?? process.platform}`;
     if (cmd !== undefined) throw needsImage('environment', system, cmd);
@@ -100,24 +97,17 @@ async function inProcesses(
   }
   const base = { kind: 'process', create: createProcessCluster, reason } as const;
   if (cmd !== undefined) {
-    const source = {
-      kind: 'command',
-      argv: argvOf(cmd),
-      ...(directory !== undefined && { directory }),
-    } as const;
-    return { ...base, source, name: 'cmd' };
+    const place = directory === undefined ? {} : { directory };
+    return { ...base, source: { kind: 'command', argv: argvOf(cmd), ...place }, name: 'cmd' };
   }
   const argv = referenceCommand(process.execPath, await referenceNodeDirectory(), mutant);
-  return {
-    ...base,
-    ...{ create: toBeHeard(createProcessCluster), source: { kind: 'command', argv } },
-    name: mutant ?? 'reference',
-  };
+  return forReferenceNode({ ...base, source: { kind: 'command', argv } }, mutant);
 }
 
-/** The reference node has a protocol of its own too, which the lab cannot read. */
-function toBeHeard(create: CreateCluster): CreateCluster {
-  return (options) => create({ ...options, strikesMessages: true });
+/** The reference node has a protocol of its own too, which the lab cannot read. So it is told to speak the lab's. */
+function forReferenceNode(cluster: Omit<ChosenCluster, 'name'>, mutant: string | undefined): ChosenCluster {
+  const create: CreateCluster = (options) => cluster.create({ ...options, strikesMessages: true });
+  return { ...cluster, create, name: mutant ?? 'reference' };
 }
 
 const systems: Partial<Record<NodeJS.Platform, string>> = { darwin: 'macOS', win32: 'Windows' };
@@ -149,32 +139,20 @@ async function inContainers(
   if (image !== undefined) {
     await prepareLabImages(engine, say);
     if (cmd === undefined) return { ...base, source: { kind: 'image', image }, name: 'image' };
-    const source = {
-      kind: 'image',
-      image,
-      command: argvOf(cmd),
-      directory: directory ?? process.cwd(),
-    } as const;
-    await requireImage(engine, source, say);
-    return { ...base, source, name: 'cmd' };
+    const program = { command: argvOf(cmd), directory: directory ?? process.cwd() };
+    await requireImage(engine, image, say);
+    return { ...base, source: { kind: 'image', image, ...program }, name: 'cmd' };
   }
   // First, since an installed lab cannot build it and then needs no other image.
   const reference = await prepareNodeImage(engine, say);
   await prepareLabImages(engine, say);
-  return {
-    ...base,
-    ...{ create: toBeHeard(createDockerCluster), source: { kind: 'image', image: reference, command } },
-    name: mutant ?? 'reference',
-  };
+  return forReferenceNode({ ...base, source: { kind: 'image', image: reference, command } }, mutant);
 }
 
+/** Splits a command line as a shell would, quotes included, but without running a shell. */
 export function argvOf(cmd: Command): readonly [string, ...string[]] {
-  return typeof cmd === 'string' ? commandLine(cmd) : cmd;
-}
-
-/** A command line as a shell would split it, quotes included, but without running a shell. */
-function commandLine(text: string): [string, ...string[]] {
-  const [program, ...rest] = parseArgsStringToArgv(text);
+  if (typeof cmd !== 'string') return cmd;
+  const [program, ...rest] = parseArgsStringToArgv(cmd);
   if (program === undefined) throw usage('--cmd needs a command line, such as --cmd "./my-node --verbose".');
   return [program, ...rest];
 }

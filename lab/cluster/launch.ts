@@ -45,6 +45,9 @@ export function speaksRpc({ env, alone, strikesMessages }: ClusterOptions): bool
   return alone !== undefined || (env.RAFT_RPC ?? (strikesMessages === true ? 'on' : 'off')) === 'on';
 }
 
+/** The nodes that have a process or a container. The lab plays the others. */
+export const runningNodes = ({ nodes, alone }: ClusterOptions) => (alone === undefined ? nodes : [alone]);
+
 /** The address of each host, by which a node finds the others under their names, and itself. */
 export function hostsOf(peers: Seat['peers']): [node: NodeId, host: string][] {
   return [...peers].map(([node, address]) => [node, address.slice(0, address.lastIndexOf(':'))]);

@@ -9,7 +9,7 @@ import type { Cluster, ClusterKind, ClusterOptions, Entrance, NodeExit } from '.
 import { watchDisks } from './disk-limit.ts';
 import { HttpEndpoint } from './http-endpoint.ts';
 import { MonotonicClock } from './monotonic-clock.ts';
-import { hostsOf, launchOf, namesIn, type Place } from './launch.ts';
+import { hostsOf, launchOf, namesIn, runningNodes, type Place } from './launch.ts';
 import type { LoopDisk, NodeDisks } from './loop-disk.ts';
 import type { NodeHost } from './node-host.ts';
 import { NodeLog } from './node-log.ts';
@@ -102,10 +102,10 @@ export class SupervisedCluster implements Cluster {
 
   constructor(parts: SupervisedClusterOptions) {
     const { kind, options, token, links, remove, resources } = parts;
-    const members = options.adapter?.members;
+    const { adapter, voters, alone } = options;
     const names = namesIn(options.nodes, (node) => parts.placeOf(node).peers);
     this.kind = kind;
-    this.#isAlone = options.alone !== undefined;
+    this.#isAlone = alone !== undefined;
     this.nodes = options.nodes;
     this.token = token;
     this.steadyPower = parts.disks.steadyPower;
@@ -117,18 +117,17 @@ export class SupervisedCluster implements Cluster {
       (async (node, events) => {
         const peers = playedPeersOf(node);
         const addresses = { peers, name: node, node: new URL(originOf(node, 'peers')).host };
-        const played = await openPeers(options.adapter?.wire, addresses, events, {
-          ...{ voters: options.voters, names, token },
-        });
+        const played = await openPeers(adapter?.wire, addresses, events, { voters, names, token });
         // Links to nodes that do not run are closed, and the lab takes their place.
         await Promise.all([...peers.keys()].map((peer) => links.resume(peer)));
         return played;
       });
     this.#resources = resources.move();
-    this.#joins = members && new Joins(members, options.voters, this.#controlWith(names, options.alone));
+    this.#joins = adapter?.members && new Joins(adapter.members, voters, this.#controlWith(names, alone));
     this.promotesLearners = this.#joins !== undefined;
-    const running = options.alone === undefined ? this.nodes : [options.alone];
-    this.#members = new Map(running.map((node) => [node, this.#makeMember(node, parts, names)]));
+    this.#members = new Map(
+      runningNodes(options).map((node) => [node, this.#makeMember(node, parts, names)]),
+    );
     const supervisors = [...this.#members.values()].map(({ supervisor }) => supervisor);
     this.#resources.defer(() => remove(supervisors));
     this.#resources.use(watchDisks(supervisors, options.diskBytesMax));
@@ -180,7 +179,7 @@ export class SupervisedCluster implements Cluster {
         ? httpAt(entrance)
         : new SpokenEndpoint(adapter, {
             ...{ id, token, client: httpAt(entrance), peer: httpAt('peers'), joins },
-            isAlone: options.alone !== undefined,
+            isAlone: this.#isAlone,
           });
     const endpoints = { clients: endpointAt('clients'), observer: endpointAt('observer') };
     const log = this.#resources.use(new NodeLog(options, id));

@@ -1,5 +1,6 @@
 import type { Proxy } from 'toxiproxy-node-client';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { retry } from './retry.ts';
 import { ProxyCallError } from './toxiproxy-client.ts';
 import type { ToxicBody } from './toxics-of.ts';
 
@@ -43,9 +44,7 @@ export class ProxiedLink {
     await this.#inTurn(async () => {
       // Noted before the calls, so that the toxics of a failed call can still be removed.
       for (const toxic of toxics) this.#toxics.set(toxic.name, toxic);
-      await this.#orAnew(async () => {
-        for (const toxic of toxics) await this.#proxy.addToxic<unknown>({ ...toxic, toxicity: 1 });
-      });
+      await this.#orAnew(() => this.#addToxics(toxics));
     });
   }
 
@@ -92,7 +91,7 @@ export class ProxiedLink {
     try {
       await calls();
     } catch (error) {
-      if (!(error instanceof ProxyCallError && error.timedOut)) throw error;
+      if (!isTimeout(error)) throw error;
       await this.#makeAnew();
     }
   }
@@ -102,7 +101,11 @@ export class ProxiedLink {
     const { name, listen, upstream } = this.#proxy;
     await patiently(() => unlessGone(this.#proxy.remove()));
     await this.#proxy.toxiproxy.createProxy({ name, listen, upstream, enabled: this.#enabled });
-    for (const toxic of this.#toxics.values()) await this.#proxy.addToxic<unknown>({ ...toxic, toxicity: 1 });
+    await this.#addToxics(this.#toxics.values());
+  }
+
+  async #addToxics(toxics: Iterable<NamedToxic>): Promise<void> {
+    for (const toxic of toxics) await this.#proxy.addToxic<unknown>({ ...toxic, toxicity: 1 });
   }
 }
 
@@ -118,16 +121,11 @@ async function unlessGone(call: Promise<unknown>): Promise<void> {
 /** Toxiproxy stops a proxy only when its dial to a dead node has failed, which takes three seconds. */
 const attemptsMax = 4;
 
-async function patiently(call: () => Promise<unknown>): Promise<void> {
-  for (let attempt = 1; ; attempt++) {
-    try {
-      await call();
-      return;
-    } catch (error) {
-      if (!(error instanceof ProxyCallError && error.timedOut) || attempt === attemptsMax) throw error;
-    }
-  }
+function patiently(call: () => Promise<unknown>): Promise<unknown> {
+  return retry(call, (error, attempts) => isTimeout(error) && attempts < attemptsMax);
 }
+
+const isTimeout = (error: unknown): boolean => error instanceof ProxyCallError && error.timedOut;
 
 /**
  * Whether connections are reset behind another toxic of the same stream. While one ends, that toxic waits for

@@ -1,11 +1,8 @@
 /** How rules on flows become toxics on directed proxies. Pure. */
-import type { LinkEffect, LinkRule, NodeId } from './links.ts';
+import type { Flow, LinkEffect, LinkRule } from './links.ts';
 
 /** A proxy through which `from` dials the node `to`. `from` is a node, `clients`, or a side without rules. */
-export interface DirectedProxy {
-  readonly name: string;
-  readonly from: string;
-  readonly to: NodeId;
+export interface DirectedProxy extends Flow {
   readonly listen: string;
   readonly upstream: string;
 }
@@ -17,9 +14,7 @@ export interface ToxicBody {
 }
 
 /** The toxics for one stream of one proxy, in the order of adding. */
-export interface ToxicPlacement {
-  readonly from: string;
-  readonly to: NodeId;
+export interface ToxicPlacement extends Flow {
   readonly stream: 'upstream' | 'downstream';
   readonly toxics: readonly ToxicBody[];
 }

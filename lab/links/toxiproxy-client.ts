@@ -9,20 +9,18 @@ import { LabError } from '../lab-error.ts';
 /** How long one call to the proxy's API may take: it takes milliseconds, and seconds on a busy machine. */
 export const callTimeoutMs = 10_000;
 
+type CallFailure = ErrorOptions & { readonly status?: number; readonly timedOut?: boolean };
+
 export class ProxyCallError extends LabError {
   /** The HTTP status of the refusal; undefined without an answer. */
   readonly status: number | undefined;
   /** No answer came in time, so the call may yet take effect. */
   readonly timedOut: boolean;
 
-  constructor(
-    message: string,
-    status: number | undefined,
-    options?: ErrorOptions & { readonly timedOut?: boolean },
-  ) {
+  constructor(message: string, { status, timedOut = false, ...options }: CallFailure) {
     super('links', message, options);
     this.status = status;
-    this.timedOut = options?.timedOut ?? false;
+    this.timedOut = timedOut;
   }
 }
 
@@ -47,48 +45,32 @@ function parse<Data>(url: string, text: string): HttpResponse<Data> {
   try {
     // The client trusts its own types for answers; so do we.
     return { data: (text === '' ? undefined : JSON.parse(text)) as Data };
-  } catch (error) {
-    throw new ProxyCallError(`${url} answered something that is not JSON: ${text.slice(0, 200)}`, undefined, {
-      cause: error,
-    });
+  } catch (cause) {
+    throw new ProxyCallError(`${url} answered something that is not JSON: ${text.slice(0, 200)}`, { cause });
   }
 }
 
 async function call(timeoutMs: number, method: string, url: string, body?: unknown): Promise<string> {
-  const limit = AbortSignal.timeout(timeoutMs);
+  const label = `${method} ${url} on the links' proxy`;
+  const signal = AbortSignal.timeout(timeoutMs);
+  const json = { body: JSON.stringify(body), headers: { 'content-type': 'application/json' } };
   let response: Response;
   let text: string;
   try {
-    response = await fetch(url, {
-      method,
-      signal: limit,
-      ...(body === undefined
-        ? {}
-        : { body: JSON.stringify(body), headers: { 'content-type': 'application/json' } }),
-    });
+    response = await fetch(url, { method, signal, ...(body !== undefined && json) });
     text = await response.text();
-  } catch (error) {
-    const timedOut = limit.aborted;
-    const reason = timedOut ? `no answer within ${timeoutMs} ms` : describe(error);
-    throw new ProxyCallError(`${method} ${url} on the links' proxy failed: ${reason}`, undefined, {
-      cause: error,
-      timedOut,
-    });
+  } catch (cause) {
+    const timedOut = signal.aborted;
+    const reason = timedOut ? `no answer within ${timeoutMs} ms` : describe(cause);
+    throw new ProxyCallError(`${label} failed: ${reason}`, { cause, timedOut });
   }
-  if (!response.ok) {
-    throw new ProxyCallError(
-      `${method} ${url} on the links' proxy was refused with ${response.status}: ${text.trim().slice(0, 500)}`,
-      response.status,
-    );
-  }
-  return text;
+  if (response.ok) return text;
+  const { status } = response;
+  throw new ProxyCallError(`${label} was refused with ${status}: ${text.trim().slice(0, 500)}`, { status });
 }
 
 /** The message of `fetch` ("fetch failed") hides the reason; the cause has it. */
 function describe(error: unknown): string {
-  const { message, cause } = error as {
-    readonly message?: string;
-    readonly cause?: { readonly message?: string };
-  };
+  const { message, cause } = error as Partial<Error> & { readonly cause?: Partial<Error> };
   return cause?.message ?? message ?? String(error);
 }

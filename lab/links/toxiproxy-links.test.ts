@@ -7,7 +7,7 @@ import { ProxyProcess } from './built-in/proxy-process.ts';
 import type { LinkRule } from './links.ts';
 import { Api, type ProxyBody } from './testdata/api.ts';
 import { connectToxiproxy } from './toxiproxy-client.ts';
-import { pairOf, ToxiproxyLinks } from './toxiproxy-links.ts';
+import { ToxiproxyLinks } from './toxiproxy-links.ts';
 import type { DirectedProxy } from './toxics-of.ts';
 
 const directed: DirectedProxy[] = [
@@ -17,7 +17,6 @@ const directed: DirectedProxy[] = [
   ['n1', 'n2'],
   ['n2', 'n1'],
 ].map(([from = '', to = '']) => ({
-  name: pairOf(from, to),
   from,
   to,
   listen: '127.0.0.1:0',

@@ -1,15 +1,15 @@
 import type { Toxiproxy } from 'toxiproxy-node-client';
 import { LabError } from '../lab-error.ts';
 import { inParallel } from './in-parallel.ts';
-import type { LinkRule, Links, NodeId } from './links.ts';
+import type { Flow, LinkRule, Links, NodeId } from './links.ts';
 import { MessageFaults } from './message-faults.ts';
 import { ProxiedLink, type NamedToxic } from './proxied-link.ts';
-import { toxicsOf, type DirectedProxy, type ToxicPlacement } from './toxics-of.ts';
+import { toxicsOf, type DirectedProxy } from './toxics-of.ts';
 
 /** Links on which calls are under way at the same time. */
 const linksMax = 16;
 
-interface Placed {
+interface LinkToxics {
   readonly link: ProxiedLink;
   readonly toxics: readonly NamedToxic[];
 }
@@ -27,14 +27,13 @@ export interface ProxyServer {
  * overlapping faults add up and lifting one leaves the others.
  */
 export class ToxiproxyLinks implements Links {
-  readonly #links: ReadonlyMap<string, ProxiedLink>;
-  readonly #directed: readonly DirectedProxy[];
+  /** By the ends of each. */
+  readonly #links: readonly (readonly [Flow, ProxiedLink])[];
   readonly #messageFaults: MessageFaults;
-  readonly #imposed = new Map<string, readonly Placed[]>();
+  readonly #imposed = new Map<string, readonly LinkToxics[]>();
   #impositions = 0;
 
-  private constructor(servers: readonly ProxyServer[], links: ReadonlyMap<string, ProxiedLink>) {
-    this.#directed = servers.flatMap(({ proxies }) => proxies);
+  private constructor(servers: readonly ProxyServer[], links: readonly (readonly [Flow, ProxiedLink])[]) {
     this.#links = links;
     this.#messageFaults = new MessageFaults(servers.find(({ listens }) => listens)?.toxiproxy);
   }
@@ -46,26 +45,32 @@ export class ToxiproxyLinks implements Links {
   static async create(...servers: readonly ProxyServer[]): Promise<ToxiproxyLinks> {
     const links = await Promise.all(
       servers.map(async ({ toxiproxy, proxies }) => {
-        const made = await toxiproxy.populate(
-          proxies.map(({ name, listen, upstream }) => ({ name, listen, upstream, enabled: false })),
+        const byName = await toxiproxy.populate(
+          proxies.map(({ listen, upstream, ...ends }) => ({
+            name: proxyNameOf(ends),
+            listen,
+            upstream,
+            enabled: false,
+          })),
         );
-        return proxies.map(({ name, from, to }): [string, ProxiedLink] => {
-          const proxy = made[name];
-          if (proxy === undefined) throw new LabError('links', `the links' proxy did not make ${name}`);
-          return [pairOf(from, to), new ProxiedLink(proxy)];
+        return proxies.map((ends) => {
+          const proxy = byName[proxyNameOf(ends)];
+          if (proxy === undefined)
+            throw new LabError('links', `the links' proxy did not make ${proxyNameOf(ends)}`);
+          return [ends, new ProxiedLink(proxy)] as const;
         });
       }),
     );
-    return new ToxiproxyLinks(servers, new Map(links.flat()));
+    return new ToxiproxyLinks(servers, links.flat());
   }
 
   async impose(name: string, rules: readonly LinkRule[]): Promise<void> {
     if (this.#imposed.has(name)) throw new LabError('links', `a fault named ${name} is in force already`);
-    const placed = this.#placed(rules);
+    const placements = this.#place(rules);
     // Noted before the calls, so that a failed imposition can still be lifted.
-    this.#imposed.set(name, placed);
+    this.#imposed.set(name, placements);
     await this.#messageFaults.impose(name, rules);
-    await this.#add(placed);
+    await this.#add(placements);
   }
 
   hasMet(name: string): Promise<boolean> {
@@ -73,10 +78,9 @@ export class ToxiproxyLinks implements Links {
   }
 
   async move(name: string, rules: readonly LinkRule[]): Promise<void> {
-    const before = this.#imposed.get(name);
-    if (before === undefined) throw new LabError('links', `no fault named ${name} is in force`);
-    const wanted = this.#placed(rules);
-    const isIn = (all: readonly Placed[], one: Placed): boolean =>
+    const before = this.#inForce(name);
+    const wanted = this.#place(rules);
+    const isIn = (all: readonly LinkToxics[], one: LinkToxics): boolean =>
       all.some((other) => isSamePlace(one, other));
     const added = wanted.filter((one) => !isIn(before, one));
     const kept = before.filter((one) => isIn(wanted, one));
@@ -88,10 +92,9 @@ export class ToxiproxyLinks implements Links {
   }
 
   async lift(name: string): Promise<void> {
-    const placed = this.#imposed.get(name);
-    if (placed === undefined) throw new LabError('links', `no fault named ${name} is in force`);
+    const placements = this.#inForce(name);
     await this.#messageFaults.lift(name);
-    await this.#remove(placed);
+    await this.#remove(placements);
     this.#imposed.delete(name);
   }
 
@@ -117,14 +120,19 @@ export class ToxiproxyLinks implements Links {
   }
 
   async #enable(node: NodeId, enabled: boolean): Promise<void> {
-    const leading = this.#directed.filter(({ to }) => to === node);
-    const calls = leading.map((pair) => () => this.#link(pair).enable(enabled));
+    const calls = this.#links.flatMap(([{ to }, link]) => (to === node ? [() => link.enable(enabled)] : []));
     await inParallel(linksMax, calls);
   }
 
-  #placed(rules: readonly LinkRule[]): Placed[] {
+  #inForce(name: string): readonly LinkToxics[] {
+    const placements = this.#imposed.get(name);
+    if (placements === undefined) throw new LabError('links', `no fault named ${name} is in force`);
+    return placements;
+  }
+
+  #place(rules: readonly LinkRule[]): LinkToxics[] {
     const imposition = ++this.#impositions;
-    return rules.flatMap(toxicsOf).map(({ toxics, stream, ...pair }, place): Placed => ({
+    return rules.flatMap(toxicsOf).map(({ toxics, stream, ...pair }, place): LinkToxics => ({
       link: this.#link(pair),
       toxics: toxics.map((body, position) => ({
         ...body,
@@ -134,18 +142,14 @@ export class ToxiproxyLinks implements Links {
     }));
   }
 
-  async #add(placed: readonly Placed[]): Promise<void> {
-    const calls = placed.map(
-      ({ link, toxics }) =>
-        () =>
-          link.add(toxics),
-    );
+  async #add(placements: readonly LinkToxics[]): Promise<void> {
+    const calls = placements.map((one) => () => one.link.add(one.toxics));
     await inParallel(linksMax, calls);
   }
 
   /** All toxics of a link at once, so that each link waits only once for held bytes. */
-  async #remove(placed: readonly Placed[]): Promise<void> {
-    const byLink = Map.groupBy(placed, ({ link }) => link);
+  async #remove(placements: readonly LinkToxics[]): Promise<void> {
+    const byLink = Map.groupBy(placements, ({ link }) => link);
     const calls = [...byLink].map(([link, parts]) => {
       const names = parts.flatMap(({ toxics }) => toxics.map(({ name }) => name));
       return () => link.remove(names);
@@ -153,22 +157,22 @@ export class ToxiproxyLinks implements Links {
     await inParallel(linksMax, calls);
   }
 
-  #link({ from, to }: Pick<ToxicPlacement, 'from' | 'to'>): ProxiedLink {
-    const link = this.#links.get(pairOf(from, to));
+  #link({ from, to }: Flow): ProxiedLink {
+    const [, link] = this.#links.find(([ends]) => ends.from === from && ends.to === to) ?? [];
     if (link === undefined) throw new LabError('links', `there is no link from ${from} to ${to}`);
     return link;
   }
 }
 
 /** Whether two impositions strike the same stream of the same link. */
-function isSamePlace(one: Placed, other: Placed): boolean {
+function isSamePlace(one: LinkToxics, other: LinkToxics): boolean {
   return one.link === other.link && one.toxics[0]?.stream === other.toxics[0]?.stream;
 }
 
 /**
- * Node names cannot hold this separator, and URLs, into which toxiproxy-node-client puts names, take it as it
- * is.
+ * The name of the proxy between two ends. Node names cannot hold the separator, and URLs, into which
+ * toxiproxy-node-client puts names, take it as it is.
  */
-export function pairOf(from: string, to: string): string {
+export function proxyNameOf({ from, to }: Flow): string {
   return `${from}~${to}`;
 }

@@ -8,9 +8,8 @@ import { buildLimits, type BuildLimits } from '../build-watch.ts';
 import { giveToOwnUser, isRoot } from '../process/own-user.ts';
 import { eventually } from '../testdata/eventually.ts';
 import { containedBuild } from './contained-build.ts';
-import { openEngine } from './engine.ts';
+import { openEngine, runLabel } from './engine.ts';
 import { userIn } from './mounted-folder.ts';
-import { runLabel } from './run-label.ts';
 import { describeWithEngine } from './testing/test-engine.ts';
 
 const containerCases = await describeWithEngine();

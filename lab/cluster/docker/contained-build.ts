@@ -9,8 +9,7 @@ import { Watchdog } from '../watchdog/watchdog.ts';
 import { LabError, messageOf } from '../../lab-error.ts';
 import { moduleBeside } from '../../module-beside.ts';
 import { engineStatus, requireEngine } from './engine.ts';
-import { prepareBaseImage } from './images/base-image.ts';
-import { requireWorkspace } from './images/workspace.ts';
+import { prepareBaseImage, requireWorkspace } from './images/base-image.ts';
 import { createContainer } from './lab-container.ts';
 import { labelsOf } from './labels.ts';
 import { hardened, processorLimit, type EngineProcessors } from './limits.ts';
@@ -36,17 +35,12 @@ export interface ContainedBuild {
   readonly signal: AbortSignal;
 }
 
-export async function containedBuild({
-  line,
-  directory,
-  image: wanted,
-  limits,
-  signal,
-}: ContainedBuild): Promise<BuildEnd> {
+export async function containedBuild(build: ContainedBuild): Promise<BuildEnd> {
+  const { line, directory, limits, signal } = build;
   const engine = await requireEngine();
   const info = (await engine.info()) as EngineProcessors;
-  const image = wanted ?? (await prepareBaseImage(engine, requireWorkspace(noBaseImage)));
-  await requireImage(engine, { kind: 'image', image });
+  const image = build.image ?? (await prepareBaseImage(engine, requireWorkspace(noBaseImage)));
+  await requireImage(engine, image);
   const runId = `build-${process.pid}-${randomBytes(4).toString('hex')}`;
   const remover = moduleBeside(import.meta.url, './remove-labelled');
   await using watchdog = await Watchdog.start();

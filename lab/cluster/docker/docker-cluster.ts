@@ -5,27 +5,24 @@
  */
 import { randomBytes } from 'node:crypto';
 import type { NodeId } from '../../links/links.ts';
-import { ToxiproxyLinks } from '../../links/toxiproxy-links.ts';
-import type { DirectedProxy } from '../../links/toxics-of.ts';
-import { LabError, messageOf } from '../../lab-error.ts';
+import { LabError, messageOf, usage } from '../../lab-error.ts';
 import { moduleBeside } from '../../module-beside.ts';
-import type { ClusterOptions, CreateCluster } from '../cluster.ts';
-import { speaksRpc } from '../launch.ts';
+import type { CreateCluster } from '../cluster.ts';
+import { runningNodes } from '../launch.ts';
 import { noDisks } from '../loop-disk.ts';
 import { NodeLog } from '../node-log.ts';
 import { SupervisedCluster } from '../supervised-cluster.ts';
 import { Watchdog } from '../watchdog/watchdog.ts';
-import { reservePorts } from '../process/ports.ts';
 import { containerHost } from './container-host.ts';
-import { heardLinks } from './heard-links.ts';
+import { createLinks } from './docker-links.ts';
 import { requireEngine } from './engine.ts';
 import { prepareLabImages } from './images/lab-images.ts';
 import { labelsOf } from './labels.ts';
 import { processorLimit, type EngineProcessors } from './limits.ts';
 import { homeInside, mountedFolder } from './mounted-folder.ts';
-import { createNetworks, type LabNetworks, labMachine } from './networks.ts';
+import { createNetworks } from './networks.ts';
 import { dataDirectory } from './node-volume.ts';
-import { clientPort, directedProxies, peerPort, peersOf, portOf, waysIn } from './ports.ts';
+import { clientPort, peerPort, peersOf, portOf } from './ports.ts';
 import { removeLabelled } from './remove-labelled.ts';
 import { requireImage } from './images/pull-image.ts';
 import { startToxiproxy } from './toxiproxy-container.ts';
@@ -39,13 +36,16 @@ import { VolumeSizes } from './volume-sizes.ts';
  * then is removed.
  */
 export const createDockerCluster: CreateCluster = async (options) => {
-  const { nodes, runId, alone } = options;
-  const running = alone === undefined ? nodes : [alone];
+  const { runId, source } = options;
   const engine = await requireEngine();
-  const [processors, image, source] = await Promise.all([
+  if (source.kind !== 'image')
+    throw usage(
+      'The docker cluster runs images, and was given a command. Name an image with --image, or use --cluster process.',
+    );
+  const [processors, image] = await Promise.all([
     engine.info() as Promise<EngineProcessors>,
     prepareLabImages(engine),
-    requireImage(engine, options.source),
+    requireImage(engine, source.image),
   ]);
   const folder =
     source.directory === undefined ? undefined : await mountedFolder(engine, source.directory, '/node');
@@ -55,29 +55,21 @@ export const createDockerCluster: CreateCluster = async (options) => {
   const release = watchdog.guard({ kind: 'command', argv: [process.execPath, remover, runId] });
   try {
     const labels = await labelsOf(runId);
-    const networks = await createNetworks(engine, runId, labels, running);
+    const networks = await createNetworks(engine, options, labels);
     const proxyLog = resources.use(new NodeLog(options, 'toxiproxy'));
-    const started = await startToxiproxy({ engine, runId, labels, image, networks, nodes, log: proxyLog });
-    const played = alone === undefined ? undefined : await playedPeers(networks, nodes, alone);
-    if (played !== undefined) resources.use(played);
-    const isHeard = played === undefined && speaksRpc(options);
-    const linkServers = isHeard
-      ? await heardLinks({ options, networks, started, watchdog, resources })
-      : undefined;
-    const { toxiproxy } = started;
-    const links = await ToxiproxyLinks.create(
-      ...(linkServers ?? [{ toxiproxy, proxies: played?.proxies ?? proxiesFor(options, networks) }]),
-    );
+    const server = await startToxiproxy({ engine, runId, labels, image, networks, log: proxyLog });
+    const { links, playedPeers } = await createLinks({ options, networks, server, watchdog, resources });
     const volumeOf = (node: NodeId) => `raft-lab-${runId}-${node}-data`;
+    const volumes = new Map(runningNodes(options).map((node) => [node, volumeOf(node)]));
     const disks =
       options.powerCuts === true
-        ? await volumeDisks(engine, labels, new Map(running.map((node) => [node, volumeOf(node)])))
+        ? await volumeDisks(engine, labels, volumes)
         : noDisks('no power cut was planned');
     const token = randomBytes(16).toString('hex');
     const volumeSizes = new VolumeSizes(engine);
     let isRemoved = false;
     // Every later call to the links fails; this line tells the reason.
-    void started.ended.then(({ code }) => {
+    void server.ended.then(({ code }) => {
       if (isRemoved) return;
       proxyLog.write(Buffer.from(`[raft-lab] Toxiproxy ended by itself, with exit code ${code}\n`));
     });
@@ -89,7 +81,7 @@ export const createDockerCluster: CreateCluster = async (options) => {
       disks,
       inherited: folder === undefined ? {} : { HOME: homeInside },
       placeOf: (id) => ({
-        peers: peersOf(networks, nodes, id),
+        peers: peersOf(networks, id),
         listenPeer: `0.0.0.0:${peerPort}`,
         listenClient: `0.0.0.0:${clientPort}`,
         data: dataDirectory,
@@ -109,11 +101,11 @@ export const createDockerCluster: CreateCluster = async (options) => {
         } as const;
         return containerHost({ ...guest, engine, container, volumeSizes, volume: volumeOf(id) });
       },
-      originOf: (node, entrance) => started.urlOf(portOf(nodes, node, entrance)),
+      originOf: (node, entrance) => server.urlOf(portOf(networks, node, entrance)),
       // Counted at the interfaces, so a node's answers to clients are among them; empty with an engine on
       // another machine.
-      peerBytesSent: () => readTraffic(started.container, networks.ofNode),
-      playedPeersOf: played && (() => played.listen),
+      peerBytesSent: () => readTraffic(server.container, networks.ofNode),
+      playedPeersOf: playedPeers && (() => playedPeers),
       async remove(supervisors) {
         isRemoved = true;
         await removeLabelled(runId);
@@ -134,25 +126,3 @@ export const createDockerCluster: CreateCluster = async (options) => {
     });
   }
 };
-
-/** An adapter may ask a node at the port at which it hears the others. */
-function proxiesFor({ nodes, adapter }: ClusterOptions, networks: LabNetworks): DirectedProxy[] {
-  const between = directedProxies(networks, nodes);
-  return adapter === undefined ? between : [...between, ...waysIn(networks, nodes)];
-}
-
-/** The ways between a node and the lab, which plays its peers on this machine: at `listen`, behind the proxies. */
-async function playedPeers(networks: LabNetworks, nodes: readonly NodeId[], alone: NodeId) {
-  const { host, name } = labMachine(networks);
-  const ports = await reservePorts(nodes.length, undefined, Math.random);
-  const portOf = (peer: NodeId): number => ports.first + nodes.indexOf(peer);
-  const peers = nodes.filter((node) => node !== alone);
-  return {
-    listen: new Map(peers.map((peer) => [peer, `${host}:${portOf(peer)}`])),
-    proxies: [
-      ...directedProxies(networks, nodes, (_, peer) => `${name}:${portOf(peer)}`),
-      ...waysIn(networks, nodes),
-    ],
-    [Symbol.dispose]: () => ports[Symbol.dispose](),
-  };
-}

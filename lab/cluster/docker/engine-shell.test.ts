@@ -1,10 +1,9 @@
 import { expect, test } from '@jest/globals';
 import { dirname, join } from 'node:path';
 import { LoopDisk } from '../loop-disk.ts';
-import { requireEngine } from './engine.ts';
+import { requireEngine, runLabel } from './engine.ts';
 import { containerShell } from './engine-shell.ts';
 import { removeLabelled } from './remove-labelled.ts';
-import { runLabel } from './run-label.ts';
 import { describeWithEngine } from './testing/test-engine.ts';
 
 (await describeWithEngine())('a lab that is not root', () => {

@@ -9,10 +9,8 @@ import type Docker from 'dockerode';
 import type { HostConfig } from 'dockerode';
 import { ownShell, type RootShell } from '../loop-disk.ts';
 import { isRoot } from '../process/own-user.ts';
-import { engineStatus } from './engine.ts';
-import { prepareBaseImage } from './images/base-image.ts';
-import { requireWorkspace } from './images/workspace.ts';
-import { runLabel } from './run-label.ts';
+import { runLabel, tolerate } from './engine.ts';
+import { prepareBaseImage, requireWorkspace } from './images/base-image.ts';
 
 /** A forgotten container ends after this time. */
 const lifeSeconds = 86_400;
@@ -72,18 +70,14 @@ async function startHelper(engine: Docker, labels: Record<string, string>): Prom
   const workspace = requireWorkspace('the lab is not root, and has no image of its own for it');
   const image = await prepareBaseImage(engine, workspace);
   const name = `raft-lab-${labels[runLabel]}-disks`;
-  try {
-    const container = await engine.createContainer({
-      name,
-      Labels: labels,
-      Image: image,
-      Entrypoint: ['sleep', String(lifeSeconds)],
-      HostConfig: { ...rights, NetworkMode: 'none', LogConfig: { Type: 'none', Config: {} } },
-    });
-    await container.start();
-    return container;
-  } catch (error) {
-    if (engineStatus(error) !== 409) throw error;
-    return engine.getContainer(name);
-  }
+  const creation = engine.createContainer({
+    name,
+    Labels: labels,
+    Image: image,
+    Entrypoint: ['sleep', String(lifeSeconds)],
+    HostConfig: { ...rights, NetworkMode: 'none', LogConfig: { Type: 'none', Config: {} } },
+  });
+  const start = creation.then((container) => container.start());
+  await tolerate(start, 409);
+  return engine.getContainer(name);
 }

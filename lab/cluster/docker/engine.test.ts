@@ -3,7 +3,7 @@ import { createServer, type AddressInfo, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { isEngineAvailable, requireEngine } from './engine.ts';
+import { whyNoEngine, requireEngine } from './engine.ts';
 
 const before = process.env.DOCKER_HOST;
 let directory: string;
@@ -32,11 +32,9 @@ async function withEngineAt<Result>(answer: string, ask: () => Promise<Result>):
 
 test('no socket: names it, and requireEngine says what to do', async () => {
   process.env.DOCKER_HOST = `unix://${directory}/none.sock`;
-  const availability = await isEngineAvailable();
-  expect(availability).toEqual({
-    available: false,
-    reason: `No container engine answers at DOCKER_HOST=unix://${directory}/none.sock (ENOENT). One that \`docker ps\` finds may have another socket: \`export DOCKER_HOST=$(docker context inspect -f '{{.Endpoints.docker.Host}}')\`.`,
-  });
+  expect(await whyNoEngine()).toBe(
+    `No container engine answers at DOCKER_HOST=unix://${directory}/none.sock (ENOENT). One that \`docker ps\` finds may have another socket: \`export DOCKER_HOST=$(docker context inspect -f '{{.Endpoints.docker.Host}}')\`.`,
+  );
   await expect(requireEngine()).rejects.toMatchObject({
     code: 'engine',
     message: expect.stringMatching(/none\.sock.*\.ci\/engine\.sh.*--cluster process/),
@@ -45,24 +43,17 @@ test('no socket: names it, and requireEngine says what to do', async () => {
 
 test('an address that is none', async () => {
   process.env.DOCKER_HOST = 'tcp://[';
-  expect(await isEngineAvailable()).toMatchObject({
-    available: false,
-    reason: expect.stringContaining('DOCKER_HOST is "tcp://["'),
-  });
+  expect(await whyNoEngine()).toContain('DOCKER_HOST is "tcp://["');
 });
 
 test('an engine that accepts and stays silent is not waited for', async () => {
-  const availability = await withEngineAt('', isEngineAvailable);
-  expect(availability).toMatchObject({
-    available: false,
-    reason: expect.stringContaining('did not answer within 2 s'),
-  });
+  expect(await withEngineAt('', whyNoEngine)).toContain('did not answer within 2 s');
 });
 
 test('an engine that answers is available', async () => {
-  const availability = await withEngineAt(
+  const reason = await withEngineAt(
     'HTTP/1.1 200 OK\r\ncontent-length: 2\r\nconnection: close\r\n\r\nOK',
-    isEngineAvailable,
+    whyNoEngine,
   );
-  expect(availability).toEqual({ available: true });
+  expect(reason).toBeUndefined();
 });

@@ -1,12 +1,13 @@
 /** The container engine: whether one answers, and the one client through which this folder speaks to it. */
+import { promisify } from 'node:util';
 import Docker from 'dockerode';
 import { LabError } from '../../lab-error.ts';
 
 /** An engine on this machine answers within milliseconds; one behind `DOCKER_HOST` gets two seconds. */
 const answerLimitMs = 2_000;
 
-export type EngineAvailability =
-  { readonly available: true } | { readonly available: false; readonly reason: string };
+/** Everything a run creates in the engine carries this label, by which it is found again and removed. */
+export const runLabel = 'raft-lab.run';
 
 /** A client of the engine that `DOCKER_HOST` names, or of the usual sockets. Connects to nothing yet. */
 export function openEngine(options: Docker.DockerOptions = {}): Docker {
@@ -21,13 +22,13 @@ export function openEngine(options: Docker.DockerOptions = {}): Docker {
   }
 }
 
-/** Whether a container engine answers within two seconds, and if not, why, in a sentence. Never rejects. */
-export async function isEngineAvailable(): Promise<EngineAvailability> {
+/** Why no container engine answers within two seconds, in a sentence; undefined if one does. Never rejects. */
+export async function whyNoEngine(): Promise<string | undefined> {
   try {
     await openEngine({ timeout: answerLimitMs }).ping();
-    return { available: true };
+    return undefined;
   } catch (error) {
-    return { available: false, reason: whyNot(error) };
+    return explain(error);
   }
 }
 
@@ -37,14 +38,16 @@ const startElsewhere = 'Start one, such as Docker Desktop or Colima.';
 
 /** The engine's client. Rejects with a `LabError('engine')` that gives the reason and the remedy. */
 export async function requireEngine(): Promise<Docker> {
-  const availability = await isEngineAvailable();
-  if (!availability.available) {
-    throw new LabError(
-      'engine',
-      `${availability.reason} ${process.platform === 'linux' ? startOnLinux : startElsewhere}`,
-    );
-  }
-  return openEngine();
+  const reason = await whyNoEngine();
+  if (reason === undefined) return openEngine();
+  throw new LabError('engine', `${reason} ${process.platform === 'linux' ? startOnLinux : startElsewhere}`);
+}
+
+type DialOptions = Parameters<Docker['modem']['dial']>[0];
+
+/** For the calls that the engine's client lacks, or does not make as the lab needs them. */
+export function dial({ modem }: Pick<Docker, 'modem'>, call: DialOptions): Promise<unknown> {
+  return promisify(modem.dial.bind(modem))(call);
 }
 
 /** The HTTP status of the engine's refusal; undefined for other errors. */
@@ -66,7 +69,7 @@ export async function tolerate(call: Promise<unknown>, ...statuses: readonly num
 const otherSockets =
   "One that `docker ps` finds may have another socket: `export DOCKER_HOST=$(docker context inspect -f '{{.Endpoints.docker.Host}}')`.";
 
-function whyNot(error: unknown): string {
+function explain(error: unknown): string {
   if (error instanceof LabError) return error.message;
   const host = process.env.DOCKER_HOST;
   const where = host === undefined || host === '' ? 'the default socket' : `DOCKER_HOST=${host}`;

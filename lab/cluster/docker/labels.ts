@@ -1,8 +1,7 @@
 /** The labels of everything that a run creates: the run, and the session that Testcontainers' reaper watches. */
 import { getContainerRuntimeClient, getReaper, LABEL_TESTCONTAINERS_SESSION_ID } from 'testcontainers';
-import { openEngine } from './engine.ts';
+import { openEngine, runLabel } from './engine.ts';
 import { hasImage } from './images/pull-image.ts';
-import { runLabel } from './run-label.ts';
 
 /** The reaper is the backstop behind the watchdog. This is the version that Testcontainers pins; a test compares the two. */
 export const reaperImage = 'testcontainers/ryuk:0.14.0';

@@ -6,6 +6,8 @@ import { readFile } from 'node:fs/promises';
 import type Docker from 'dockerode';
 import type { NodeId } from '../../links/links.ts';
 import { LabError } from '../../lab-error.ts';
+import type { ClusterOptions } from '../cluster.ts';
+import { runningNodes } from '../launch.ts';
 import { freeSubnets, parseCidr, parseRoutes, type AddressRange, type Subnet } from './subnets.ts';
 
 /** Concurrent runs may take a subnet between our look and our wish; then the next one is tried. */
@@ -17,28 +19,27 @@ export interface LabNetwork {
 }
 
 export interface LabNetworks {
+  /** All nodes of the cluster, also those that the lab plays. */
+  readonly nodes: readonly NodeId[];
   readonly front: LabNetwork;
+  /** Of the nodes that run. */
   readonly ofNode: ReadonlyMap<NodeId, LabNetwork>;
 }
 
 /** Creates the networks of a run. Rejects with `LabError('engine')` when no subnet is free. */
 export async function createNetworks(
   engine: Docker,
-  runId: string,
+  options: ClusterOptions,
   labels: Record<string, string>,
-  nodes: readonly NodeId[],
 ): Promise<LabNetworks> {
   const subnets = freeSubnets(await takenRanges(engine), Math.random);
-  const prefix = `raft-lab-${runId}`;
-  const [front, ...networks] = await Promise.all([
-    createNetwork(engine, { ...frontOptions, Name: `${prefix}-front`, Labels: labels }, subnets),
-    ...nodes.map((node) => {
-      const options = { ...nodeOptions, Name: `${prefix}-${node}-net`, Labels: labels };
-      return createNetwork(engine, options, subnets);
-    }),
+  const create = (name: string, kind: Partial<Docker.NetworkCreateOptions>): Promise<LabNetwork> =>
+    createNetwork(engine, { ...kind, Name: `raft-lab-${options.runId}-${name}`, Labels: labels }, subnets);
+  const [front, ...ofNode] = await Promise.all([
+    create('front', frontOptions),
+    ...runningNodes(options).map(async (node) => [node, await create(`${node}-net`, nodeOptions)] as const),
   ]);
-  const ofNode = networks.map((network, index): [NodeId, LabNetwork] => [nodes[index] ?? '', network]);
-  return { front, ofNode: new Map(ofNode) };
+  return { nodes: options.nodes, front, ofNode: new Map(ofNode) };
 }
 
 /** Published ports work on the front; without masquerading nothing on it gets further than the host. */
@@ -87,23 +88,4 @@ async function takenRanges(engine: Docker): Promise<AddressRange[]> {
   // The routes of this machine; an engine elsewhere has others, which nobody can ask for.
   const routes = await readFile('/proc/net/route', 'utf8').then(parseRoutes, () => []);
   return [...ofEngine, ...routes];
-}
-
-export interface LabMachine {
-  /** The address at which such a server listens. */
-  readonly host: string;
-  /** Toxiproxy's name for this address. */
-  readonly name: string;
-  /** Whether the lab in its turn reaches Toxiproxy's own addresses, and not only its published ports. */
-  readonly isNeighbour: boolean;
-}
-
-/**
- * On Linux this machine is a neighbour on the bridge of the front network. Elsewhere the engine runs in a virtual
- * machine, which knows the lab's machine by a name.
- */
-export function labMachine({ front }: LabNetworks): LabMachine {
-  const { gateway } = front.subnet;
-  if (process.platform === 'linux') return { host: gateway, name: gateway, isNeighbour: true };
-  return { host: '127.0.0.1', name: 'host.docker.internal', isNeighbour: false };
 }

@@ -4,7 +4,6 @@
  */
 import type { NodeId } from '../../links/links.ts';
 import type { DirectedProxy } from '../../links/toxics-of.ts';
-import { pairOf } from '../../links/toxiproxy-links.ts';
 import type { Entrance } from '../cluster.ts';
 import type { LabNetworks } from './networks.ts';
 
@@ -26,18 +25,18 @@ const firstPortTo: Readonly<Record<Entrance | 'peers', number>> = {
 export const trialPort = 8601;
 
 /** The published port that leads to a node; with `peers` to the port at which it hears other nodes. */
-export function portOf(nodes: readonly NodeId[], node: NodeId, entrance: Entrance | 'peers'): number {
+export function portOf({ nodes }: LabNetworks, node: NodeId, entrance: Entrance | 'peers'): number {
   return firstPortTo[entrance] + nodes.indexOf(node);
 }
 
-export function publishedPorts(nodes: readonly NodeId[]): number[] {
+export function publishedPorts({ nodes }: LabNetworks): number[] {
   const ofNodes = Object.values(firstPortTo).flatMap((first) => nodes.map((_, index) => first + index));
   return [adminPort, trialPort, ...ofNodes];
 }
 
 /** The address at which a node dials another: Toxiproxy's on its network. */
-function linkAt(networks: LabNetworks, nodes: readonly NodeId[], from: NodeId, to: NodeId): string {
-  return `${networks.ofNode.get(from)?.subnet.proxy}:${firstLinkPort + nodes.indexOf(to)}`;
+function linkAt({ nodes, ofNode }: LabNetworks, from: NodeId, to: NodeId): string {
+  return `${ofNode.get(from)?.subnet.proxy}:${firstLinkPort + nodes.indexOf(to)}`;
 }
 
 function peerAddressOf(networks: LabNetworks, node: NodeId): string {
@@ -48,46 +47,42 @@ function peerAddressOf(networks: LabNetworks, node: NodeId): string {
  * The addresses at which one node dials each of them: Toxiproxy for its peers, and its own address for
  * itself.
  */
-export function peersOf(networks: LabNetworks, nodes: readonly NodeId[], node: NodeId): Map<NodeId, string> {
+export function peersOf(networks: LabNetworks, node: NodeId): Map<NodeId, string> {
   const addressOf = (peer: NodeId): string =>
-    peer === node ? peerAddressOf(networks, node) : linkAt(networks, nodes, node, peer);
-  return new Map(nodes.map((peer) => [peer, addressOf(peer)]));
-}
-
-function proxyFor(from: string, to: string, listen: string, upstream: string): DirectedProxy {
-  return { name: pairOf(from, to), from, to, listen, upstream };
+    peer === node ? peerAddressOf(networks, node) : linkAt(networks, node, peer);
+  return new Map(networks.nodes.map((peer) => [peer, addressOf(peer)]));
 }
 
 /**
- * Every proxy of the nodes that run: one from each of them to each other node, and two entrances for each.
+ * The proxies of the nodes that run: one from each of them to each other node, and two entrances for each.
  * @param detourOf the address to which a link leads on the lab's machine, if it does not lead to the node. There
  * is another proxy, or the lab plays the node.
  */
-export function directedProxies(
-  networks: LabNetworks,
-  nodes: readonly NodeId[],
-  detourOf?: (from: NodeId, to: NodeId) => string,
-): DirectedProxy[] {
+export function directedProxies(networks: LabNetworks, detourOf?: (from: NodeId, to: NodeId) => string) {
+  const link = (from: NodeId, to: NodeId): DirectedProxy => {
+    const listen = linkAt(networks, from, to);
+    if (detourOf === undefined) return { from, to, listen, upstream: peerAddressOf(networks, to) };
+    // A name that no node can have: faults are put on the links of the other proxy.
+    return { from: `${from}:`, to, listen, upstream: detourOf(from, to) };
+  };
   return [...networks.ofNode].flatMap(([node, { subnet }]) => [
-    ...nodes
-      .filter((to) => to !== node)
-      .map((to) => {
-        const listen = linkAt(networks, nodes, node, to);
-        if (detourOf === undefined) return proxyFor(node, to, listen, peerAddressOf(networks, to));
-        // A name that no node can have: faults are put on the links of the other proxy.
-        return proxyFor(`${node}:`, to, listen, detourOf(node, to));
-      }),
-    ...(['clients', 'observer'] as const).map((entrance) => {
-      const listen = `${networks.front.subnet.proxy}:${portOf(nodes, node, entrance)}`;
-      return proxyFor(entrance, node, listen, `${subnet.node}:${clientPort}`);
+    ...networks.nodes.filter((to) => to !== node).map((to) => link(node, to)),
+    ...(['clients', 'observer'] as const).map((from) => {
+      const listen = frontAddressOf(networks, node, from);
+      return { from, to: node, listen, upstream: `${subnet.node}:${clientPort}` };
     }),
   ]);
 }
 
 /** The lab's own ways to the port at which each node hears the others. */
-export function waysIn(networks: LabNetworks, nodes: readonly NodeId[]): DirectedProxy[] {
+export function waysIn(networks: LabNetworks): DirectedProxy[] {
   return [...networks.ofNode.keys()].map((to) => {
-    const listen = `${networks.front.subnet.proxy}:${portOf(nodes, to, 'peers')}`;
-    return proxyFor(':', to, listen, peerAddressOf(networks, to));
+    const listen = frontAddressOf(networks, to, 'peers');
+    return { from: ':', to, listen, upstream: peerAddressOf(networks, to) };
   });
+}
+
+/** Toxiproxy's own address behind a published port. */
+export function frontAddressOf(networks: LabNetworks, node: NodeId, entrance: Entrance | 'peers'): string {
+  return `${networks.front.subnet.proxy}:${portOf(networks, node, entrance)}`;
 }

@@ -3,8 +3,7 @@
  * lab was killed, the watchdog runs this file with the run's id as its argument.
  */
 import type Docker from 'dockerode';
-import { openEngine, tolerate } from './engine.ts';
-import { runLabel } from './run-label.ts';
+import { openEngine, runLabel, tolerate } from './engine.ts';
 import { unmountDisks } from './volume-disks.ts';
 
 /** A call that was under way when the lab died may still create something. So look until nothing is found. */

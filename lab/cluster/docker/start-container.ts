@@ -3,8 +3,9 @@ import { Writable, type Readable } from 'node:stream';
 import { json } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type Docker from 'dockerode';
+import { retry } from '../../links/retry.ts';
 import type { NodeEnd } from '../node-host.ts';
-import { engineStatus } from './engine.ts';
+import { dial, engineStatus } from './engine.ts';
 
 /** The last output arrives with the end of the container; a stuck stream must not hold up the news of it. */
 const lastOutputLimitMs = 1_000;
@@ -45,7 +46,9 @@ export async function startContainer(
 }
 
 async function endOf(container: Docker.Container, recorded: Promise<void>): Promise<ContainerEnd> {
-  const code = await exitCodeOf(container);
+  // After a broken connection the engine answers at once if the container has ended meanwhile.
+  const mayRepeat = (error: unknown, waits: number) => engineStatus(error) === undefined && waits < waitsMax;
+  const code = await retry(() => exitCodeOf(container), mayRepeat, waitAgainMs).catch(() => killedCode);
   await Promise.race([recorded, sleep(lastOutputLimitMs, undefined, { ref: false })]);
   const isOutOfMemory = await container.inspect().then(
     (inspection) => inspection.State.OOMKilled,
@@ -54,36 +57,18 @@ async function endOf(container: Docker.Container, recorded: Promise<void>): Prom
   return { code, signal: signalName(code - 128), isOutOfMemory };
 }
 
-async function exitCodeOf(container: Docker.Container): Promise<number> {
-  for (let wait = 0; wait < waitsMax; wait += 1) {
-    try {
-      return await waitFor(container);
-    } catch (error) {
-      if (engineStatus(error) !== undefined) return killedCode;
-      // The connection broke. The engine answers at once if the container has ended meanwhile.
-      await sleep(waitAgainMs);
-    }
-  }
-  return killedCode;
-}
-
 /**
  * The engine sends the head of this answer at once, and the body at the end of the container. If the connection
  * breaks in between, `container.wait()` never settles.
  */
-async function waitFor({ id, modem }: Docker.Container): Promise<number> {
-  const options = {
-    path: `/containers/${id}/wait?`,
+async function exitCodeOf(container: Docker.Container): Promise<number> {
+  const answer = await dial(container, {
+    path: `/containers/${container.id}/wait?`,
     method: 'POST',
     isStream: true,
     statusCodes: { 200: true, 404: 'no such container', 500: 'server error' },
-  };
-  const answer = await new Promise<Readable>((resolve, reject) =>
-    (modem as Docker['modem']).dial(options, (error: Error | null, stream: unknown) =>
-      error === null ? resolve(stream as Readable) : reject(error),
-    ),
-  );
-  return ((await json(answer)) as { readonly StatusCode: number }).StatusCode;
+  });
+  return ((await json(answer as Readable)) as { readonly StatusCode: number }).StatusCode;
 }
 
 function signalName(number: number): string | null {

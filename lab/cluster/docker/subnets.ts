@@ -86,6 +86,5 @@ function formatAddress(address: number): string {
 
 /** The kernel prints addresses as the bytes lie in memory. */
 function littleEndian(hexadecimal: string): number {
-  const bytes = hexadecimal.match(/../g) ?? [];
-  return bytes.reduceRight((sum, byte) => sum * 256 + Number.parseInt(byte, 16), 0);
+  return Buffer.from(hexadecimal, 'hex').readUInt32LE();
 }

@@ -1,8 +1,7 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import { getContainerRuntimeClient } from 'testcontainers';
 import type { Toxiproxy } from 'toxiproxy-node-client';
-import type { NodeId } from '../../links/links.ts';
+import { retry } from '../../links/retry.ts';
 import { connectToxiproxy } from '../../links/toxiproxy-client.ts';
 import { LabError } from '../../lab-error.ts';
 import type { NodeLog } from '../node-log.ts';
@@ -29,7 +28,6 @@ export interface ToxiproxyOptions {
   readonly labels: Record<string, string>;
   readonly image: string;
   readonly networks: LabNetworks;
-  readonly nodes: readonly NodeId[];
   /** For Toxiproxy's output; it prints only errors. */
   readonly log: NodeLog;
 }
@@ -39,7 +37,7 @@ export interface ToxiproxyOptions {
  * `LabError('links')`.
  */
 export async function startToxiproxy(options: ToxiproxyOptions): Promise<StartedToxiproxy> {
-  const { engine, runId, labels, image, networks, nodes, log } = options;
+  const { engine, runId, labels, image, networks, log } = options;
   const { host } = (await getContainerRuntimeClient()).info.containerRuntime;
   const isLocal = host === 'localhost' || host === '127.0.0.1';
   const container = await createContainer({
@@ -52,7 +50,7 @@ export async function startToxiproxy(options: ToxiproxyOptions): Promise<Started
     networks: [networks.front, ...networks.ofNode.values()],
     place: 'proxy',
     // An engine behind DOCKER_HOST publishes to the network between it and us; there is no other way in.
-    publish: { ports: publishedPorts(nodes), hostAddress: isLocal ? '127.0.0.1' : '0.0.0.0' },
+    publish: { ports: publishedPorts(networks), hostAddress: isLocal ? '127.0.0.1' : '0.0.0.0' },
     // Toxiproxy must not route: a node's packets to addresses beyond its network go nowhere. Its processor
     // time has no bound, which would be an unplanned fault on all links.
     hostConfig: { Sysctls: { 'net.ipv4.ip_forward': '0' } },
@@ -61,22 +59,18 @@ export async function startToxiproxy(options: ToxiproxyOptions): Promise<Started
   return { container, ended, ...(await untilAnswering(container, isLocal ? '127.0.0.1' : host)) };
 }
 
-async function untilAnswering(
-  container: Docker.Container,
-  host: string,
-): Promise<Pick<StartedToxiproxy, 'toxiproxy' | 'urlOf'>> {
+async function untilAnswering(container: Docker.Container, host: string) {
+  const connect = async () => {
+    const { Ports: ports } = (await container.inspect()).NetworkSettings;
+    const urlOf = (port: number): string => `http://${host}:${ports[`${port}/tcp`]?.[0]?.HostPort}`;
+    const toxiproxy = connectToxiproxy(urlOf(adminPort));
+    await toxiproxy.getAll();
+    return { toxiproxy, urlOf };
+  };
   const deadline = performance.now() + readyLimitMs;
-  for (;;) {
-    try {
-      const { Ports: ports } = (await container.inspect()).NetworkSettings;
-      const urlOf = (port: number): string => `http://${host}:${ports[`${port}/tcp`]?.[0]?.HostPort}`;
-      const toxiproxy = connectToxiproxy(urlOf(adminPort));
-      await toxiproxy.getAll();
-      return { toxiproxy, urlOf };
-    } catch (cause) {
-      const problem = `Toxiproxy did not answer within ${readyLimitMs / 1000} s of its start.`;
-      if (performance.now() > deadline) throw new LabError('links', problem, { cause });
-    }
-    await sleep(pollMs);
-  }
+  return retry(connect, () => performance.now() <= deadline, pollMs).catch((cause: unknown) => {
+    throw new LabError('links', `Toxiproxy did not answer within ${readyLimitMs / 1000} s of its start.`, {
+      cause,
+    });
+  });
 }

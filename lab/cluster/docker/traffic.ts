@@ -36,7 +36,9 @@ export function receivedByNetwork(
   networks: ReadonlyMap<NodeId, LabNetwork>,
 ): Map<NodeId, number> {
   const interfaces = parseRoutes(routes);
-  const received = parseReceived(counters);
+  // A line of `/proc/net/dev` begins with the interface, a colon and the bytes received.
+  const lines = counters.matchAll(/^ *([^\s:]+): *(\d+)/gm);
+  const received = new Map(lines.map(([, name, count]) => [name, Number(count)]));
   const bytes = new Map<NodeId, number>();
   for (const [node, { subnet }] of networks) {
     const { first } = parseCidr(subnet.cidr);
@@ -45,15 +47,4 @@ export function receivedByNetwork(
     if (count !== undefined) bytes.set(node, count);
   }
   return bytes;
-}
-
-/** Received bytes by interface, from the text of `/proc/net/dev`, whose first two lines are headings. */
-function parseReceived(counters: string): Map<string, number> {
-  const lines = counters.trim().split('\n').slice(2);
-  return new Map(
-    lines.map((line) => {
-      const [name = '', rest = ''] = line.split(':');
-      return [name.trim(), Number(rest.trim().split(/\s+/)[0])];
-    }),
-  );
 }

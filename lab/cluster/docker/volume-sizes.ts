@@ -1,7 +1,8 @@
 /** The sizes of volumes, as the engine adds them up: the one way that works with every engine. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import * as z from 'zod';
+import { retry } from '../../links/retry.ts';
+import { dial } from './engine.ts';
 
 /** Some engines refuse to add up for two callers at a time. The other caller is soon done. */
 const triesMax = 20;
@@ -44,31 +45,21 @@ export class VolumeSizes {
     return (await this.#ask()) !== undefined;
   }
 
-  async #ask(): Promise<ReadonlyMap<string, number> | undefined> {
-    for (let attempt = 1; ; attempt += 1) {
-      try {
-        const usage = usageSchema.parse(await askUsage(this.#engine));
-        const volumes = usage.VolumeUsage?.Items ?? usage.Volumes ?? [];
-        return new Map(volumes.map(({ Name, UsageData }) => [Name, UsageData?.Size ?? unknown]));
-      } catch {
-        if (attempt === triesMax) return undefined;
-      }
-      await sleep(busyMs);
-    }
+  #ask(): Promise<ReadonlyMap<string, number> | undefined> {
+    const mayRepeat = (_error: unknown, tries: number): boolean => tries < triesMax;
+    return retry(() => askSizes(this.#engine), mayRepeat, busyMs).catch(() => undefined);
   }
 }
 
 /** `df` of the engine's client takes no parameters. Older engines ignore these, and tell of everything. */
-function askUsage(engine: Docker): Promise<unknown> {
-  const call = {
+async function askSizes(engine: Docker): Promise<Map<string, number>> {
+  const answer = await dial(engine, {
     path: '/system/df?',
     method: 'GET',
     options: { type: 'volume', verbose: 'true' },
     statusCodes: { 200: true, 500: 'server error' },
-  } as const;
-  return new Promise((resolve, reject) =>
-    engine.modem.dial(call, (error, usage) =>
-      error === null ? resolve(usage) : reject(new Error(String(error))),
-    ),
-  );
+  });
+  const usage = usageSchema.parse(answer);
+  const volumes = usage.VolumeUsage?.Items ?? usage.Volumes ?? [];
+  return new Map(volumes.map(({ Name, UsageData }) => [Name, UsageData?.Size ?? unknown]));
 }

@@ -35,13 +35,7 @@ export async function diskUseOf(directory: string): Promise<DiskUse> {
   return { bytes, files };
 }
 
-export async function diskBytesOf(directory: string): Promise<number> {
-  return (await diskUseOf(directory)).bytes;
-}
-
-function bytesOf(path: string): Promise<number> {
-  return lstat(path).then(
-    ({ blocks }) => blocks * blockBytes,
-    () => 0,
-  );
+async function bytesOf(path: string): Promise<number> {
+  const file = await lstat(path).catch(() => undefined);
+  return (file?.blocks ?? 0) * blockBytes;
 }

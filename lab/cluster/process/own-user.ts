@@ -46,8 +46,8 @@ export async function giveToOwnUser(directory: string): Promise<OwnUser> {
 
 /** The user for all programs in this folder; undefined for the lab's own user. */
 export async function ownUserOf(directory: string): Promise<OwnUser | undefined> {
-  const uid = isRoot() ? await ownerOf(directory) : undefined;
-  return uid !== undefined && isOwnUser(uid) ? { uid, gid: uid } : undefined;
+  const folder = isRoot() ? await stat(directory).catch(() => undefined) : undefined;
+  return folder !== undefined && isOwnUser(folder.uid) ? { uid: folder.uid, gid: folder.uid } : undefined;
 }
 
 /** The environment of this user's programs. Their home is the folder, since they can write nowhere else. */
@@ -88,13 +88,6 @@ export function runAs(user: OwnUser): AsyncDisposable {
       if (left === 0) await killUser(user);
     },
   };
-}
-
-function ownerOf(path: string): Promise<number | undefined> {
-  return stat(path).then(
-    ({ uid }) => uid,
-    () => undefined,
-  );
 }
 
 function isOwnUser(uid: number): boolean {

@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { LabError } from '../../lab-error.ts';
 import { lockName } from '../../lock-name.ts';
@@ -30,8 +31,8 @@ export interface PortRange extends Disposable {
  */
 export async function reservePorts(
   count: number,
-  firstPort: number | undefined,
-  random: () => number,
+  firstPort?: number,
+  random = Math.random,
   outgoing = outgoingPorts(),
 ): Promise<PortRange> {
   if (firstPort !== undefined) return reserveFrom(firstPort, count, outgoing);
@@ -96,26 +97,21 @@ async function tryReserve(
     locks.use(lock);
   }
   const ports = Array.from({ length: count }, (_, index) => first + index);
-  const taken = (await Promise.all(ports.map((port) => whyNotFree(host, port)))).find(
-    (problem) => problem !== undefined,
-  );
-  if (taken !== undefined) return { problem: taken };
+  const problems = await Promise.all(ports.map((port) => whyNotFree(host, port)));
+  const problem = problems.find((one) => one !== undefined);
+  if (problem !== undefined) return { problem };
   const kept = locks.move();
   return { host, first, count, [Symbol.dispose]: () => kept.dispose() };
 }
 
-function whyNotFree(host: string, port: number): Promise<string | undefined> {
-  return new Promise((resolve) => {
-    const server = createServer();
-    server.once('error', (error: NodeJS.ErrnoException) => {
-      resolve(
-        error.code === 'EADDRINUSE'
-          ? `port ${port} is in use`
-          : `port ${port} cannot be used: ${error.message}`,
-      );
-    });
-    server.listen({ host, port, exclusive: true }, () => {
-      server.close(() => resolve(undefined));
-    });
-  });
+async function whyNotFree(host: string, port: number): Promise<string | undefined> {
+  try {
+    const server = createServer().listen({ host, port, exclusive: true });
+    await once(server, 'listening');
+    await server[Symbol.asyncDispose]();
+    return undefined;
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    return code === 'EADDRINUSE' ? `port ${port} is in use` : `port ${port} cannot be used: ${message}`;
+  }
 }

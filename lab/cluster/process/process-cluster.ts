@@ -2,12 +2,13 @@ import { randomBytes } from 'node:crypto';
 import { chmod, chown, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { usage } from '../../lab-error.ts';
-import { ProxyProcess, type ProxyTraffic } from '../../links/built-in/proxy-process.ts';
+import { ProxyProcess } from '../../links/built-in/proxy-process.ts';
+import type { Traffic } from '../../links/built-in/toxic.ts';
 import type { NodeId } from '../../links/links.ts';
-import { connectToxiproxy } from '../../links/toxiproxy-client.ts';
-import { ToxiproxyLinks } from '../../links/toxiproxy-links.ts';
+import { proxyNameOf, ToxiproxyLinks } from '../../links/toxiproxy-links.ts';
 import { undisturbedLinks } from '../../links/undisturbed-links.ts';
 import type { ClusterOptions, Entrance } from '../cluster.ts';
+import { runningNodes } from '../launch.ts';
 import { insertDisks, LoopDisk, noDisks, ownShell, type NodeDisks } from '../loop-disk.ts';
 import { SupervisedCluster } from '../supervised-cluster.ts';
 import { Watchdog } from '../watchdog/watchdog.ts';
@@ -36,17 +37,18 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
 
   // Nodes get the contract's variables and nothing else; the lab's own helpers say whose they are.
   const mark = { RAFT_LAB_RUN: options.runId };
-  const ports = building.use(
-    await reservePorts(portsNeeded(options.nodes.length), options.firstPort, Math.random),
-  );
+  const ports = building.use(await reservePorts(portsNeeded(options.nodes.length), options.firstPort));
   const topology = layOut(options.nodes, ports, { isDirect: options.alone !== undefined });
   // Until the watchdog knows of it, the proxy's own standard input ties it to the lab.
-  const [watchdog, proxy] = await bothStarted(
+  const starts = [
     Watchdog.start(mark).then((started) => building.use(started)),
     options.alone === undefined
       ? ProxyProcess.start(topology.proxyAddress, mark).then((started) => building.use(started))
       : Promise.resolve(undefined),
-  );
+  ] as const;
+  // If one fails, the other must have started by then, or it would not be disposed of.
+  await Promise.allSettled(starts);
+  const [watchdog, proxy] = await Promise.all(starts);
   if (proxy !== undefined) watchdog.guard({ kind: 'process-group', ...processGroupOf(proxy.pid) });
   const runDirectory = runDirectoryOf(options.runId);
   const token = randomBytes(16).toString('hex');
@@ -64,7 +66,10 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
     await chmod(dataDirectoryOf(node), 0o700);
   }
 
-  const links = proxy === undefined ? undisturbedLinks : await linksOver(proxy, topology, options);
+  const links =
+    proxy === undefined
+      ? undisturbedLinks
+      : await ToxiproxyLinks.create(await proxy.recording(options, topology.proxies));
   return new SupervisedCluster({
     kind: 'process',
     options,
@@ -74,16 +79,15 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
     inherited: environmentFor(user, directory),
     placeOf: (id) => ({
       peers: peersOf(id, topology),
-      listenPeer: known(topology.peerAddresses, id),
-      listenClient: known(topology.clientAddresses, id),
+      listenPeer: addressIn(topology.peerAddresses, id),
+      listenClient: addressIn(topology.clientAddresses, id),
       data: dataDirectoryOf(id),
     }),
     hostOf: (guest) =>
       processHost({
-        ...{ ...guest, command: argv, directory, user },
+        ...{ ...guest, command: argv, directory, user, watchdog },
         dataDirectory: dataDirectoryOf(guest.id),
         hostsFile: join(runDirectory, guest.id, 'hosts'),
-        guard: (leftover) => watchdog.guard(leftover),
       }),
     originOf: (node, entrance) => `http://${addressOf(node, entrance, topology)}`,
     peerBytesSent: async () => sentBytes(options.nodes, topology, (await proxy?.traffic()) ?? new Map()),
@@ -97,29 +101,15 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
   });
 };
 
-async function linksOver(
-  proxy: ProxyProcess,
-  { proxies }: Topology,
-  options: ClusterOptions,
-): Promise<ToxiproxyLinks> {
-  const between = proxies.filter(({ from }) => from !== 'clients');
-  await proxy.listen({ ...options, wire: options.adapter?.wire }, between);
-  return ToxiproxyLinks.create({ toxiproxy: connectToxiproxy(proxy.url), proxies, listens: true });
-}
-
 /** Puts a disk that can lose its power over each node's directory, or over none. */
-async function disksFor(
-  { nodes, alone, powerCuts }: ClusterOptions,
-  runDirectory: string,
-): Promise<NodeDisks> {
-  if (powerCuts !== true) return noDisks('no power cut was planned');
+async function disksFor(options: ClusterOptions, runDirectory: string): Promise<NodeDisks> {
+  if (options.powerCuts !== true) return noDisks('no power cut was planned');
   if (!isRoot()) return noDisks('only root can mount the disks for it, and the lab does not run as root');
   await removeOldImages();
   const images = imagesOf(runDirectory);
   await mkdir(images);
   const diskOf = (node: NodeId) => new LoopDisk(ownShell, join(runDirectory, node), join(images, node));
-  const running = alone === undefined ? nodes : [alone];
-  return insertDisks(new Map(running.map((node) => [node, diskOf(node)])));
+  return insertDisks(new Map(runningNodes(options).map((node) => [node, diskOf(node)])));
 }
 
 /**
@@ -129,26 +119,17 @@ async function disksFor(
 function sentBytes(
   nodes: readonly NodeId[],
   { proxies }: Topology,
-  traffic: ReadonlyMap<string, ProxyTraffic>,
+  traffic: ReadonlyMap<string, Traffic>,
 ): Map<NodeId, number> {
   const sent = new Map(nodes.map((node) => [node, 0]));
   const add = (node: string, bytes: number) => sent.set(node, (sent.get(node) ?? 0) + bytes);
-  for (const { name, from, to } of proxies) {
-    const counted = traffic.get(name);
-    if (counted === undefined || from === 'clients') continue;
-    add(from, counted.upstream.receivedBytes);
-    add(to, counted.downstream.receivedBytes);
+  for (const { from, to } of proxies) {
+    const counts = traffic.get(proxyNameOf({ from, to }));
+    if (counts === undefined || from === 'clients') continue;
+    add(from, counts.upstream);
+    add(to, counts.downstream);
   }
   return sent;
-}
-
-/** Waits for both, even if one fails, so that the other is disposed of too. */
-async function bothStarted<One, Other>(
-  one: Promise<One>,
-  other: Promise<Other>,
-): Promise<readonly [One, Other]> {
-  await Promise.allSettled([one, other]);
-  return Promise.all([one, other]);
 }
 
 function addressOf(
@@ -156,14 +137,13 @@ function addressOf(
   entrance: Entrance | 'peers',
   { proxies, clientAddresses, peerAddresses }: Topology,
 ): string {
-  if (entrance === 'peers') return known(peerAddresses, node);
+  if (entrance === 'peers') return addressIn(peerAddresses, node);
   const link = proxies.find(({ from, to }) => from === 'clients' && to === node);
-  return (entrance === 'clients' ? link?.listen : undefined) ?? known(clientAddresses, node);
+  return (entrance === 'clients' ? link?.listen : undefined) ?? addressIn(clientAddresses, node);
 }
 
-function known<Value>(map: ReadonlyMap<string, Value>, key: string): Value {
-  const value = map.get(key);
-  if (value === undefined)
-    throw new Error(`there is no ${key} in this cluster, only ${[...map.keys()].join(', ')}`);
-  return value;
+function addressIn(addresses: ReadonlyMap<NodeId, string>, node: NodeId): string {
+  const address = addresses.get(node);
+  if (address !== undefined) return address;
+  throw new Error(`there is no ${node} in this cluster, only ${[...addresses.keys()].join(', ')}`);
 }

@@ -4,12 +4,10 @@ import { delimiter, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stacksMark } from '../../history/stacks.ts';
 import { LabError } from '../../lab-error.ts';
-import type { NodeId } from '../../links/links.ts';
 import { stopLimitMs, type NodeEnd, type NodeHost } from '../node-host.ts';
 import type { Guest } from '../supervised-cluster.ts';
-import type { Leftover } from '../watchdog/clear.ts';
-import type { Release } from '../watchdog/watchdog.ts';
-import { diskBytesOf } from './disk-bytes.ts';
+import type { Watchdog } from '../watchdog/watchdog.ts';
+import { diskUseOf } from './disk-bytes.ts';
 import { boundedCommand, type OwnUser, isRoot } from './own-user.ts';
 import {
   catchersIn,
@@ -35,17 +33,17 @@ export interface ProcessHostOptions extends Guest {
   readonly dataDirectory: string;
   /** The path for the node's own hosts file, if it needs one. */
   readonly hostsFile: string;
-  readonly guard: (leftover: Leftover) => Release;
+  readonly watchdog: Watchdog;
 }
 
 /** Runs a node as a process with a group of its own. */
 export function processHost(options: ProcessHostOptions): NodeHost {
-  const { dataDirectory, disk, guard } = options;
+  const { dataDirectory, disk, watchdog } = options;
   return {
     async start() {
       const { child, pid } = await spawnNode(options);
       const group = processGroupOf(pid);
-      const release = guard({ kind: 'process-group', ...group });
+      const release = watchdog.guard({ kind: 'process-group', ...group });
       const ended = endOf(child, group).finally(release);
       return {
         ended,
@@ -80,14 +78,12 @@ export function processHost(options: ProcessHostOptions): NodeHost {
       for (const name of await readdir(dataDirectory))
         await rm(join(dataDirectory, name), { recursive: true, force: true });
     },
-    diskBytes: () => diskBytesOf(dataDirectory),
+    diskBytes: async () => (await diskUseOf(dataDirectory)).bytes,
   };
 }
 
 /** Rejects with a `LabError('usage')` if the program does not exist. */
-async function spawnNode(
-  options: ProcessHostOptions,
-): Promise<{ readonly child: ChildProcess; readonly pid: number }> {
+async function spawnNode(options: ProcessHostOptions): Promise<{ child: ChildProcess; pid: number }> {
   const { command, launch, hosts, hostsFile, directory, user, log } = options;
   const { arguments: more, environment } = launch();
   let argv: readonly [string, ...string[]] = [...command, ...more];
@@ -149,7 +145,7 @@ async function endOf(child: ChildProcess, group: ProcessGroup): Promise<NodeEnd>
 async function withOwnHosts(
   argv: readonly [string, ...string[]],
   file: string,
-  hosts: readonly (readonly [node: NodeId, host: string])[],
+  hosts: NonNullable<Guest['hosts']>,
   user: OwnUser | undefined,
 ): Promise<readonly [string, ...string[]]> {
   const lines = ['127.0.0.1 localhost', ...hosts.map(([node, host]) => `${host} ${node}`), ''];

@@ -19,9 +19,9 @@ test('every address has one use, and all links to a node the same port', () => {
 
 test('each node dials each other one through a link of its own, and itself directly', () => {
   expect([...peersOf('n2', topology)]).toEqual([
-    ['n1', topology.proxies.find(({ name }) => name === 'n2~n1')?.listen],
+    ['n1', topology.proxies.find(({ from, to }) => from === 'n2' && to === 'n1')?.listen],
     ['n2', topology.peerAddresses.get('n2')],
-    ['n3', topology.proxies.find(({ name }) => name === 'n2~n3')?.listen],
+    ['n3', topology.proxies.find(({ from, to }) => from === 'n2' && to === 'n3')?.listen],
   ]);
   for (const { from, to, upstream } of topology.proxies) {
     expect(upstream).toBe((from === 'clients' ? topology.clientAddresses : topology.peerAddresses).get(to));

@@ -1,5 +1,4 @@
 import type { NodeId } from '../../links/links.ts';
-import { pairOf } from '../../links/toxiproxy-links.ts';
 import type { DirectedProxy } from '../../links/toxics-of.ts';
 import type { PortRange } from './ports.ts';
 
@@ -40,15 +39,14 @@ export function layOut(
   const clientAddresses = new Map(nodes.map((node) => [node, takeAddress()]));
   const proxies = nodes.flatMap((to, toAt) => {
     const port = next++;
-    const link = (from: string, fromAt: number, upstream: string | undefined): DirectedProxy => ({
-      ...{ name: pairOf(from, to), from, to },
+    const link = (from: string, fromAt: number, upstreams: ReadonlyMap<NodeId, string>): DirectedProxy => ({
+      from,
+      to,
       listen: `127.0.${fromAt}.${toAt + 1}:${port}`,
-      upstream: upstream ?? '',
+      upstream: upstreams.get(to) ?? '',
     });
-    return [
-      link('clients', clientsAt, clientAddresses.get(to)),
-      ...nodes.flatMap((from, at) => (from === to ? [] : [link(from, at + 1, peerAddresses.get(to))])),
-    ];
+    const fromPeers = nodes.flatMap((from, at) => (from === to ? [] : [link(from, at + 1, peerAddresses)]));
+    return [link('clients', clientsAt, clientAddresses), ...fromPeers];
   });
   return { proxyAddress, peerAddresses, clientAddresses, proxies: isDirect ? [] : proxies };
 }

@@ -39,11 +39,7 @@ export async function clear(leftovers: readonly Leftover[]): Promise<Error[]> {
     ...(await Promise.allSettled(others.map(clearOne))),
     ...(await Promise.allSettled(directories.map(clearOne))),
   ];
-  return outcomes.flatMap((outcome) =>
-    outcome.status === 'rejected'
-      ? [outcome.reason instanceof Error ? outcome.reason : new Error(String(outcome.reason))]
-      : [],
-  );
+  return outcomes.flatMap((outcome) => (outcome.status === 'rejected' ? [outcome.reason as Error] : []));
 }
 
 async function clearOne(leftover: Leftover): Promise<void> {

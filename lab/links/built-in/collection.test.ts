@@ -9,7 +9,7 @@ test('a proxy that is made anew counts on, and its bytes are told while it is go
   await once(upstream, 'listening');
   const { port } = upstream.address() as AddressInfo;
   const proxies = new ProxyCollection();
-  const received = () => proxies.traffic.get('p')?.upstream.receivedBytes;
+  const received = () => proxies.traffic.get('p')?.upstream;
   const carry = async (text: string): Promise<void> => {
     const settings = { name: 'p', listen: '127.0.0.1:0', upstream: `127.0.0.1:${port}`, enabled: true };
     const { listen } = (await proxies.add(settings)).toJSON();

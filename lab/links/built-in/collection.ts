@@ -1,7 +1,6 @@
 import type { Wiretap } from './messages/wiretap.ts';
 import { Proxy, type ProxySettings } from './proxy.ts';
-import type { Traffic } from './toxic-chain.ts';
-import type { Stream } from './toxic.ts';
+import type { Traffic } from './toxic.ts';
 
 /** A refusal, answered in Toxiproxy's shape: `{"error": message, "status": status}` with that HTTP status. */
 export class ApiError extends Error {
@@ -16,7 +15,7 @@ export class ApiError extends Error {
 export class ProxyCollection {
   readonly proxies = new Map<string, Proxy>();
   /** Of every name that a proxy ever had: one that is made anew counts on. */
-  readonly traffic = new Map<string, Readonly<Record<Stream, Traffic>>>();
+  readonly traffic = new Map<string, Traffic>();
   /** Concerns the proxies that are made from then on. */
   wiretap: Wiretap | undefined;
 
@@ -30,8 +29,7 @@ export class ProxyCollection {
   async add(settings: ProxySettings): Promise<Proxy> {
     const { name, enabled } = settings;
     if (this.proxies.has(name)) throw new ApiError(409, 'proxy already exists');
-    const none = { receivedBytes: 0, sentBytes: 0 };
-    const traffic = this.traffic.get(name) ?? { upstream: { ...none }, downstream: { ...none } };
+    const traffic = this.traffic.get(name) ?? { upstream: 0, downstream: 0 };
     const proxy = new Proxy(settings, traffic, this.wiretap);
     this.proxies.set(name, proxy);
     this.traffic.set(name, traffic);

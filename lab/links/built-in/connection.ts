@@ -4,7 +4,7 @@ import { InOrderEar } from './messages/in-order-ear.ts';
 import { LetterEar } from './messages/letter-ear.ts';
 import type { EarOptions } from './messages/striking-ear.ts';
 import type { HeardConnection } from './messages/wiretap.ts';
-import { ToxicChain, type Traffic } from './toxic-chain.ts';
+import { ToxicChain } from './toxic-chain.ts';
 import type { Stream, Toxic } from './toxic.ts';
 
 /** A client's connection joined with the one that was dialled for it. */
@@ -20,7 +20,6 @@ export class Connection {
     client: Socket,
     upstream: Socket,
     toxics: readonly Toxic[],
-    traffic: Readonly<Record<Stream, Traffic>>,
     heard: HeardConnection | undefined,
     whenGone: () => void,
   ) {
@@ -35,8 +34,8 @@ export class Connection {
         return wire.answersInOrder ? new InOrderEar(options, wire) : new Ear(options);
       });
     this.#chains = {
-      upstream: new ToxicChain(client, upstream, traffic.upstream, reset, earFor('request')),
-      downstream: new ToxicChain(upstream, client, traffic.downstream, reset, earFor('answer')),
+      upstream: new ToxicChain(client, upstream, reset, earFor('request')),
+      downstream: new ToxicChain(upstream, client, reset, earFor('answer')),
     };
     for (const toxic of toxics) this.chain(toxic).add(toxic);
     for (const socket of this.#sockets)

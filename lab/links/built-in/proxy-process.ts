@@ -9,8 +9,8 @@ import { moduleBeside } from '../../module-beside.ts';
 import { spokenOnLinks, type KnownWire } from '../../wires/wire-for.ts';
 import { callTimeoutMs, connectToxiproxy } from '../toxiproxy-client.ts';
 import type { DirectedProxy } from '../toxics-of.ts';
-import type { Traffic } from './toxic-chain.ts';
-import type { Stream } from './toxic.ts';
+import { proxyNameOf, type ProxyServer } from '../toxiproxy-links.ts';
+import type { Traffic } from './toxic.ts';
 
 /** A busy machine takes its time to start a process. */
 const startTimeoutMs = 120_000;
@@ -18,13 +18,10 @@ const startTimeoutMs = 120_000;
 /** In the end it writes the record of messages, which takes seconds after a long run. */
 const endTimeoutMs = 120_000;
 
-/** Bytes of one proxy, per direction, since it was first made. */
-export type ProxyTraffic = Readonly<Record<Stream, Readonly<Traffic>>>;
-
 interface RecordOptions {
   readonly voters: readonly NodeId[];
-  /** The protocol between the nodes: that of `docs/rpc.md` by default. */
-  readonly wire: KnownWire | undefined;
+  /** Names the protocol between the nodes: that of `docs/rpc.md` by default. */
+  readonly adapter?: { readonly wire?: KnownWire } | undefined;
   /** For the record of the messages. */
   readonly logDirectory: string;
   /** Nanoseconds since the run began. Without it the run begins now. */
@@ -82,30 +79,29 @@ export class ProxyProcess implements AsyncDisposable {
     }
   }
 
-  /** Has it record the messages between nodes, on proxies that are made from now on. */
-  async listen(
-    { logDirectory, timeNs, voters, wire }: RecordOptions,
-    links: readonly DirectedProxy[],
-  ): Promise<void> {
+  /** Has it record the messages between nodes, and returns it as the server that is to have these proxies. */
+  async recording(options: RecordOptions, proxies: readonly DirectedProxy[]): Promise<ProxyServer> {
+    const { logDirectory, timeNs, voters, adapter } = options;
     const beganNs = process.hrtime.bigint() - BigInt(Math.round(timeNs?.() ?? 0));
-    const { api } = connectToxiproxy(this.url);
-    await api.post(`${this.url}/listening`, {
+    const between = proxies.filter(({ from }) => from !== 'clients');
+    const toxiproxy = connectToxiproxy(this.url);
+    await toxiproxy.api.post(`${this.url}/listening`, {
       path: join(logDirectory, messagesFile),
       beganNs: String(beganNs),
-      links: Object.fromEntries(links.map(({ name, from, to }) => [name, { from, to }])),
+      links: Object.fromEntries(between.map(({ from, to }) => [proxyNameOf({ from, to }), { from, to }])),
       voters,
-      wire: spokenOnLinks(wire),
+      wire: spokenOnLinks(adapter?.wire),
     });
+    return { toxiproxy, proxies, listens: true };
   }
 
-  async traffic(): Promise<ReadonlyMap<string, ProxyTraffic>> {
+  /** By the name of each proxy. */
+  async traffic(): Promise<ReadonlyMap<string, Traffic>> {
     try {
       const response = await fetch(`${this.url}/traffic`, { signal: AbortSignal.timeout(callTimeoutMs) });
-      return new Map(Object.entries((await response.json()) as Record<string, ProxyTraffic>));
-    } catch (error) {
-      throw new LabError('links', `the links' proxy does not tell its traffic: ${String(error)}`, {
-        cause: error,
-      });
+      return new Map(Object.entries((await response.json()) as Record<string, Traffic>));
+    } catch (cause) {
+      throw new LabError('links', `the links' proxy does not tell its traffic: ${String(cause)}`, { cause });
     }
   }
 

@@ -4,8 +4,7 @@ import * as z from 'zod';
 import { addressOf, parseAddress } from './address.ts';
 import { Connection } from './connection.ts';
 import type { Wiretap } from './messages/wiretap.ts';
-import type { Traffic } from './toxic-chain.ts';
-import type { Stream, Toxic } from './toxic.ts';
+import type { Toxic, Traffic } from './toxic.ts';
 
 /** More connections than this through one proxy are closed as they come. */
 const connectionsMax = 4096;
@@ -28,7 +27,7 @@ export class Proxy {
   readonly name: string;
   readonly toxics = new Map<string, Toxic>();
   readonly #upstream: string;
-  readonly #traffic: Readonly<Record<Stream, Traffic>>;
+  readonly #traffic: Traffic;
   readonly #wiretap: Wiretap | undefined;
   readonly #connections = new Set<Connection>();
   readonly #dialling = new Set<Socket>();
@@ -40,11 +39,7 @@ export class Proxy {
    * @param traffic is counted on.
    * @param wiretap records messages between nodes
    */
-  constructor(
-    { name, listen, upstream }: ProxySettings,
-    traffic: Readonly<Record<Stream, Traffic>>,
-    wiretap?: Wiretap,
-  ) {
+  constructor({ name, listen, upstream }: ProxySettings, traffic: Traffic, wiretap?: Wiretap) {
     this.name = name;
     this.#listen = listen;
     this.#upstream = upstream;
@@ -129,9 +124,10 @@ export class Proxy {
         this.#dialling.delete(socket);
         socket.off('close', giveUp);
       }
-      const toxics = [...this.toxics.values()];
+      client.on('data', (bytes) => (this.#traffic.upstream += bytes.length));
+      upstream.on('data', (bytes) => (this.#traffic.downstream += bytes.length));
       const heard = this.#wiretap?.connection(this.name, this.#upstream);
-      const connection = new Connection(client, upstream, toxics, this.#traffic, heard, () =>
+      const connection = new Connection(client, upstream, [...this.toxics.values()], heard, () =>
         this.#connections.delete(connection),
       );
       this.#connections.add(connection);

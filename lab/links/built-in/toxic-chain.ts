@@ -10,12 +10,6 @@ import type { Toxic } from './toxic.ts';
  */
 const keptBytesMax = 4 * 1024 * 1024;
 
-/** Bytes that went into and came out of one direction of a proxy, over all its connections. */
-export interface Traffic {
-  receivedBytes: number;
-  sentBytes: number;
-}
-
 /**
  * One direction of one connection: sends the bytes from `source` through a stage for each toxic to
  * `destination`.
@@ -23,7 +17,7 @@ export interface Traffic {
 export class ToxicChain {
   readonly #source: Socket;
   readonly #destination: Socket;
-  readonly #traffic: Traffic;
+  /** Ends the whole connection at once, with a TCP reset. */
   readonly #reset: () => void;
   /** Before the toxics: an ear, or the first of them. */
   readonly #entrance: Outlet;
@@ -37,13 +31,11 @@ export class ToxicChain {
   constructor(
     source: Socket,
     destination: Socket,
-    traffic: Traffic,
     reset: () => void,
     earOn?: (place: Pick<EarOptions, 'next' | 'isLost' | 'keep'>) => Outlet,
   ) {
     this.#source = source;
     this.#destination = destination;
-    this.#traffic = traffic;
     this.#reset = reset;
     const next: Outlet = {
       write: (bytes) => this.#outletAt(0).write(bytes),
@@ -55,21 +47,14 @@ export class ToxicChain {
       this.#isDestinationFull = false;
       this.#throttle();
     });
-    source.on('data', (bytes: Buffer) => {
-      traffic.receivedBytes += bytes.length;
-      this.#entrance.write(bytes);
-    });
+    source.on('data', (bytes: Buffer) => this.#entrance.write(bytes));
     // If a source breaks, its earlier bytes are still delivered, as if it had closed.
     for (const event of ['end', 'close'] as const) source.on(event, () => this.#end());
   }
 
   add(toxic: Toxic): void {
     const next = (): Outlet => this.#outletAt(this.#stages.findIndex((one) => one.stage === stage) + 1);
-    const stage = stageOf(toxic, {
-      next: { write: (bytes) => next().write(bytes), end: () => next().end() },
-      keep: this.#keep,
-      reset: this.#reset,
-    });
+    const stage = this.#stageOf(toxic, { write: (bytes) => next().write(bytes), end: () => next().end() });
     this.#stages.push({ toxic, stage });
   }
 
@@ -88,10 +73,26 @@ export class ToxicChain {
     for (const { stage } of this.#stages.splice(0)) stage.dispose();
   }
 
+  #stageOf(toxic: Toxic, next: Outlet): Stage {
+    const nothing = (): void => undefined;
+    const end = (): void => next.end();
+    switch (toxic.type) {
+      case 'latency':
+      case 'bandwidth':
+      case 'slicer':
+        return new DelayingStage(toxic, next, this.#keep);
+      case 'timeout':
+        return { write: nothing, end, update: nothing, release: end, dispose: nothing };
+      case 'reset_peer':
+        return { write: this.#reset, end: this.#reset, update: nothing, release: nothing, dispose: nothing };
+    }
+  }
+
   #outletAt(place: number): Outlet {
     return this.#stages[place]?.stage ?? this.#toDestination;
   }
 
+  /** Counts bytes that are kept back, and with a negative number those that no longer are. */
   readonly #keep = (bytes: number): void => {
     this.#keptBytes += bytes;
     this.#throttle();
@@ -100,7 +101,6 @@ export class ToxicChain {
   readonly #toDestination: Outlet = {
     write: (bytes) => {
       if (this.#hasEnded || this.#destination.destroyed) return;
-      this.#traffic.sentBytes += bytes.length;
       this.#isDestinationFull = !this.#destination.write(bytes);
       if (this.#isDestinationFull) this.#throttle();
     },
@@ -125,26 +125,3 @@ export class ToxicChain {
 
 /** Toxics through which nothing comes. */
 const losing: ReadonlySet<Toxic['type'] | undefined> = new Set(['timeout', 'reset_peer'] as const);
-
-interface StageOptions {
-  readonly next: Outlet;
-  /** Counts bytes that are kept back, and with a negative number those that no longer are. */
-  readonly keep: (bytes: number) => void;
-  /** Ends the whole connection at once, with a TCP reset. */
-  readonly reset: () => void;
-}
-
-function stageOf(toxic: Toxic, { next, keep, reset }: StageOptions): Stage {
-  const nothing = (): void => undefined;
-  const end = (): void => next.end();
-  switch (toxic.type) {
-    case 'latency':
-    case 'bandwidth':
-    case 'slicer':
-      return new DelayingStage(toxic, next, keep);
-    case 'timeout':
-      return { write: nothing, end, update: nothing, release: end, dispose: nothing };
-    case 'reset_peer':
-      return { write: reset, end: reset, update: nothing, release: nothing, dispose: nothing };
-  }
-}

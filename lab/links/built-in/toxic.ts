@@ -3,6 +3,8 @@ import * as z from 'zod';
 
 const stream = z.enum(['upstream', 'downstream']);
 export type Stream = z.infer<typeof stream>;
+/** The bytes that went into each direction of a proxy, over all its connections. */
+export type Traffic = Record<Stream, number>;
 
 const whole = z.int().min(0);
 const about = { name: z.string().min(1), stream };

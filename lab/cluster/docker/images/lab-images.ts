@@ -1,41 +1,44 @@
 /** The images that the lab itself needs: a proxy for the links, Testcontainers' reaper, and the reference node. */
+import { createHash } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import type Docker from 'dockerode';
 import { messageOf } from '../../../lab-error.ts';
 import { bundle } from '../../bundle.ts';
+import { tolerate } from '../engine.ts';
 import { reaperImage } from '../labels.ts';
-import { prepareCheckoutImage } from './checkout-image.ts';
+import { prepareBaseImage, requireWorkspace } from './base-image.ts';
+import { buildImage } from './build-image.ts';
 import { hasImage, pullImage, type Progress } from './pull-image.ts';
-import { requireWorkspace } from './workspace.ts';
 import { referenceNodeDirectory } from '../../reference-node.ts';
 
 const toxiproxyImage = 'ghcr.io/shopify/toxiproxy:2.12.0';
 const ownProxy = 'raft-lab/links';
+const imagesKept = 4;
 
 /**
  * The name of the proxy's image, which the engine holds when this resolves: Toxiproxy, or the lab's own if no registry was in
  * reach. Rejects with `LabError('image')`.
  */
-export async function prepareLabImages(
-  engine: Docker,
-  progress: Progress = () => undefined,
-): Promise<string> {
+export async function prepareLabImages(engine: Docker, progress?: Progress): Promise<string> {
   if (await hasImage(engine, toxiproxyImage)) return toxiproxyImage;
   // The registry was out of reach before: another try would cost every run its silence.
   if (await hasImage(engine, ownProxy)) return prepareOwnProxy(engine, progress);
   try {
-    progress(`pulling ${toxiproxyImage}`);
+    progress?.(`pulling ${toxiproxyImage}`);
     const reaper = pullImage(engine, reaperImage).catch(() => undefined);
     await pullImage(engine, toxiproxyImage);
     await reaper;
     return toxiproxyImage;
   } catch (error) {
-    progress(`${toxiproxyImage} cannot be pulled (${messageOf(error)}); the lab's own proxy takes its place`);
+    progress?.(
+      `${toxiproxyImage} cannot be pulled (${messageOf(error)}); the lab's own proxy takes its place`,
+    );
     return prepareOwnProxy(engine, progress);
   }
 }
 
-async function prepareOwnProxy(engine: Docker, progress: Progress): Promise<string> {
+async function prepareOwnProxy(engine: Docker, progress?: Progress): Promise<string> {
   const workspace = requireWorkspace(
     `${toxiproxyImage} cannot be pulled, and the image of the lab's own proxy is built from a checkout of Raft Lab. Make a registry reachable, or use --cluster process.`,
   );
@@ -61,9 +64,43 @@ export async function prepareNodeImage(engine: Docker, progress: Progress): Prom
   const folder = relative(workspace, programs);
   const files = ['main.cjs', 'mutants/run.cjs'].map((name) => join(folder, name));
   const dockerfile = 'docker/node.Dockerfile';
-  return prepareCheckoutImage(
-    engine,
-    { repository: 'raft-lab/node', workspace, dockerfile, files },
-    progress,
-  );
+  const image = { repository: 'raft-lab/node', workspace, dockerfile, files };
+  return prepareCheckoutImage(engine, image, progress);
+}
+
+/** An image of files of this checkout, on the base for Node. It is named after its content, and so built once. */
+interface CheckoutImage {
+  /** Such as `raft-lab/node`. */
+  readonly repository: string;
+  readonly workspace: string;
+  readonly dockerfile: string;
+  readonly files: readonly string[];
+}
+
+/** The name of the image, which the engine holds when this resolves. Rejects with `LabError('image')`. */
+export async function prepareCheckoutImage(
+  engine: Docker,
+  { repository, workspace, dockerfile, files }: CheckoutImage,
+  progress?: Progress,
+): Promise<string> {
+  const hash = createHash('sha256');
+  for (const file of [dockerfile, ...files]) hash.update(await readFile(join(workspace, file)));
+  const tag = `${repository}:${hash.digest('hex').slice(0, 12)}`;
+  if (await hasImage(engine, tag)) return tag;
+  const base = await prepareBaseImage(engine, workspace, progress);
+  progress?.(`building ${tag} on ${base}`);
+  await buildImage(engine, { tag, context: workspace, dockerfile, files, buildArguments: { BASE: base } });
+  await engine.getImage(tag).tag({ repo: repository, tag: 'latest' });
+  await removeOldImages(engine, repository);
+  return tag;
+}
+
+/** Every change of the files leaves an image behind. A concurrent run may need one of the last few. */
+async function removeOldImages(engine: Docker, repository: string): Promise<void> {
+  const images = await engine.listImages({ filters: { reference: [repository] } });
+  const old = images.toSorted((one, other) => other.Created - one.Created).slice(imagesKept);
+  for (const { Id } of old) {
+    // The engine keeps those that a container still uses.
+    await tolerate(engine.getImage(Id).remove(), 404, 409);
+  }
 }

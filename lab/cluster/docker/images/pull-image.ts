@@ -1,8 +1,7 @@
 import type Docker from 'dockerode';
 import { engineStatus } from '../engine.ts';
 import { followImage } from './image-stream.ts';
-import { LabError, messageOf, usage } from '../../../lab-error.ts';
-import type { NodeSource } from '../../cluster.ts';
+import { LabError, messageOf } from '../../../lab-error.ts';
 
 /** Shows the user a line while images are prepared. */
 export type Progress = (line: string) => void;
@@ -48,30 +47,17 @@ export async function hasImage(engine: Docker, image: string): Promise<boolean> 
   }
 }
 
-export type ImageSource = Extract<NodeSource, { readonly kind: 'image' }>;
-
-/** The source as an image that the engine holds. Rejects with `LabError('usage')` or `LabError('image')`. */
-export async function requireImage(
-  engine: Docker,
-  source: NodeSource,
-  progress: Progress = () => undefined,
-): Promise<ImageSource> {
-  if (source.kind === 'command') {
-    throw usage(
-      'The docker cluster runs images, and was given a command. Name an image with --image, or use --cluster process.',
-    );
-  }
+/** Pulls the image unless the engine holds it. Rejects with `LabError('image')`. */
+export async function requireImage(engine: Docker, image: string, progress?: Progress): Promise<void> {
   try {
-    if (!(await hasImage(engine, source.image))) {
-      progress(`pulling ${source.image}`);
-      await pullImage(engine, source.image);
-    }
+    if (await hasImage(engine, image)) return;
+    progress?.(`pulling ${image}`);
+    await pullImage(engine, image);
   } catch (error) {
     throw new LabError(
       'image',
-      `The image ${source.image} is not in the engine and cannot be pulled (${messageOf(error)}). Build it first: docker build -t ${source.image} .`,
+      `The image ${image} is not in the engine and cannot be pulled (${messageOf(error)}). Build it first: docker build -t ${image} .`,
       { cause: error },
     );
   }
-  return source;
 }

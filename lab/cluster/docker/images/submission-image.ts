@@ -23,13 +23,8 @@ interface SubmissionImage {
 }
 
 /** Rejects with `LabError('engine')` without an engine. */
-export async function buildSubmissionImage({
-  directory,
-  dockerfile,
-  tag,
-  limits,
-  signal,
-}: SubmissionImage): Promise<BuildEnd> {
+export async function buildSubmissionImage(image: SubmissionImage): Promise<BuildEnd> {
+  const { directory, dockerfile, tag, limits, signal } = image;
   const engine = await requireEngine();
   if (await hasImage(engine, tag)) return { problem: undefined, output: '' };
   await dropOddIgnoreFile(directory);
@@ -40,18 +35,15 @@ export async function buildSubmissionImage({
   using watch = new BuildWatch(limits, signal, () => step.diskUse());
   const onEvent = (event: unknown): void => {
     const text = textOf(event);
-    step.heard(text);
+    step.read(text);
     watch.write(text);
   };
-  const built = buildImage(
+  const problem = buildImage(
     engine,
     { tag, context: directory, dockerfile: name, files: files.filter((file) => file !== name) },
     { memoryBytes: limits.memoryBytes, onEvent, signal: watch.over },
-  ).then(
-    () => undefined,
-    (error: unknown) => messageOf(error),
-  );
-  return { problem: await watch.until(built), output: watch.output };
+  ).then(() => undefined, messageOf);
+  return { problem: await watch.until(problem), output: watch.output };
 }
 
 /** Files and links, none of which is followed. Pipes, sockets and names that are not UTF-8 cannot be sent. */
@@ -66,8 +58,8 @@ async function filesIn(directory: string): Promise<string[]> {
 /** This machine reads the file, so it must be neither a link nor too long. */
 async function dropOddIgnoreFile(directory: string): Promise<void> {
   const path = join(directory, ignoreFile);
-  const found = await lstat(path).catch(() => undefined);
-  if (found === undefined || (found.isFile() && found.size <= ignoreFileBytesMax)) return;
+  const file = await lstat(path).catch(() => undefined);
+  if (file === undefined || (file.isFile() && file.size <= ignoreFileBytesMax)) return;
   await rm(path, { recursive: true, force: true });
 }
 
@@ -100,7 +92,7 @@ class BuildStep {
   }
 
   /** @param text a piece of the builder's output */
-  heard(text: string): void {
+  read(text: string): void {
     const id = /^ ---> Running in ([0-9a-f]+)\s*$/.exec(text)?.[1];
     if (id === undefined) return;
     this.#container = this.#engine.getContainer(id);

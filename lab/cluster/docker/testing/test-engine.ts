@@ -3,9 +3,8 @@ import { describe } from '@jest/globals';
 import type Docker from 'dockerode';
 import { LabError } from '../../../lab-error.ts';
 import { requireEngine } from '../engine.ts';
-import { prepareCheckoutImage } from '../images/checkout-image.ts';
-import { prepareLabImages } from '../images/lab-images.ts';
-import { requireWorkspace } from '../images/workspace.ts';
+import { prepareCheckoutImage, prepareLabImages } from '../images/lab-images.ts';
+import { requireWorkspace } from '../images/base-image.ts';
 
 /** Set to `required`, it makes a missing engine fail the tests instead of skipping them. */
 const modeVariable = 'RAFT_LAB_ENGINE_TESTS';

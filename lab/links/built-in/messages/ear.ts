@@ -1,15 +1,13 @@
 import { readRpcLine, type Call } from '../../../history/rpc.ts';
-import type { Outlet } from '../stage.ts';
 import { brace, lineBytesMax, LineSplitter, newline } from '../../../wires/line-splitter.ts';
 import { faultOn } from './message-fault.ts';
-import { sendAgain } from './send-again.ts';
 import { StrikingEar } from './striking-ear.ts';
 
 /**
  * One direction of a connection between two nodes. It records all bytes and hands them on at once. While
  * faults on messages are in force it hands on whole lines, and loses, holds or repeats single ones.
  */
-export class Ear extends StrikingEar implements Outlet {
+export class Ear extends StrikingEar {
   readonly #lines = new LineSplitter();
   /** Undefined until the first byte tells. */
   #isForeign: boolean | undefined;
@@ -48,12 +46,10 @@ export class Ear extends StrikingEar implements Outlet {
   #pass(line: Buffer): void {
     const { connection, side, next, isLost } = this.options;
     const call = this.#callOf(line);
-    const { from, to, faults } = connection;
-    const flow = side === 'request' ? { from, to } : { from: to, to: from };
-    const fault = call && faultOn(faults, flow, call, side === 'answer');
+    const fault = call && faultOn(connection.faults, this.flow, call, side === 'answer');
     if (fault === undefined || fault.how === 'repeat') {
       this.handOn(line);
-      fault?.whenOver(() => sendAgain(connection, line));
+      fault?.whenOver(() => this.sendAgain(line));
     } else if (side === 'request') {
       this.strike(fault);
       this.handOn(line);
@@ -66,17 +62,17 @@ export class Ear extends StrikingEar implements Outlet {
 
   /** The call that a line is, or answers; undefined for anything else, and for answers to calls from before the faults. */
   #callOf(line: Buffer): Call | undefined {
-    const { asked } = this.options.connection;
+    const { openCalls } = this.options.connection;
     try {
-      const read = readRpcLine(line.toString('utf8'));
-      if (read.kind === 'answer') {
-        const call = asked.get(read.re);
-        asked.delete(read.re);
+      const message = readRpcLine(line.toString('utf8'));
+      if (message.kind === 'answer') {
+        const call = openCalls.get(message.re);
+        openCalls.delete(message.re);
         return call;
       }
-      if (read.kind === 'own-call') return undefined;
-      asked.set(read.id, read.call);
-      return read.call;
+      if (message.kind === 'own-call') return undefined;
+      openCalls.set(message.id, message.call);
+      return message.call;
     } catch {
       return undefined;
     }

@@ -1,11 +1,9 @@
 import type { Call } from '../../../history/rpc.ts';
 import type { Wire, WireConnection } from '../../../wires/wire.ts';
-import type { Outlet } from '../stage.ts';
 import { faultOn } from './message-fault.ts';
-import { sendAgain } from './send-again.ts';
 import { StrikingEar, type EarOptions } from './striking-ear.ts';
 
-interface ReadCall {
+interface CallInPiece {
   readonly call: Call;
   /** The place of the call's first byte in the piece that ends it. */
   readonly from: number;
@@ -17,10 +15,10 @@ interface ReadCall {
  * An ear on a connection that answers its calls one after another. It knows an answer only by its call, so a fault on
  * an answer begins with the call: the node gets it, and nothing that it says from then on arrives.
  */
-export class InOrderEar extends StrikingEar implements Outlet {
+export class InOrderEar extends StrikingEar {
   readonly #wire: Wire;
   /** Takes requests apart while faults are in force. */
-  #words: WireConnection | undefined;
+  #reader: WireConnection | undefined;
   #hasBegun = false;
   /** The bytes of a request that has not come whole. */
   #begunBytes = 0;
@@ -34,31 +32,31 @@ export class InOrderEar extends StrikingEar implements Outlet {
   write(bytes: Buffer): void {
     const { connection, side } = this.options;
     const { from, to, faults } = connection;
-    let passed = 0;
-    if (side === 'answer' || faults.size === 0) this.#words = undefined;
+    let passedBytes = 0;
+    if (side === 'answer' || faults.size === 0) this.#reader = undefined;
     else
-      for (const read of this.#callsIn(bytes)) {
-        const fault = faultOn(faults, { from, to }, read.call, false);
-        if (fault?.how === 'repeat') fault.whenOver(() => sendAgain(connection, read.again));
+      for (const request of this.#callsIn(bytes)) {
+        const fault = faultOn(faults, this.flow, request.call, false);
+        if (fault?.how === 'repeat') fault.whenOver(() => this.sendAgain(request.again));
         else if (fault !== undefined) {
-          this.handOn(bytes.subarray(passed, read.from));
-          passed = read.from;
+          this.handOn(bytes.subarray(passedBytes, request.from));
+          passedBytes = request.from;
           this.strike(fault);
         }
-        const onAnswer = faultOn(faults, { from: to, to: from }, read.call, true);
+        const onAnswer = faultOn(faults, { from: to, to: from }, request.call, true);
         if (onAnswer !== undefined) connection.answers?.strike(onAnswer);
       }
-    this.handOn(bytes.subarray(passed));
+    this.handOn(bytes.subarray(passedBytes));
     this.#hasBegun = true;
   }
 
-  #callsIn(bytes: Buffer): ReadCall[] {
+  #callsIn(bytes: Buffer): CallInPiece[] {
     const wire = this.#wire;
-    if (this.#words === undefined) this.#begunBytes = 0;
+    if (this.#reader === undefined) this.#begunBytes = 0;
     try {
-      this.#words ??= wire.open(this.options.connection, this.#hasBegun);
+      this.#reader ??= wire.open(this.options.connection, this.#hasBegun);
       let end = -this.#begunBytes;
-      const calls = this.#words.readCalls(bytes).map(({ call, bytes: whole }, at): ReadCall => {
+      const calls = this.#reader.readCalls(bytes).map(({ call, bytes: whole }, at): CallInPiece => {
         const from = Math.max(0, end);
         end += whole.length;
         const isFirst = !this.#hasBegun && at === 0;
@@ -68,7 +66,7 @@ export class InOrderEar extends StrikingEar implements Outlet {
       return calls;
     } catch {
       // The faults have begun in the middle of a request. The next piece may begin with one.
-      this.#words = undefined;
+      this.#reader = undefined;
       return [];
     }
   }

@@ -1,42 +1,28 @@
 import type { NodeId } from '../../../history/history.ts';
-import { messageOf } from '../../../lab-error.ts';
 import { Correspondence } from '../../../wires/etcd/correspondence.ts';
 import { MemberConnection } from '../../../wires/etcd/member-connection.ts';
 import type { Wire } from '../../../wires/wire.ts';
 import { Exchange, type Way } from './exchange.ts';
 import type { MessageRecord } from './message-record.ts';
-import type { Heard } from './spool.ts';
+import type { Piece } from './spool.ts';
 
 /** Takes what comes on one connection, in both directions. Throws an error that names what it does not understand. */
-type Reader = (heard: Heard) => void;
-
-/** Reads one connection until its bytes are not as their protocol says. From there on the record has a gap. */
-export function untilUnreadable({ from, to }: Way, record: MessageRecord, read: Reader): Reader {
-  let isReadable = true;
-  return (heard) => {
-    try {
-      if (isReadable) read(heard);
-    } catch (error) {
-      isReadable = false;
-      record.gap(heard.time, `between ${from} and ${to}: ${messageOf(error)}`);
-    }
-  };
-}
+type Reader = (piece: Piece) => void;
 
 /** The node that dialled calls, and the other one answers. */
 export function callsAndAnswers(wire: Wire, record: MessageRecord): (way: Way) => Reader {
   return (way) => {
     const exchange = new Exchange(record);
-    const words = wire.open(way);
+    const reader = wire.open(way);
     // For answers to requests that were sent again. Nothing tells to which they belong if answers only keep an order.
-    const wordsAgain = wire.answersInOrder ? undefined : wire.open(way);
-    return (heard) => {
-      const { side, bytes } = heard;
+    const repeatsReader = wire.answersInOrder ? undefined : wire.open(way);
+    return (piece) => {
+      const { side, bytes } = piece;
       if (side === 'request')
-        for (const { id, call } of words.readCalls(bytes)) exchange.asks(way, id, call, heard);
+        for (const { id, call } of reader.readCalls(bytes)) exchange.asks(way, id, call, piece);
       else
-        for (const { re, answer } of (side === 'answer' ? words : wordsAgain)?.readAnswers(bytes) ?? [])
-          exchange.answers(re, answer, heard);
+        for (const { re, answer } of (side === 'answer' ? reader : repeatsReader)?.readAnswers(bytes) ?? [])
+          exchange.answers(re, answer, piece);
     };
   };
 }
@@ -45,25 +31,22 @@ export function callsAndAnswers(wire: Wire, record: MessageRecord): (way: Way) =
 export function lettersOfMembers(
   voters: readonly NodeId[],
   record: MessageRecord,
-  ways: Iterable<Way>,
+  ways: readonly Way[],
 ): (way: Way) => Reader {
   const exchange = new Exchange(record);
   const correspondence = new Correspondence(voters);
-  const all = [...ways];
   return (way) => {
     const connection = new MemberConnection();
-    const back = all.find(({ from, to }) => from === way.to && to === way.from) ?? {
-      from: way.to,
-      to: way.from,
-    };
-    return (heard) => {
-      if (heard.side === 'answer again') return;
-      const [sender, other] = heard.side === 'request' ? [way, back] : [back, way];
-      for (const message of connection.read(heard.side, heard.bytes)) {
-        const said = correspondence.hear(sender.from, other.from, message);
-        if (said === undefined) continue;
-        if ('call' in said) exchange.asks(sender, said.id, said.call, heard);
-        else exchange.answers(said.re, said.answer, heard);
+    const ends = { from: way.to, to: way.from };
+    const back = ways.find(({ from, to }) => from === ends.from && to === ends.to) ?? ends;
+    return (piece) => {
+      if (piece.side === 'answer again') return;
+      const [sender, other] = piece.side === 'request' ? [way, back] : [back, way];
+      for (const message of connection.read(piece.side, piece.bytes)) {
+        const content = correspondence.hear(sender.from, other.from, message);
+        if (content === undefined) continue;
+        if ('call' in content) exchange.asks(sender, content.id, content.call, piece);
+        else exchange.answers(content.re, content.answer, piece);
       }
     };
   };

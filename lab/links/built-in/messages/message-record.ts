@@ -3,12 +3,12 @@ import { closeSync, openSync, writeFileSync } from 'node:fs';
 import type { NodeId } from '../../../history/history.ts';
 import { shortAnswer, shortCall, type Passed } from '../../../history/messages.ts';
 import type { Answer, Call } from '../../../history/rpc.ts';
-import type { Heard } from './spool.ts';
+import type { Piece } from './spool.ts';
 
 /** Lines are written together, when they have this many characters. */
 const waitingMax = 256 * 1024;
 
-type When = Pick<Heard, 'time' | 'lost'>;
+type When = Pick<Piece, 'time' | 'lost'>;
 
 export class MessageRecord implements Disposable {
   readonly #file: number;

@@ -8,7 +8,8 @@ import { messageOf } from '../../../lab-error.ts';
 const sides = ['request', 'answer', 'answer again'] as const;
 export type Side = (typeof sides)[number];
 
-export interface Heard {
+/** Bytes that passed a link together. */
+export interface Piece {
   /** Nanoseconds since the run began. */
   readonly time: number;
   readonly connection: number;
@@ -22,7 +23,7 @@ export interface Heard {
 const headerBytes = 18;
 const writeEveryMs = 200;
 const waitingBytesMax = 256 * 1024;
-const pieceBytes = 1024 * 1024;
+const blockBytes = 1024 * 1024;
 
 /**
  * Keeps all bytes between nodes until the end of the run. To take each message apart while the nodes work
@@ -54,7 +55,7 @@ export class Spool implements Disposable {
     return this.#end;
   }
 
-  add({ time, connection, side, lost, bytes }: Heard): void {
+  add({ time, connection, side, lost, bytes }: Piece): void {
     if (this.#end !== undefined) return;
     const header = Buffer.allocUnsafe(headerBytes);
     header.writeDoubleLE(time, 0);
@@ -67,17 +68,17 @@ export class Spool implements Disposable {
     if (this.#waitingBytes > waitingBytesMax) this.#write();
   }
 
-  *read(): Generator<Heard> {
+  *read(): Generator<Piece> {
     this.#write();
     if (this.#file === undefined) return;
     let rest = Buffer.alloc(0);
     for (let at = 0; at < this.#bytes;) {
-      const piece = Buffer.allocUnsafe(Math.min(pieceBytes, this.#bytes - at));
-      at += readSync(this.#file, piece, 0, piece.length, at);
-      rest = Buffer.concat([rest, piece]);
-      for (let heard = first(rest); heard !== undefined; heard = first(rest)) {
-        yield heard;
-        rest = rest.subarray(headerBytes + heard.bytes.length);
+      const block = Buffer.allocUnsafe(Math.min(blockBytes, this.#bytes - at));
+      at += readSync(this.#file, block, 0, block.length, at);
+      rest = Buffer.concat([rest, block]);
+      for (let piece = first(rest); piece !== undefined; piece = first(rest)) {
+        yield piece;
+        rest = rest.subarray(headerBytes + piece.bytes.length);
       }
     }
   }
@@ -103,7 +104,7 @@ export class Spool implements Disposable {
 }
 
 /** The first piece in `bytes`, if all of it is there. */
-function first(bytes: Buffer): Heard | undefined {
+function first(bytes: Buffer): Piece | undefined {
   if (bytes.length < headerBytes) return undefined;
   const end = headerBytes + bytes.readUInt32LE(14);
   if (bytes.length < end) return undefined;

@@ -1,6 +1,12 @@
+import { connect } from 'node:net';
+import type { Flow } from '../../links.ts';
+import { parseAddress } from '../address.ts';
 import type { Outlet } from '../stage.ts';
 import type { MessageFault } from './message-fault.ts';
 import type { HeardConnection } from './wiretap.ts';
+
+/** A node that has not answered a repeated request by then will not. */
+const answerWithinMs = 5_000;
 
 export interface EarOptions {
   readonly connection: HeardConnection;
@@ -13,15 +19,21 @@ export interface EarOptions {
 }
 
 /** One direction of a connection on which a message is lost, or held, together with all that follow it. */
-export class StrikingEar {
+export abstract class StrikingEar implements Outlet {
   protected readonly options: EarOptions;
+  /** The sender and the receiver of this direction. */
+  protected readonly flow: Flow;
   #next: Outlet;
   #isBroken = false;
 
   constructor(options: EarOptions) {
+    const { from, to } = options.connection;
     this.options = options;
+    this.flow = options.side === 'request' ? { from, to } : { from: to, to: from };
     this.#next = options.next;
   }
+
+  abstract write(bytes: Buffer): void;
 
   end(): void {
     if (!this.#isBroken) this.#next.end();
@@ -44,6 +56,19 @@ export class StrikingEar {
     const { connection, side, isLost } = this.options;
     connection.hear(side, bytes, this.#isBroken || isLost());
     if (!this.#isBroken) this.#next.write(bytes);
+  }
+
+  /**
+   * Sends a request once more, on a connection of its own, as one arrives that was on its way for long. The
+   * answer reaches no node, and is heard all the same.
+   */
+  protected sendAgain(request: Buffer, address = this.options.connection.upstream): void {
+    const socket = connect({ ...parseAddress(address), noDelay: true });
+    const limit = setTimeout(() => socket.destroy(), answerWithinMs);
+    // The node may be down by now.
+    socket.on('error', () => undefined).once('close', () => clearTimeout(limit));
+    socket.on('data', (bytes) => this.options.connection.hear('answer again', bytes, true));
+    socket.write(request);
   }
 }
 

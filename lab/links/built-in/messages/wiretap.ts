@@ -1,9 +1,10 @@
 import * as z from 'zod';
 import type { NodeId } from '../../../history/history.ts';
 import type { Call } from '../../../history/rpc.ts';
+import { messageOf } from '../../../lab-error.ts';
 import { wireFor } from '../../../wires/wire-for.ts';
 import type { Wire } from '../../../wires/wire.ts';
-import { callsAndAnswers, lettersOfMembers, untilUnreadable } from './message-readers.ts';
+import { callsAndAnswers, lettersOfMembers } from './message-readers.ts';
 import type { Way } from './exchange.ts';
 import { MessageFault, type messageFaultSchema } from './message-fault.ts';
 import { MessageRecord } from './message-record.ts';
@@ -40,13 +41,13 @@ export interface HeardConnection {
   /** The faults in force, by name. */
   readonly faults: ReadonlyMap<string, MessageFault>;
   /** The calls that came while a fault was in force. */
-  readonly asked: Map<number, Call>;
+  readonly openCalls: Map<number, Call>;
   /** The way back, where answers only keep their order. */
   answers?: { strike(fault: MessageFault): void };
   /** The first request, where it tells what the connection is for. */
   opening?: string;
-  /** The address of another node, if somebody has dialled it. */
-  addressOf(node: NodeId): string | undefined;
+  /** The address of each node that was dialled. */
+  readonly addresses: ReadonlyMap<NodeId, string>;
   hear(side: Side, bytes: Buffer, lost: boolean): void;
 }
 
@@ -54,38 +55,37 @@ export interface HeardConnection {
 export class Wiretap implements Disposable {
   readonly #path: string;
   readonly #beganNs: bigint;
-  readonly #links: z.infer<typeof wiretapSchema>['links'];
+  /** By the name of each one's proxy. */
+  readonly #ways: Readonly<Record<string, Way>>;
   /** The voters of the first configuration. */
   readonly #voters: readonly NodeId[];
   readonly #spool: Spool;
   readonly #wire: Wire | undefined;
   readonly #faults = new Map<string, MessageFault>();
   readonly #addresses = new Map<NodeId, string>();
-  /** The link of each connection, by the connection's number. */
-  readonly #connections: string[] = [];
+  /** The way of each connection, by the connection's number. */
+  readonly #connections: Way[] = [];
 
-  constructor(
-    { path, beganNs, links, voters, wire }: z.input<typeof wiretapSchema>,
-    bytesMax = heardBytesMax,
-  ) {
-    this.#voters = voters ?? [];
+  constructor(settings: z.input<typeof wiretapSchema>, bytesMax = heardBytesMax) {
+    const { path, beganNs, links, voters = [], wire } = settings;
+    this.#voters = voters;
     this.#path = path;
     this.#beganNs = BigInt(beganNs);
-    this.#links = links;
+    this.#ways = structuredClone(links);
     this.#wire = wire === 'etcd' ? undefined : wireFor(wire, new Map());
     this.#spool = new Spool(`${path}.heard`, bytesMax);
   }
 
   /** A new connection through a proxy; undefined if that is not between two nodes. */
   connection(name: string, upstream: string): HeardConnection | undefined {
-    const link = this.#links[name];
-    if (link === undefined) return undefined;
-    const connection = this.#connections.push(name) - 1;
-    this.#addresses.set(link.to, upstream);
-    const addressOf = (node: NodeId): string | undefined => this.#addresses.get(node);
+    const way = this.#ways[name];
+    if (way === undefined) return undefined;
+    const connection = this.#connections.push(way) - 1;
+    const addresses = this.#addresses.set(way.to, upstream);
     const hear = (side: Side, bytes: Buffer, lost: boolean): void =>
       this.#spool.add({ time: this.#timeNs(), connection, side, lost, bytes });
-    return { ...link, upstream, wire: this.#wire, faults: this.#faults, asked: new Map(), hear, addressOf };
+    const [wire, faults] = [this.#wire, this.#faults];
+    return { ...way, upstream, wire, faults, openCalls: new Map(), addresses, hear };
   }
 
   impose({ name, ...fault }: z.infer<typeof messageFaultSchema>): void {
@@ -105,18 +105,21 @@ export class Wiretap implements Disposable {
   [Symbol.dispose](): void {
     using spool = this.#spool;
     using record = new MessageRecord(this.#path);
-    const ways = new Map(
-      Object.entries(this.#links).map(([name, { from, to }]): [string, Way] => [name, { from, to }]),
-    );
     const readerOn =
       this.#wire === undefined
-        ? lettersOfMembers(this.#voters, record, ways.values())
+        ? lettersOfMembers(this.#voters, record, Object.values(this.#ways))
         : callsAndAnswers(this.#wire, record);
-    const readers = this.#connections.map((name) => {
-      const way = ways.get(name) ?? { from: '', to: '' };
-      return untilUnreadable(way, record, readerOn(way));
-    });
-    for (const heard of spool.read()) readers[heard.connection]?.(heard);
+    const readers = new Map(this.#connections.map((way, connection) => [connection, readerOn(way)]));
+    for (const piece of spool.read()) {
+      try {
+        readers.get(piece.connection)?.(piece);
+      } catch (error) {
+        // The rest of a connection cannot be read after bytes that are not as its protocol says.
+        readers.delete(piece.connection);
+        const way = this.#connections[piece.connection];
+        record.gap(piece.time, `between ${way?.from} and ${way?.to}: ${messageOf(error)}`);
+      }
+    }
     if (spool.end !== undefined) record.gap(this.#timeNs(), spool.end);
   }
 
