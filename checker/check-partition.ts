@@ -6,50 +6,48 @@ import { checkRegister } from './blocks/check-blocks.ts';
 import { verifyOrder } from './certificate.ts';
 import { breakingEnd } from './explain/breaking-end.ts';
 import { explainStuck } from './explain/stuck.ts';
-import type { Decision, Model, ModelState } from './model.ts';
+import type { Decision, Model } from './model.ts';
 import type { Operation } from './operation.ts';
 import type { PartitionResult } from './result.ts';
 import { Allowance } from './search/budget.ts';
-import { search, type SearchResult } from './search/search.ts';
+import { orderOf, search, type SearchResult } from './search/search.ts';
 
 /** @param operations of one key, by call. */
-export function checkPartition<State extends ModelState, Input, Output>(
-  model: Model<State, Input, Output>,
+export function checkPartition(
+  model: Model,
   key: string,
-  operations: readonly Operation<Input, Output>[],
+  operations: readonly Operation[],
   allowance: Allowance,
   engine: 'best' | 'search' = 'best',
 ): PartitionResult {
   const reason = allowance.interrupted();
   if (reason !== undefined) return { key, verdict: 'undecided', engine: 'search', reason };
   const isRegister = model.register !== undefined && engine !== 'search';
-  const checked = isRegister ? checkRegister(model.register, operations, key) : undefined;
-  if (checked?.result !== undefined) return checked.result;
+  const register = isRegister ? checkRegister(model.register, operations, key) : undefined;
+  if (register?.result !== undefined) return register.result;
   const decision = engine === 'search' ? undefined : model.decide?.(operations);
   if (decision !== undefined) return resultOfDecision(model, key, operations, decision);
-  const { decide: _decided, ...searchable } = model;
-  const searched = search(searchable, operations, allowance, checked?.actions);
+  const { decide: _decide, ...searchable } = model;
+  const searched = search(searchable, operations, allowance, register?.actions);
   return resultOfSearch(engine === 'search' ? searchable : model, key, operations, searched);
 }
 
 /** Decides a history in one look at it, if the model can, and nothing in it is unusual. */
-export function checkAtOnce<State extends ModelState, Input, Output>(
-  model: Model<State, Input, Output>,
-  operations: readonly Operation<Input, Output>[],
-): PartitionResult | undefined {
+export function checkAtOnce(model: Model, operations: readonly Operation[]): PartitionResult | undefined {
   const { decideAtOnce, partition: keyOf = () => '' } = model;
   const [first] = operations;
-  const decision = first && decideAtOnce?.(operations, keyOf);
-  return decision === undefined || first === undefined
+  if (first === undefined) return undefined;
+  const decision = decideAtOnce?.(operations, keyOf);
+  return decision === undefined
     ? undefined
     : resultOfDecision(model, keyOf(first.input), operations, decision);
 }
 
 /** The order is made when somebody asks. One that a model gives is handed out only if the model's steps agree. */
-function resultOfDecision<State extends ModelState, Input, Output>(
-  model: Model<State, Input, Output>,
+function resultOfDecision(
+  model: Model,
   key: string,
-  operations: readonly Operation<Input, Output>[],
+  operations: readonly Operation[],
   decision: Exclude<Decision, undefined>,
 ): PartitionResult {
   if (decision === false) {
@@ -59,7 +57,7 @@ function resultOfDecision<State extends ModelState, Input, Output>(
     const given = decision === true ? undefined : decision();
     return given !== undefined && verifyOrder(model, operations, given) === undefined
       ? given
-      : orderOf(model, operations);
+      : orderOf(model, operations, new Allowance({}));
   });
   return {
     key,
@@ -71,22 +69,14 @@ function resultOfDecision<State extends ModelState, Input, Output>(
   };
 }
 
-function orderOf<State extends ModelState, Input, Output>(
-  { decide: _decided, ...model }: Model<State, Input, Output>,
-  operations: readonly Operation<Input, Output>[],
-): readonly number[] | undefined {
-  const result = search(model, operations, new Allowance({}));
-  return result.kind === 'linearizable' ? result.order : undefined;
-}
-
 /** An explanation may take longer than the verdict, and is made when somebody asks for it, with steps of its own. */
 const explanationSteps = 500_000;
 
 /** The result in full, from the operations that were searched. */
-export function resultOfSearch<State extends ModelState, Input, Output>(
-  model: Model<State, Input, Output>,
+export function resultOfSearch(
+  model: Model,
   key: string,
-  operations: readonly Operation<Input, Output>[],
+  operations: readonly Operation[],
   searched: SearchResult,
 ): PartitionResult {
   switch (searched.kind) {
@@ -114,10 +104,7 @@ export function resultOfSearch<State extends ModelState, Input, Output>(
 }
 
 /** A search with foresight does not know at which answer the history broke. */
-function whereBroken<State extends ModelState, Input, Output>(
-  model: Model<State, Input, Output>,
-  operations: readonly Operation<Input, Output>[],
-): number | undefined {
+function whereBroken(model: Model, operations: readonly Operation[]): number | undefined {
   const possible = operations.filter(({ outcome }) => outcome !== 'fail');
   const allowance = new Allowance({ budget: { steps: explanationSteps } });
   const { operation } = breakingEnd(model, possible, allowance);

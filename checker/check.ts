@@ -1,7 +1,7 @@
 /** The checks of the public API: each splits a history by key, checks each part, and combines the results. */
 import { checkAtOnce, checkPartition } from './check-partition.ts';
 import { type OperationEvent, toOperations } from './events.ts';
-import type { Model, ModelState } from './model.ts';
+import { anyModel, type Model, type ModelState } from './model.ts';
 import type { Operation } from './operation.ts';
 import { combineResults, type Partition, splitByKey } from './partitions.ts';
 import { longestPrefix } from './prefix.ts';
@@ -25,10 +25,11 @@ export interface CheckOptions {
  * @throws HistoryError if the operations are no history, or an output does not fit its input.
  */
 export function checkOperations<State extends ModelState, Input, Output>(
-  model: Model<State, Input, Output>,
+  typedModel: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],
   options: CheckOptions = {},
 ): CheckResult {
+  const model = anyModel(typedModel);
   const allowance = new Allowance(options);
   const isSearch = options.engine === 'search' || allowance.interrupted() !== undefined;
   const decided = isSearch ? undefined : checkAtOnce(model, operations);
@@ -55,10 +56,11 @@ export function checkEvents<State extends ModelState, Input, Output>(
  * illegal, out of the same budget.
  */
 export function checkOperationsVerbose<State extends ModelState, Input, Output>(
-  model: Model<State, Input, Output>,
+  typedModel: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],
   options: CheckOptions = {},
 ): VerboseResult {
+  const model = anyModel(typedModel);
   const allowance = new Allowance(options);
   const partitions = splitByKey(model, operations);
   return combineResults(
@@ -84,14 +86,14 @@ export function checkEventsVerbose<State extends ModelState, Input, Output>(
 const stepsAtFirst = 50_000;
 
 /** Checks the keys of a history, so that a hard one does not keep the others waiting. */
-function checkKeys<State extends ModelState, Input, Output>(
-  model: Model<State, Input, Output>,
-  partitions: readonly Partition<Input, Output>[],
+function checkKeys(
+  model: Model,
+  partitions: readonly Partition[],
   allowance: Allowance,
   { engine, stopAtIllegal = false }: CheckOptions,
 ): PartitionResult[] {
   let isOver = false;
-  const check = ([key, operations]: Partition<Input, Output>, steps: number): PartitionResult => {
+  const check = ([key, operations]: Partition, steps: number): PartitionResult => {
     if (isOver) return { key, verdict: 'undecided', engine: 'search', reason: 'another key is illegal' };
     allowance.putOffAfter(steps);
     const result = checkPartition(model, key, operations, allowance, engine);
@@ -99,15 +101,9 @@ function checkKeys<State extends ModelState, Input, Output>(
     return result;
   };
   const steps = partitions.length === 1 ? Infinity : stepsAtFirst;
-  const waiting: number[] = [];
-  const results = partitions.map((partition, place) => {
+  const firstResults = partitions.map((partition) => {
     const result = check(partition, steps);
-    if (result.verdict === 'undecided' && allowance.isPutOff) waiting.push(place);
-    return result;
+    return result.verdict === 'undecided' && allowance.isPutOff ? undefined : result;
   });
-  for (const place of waiting) {
-    const partition = partitions[place];
-    if (partition !== undefined) results[place] = check(partition, Infinity);
-  }
-  return results;
+  return partitions.map((partition, place) => firstResults[place] ?? check(partition, Infinity));
 }

@@ -1,5 +1,5 @@
 /** A history as Porcupine's events: calls and returns in the order of the recording. */
-import { HistoryError, type Operation, type Outcome } from './operation.ts';
+import { HistoryError, openOperation, type Operation, type Outcome, withEnd } from './operation.ts';
 import { isOutcome, wrongOutcome } from './validate.ts';
 
 export interface CallEvent<Input> {
@@ -41,18 +41,8 @@ export function toOperations<Input, Output>(
           `Event ${index} calls operation ${event.id} again: give each operation its own id.`,
         );
       }
-      const { id, process, input } = event;
-      const at = operations.length;
-      places.set(id, { at, returned: false });
-      operations.push({
-        id,
-        process,
-        input,
-        output: undefined,
-        call: index,
-        return: Infinity,
-        outcome: 'info',
-      });
+      places.set(event.id, { at: operations.length, returned: false });
+      operations.push(openOperation(event.id, event.process, event.input, index));
       continue;
     }
     const { outcome = 'ok', output } = event;
@@ -73,12 +63,7 @@ export function toOperations<Input, Output>(
     }
     place.returned = true;
     if (outcome === 'info') continue;
-    operations[place.at] = {
-      ...operation,
-      output: outcome === 'ok' ? output : undefined,
-      return: index,
-      outcome,
-    };
+    operations[place.at] = withEnd(operation, outcome, outcome === 'ok' ? output : undefined, index);
   }
   return operations;
 }

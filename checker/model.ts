@@ -15,7 +15,7 @@ export type Decision = boolean | undefined | (() => readonly number[] | undefine
  * A sequential specification, as in Porcupine. All functions are pure: `step` never changes the state it is
  * given, and the same arguments always give equal results.
  */
-export interface Model<State extends ModelState, Input, Output> {
+export interface Model<State extends ModelState = ModelState, Input = unknown, Output = unknown> {
   /** Named in messages. */
   readonly name: string;
   /** The values of `f`, for models whose inputs have one: a history with any other is refused. */
@@ -54,9 +54,7 @@ export interface Model<State extends ModelState, Input, Output> {
    * tells apart. The same orders must explain both; `undefined` if no order does. Inputs and outputs are the
    * model's, though the type is wider, so that a model with more inputs can serve as one with fewer.
    */
-  readonly settle?: (
-    operations: readonly Operation<Input, Output>[],
-  ) => readonly Operation<unknown, unknown>[] | undefined;
+  readonly settle?: (operations: readonly Operation<Input, Output>[]) => readonly Operation[] | undefined;
   /**
    * Reads a key's whole history beforehand, and gives a predicate: false for a state after which some answer
    * is impossible, in any order of the remaining operations. The search never enters a state for which it is
@@ -87,4 +85,9 @@ export interface Model<State extends ModelState, Input, Output> {
   readonly describeOperation?: (input: Input, output: Output | undefined) => string;
   /** By default a state is described as plain data. */
   readonly describeState?: (state: State) => string;
+}
+
+/** The engines only hand a model's states, inputs and outputs back to that model, so they need none of its types. */
+export function anyModel<State extends ModelState, Input, Output>(model: Model<State, Input, Output>): Model {
+  return model as unknown as Model;
 }

@@ -8,7 +8,7 @@
  */
 export type Outcome = 'ok' | 'info' | 'fail';
 
-export interface Operation<Input, Output> {
+export interface Operation<Input = unknown, Output = unknown> {
   /** The caller's name for this operation, unique in the history; results speak of operations by it. */
   readonly id: number;
   /** The client, thread or connection that ran it. It appears in explanations and decides nothing. */
@@ -27,8 +27,28 @@ export interface Operation<Input, Output> {
 }
 
 /** When an operation must have taken effect at the latest. Only an `ok` operation has a deadline. */
-export function deadline(operation: Operation<unknown, unknown>): number {
+export function deadline(operation: Operation): number {
   return operation.outcome === 'ok' ? operation.return : Infinity;
+}
+
+/** An operation that was called and has not ended. */
+export function openOperation<Input>(
+  id: number,
+  process: number,
+  input: Input,
+  call: number,
+): Operation<Input, never> {
+  return { id, process, input, output: undefined, call, return: Infinity, outcome: 'info' };
+}
+
+/** Names all fields: objects made by spreading take more memory, and histories have millions of them. */
+export function withEnd<Input, Output>(
+  { id, process, input, call }: Operation<Input>,
+  outcome: Outcome,
+  output: Output | undefined,
+  end: number,
+): Operation<Input, Output> {
+  return { id, process, input, output, call, return: end, outcome };
 }
 
 /** The same operation as if it had never ended: it may take effect at any time after its call, or never. */
@@ -51,9 +71,7 @@ export class HistoryError extends Error {
 }
 
 /** The operations by call, in place order if calls are equal; the given array if it is sorted already. */
-export function sortedByCall<Op extends Operation<unknown, unknown>>(
-  operations: readonly Op[],
-): readonly Op[] {
+export function sortedByCall<Op extends Operation>(operations: readonly Op[]): readonly Op[] {
   let previous = -Infinity;
   for (const { call } of operations) {
     if (call < previous) return operations.toSorted((a, b) => a.call - b.call);

@@ -5,20 +5,20 @@
  */
 import { checkRegister } from './blocks/check-blocks.ts';
 import { breakingEnd, prefix } from './explain/breaking-end.ts';
-import type { Model, ModelState } from './model.ts';
+import type { Model } from './model.ts';
 import { watchHistory } from './monitor/watch-history.ts';
 import type { Operation } from './operation.ts';
 import type { LongestPrefix, PartitionResult } from './result.ts';
 import type { Allowance } from './search/budget.ts';
-import { search } from './search/search.ts';
+import { orderOf } from './search/search.ts';
 
 /**
  * @param operations of one key, by call.
  * @returns `undefined` if the verdict is undecided, or the budget did not suffice to find out.
  */
-export function longestPrefix<State extends ModelState, Input, Output>(
-  model: Model<State, Input, Output>,
-  operations: readonly Operation<Input, Output>[],
+export function longestPrefix(
+  model: Model,
+  operations: readonly Operation[],
   result: PartitionResult,
   allowance: Allowance,
 ): LongestPrefix | undefined {
@@ -31,17 +31,18 @@ export function longestPrefix<State extends ModelState, Input, Output>(
   if (broken === undefined) return undefined;
   const until = broken.return;
   const before = prefix(possible, until, (end) => end < until);
-  const order = orderOf(model, before, result.key, allowance);
+  const byBlocks = model.register && checkRegister(model.register, before, result.key).result?.order;
+  const order = byBlocks ?? orderOf(model, before, allowance);
   return order === undefined ? undefined : { until, completing: broken.id, order };
 }
 
 /** The operation at whose return no order was left. */
-function whereBroken<State extends ModelState, Input, Output>(
-  model: Model<State, Input, Output>,
-  possible: readonly Operation<Input, Output>[],
+function whereBroken(
+  model: Model,
+  possible: readonly Operation[],
   { completing }: PartitionResult,
   allowance: Allowance,
-): Operation<Input, Output> | undefined {
+): Operation | undefined {
   if (model.register !== undefined) {
     for (const report of watchHistory(model, possible)) {
       if (report.verdict === 'illegal') return possible.find(({ id }) => id === report.completing);
@@ -52,16 +53,4 @@ function whereBroken<State extends ModelState, Input, Output>(
   // answers of open operations, so the history breaks at the answer at which it got stuck, or at a later one.
   const { operation, isFirst } = breakingEnd(model, possible, allowance, completing);
   return isFirst ? operation : undefined;
-}
-
-function orderOf<State extends ModelState, Input, Output>(
-  model: Model<State, Input, Output>,
-  before: readonly Operation<Input, Output>[],
-  key: string,
-  allowance: Allowance,
-): readonly number[] | undefined {
-  const order = model.register && checkRegister(model.register, before, key).result?.order;
-  if (order !== undefined) return order;
-  const found = search(model, before, allowance);
-  return found.kind === 'linearizable' ? found.order : undefined;
 }

@@ -14,7 +14,7 @@ interface Repertoire {
 }
 
 /** A long history does not fit into a processor's caches, so one look at each operation finds all of this. */
-interface Looked {
+interface Survey {
   /** Whether each operation was called no earlier than the one before it. */
   readonly isByCall: boolean;
   /** The key of all operations; `undefined` if there are several, or none. */
@@ -22,10 +22,7 @@ interface Looked {
 }
 
 /** @throws HistoryError if one is no operation of the model, or two share an id. */
-export function validateOperations(
-  model: Repertoire,
-  operations: readonly Operation<unknown, unknown>[],
-): Looked {
+export function validateOperations(model: Repertoire, operations: readonly Operation[]): Survey {
   const { partition: keyOf, knows, isAnswer } = model;
   let [latestCall, highestId] = [-Infinity, -Infinity];
   let [isByCall, isAscending, hasOneKey] = [true, true, true];
@@ -56,18 +53,14 @@ export type KeyOf = (input: never) => string;
  * Whether only its input and its answer are left to validate: it comes after the one before it, by call and by id, and
  * is about the same key. A history of such operations is sorted already, and needs no look of its own.
  */
-export function follows(
-  operation: Operation<unknown, unknown>,
-  before: Operation<unknown, unknown> | undefined,
-  keyOf: KeyOf,
-): boolean {
+export function follows(operation: Operation, before: Operation | undefined, keyOf: KeyOf): boolean {
   if (!hasEnded(operation)) return false;
   if (before === undefined) return true;
   const { id, call, input } = operation;
   return id > before.id && call >= before.call && keyOf(input as never) === keyOf(before.input as never);
 }
 
-function refuseRepeated(operations: readonly Operation<unknown, unknown>[]): void {
+function refuseRepeated(operations: readonly Operation[]): void {
   const ids = new Set<number>();
   for (const { id } of operations) {
     if (ids.has(id)) {
@@ -81,11 +74,11 @@ export function isOutcome(value: unknown): value is Outcome {
   return value === 'ok' || value === 'info' || value === 'fail';
 }
 
-/** @param place of the operation, with which the message begins. */
+/** @param where the place of the operation, with which the message begins. */
 export function wrongOutcome(outcome: unknown, where: string): HistoryError {
   return new HistoryError(
     'bad-outcome',
-    `${where} has the outcome ${shown(outcome)}: it must be "ok", "info" (unknown) or "fail" (it had no effect).`,
+    `${where} has the outcome ${quote(outcome)}: it must be "ok", "info" (unknown) or "fail" (it had no effect).`,
   );
 }
 
@@ -98,7 +91,7 @@ function isKnown(knows: Repertoire['knows'], input: unknown): boolean {
 }
 
 /** Without this check, an answer with a missing field would count as a wrong answer. */
-function isAnswered(isAnswer: Repertoire['isAnswer'], operation: Operation<unknown, unknown>): boolean {
+function isAnswered(isAnswer: Repertoire['isAnswer'], operation: Operation): boolean {
   const { input, output, outcome } = operation;
   if (isAnswer === undefined || outcome !== 'ok') return true;
   try {
@@ -113,7 +106,7 @@ function isAnswered(isAnswer: Repertoire['isAnswer'], operation: Operation<unkno
 export function unknownInput({ name, knows = [] }: Repertoire, input: unknown): HistoryError {
   return new HistoryError(
     'bad-input',
-    `input.f is ${shown(functionOf(input))}; the model ${name} knows ${knows.map(shown).join(', ')}.`,
+    `input.f is ${quote(functionOf(input))}; the model ${name} knows ${knows.map(quote).join(', ')}.`,
   );
 }
 
@@ -122,7 +115,7 @@ function functionOf(input: unknown): unknown {
 }
 
 /** Whether it has an outcome, and the times that belong to it. */
-function hasEnded({ call, outcome, return: end }: Operation<unknown, unknown>): boolean {
+function hasEnded({ call, outcome, return: end }: Operation): boolean {
   return Number.isFinite(call) && (outcome === 'ok' ? isEnd(end, call) : isOutcome(outcome));
 }
 
@@ -131,7 +124,7 @@ function isEnd(value: unknown, call: number): boolean {
   return typeof value === 'number' && value >= call;
 }
 
-function complaint(model: Repertoire, operation: Operation<unknown, unknown>, where: string): HistoryError {
+function complaint(model: Repertoire, operation: Operation, where: string): HistoryError {
   const { input, output, outcome, call, return: end } = operation;
   if (!isOutcome(outcome)) return wrongOutcome(outcome, where);
   if (!isKnown(model.knows, input)) {
@@ -147,11 +140,11 @@ function complaint(model: Repertoire, operation: Operation<unknown, unknown>, wh
   return new HistoryError(
     'bad-position',
     Number.isFinite(call)
-      ? `${where} has the return ${shown(end)}: where the outcome is "ok" it must be a number, and not less than the call, ${call}.`
-      : `${where} has the call ${shown(call)}: it must be a finite number, a position in the recording or a time.`,
+      ? `${where} has the return ${quote(end)}: where the outcome is "ok" it must be a number, and not less than the call, ${call}.`
+      : `${where} has the call ${quote(call)}: it must be a finite number, a position in the recording or a time.`,
   );
 }
 
-function shown(value: unknown): string {
+function quote(value: unknown): string {
   return typeof value === 'string' ? JSON.stringify(value) : String(value);
 }

@@ -34,7 +34,7 @@ export interface Actions {
 
 /** Actions with the operations behind them, for explanations. */
 export interface RecordedActions extends Actions {
-  readonly operations: readonly Operation<unknown, unknown>[];
+  readonly operations: readonly Operation[];
   /** By number. */
   readonly values: readonly RegisterValue[];
   /** The effect that an operation would have, without its answer. */
@@ -42,10 +42,7 @@ export interface RecordedActions extends Actions {
 }
 
 /** @param operations by call. */
-export function readActions<Input, Output>(
-  view: RegisterView<Input, Output>,
-  operations: readonly Operation<Input, Output>[],
-): RecordedActions {
+export function readActions(view: RegisterView, operations: readonly Operation[]): RecordedActions {
   const count = operations.length;
   const outcome = new Uint8Array(count);
   const sees = new Int32Array(count).fill(none);
@@ -115,9 +112,9 @@ export function readActions<Input, Output>(
  * @throws HistoryError if the register does not have this operation, or an `ok` read or compare-and-set has
  * no answer.
  */
-export function actionOf<Input, Output>(
-  view: RegisterView<Input, Output>,
-  { id, input, output, outcome }: Pick<Operation<Input, Output>, 'id' | 'input' | 'output' | 'outcome'>,
+export function actionOf(
+  view: RegisterView,
+  { id, input, output, outcome }: Pick<Operation, 'id' | 'input' | 'output' | 'outcome'>,
 ): RegisterAction {
   const isCertain = outcome === 'ok';
   let action: RegisterAction;

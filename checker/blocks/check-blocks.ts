@@ -11,10 +11,7 @@ import { type RegisterView, valueAfter } from './register-view.ts';
  * The operations in the order of their calls, if that explains every answer: a history of few operations mostly
  * asks for no more, and then needs no arrays of its own.
  */
-function inOrderOfCalls<Input, Output>(
-  view: RegisterView<Input, Output>,
-  operations: readonly Operation<Input, Output>[],
-): readonly number[] | undefined {
+function inOrderOfCalls(view: RegisterView, operations: readonly Operation[]): readonly number[] | undefined {
   const order: number[] = [];
   let held = view.initial;
   for (const operation of operations) {
@@ -33,9 +30,9 @@ function inOrderOfCalls<Input, Output>(
  * @param operations of one register, by call.
  * @returns no result if the algorithm does not apply; the actions it read serve the search.
  */
-export function checkRegister<Input, Output>(
-  view: RegisterView<Input, Output>,
-  operations: readonly Operation<Input, Output>[],
+export function checkRegister(
+  view: RegisterView,
+  operations: readonly Operation[],
   key: string,
 ): { readonly result?: PartitionResult; readonly actions?: Actions } {
   const inOrder = inOrderOfCalls(view, operations);

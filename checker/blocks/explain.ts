@@ -21,7 +21,7 @@ export function explainCore(actions: RecordedActions, core: Core, key: string): 
   };
 }
 
-function operationAt(actions: RecordedActions, index: number): Operation<unknown, unknown> {
+function operationAt(actions: RecordedActions, index: number): Operation {
   const operation = actions.operations[index];
   if (operation === undefined) throw new RangeError(`The history has no operation ${index}.`);
   return operation;

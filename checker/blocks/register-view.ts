@@ -16,7 +16,7 @@ export type RegisterAction =
   /** Nothing visible: a read without an answer. */
   | { readonly does: 'nothing' };
 
-export interface RegisterView<Input, Output> {
+export interface RegisterView<Input = unknown, Output = unknown> {
   readonly initial: RegisterValue;
   /** The effect of the operation. If `output` is `undefined`, the effect that it would have. */
   action(input: Input, output: Output | undefined): RegisterAction;

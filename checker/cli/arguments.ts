@@ -36,7 +36,7 @@ Exit codes: 0 linearizable, 1 illegal, 3 undecided or nothing to check, 64 usage
 export function parseArguments(argv: readonly string[]) {
   const { values, positionals } = parse(argv);
   const [command, file, ...more] = positionals;
-  const { model } = values;
+  const { model, format, initial } = values;
   if (command !== 'check')
     throw new UsageError(`The command is ${command ?? 'missing'}: only "check" is known.`);
   if (file === undefined)
@@ -44,7 +44,6 @@ export function parseArguments(argv: readonly string[]) {
   if (more.length > 0 && model !== 'etcd') {
     throw new UsageError(`There is more than one history: ${more.join(', ')}.`);
   }
-  const { format, initial } = values;
   if (model === undefined || !Object.hasOwn(catalogue, model)) {
     throw new UsageError(
       `The model is ${model ?? 'missing'}: give --model and one of ${Object.keys(catalogue).join(', ')}.`,
@@ -57,17 +56,14 @@ export function parseArguments(argv: readonly string[]) {
     throw new UsageError(`--initial is for the models ${withInitial.join(', ')}, and not for ${model}.`);
   }
   return {
+    ...values,
     files: [file, ...more],
     model,
     format,
-    keyed: values.keyed ?? false,
     initial: initial === undefined ? undefined : valueOf(initial),
-    json: values.json ?? false,
-    html: values.html,
     steps: count('steps', values.steps),
     bytes: count('bytes', values.bytes),
     seconds: count('seconds', values.seconds),
-    first: values.first ?? false,
   };
 }
 
@@ -79,21 +75,21 @@ function parse(argv: readonly string[]) {
       options: {
         model: { type: 'string' },
         format: { type: 'string' },
-        keyed: { type: 'boolean' },
+        keyed: { type: 'boolean', default: false },
         initial: { type: 'string' },
-        json: { type: 'boolean' },
+        json: { type: 'boolean', default: false },
         html: { type: 'string' },
         steps: { type: 'string' },
         bytes: { type: 'string' },
         seconds: { type: 'string' },
-        first: { type: 'boolean' },
+        first: { type: 'boolean', default: false },
       },
     });
   } catch (error) {
     // The sentences after the first are about arguments that begin with a hyphen, and there are none.
     const isError = typeof error === 'object' && error !== null && 'message' in error;
-    const [said = ''] = String(isError ? error.message : error).split('. ');
-    throw new UsageError(`${said.replace(/\.$/, '')}.`);
+    const [sentence = ''] = String(isError ? error.message : error).split('. ');
+    throw new UsageError(`${sentence.replace(/\.$/, '')}.`);
   }
 }
 

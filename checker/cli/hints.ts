@@ -11,14 +11,12 @@ const otherStore = new Map([
   ['kv-empty', { absent: null, model: 'kv' }],
 ]);
 
-type Recorded = Operation<unknown, unknown>;
-
 /** @param check of the same history in another order. */
 export function hintsOn(
   { partitions }: CheckResult,
   { model, initial }: Pick<Arguments, 'model' | 'initial'>,
   { history, inOtherOrder }: ReadHistory,
-  check: (history: readonly Recorded[]) => CheckResult,
+  check: (history: readonly Operation[]) => CheckResult,
 ): string[] {
   const violations = partitions.flatMap(({ violation }) => violation ?? []);
   if (violations.length === 0) return [];
@@ -47,7 +45,7 @@ export function hintsOn(
 }
 
 /** Whether an answer has a value that nobody had begun to write by then. */
-function sawUnwritten({ input, output, return: end }: Recorded, history: readonly Recorded[]): boolean {
+function sawUnwritten({ input, output, return: end }: Operation, history: readonly Operation[]): boolean {
   const key = fieldOf(input, 'key');
   return partsOf(fieldOf(output, 'value')).some(
     (part) =>

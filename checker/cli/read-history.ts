@@ -15,7 +15,7 @@ const pieceBytes = 1 << 22;
 
 /** A history, with the times and names by which explanations speak of its operations. */
 export interface ReadHistory {
-  readonly history: readonly Operation<unknown, unknown>[];
+  readonly history: readonly Operation[];
   /** The time of a position in nanoseconds, if it has one. */
   readonly timeOf: (position: number) => number | undefined;
   /** The names of clients, by the numbers that stand for them. */
@@ -23,7 +23,7 @@ export interface ReadHistory {
   /** Warnings about the file, printed below the verdict. */
   readonly remarks: readonly string[];
   /** The same in another order, if the lines leave it open. */
-  readonly inOtherOrder?: () => readonly Operation<unknown, unknown>[] | undefined;
+  readonly inOtherOrder?: () => readonly Operation[] | undefined;
 }
 
 /** The text of a file in pieces, or of standard input. */
@@ -52,9 +52,9 @@ export async function readHistory(
     reader.add(piece);
   }
   if (reader === undefined) throw emptyHistory();
-  reader.end();
+  const cutOff = reader.end();
   const { times } = order;
-  const { names, cutOff, unread } = reader;
+  const { names, unread } = reader;
   const remarks = cutOff === undefined ? [] : [cutOff];
   if (unread.size > 0) {
     remarks.push(`${notRead(unread)} What tells objects apart must have the name "key".`);

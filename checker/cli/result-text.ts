@@ -15,7 +15,7 @@ export function wordingOf({ history, timeOf, names }: ReadHistory): Wording {
     if (time >= earliestDate) return new Date(time / nanosecondsInMillisecond).toISOString();
     return `${(time / nanosecondsInSecond).toFixed(3)} s`;
   };
-  let byId: ReadonlyMap<number, Operation<unknown, unknown>> | undefined;
+  let byId: ReadonlyMap<number, Operation> | undefined;
   const find = (id: number) => {
     byId ??= new Map(history.map((operation) => [operation.id, operation]));
     return byId.get(id) ?? { process: 0, call: 0, return: 0 };
@@ -31,10 +31,7 @@ export function wordingOf({ history, timeOf, names }: ReadHistory): Wording {
 }
 
 /** The result in the words of the command line. Without an answer nothing was checked. */
-export function asChecked(
-  result: CheckResult,
-  history: readonly Pick<Operation<unknown, unknown>, 'outcome'>[],
-): CheckResult {
+export function asChecked(result: CheckResult, history: readonly Pick<Operation, 'outcome'>[]): CheckResult {
   if (!history.some(({ outcome }) => outcome === 'ok')) {
     const reason = 'no operation was answered, so nothing was checked';
     const partitions = result.partitions.map(({ key, engine }): PartitionResult => ({
@@ -57,7 +54,7 @@ const options = {
 } as const;
 
 function inOptions(reason: string): string {
-  return Object.entries(options).reduce((text, [said, option]) => text.replaceAll(said, option), reason);
+  return Object.entries(options).reduce((text, [phrase, option]) => text.replaceAll(phrase, option), reason);
 }
 
 export function asJson(result: CheckResult, wording: Wording): unknown {

@@ -8,10 +8,7 @@ import { actions, outcomes, type RegisterColumns } from './register-columns.ts';
 
 export type ColumnsOptions = CheckOptions;
 
-interface Call {
-  readonly input: CasRegisterInput<RegisterValue>;
-  readonly output?: RegisterOutput<RegisterValue>;
-}
+type RegisterOperation = Operation<CasRegisterInput<RegisterValue>, RegisterOutput<RegisterValue>>;
 
 /**
  * As `checkOperations` with `casRegister`.
@@ -29,10 +26,7 @@ export function checkColumns(columns: RegisterColumns, options: ColumnsOptions =
   return checkOperations(model, operations, options);
 }
 
-function operationAt(
-  columns: RegisterColumns,
-  row: number,
-): Operation<Call['input'], NonNullable<Call['output']>> {
+function operationAt(columns: RegisterColumns, row: number): RegisterOperation {
   const { id, process, call, return: end } = columns;
   const outcome = entry(outcomes, columns.outcome[row], `Row ${row} has an outcome`);
   const { input, output } = callAt(columns, row);
@@ -47,14 +41,14 @@ function operationAt(
   };
 }
 
-function callAt(columns: RegisterColumns, row: number): Call {
+function callAt(columns: RegisterColumns, row: number): Pick<RegisterOperation, 'input' | 'output'> {
   const { values } = columns;
   const key = entry(columns.keys, columns.key[row], `Row ${row} has a key`);
   const value = entry(values, columns.value[row], `Row ${row} has a value`);
   const to = entry(values, columns.swappedTo[row], `Row ${row} has a swapped value`);
   switch (entry(actions, columns.action[row], `Row ${row} has an action`)) {
     case 'nothing':
-      return { input: { f: 'read', key } };
+      return { input: { f: 'read', key }, output: undefined };
     case 'read':
       return { input: { f: 'read', key }, output: { value } };
     case 'write':

@@ -23,7 +23,7 @@ export class ColumnsBuilder {
   begin(id: number, process: number, key: string, call: number, action: RegisterAction): number {
     const open = { return: Infinity, outcome: outcomes.indexOf('info') };
     const its = { id, process, key: numberOf(this.#keys, key), call, value: 0, swappedTo: 0, seen: 0 };
-    const effect = { ...this.#effectOf(action), action: actions.indexOf(action.does) };
+    const effect = { ...this.#valuesOf(action), action: actions.indexOf(action.does) };
     return this.#rows.push({ ...its, ...open, ...effect }) - 1;
   }
 
@@ -42,7 +42,7 @@ export class ColumnsBuilder {
       its.action = actions.indexOf('mismatch');
       its.seen = numberOf(this.#values, action.value) + 1;
     } else {
-      Object.assign(its, this.#effectOf(action), { action: actions.indexOf(action.does) });
+      Object.assign(its, this.#valuesOf(action), { action: actions.indexOf(action.does) });
     }
   }
 
@@ -66,7 +66,7 @@ export class ColumnsBuilder {
   }
 
   /** The values of an action, as numbers. A refused compare-and-set keeps the value that it would have left. */
-  #effectOf(action: RegisterAction): Partial<Row> {
+  #valuesOf(action: RegisterAction): Partial<Row> {
     const number = (value: RegisterValue) => numberOf(this.#values, value);
     switch (action.does) {
       case 'read':

@@ -4,28 +4,43 @@
  */
 import type { RegisterValue } from '../blocks/register-view.ts';
 import { ValueNumbers } from '../blocks/value-numbers.ts';
-import type { Decision } from '../model.ts';
+import { inWords } from '../in-words.ts';
+import type { Decision, Model } from '../model.ts';
 import type { Operation } from '../operation.ts';
 import { follows, type KeyOf } from '../validate.ts';
 import { latestLeaving } from './leaving-times.ts';
-import type { Look, Placed, Rules, Stays } from './stay.ts';
+import type { Look, Placement, Rules, Stays } from './stay.ts';
 
 /** Puts an element in, takes one out, or looks. */
-export type ContainerOperation<Value> = Operation<
-  { readonly f: string; readonly value?: Value },
-  { readonly value?: Value | null }
->;
+interface ContainerInput {
+  readonly f: string;
+  readonly key: string;
+  readonly value?: RegisterValue;
+}
+
+export type ContainerOperation = Operation<ContainerInput, { readonly value?: RegisterValue }>;
+
+/** The fields that the models of all containers share. */
+export function containerModel(rules: Rules) {
+  return {
+    isAnswer: (input, output) => input.f === rules.put || output.value !== undefined,
+    init: () => [],
+    partition: (input) => input.key,
+    decideAtOnce: (operations, keyOf) => decideContainer(rules, operations, keyOf),
+    decide: (operations) => decideContainer(rules, operations),
+    describeOperation: ({ f, value }, output) =>
+      f === rules.put
+        ? `${f} ${inWords(value)}`
+        : `${f} → ${output === undefined ? '?' : inWords(output.value)}`,
+  } satisfies Partial<Model<never[], ContainerInput, { readonly value?: RegisterValue }>>;
+}
 
 /**
  * @param keyOf if nobody has validated the operations, nor split them by key.
  * @returns undefined if elements repeat, somebody looked without taking, the verdict depends on the elements that
  * operations of unknown outcome took out, or an operation is not as it should be.
  */
-export function decideContainer<Value extends RegisterValue>(
-  rules: Rules,
-  operations: readonly ContainerOperation<Value>[],
-  keyOf?: KeyOf,
-): Decision {
+function decideContainer(rules: Rules, operations: readonly ContainerOperation[], keyOf?: KeyOf): Decision {
   const { put, take, look } = rules;
   const count = operations.length;
   const never = count + 1;
@@ -37,7 +52,7 @@ export function decideContainer<Value extends RegisterValue>(
   const [putBy, takenBy] = [new Int32Array(never), new Int32Array(never)];
   const [empties, unknown, looking]: [number[], number[], number[]] = [[], [], []];
   let [slot, isPossible] = [0, true];
-  let before: (typeof operations)[number] | undefined;
+  let before: ContainerOperation | undefined;
   for (const operation of operations) {
     if (keyOf !== undefined && !follows(operation, before, keyOf)) return undefined;
     before = operation;
@@ -149,7 +164,7 @@ function dealOut(
  * out at once, and then those go in that stay.
  */
 function inOrder(
-  { begins, ends, ranks, seen }: Placed,
+  { begins, ends, ranks, lookSlots }: Placement,
   { inAfter, takenBy, looks, elements }: Stays,
   { isLastFirst }: Rules,
 ): readonly number[] {
@@ -160,7 +175,7 @@ function inOrder(
     const isThrough = begin === end;
     if (at < elements) steps.push([begin, isThrough ? through : into, isThrough ? at : rank, put]);
     for (const [nth, { call }] of (looks.get(at) ?? []).entries()) {
-      const slot = seen?.get(at)?.[nth] ?? end;
+      const slot = lookSlots?.get(at)?.[nth] ?? end;
       // It is seen when all above it have come out, or when nothing has gone in above it yet.
       if (isThrough) steps.push([slot, through, at, call]);
       else steps.push(slot === begin ? [slot, into, rank + 0.5, call] : [slot, out, -rank - 0.5, call]);

@@ -1,6 +1,6 @@
 /** Queues: an element that was put in before another one comes out before it. */
 import { FreeSlots } from './free-slots.ts';
-import { bySlot, type Placed, type Rules, type Stays } from './stay.ts';
+import { bySlot, type Placement, type Rules, type Stays } from './stay.ts';
 
 export const queueRules: Rules = {
   ...{ put: 'enqueue', take: 'dequeue', isLastFirst: false },
@@ -32,7 +32,7 @@ function part(stays: Stays): Stays | undefined {
  * Of the elements that are left, the one that must be in first comes next, or else the one that must be out first. If
  * neither can, the one went in before the other, and came out after it.
  */
-function lineUp({ inAfter, inBefore, outAfter, outBefore, never }: Stays): Placed | undefined {
+function lineUp({ inAfter, inBefore, outAfter, outBefore, never }: Stays): Placement | undefined {
   const count = inAfter.length;
   const [byIn, byOut] = [bySlot(inBefore, never), bySlot(outBefore, never)];
   const [begins, ends, ranks] = [new Int32Array(count), new Int32Array(count), new Int32Array(count)];

@@ -100,8 +100,8 @@ function settle(times: Float64Array, at: number): boolean {
 
 /** Each read found all elements of every smaller read; its other elements were added between the two. */
 function decideGrowing<Value>(operations: Operations<Value>): boolean | undefined {
-  const additions = new Map<Value | undefined, Operation<unknown, unknown>>();
-  const reads: { readonly found: ReadonlySet<Value>; readonly operation: Operation<unknown, unknown> }[] = [];
+  const additions = new Map<Value | undefined, Operation>();
+  const reads: { readonly found: ReadonlySet<Value>; readonly operation: Operation }[] = [];
   for (const operation of operations) {
     const { input, output, outcome } = operation;
     if (outcome === 'fail' || (outcome === 'info' && input.f === 'read')) continue;
@@ -115,7 +115,7 @@ function decideGrowing<Value>(operations: Operations<Value>): boolean | undefine
   const distinctValues = new Set<Value | undefined>();
   let latestCall = -Infinity;
   /** Whether all of these can come after the operations before them. */
-  const follow = (operations: readonly Operation<unknown, unknown>[]) => {
+  const follow = (operations: readonly Operation[]) => {
     const can = operations.every((operation) => deadline(operation) >= latestCall);
     for (const { call } of operations) latestCall = Math.max(latestCall, call);
     return can;
@@ -123,7 +123,7 @@ function decideGrowing<Value>(operations: Operations<Value>): boolean | undefine
   for (const { found, operation } of reads.toSorted((a, b) => a.found.size - b.found.size)) {
     const fresh = [...found].filter((value) => !distinctValues.has(value));
     if (found.size - fresh.length < distinctValues.size) return false;
-    const added: Operation<unknown, unknown>[] = [];
+    const added: Operation[] = [];
     for (const value of fresh) {
       distinctValues.add(value);
       const add = additions.get(value);

@@ -1,7 +1,7 @@
 /** Stacks: of two elements that were inside together, the one that was put in first comes out last. */
 import { Covers } from './covers.ts';
 import { Highest } from './highest.ts';
-import { bySlot, type Placed, type Rules, type Stays } from './stay.ts';
+import { bySlot, type Placement, type Rules, type Stays } from './stay.ts';
 
 export const stackRules: Rules = {
   ...{ put: 'push', take: 'pop', look: 'peek', isLastFirst: true },
@@ -16,7 +16,7 @@ export const stackRules: Rules = {
  * certainly inside, and come out after all of them. If there are several, any of them will do. Without it the
  * rest falls into groups again.
  */
-function nest({ inAfter, inBefore, outAfter, outBefore, looks, never }: Stays): Placed | undefined {
+function nest({ inAfter, inBefore, outAfter, outBefore, looks, never }: Stays): Placement | undefined {
   const [begins, ends, ranks] = [outAfter.slice(), outAfter.slice(), new Int32Array(outAfter.length)];
   // An element that may have come out as soon as it went in was in nobody's way.
   const byIn = bySlot(inBefore, never).filter((at) => (inBefore[at] ?? 0) < (outAfter[at] ?? 0));
@@ -38,7 +38,7 @@ function nest({ inAfter, inBefore, outAfter, outBefore, looks, never }: Stays): 
   const lowest = new Highest(byIn.length);
   const called = byIn.map((at) => inAfter[at] ?? 0);
   const byCall = bySlot(called, never);
-  const peeksOf = new Map<number, readonly number[]>();
+  const lookSlots = new Map<number, readonly number[]>();
   /** Places of elements that something lies on whenever they were seen, unless that is taken away first. */
   const hidden: number[] = [];
   for (let [from, next, rank] = [0, 0, 0]; rank < byIn.length;) {
@@ -67,11 +67,11 @@ function nest({ inAfter, inBefore, outAfter, outBefore, looks, never }: Stays): 
       hidden.push(bottom);
       continue;
     }
-    peeksOf.set(at, slots);
+    lookSlots.set(at, slots);
     for (const place of hidden.splice(0)) lowest.set(place, outBefore[byIn[place] ?? 0] ?? 0);
     begins[at] = begin;
     ends[at] = end;
     ranks[at] = ++rank;
   }
-  return { begins, ends, ranks, seen: peeksOf };
+  return { begins, ends, ranks, lookSlots };
 }

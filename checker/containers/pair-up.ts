@@ -3,21 +3,10 @@
  * next one that comes out, so no more than one element is ever held, however many are in the queue.
  * `checker/docs/containers.md` has the proof.
  */
-import type { Outcome } from '../operation.ts';
+import type { Decision } from '../model.ts';
 import { type SlotSets, slotSets } from '../search/slot-sets.ts';
 import { layOut, type Timeline } from '../search/timeline.ts';
-
-interface Enqueue {
-  readonly id: number;
-  readonly call: number;
-  readonly return: number;
-  readonly value: unknown;
-}
-
-/** The answer of a dequeue, or of a look at the front; null if the queue was empty. */
-interface Answer extends Enqueue {
-  readonly takes: boolean;
-}
+import type { ContainerOperation } from './container.ts';
 
 /** Operations of one kind that took effect: all that ended before the first return left, and these open there. */
 interface Front {
@@ -25,14 +14,14 @@ interface Front {
   readonly taken: number;
 }
 
-interface Paired {
+interface PairingState {
   readonly enqueued: Front;
   readonly answered: Front;
   /** The element at the front of the queue; `undefined` if each that went in came out. */
   readonly held: unknown;
   readonly latestAnswer: number;
-  readonly by: Enqueue | undefined;
-  readonly before: Paired | undefined;
+  readonly by: ContainerOperation | undefined;
+  readonly before: PairingState | undefined;
 }
 
 /** With more, a search with a budget decides. */
@@ -40,16 +29,18 @@ const mostStates = 100_000;
 const start: Front = { front: 0, taken: 0 };
 
 /**
- * @param enqueues and answers, by call.
- * @returns the ids in an order that explains every answer, or false; `undefined` if that would take too long.
+ * @param operations by call: enqueues, and the answers of dequeues and of looks at the front.
+ * @returns `undefined` if an outcome is unknown, somebody asked for the size, or it would take too long.
  */
-export function pairUp(
-  enqueues: readonly Enqueue[],
-  answers: readonly Answer[],
-): readonly number[] | false | undefined {
+export function pairUp(operations: readonly ContainerOperation[]): Decision {
+  const needsSearch = ({ outcome, input: { f } }: ContainerOperation) =>
+    outcome === 'info' ? f !== 'peek' : outcome === 'ok' && f === 'size';
+  if (operations.some(needsSearch)) return undefined;
+  const enqueues = operations.filter(({ outcome, input }) => outcome === 'ok' && input.value !== undefined);
+  const answers = operations.filter(({ outcome, input }) => outcome === 'ok' && input.value === undefined);
   const [puts, takes] = [new Side(enqueues), new Side(answers)];
   const visited = new Set<string>();
-  const left: Paired[] = [
+  const left: PairingState[] = [
     {
       enqueued: start,
       answered: start,
@@ -61,30 +52,30 @@ export function pairUp(
   ];
   for (let at = left.pop(); at !== undefined; at = left.pop()) {
     const { enqueued, answered, held, latestAnswer } = at;
-    if (takes.isOver(answered)) return merge(enqueues, at);
+    if (takes.isOver(answered)) return () => merge(enqueues, at);
     const state = `${enqueued.front} ${enqueued.taken} ${answered.front} ${answered.taken}`;
     if (visited.has(state)) continue;
     if (visited.size === mostStates) return undefined;
     visited.add(state);
     const open = takes.open(answered);
-    const reach = (by: Answer): Paired => ({
-      ...{ enqueued, answered: takes.after(answered, by), held: by.takes ? undefined : held },
+    const reach = (by: ContainerOperation): PairingState => ({
+      ...{ enqueued, answered: takes.after(answered, by), held: by.input.f === 'dequeue' ? undefined : held },
       ...{ latestAnswer: Math.max(latestAnswer, by.call), by, before: at },
     });
     // An answer that changes nothing rules nothing out, unless it is later than all before it: it may be about an equal
     // element that comes behind, after the queue was empty.
-    const look = open.find(({ value, takes, call }) =>
+    const look = open.find(({ input, output, call }) =>
       held === undefined
-        ? value === null && puts.firstEnd(enqueued) >= Math.max(latestAnswer, call)
-        : !takes && value === held && call <= latestAnswer,
+        ? output?.value === null && puts.firstEnd(enqueued) >= Math.max(latestAnswer, call)
+        : input.f !== 'dequeue' && output?.value === held && call <= latestAnswer,
     );
     if (look !== undefined) left.push(reach(look));
-    else if (held !== undefined) left.push(...open.filter(({ value }) => value === held).map(reach));
+    else if (held !== undefined) left.push(...open.filter(({ output }) => output?.value === held).map(reach));
     else {
       // All answers that are left are about this element, or later ones.
       const next = puts.open(enqueued).filter(({ call }) => call <= takes.firstEnd(answered));
       for (const by of next.reverse()) {
-        left.push({ ...at, enqueued: puts.after(enqueued, by), held: by.value, by, before: at });
+        left.push({ ...at, enqueued: puts.after(enqueued, by), held: by.input.value, by, before: at });
       }
     }
   }
@@ -92,22 +83,16 @@ export function pairUp(
 }
 
 /** The operations of one kind. */
-class Side<Its extends Enqueue> {
-  readonly #operations: readonly Its[];
+class Side {
+  readonly #operations: readonly ContainerOperation[];
   readonly #timeline: Timeline;
   readonly #sets: SlotSets;
-  readonly #places: ReadonlyMap<Its, number>;
+  readonly #places: ReadonlyMap<ContainerOperation, number>;
 
-  constructor(operations: readonly Its[]) {
-    const outcome: Outcome = 'ok';
-    const process = 0;
+  constructor(operations: readonly ContainerOperation[]) {
     this.#operations = operations;
     this.#places = new Map(operations.map((operation, place) => [operation, place]));
-    this.#timeline = layOut(
-      operations.map((each) => ({ ...each, outcome, process, input: undefined, output: undefined })),
-      { isReadOnly: () => false, classOf: () => undefined },
-      'calls',
-    );
+    this.#timeline = layOut(operations, { isReadOnly: () => false, classOf: () => undefined }, 'calls');
     this.#sets = slotSets(this.#timeline.slots);
   }
 
@@ -121,7 +106,7 @@ class Side<Its extends Enqueue> {
   }
 
   /** The operations that can be next. */
-  open({ front, taken }: Front): readonly Its[] {
+  open({ front, taken }: Front): readonly ContainerOperation[] {
     const { open, openFrom, slot } = this.#timeline;
     return open
       .slice(openFrom[front], openFrom[front + 1])
@@ -129,7 +114,7 @@ class Side<Its extends Enqueue> {
       .flatMap((place) => this.#operations[place] ?? []);
   }
 
-  after({ front, taken }: Front, operation: Its): Front {
+  after({ front, taken }: Front, operation: ContainerOperation): Front {
     const { ends, slot } = this.#timeline;
     const slotOf = (place: number | undefined) => slot[place ?? 0] ?? 0;
     let its = this.#sets.add(taken, slotOf(this.#places.get(operation)));
@@ -142,11 +127,11 @@ class Side<Its extends Enqueue> {
 }
 
 /** One order of both kinds: an element goes in when it is needed, or when it had to. */
-function merge(enqueues: readonly Enqueue[], last: Paired): readonly number[] {
-  const elements: Enqueue[] = [];
-  const answers: { readonly by: Enqueue; readonly after: number }[] = [];
-  const steps: Paired[] = [];
-  for (let at: Paired | undefined = last; at !== undefined; at = at.before) steps.push(at);
+function merge(enqueues: readonly ContainerOperation[], last: PairingState): readonly number[] {
+  const elements: ContainerOperation[] = [];
+  const answers: { readonly by: ContainerOperation; readonly after: number }[] = [];
+  const steps: PairingState[] = [];
+  for (let at: PairingState | undefined = last; at !== undefined; at = at.before) steps.push(at);
   for (const { by, enqueued, before } of steps.reverse()) {
     if (by === undefined) continue;
     if (enqueued === before?.enqueued) answers.push({ by, after: elements.length });

@@ -33,13 +33,13 @@ export interface Look {
 }
 
 /** By stay, the slots in which an element goes in and comes out in some order that explains every answer. */
-export interface Placed {
+export interface Placement {
   readonly begins: Int32Array;
   readonly ends: Int32Array;
   /** Of two elements that go in in one slot, and stay, the one with the lower rank does so first. */
   readonly ranks: Int32Array;
   /** By element, the slots of its looks; without them they share that in which it goes in and comes out. */
-  readonly seen?: ReadonlyMap<number, readonly number[]>;
+  readonly lookSlots?: ReadonlyMap<number, readonly number[]>;
 }
 
 export interface Rules {
@@ -51,7 +51,7 @@ export interface Rules {
   /** Whether elements that come out in one slot do so from the highest rank to the lowest. */
   readonly isLastFirst: boolean;
   /** Undefined if no order explains all of this. An element that has no end may leave after everything else. */
-  readonly place: (stays: Stays) => Placed | undefined;
+  readonly place: (stays: Stays) => Placement | undefined;
   /**
    * By element: it must leave before another one does if the other's rank is above its own bar, and the other
    * left after it was certainly inside.

@@ -1,5 +1,5 @@
 /** Finds, by bisection, the first return up to which the history has no order. */
-import type { Model, ModelState } from '../model.ts';
+import type { Model } from '../model.ts';
 import { type Operation, withoutEnd } from '../operation.ts';
 import type { Allowance } from '../search/budget.ts';
 import { hasOrder } from '../search/search.ts';
@@ -9,12 +9,12 @@ import { hasOrder } from '../search/search.ts';
  * @param guess the id of an operation that ended no later than the breaking one; it is tried first.
  * @returns an operation up to whose return the history has no order; it is the first such, unless the allowance ended.
  */
-export function breakingEnd<State extends ModelState, Input, Output>(
-  model: Model<State, Input, Output>,
-  possible: readonly Operation<Input, Output>[],
+export function breakingEnd(
+  model: Model,
+  possible: readonly Operation[],
   allowance: Allowance,
   guess?: number,
-): { readonly operation: Operation<Input, Output> | undefined; readonly isFirst: boolean } {
+): { readonly operation: Operation | undefined; readonly isFirst: boolean } {
   const ends = possible.filter(({ outcome }) => outcome === 'ok').sort((a, b) => a.return - b.return);
   const guessed = ends.findIndex(({ id }) => id === guess);
   let legal = Math.max(0, guessed) - 1;
@@ -35,11 +35,11 @@ export function breakingEnd<State extends ModelState, Input, Output>(
 }
 
 /** The operations called by `position`, open unless `isOver` accepts their return. */
-export function prefix<Input, Output>(
-  possible: readonly Operation<Input, Output>[],
+export function prefix(
+  possible: readonly Operation[],
   position: number,
   isOver: (end: number) => boolean,
-): readonly Operation<Input, Output>[] {
+): readonly Operation[] {
   return possible
     .filter(({ call }) => call <= position)
     .map((each) => (each.outcome === 'ok' && !isOver(each.return) ? withoutEnd(each) : each));

@@ -1,5 +1,5 @@
 /** Delta debugging: reduces a violation to a few answers that contradict each other in every order. */
-import type { Model, ModelState } from '../model.ts';
+import type { Model } from '../model.ts';
 import { type Operation, withoutEnd } from '../operation.ts';
 import { Allowance } from '../search/budget.ts';
 import { hasOrder } from '../search/search.ts';
@@ -17,29 +17,21 @@ const mostBytes = 100_000_000;
  * time after its call, or never, and its answer counts for nothing. Removing operations instead would leave
  * reads without their writes, and blame the reads.
  */
-export class Shrinker<State extends ModelState, Input, Output> {
-  readonly #model: Model<State, Input, Output>;
-  readonly #operations: readonly Operation<Input, Output>[];
+export class Shrinker {
+  readonly #model: Model;
+  readonly #operations: readonly Operation[];
   #effort = 0;
-  #kept: ReadonlySet<Operation<Input, Output>>;
+  /** The operations whose answers still count; no order explains them all. */
+  kept: ReadonlySet<Operation>;
 
   /**
    * @param operations by call, none refused.
    * @param kept some of them, illegal even if all others are weakened.
    */
-  constructor(
-    model: Model<State, Input, Output>,
-    operations: readonly Operation<Input, Output>[],
-    kept: Iterable<Operation<Input, Output>>,
-  ) {
+  constructor(model: Model, operations: readonly Operation[], kept: Iterable<Operation>) {
     this.#model = model;
     this.#operations = operations;
-    this.#kept = new Set([...kept].filter(({ outcome }) => outcome === 'ok'));
-  }
-
-  /** The operations whose answers still count; no order explains them all. */
-  get kept(): ReadonlySet<Operation<Input, Output>> {
-    return this.#kept;
+    this.kept = new Set([...kept].filter(({ outcome }) => outcome === 'ok'));
   }
 
   /**
@@ -47,20 +39,20 @@ export class Shrinker<State extends ModelState, Input, Output> {
    * that remain no single one can be weakened, if it returns true; else the effort was used up before that
    * was known.
    */
-  shrink(candidates: Iterable<Operation<Input, Output>>, atOnce: number): boolean {
-    let left = [...candidates].filter((operation) => this.#kept.has(operation));
+  shrink(candidates: Iterable<Operation>, atOnce: number): boolean {
+    let left = [...candidates].filter((operation) => this.kept.has(operation));
     for (let size = Math.min(left.length, atOnce); size >= 1;) {
       let shrunk = false;
       for (let from = 0; from < left.length; from += size) {
         const weakened = new Set(left.slice(from, from + size));
-        const fewer = new Set([...this.#kept].filter((operation) => !weakened.has(operation)));
+        const fewer = new Set([...this.kept].filter((operation) => !weakened.has(operation)));
         const isIllegal = this.#isIllegal(fewer);
         if (isIllegal === undefined) return false;
         if (!isIllegal) continue;
-        this.#kept = fewer;
+        this.kept = fewer;
         shrunk = true;
       }
-      left = left.filter((operation) => this.#kept.has(operation));
+      left = left.filter((operation) => this.kept.has(operation));
       // A pass without success at one operation a time is the end: nothing more can go.
       if (size === 1 && !shrunk) break;
       size = Math.min(left.length, Math.max(1, size >> 1));
@@ -69,7 +61,7 @@ export class Shrinker<State extends ModelState, Input, Output> {
   }
 
   /** `undefined` if the effort is used up. An attempt that is cut short has shown nothing. */
-  #isIllegal(kept: ReadonlySet<Operation<Input, Output>>): boolean | undefined {
+  #isIllegal(kept: ReadonlySet<Operation>): boolean | undefined {
     const left = mostEffort - this.#effort - this.#operations.length;
     if (left <= 0) return undefined;
     const steps = Math.min(left, mostEffortOnce);

@@ -8,6 +8,7 @@ import { initialNumber, type RegisterOperation, smallHistory } from '../testing/
 import { queue, type QueueInput, type QueueOutput } from '../models/queue.ts';
 import { casRegister } from '../models/register.ts';
 import type { Operation } from '../operation.ts';
+import { anyModel } from '../model.ts';
 import { Allowance } from '../search/budget.ts';
 import { search } from '../search/search.ts';
 
@@ -72,7 +73,7 @@ describe('a violation that the search found', () => {
       const named = new Set([...core, ...support]);
       const others = history.map((each) => (named.has(each.id) ? each : unknown(each)));
       const allowance = new Allowance({ budget: { steps: 50_000, bytes: 1e9 } });
-      expect(search(queue(), others, allowance).kind).toBe('illegal');
+      expect(search(anyModel(queue()), others, allowance).kind).toBe('illegal');
     });
 
     test('ends within its effort where a search would be endless, and says what it takes for granted', () => {

@@ -1,5 +1,5 @@
 /** Explains a violation that the search found, by the answers that contradict each other there. */
-import type { Model, ModelState } from '../model.ts';
+import type { Model } from '../model.ts';
 import type { Operation } from '../operation.ts';
 import type { Violation } from '../result.ts';
 import { excerpt } from './excerpt.ts';
@@ -21,10 +21,10 @@ const mostBeside = 20;
  * @param completing the index of the operation at whose completion no order was left; `undefined` for the end
  * of the history.
  */
-export function explainStuck<State extends ModelState, Input, Output>(
-  model: Model<State, Input, Output>,
+export function explainStuck(
+  model: Model,
   key: string,
-  operations: readonly Operation<Input, Output>[],
+  operations: readonly Operation[],
   completing: number | undefined,
 ): { readonly completing: number | undefined; readonly violation: Violation } {
   const stuck = completing === undefined ? undefined : operations[completing];
@@ -72,10 +72,7 @@ export function explainStuck<State extends ModelState, Input, Output>(
 }
 
 /** The operations, and those called while one of them was open, since it may have seen their effect. */
-function alongside<Input, Output>(
-  operations: readonly Operation<Input, Output>[],
-  before: readonly Operation<Input, Output>[],
-): readonly Operation<Input, Output>[] {
+function alongside(operations: readonly Operation[], before: readonly Operation[]): readonly Operation[] {
   let lastEnd = -Infinity;
   for (const operation of before) {
     if (operation.outcome === 'ok') lastEnd = Math.max(lastEnd, operation.return);
@@ -83,9 +80,7 @@ function alongside<Input, Output>(
   return operations.filter(({ call }) => call <= lastEnd);
 }
 
-function latest<Input, Output>(
-  before: readonly Operation<Input, Output>[],
-): readonly Operation<Input, Output>[] {
+function latest(before: readonly Operation[]): readonly Operation[] {
   return before
     .filter(({ outcome }) => outcome === 'ok')
     .sort((a, b) => a.return - b.return)

@@ -1,15 +1,15 @@
 /** Completes the caller's wording with process numbers and positions. */
 import { inWords } from '../in-words.ts';
-import type { Model, ModelState } from '../model.ts';
+import type { Model } from '../model.ts';
 import type { Operation } from '../operation.ts';
 import type { Wording } from '../result.ts';
 
 /** Names an operation's author and times in sentences. */
 export interface Speech {
-  who(operation: Operation<unknown, unknown>): string;
+  who(operation: Operation): string;
   /** "began at …" and "ended at …". */
-  began(operation: Operation<unknown, unknown>): string;
-  ended(operation: Operation<unknown, unknown>): string;
+  began(operation: Operation): string;
+  ended(operation: Operation): string;
 }
 
 export function speech(wording: Wording = {}): Speech {
@@ -24,10 +24,7 @@ export function speech(wording: Wording = {}): Speech {
 }
 
 /** An operation and its answer in the model's words, or as plain data. */
-export function inModelWords<State extends ModelState, Input, Output>(
-  { describeOperation }: Model<State, Input, Output>,
-  { input, output }: Operation<Input, Output>,
-): string {
+export function inModelWords({ describeOperation }: Model, { input, output }: Operation): string {
   if (describeOperation !== undefined) return describeOperation(input, output);
   return output === undefined ? inWords(input) : `${inWords(input)} → ${inWords(output)}`;
 }

@@ -1,6 +1,6 @@
 /** The models by name, each with the words that recorded histories use for its operations. */
 import type { RegisterValue } from '../blocks/register-view.ts';
-import type { Model, ModelState } from '../model.ts';
+import { anyModel, type Model, type ModelState } from '../model.ts';
 import { etcd } from '../models/etcd.ts';
 import { kv } from '../models/kv.ts';
 import { listAppend } from '../models/list-append.ts';
@@ -13,8 +13,7 @@ import { set } from '../models/set.ts';
 import { stack } from '../models/stack.ts';
 import { inWords } from '../in-words.ts';
 import { HistoryError } from '../operation.ts';
-import type { RecordedCall, Words } from './event.ts';
-import { keyText } from './key-text.ts';
+import { keyText, type RecordedCall, type Words } from './event.ts';
 import {
   done,
   element,
@@ -33,7 +32,7 @@ import {
 
 /** A model with the words of recorded histories. Operations are in its words. */
 export interface Subject extends Words<unknown, unknown> {
-  readonly model: Model<ModelState, unknown, unknown>;
+  readonly model: Model;
 }
 
 const read = gives(scalar);
@@ -80,7 +79,7 @@ export const catalogue: Readonly<Record<string, (initial?: unknown) => Subject>>
     subject(multiRegister<Scalar>({ initial: initialValues(initial) }), {
       any: {
         input: (value, call) => ({ f: 'txn', value: microOperations(value, call) }),
-        output: (value, call) => ({ value: answered(microOperations(value, call), call) }),
+        output: (value, call) => ({ value: sameTransaction(microOperations(value, call), call) }),
       },
     }),
 };
@@ -97,8 +96,8 @@ function subject<State extends ModelState, Input, Output>(
     return word;
   };
   return {
-    // The cast is safe: the model gets only what `input` and `output`, or its own reader, have made.
-    model: model as unknown as Subject['model'],
+    // The model gets only what `input` and `output`, or its own reader, have made.
+    model: anyModel(model),
     input: (call) => ({ f: call.f, key: call.key ?? '', ...wordOf(call).input?.(call.value, call) }),
     output: (call, answer) => (wordOf(call).output ?? done)(answer, call),
   };
@@ -182,7 +181,7 @@ function microOperations(value: unknown, call: RecordedCall): readonly MicroOper
 }
 
 /** @throws HistoryError if the answer is that of another transaction. */
-function answered(
+function sameTransaction(
   answer: readonly MicroOperation<Scalar>[],
   call: RecordedCall,
 ): readonly MicroOperation<Scalar>[] {

@@ -11,7 +11,7 @@ import type {
 } from '../models/etcd/requests.ts';
 import type { Operation } from '../operation.ts';
 
-export interface Recorded {
+export interface RequestRecord {
   readonly ClientId: number;
   readonly Call: number;
   readonly Return: number;
@@ -85,7 +85,7 @@ interface KeyValue {
 }
 
 export function operationOf(
-  { ClientId, Call, Return, Input, Output }: Recorded,
+  { ClientId, Call, Return, Input, Output }: RequestRecord,
   id: number,
 ): Operation<EtcdInput, EtcdOutput> {
   const input = inputOf(Input);

@@ -4,7 +4,7 @@
  */
 import type { EtcdInput, EtcdOutput } from '../models/etcd/requests.ts';
 import { HistoryError, type Operation } from '../operation.ts';
-import { operationOf, type Recorded } from './etcd-words.ts';
+import { operationOf, type RequestRecord } from './etcd-words.ts';
 
 /** The requests of one client. */
 export interface Recording {
@@ -61,7 +61,7 @@ export class EtcdReader {
 
 function parseRequest(text: string, id: number, where: string): Operation<EtcdInput, EtcdOutput> {
   try {
-    return operationOf(JSON.parse(withExactLeases(text)) as Recorded, id);
+    return operationOf(JSON.parse(withExactLeases(text)) as RequestRecord, id);
   } catch (error) {
     const problem = error instanceof Error ? error.message : 'it is no JSON';
     throw new HistoryError('bad-format', `${where}: this is no request as etcd records it: ${problem}.`);

@@ -6,7 +6,7 @@ import { excerpt } from '../explain/excerpt.ts';
 import { inWords } from '../in-words.ts';
 import { HistoryError, type Outcome } from '../operation.ts';
 import { DataReader } from './data-reader.ts';
-import { keyText } from './key-text.ts';
+import { keyText } from './event.ts';
 import { PorcupinePicture } from './porcupine-picture.ts';
 import type { Records } from './records.ts';
 import { TextColumns } from './text-columns.ts';
@@ -66,13 +66,13 @@ const forms =
   'A history has a line for each call and for each answer, such as {"process": 3, "type": "invoke", "f": "write", "value": 1}, or for each operation, with its "start" and "end".';
 
 export class EventReader {
+  /** Fields that no line should have had. */
+  readonly unread = new Set<string>();
   readonly #records: Records;
   readonly #hasKeys: boolean;
   readonly #take: (event: ReadEvent) => void;
   /** Clients that have a name instead of a number, with the number that stands for it. */
   readonly #numbers = new Map<string, number>();
-  readonly #unread = new Set<string>();
-  #cutOff: string | undefined;
   #hasBegun = false;
   /** The names of both times, if each line is a whole operation. */
   #times: (typeof bothTimes)[number] | undefined;
@@ -89,24 +89,14 @@ export class EventReader {
     this.#withLine(() => this.#records.add(piece, this.#read));
   }
 
-  /** After the last piece. */
-  end(): void {
-    this.#cutOff = this.#withLine(() => this.#records.end(this.#read));
-  }
-
-  /** Says that the last event was cut off, and therefore left out. */
-  get cutOff(): string | undefined {
-    return this.#cutOff;
+  /** After the last piece. @returns a remark if the last event was cut off, and therefore left out. */
+  end(): string | undefined {
+    return this.#withLine(() => this.#records.end(this.#read));
   }
 
   /** Whether each line is a whole operation. Then their order says nothing, and only their times do. */
   get hasWholeOperations(): boolean {
     return this.#times !== undefined;
-  }
-
-  /** Fields that no line should have had. */
-  get unread(): ReadonlySet<string> {
-    return this.#unread;
   }
 
   /** The names of clients by the numbers that stand for them. */
@@ -119,7 +109,7 @@ export class EventReader {
       return read();
     } catch (error) {
       if (!(error instanceof HistoryError)) throw error;
-      const unread = this.#unread.size === 0 ? '' : ` ${notRead(this.#unread)}`;
+      const unread = this.unread.size === 0 ? '' : ` ${notRead(this.unread)}`;
       const form = this.#hasBegun ? '' : ` ${forms}`;
       throw new HistoryError(error.code, `Line ${this.#records.line}: ${error.message}${unread}${form}`);
     }
@@ -171,7 +161,7 @@ export class EventReader {
   }
 
   #addUnread(event: object): void {
-    for (const name in event) if (!fields.has(name)) this.#unread.add(name);
+    for (const name in event) if (!fields.has(name)) this.unread.add(name);
   }
 
   #numberOf(process: unknown, type: ReadEvent['type']): number | undefined {
@@ -191,7 +181,7 @@ export class EventReader {
   #keyOf(event: Readonly<Record<string, unknown>>): string | undefined {
     const { key } = event;
     if (key !== undefined && key !== null) return keyText(key);
-    const other = this.#unread.size === 0 ? undefined : Object.keys(event).find((name) => likeKey.test(name));
+    const other = this.unread.size === 0 ? undefined : Object.keys(event).find((name) => likeKey.test(name));
     if (other !== undefined && other !== 'key') {
       throw bad(`it has a field ${inWords(other)}, which must have the name "key"`);
     }
@@ -201,8 +191,8 @@ export class EventReader {
 
 /** @param names of fields; the first few are told. */
 export function notRead(names: ReadonlySet<string>): string {
-  const shown = [...names].slice(0, 5).map((name) => excerpt(inWords(name)));
-  return `Not read: ${shown.join(', ')}${names.size > shown.length ? ' and others' : ''}.`;
+  const firstNames = [...names].slice(0, 5).map((name) => excerpt(inWords(name)));
+  return `Not read: ${firstNames.join(', ')}${names.size > firstNames.length ? ' and others' : ''}.`;
 }
 
 function bad(problem: string): HistoryError {

@@ -1,6 +1,8 @@
 /** One event of a recorded history in Jepsen's words, independent of the file's format. */
 import { excerpt } from '../explain/excerpt.ts';
-import { HistoryError, type Operation, type Outcome } from '../operation.ts';
+import { inWords } from '../in-words.ts';
+import { HistoryError, openOperation, type Operation, type Outcome, withEnd } from '../operation.ts';
+import { structuralKey } from '../search/structural-key.ts';
 
 export interface HistoryEvent {
   readonly process: number;
@@ -21,8 +23,16 @@ export interface RecordedCall {
   readonly key?: string;
 }
 
+/** A key, or any other name, as text. It may have several parts, for example a table and a row. */
+export function keyText(key: unknown): string {
+  if (typeof key === 'string') return key;
+  return typeof key === 'object' ? structuralKey(key) : inWords(key);
+}
+
 /** The fields of an event that belong to its operation. */
-type Said = Pick<HistoryEvent, 'process' | 'type' | 'f' | 'value'> & { readonly key?: string | undefined };
+type OperationFields = Pick<HistoryEvent, 'process' | 'type' | 'f' | 'value'> & {
+  readonly key?: string | undefined;
+};
 
 /** Translates recorded calls and answers into a model's inputs and outputs. */
 export interface Words<Input, Output> {
@@ -48,48 +58,40 @@ export class Pairing<Input, Output> {
   }
 
   /** @throws HistoryError if a process has two operations open, or ends one that it did not begin. */
-  add({ process, type, f, value, key }: Said): void {
-    const begun = this.#open.get(process);
+  add({ process, type, f, value, key }: OperationFields): void {
+    const open = this.#open.get(process);
     if (type === 'invoke') {
-      if (begun !== undefined) {
-        throw badPosition(`process ${process} begins a ${f}, but has a ${begun.call.f} that is still open`);
+      if (open !== undefined) {
+        throw badPosition(`process ${process} begins a ${f}, but has a ${open.call.f} that is still open`);
       }
       const call = key === undefined ? { f, value } : { f, value, key };
-      const open = { id: this.#events, process, input: this.#words.input(call), call: this.#events };
+      const operation = openOperation(this.#events, process, this.#words.input(call), this.#events);
       this.#open.set(process, { place: this.operations.length, call });
-      this.operations.push(asOperation<Input, Output>(open, undefined, Infinity, 'info'));
+      this.operations.push(operation);
     } else {
-      if (begun === undefined) throw badPosition(`process ${process} ends a ${f}, but has none open`);
-      const { place, call } = begun;
+      if (open === undefined) throw badPosition(`process ${process} ends a ${f}, but has none open`);
+      const { place, call } = open;
       if (f !== call.f || (key !== undefined && key !== call.key)) {
-        throw badPosition(`process ${process} ends a ${named({ f, key })}, but began a ${named(call)}`);
+        throw badPosition(
+          `process ${process} ends a ${describeCall({ f, key })}, but began a ${describeCall(call)}`,
+        );
       }
       this.#open.delete(process);
       const operation = this.operations[place];
       if (operation !== undefined && type !== 'info') {
         const output = type === 'ok' ? this.#words.output(call, value) : undefined;
-        this.operations[place] = asOperation(operation, output, this.#events, type);
+        this.operations[place] = withEnd(operation, type, output, this.#events);
       }
     }
     this.#events++;
   }
 }
 
-/** Names all fields: objects made by spreading take more memory, and histories have millions of them. */
-function asOperation<Input, Output>(
-  { id, process, input, call }: Pick<Operation<Input, Output>, 'id' | 'process' | 'input' | 'call'>,
-  output: Output | undefined,
-  end: number,
-  outcome: Outcome,
-): Operation<Input, Output> {
-  return { id, process, input, output, call, return: end, outcome };
-}
-
 function badPosition(problem: string): HistoryError {
   return new HistoryError('bad-position', `${problem}.`);
 }
 
-function named({ f, key }: { readonly f: string; readonly key?: string | undefined }): string {
+function describeCall({ f, key }: { readonly f: string; readonly key?: string | undefined }): string {
   return key === undefined ? f : `${f} of key ${excerpt(key)}`;
 }
 
@@ -100,7 +102,7 @@ const asRecorded: Words<RecordedCall, unknown> = { input: (call) => call, output
  * completion is `info`.
  * @throws HistoryError if a process has two operations open, or ends one that it did not begin.
  */
-export function pairEvents(events: readonly HistoryEvent[]): Operation<RecordedCall, unknown>[] {
+export function pairEvents(events: readonly HistoryEvent[]): Operation<RecordedCall>[] {
   const pairing = new Pairing(asRecorded);
   try {
     for (const event of events) pairing.add(event);
@@ -112,7 +114,7 @@ export function pairEvents(events: readonly HistoryEvent[]): Operation<RecordedC
 }
 
 /** The reverse: events in order of position. Operations of unknown outcome end with an `info` at the end. */
-export function eventsOf(operations: readonly Operation<RecordedCall, unknown>[]): HistoryEvent[] {
+export function eventsOf(operations: readonly Operation<RecordedCall>[]): HistoryEvent[] {
   const placed = operations.flatMap((operation) => {
     const { process, input, outcome } = operation;
     const invoke: HistoryEvent = { process, type: 'invoke', ...input };

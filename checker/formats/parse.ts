@@ -27,8 +27,8 @@ function parse(text: string, options: ReadOptions): HistoryEvent[] {
     events.push({ process, type, f, value, ...named, ...(time !== undefined && { time }) });
   });
   reader.add(text);
-  reader.end();
-  if (reader.cutOff !== undefined) throw new HistoryError('bad-format', reader.cutOff);
+  const cutOff = reader.end();
+  if (cutOff !== undefined) throw new HistoryError('bad-format', cutOff);
   if (reader.hasWholeOperations) {
     throw new HistoryError('bad-format', 'Each line is a whole operation. Give them to checkOperations.');
   }

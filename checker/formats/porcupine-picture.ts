@@ -6,7 +6,7 @@ import { inWords } from '../in-words.ts';
 import { HistoryError } from '../operation.ts';
 import type { Records, Take } from './records.ts';
 
-interface Drawn {
+interface Bar {
   readonly ClientId: number;
   readonly Start: number;
   readonly End: number;
@@ -17,7 +17,7 @@ interface Drawn {
 }
 
 interface Partition {
-  readonly History: readonly Drawn[];
+  readonly History: readonly Bar[];
 }
 
 const sentence = /^(get|put|append)\('(.*?)'(?:, '(.*)')?\)(?: -> '(.*)')?$/s;
@@ -33,8 +33,8 @@ export class PorcupinePicture implements Records {
   end(take: Take): undefined {
     const data = /^\s*const data = ([{[].*[}\]])/m.exec(this.#text)?.[1];
     if (data === undefined) throw bad('this page is no picture of a history that Porcupine drew');
-    const drawn = JSON.parse(data) as readonly Partition[] | { readonly Partitions: readonly Partition[] };
-    const partitions = 'Partitions' in drawn ? drawn.Partitions : drawn;
+    const picture = JSON.parse(data) as readonly Partition[] | { readonly Partitions: readonly Partition[] };
+    const partitions = 'Partitions' in picture ? picture.Partitions : picture;
     for (const each of partitions.flatMap(({ History }) => History)) {
       const [, f, key, put, got] = sentence.exec(each.Description) ?? [];
       if (f === undefined) {

@@ -6,8 +6,7 @@ import { excerpt } from '../explain/excerpt.ts';
 import { inWords } from '../in-words.ts';
 import { HistoryError } from '../operation.ts';
 import { sameStructure } from '../search/structural-hash.ts';
-import type { RecordedCall } from './event.ts';
-import { keyText } from './key-text.ts';
+import { keyText, type RecordedCall } from './event.ts';
 
 /** Numbers beyond those of JavaScript are kept as they are: models only compare them. */
 export type Scalar = string | number | bigint | boolean;
@@ -58,10 +57,10 @@ export function done(answer: unknown, call: RecordedCall): object {
 }
 
 /** The error for an answer that may mean anything. */
-export function noAnswer(answer: unknown, call: RecordedCall, known: string): HistoryError {
+export function noAnswer(answer: unknown, call: RecordedCall, expectation: string): HistoryError {
   return bad(
     'bad-output',
-    `${anOperation(call)} was answered ${shown(answer)}; as an answer to it only ${known} is understood. If it was refused, so that it had no effect, its type must be fail`,
+    `${anOperation(call)} was answered ${quote(answer)}; as an answer to it only ${expectation} is understood. If it was refused, so that it had no effect, its type must be fail`,
   );
 }
 
@@ -69,17 +68,20 @@ function anOperation({ f }: RecordedCall): string {
   return `${/^[aeiou]/i.test(f) ? 'an' : 'a'} ${f}`;
 }
 
-function shown(value: unknown): string {
+function quote(value: unknown): string {
   return excerpt(inWords(value));
 }
 
-export function unknownCall({ f, value }: RecordedCall, known: string): HistoryError {
-  const held = value === undefined ? '' : ` with the value ${shown(value)}`;
-  return bad('bad-input', `an operation is ${f}${held}; this model knows ${known}`);
+export function unknownCall({ f, value }: RecordedCall, expectation: string): HistoryError {
+  const held = value === undefined ? '' : ` with the value ${quote(value)}`;
+  return bad('bad-input', `an operation is ${f}${held}; this model knows ${expectation}`);
 }
 
-function unknownValue(value: unknown, call: RecordedCall, known: string): HistoryError {
-  return bad('bad-input', `${anOperation(call)} has the value ${shown(value)}; this model knows ${known}`);
+function unknownValue(value: unknown, call: RecordedCall, expectation: string): HistoryError {
+  return bad(
+    'bad-input',
+    `${anOperation(call)} has the value ${quote(value)}; this model knows ${expectation}`,
+  );
 }
 
 function bad(code: 'bad-input' | 'bad-output', problem: string): HistoryError {

@@ -54,22 +54,22 @@ function isGiven(output: EtcdOutput, given: EtcdOutput): boolean {
   );
 }
 
-function isSameResult(answered: EtcdResult, { kvs = [], count, deleted }: EtcdResult): boolean {
-  const { kvs: seen = [] } = answered;
+function isSameResult(answer: EtcdResult, { kvs = [], count, deleted }: EtcdResult): boolean {
+  const { kvs: answerKvs = [] } = answer;
   return (
-    answered.count === count &&
-    answered.deleted === deleted &&
-    seen.length === kvs.length &&
-    kvs.every((each, place) => isSameKeyValue(seen[place], each))
+    answer.count === count &&
+    answer.deleted === deleted &&
+    answerKvs.length === kvs.length &&
+    kvs.every((each, place) => isSameKeyValue(answerKvs[place], each))
   );
 }
 
-function isSameKeyValue(seen: EtcdKeyValue | undefined, stored: EtcdKeyValue): boolean {
+function isSameKeyValue(answer: EtcdKeyValue | undefined, stored: EtcdKeyValue): boolean {
   return (
-    seen?.key === stored.key &&
-    seen.value === stored.value &&
-    seen.modRevision === stored.modRevision &&
-    (seen.version ?? stored.version) === stored.version
+    answer?.key === stored.key &&
+    answer.value === stored.value &&
+    answer.modRevision === stored.modRevision &&
+    (answer.version ?? stored.version) === stored.version
   );
 }
 

@@ -1,7 +1,6 @@
 /** Priority queues, one for each key: the smallest number comes out first. */
-import { decideContainer } from '../containers/container.ts';
+import { containerModel } from '../containers/container.ts';
 import { priorityQueueRules } from '../containers/decide-priority-queue.ts';
-import { inWords } from '../in-words.ts';
 import type { Model } from '../model.ts';
 
 export type PriorityQueueInput =
@@ -16,13 +15,9 @@ export interface PriorityQueueOutput {
 /** A state holds its numbers from the smallest to the largest. */
 export function priorityQueue(): Model<readonly number[], PriorityQueueInput, PriorityQueueOutput> {
   return {
+    ...containerModel(priorityQueueRules),
     name: 'priority-queue',
     knows: ['insert', 'extract'],
-    isAnswer: (input, output) => input.f !== 'extract' || output.value !== undefined,
-    init: () => [],
-    partition: (input) => input.key,
-    decideAtOnce: (operations, keyOf) => decideContainer(priorityQueueRules, operations, keyOf),
-    decide: (operations) => decideContainer(priorityQueueRules, operations),
     step: (state, input, output) => {
       if (input.f === 'insert') {
         const larger = state.findIndex((held) => held > input.value);
@@ -31,9 +26,5 @@ export function priorityQueue(): Model<readonly number[], PriorityQueueInput, Pr
       const [smallest = null] = state;
       return output === undefined || output.value === smallest ? state.slice(1) : undefined;
     },
-    describeOperation: (input, output) =>
-      input.f === 'insert'
-        ? `insert ${inWords(input.value)}`
-        : `extract → ${output === undefined ? '?' : inWords(output.value)}`,
   };
 }

@@ -1,10 +1,9 @@
 /** First-in-first-out queues, one for each key. */
-import { type ContainerOperation, decideContainer } from '../containers/container.ts';
+import { containerModel } from '../containers/container.ts';
 import { queueRules } from '../containers/decide-queue.ts';
 import { pairUp } from '../containers/pair-up.ts';
 import { countWhile } from '../count-while.ts';
-import { inWords } from '../in-words.ts';
-import type { Decision, Model, ModelState } from '../model.ts';
+import type { Model, ModelState } from '../model.ts';
 import type { Operation } from '../operation.ts';
 import type { ListValue } from './list-append.ts';
 
@@ -21,21 +20,15 @@ export interface QueueOutput {
 }
 
 export function queue(): Model<readonly ListValue[], QueueInput, QueueOutput> {
+  const container = containerModel(queueRules);
   return {
+    ...container,
     name: 'queue',
     knows: ['enqueue', 'dequeue', 'peek', 'size'],
-    isAnswer: (input, output) => input.f === 'enqueue' || output.value !== undefined,
-    init: () => [],
-    partition: (input) => input.key,
     readOnly: (input) => input.f === 'peek' || input.f === 'size',
-    decideAtOnce: (operations, keyOf) => decideContainer(queueRules, operations, keyOf),
-    decide: (operations) => decideContainer(queueRules, operations) ?? decideRepeated(operations),
+    decide: (operations) => container.decide(operations) ?? pairUp(operations),
     compact: counted as Model<ModelState, QueueInput, QueueOutput>,
     step,
-    describeOperation: (input, output) =>
-      input.f === 'enqueue'
-        ? `enqueue ${inWords(input.value)}`
-        : `${input.f} → ${output === undefined ? '?' : inWords(output.value)}`,
   };
 }
 
@@ -90,24 +83,4 @@ function turnsOf(
     if (last === undefined || turn >= answered.length) return true;
     return turns.get(last)?.has(turn) === true || mayBeUntold(last);
   };
-}
-
-/** With elements that repeat, or looks at the front, if each outcome is known. */
-function decideRepeated(operations: readonly ContainerOperation<ListValue>[]): Decision {
-  const relevantOperations = operations.filter(
-    ({ outcome, input }) => outcome === 'ok' || (outcome === 'info' && input.f !== 'peek'),
-  );
-  if (relevantOperations.some(({ outcome, input }) => outcome === 'info' || input.f === 'size'))
-    return undefined;
-  const order = pairUp(
-    relevantOperations.flatMap((each) =>
-      each.input.value === undefined ? [] : { ...each, value: each.input.value },
-    ),
-    relevantOperations.flatMap((each) =>
-      each.input.value === undefined
-        ? { ...each, value: each.output?.value, takes: each.input.f === 'dequeue' }
-        : [],
-    ),
-  );
-  return typeof order === 'object' ? () => order : order;
 }

@@ -1,7 +1,6 @@
 /** Last-in-first-out stacks, one for each key. */
-import { decideContainer } from '../containers/container.ts';
+import { containerModel } from '../containers/container.ts';
 import { stackRules } from '../containers/decide-stack.ts';
-import { inWords } from '../in-words.ts';
 import type { Model } from '../model.ts';
 import type { ListValue } from './list-append.ts';
 
@@ -19,23 +18,15 @@ export interface StackOutput {
 
 export function stack(): Model<readonly ListValue[], StackInput, StackOutput> {
   return {
+    ...containerModel(stackRules),
     name: 'stack',
     knows: ['push', 'pop', 'peek'],
-    isAnswer: (input, output) => input.f === 'push' || output.value !== undefined,
-    init: () => [],
-    partition: (input) => input.key,
     readOnly: (input) => input.f === 'peek',
-    decideAtOnce: (operations, keyOf) => decideContainer(stackRules, operations, keyOf),
-    decide: (operations) => decideContainer(stackRules, operations),
     step: (state, input, output) => {
       if (input.f === 'push') return [...state, input.value];
       const top = state.at(-1) ?? null;
       if (output !== undefined && output.value !== top) return undefined;
       return input.f === 'pop' ? state.slice(0, -1) : state;
     },
-    describeOperation: (input, output) =>
-      input.f === 'push'
-        ? `push ${inWords(input.value)}`
-        : `${input.f} → ${output === undefined ? '?' : inWords(output.value)}`,
   };
 }

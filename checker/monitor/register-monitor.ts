@@ -17,13 +17,13 @@ interface Block {
 }
 
 /** A value that is in place at some time in every order. */
-interface Placed {
+interface PlacedValue {
   readonly block: Block;
   /**
    * The value that it was made from, while an operation may still see that; `undefined` if a plain write left
    * it. (The value alone would not tell: it may be there again.)
    */
-  from: Placed | undefined;
+  from: PlacedValue | undefined;
   /** The first end of anything that comes later in its chain. */
   leftAt: number;
   /** Whether a compare-and-set made another value of it. */
@@ -45,7 +45,7 @@ export type MonitorStep = 'fine' | 'violation' | 'repeated value';
 
 export class RegisterMonitor {
   readonly #blocks = new Set<Block>();
-  readonly #placed = new Map<RegisterValue, Placed>();
+  readonly #placed = new Map<RegisterValue, PlacedValue>();
   readonly #possible = new Map<RegisterValue, Writer>();
   #forgotten = -Infinity;
 
@@ -134,7 +134,7 @@ export class RegisterMonitor {
   /**
    * Makes sure that the value was in place, with all it was made from; `undefined` if it cannot have been.
    */
-  #place(value: RegisterValue, now: number): Placed | undefined {
+  #place(value: RegisterValue, now: number): PlacedValue | undefined {
     const chain: Writer[] = [];
     let anchor = this.#placed.get(value);
     for (let next: RegisterValue | undefined = value; anchor === undefined; anchor = this.#placed.get(next)) {
@@ -167,10 +167,10 @@ export class RegisterMonitor {
   }
 
   /** Something later in the chain has ended: for this value, and all before it that did not know. */
-  #leave(from: Placed | undefined, now: number): void {
+  #leave(from: PlacedValue | undefined, now: number): void {
     for (let placed = from; placed?.leftAt === Infinity;) {
       placed.leftAt = now;
-      const before: Placed | undefined = placed.from;
+      const before: PlacedValue | undefined = placed.from;
       placed.from = undefined;
       placed = before;
     }

@@ -1,10 +1,10 @@
 /** Splits objects whose components never influence each other, and merges the orders found for each. */
 import { none } from '../blocks/actions.ts';
-import type { Model, ModelState } from '../model.ts';
+import type { Model } from '../model.ts';
 import type { Operation } from '../operation.ts';
 
-export interface Component<Input, Output> {
-  readonly operations: Operation<Input, Output>[];
+export interface Component {
+  readonly operations: Operation[];
   /** The indices of the operations in the whole history. */
   readonly indices: number[];
 }
@@ -13,12 +13,12 @@ export interface Component<Input, Output> {
  * The history of each component; `undefined` if there is only one, or an operation touches all of them.
  * Refused operations are on none, nor are reads without an answer.
  */
-export function componentsOf<State extends ModelState, Input, Output>(
-  { component: componentOf, readOnly }: Model<State, Input, Output>,
-  operations: readonly Operation<Input, Output>[],
-): readonly Component<Input, Output>[] | undefined {
+export function componentsOf(
+  { component: componentOf, readOnly }: Model,
+  operations: readonly Operation[],
+): readonly Component[] | undefined {
   if (componentOf === undefined) return undefined;
-  const components = new Map<string | number, Component<Input, Output>>();
+  const components = new Map<string | number, Component>();
   for (let index = 0; index < operations.length; index++) {
     const operation = operations[index];
     if (operation === undefined || operation.outcome === 'fail') continue;

@@ -43,7 +43,7 @@ export class Memo<State> {
   }
 
   /**
-   * Adds a configuration, which counts once it is closed. Returns its number, or `known` if a closed one is
+   * Adds a configuration, which counts once it is closed. Returns its number, or `metBefore` if a closed one is
    * the same or dominates it.
    * @param reads the linearized reads as bits, if they are told apart from other operations.
    */

@@ -10,15 +10,15 @@ import { NotPlainDataError, structuralKey } from './structural-key.ts';
 const bytesPerState = 60;
 const bytesPerElement = 8;
 
-export class ModelMachine<State extends ModelState, Input, Output> implements Machine<State> {
-  readonly initial: State;
+export class ModelMachine implements Machine<ModelState> {
+  readonly initial: ModelState;
   readonly forgets = false;
-  readonly #model: Model<State, Input, Output>;
-  readonly #operations: readonly Operation<Input, Output>[];
-  readonly #foreseen: ((state: State) => boolean) | undefined;
-  readonly #admitsUnknown: ((state: State) => boolean) | undefined;
+  readonly #model: Model;
+  readonly #operations: readonly Operation[];
+  readonly #foreseen: ((state: ModelState) => boolean) | undefined;
+  readonly #admitsUnknown: ((state: ModelState) => boolean) | undefined;
 
-  constructor(model: Model<State, Input, Output>, operations: readonly Operation<Input, Output>[]) {
+  constructor(model: Model, operations: readonly Operation[]) {
     this.initial = model.init();
     this.#model = model;
     this.#operations = operations;
@@ -31,17 +31,17 @@ export class ModelMachine<State extends ModelState, Input, Output> implements Ma
     return this.#model.readOnly?.(input, output) === true;
   }
 
-  step(state: State, operation: number): State | undefined {
+  step(state: ModelState, operation: number): ModelState | undefined {
     const after = takeEffect(this.#model, state, this.#operation(operation));
     const isAccepted = after === undefined || after === state || this.#foreseen?.(after) !== false;
     return isAccepted ? after : undefined;
   }
 
-  equal(a: State, b: State): boolean {
+  equal(a: ModelState, b: ModelState): boolean {
     return this.#model.equal === undefined ? sameStructure(a, b) : this.#model.equal(a, b);
   }
 
-  hash(state: State): number {
+  hash(state: ModelState): number {
     const { hash, equal } = this.#model;
     if (hash !== undefined) return structuralHash(hash(state));
     // A model with an equality but no hash: all states get the same hash.
@@ -49,14 +49,14 @@ export class ModelMachine<State extends ModelState, Input, Output> implements Ma
   }
 
   /** As far as one can see a state from outside. */
-  bytesOf(state: State): number {
+  bytesOf(state: ModelState): number {
     if (typeof state === 'string' || Array.isArray(state))
       return bytesPerState + state.length * bytesPerElement;
     if (state instanceof Set || state instanceof Map) return bytesPerState + state.size * bytesPerElement;
     return bytesPerState;
   }
 
-  admitsUnknown(state: State): boolean {
+  admitsUnknown(state: ModelState): boolean {
     return this.#admitsUnknown?.(state) ?? true;
   }
 
@@ -75,7 +75,7 @@ export class ModelMachine<State extends ModelState, Input, Output> implements Ma
     }
   }
 
-  #operation(index: number): Operation<Input, Output> {
+  #operation(index: number): Operation {
     const operation = this.#operations[index];
     if (operation === undefined) throw new RangeError(`There is no operation ${index}.`);
     return operation;
@@ -87,11 +87,11 @@ export class ModelMachine<State extends ModelState, Input, Output> implements Ma
  * their convention.
  * @throws TypeError if the model answers as Porcupine's models do.
  */
-export function takeEffect<State extends ModelState, Input, Output>(
-  model: Model<State, Input, Output>,
-  state: State,
-  { input, output, outcome }: Operation<Input, Output>,
-): State | undefined {
+export function takeEffect(
+  model: Model,
+  state: ModelState,
+  { input, output, outcome }: Operation,
+): ModelState | undefined {
   const next = model.step(state, input, outcome === 'ok' ? output : undefined);
   if (typeof next === 'boolean' || Array.isArray(next)) validateConvention(model, next);
   return next;

@@ -1,6 +1,6 @@
 /** Searches one key for a linearization, under any model, and its components one by one. */
 import { type Actions, none, readActions } from '../blocks/actions.ts';
-import type { Model, ModelState } from '../model.ts';
+import type { Model } from '../model.ts';
 import type { Operation } from '../operation.ts';
 import type { Allowance } from './budget.ts';
 import { type Component, componentsOf, mergeOrders } from './components.ts';
@@ -19,19 +19,19 @@ const fewSteps = 16;
 const operationsBetweenLooks = 256;
 
 /**
- * @param operations of one partition, by call.
+ * @param recorded the operations of one partition, by call.
  * @param actions the operations as a register's, if they were read already.
  * @returns an order in ids; the completing operation as its index.
  */
-export function search<State extends ModelState, Input, Output>(
-  model: Model<State, Input, Output>,
-  recorded: readonly Operation<Input, Output>[],
+export function search(
+  model: Model,
+  recorded: readonly Operation[],
   allowance: Allowance,
   actions: Actions | undefined = model.register && readActions(model.register, recorded),
 ): SearchResult {
   if (model.compact !== undefined) return search(model.compact, recorded, allowance);
   const { settle } = model;
-  const operations = settle === undefined ? recorded : (settle(recorded) as typeof recorded | undefined);
+  const operations = settle === undefined ? recorded : settle(recorded);
   if (operations === undefined || model.decide?.(operations) === false)
     return { kind: 'illegal', completing: undefined };
   const result = searchAnyOrder(model, operations, allowance, actions);
@@ -40,9 +40,9 @@ export function search<State extends ModelState, Input, Output>(
 }
 
 /** Only whether there is an order, which some models know without a search. */
-export function hasOrder<State extends ModelState, Input, Output>(
-  { decide, ...model }: Model<State, Input, Output>,
-  operations: readonly Operation<Input, Output>[],
+export function hasOrder(
+  { decide, ...model }: Model,
+  operations: readonly Operation[],
   allowance: Allowance,
 ): SearchResult['kind'] {
   const decided = decide?.(operations);
@@ -50,10 +50,20 @@ export function hasOrder<State extends ModelState, Input, Output>(
   return decided === false ? 'illegal' : 'linearizable';
 }
 
+/** The ids in an order, for operations that are known to have one; `undefined` if the allowance ends first. */
+export function orderOf(
+  { decide: _decide, ...model }: Model,
+  operations: readonly Operation[],
+  allowance: Allowance,
+): readonly number[] | undefined {
+  const result = search(model, operations, allowance);
+  return result.kind === 'linearizable' ? result.order : undefined;
+}
+
 /** As `search`, with an order in indices. */
-function searchAnyOrder<State extends ModelState, Input, Output>(
-  model: Model<State, Input, Output>,
-  operations: readonly Operation<Input, Output>[],
+function searchAnyOrder(
+  model: Model,
+  operations: readonly Operation[],
   allowance: Allowance,
   actions?: Actions,
 ): SearchResult {
@@ -72,9 +82,9 @@ function searchAnyOrder<State extends ModelState, Input, Output>(
  * @param operations of one partition, by call.
  * @returns their indices; `undefined` too if the caller stops the check.
  */
-function inOrderOfCalls<State extends ModelState, Input, Output>(
-  model: Model<State, Input, Output>,
-  operations: readonly Operation<Input, Output>[],
+function inOrderOfCalls(
+  model: Model,
+  operations: readonly Operation[],
   allowance: Allowance,
 ): readonly number[] | undefined {
   const order: number[] = [];
@@ -92,9 +102,9 @@ function inOrderOfCalls<State extends ModelState, Input, Output>(
   return order;
 }
 
-function searchWhole<State extends ModelState, Input, Output>(
-  model: Model<State, Input, Output>,
-  operations: readonly Operation<Input, Output>[],
+function searchWhole(
+  model: Model,
+  operations: readonly Operation[],
   allowance: Allowance,
   actions?: Actions,
 ): SearchResult {
@@ -125,7 +135,7 @@ function searchWhole<State extends ModelState, Input, Output>(
  */
 function searchInTurns<State>(
   machine: Machine<State>,
-  operations: readonly Operation<unknown, unknown>[],
+  operations: readonly Operation[],
   allowance: Allowance,
   timeline?: Timeline,
 ): SearchResult {
@@ -145,10 +155,10 @@ function searchInTurns<State>(
  * Searches each component by itself. It searches all of them even if one is illegal, since another may have
  * broken earlier.
  */
-function searchComponents<State extends ModelState, Input, Output>(
-  model: Model<State, Input, Output>,
-  operations: readonly Operation<Input, Output>[],
-  components: readonly Component<Input, Output>[],
+function searchComponents(
+  model: Model,
+  operations: readonly Operation[],
+  components: readonly Component[],
   allowance: Allowance,
 ): SearchResult {
   const orders: (readonly number[])[] = [];
@@ -176,7 +186,7 @@ function searchComponents<State extends ModelState, Input, Output>(
 
 /** The one that ended first, as the search would come to it, if all are known. */
 function firstEnd(
-  operations: readonly Operation<unknown, unknown>[],
+  operations: readonly Operation[],
   indices: readonly (number | undefined)[],
 ): number | undefined {
   const foundIndices = indices.filter((index) => index !== undefined);

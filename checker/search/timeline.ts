@@ -43,7 +43,7 @@ export interface Timeline {
  * @param order in which open operations are to be tried.
  */
 export function layOut(
-  operations: readonly Operation<unknown, unknown>[],
+  operations: readonly Operation[],
   machine: Pick<Machine<unknown>, 'isReadOnly' | 'classOf'>,
   order: Order,
 ): Timeline {

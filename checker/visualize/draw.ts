@@ -1,5 +1,5 @@
 /** A history with its verdict as one HTML file, to be opened in any browser and passed on. */
-import type { Model, ModelState } from '../model.ts';
+import { anyModel, type Model, type ModelState } from '../model.ts';
 import type { Operation } from '../operation.ts';
 import { splitByKey } from '../partitions.ts';
 import type { CheckResult, Verdict, VerbosePartition, VerboseResult, Wording } from '../result.ts';
@@ -93,10 +93,11 @@ export function drawHistory<State extends ModelState, Input, Output>(
 }
 
 function keysOf<State extends ModelState, Input, Output>(
-  { model, history, result }: Drawing<State, Input, Output>,
+  { model: typedModel, history, result }: Drawing<State, Input, Output>,
   placeOf: (position: number) => number,
   wording?: Wording,
 ) {
+  const model = anyModel(typedModel);
   const operationsOf = new Map(splitByKey(model, history));
   return result.partitions
     .toSorted((a, b) => verdicts.indexOf(a.verdict) - verdicts.indexOf(b.verdict))
@@ -116,11 +117,11 @@ function describedKey<Input, Output>(
     only !== undefined && others.length === 0
       ? only
       : { key: '', verdict, engine: 'search', ...(violation && { violation }) };
-  const model = {
+  const model: Model = {
     name: 'described',
     init: () => null,
-    step: (state: null) => state,
-    describeOperation: (text: string) => text,
+    step: (state) => state,
+    describeOperation: String,
   };
   const described = history.map((each) => ({ ...each, input: describe(each), output: undefined }));
   const [[, operations] = ['', []]] = splitByKey(model, described);
@@ -128,10 +129,7 @@ function describedKey<Input, Output>(
 }
 
 /** Explanations that speak of the times on the axis. */
-function inSeconds(
-  history: readonly Operation<unknown, unknown>[],
-  time: (position: number) => number,
-): Wording {
+function inSeconds(history: readonly Operation[], time: (position: number) => number): Wording {
   const byId = new Map(history.map((operation) => [operation.id, operation]));
   const when = (position = Infinity) => `${(time(position) / 1_000).toFixed(3)} s`;
   return { began: (id) => when(byId.get(id)?.call), ended: (id) => when(byId.get(id)?.return) };

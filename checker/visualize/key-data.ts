@@ -1,16 +1,16 @@
 /** The data of one key for the page. Operations are named by their indices. */
 import { outcomeNumbers } from '../blocks/actions.ts';
 import { inModelWords } from '../explain/wording.ts';
-import type { Model, ModelState } from '../model.ts';
+import type { Model } from '../model.ts';
 import { deadline, withoutEnd } from '../operation.ts';
 import type { Partition } from '../partitions.ts';
 import type { VerbosePartition, Wording } from '../result.ts';
 import { stateTexts } from './states.ts';
 
 /** @param time the place of a position on the axis. `Infinity`, an end that never came, is null in JSON. */
-export function keyData<State extends ModelState, Input, Output>(
-  model: Model<State, Input, Output>,
-  [key, operations]: Partition<Input, Output>,
+export function keyData(
+  model: Model,
+  [key, operations]: Partition,
   { verdict, reason, violation, order, prefix }: VerbosePartition,
   time: (position: number) => number,
   wording?: Wording,

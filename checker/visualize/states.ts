@@ -4,7 +4,8 @@
  */
 import { sharedLength } from '../explain/excerpt.ts';
 import { inWords } from '../in-words.ts';
-import type { Model, ModelState } from '../model.ts';
+import type { Model } from '../model.ts';
+import type { Operation } from '../operation.ts';
 
 /** The characters kept at the start of the text before, those kept at its end, and the new ones between them. */
 export type TextChange = readonly [start: number, end: number, between: string];
@@ -22,9 +23,9 @@ export interface StateTexts {
 const charactersMax = 20_000_000;
 
 /** @param order operations one after the other; one whose answer is not to be explained has no output. */
-export function stateTexts<State extends ModelState, Input, Output>(
-  { init, step, describeState = inWords }: Model<State, Input, Output>,
-  order: readonly { readonly input: Input; readonly output: Output | undefined }[],
+export function stateTexts(
+  { init, step, describeState = inWords }: Model,
+  order: readonly Operation[],
 ): StateTexts {
   let state = init();
   let text = describeState(state);

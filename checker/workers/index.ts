@@ -4,7 +4,7 @@
  */
 import { availableParallelism } from 'node:os';
 import { checkPartition, resultOfSearch } from '../check-partition.ts';
-import type { Model, ModelState } from '../model.ts';
+import type { Model } from '../model.ts';
 import type { Operation } from '../operation.ts';
 import { combineResults, splitByKey } from '../partitions.ts';
 import type { CheckResult, PartitionResult } from '../result.ts';
@@ -40,7 +40,7 @@ export async function checkOperationsInWorkers<Input, Output>(
   operations: readonly Operation<Input, Output>[],
   options: WorkerOptions = {},
 ): Promise<CheckResult> {
-  const model = await loadModel<ModelState, Input, Output>(source);
+  const model = await loadModel(source);
   const partitions = splitByKey(model, operations);
   const results = partitions.map(([key, its]) => decideAtOnce(model, key, its, options));
   const tasks = partitions.filter((_, index) => results[index] === undefined).map(([, its]) => its);
@@ -73,10 +73,10 @@ export async function checkOperationsInWorkers<Input, Output>(
 }
 
 /** Decides without a search, or by a short one, if that suffices. */
-function decideAtOnce<State extends ModelState, Input, Output>(
-  model: Model<State, Input, Output>,
+function decideAtOnce(
+  model: Model,
   key: string,
-  operations: readonly Operation<Input, Output>[],
+  operations: readonly Operation[],
   { engine, signal, budget, stepsAtOnce = defaultStepsAtOnce }: WorkerOptions,
 ): PartitionResult | undefined {
   if (signal?.aborted === true) return undefined;

@@ -1,5 +1,5 @@
 /** Functions do not cross to another thread: a model is named by the module that exports it. */
-import type { Model, ModelState } from '../model.ts';
+import type { Model } from '../model.ts';
 
 export interface ModelSource {
   /** The argument of `import()`: a package, or the URL of a file, as `import.meta.resolve` gives it. */
@@ -11,9 +11,7 @@ export interface ModelSource {
 }
 
 /** @throws TypeError if the module does not export a model under that name. */
-export async function loadModel<State extends ModelState, Input, Output>(
-  source: ModelSource,
-): Promise<Model<State, Input, Output>> {
+export async function loadModel(source: ModelSource): Promise<Model> {
   const exported: unknown = ((await import(source.module)) as Record<string, unknown>)[source.export];
   const model: unknown =
     typeof exported === 'function'
@@ -24,9 +22,9 @@ export async function loadModel<State extends ModelState, Input, Output>(
       `${source.module} exports no model under the name ${source.export}: expected an object with init and step, or a function that makes one.`,
     );
   }
-  return model as Model<State, Input, Output>;
+  return model;
 }
 
-function isModel(value: unknown): boolean {
+function isModel(value: unknown): value is Model {
   return typeof value === 'object' && value !== null && 'init' in value && 'step' in value;
 }

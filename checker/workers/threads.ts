@@ -15,7 +15,7 @@ export interface ThreadSettings {
 }
 
 /** The operations of one key. A thread answers them with a `SearchResult`. */
-export type Task = readonly Operation<unknown, unknown>[];
+export type Task = readonly Operation[];
 
 /** From source and from the build the file beside this one has another ending. */
 const entry = new URL(import.meta.url.endsWith('.ts') ? './thread.ts' : './thread.js', import.meta.url);

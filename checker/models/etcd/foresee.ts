@@ -6,12 +6,12 @@
 import { groupBy } from '../../group-by.ts';
 import type { Model } from '../../model.ts';
 import type { EtcdInput, EtcdOutput } from './requests.ts';
-import { type Change, type EtcdOperation, isCurrentRange, seenIn, writesOf } from './reads-and-changes.ts';
+import { type Change, type EtcdOperation, isCurrentRange, readsIn, writesOf } from './reads-and-changes.ts';
 import { get } from './sorted-map.ts';
 import type { EtcdState } from './store.ts';
 
 /** The known facts about a key at one revision. An absent key has version 0. */
-interface Known {
+interface KeyFacts {
   readonly modRevision?: number;
   readonly version?: number | undefined;
 }
@@ -39,7 +39,7 @@ export function foresee(
   if (last - 1 > operations.length) return () => false;
   const reads = groupBy(operations.filter(isCurrentRange), ({ output }) => output?.revision);
   const changes = writesOf(answered);
-  const missing = knownWhereMissing(answered, changes, last);
+  const missing = factsWhereMissing(answered, changes, last);
   return (state) => {
     const { revision, isAnswered, keys } = state;
     if (!isAnswered && changes.has(revision)) return false;
@@ -56,17 +56,17 @@ export function foresee(
  * For each revision whose write is unknown, the known facts about the keys. It goes from the newest revision
  * to the oldest: before its last put, a key had one version less.
  */
-function knownWhereMissing(
+function factsWhereMissing(
   answered: readonly EtcdOperation[],
   changes: ReadonlyMap<number, readonly Change[]>,
   last: number,
-): ReadonlyMap<number, ReadonlyMap<string, Known>> {
+): ReadonlyMap<number, ReadonlyMap<string, KeyFacts>> {
   const readsByRevision = groupBy(
-    answered.flatMap((each) => [...seenIn(each)]),
+    answered.flatMap((each) => [...readsIn(each)]),
     ({ until }) => until,
   );
-  const missing = new Map<number, ReadonlyMap<string, Known>>();
-  const keyValues = new Map<string, Known>();
+  const missing = new Map<number, ReadonlyMap<string, KeyFacts>>();
+  const keyValues = new Map<string, KeyFacts>();
   for (let revision = last; revision > 1; revision--) {
     for (const { kv } of readsByRevision.get(revision) ?? [])
       if (kv.modRevision <= revision) keyValues.set(kv.key, kv);

@@ -5,7 +5,7 @@ import type { EtcdInput, EtcdKeyValue, EtcdOutput, EtcdResult } from './requests
 export type EtcdOperation = Operation<EtcdInput, EtcdOutput>;
 
 /** A key was as it says from its `modRevision` until this revision, and perhaps longer. */
-export interface Seen {
+export interface KeyRead {
   readonly kv: EtcdKeyValue;
   readonly until: number;
   readonly hasValue: boolean;
@@ -20,7 +20,7 @@ export function isCurrentRange({ input, outcome, output }: EtcdOperation): boole
   return (input.revision ?? output.revision) === output.revision;
 }
 
-export function* seenIn(operation: EtcdOperation): Generator<Seen> {
+export function* readsIn(operation: EtcdOperation): Generator<KeyRead> {
   const { input, output } = operation;
   const { revision = 0, succeeded = false, results = [] } = output ?? {};
   if (input.f === 'range' && isCurrentRange(operation)) {
@@ -34,7 +34,7 @@ export function* seenIn(operation: EtcdOperation): Generator<Seen> {
   }
 }
 
-function* listed({ kvs = [] }: EtcdResult, until: number, keysOnly = false): Generator<Seen> {
+function* listed({ kvs = [] }: EtcdResult, until: number, keysOnly = false): Generator<KeyRead> {
   for (const kv of kvs) yield { kv, until, hasValue: !keysOnly };
 }
 

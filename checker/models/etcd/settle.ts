@@ -5,7 +5,7 @@
  */
 import { countWhile } from '../../count-while.ts';
 import type { EtcdAction } from './requests.ts';
-import { changesIn, type EtcdOperation, seenIn } from './reads-and-changes.ts';
+import { changesIn, type EtcdOperation, readsIn } from './reads-and-changes.ts';
 
 /** The same operations, with less left open. */
 export function settle(operations: readonly EtcdOperation[]): readonly EtcdOperation[] {
@@ -48,7 +48,7 @@ function revisionsRead(operations: readonly EtcdOperation[]): ReadonlyMap<string
   const revisions = new Map<string, number>();
   for (const operation of operations) {
     if (operation.outcome !== 'ok') continue;
-    for (const { kv, hasValue } of seenIn(operation)) if (hasValue) revisions.set(pair(kv), kv.modRevision);
+    for (const { kv, hasValue } of readsIn(operation)) if (hasValue) revisions.set(pair(kv), kv.modRevision);
   }
   return revisions;
 }

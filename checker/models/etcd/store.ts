@@ -13,7 +13,7 @@ import type {
 } from './requests.ts';
 import { between, get, remove, same, set, type SortedMap } from './sorted-map.ts';
 
-interface Stored {
+interface Entry {
   readonly value: string;
   readonly modRevision: number;
   readonly version: number;
@@ -24,13 +24,13 @@ export interface EtcdState {
   readonly revision: number;
   /** Older revisions cannot be read any more. */
   readonly compacted: number;
-  readonly keys: SortedMap<Stored>;
+  readonly keys: SortedMap<Entry>;
   readonly leases: SortedMap<true>;
   /** Whether the write that made this revision was answered. */
   readonly isAnswered: boolean;
 }
 
-export interface Responded {
+export interface Transition {
   readonly state: EtcdState;
   /** `undefined` if a lease was not found: the request fails, and has no effect. */
   readonly output: EtcdOutput | undefined;
@@ -46,14 +46,17 @@ export const emptyStore: EtcdState = {
 };
 
 /** Of a range at an older revision only the revision of the answer is known: the store keeps no history. */
-export function respond(state: EtcdState, input: EtcdInput): Responded {
+export function respond(state: EtcdState, input: EtcdInput): Transition {
   const { revision } = state;
   switch (input.f) {
     case 'range': {
-      const { revision: asked = revision } = input;
-      if (asked > revision) return refused(state, 'future revision');
-      if (asked < state.compacted) return refused(state, 'compacted');
-      return { state, output: asked < revision ? { revision } : { ...read(state.keys, input), revision } };
+      const { revision: readRevision = revision } = input;
+      if (readRevision > revision) return refused(state, 'future revision');
+      if (readRevision < state.compacted) return refused(state, 'compacted');
+      return {
+        state,
+        output: readRevision < revision ? { revision } : { ...read(state.keys, input), revision },
+      };
     }
     case 'txn':
       return transact(state, input);
@@ -70,11 +73,11 @@ export function respond(state: EtcdState, input: EtcdInput): Responded {
   }
 }
 
-function refused(state: EtcdState, error: EtcdError): Responded {
+function refused(state: EtcdState, error: EtcdError): Transition {
   return { state, output: { error } };
 }
 
-function read(keys: SortedMap<Stored>, { key, end, limit = 0, keysOnly = false }: EtcdRange): EtcdResult {
+function read(keys: SortedMap<Entry>, { key, end, limit = 0, keysOnly = false }: EtcdRange): EtcdResult {
   const kvs: EtcdKeyValue[] = [];
   // Nothing lies between a key and the same with the least character behind it.
   for (const [name, { value, modRevision, version }] of between(keys, key, end ?? `${key}\0`)) {
@@ -84,7 +87,7 @@ function read(keys: SortedMap<Stored>, { key, end, limit = 0, keysOnly = false }
 }
 
 /** All changes of a transaction have one revision. */
-function transact(state: EtcdState, { conditions, success, failure }: EtcdTxn): Responded {
+function transact(state: EtcdState, { conditions, success, failure }: EtcdTxn): Transition {
   const succeeded = conditions.every((condition) => holds(state.keys, condition));
   const actions = succeeded ? success : failure;
   if (actions.some((action) => lacksLease(state, action))) return { state, output: undefined };
@@ -102,10 +105,10 @@ function transact(state: EtcdState, { conditions, success, failure }: EtcdTxn): 
 }
 
 function act(
-  keys: SortedMap<Stored>,
+  keys: SortedMap<Entry>,
   action: EtcdAction,
   modRevision: number,
-): readonly [keys: SortedMap<Stored>, result: EtcdResult] {
+): readonly [keys: SortedMap<Entry>, result: EtcdResult] {
   if (action.f === 'range') return [keys, read(keys, action)];
   const { key } = action;
   const before = get(keys, key);
@@ -116,7 +119,7 @@ function act(
   return [set(keys, key, { value, modRevision, version: (before?.version ?? 0) + 1, lease }), {}];
 }
 
-function holds(keys: SortedMap<Stored>, condition: EtcdCondition): boolean {
+function holds(keys: SortedMap<Entry>, condition: EtcdCondition): boolean {
   const stored = get(keys, condition.key);
   return 'version' in condition
     ? (stored?.version ?? 0) === condition.version
@@ -128,7 +131,7 @@ function lacksLease({ leases }: EtcdState, action: EtcdAction): boolean {
 }
 
 /** Deletes the keys that were put with the lease. */
-function revoke(state: EtcdState, lease: string): Responded {
+function revoke(state: EtcdState, lease: string): Transition {
   if (get(state.leases, lease) === undefined) return { state, output: undefined };
   const changed = [...between(state.keys)].filter(([, stored]) => stored.lease === lease).map(([key]) => key);
   const leases = remove(state.leases, lease);

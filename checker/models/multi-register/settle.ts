@@ -47,11 +47,11 @@ interface Register {
 export function settle<Value extends RegisterValue>(
   operations: readonly Operation<MultiRegisterInput<Value>, MultiRegisterOutput<Value>>[],
   atFirst: ReadonlyMap<string, Value>,
-): readonly Operation<unknown, unknown>[] | undefined {
+): readonly Operation[] | undefined {
   const registers = new Map<string, Register>();
   const registerOf = (key: string) => {
-    const known = registers.get(key);
-    if (known !== undefined) return known;
+    const earlierRegister = registers.get(key);
+    if (earlierRegister !== undefined) return earlierRegister;
     const first = { times: 1, writer: undefined, from: -Infinity, until: -Infinity };
     const register = { stays: new Map([[atFirst.get(key) ?? null, first]]), lasting: [], begun: 0 };
     registers.set(key, register);

@@ -6,7 +6,7 @@ export const details = String.raw`
 const panel = document.getElementById('details');
 const hint = panel.firstElementChild;
 /** The operation that the panel tells of, and the one it returns to when the pointer leaves. */
-let shown, chosen;
+let panelOperation, chosen;
 
 function make(tag, className, ...inner) {
   const element = document.createElement(tag);
@@ -16,13 +16,13 @@ function make(tag, className, ...inner) {
 }
 
 function show(operation) {
-  if (operation === shown) return;
-  shown = operation;
-  panel.replaceChildren(...(operation ? told(operation) : [hint]));
+  if (operation === panelOperation) return;
+  panelOperation = operation;
+  panel.replaceChildren(...(operation ? paragraphsOn(operation) : [hint]));
   repaint();
 }
 
-function told(operation) {
+function paragraphsOn(operation) {
   const { id, process, call, end, text, isRefused } = operation;
   const time = end === Infinity ? 'from ' + moment(call) + ', never answered'
     : moment(call) + ' to ' + moment(end);

@@ -121,7 +121,7 @@ function paintLane(pen, lane, top, rowHeight) {
   for (let place = lastBefore(lane, view.from, ({ call }) => call); place < lane.length && lane[place].call <= view.to; place++) {
     const { right } = edges(lane, place);
     // Several operations on one pixel are drawn as one.
-    if (lane[place].kind === 'core' || lane[place].kind === 'support' || lane[place] === shown) onTop.push(place);
+    if (lane[place].kind === 'core' || lane[place].kind === 'support' || lane[place] === panelOperation) onTop.push(place);
     else if (right >= covered) {
       paintBar(pen, lane, place, top, rowHeight);
       covered = Math.ceil(right);
@@ -139,7 +139,7 @@ function paintBar(pen, lane, place, top, rowHeight) {
   pen.fillStyle = colour(kind + '-edge');
   pen.fillRect(...box);
   if (right - left > 5) paintInside(pen, operation, box);
-  if (operation === shown) {
+  if (operation === panelOperation) {
     pen.strokeStyle = colour('ink');
     pen.lineWidth = 2;
     pen.strokeRect(...box);
@@ -176,13 +176,13 @@ function paintInside(pen, { kind, end, point }, [left, top, length, height]) {
   pen.fillRect(Math.min(x(point), left + length - 2) - 1, top - 3, 3, 4);
 }
 
-let isAsked = false;
+let isFramePending = false;
 /** Draws everything anew before the next frame. */
 function repaint() {
-  if (isAsked) return;
-  isAsked = true;
+  if (isFramePending) return;
+  isFramePending = true;
   requestAnimationFrame(() => {
-    isAsked = false;
+    isFramePending = false;
     colours.clear();
     paintAxis();
     for (const key of data.keys) if (key.isOnScreen) paintKey(key);
