@@ -1,13 +1,13 @@
 /**
  * How many failed runs become small tests: runs wrong nodes as processes, shrinks what fails, and plays each test ten
- * times to the wrong node and to right ones, half of these beside a busy loop. Goes on where it was broken off, since
- * each wrong node has a folder.
+ * times to the wrong node and to right ones, half of these beside a busy loop. Goes on at the wrong node at which it
+ * was broken off, since each has a folder.
  *
  *     node --conditions=raft-lab:source bench/small-tests.ts [--out DIR] [--only NAMES]
  */
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import type { NodeChoice } from '../lab/cluster/choose-cluster.ts';
@@ -18,8 +18,7 @@ import { askAgain } from '../lab/small-test/ask-again.ts';
 import { readSmallTest, type SmallTest } from '../lab/small-test/small-test.ts';
 import { Stage, type Play } from '../lab/small-test/stage.ts';
 import { supplyFor } from '../lab/small-test/lesson.ts';
-import { home } from './session.ts';
-import { median } from './statistics.ts';
+import { home, median, writeResults } from './session.ts';
 
 /** A default run may catch them (docs/power.md), and the search was not made with them, but for the last five. */
 const wrongNodes = [
@@ -48,32 +47,22 @@ const { values } = parseArgs({
     only: { type: 'string', default: wrongNodes.join() },
   },
 });
-const program = join(home, 'raft-lab');
 
-interface Measured {
+/** The result for one wrong node. It has no test if its run passed, or could not be shrunk. */
+interface Result {
   readonly name: string;
-  readonly run: 'failed' | 'passed';
-  readonly steps?: number;
-  readonly isQuestion?: boolean;
-  readonly mistake?: string;
+  readonly hasRunFailed: boolean;
   readonly shrinkSeconds?: number;
-  /** The median of one play. */
-  readonly playMs?: number;
-  /** How often the test failed, by node; the wrong one is called `wrong`. */
-  readonly failed?: Readonly<Record<string, number>>;
-  readonly undecided?: Readonly<Record<string, number>>;
-  /** Fewer than ten for a node that lacks the feature for a step. */
-  readonly played?: Readonly<Record<string, number>>;
+  readonly test?: Awaited<ReturnType<typeof measureTest>>;
 }
 
-function lab(...args: readonly string[]): number {
-  const began = performance.now();
-  spawnSync(program, args, { stdio: 'ignore' });
-  return Math.round((performance.now() - began) / 100) / 10;
+function lab(...argv: readonly string[]): void {
+  spawnSync(join(home, 'raft-lab'), argv, { stdio: 'ignore' });
 }
 
 type Choice = Omit<NodeChoice, 'cluster'>;
 
+/** No plays for a node that lacks the feature for a step. */
 async function playTimes(test: SmallTest, of: Choice): Promise<readonly Play[]> {
   const isRight = of.mutant === undefined;
   const chosen = await chooseNode({ cluster: 'process', ...of }, () => undefined);
@@ -97,21 +86,6 @@ async function playTimes(test: SmallTest, of: Choice): Promise<readonly Play[]> 
   return plays;
 }
 
-/** The test of a run that failed, and how long it took to make it. */
-function shrinkRun(name: string, folder: string, file: string): Measured {
-  const node = ['--mutant', name, '--env', 'RAFT_RPC=on'];
-  const results = join(folder, 'latest/results.json');
-  if (!existsSync(results))
-    lab('test', '--cluster', 'process', ...node, '--rate', '150', '--no-shrink', '--out', folder);
-  const { exitCode } = JSON.parse(readFileSync(results, 'utf8')) as { exitCode: number };
-  if (exitCode !== 1 && exitCode !== 2) return { name, run: 'passed' };
-  return {
-    name,
-    run: 'failed',
-    shrinkSeconds: lab('shrink', join(folder, 'latest'), '--out', file, '--for', '3m'),
-  };
-}
-
 /** In TypeScript, Python and Go. */
 const rightNodes: Readonly<Record<string, Choice>> = {
   reference: {},
@@ -121,55 +95,64 @@ const rightNodes: Readonly<Record<string, Choice>> = {
   tinykv: { course: join(home, 'examples/tinykv') },
 };
 
-const all: Measured[] = [];
-for (const name of values.only.split(',')) {
-  const folder = join(values.out, name);
-  const [file, record] = [join(folder, 'small.json'), join(folder, 'measured.json')];
-  mkdirSync(folder, { recursive: true });
-  let measured = existsSync(record)
-    ? (JSON.parse(readFileSync(record, 'utf8')) as Measured)
-    : shrinkRun(name, folder, file);
-  const keep = (more: Partial<Measured>): void => {
-    measured = { ...measured, ...more };
-    writeFileSync(record, `${JSON.stringify(measured)}\n`);
-  };
-  keep({});
-  if (existsSync(file)) {
-    const test = await readSmallTest(file);
-    const isQuestion = test.steps[0]?.do === 'question';
-    keep({ steps: test.steps.length, mistake: test.mistake, isQuestion });
-    for (const [label, of] of Object.entries({ wrong: { mutant: name }, ...rightNodes })) {
-      if (measured.failed?.[label] !== undefined) continue;
-      const plays = await playTimes(test, of);
-      const count = (outcome: Play['outcome']): Record<string, number> => ({
-        [label]: plays.filter((play) => play.outcome === outcome).length,
-      });
-      keep({
-        ...(label === 'wrong' && { playMs: median(plays.map(({ ms }) => ms)) }),
-        played: { ...measured.played, [label]: plays.length },
-        failed: { ...measured.failed, ...count('broken') },
-        undecided: { ...measured.undecided, ...count('undecided') },
-      });
-    }
+async function measureTest(test: SmallTest, mutant: string) {
+  const wrongPlays = await playTimes(test, { mutant });
+  const rightOutcomes: Record<string, readonly Play['outcome'][]> = {};
+  for (const [name, node] of Object.entries(rightNodes)) {
+    rightOutcomes[name] = (await playTimes(test, node)).map(({ outcome }) => outcome);
   }
-  process.stdout.write(`${JSON.stringify(measured)}\n`);
-  all.push(measured);
+  return {
+    steps: test.steps.length,
+    mistake: test.mistake,
+    isQuestion: test.steps[0]?.do === 'question',
+    playMs: median(wrongPlays.map(({ ms }) => ms)),
+    wrongOutcomes: wrongPlays.map(({ outcome }) => outcome),
+    rightOutcomes,
+  };
 }
 
-const tests = all.filter(({ steps }) => steps !== undefined);
-const sure = tests.filter(({ steps = 0, failed }) => steps <= stepsMax && failed?.wrong === times);
-const ofRightNodes = (counts: 'played' | 'failed' | 'undecided'): number =>
-  tests
-    .flatMap((test) => Object.keys(rightNodes).map((label) => test[counts]?.[label] ?? 0))
-    .reduce((sum, count) => sum + count, 0);
+async function measure(name: string, folder: string): Promise<Result> {
+  const node = ['--mutant', name, '--env', 'RAFT_RPC=on'];
+  const [results, file] = [join(folder, 'latest/results.json'), join(folder, 'small.json')];
+  mkdirSync(folder, { recursive: true });
+  if (!existsSync(results))
+    lab('test', '--cluster', 'process', ...node, '--rate', '150', '--no-shrink', '--out', folder);
+  const { exitCode } = JSON.parse(readFileSync(results, 'utf8')) as { exitCode: number };
+  if (exitCode !== 1 && exitCode !== 2) return { name, hasRunFailed: false };
+  const beginMs = performance.now();
+  lab('shrink', join(folder, 'latest'), '--out', file, '--for', '3m');
+  const result = {
+    name,
+    hasRunFailed: true,
+    shrinkSeconds: Math.round((performance.now() - beginMs) / 100) / 10,
+  };
+  return existsSync(file) ? { ...result, test: await measureTest(await readSmallTest(file), name) } : result;
+}
+
+const all: Result[] = [];
+for (const name of values.only.split(',')) {
+  const file = join(values.out, name, 'result.json');
+  if (!existsSync(file)) writeResults(file, await measure(name, dirname(file)));
+  const result = JSON.parse(readFileSync(file, 'utf8')) as Result;
+  console.log(JSON.stringify(result));
+  all.push(result);
+}
+
+const tests = all.flatMap(({ test, shrinkSeconds = 0 }) => (test ? { ...test, shrinkSeconds } : []));
+const failures = (outcomes: readonly Play['outcome'][]) =>
+  outcomes.filter((each) => each === 'broken').length;
+const sure = tests.filter(
+  ({ steps, wrongOutcomes }) => steps <= stepsMax && failures(wrongOutcomes) === times,
+);
+const rightOutcomes = tests.flatMap((test) => Object.values(test.rightOutcomes).flat());
 console.table({
-  'runs that failed': all.filter(({ run }) => run === 'failed').length,
+  'runs that failed': all.filter(({ hasRunFailed }) => hasRunFailed).length,
   'small tests': tests.length,
   [`of at most ${stepsMax} steps that fail each time`]: sure.length,
   'of these a question': sure.filter(({ isQuestion }) => isQuestion).length,
-  'seconds to shrink, median': median(tests.map(({ shrinkSeconds = 0 }) => shrinkSeconds)),
-  'ms of one play, median': median(tests.map(({ playMs = 0 }) => playMs)),
-  'plays of right nodes': ofRightNodes('played'),
-  'of these failed': ofRightNodes('failed'),
-  'of these undecided': ofRightNodes('undecided'),
+  'seconds to shrink, median': median(tests.map(({ shrinkSeconds }) => shrinkSeconds)),
+  'ms of one play, median': median(tests.map(({ playMs }) => playMs)),
+  'plays of right nodes': rightOutcomes.length,
+  'of these failed': failures(rightOutcomes),
+  'of these undecided': rightOutcomes.filter((outcome) => outcome === 'undecided').length,
 });

@@ -18,7 +18,7 @@ export interface Cell extends Pick<Shape, 'clients' | 'infoPercent'> {
   /** Recorded histories exist once; others are drawn anew from each seed. */
   readonly isRecorded?: boolean;
   /** The same seed gives the same. `scale` shrinks it to try things out, or makes it longer. */
-  readonly history: (seed: number, scale: number) => readonly Operation<unknown, unknown>[];
+  readonly history: (seed: number, scale: number) => readonly Operation[];
 }
 
 interface Family {
@@ -35,13 +35,13 @@ interface Family {
   readonly peerSeconds?: number;
 }
 
-interface Drawn extends Shape {
+interface CellShape extends Shape {
   /** Registers by default. */
   readonly of?: keyof typeof histories;
 }
 
 /** Stands for a cell of each combination of its lists; the first list changes slowest. */
-type Grid = { readonly [Field in keyof Drawn]: Drawn[Field] | readonly Drawn[Field][] };
+type Grid = { readonly [Field in keyof CellShape]: CellShape[Field] | readonly CellShape[Field][] };
 
 const growing = [1_000, 4_000, 16_000, 64_000, 256_000, 1_000_000];
 const rightAndWrong = [undefined, 50];
@@ -49,36 +49,36 @@ const distinct = ['queue', 'stack', 'distinctSet', 'priorityQueue'] as const;
 const faults = ['stale read', 'lost writes', 'phantom'] as const;
 
 export const families: Readonly<Record<string, Family>> = {
-  A: drawn('growth, 5 clients', [{ operations: growing, clients: 5 }]),
-  B: drawn('clients', [{ operations: 4_000, clients: [5, 10, 20, 30, 50, 100] }]),
-  C: drawn('unknown outcomes', [{ operations: 1_000, clients: 5, infoPercent: [1, 2, 5, 10] }]),
-  D: drawn(
+  A: drawnFamily('growth, 5 clients', [{ operations: growing, clients: 5 }]),
+  B: drawnFamily('clients', [{ operations: 4_000, clients: [5, 10, 20, 30, 50, 100] }]),
+  C: drawnFamily('unknown outcomes', [{ operations: 1_000, clients: 5, infoPercent: [1, 2, 5, 10] }]),
+  D: drawnFamily(
     'one late fault',
     [{ operations: 16_000, clients: 5, fault: faults, wrongAtPercent: [10, 50, 90] }],
     ({ fault, wrongAtPercent }) => `${fault} at ${wrongAtPercent} %`,
   ),
-  E: drawn('reads and writes only, 10 clients', [{ operations: growing, clients: 10, casPercent: 0 }]),
-  F: drawn('few values', [{ operations: [1_000, 4_000, 16_000], clients: 5, values: 5 }]),
-  G: drawn('few values and unknown outcomes', [
+  E: drawnFamily('reads and writes only, 10 clients', [{ operations: growing, clients: 10, casPercent: 0 }]),
+  F: drawnFamily('few values', [{ operations: [1_000, 4_000, 16_000], clients: 5, values: 5 }]),
+  G: drawnFamily('few values and unknown outcomes', [
     { operations: [500, 2_000], clients: 5, values: 5, infoPercent: [10, 20] },
   ]),
-  H: drawn(
+  H: drawnFamily(
     'mostly compare-and-set, with and without the seen value',
     [{ operations: 4_000, clients: 5, readPercent: 10, casPercent: 90, hidesSeen: [false, true] }],
     ({ hidesSeen }) => (hidesSeen === true ? 'without the seen value' : 'with the seen value'),
   ),
-  I: drawn(
+  I: drawnFamily(
     'adversarial: many writes open at once',
     [8, 12, 16].map((clients) => ({ operations: clients * 20, clients, readPercent: 50, casPercent: 0 })),
   ),
   // By Zipf's law a tenth of the operations are on the first key, which at a million is more than the peer
   // can decide.
   J: {
-    ...drawn('many keys', [{ operations: [100_000, 1_000_000], clients: 10, keys: 10_000 }]),
+    ...drawnFamily('many keys', [{ operations: [100_000, 1_000_000], clients: 10, keys: 10_000 }]),
     peerSeconds: 60,
   },
   K: { title: 'recorded lab runs', cells: () => ['reference', 'stale-reads', 'early-ack'].map(recordedCell) },
-  L: drawn('queue, mutex, set, list', [
+  L: drawnFamily('queue, mutex, set, list', [
     { of: 'queue', operations: 300, clients: 4 },
     { of: 'queue', operations: 1_000, clients: 3 },
     { of: ['mutex', 'set'], operations: 2_000, clients: 5 },
@@ -87,16 +87,16 @@ export const families: Readonly<Record<string, Family>> = {
     { of: 'list', operations: 500, clients: 3 },
   ]),
   M: { title: 'Porcupine’s own test data', cells: porcupineCells },
-  N: drawn('appends to texts on 10 keys', [
+  N: drawnFamily('appends to texts on 10 keys', [
     { of: 'text', operations: 2_000, clients: [10, 50], wrongAtPercent: [undefined, 5, 50, 95] },
   ]),
-  O: drawn(
+  O: drawnFamily(
     'many repeated values and many clients',
     [{ operations: 1_000, values: [50, 100, 200], clients: [10, 20, 30], wrongAtPercent: rightAndWrong }],
     ({ values, wrongAtPercent: at }) =>
       `${values} values${at === undefined ? '' : `, a stale read at ${at} %`}`,
   ),
-  P: drawn('queues and stacks with unknown outcomes', [
+  P: drawnFamily('queues and stacks with unknown outcomes', [
     {
       of: ['queue', 'stack'],
       operations: 500,
@@ -105,26 +105,26 @@ export const families: Readonly<Record<string, Family>> = {
       wrongAtPercent: rightAndWrong,
     },
   ]),
-  Q: drawn('transactions on registers that cannot be parted', [
+  Q: drawnFamily('transactions on registers that cannot be parted', [
     { of: 'transaction', operations: 1_000, clients: [5, 10], wrongAtPercent: rightAndWrong },
   ]),
   R: {
-    ...drawn('two operations on each key', [
+    ...drawnFamily('two operations on each key', [
       { of: ['shortRegister', 'shortText'], operations: 100_000, clients: 10 },
     ]),
     peerSeconds: 60,
   },
-  S: drawn('a stack of the user’s own, without hints', [
+  S: drawnFamily('a stack of the user’s own, without hints', [
     { of: 'ownStack', operations: 300, clients: 4 },
     { of: 'ownStack', operations: 1_000, clients: [3, 5] },
     { of: 'ownStack', operations: 500, clients: 4, infoPercent: 2 },
     { of: 'ownStack', operations: 500, clients: 4, wrongAtPercent: 50 },
   ]),
-  T: drawn('growth of objects whose values are all different', [
+  T: drawnFamily('growth of objects whose values are all different', [
     { of: distinct, operations: [10_000, 30_000, 100_000], clients: 5 },
   ]),
   U: {
-    ...drawn(
+    ...drawnFamily(
       'etcd, 12 clients, beside its own model',
       [
         { of: 'etcd', operations: 300, clients: 12, infoPercent: [0, 5] },
@@ -135,37 +135,37 @@ export const families: Readonly<Record<string, Family>> = {
     peer: 'etcd',
   },
   V: {
-    ...drawn('different values, beside fastlin', [
+    ...drawnFamily('different values, beside fastlin', [
       { of: distinct, operations: [1_000, 10_000, 100_000], clients: 5 },
     ]),
     peer: 'fastlin',
   },
   W: {
-    ...drawn('a queue of three values, beside fptlin', [
+    ...drawnFamily('a queue of three values, beside fptlin', [
       { of: 'repeatedQueue', operations: [1_000, 5_000], clients: 4, wrongAtPercent: rightAndWrong },
     ]),
     peer: 'fptlin',
   },
 };
 
-function drawn(title: string, grids: readonly Grid[], detailOf = objectInWords): Family {
+function drawnFamily(title: string, grids: readonly Grid[], detailOf = objectInWords): Family {
   return { title, cells: () => grids.flatMap(combinations).map((each) => drawnCell(each, detailOf(each))) };
 }
 
-function objectInWords({ of, wrongAtPercent: at }: Drawn): string | undefined {
+function objectInWords({ of, wrongAtPercent: at }: CellShape): string | undefined {
   return of && `${histories[of][0]}${at === undefined ? '' : `, wrong at ${at} %`}`;
 }
 
-function combinations(grid: Grid): readonly Drawn[] {
+function combinations(grid: Grid): readonly CellShape[] {
   const [field, list] = Object.entries(grid).find(([, values]) => Array.isArray(values)) ?? [];
-  if (field === undefined) return [grid as Drawn];
+  if (field === undefined) return [grid as CellShape];
   return (list as readonly unknown[]).flatMap((value) => combinations({ ...grid, [field]: value }));
 }
 
 /** Histories are not shrunk below this. */
 const fewestOperations = 50;
 
-function drawnCell({ of = 'register', ...shape }: Drawn, detail: string | undefined): Cell {
+function drawnCell({ of = 'register', ...shape }: CellShape, detail: string | undefined): Cell {
   const [object, historyOf] = histories[of];
   const history = (seed: number, scale: number) => {
     const operations = Math.max(fewestOperations, Math.round(shape.operations * scale));

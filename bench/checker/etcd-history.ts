@@ -35,18 +35,18 @@ export function etcdHistory(draw: Draw, options: ClientOptions): Operation<EtcdI
   });
   const next = (client: number): EtcdInput => {
     const lease = leases.get(client);
-    const drawn = draw(100);
-    if (drawn < 15) return { f: 'range', key: key() };
-    if (drawn < 30) return { f: 'range', key: 'key', end: 'kez', keysOnly: chance(draw, 45) };
-    if (drawn < 50) return { f: 'range', key: key(), revision: Math.max(1, store.revision - draw(20)) };
-    if (drawn < 55) return alone({ f: 'delete', key: key() });
-    if (drawn < 65) return { f: 'txn', conditions: [], success: several(), failure: [] };
-    if (drawn < 75) {
+    const percentile = draw(100);
+    if (percentile < 15) return { f: 'range', key: key() };
+    if (percentile < 30) return { f: 'range', key: 'key', end: 'kez', keysOnly: chance(draw, 45) };
+    if (percentile < 50) return { f: 'range', key: key(), revision: Math.max(1, store.revision - draw(20)) };
+    if (percentile < 55) return alone({ f: 'delete', key: key() });
+    if (percentile < 65) return { f: 'txn', conditions: [], success: several(), failure: [] };
+    if (percentile < 75) {
       if (lease === undefined) return { f: 'leaseGrant', lease: String(++granted) };
-      return drawn < 70 ? alone({ ...put(), lease }) : { f: 'leaseRevoke', lease };
+      return percentile < 70 ? alone({ ...put(), lease }) : { f: 'leaseRevoke', lease };
     }
     const lastRead = lastReads.get(client);
-    if (drawn < 80 && lastRead !== undefined) {
+    if (percentile < 80 && lastRead !== undefined) {
       const conditions = [{ key: lastRead.key, modRevision: lastRead.modRevision }];
       return { f: 'txn', conditions, success: [{ ...put(), key: lastRead.key }], failure: [] };
     }
@@ -59,8 +59,8 @@ export function etcdHistory(draw: Draw, options: ClientOptions): Operation<EtcdI
     if (output === undefined) return undefined;
     if (input.f === 'leaseGrant') leases.set(client, input.lease);
     if (input.f === 'leaseRevoke') leases.delete(client);
-    const [seen] = output.kvs ?? [];
-    if (seen !== undefined) lastReads.set(client, seen);
+    const [firstRead] = output.kvs ?? [];
+    if (firstRead !== undefined) lastReads.set(client, firstRead);
     if (input.f !== 'range' || output.kvs !== undefined) return output;
     const { revision = 0, ...range } = input;
     return { ...respond(stores[revision - 1] ?? emptyStore, range).output, revision: store.revision };

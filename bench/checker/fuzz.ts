@@ -6,8 +6,7 @@
  * Each processor gets a process, and a share of the seeds. The first disagreement is printed with the seed
  * that shows it again, and the exit code is 1.
  */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
+import cluster from 'node:cluster';
 import { writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
@@ -33,7 +32,7 @@ const { values } = parseArgs({
   },
 });
 const model = casRegister<number>({ initial: initialNumber });
-const firstSeed = Number(values.seed);
+const jobs = Number(values.jobs);
 /** The peer may need hours: histories that it cannot decide in this time are not compared. */
 const peerSeconds = 3;
 const peerMegabytes = 6_000;
@@ -42,6 +41,12 @@ const peerMegabytes = 6_000;
  */
 const mostSearched = 8;
 const searchBudget = { steps: 3_000_000, bytes: 500_000_000 };
+
+/** This process's share of `count` seeds, each with the number of seeds up to it. */
+function* seeds(count: number): Generator<readonly [seed: number, nth: number]> {
+  for (let nth = cluster.worker?.id ?? 1; nth <= count; nth += jobs)
+    yield [Number(values.seed) + nth - 1, nth];
+}
 
 function fail(seed: number, what: string, history: readonly unknown[]): never {
   console.error(`seed ${seed}: ${what}`);
@@ -77,17 +82,17 @@ function fuzzSmall(count: number): void {
   const objects = Object.entries(smallObjects).filter(([name]) => name.startsWith(values.model));
   if (objects.length === 0)
     throw new Error(`No model is called "${values.model}": ${Object.keys(smallObjects).join(', ')}.`);
-  for (let seed = firstSeed; seed < firstSeed + count; seed++) {
+  for (const [seed, nth] of seeds(count)) {
     const [name, object] = objects[seed % objects.length] ?? [];
     const { history = [], disagreement } = object?.(seededDraw(seed), 8) ?? {};
     if (disagreement !== undefined) fail(seed, `${name}: ${disagreement}`, history);
-    if (seed % 100_000 === 0) console.log(`${seed - firstSeed + 1} small histories`);
+    if (nth % 100_000 === 0) console.log(`${nth} small histories`);
   }
 }
 
 function fuzzLong(count: number, file: string): void {
   const counts = { linearizable: 0, illegal: 0, undecided: 0 };
-  for (let seed = firstSeed; seed < firstSeed + count; seed++) {
+  for (const [seed] of seeds(count)) {
     const history = longHistory(seededDraw(seed));
     const [best] = checkOperations(model, history, { budget: searchBudget }).partitions;
     if (best === undefined) continue;
@@ -96,64 +101,46 @@ function fuzzLong(count: number, file: string): void {
       const wrong = verifyOrder(model, history, best.order);
       if (wrong !== undefined) fail(seed, wrong, history);
     }
-    const decided: { readonly name: string; readonly verdict: string }[] = [];
-    if (best.engine === 'blocks') {
-      let verdict = 'linearizable';
-      for (const report of watchHistory(model, history)) ({ verdict } = report);
-      decided.push({ name: 'monitor', verdict });
-      if (new Set(history.map(({ process }) => process)).size <= mostSearched || history.length < 500) {
-        const { verdict } = checkOperations(model, history, { engine: 'search', budget: searchBudget });
-        decided.push({ name: 'search', verdict });
-      }
-    }
-    if (values.porcupine !== undefined && best.verdict !== 'undecided') {
-      const verdict = askPeer(values.porcupine, history, file);
-      if (verdict === 'undecided') console.log(`seed ${seed}: Porcupine undecided after ${peerSeconds} s`);
-      decided.push({ name: 'Porcupine', verdict });
-    }
-    for (const { name, verdict } of decided) {
-      if (verdict !== best.verdict && verdict !== 'undecided' && best.verdict !== 'undecided') {
+    if (best.verdict !== 'undecided') {
+      const compare = (name: string, verdict: string) => {
+        if (verdict === best.verdict || verdict === 'undecided') return;
         fail(seed, `${best.engine} says ${best.verdict}, ${name} says ${verdict}`, history);
+      };
+      if (best.engine === 'blocks') {
+        compare('monitor', [...watchHistory(model, history)].at(-1)?.verdict ?? 'linearizable');
+        if (new Set(history.map(({ process }) => process)).size <= mostSearched || history.length < 500) {
+          compare(
+            'search',
+            checkOperations(model, history, { engine: 'search', budget: searchBudget }).verdict,
+          );
+        }
+      }
+      if (values.porcupine !== undefined) {
+        const verdict = askPeer(values.porcupine, history, file);
+        if (verdict === 'undecided') console.log(`seed ${seed}: Porcupine undecided after ${peerSeconds} s`);
+        compare('Porcupine', verdict);
       }
     }
-    const done = seed - firstSeed + 1;
+    const done = counts.linearizable + counts.illegal + counts.undecided;
     if (done % 100 === 0) console.log(`${done} long histories: ${JSON.stringify(counts)}`);
   }
 }
 
 function askPeer(program: string, history: readonly RegisterOperation[], file: string): string {
-  writeFileSync(
-    file,
-    forBothSides('register', history)
-      .map(({ line }) => `${line}\n`)
-      .join(''),
-  );
+  const lines = forBothSides('register', history).map(({ line }) => `${line}\n`);
+  writeFileSync(file, lines.join(''));
   const answer = run(program, ['register', String(peerSeconds), String(peerMegabytes), file]);
   return (JSON.parse(answer) as { verdict: string }).verdict;
 }
 
-/** The same program for each share of the seeds; true if all found nothing. */
-async function inProcesses(jobs: number): Promise<boolean> {
-  const [small, long] = [Number(values.small), Number(values.long)];
-  const children = Array.from({ length: jobs }, (_, job) => {
-    const share = (count: number) =>
-      Math.floor(((job + 1) * count) / jobs) - Math.floor((job * count) / jobs);
-    // Seeds of small and of long histories are drawn from apart, so one first seed for both leaves none out
-    // and repeats none.
-    const first = firstSeed + Math.ceil(Math.max(small, long) / jobs) * job;
-    const argv = ['--small', share(small), '--long', share(long), '--seed', first, '--jobs', 1].map(String);
-    argv.push('--model', values.model);
-    if (values.porcupine !== undefined) argv.push('--porcupine', values.porcupine);
-    return spawn(process.execPath, [...process.execArgv, import.meta.filename, ...argv], {
-      stdio: 'inherit',
-    });
+if (cluster.isPrimary && jobs > 1) {
+  for (let job = 0; job < jobs; job++) cluster.fork();
+  cluster.on('exit', (_, code) => {
+    if (code !== 0) process.exitCode = 1;
   });
-  const ends = await Promise.all(children.map((child) => once(child, 'exit')));
-  return ends.every(([code]) => code === 0);
-}
-
-if (Number(values.jobs) === 1) {
+} else {
   fuzzSmall(Number(values.small));
   fuzzLong(Number(values.long), join(temporaryDirectory('fuzz-checker'), 'history.txt'));
   console.log('no disagreement');
-} else if (!(await inProcesses(Number(values.jobs)))) process.exitCode = 1;
+  cluster.worker?.disconnect();
+}

@@ -30,7 +30,7 @@ export interface Shape extends SimulationOptions {
   readonly keys?: number;
 }
 
-type History = readonly Operation<unknown, unknown>[];
+type History = readonly Operation[];
 
 /** Each kind of history, with the object that it is about. */
 export const histories = {

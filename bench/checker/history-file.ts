@@ -2,27 +2,14 @@
 import type { Operation } from 'porcupine-ts';
 
 /** An operation of unknown outcome has neither output nor end. */
-type Fields<Input, Output> = readonly [
-  process: number,
-  input: Input,
-  call: number,
-  output?: Output,
-  end?: number,
-];
+type Fields = readonly [process: number, input: unknown, call: number, output?: unknown, end?: number];
 
 /** @param operation one that was not refused. */
-export function lineOf({
-  process,
-  input,
-  call,
-  output,
-  return: end,
-  outcome,
-}: Operation<unknown, unknown>): string {
+export function lineOf({ process, input, call, output, return: end, outcome }: Operation): string {
   return JSON.stringify(outcome === 'ok' ? [process, input, call, output, end] : [process, input, call]);
 }
 
-export function operationOf<Input, Output>(line: string, id: number): Operation<Input, Output> {
-  const [process, input, call, output, end = Infinity] = JSON.parse(line) as Fields<Input, Output>;
+export function operationOf(line: string, id: number): Operation {
+  const [process, input, call, output, end = Infinity] = JSON.parse(line) as Fields;
   return { id, process, input, output, call, return: end, outcome: output === undefined ? 'info' : 'ok' };
 }

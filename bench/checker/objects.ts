@@ -14,15 +14,16 @@ import {
   set,
   stack,
 } from 'porcupine-ts';
+import { anyModel } from '../../checker/model.ts';
 import { recordedByEtcd } from './etcd-history.ts';
 
-export interface Measured<Input, Output> {
-  readonly model: Model<ModelState, Input, Output>;
+interface MeasuredObject {
+  readonly model: Model;
   /**
    * The line for the peer. `undefined` for an operation of unknown outcome that changes nothing: it decides nothing.
    * @param key the number of the operation's key.
    */
-  readonly peerLine: (operation: Operation<Input, Output>, key: number) => string | undefined;
+  peerLine(operation: Operation, key: number): string | undefined;
 }
 
 /** The effect of an operation. `bench/peers/porcupine/objects.go` defines these numbers for each object. */
@@ -32,10 +33,10 @@ type Effect = readonly [kind: number, a: number, b: number, ...list: number[]];
 function inNumbers<State extends ModelState, Input, Output>(
   model: Model<State, Input, Output>,
   effectOf: (input: Input, output: Output | undefined) => Effect | undefined,
-): Measured<Input, Output> {
+): MeasuredObject {
   return {
-    model: withAnyState(model),
-    peerLine: ({ process, input, output, call, return: end, outcome }, key) => {
+    model: anyModel(model),
+    peerLine: ({ process, input, output, call, return: end, outcome }: Operation<Input, Output>, key) => {
       const effect = effectOf(input, output);
       if (effect === undefined) return undefined;
       const [kind, a, b, ...list] = effect;
@@ -43,11 +44,6 @@ function inNumbers<State extends ModelState, Input, Output>(
       return [process, key, kind, a, b, ...times, ...list].join(' ');
     },
   };
-}
-
-/** Only the checker looks at states. */
-function withAnyState<State extends ModelState, Input, Output>(model: Model<State, Input, Output>) {
-  return model as unknown as Model<ModelState, Input, Output>;
 }
 
 /** Stands for a value that an answer does not tell, and for the front of an empty queue. */
@@ -100,18 +96,19 @@ export const objects = {
       ...steps.flatMap(([f, register, value]) => [f === 'r' ? 0 : 1, Number(register), value ?? 0]),
     ];
   }),
-  etcd: { model: withAnyState(etcd()), peerLine: recordedByEtcd },
+  etcd: { model: anyModel(etcd()), peerLine: recordedByEtcd },
 } as const;
 
 export type ObjectName = keyof typeof objects;
 
 /** The operations that both sides get, each with its line for the peer. Porcupine has no word for refused ones. */
-export function forBothSides(name: ObjectName, history: readonly Operation<unknown, unknown>[]) {
-  const { model, peerLine } = objects[name] as Measured<unknown, unknown>;
+export function forBothSides(name: ObjectName, history: readonly Operation[]) {
+  const object: MeasuredObject = objects[name];
   const keys = new Map<string, number>();
   return history.flatMap((operation) => {
-    const key = model.partition?.(operation.input) ?? '';
-    const line = operation.outcome === 'fail' ? undefined : peerLine(operation, keys.get(key) ?? keys.size);
+    const key = object.model.partition?.(operation.input) ?? '';
+    const line =
+      operation.outcome === 'fail' ? undefined : object.peerLine(operation, keys.get(key) ?? keys.size);
     if (line === undefined) return [];
     if (!keys.has(key)) keys.set(key, keys.size);
     return { operation, line };

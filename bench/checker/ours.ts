@@ -2,14 +2,14 @@
 import { open } from 'node:fs/promises';
 import { checkOperations, type Operation } from 'porcupine-ts';
 import { operationOf } from './history-file.ts';
-import { type Measured, type ObjectName, objects } from './objects.ts';
+import { type ObjectName, objects } from './objects.ts';
 
 const [name = '', file = ''] = process.argv.slice(2);
 if (!Object.hasOwn(objects, name)) {
   throw new RangeError(`OBJECT is one of ${Object.keys(objects).join(', ')}, not ${JSON.stringify(name)}.`);
 }
-const { model } = objects[name as ObjectName] as Measured<unknown, unknown>;
-const history: Operation<unknown, unknown>[] = [];
+const { model } = objects[name as ObjectName];
+const history: Operation[] = [];
 // Line by line: the whole text at once would count as the checker's memory.
 for await (const line of (await open(file)).readLines()) history.push(operationOf(line, history.length));
 /**

@@ -1,5 +1,4 @@
 /** The results: ratios, their geometric means and the growth of times, as data and as a page of tables. */
-import { slope } from '../statistics.ts';
 import { families, type Peer } from './cells.ts';
 
 /** The answer of one side about one history. */
@@ -35,13 +34,12 @@ export function summarize(rows: readonly Row[]) {
 
 function summarizeFamily(rows: readonly Row[]) {
   const ratios = rows.flatMap(({ ratio }) => ratio ?? []);
-  const meanLog = ratios.reduce((sum, ratio) => sum + Math.log(ratio), 0) / ratios.length;
   const ours = rows.flatMap(({ n, ours }) => (ours.verdict === 'undecided' ? [] : { n, ms: ours.msWarm }));
   const theirs = rows.flatMap(({ n, theirs }) =>
     theirs.verdict === 'undecided' ? [] : { n, ms: theirs.ms },
   );
   return {
-    geometricMean: ratios.length === 0 ? null : Math.exp(meanLog),
+    geometricMean: ratios.length === 0 ? null : Math.exp(mean(ratios.map(Math.log))),
     smallestRatio: ratios.length === 0 ? null : Math.min(...ratios),
     growth: growth(ours),
     theirGrowth: growth(theirs),
@@ -51,11 +49,17 @@ function summarizeFamily(rows: readonly Row[]) {
   };
 }
 
-/** The slope of log time over log length; null if all lengths are equal, or it was not measured. */
+/** The slope of log time over log length, by least squares; null if all lengths are equal, or it was not measured. */
 function growth(times: readonly { readonly n: number; readonly ms: number }[]): number | null {
   const measured = times.filter(({ n, ms }) => n > 0 && ms > 0);
-  const isVaried = new Set(measured.map(({ n }) => Math.round(Math.log2(n)))).size > 1;
-  return isVaried ? slope(measured.map(({ n, ms }) => [Math.log(n), Math.log(ms)])) : null;
+  if (new Set(measured.map(({ n }) => Math.round(Math.log2(n)))).size < 2) return null;
+  const middle = mean(measured.map(({ n }) => Math.log(n)));
+  const points = measured.map(({ n, ms }) => ({ x: Math.log(n) - middle, y: Math.log(ms) }));
+  return mean(points.map(({ x, y }) => x * y)) / mean(points.map(({ x }) => x * x));
+}
+
+function mean(values: readonly number[]): number {
+  return values.reduce((sum, each) => sum + each, 0) / values.length;
 }
 
 /** A line for a row that was just measured. */

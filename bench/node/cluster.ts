@@ -11,11 +11,13 @@ export type Operation = 'put' | 'get';
 
 export interface Figures {
   readonly opsPerSecond: number;
-  readonly p50Ms: number;
   readonly p99Ms: number;
   /** Processor time of all members together for one operation. Other work on the machine hardly moves it. */
   readonly cpuMicrosPerOp: number;
 }
+
+/** The last line of wrk's output, written by `load.lua`. */
+type Load = Record<'answered' | 'seconds' | 'p99Ms' | 'errors', number>;
 
 export const workload = { members: 3, keys: 1_000, valueBytes: 100, differentPuts: 4_096 } as const;
 
@@ -87,17 +89,11 @@ export class Cluster implements Disposable {
       ...[join(this.#directory, operation), ...members.map((member) => member.split(':')[1] ?? '')],
     ]);
     const cpuMs = this.#cpuMs() - cpuBefore;
-    const result = JSON.parse(stdout.slice(stdout.lastIndexOf('\n{'))) as Record<
-      'answered' | 'seconds' | 'p50Ms' | 'p99Ms' | 'errors',
-      number
-    >;
-    const { answered, p50Ms, p99Ms, errors } = result;
+    const load = JSON.parse(stdout.slice(stdout.lastIndexOf('\n{'))) as Load;
+    const { answered, p99Ms, errors } = load;
     if (errors > 0 || answered === 0)
       throw new Error(`${this.system.name}: ${errors} failed requests beside ${answered} answers`);
-    return {
-      opsPerSecond: answered / result.seconds,
-      ...{ p50Ms, p99Ms, cpuMicrosPerOp: (cpuMs * 1_000) / answered },
-    };
+    return { opsPerSecond: answered / load.seconds, p99Ms, cpuMicrosPerOp: (cpuMs * 1_000) / answered };
   }
 
   /** The members' addresses, the leader's first, once each of them answers a linearizable read. */
