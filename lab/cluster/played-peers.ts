@@ -68,7 +68,7 @@ export async function openEach(
       peer.end();
       await closed;
     });
-    // After the server listens, its errors are those of accepting, which close nothing that lives.
+    // An error in accepting one connection must not end the lab. One in listening rejects the next line.
     peer.server.on('error', () => undefined).listen(parseAddress(address));
     await once(peer.server, 'listening');
   }

@@ -1,6 +1,6 @@
 import type { Proxy } from 'toxiproxy-node-client';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { retry } from './retry.ts';
+import { retry } from '../retry.ts';
 import { ProxyCallError } from './toxiproxy-client.ts';
 import type { ToxicBody } from './toxics-of.ts';
 

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isSameMembership } from '../history/configurations.ts';
 import type { Membership, MembershipAnswer, Status } from '../history/history.ts';
 import type { NodeId } from '../links/links.ts';
-import { retry } from '../links/retry.ts';
+import { retry } from '../retry.ts';
 import type { AskedNode, Members, OwnStatus, Seat } from './adapter.ts';
 import type { Endpoint } from './endpoint.ts';
 import { Refusal } from './refusal.ts';

@@ -1,7 +1,7 @@
 import type Docker from 'dockerode';
 import { getContainerRuntimeClient } from 'testcontainers';
 import type { Toxiproxy } from 'toxiproxy-node-client';
-import { retry } from '../../links/retry.ts';
+import { retry } from '../../retry.ts';
 import { connectToxiproxy } from '../../links/toxiproxy-client.ts';
 import { LabError } from '../../lab-error.ts';
 import type { NodeLog } from '../node-log.ts';

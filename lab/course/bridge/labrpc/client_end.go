@@ -30,12 +30,12 @@ type ClientEnd struct {
 	local         *Server
 	pretended     Answer // of an end that reaches nobody
 
-	lock       sync.Mutex
-	connection net.Conn
-	waiting    map[uint64]chan []byte
-	lastID     uint64
-	heard      time.Time // the last answer, or the first request since
-	writing    sync.Mutex
+	lock        sync.Mutex
+	connection  net.Conn
+	waiting     map[uint64]chan []byte
+	lastID      uint64
+	silentSince time.Time // the last answer, or the first request since
+	writing     sync.Mutex
 }
 
 // Dial makes the end for a peer, and keeps a connection to it.
@@ -68,7 +68,7 @@ func (e *ClientEnd) keep() {
 				break
 			}
 			e.lock.Lock()
-			e.heard = time.Now()
+			e.silentSince = time.Now()
 			if answer := e.waiting[about.Re]; answer != nil {
 				answer <- append([]byte{}, lines.Bytes()...)
 				delete(e.waiting, about.Re)
@@ -132,7 +132,7 @@ func (e *ClientEnd) expect() (uint64, net.Conn, chan []byte) {
 		return 0, nil, nil
 	}
 	if len(e.waiting) == 0 {
-		e.heard = time.Now()
+		e.silentSince = time.Now()
 	}
 	e.lastID++
 	answer := make(chan []byte, 1)
@@ -152,7 +152,7 @@ func (e *ClientEnd) await(id uint64, connection net.Conn, answer chan []byte) []
 			return text
 		case <-look.C:
 			e.lock.Lock()
-			if time.Since(e.heard) > silentAfter {
+			if time.Since(e.silentSince) > silentAfter {
 				connection.Close()
 			}
 			e.lock.Unlock()

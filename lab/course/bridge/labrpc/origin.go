@@ -12,19 +12,19 @@ import (
 type place struct{ Index, Term int64 }
 
 // origin is the place before the first entry. On the wire it is 0 in term 0. Here it may be -1 in term -1, and not the same in every call.
-var origin Learned
+var origin Traits
 
 // Every student's Raft wins an election by then, if it can.
 const electionWithin = 5 * time.Second
 
-// Learned is what has to be known of a student's Raft before it can be asked anything.
-type Learned struct {
+// Traits are what the node has to know of a student's Raft before it can be asked anything.
+type Traits struct {
 	Vote, Append place
 	// Unread is what keeps the lab from reading its messages.
 	Unread []string
 }
 
-const learnedFile = "learned.json"
+const traitsFile = "learned.json"
 
 // Learn lets a Raft with an empty log win an election and send its first entry, and writes down both places. It needs a process of its own, since
 // many students' Rafts cannot be stopped.
@@ -47,25 +47,25 @@ func Learn(data string, makeRaft func(Answer) reflect.Value) error {
 		}
 		return false
 	})
-	learned := Learned{Unread: append([]string{}, s.Use(raft)...)}
+	traits := Traits{Unread: append([]string{}, s.Use(raft)...)}
 	close(isRead)
-	for timeout := time.Now().Add(electionWithin); len(learned.Unread) == 0 && time.Now().Before(timeout); time.Sleep(10 * time.Millisecond) {
+	for timeout := time.Now().Add(electionWithin); len(traits.Unread) == 0 && time.Now().Before(timeout); time.Sleep(10 * time.Millisecond) {
 		raft.MethodByName("Start").Call([]reflect.Value{reflect.ValueOf("first")})
 		if len(appends) > 0 {
-			learned.Vote, learned.Append = <-votes, <-appends
+			traits.Vote, traits.Append = <-votes, <-appends
 			break
 		}
 	}
-	text, err := json.Marshal(learned)
+	text, err := json.Marshal(traits)
 	if err == nil {
-		err = os.WriteFile(filepath.Join(data, learnedFile), text, 0o644)
+		err = os.WriteFile(filepath.Join(data, traitsFile), text, 0o644)
 	}
 	return err
 }
 
 // Recall is false if nothing was learned yet.
 func Recall(data string) bool {
-	text, err := os.ReadFile(filepath.Join(data, learnedFile))
+	text, err := os.ReadFile(filepath.Join(data, traitsFile))
 	return err == nil && json.Unmarshal(text, &origin) == nil
 }
 
@@ -73,9 +73,9 @@ func (m *method) place(args reflect.Value, of string) place {
 	return place{number(args.Field(m.inArgs[of+"Index"])), number(args.Field(m.inArgs[of+"Term"]))}
 }
 
-func offer(places chan place, found place) {
+func offer(places chan place, value place) {
 	select {
-	case places <- found:
+	case places <- value:
 	default:
 	}
 }
