@@ -43,10 +43,6 @@ async function sim(options: SimCommandOptions): Promise<number> {
   // A name that does not exist is found before anything runs.
   if (options.mutant !== undefined) mutantNamed(options.mutant);
   // The simulator takes its time to load, and no other command needs it.
-  if (options.seed !== undefined) return (await import('./sim-replay.ts')).replayed(options, options.seed);
-  if (options.mutants) return (await import('./sim-tables.ts')).mutantBank(options);
-  if (options.power) return (await import('./sim-tables.ts')).power(options);
-  if (options.rules) return (await import('./sim-tables.ts')).rulesPower(options);
-  if (options.mine) return (await import('./sim-mine.ts')).mine(options);
+  if (options.seed !== undefined) return (await import('./sim-replay.ts')).replay(options, options.seed);
   return (await import('./sim-campaign.ts')).campaign(options);
 }

@@ -1,5 +1,4 @@
 /** The options of `raft-lab sim`. */
-import type { ManyRuns } from '../sim/campaign/workers.ts';
 import { simDefaults, type SimRunOptions } from '../sim/sim-plan.ts';
 import { labCommand } from '../lab-command.ts';
 
@@ -25,15 +24,8 @@ export interface SimCommandOptions {
 
 export const msPerSecond = 1_000;
 
-/** Operations a second, as `raft-lab test` has them by default. */
-export const realRate = 400;
-
 export function runOptions({ nodes, time, rate }: SimCommandOptions): Omit<SimRunOptions, 'seed'> {
   return { nodes, durationMs: time * msPerSecond, rate };
-}
-
-export function manyRuns(options: SimCommandOptions, signal: AbortSignal): ManyRuns {
-  return { ...runOptions(options), workers: options.workers, signal };
 }
 
 /** The one command that shows a run again. */

@@ -9,7 +9,7 @@ import { replaceFile } from '../replace-file.ts';
 import { createRunDirectory } from '../stored-run/run-directory.ts';
 
 /** Runs one seed, and keeps and reports it like a run of any other cluster. */
-export async function replayed(options: SimCommandOptions, seed: number): Promise<number> {
+export async function replay(options: SimCommandOptions, seed: number): Promise<number> {
   const mutant = options.mutant === undefined ? undefined : mutantNamed(options.mutant);
   const overheard = new Overheard();
   const outcome = await simulate({ seed, ...runOptions(options) }, mutant, (cluster) =>

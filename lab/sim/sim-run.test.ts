@@ -45,14 +45,14 @@ describe('a campaign', () => {
     seeds: 3,
     workers: 1,
     signal: new AbortController().signal,
-    replay: (seed: number) => `again ${seed}`,
-    onRun: () => undefined,
+    say: () => undefined,
   };
+  const replay = (seed: number) => `again ${seed}`;
 
   test(
     'adds up its runs, and is undecided while something was never seen',
     async () => {
-      const result = await runCampaign({ ...options, mutant: undefined });
+      const result = await runCampaign({ ...options, mutant: undefined }, replay);
       expect(result).toMatchObject({ runs: 3, failed: 0, undecided: 0, failures: [] });
       expect(result.counters.operationsAnswered).toBeGreaterThan(300);
       // Three short runs have not seen everything, and say so.
@@ -65,7 +65,7 @@ describe('a campaign', () => {
   test(
     'fails if a run fails, and says how to run it again',
     async () => {
-      const result = await runCampaign({ ...options, mutant: 'commits-what-anyone-holds' });
+      const result = await runCampaign({ ...options, mutant: 'commits-what-anyone-holds' }, replay);
       expect(result.exitCode).toBe(1);
       expect(result.failed).toBeGreaterThan(0);
       const [failure] = result.failures;

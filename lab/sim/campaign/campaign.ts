@@ -7,26 +7,32 @@ import { inSeeds, Workers, type ManyRuns } from './workers.ts';
 /** The content of `store/sim-latest.json`. */
 export type CampaignResult = Awaited<ReturnType<typeof runCampaign>>;
 
-export interface CampaignOptions extends ManyRuns {
-  readonly firstSeed: number;
-  readonly seeds: number;
-  readonly mutant: string | undefined;
-  /** The one command that runs a seed again. */
-  readonly replay: (seed: number) => string;
-  readonly onRun: (summary: SeedSummary) => void;
-}
-
 /** The number of failures that are kept in full. */
 const failuresMax = 100;
 /** The least number of operations that clients begin in a minute of faults. */
 const operationsMinPerMinute = 500;
 const msPerMinute = 60_000;
+const progressEveryMs = 2_000;
 
-export async function runCampaign(options: CampaignOptions) {
-  const { firstSeed, seeds, durationMs, mutant, replay, onRun } = options;
+/** @param replay the one command that runs a seed again */
+export async function runCampaign(runs: ManyRuns, replay: (seed: number) => string) {
+  const { firstSeed, seeds, durationMs, mutant, say } = runs;
   const beganMs = performance.now();
-  await using workers = new Workers(options, seeds);
-  const summaries = await workers.run(inSeeds({ seed: firstSeed, mutant }, seeds), onRun);
+  const progress = { runs: 0, failed: 0, saidMs: beganMs };
+  await using workers = new Workers(runs, seeds);
+  const tasks = inSeeds({ seed: firstSeed, mutant }, seeds);
+  const summaries = await workers.run(tasks, ({ seed, verdict, finding }) => {
+    progress.runs += 1;
+    if (verdict !== 'pass') {
+      progress.failed += 1;
+      say(`${verdict} ${finding?.property ?? ''}: ${finding?.message ?? ''}\n  ${replay(seed)}`);
+    }
+    const nowMs = performance.now();
+    if (nowMs - progress.saidMs < progressEveryMs) return;
+    progress.saidMs = nowMs;
+    const aMinute = Math.round((progress.runs / (nowMs - beganMs)) * msPerMinute);
+    say(`${progress.runs} of ${seeds} runs, ${aMinute} a minute, ${progress.failed} not passed`);
+  });
   const wallSeconds = (performance.now() - beganMs) / 1_000;
   const counters = zeroCounts();
   for (const { counts } of summaries) addCounts(counters, counts);

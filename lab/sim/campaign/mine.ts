@@ -12,14 +12,6 @@ import { drawSimRun } from '../sim-plan.ts';
 import type { Finding } from '../sim-run.ts';
 import { hasFailed, inSeeds, Workers, type ManyRuns, type Task } from './workers.ts';
 
-export interface MineOptions extends ManyRuns {
-  readonly mutant: string;
-  readonly firstSeed: number;
-  /** Runs in which rules are to be broken. */
-  readonly seeds: number;
-  readonly say: (line: string) => void;
-}
-
 export interface MinedPlan {
   readonly plan: Plan;
   readonly finding: Finding;
@@ -37,9 +29,9 @@ const afterwardsMs = 4_000;
 const seedsAgain = 10;
 
 /** The scenes that were found, one for each seed at most. */
-export async function mineScenes(options: MineOptions): Promise<readonly MinedPlan[]> {
-  const { mutant, firstSeed, seeds, nodes, durationMs, rate, say } = options;
-  await using workers = new Workers(options);
+export async function mineScenes(runs: ManyRuns): Promise<readonly MinedPlan[]> {
+  const { mutant, firstSeed, seeds, nodes, durationMs, rate, say } = runs;
+  await using workers = new Workers(runs);
   const world = { mutant, blackBox: true };
   const watched = await workers.run(
     Array.from({ length: seeds }, (_, i) => {

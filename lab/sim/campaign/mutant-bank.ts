@@ -4,73 +4,55 @@
  */
 import type { Finding } from '../sim-run.ts';
 import { outOfReach } from './out-of-reach.ts';
-import { hasFailed, inSeeds, Workers, type ManyRuns } from './workers.ts';
+import { hasFailed, inSeeds, mutantsOf, sayOf, Workers, type ManyRuns, type ResultFile } from './workers.ts';
 
-/** The first of some runs that failed. */
-export interface Caught extends Finding {
-  readonly seed: number;
-}
-
-export interface MutantCatch {
-  readonly mutant: string;
+/** The runs of one node until the first that failed. */
+interface Search {
   /** Null if no run failed. */
-  readonly caught: Caught | null;
+  readonly caught: (Finding & { readonly seed: number }) | null;
   /** Runs that were made. */
   readonly runs: number;
 }
 
 /** The content of `store/sim-mutants.json`. */
 export interface MutantBank {
-  readonly mutants: readonly MutantCatch[];
+  readonly mutants: readonly (Search & { readonly mutant: string })[];
   /** The core without a broken rule, in as many seeds as the latest catch needed: no run of it may fail. */
-  readonly reference: Omit<MutantCatch, 'mutant'> | null;
-}
-
-export interface MutantBankOptions extends ManyRuns {
-  readonly seedsMax: number;
-  readonly mutants: readonly string[];
-  /** Results that are known already; their mutants are not run again. */
-  readonly known: MutantBank;
-  /** Called with all there is after each mutant, and at the end. */
-  readonly onProgress: (bank: MutantBank, latest: MutantCatch | null) => Promise<void>;
+  readonly reference: Search | null;
 }
 
 /** The number of runs that show that a mutant out of reach still is. */
 const vainSeeds = 200;
 
-export const emptyBank: MutantBank = { mutants: [], reference: null };
-
-export async function runMutantBank(options: MutantBankOptions): Promise<MutantBank> {
-  const { mutants, known, signal, onProgress } = options;
-  await using workers = new Workers(options);
-  let bank = known;
-  for (const name of mutants) {
-    if (signal.aborted) return bank;
-    const seedsMax =
-      outOfReach[name] === undefined ? options.seedsMax : Math.min(options.seedsMax, vainSeeds);
-    const isKnown = known.mutants.some(
-      ({ mutant, caught, runs }) => mutant === name && (caught !== null || runs >= seedsMax),
+export async function runMutantBank(runs: ManyRuns, file: ResultFile<MutantBank>): Promise<MutantBank> {
+  await using workers = new Workers(runs);
+  let bank = file.earlier;
+  for (const { name } of mutantsOf(runs)) {
+    if (runs.signal.aborted) return bank;
+    const seedsMax = outOfReach[name] === undefined ? runs.seeds : Math.min(runs.seeds, vainSeeds);
+    const earlier = bank.mutants.find(({ mutant }) => mutant === name);
+    if (earlier !== undefined && (earlier.caught !== null || earlier.runs >= seedsMax)) continue;
+    const search = await firstFailure(workers, seedsMax, name);
+    const { caught } = search;
+    sayOf(
+      runs,
+      name,
+      caught ? `seed ${caught.seed}, ${caught.property}` : `not caught in ${search.runs} runs`,
     );
-    if (isKnown) continue;
-    const latest = { mutant: name, ...(await firstFailure(workers, seedsMax, name)) };
-    const others = bank.mutants.filter(({ mutant }) => mutant !== name);
-    bank = { ...bank, mutants: [...others, latest] };
-    await onProgress(bank, latest);
+    const others = bank.mutants.filter((one) => one !== earlier);
+    bank = { ...bank, mutants: [...others, { mutant: name, ...search }] };
+    await file.keep(bank);
   }
   const seeds = Math.max(0, ...bank.mutants.map(({ caught }) => caught?.seed ?? 0));
-  if (seeds > (bank.reference?.runs ?? 0) && !signal.aborted) {
+  if (seeds > (bank.reference?.runs ?? 0) && !runs.signal.aborted) {
     bank = { ...bank, reference: await firstFailure(workers, seeds, undefined) };
-    await onProgress(bank, null);
+    await file.keep(bank);
   }
   return bank;
 }
 
 /** The lowest seed that fails: no seed is begun after a lower one failed. */
-async function firstFailure(
-  workers: Workers,
-  seeds: number,
-  mutant: string | undefined,
-): Promise<Omit<MutantCatch, 'mutant'>> {
+async function firstFailure(workers: Workers, seeds: number, mutant: string | undefined): Promise<Search> {
   const runs = await workers.run(inSeeds({ seed: 1, mutant }, seeds), hasFailed);
   const [first] = runs.filter(hasFailed).sort((a, b) => a.seed - b.seed);
   return {

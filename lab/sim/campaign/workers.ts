@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { LabError } from '../../lab-error.ts';
 import { moduleBeside } from '../../module-beside.ts';
+import { mutantNamed, mutants, type NamedMutant } from '../../mutants.ts';
 import type { SimRunOptions } from '../sim-plan.ts';
 import type { SeedSummary, SeedTask } from './seed-summary.ts';
 
@@ -10,19 +11,40 @@ import type { SeedSummary, SeedTask } from './seed-summary.ts';
 const heapMbMax = 2_048;
 const sourceCondition = '--conditions=raft-lab:source';
 
-/** The size of each of many runs, and how they are made. */
+/** The options that all campaigns share: the size of each run, their seeds, and how they are made. */
 export interface ManyRuns extends Pick<SimRunOptions, 'nodes' | 'durationMs' | 'rate'> {
+  readonly firstSeed: number;
+  readonly seeds: number;
+  readonly mutant: string | undefined;
   /** Threads. */
   readonly workers: number;
   /** No run begins after it was given. */
   readonly signal: AbortSignal;
+  /** Takes a line of progress. */
+  readonly say: (line: string) => void;
+}
+
+/** The file that lets a long campaign be resumed. */
+export interface ResultFile<Results> {
+  /** Results of an earlier call: their runs are not made again. */
+  readonly earlier: Results;
+  readonly keep: (results: Results) => Promise<void>;
+}
+
+/** The mutant that was named, or all. */
+export function mutantsOf({ mutant }: ManyRuns): readonly NamedMutant[] {
+  return mutant === undefined ? mutants : [mutantNamed(mutant)];
+}
+
+export function sayOf({ say }: ManyRuns, mutant: string, result: string): void {
+  say(`${mutant.padEnd(32)} ${result}`);
 }
 
 /** A run that is to be made; by default it has the size that all have. */
 export type Task = Pick<SeedTask, 'seed' | 'mutant'> & Partial<SeedTask>;
 
 /** A run that was made. */
-export interface FinishedRun extends SeedSummary {
+interface FinishedRun extends SeedSummary {
   readonly task: SeedTask;
 }
 

@@ -1,9 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { mutants, type NamedMutant } from '../../mutants.ts';
 import { measuredPower } from '../../verdict/remarks/worth.ts';
-import type { Power, PowerRun } from './power.ts';
-import { powerFigures, powerTable } from './power-table.ts';
-import { unseenBy } from './unseen-by-clients.ts';
+import { unseenBy } from './out-of-reach.ts';
+import { powerFigures, powerTable, type Power, type PowerRun } from './power.ts';
 
 const mutant = (name: string): NamedMutant => ({
   name,
