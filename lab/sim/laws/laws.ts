@@ -37,7 +37,7 @@ export interface Leader {
   readonly log: ShadowLog;
 }
 
-interface Configured {
+interface LoggedConfiguration {
   readonly configuration: Configuration;
   readonly index: number;
   readonly term: number;
@@ -67,11 +67,11 @@ export class Laws {
   readonly #diskOf: (node: NodeId) => LawfulDisk;
   /** The highest index that any node has known to be committed. */
   #highest = 0;
-  readonly #first: Configured;
+  readonly #first: LoggedConfiguration;
   /** The committed configurations after the first one, in order. */
-  readonly #configurations: Configured[] = [];
+  readonly #configurations: LoggedConfiguration[] = [];
   /** The configuration that the node of the present step had in force when the step began. */
-  #inForce: Configured;
+  #inForce: LoggedConfiguration;
 
   /** @param voters the first configuration. */
   constructor(
@@ -93,7 +93,7 @@ export class Laws {
     return found.configuration;
   }
 
-  get #latest(): Configured {
+  get #latest(): LoggedConfiguration {
     return this.#configurations.at(-1) ?? this.#first;
   }
 
@@ -230,14 +230,14 @@ export class Laws {
     this.#report(node, judgeLeadersLog({ term, log }, { ...committed, index, entryTerm }));
   }
 
-  #configured(node: NodeId, next: Configured): void {
+  #configured(node: NodeId, next: LoggedConfiguration): void {
     const before = this.#latest;
     this.#configurations.push(next);
     this.#count(before, next);
     this.#report(node, judgeNewVoters(before.configuration, next.configuration));
   }
 
-  #count(before: Configured, { configuration, term }: Configured): void {
+  #count(before: LoggedConfiguration, { configuration, term }: LoggedConfiguration): void {
     const leader = this.#leaders.get(term);
     this.#counts.configurationsEntered += 1;
     if (isJoint(configuration)) this.#counts.jointEntered += 1;

@@ -2,7 +2,6 @@
 import { isMember, isVoter, members, type Configuration } from '@raft-lab/node/core/configuration.ts';
 import type { LogIndex, NodeId } from '@raft-lab/node/core/ids.ts';
 import { judgeEarlyChange, judgeSecondChange } from '../../../verdict/rules/judge-changes.ts';
-import type { ShadowLog } from '../shadow-log.ts';
 import type { Leadership } from './leadership.ts';
 import { leadsOn, reconfigures, type Turn } from './turn.ts';
 
@@ -10,15 +9,13 @@ import { leadsOn, reconfigures, type Turn } from './turn.ts';
 const caughtUpWithin = 256;
 
 export class ChangeJudge {
-  readonly #log: ShadowLog;
   /** The indices of the configurations in the log, in order. */
   #places: LogIndex[];
   /** The voter that was last asked to take over; null for the one with the longest log. */
   #heir: NodeId | null | undefined;
 
   /** @param places the indices of the configurations in the log when it begins */
-  constructor(log: ShadowLog, places: readonly LogIndex[]) {
-    this.#log = log;
+  constructor(places: readonly LogIndex[]) {
     this.#places = [...places];
   }
 
@@ -73,13 +70,13 @@ export class ChangeJudge {
 
   /** A leader appends a configuration. */
   #proposes(
-    { after, report }: Turn,
+    { after, log, report }: Turn,
     { term, acked }: Leadership,
     index: LogIndex,
     next: Configuration,
   ): void {
     const { commitIndex } = after.status;
-    report(judgeEarlyChange(term, index, this.#log.termAt(commitIndex) === term));
+    report(judgeEarlyChange(term, index, log.termAt(commitIndex) === term));
     const before = this.#places.findLast((place) => place < index);
     report(judgeSecondChange(index, before, commitIndex));
     const laggard = next.voters.find(
@@ -93,11 +90,10 @@ export class ChangeJudge {
     });
   }
 
-  #handsOver({ after, report }: Turn, { acked }: Leadership, to: NodeId): void {
+  #handsOver({ after, log: { lastIndex }, report }: Turn, { acked }: Leadership, to: NodeId): void {
     if (!isVoter(after.status, to)) {
       report({ rule: 'transfer-to-voter', says: `hands leadership over to ${to}, which is no voter` });
     }
-    const { lastIndex } = this.#log;
     const held = acked.get(to) ?? 0;
     if (held === lastIndex) return;
     report({

@@ -8,7 +8,7 @@ import type { Timing } from '@raft-lab/node/core/state.ts';
 import { inWords } from '../../../verdict/rules/breach.ts';
 import { judgeVote } from '../../../verdict/rules/judge-elections.ts';
 import { isUpToDate } from '../../../verdict/rules/term-log.ts';
-import { isFromLeader, reconfigures, type Heard, type TurnEnd, type Turn } from './turn.ts';
+import { isFromLeader, reconfigures, type Arrival, type TurnEnd, type Turn } from './turn.ts';
 
 export class ElectionJudge {
   readonly #timing: Timing;
@@ -35,7 +35,7 @@ export class ElectionJudge {
   }
 
   judge(turn: Turn): void {
-    const { heard, made, effects, report } = turn;
+    const { arrival, made, effects, report } = turn;
     for (const input of turn.inputs) this.#takes(input, turn.before);
     for (const { to, message } of made) {
       if (message.kind === 'vote-request' && this.#installing) {
@@ -44,20 +44,20 @@ export class ElectionJudge {
           says: `calls an election although a snapshot is about to take the place of its log`,
         });
       }
-      if (message.kind !== 'vote' || !message.granted || heard?.from !== to) continue;
-      if (heard.message.kind === 'vote-request')
-        report(judgeVote(message.term, to, heard.message.last, heard.last));
+      if (message.kind !== 'vote' || !message.granted || arrival?.from !== to) continue;
+      if (arrival.message.kind === 'vote-request')
+        report(judgeVote(message.term, to, arrival.message.last, arrival.last));
     }
-    if (heard?.message.kind === 'vote-request') this.#answers(turn, heard, heard.message);
-    if (heard?.message.kind === 'vote') learns(turn, heard, heard.message.committed);
+    if (arrival?.message.kind === 'vote-request') this.#answers(turn, arrival, arrival.message);
+    if (arrival?.message.kind === 'vote') learns(turn, arrival, arrival.message.committed);
     this.#campaigns(turn);
     if (effects.install !== null) this.#installing = true;
   }
 
   /** A voter ignores removed candidates, defends a leader that it hears, and answers all others. */
-  #answers(turn: Turn, heard: Heard, request: VoteRequest): void {
+  #answers(turn: Turn, arrival: Arrival, request: VoteRequest): void {
     const { before, after, made, report } = turn;
-    const { from } = heard;
+    const { from } = arrival;
     const { status } = before;
     const answer = made.find(({ to, message }) => to === from && message.kind === 'vote')?.message;
     const granted = answer?.kind === 'vote' && answer.granted;
@@ -70,7 +70,7 @@ export class ElectionJudge {
       });
       return;
     }
-    learns(turn, heard, request.committed);
+    learns(turn, arrival, request.committed);
     // While a new term is on its way to the disk, the status does not show the leader of that term.
     if (status.term !== before.term) return;
     const follows = status.leader !== null && this.#silence < this.#timing.electionTicksMin;
@@ -91,23 +91,23 @@ export class ElectionJudge {
       return;
     }
     // In a new term it has voted for nobody.
-    if (granted || request.term <= before.term || !isUpToDate(request.last, heard.last)) return;
+    if (granted || request.term <= before.term || !isUpToDate(request.last, arrival.last)) return;
     report({
       rule: 'votes-for-newer-logs',
-      says: `refuses its vote to ${from} in term ${request.term}, although that one's log is no older: it ends with ${inWords(request.last)}, its own with ${inWords(heard.last)}`,
+      says: `refuses its vote to ${from} in term ${request.term}, although that one's log is no older: it ends with ${inWords(request.last)}, its own with ${inWords(arrival.last)}`,
     });
   }
 
   /** A voter that hears nobody calls an election before long. */
   #campaigns(turn: Turn): void {
-    const { node, before, after, heard, made, report } = turn;
+    const { node, before, after, arrival, made, report } = turn;
     const { status } = after;
     const set =
       before.term !== after.term ||
       before.status.role !== status.role ||
       before.status.leader !== status.leader ||
       reconfigures(turn) ||
-      (heard !== null && isFromLeader(heard.message, before.term)) ||
+      (arrival !== null && isFromLeader(arrival.message, before.term)) ||
       made.some(
         ({ message }) => message.kind === 'vote-request' || (message.kind === 'vote' && message.granted),
       );
@@ -121,7 +121,7 @@ export class ElectionJudge {
 }
 
 /** A node commits the entries that others know to be committed, as far as the logs agree. */
-function learns({ after, report }: Turn, { from, held }: Heard, committed: Position): void {
+function learns({ after, report }: Turn, { from, held }: Arrival, committed: Position): void {
   if (held !== committed.term || committed.index <= after.status.commitIndex) return;
   report({
     rule: 'learns-from-votes',

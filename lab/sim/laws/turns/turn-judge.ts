@@ -15,10 +15,8 @@ import type { ShadowLog } from '../shadow-log.ts';
 import { ChangeJudge } from './changes.ts';
 import { ElectionJudge } from './elections.ts';
 import { FollowerJudge } from './follower-judge.ts';
-import { judgeReads } from './reads.ts';
-import { judgeReplication } from './replication.ts';
-import { Leaderships } from './leadership.ts';
-import type { Heard, TurnEnd, Turn } from './turn.ts';
+import { Leadership } from './leadership.ts';
+import { reconfigures, type Arrival, type TurnEnd, type Turn } from './turn.ts';
 
 export interface TurnJudgeOptions {
   readonly node: NodeId;
@@ -36,34 +34,29 @@ export interface TurnJudgeOptions {
 
 /** Judges one node in one life. */
 export class TurnJudge {
-  readonly #node: NodeId;
-  readonly #log: ShadowLog;
-  readonly #report: ReportLaw;
+  readonly #options: TurnJudgeOptions;
   readonly #elections: ElectionJudge;
   readonly #following: FollowerJudge;
-  readonly #leaderships: Leaderships;
   readonly #changes: ChangeJudge;
+  #leadership: Leadership | null = null;
   #before: TurnEnd;
   /** Since the last turn. */
   #inputs: Input[] = [];
-  #heard: Heard | null = null;
+  #arrival: Arrival | null = null;
 
   constructor(options: TurnJudgeOptions) {
-    const { node, log, status, timing, configurations, configurationAt, report } = options;
-    this.#node = node;
-    this.#log = log;
-    this.#report = report;
+    const { status, timing, configurations, configurationAt } = options;
+    this.#options = options;
     this.#elections = new ElectionJudge(timing, configurationAt);
     this.#following = new FollowerJudge(status.commitIndex);
-    this.#leaderships = new Leaderships(timing);
-    this.#changes = new ChangeJudge(log, configurations);
+    this.#changes = new ChangeJudge(configurations);
     this.#before = { status, term: status.term };
   }
 
   /** An input is about to be stepped. */
   takes(input: Input): void {
     this.#inputs.push(input);
-    if (input.kind === 'message') this.#heard = this.#hears(input.from, input.message);
+    if (input.kind === 'message') this.#arrival = this.#hears(input.from, input.message);
   }
 
   /**
@@ -71,36 +64,40 @@ export class TurnJudge {
    * @param snapshotIndex the end of the node's latest snapshot, which may lie before the log
    */
   does(effects: Effects, status: RaftStatus, snapshotIndex: LogIndex): void {
+    const { node, log, timing, report } = this.#options;
     const { send, append } = effects;
     const turn: Turn = {
-      report: (broken) => this.#report(this.#node, broken),
-      node: this.#node,
+      report: (broken) => report(node, broken),
+      node,
+      log,
       before: this.#before,
       after: { status, term: append?.hardState?.term ?? this.#before.term },
       inputs: this.#inputs,
-      heard: this.#heard,
+      arrival: this.#arrival,
       effects,
       made: append === null || append.then.length === 0 ? send : [...send, ...append.then],
     };
     this.#inputs = [];
-    this.#heard = null;
+    this.#arrival = null;
     this.#before = turn.after;
     this.#elections.judge(turn);
     this.#following.judge(turn);
     this.#changes.follow(turn);
-    const leadership = this.#leaderships.follow(turn, this.#log);
-    if (leadership !== null) {
-      judgeReplication(turn, leadership, this.#log);
-      judgeReads(turn, leadership, this.#log);
-      this.#changes.judge(turn, leadership, snapshotIndex);
-      this.#leaderships.forgetOthers(turn);
+    if (status.role !== 'leader') {
+      this.#leadership = null;
+      return;
     }
+    if (this.#leadership?.term === turn.after.term) this.#leadership.takes(turn);
+    else this.#leadership = new Leadership(turn.after.term);
+    this.#leadership.judge(turn, timing);
+    this.#changes.judge(turn, this.#leadership, snapshotIndex);
+    if (reconfigures(turn)) this.#leadership.forgetOthers(status);
   }
 
-  #hears(from: NodeId, message: Message): Heard {
-    const { last } = this.#log;
+  #hears(from: NodeId, message: Message): Arrival {
+    const { log } = this.#options;
     const place = placeOf(message);
-    return { from, message, last, held: place === null ? undefined : this.#log.termAt(place.index) };
+    return { from, message, last: log.last, held: place === null ? undefined : log.termAt(place.index) };
   }
 }
 

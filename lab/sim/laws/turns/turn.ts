@@ -5,6 +5,7 @@ import type { NodeId, Term } from '@raft-lab/node/core/ids.ts';
 import type { Message, Outgoing } from '@raft-lab/node/core/messages.ts';
 import type { RaftStatus } from '@raft-lab/node/core/status.ts';
 import type { BrokenRule } from '../../../verdict/rules/breach.ts';
+import type { ShadowLog } from '../shadow-log.ts';
 
 /** How a node stands between two turns. */
 export interface TurnEnd {
@@ -14,7 +15,7 @@ export interface TurnEnd {
 }
 
 /** A message, with the state of the node's log when it came. */
-export interface Heard {
+export interface Arrival {
   readonly from: NodeId;
   readonly message: Message;
   /** The last entry of the log. */
@@ -26,11 +27,13 @@ export interface Heard {
 export interface Turn {
   readonly report: (broken: BrokenRule | undefined) => void;
   readonly node: NodeId;
+  /** With the effects of this turn. */
+  readonly log: ShadowLog;
   readonly before: TurnEnd;
   readonly after: TurnEnd;
   readonly inputs: readonly Input[];
   /** The message that was taken in; a turn has one at most. */
-  readonly heard: Heard | null;
+  readonly arrival: Arrival | null;
   readonly effects: Effects;
   /** Every message that was made, whether it leaves at once or waits for the disk. */
   readonly made: readonly Outgoing[];
