@@ -1,4 +1,5 @@
 /** Every moment of a simulated cluster, rebuilt from the events after the nearest stored one. */
+import type { Entry } from '@raft-lab/node/core/entry.ts';
 import type { Message } from '@raft-lab/node/core/messages.ts';
 import {
   unheard,
@@ -22,7 +23,7 @@ const longestPassageNs = 500e6;
 /** A step looks this far ahead for an interesting event. */
 const lookAheadNs = 1e9;
 
-interface Known extends NodeMoment {
+interface NodeFrame extends NodeMoment {
   /** When it last asked for votes. */
   readonly askedNs?: number;
   /** For each write that is on its way to the disk, the end of the log after it. */
@@ -31,7 +32,7 @@ interface Known extends NodeMoment {
 
 /** Nodes are replaced and never changed, so that a copy of the maps is a copy of all. */
 interface Frame {
-  readonly nodes: Map<string, Known>;
+  readonly nodes: Map<string, NodeFrame>;
   /** Messages, by id. */
   readonly underWay: Set<number>;
   cuts: readonly LinkCut[];
@@ -143,28 +144,14 @@ export class Moments {
   }
 
   #follow(event: WorldEvent, atNs: number): void {
-    switch (event.kind) {
-      case 'sent': {
-        const { id, from, to, message } = event;
-        const fate = { sentNs: atNs, endNs: undefined, fate: 'under way' } as const;
-        this.#passages[id - 1] = { id, from, to, ...messageInWords(message), ...fate };
-        return;
-      }
-      case 'due':
-        this.#fares(event.id, { endNs: event.atNs });
-        return;
-      case 'arrived':
-        this.#fares(event.id, { endNs: atNs, fate: 'arrived' });
-        return;
-      case 'lost':
-        this.#fares(event.id, { endNs: atNs, fate: 'lost' });
-        return;
-      case 'law-broken':
-        this.mark({ node: event.node, atNs, kind: 'rule' });
-        return;
-      default:
-        return;
-    }
+    if (event.kind === 'sent') {
+      const { id, from, to, message } = event;
+      const fate = { sentNs: atNs, endNs: undefined, fate: 'under way' } as const;
+      this.#passages[id - 1] = { id, from, to, ...messageInWords(message), ...fate };
+    } else if (event.kind === 'due') this.#fares(event.id, { endNs: event.atNs });
+    else if (event.kind === 'arrived' || event.kind === 'lost')
+      this.#fares(event.id, { endNs: atNs, fate: event.kind });
+    else if (event.kind === 'law-broken') this.mark({ node: event.node, atNs, kind: 'rule' });
   }
 
   #fares(id: number, change: Partial<Passage>): void {
@@ -198,7 +185,11 @@ function advance(frame: Frame, event: WorldEvent, atNs: number): void {
   }
 }
 
-function change(frame: Frame, id: string, changeOfNode: (node: Known) => Partial<Known> | undefined): void {
+function change(
+  frame: Frame,
+  id: string,
+  changeOfNode: (node: NodeFrame) => Partial<NodeFrame> | undefined,
+): void {
   const node = frame.nodes.get(id) ?? { ...unheard(id), writes: [] };
   const changed = changeOfNode(node);
   if (changed !== undefined) frame.nodes.set(id, { ...node, ...changed });
@@ -206,20 +197,20 @@ function change(frame: Frame, id: string, changeOfNode: (node: Known) => Partial
 
 /** A node that asks for votes or pre-votes is a candidate. The requests of one election leave together. */
 function campaigning(
-  { id, role, askedNs }: Known,
+  { id, role, askedNs }: NodeFrame,
   message: Message,
   atNs: number,
-): Partial<Known> | undefined {
+): Partial<NodeFrame> | undefined {
   if (message.kind !== 'vote-request' || !isCampaign(role) || askedNs === atNs) return undefined;
   return { role: message.pre ? 'pre-candidate' : 'candidate', votes: [id], askedNs: atNs };
 }
 
 /** A vote arrives: it counts in the term for which it was asked. */
 function elected(
-  { role, term, votes = [] }: Known,
+  { role, term, votes = [] }: NodeFrame,
   from: string,
   message: Message,
-): Partial<Known> | undefined {
+): Partial<NodeFrame> | undefined {
   if (message.kind !== 'vote' || !message.granted || !isCampaign(role)) return undefined;
   const campaignTerm = role === 'pre-candidate' ? term + 1 : term;
   const counts =
@@ -236,7 +227,7 @@ type NodeEvent = Extract<
   { readonly kind: 'state' | 'recovered' | 'status' | 'timer' | 'wrote' | 'flushed' | 'applied' }
 >;
 
-function changeOf(node: Known, event: NodeEvent, atNs: number): Partial<Known> {
+function changeOf(node: NodeFrame, event: NodeEvent, atNs: number): Partial<NodeFrame> {
   switch (event.kind) {
     case 'state':
       return { state: event.state };
@@ -292,7 +283,7 @@ function changeOf(node: Known, event: NodeEvent, atNs: number): Partial<Known> {
   }
 }
 
-function logged(entry: Parameters<typeof entryInWords>[0]): LoggedEntry {
+function logged(entry: Entry): LoggedEntry {
   return { index: entry.index, term: entry.term, says: entryInWords(entry) };
 }
 

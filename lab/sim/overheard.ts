@@ -8,11 +8,6 @@ import { shortAnswer, shortCall, type Passed } from '../history/messages.ts';
 import { isCall, type Call } from '../history/rpc.ts';
 import type { WorldEvent } from './world/world-event.ts';
 
-/** A request or an answer of `docs/rpc.md`, with its fields. */
-export type SaidLine =
-  | { readonly type: string; readonly id: number; readonly from: NodeId }
-  | { readonly re: number; readonly term: number };
-
 interface UnderWay {
   readonly from: NodeId;
   readonly to: NodeId;
@@ -47,13 +42,13 @@ export class Overheard {
     if (event.kind === 'sent') {
       const { id, from, to, message } = event;
       const lines = this.#linesOf(from, to, message);
-      for (const line of lines) if ('type' in line) this.hear(from, to, line, time);
+      for (const line of lines) if ('type' in line) this.#record(from, to, line, time);
       this.#underWay.set(id, { from, to, lines });
     } else if (event.kind === 'arrived' || event.kind === 'lost') {
       const { from, to, lines } = this.#underWay.get(event.id) ?? nothing;
       this.#underWay.delete(event.id);
       // An answer counts from its arrival on, and nobody can rest on it before.
-      for (const line of lines) if ('re' in line) this.hear(from, to, line, time);
+      for (const line of lines) if ('re' in line) this.#record(from, to, line, time);
       if (event.kind === 'arrived') for (const line of lines) this.#arrive(from, to, line, event.message);
     } else if (event.kind === 'state' && event.state === 'down') {
       for (const [pair, codec] of this.#codecs) {
@@ -64,8 +59,7 @@ export class Overheard {
     }
   }
 
-  /** `from` says a line of `docs/rpc.md` to `to`. */
-  hear(from: NodeId, to: NodeId, line: SaidLine, time: number): void {
+  #record(from: NodeId, to: NodeId, line: RpcLine, time: number): void {
     if ('re' in line)
       this.passed.push({ time, re: this.#idOf(to, from, line.re), answer: shortAnswer({ ...line }) });
     else if (isCall(line.type))
@@ -80,13 +74,13 @@ export class Overheard {
     const pair = `${to} ${from}`;
     const heartbeats = this.#heartbeats.get(pair) ?? [];
     this.#heartbeats.set(pair, heartbeats);
-    for (const heard of this.#understood(from, to, line))
+    for (const heard of this.#decode(from, to, line))
       if (heard.kind === 'heartbeat')
         heartbeats.push({ round: message.kind === 'heartbeat' ? message.round : null, heard: heard.round });
   }
 
   /** A real node ends the connection if it is sent a line that cannot be right. */
-  #understood(from: NodeId, to: NodeId, line: RpcLine): readonly Message[] {
+  #decode(from: NodeId, to: NodeId, line: RpcLine): readonly Message[] {
     try {
       return this.#codecOf(to, from).incoming(line);
     } catch (error) {

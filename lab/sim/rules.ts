@@ -14,20 +14,11 @@ export interface SimRulesOptions extends Omit<AskOptions, 'open'>, SimulatedNode
 
 /** Clusters of which one node runs, in virtual time. */
 export function loneSimulatedNode({ seed, mutant }: SimulatedNode): AskOptions['open'] {
-  return ({ nodes, voters, heartbeatMs, electionMs, snapshotEntries }) =>
-    Promise.resolve(
-      new SimCluster({
-        seed,
-        nodes,
-        voters: nodes.slice(0, voters),
-        heartbeatMs,
-        electionMs,
-        snapshotEntries,
-        conditions: { ...realConditions, snapshotEntries },
-        isLawful: false,
-        ...(mutant === undefined ? {} : { mutant }),
-      }),
-    );
+  return ({ nodes, voters, heartbeatMs, electionMs, snapshotEntries }) => {
+    const settings = { nodes, voters: nodes.slice(0, voters), heartbeatMs, electionMs, snapshotEntries };
+    const conditions = { ...realConditions, snapshotEntries };
+    return Promise.resolve(new SimCluster({ ...settings, seed, mutant, conditions, isLawful: false }));
+  };
 }
 
 export async function askInVirtualTime({
@@ -36,10 +27,7 @@ export async function askInVirtualTime({
   ...options
 }: SimRulesOptions): Promise<readonly Asked[]> {
   const answers: Asked[] = [];
-  const asking = ask({
-    ...options,
-    open: loneSimulatedNode({ seed, mutant }),
-  });
-  for await (const answer of asking) answers.push(answer);
+  for await (const answer of ask({ ...options, open: loneSimulatedNode({ seed, mutant }) }))
+    answers.push(answer);
   return answers;
 }

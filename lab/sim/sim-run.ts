@@ -47,19 +47,14 @@ export async function simulate(
   onCluster?: (cluster: SimCluster, stop: () => void) => void,
 ): Promise<SimOutcome> {
   const { plan, conditions } = drawSimRun(options);
-  const { nodes, voters, heartbeatMs, electionMs, snapshotEntries, seed } = plan;
+  const { seed } = plan;
   await using cluster = new SimCluster({
-    seed,
-    nodes,
-    voters,
-    heartbeatMs,
-    electionMs,
-    snapshotEntries,
+    ...plan,
     conditions,
     isLawful: options.blackBox !== true || options.keepGoing === true,
     keepGoing: options.keepGoing === true,
     isTraced: options.traced === true,
-    ...(mutant === undefined ? {} : { mutant }),
+    mutant,
   });
   const { counts } = cluster;
   const digest = new RunDigest();

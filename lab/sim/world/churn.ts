@@ -4,11 +4,11 @@
  * plan.
  */
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
-import type { NodeId } from '../../links/links.ts';
 import { drawDelayMs } from './conditions.ts';
 import type { SimNode } from './sim-node.ts';
 import type { SpareMachine } from './spare-machine.ts';
-import { nsPerMs, type VirtualTime } from './virtual-time.ts';
+import { nsPerMs } from './virtual-time.ts';
+import type { World } from './world.ts';
 
 /** How often the way back to the first configuration is tried. */
 const restoreEveryMs = 50;
@@ -24,31 +24,20 @@ const votersMinWithSpare = 3;
 const strayShare = 0.15;
 
 export class Churn {
-  readonly #time: VirtualTime;
+  readonly #world: World;
   readonly #random: Random;
   readonly #nodes: readonly SimNode[];
-  readonly #voters: readonly NodeId[];
   readonly #spare: SpareMachine | null;
-  readonly #everyMs: number;
   #calm = false;
   #restored = false;
 
   /** @param nodes those of the plan. */
-  constructor(
-    time: VirtualTime,
-    seed: number,
-    nodes: readonly SimNode[],
-    voters: readonly NodeId[],
-    spare: SpareMachine | null,
-    everyMs: number,
-  ) {
-    this.#time = time;
-    this.#random = seededRandom(forkSeed(seed, 'churn'));
+  constructor(world: World, nodes: readonly SimNode[], spare: SpareMachine | null, everyMs: number) {
+    this.#world = world;
+    this.#random = seededRandom(forkSeed(world.seed, 'churn'));
     this.#nodes = nodes;
-    this.#voters = voters;
     this.#spare = spare;
-    this.#everyMs = everyMs;
-    this.#later();
+    this.#disturbLater(everyMs);
   }
 
   /** Whether the first configuration was in force again, at a leader, after it became calm. */
@@ -64,11 +53,11 @@ export class Churn {
     this.#restore();
   }
 
-  #later(): void {
-    this.#time.after(drawDelayMs(this.#random, [1, this.#everyMs]) * nsPerMs, () => {
+  #disturbLater(everyMs: number): void {
+    this.#world.time.after(drawDelayMs(this.#random, [1, everyMs]) * nsPerMs, () => {
       if (this.#calm) return;
       this.#disturb();
-      this.#later();
+      this.#disturbLater(everyMs);
     });
   }
 
@@ -80,10 +69,10 @@ export class Churn {
     const { cluster } = node.running.node;
     if (this.#random.chance(changeShare)) this.#change(node);
     else if (this.#random.chance(transferShare / (1 - changeShare))) {
-      void cluster.transfer(this.#random.pick(this.#voters));
+      void cluster.transfer(this.#random.pick(this.#world.voters));
     } else node.running.node.askForSnapshot();
     // A transfer while the change is still under way.
-    if (this.#random.chance(strayShare)) void cluster.transfer(this.#random.pick(this.#voters));
+    if (this.#random.chance(strayShare)) void cluster.transfer(this.#random.pick(this.#world.voters));
   }
 
   #change({ running }: SimNode): void {
@@ -97,16 +86,17 @@ export class Churn {
   }
 
   #restore(): void {
+    const { time, voters: firstVoters } = this.#world;
     const running = this.#leader()?.running;
     if (running?.monitor.status) {
       const { voters, outgoing, learners, configIndex } = running.monitor.status;
       const restored =
-        outgoing.length === 0 && learners.length === 0 && this.#voters.every((node) => voters.includes(node));
+        outgoing.length === 0 && learners.length === 0 && firstVoters.every((node) => voters.includes(node));
       // A change that was asked for before may still come into force, so this goes on to the end.
-      if (restored && voters.length === this.#voters.length) this.#restored = true;
-      else void running.node.cluster.change({ voters: this.#voters, learners: [] }, configIndex);
+      if (restored && voters.length === firstVoters.length) this.#restored = true;
+      else void running.node.cluster.change({ voters: firstVoters, learners: [] }, configIndex);
     }
-    this.#time.after(restoreEveryMs * nsPerMs, () => this.#restore());
+    time.after(restoreEveryMs * nsPerMs, () => this.#restore());
   }
 
   /** The plan's nodes, and the spare machine under its present name. */

@@ -7,7 +7,7 @@ import type { LinkEffect } from '../../links/links.ts';
 import { nsPerMs, type VirtualTime } from './virtual-time.ts';
 
 /** `refused`: there is no connection, and the sender knows it. */
-export type Sent = 'sent' | 'refused' | 'lost';
+export type Departure = 'sent' | 'refused' | 'lost';
 
 export interface Parcel {
   readonly bytes: number;
@@ -67,7 +67,7 @@ export class Flow {
     return this.#any('close') || this.#any('black-hole') || this.#any('hold');
   }
 
-  send(parcel: Parcel): Sent {
+  send(parcel: Parcel): Departure {
     if (this.#any('close')) return 'refused';
     if (this.#any('black-hole')) return 'lost';
     if (this.#any('hold')) this.#held.push(parcel);

@@ -27,7 +27,7 @@ export class NodeMonitor {
   readonly #changes = new Set<number>();
   #status: RaftStatus | null = null;
   /** The last status that listeners were told of. */
-  #told: RaftStatus | null = null;
+  #publicStatus: RaftStatus | null = null;
   /** The node that was asked to lead in this one's stead. */
   #successor: NodeId | null = null;
   /** The index of the snapshot that the registers are to be restored from. */
@@ -208,9 +208,9 @@ export class NodeMonitor {
   /** How the node stands after a step. */
   #stands(status: RaftStatus): void {
     const { laws, counts, tell } = this.#world;
-    if (differs(status, this.#told)) {
+    if (differs(status, this.#publicStatus)) {
       tell({ kind: 'status', node: this.#node, status });
-      this.#told = status;
+      this.#publicStatus = status;
     }
     const { role, term, leader } = status;
     if (role === 'leader') laws.leads(this.#node, term, this.log, status);

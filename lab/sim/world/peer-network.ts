@@ -3,12 +3,12 @@ import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 import { entryBytes, type Entry } from '@raft-lab/node/core/entry.ts';
 import type { Message, Outgoing } from '@raft-lab/node/core/messages.ts';
 import type { NodeId } from '../../links/links.ts';
-import { drawDelayMs, share, type Conditions } from './conditions.ts';
-import type { Counts } from '../counters.ts';
-import type { Parcel, Sent } from './flow.ts';
+import { drawDelayMs, share } from './conditions.ts';
+import type { Parcel, Departure } from './flow.ts';
 import type { SimLinks } from './sim-links.ts';
-import { nsPerMs, type VirtualTime } from './virtual-time.ts';
-import type { LossReason, WorldEvent } from './world-event.ts';
+import type { Surroundings } from './surroundings.ts';
+import { nsPerMs } from './virtual-time.ts';
+import type { LossReason } from './world-event.ts';
 
 /** A node as the network sees it: called when messages arrive. */
 export interface Receiver {
@@ -20,7 +20,7 @@ export interface Receiver {
 }
 
 /** All nodes but one, in whose place the lab speaks. */
-interface Played {
+interface PeerPlayer {
   /** The one node sends a message. Returns false if nobody takes it. */
   take(to: NodeId, message: Message): boolean;
   hangUpAll(): void;
@@ -30,37 +30,21 @@ interface Played {
 const messageBytes = 48;
 
 export class PeerNetwork {
-  readonly #time: VirtualTime;
+  readonly #world: Surroundings;
   readonly #random: Random;
-  readonly #conditions: Conditions['network'];
   readonly #links: SimLinks;
   readonly #receivers: ReadonlyMap<NodeId, Receiver>;
-  readonly #counts: Counts;
-  readonly #tell: (event: WorldEvent) => void;
   readonly #bytesSent = new Map<NodeId, number>();
-  /** Nodes that run elsewhere, in the place of the receivers of the same name. */
-  readonly #guests = new Map<NodeId, Receiver>();
-  #played: Played | undefined;
+  #played: PeerPlayer | undefined;
   #ids = 0;
   #calm = false;
 
-  constructor(options: {
-    readonly time: VirtualTime;
-    readonly seed: number;
-    readonly conditions: Conditions['network'];
-    readonly links: SimLinks;
-    readonly receivers: ReadonlyMap<NodeId, Receiver>;
-    readonly counts: Counts;
-    readonly tell: (event: WorldEvent) => void;
-  }) {
-    this.#time = options.time;
-    this.#random = seededRandom(forkSeed(options.seed, 'network'));
-    this.#conditions = options.conditions;
-    this.#links = options.links;
-    this.#receivers = options.receivers;
-    this.#counts = options.counts;
-    this.#tell = options.tell;
-    if (options.conditions.clogsPerMinute > 0) this.#clogLater();
+  constructor(world: Surroundings, links: SimLinks, receivers: ReadonlyMap<NodeId, Receiver>) {
+    this.#world = world;
+    this.#random = seededRandom(forkSeed(world.seed, 'network'));
+    this.#links = links;
+    this.#receivers = receivers;
+    if (world.conditions.network.clogsPerMinute > 0) this.#clogLater();
   }
 
   get bytesSent(): ReadonlyMap<NodeId, number> {
@@ -68,13 +52,8 @@ export class PeerNetwork {
   }
 
   /** All nodes but one are played from now on, as long as they are not started. */
-  play(peers: Played): void {
+  play(peers: PeerPlayer): void {
     this.#played = peers;
-  }
-
-  /** A node takes part that runs elsewhere. */
-  admit(node: NodeId, receiver: Receiver): void {
-    this.#guests.set(node, receiver);
   }
 
   /** From here on nothing is lost, repeated or overtaken but by the links' faults. */
@@ -84,26 +63,27 @@ export class PeerNetwork {
 
   /** Returns false if the sender knows at once that nobody is there. */
   send(from: NodeId, { to, message }: Outgoing): boolean {
-    const receiver = this.#guests.get(to) ?? this.#receivers.get(to);
+    const receiver = this.#receivers.get(to);
     if (receiver?.isUp !== true) return this.#played?.take(to, message) ?? false;
     const cut = this.#cutShort(message);
     const bytes = bytesOf(cut);
-    const { lost, repeated, overtaken, lateMsMax } = this.#conditions;
+    const { conditions, counts, tell } = this.#world;
+    const { lost, repeated, overtaken, lateMsMax } = conditions.network;
     const faulty = !this.#calm;
     const overtakes = faulty && this.#random.chance(overtaken);
-    const delayMs = drawDelayMs(this.#random, this.#conditions.delayMs);
+    const delayMs = drawDelayMs(this.#random, conditions.network.delayMs);
     this.#bytesSent.set(from, (this.#bytesSent.get(from) ?? 0) + bytes);
     if (faulty && this.#random.chance(lost)) {
-      this.#counts.messagesLost += 1;
-      this.#tell({ kind: 'lost', id: this.#leaves(from, to, cut), reason: 'network' });
+      counts.messagesLost += 1;
+      tell({ kind: 'lost', id: this.#leaves(from, to, cut), reason: 'network' });
       return true;
     }
-    const carry = (delayMs: number, overtakes: boolean): Sent =>
+    const carry = (delayMs: number, overtakes: boolean): Departure =>
       this.#carry(from, to, receiver, cut, { bytes, delayMs, overtakes });
     const sent = carry(overtakes ? delayMs + share(this.#random) * lateMsMax : delayMs, overtakes);
-    if (overtakes && sent === 'sent') this.#counts.messagesOvertaken += 1;
+    if (overtakes && sent === 'sent') counts.messagesOvertaken += 1;
     if (faulty && sent === 'sent' && this.#random.chance(repeated) && isRepeatable(message)) {
-      this.#counts.messagesRepeated += 1;
+      counts.messagesRepeated += 1;
       carry(delayMs + share(this.#random) * lateMsMax, true);
     }
     return sent !== 'refused';
@@ -112,13 +92,12 @@ export class PeerNetwork {
   /** `node` began a new life, and everyone learns of it when it dials. */
   restarted(node: NodeId): void {
     this.#played?.hangUpAll();
-    for (const [peer, known] of this.#receivers) {
+    for (const [peer, receiver] of this.#receivers) {
       if (peer === node) continue;
-      const receiver = this.#guests.get(peer) ?? known;
       const { starts } = receiver;
       this.#links.flow(node, peer).send({
         bytes: messageBytes,
-        delayMs: drawDelayMs(this.#random, this.#conditions.delayMs),
+        delayMs: drawDelayMs(this.#random, this.#world.conditions.network.delayMs),
         overtakes: false,
         deliver: () => {
           if (receiver.isUp && receiver.starts === starts) receiver.peerRestarted(node);
@@ -134,22 +113,23 @@ export class PeerNetwork {
     receiver: Receiver,
     message: Message,
     way: Pick<Parcel, 'bytes' | 'delayMs' | 'overtakes'>,
-  ): Sent {
+  ): Departure {
+    const { conditions, counts, tell } = this.#world;
     const id = this.#leaves(from, to, message);
     const { starts } = receiver;
-    const lose = (reason: LossReason): void => this.#tell({ kind: 'lost', id, reason });
+    const lose = (reason: LossReason): void => tell({ kind: 'lost', id, reason });
     const sent = this.#links.flow(from, to).send({
       ...way,
-      due: (atNs) => this.#tell({ kind: 'due', id, atNs }),
+      due: (atNs) => tell({ kind: 'due', id, atNs }),
       lose: () => lose('link'),
       deliver: () => {
         const isLate = receiver.starts !== starts;
-        if (!receiver.isUp || (isLate && !this.#conditions.reachesNextLife)) {
+        if (!receiver.isUp || (isLate && !conditions.network.reachesNextLife)) {
           lose('receiver');
           return;
         }
-        if (isLate) this.#counts.messagesToNextLife += 1;
-        this.#tell({ kind: 'arrived', id, from, to, message });
+        if (isLate) counts.messagesToNextLife += 1;
+        tell({ kind: 'arrived', id, from, to, message });
         receiver.receive(from, message);
       },
     });
@@ -160,28 +140,29 @@ export class PeerNetwork {
   /** Returns the id of the message. */
   #leaves(from: NodeId, to: NodeId, message: Message): number {
     this.#ids += 1;
-    this.#tell({ kind: 'sent', id: this.#ids, from, to, message });
+    this.#world.tell({ kind: 'sent', id: this.#ids, from, to, message });
     return this.#ids;
   }
 
   /** A sender with small messages: the entries that do not fit are missed by the receiver, and sent again. */
   #cutShort(message: Message): Message {
-    const { appendEntriesMax } = this.#conditions;
+    const { appendEntriesMax } = this.#world.conditions.network;
     if (this.#calm || message.kind !== 'append' || message.entries.length <= appendEntriesMax) return message;
     return { ...message, entries: message.entries.slice(0, appendEntriesMax) };
   }
 
   #clogLater(): void {
-    const everyMs = 60_000 / this.#conditions.clogsPerMinute;
-    this.#time.after(drawDelayMs(this.#random, [1, everyMs]) * nsPerMs, () => {
+    const { time, conditions, counts } = this.#world;
+    const everyMs = 60_000 / conditions.network.clogsPerMinute;
+    time.after(drawDelayMs(this.#random, [1, everyMs]) * nsPerMs, () => {
       if (this.#calm) return;
       const [from, to] = this.#random.sample([...this.#receivers.keys()], 2);
       if (from === undefined || to === undefined) return;
       const flow = this.#links.flow(from, to);
-      const forMs = share(this.#random) * this.#conditions.clogMsMax;
+      const forMs = share(this.#random) * conditions.network.clogMsMax;
       flow.impose('clog', { kind: 'hold' });
-      this.#counts.linksClogged += 1;
-      this.#time.after(forMs * nsPerMs, () => void flow.lift('clog'));
+      counts.linksClogged += 1;
+      time.after(forMs * nsPerMs, () => void flow.lift('clog'));
       this.#clogLater();
     });
   }

@@ -17,12 +17,13 @@ import { zeroCounts, type Counts } from '../counters.ts';
 import { LawBroken, type ReportLaw } from '../laws/law-broken.ts';
 import { Laws, type Leader } from '../laws/laws.ts';
 import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
-import { PeerNetwork, type Receiver } from './peer-network.ts';
+import { PeerNetwork } from './peer-network.ts';
 import { SimEndpoint } from './sim-endpoint.ts';
 import { SimLinks } from './sim-links.ts';
 import { SimNode } from './sim-node.ts';
 import { SimPeers } from './sim-peers.ts';
 import { spareNames, SpareMachine } from './spare-machine.ts';
+import type { Surroundings } from './surroundings.ts';
 import { nsPerMs, VirtualTime } from './virtual-time.ts';
 import { wrongNodes } from '../wrong-nodes.ts';
 import type { World } from './world.ts';
@@ -35,7 +36,7 @@ export interface SimOptions extends Pick<
   readonly seed: number;
   readonly conditions: Conditions;
   /** A wrong node, by its name; one of a test's own brings its rules and parts. */
-  readonly mutant?: Mutant;
+  readonly mutant?: Mutant | undefined;
   /** Whether a node goes on that breaks a law. Otherwise it ends there, and the run has failed. */
   readonly keepGoing?: boolean;
   /** Whether the laws look at every step. Default true. */
@@ -82,7 +83,7 @@ export class SimCluster implements Cluster {
   #violation: BrokenLaw | undefined;
 
   constructor(options: SimOptions) {
-    const { seed, nodes, voters, conditions } = options;
+    const { seed, nodes, conditions } = options;
     this.#options = options;
     this.#mutant = options.mutant && { ...wrongNodes.get(options.mutant.name), ...options.mutant };
     this.rules = { ...raftRules, ...this.#mutant?.rules };
@@ -92,24 +93,10 @@ export class SimCluster implements Cluster {
     const spares = wipeEveryMs === null ? [] : spareNames;
     const names = [...nodes, ...spares];
     this.token = forkSeed(seed, 'token').toString(16).padStart(32, '0');
-    this.links = new SimLinks(
-      this.clock,
-      seed,
-      [...names, 'clients'],
-      () => this.#becomeCalm(),
-      (released) => (this.counts.messagesHeldAndReleased += released),
-      (flows) => this.#tell({ kind: 'cut', flows }),
-    );
-    this.#network = new PeerNetwork({
-      time: this.clock,
-      seed,
-      conditions: conditions.network,
-      links: this.links,
-      receivers: this.#nodes,
-      counts: this.counts,
-      tell: this.#tell,
-    });
-    const world = this.#world(names);
+    const surroundings = { seed, time: this.clock, conditions, counts: this.counts, tell: this.#tell };
+    this.links = new SimLinks(surroundings, [...names, 'clients'], () => this.#becomeCalm());
+    this.#network = new PeerNetwork(surroundings, this.links, this.#nodes);
+    const world = this.#world(surroundings, names);
     const simulated = (some: readonly NodeId[]): SimNode[] =>
       some.map((name) => {
         const node = new SimNode(name, world);
@@ -118,10 +105,8 @@ export class SimCluster implements Cluster {
       });
     const ofPlan = simulated(nodes);
     const ofSpare = simulated(spares);
-    const spare =
-      wipeEveryMs === null ? null : new SpareMachine(this.clock, seed, this.counts, ofSpare, wipeEveryMs);
-    this.#churn =
-      churnEveryMs === null ? null : new Churn(this.clock, seed, ofPlan, voters, spare, churnEveryMs);
+    const spare = wipeEveryMs === null ? null : new SpareMachine(world, ofSpare, wipeEveryMs);
+    this.#churn = churnEveryMs === null ? null : new Churn(world, ofPlan, spare, churnEveryMs);
   }
 
   /** The first law that was seen broken. */
@@ -232,15 +217,6 @@ export class SimCluster implements Cluster {
     }
   }
 
-  /**
-   * A node takes part that runs elsewhere, and is never started here. Returns the network, which carries its
-   * messages.
-   */
-  admit(node: NodeId, receiver: Receiver): Pick<PeerNetwork, 'send' | 'restarted'> {
-    this.#network.admit(node, receiver);
-    return this.#network;
-  }
-
   playPeers(node: NodeId, events: PeerEvents): Promise<PlayedPeers> {
     const peers = new SimPeers(this.clock, node, this.#node(node), events);
     this.#network.play(peers);
@@ -283,8 +259,8 @@ export class SimCluster implements Cluster {
     });
   }
 
-  #world(names: readonly NodeId[]): World {
-    const { seed, conditions, voters, heartbeatMs, electionMs, snapshotEntries } = this.#options;
+  #world(surroundings: Surroundings, names: readonly NodeId[]): World {
+    const { voters, heartbeatMs, electionMs, snapshotEntries } = this.#options;
     const tickMs = heartbeatMs / ticksPerHeartbeat;
     const report: ReportLaw = (node, broken) => {
       if (broken === undefined) return;
@@ -294,23 +270,13 @@ export class SimCluster implements Cluster {
       if (this.#options.keepGoing !== true) throw new LawBroken(law, message);
     };
     return {
-      seed,
-      time: this.clock,
-      conditions,
-      counts: this.counts,
+      ...surroundings,
       laws: new Laws(this.counts, voters, (node) => this.#node(node).disk, report),
       report,
-      tell: this.#tell,
       network: this.#network,
       nodes: names,
       voters,
-      settings: {
-        token: this.token,
-        heartbeatMs,
-        electionMs,
-        snapshotEntries,
-        leaseReads: false,
-      },
+      settings: { token: this.token, heartbeatMs, electionMs, snapshotEntries, leaseReads: false },
       tickMs,
       catchUpTicks: Math.round(catchUpMs / tickMs),
       mutant: this.#mutant,

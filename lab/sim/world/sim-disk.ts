@@ -7,21 +7,19 @@ import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 import type { HardState, Position } from '@raft-lab/node/core/entry.ts';
 import type { Disk, DiskFile } from '@raft-lab/node/storage/disk.ts';
 import type { NodeId } from '../../links/links.ts';
-import type { Counts } from '../counters.ts';
 import type { DiskFailure } from '../../plan/plan.ts';
-import { drawDelayMs, share, type Conditions } from './conditions.ts';
+import { drawDelayMs, share } from './conditions.ts';
 import { DurableLog } from './durable-log.ts';
 import { SimDirectory, SimFile } from './sim-files.ts';
-import { nsPerMs, type VirtualTime } from './virtual-time.ts';
+import type { Surroundings } from './surroundings.ts';
+import { nsPerMs } from './virtual-time.ts';
 
 /** Writes in this directory may take longer. */
 const snapshotDirectory = '/snapshots/';
 
 export class SimDisk {
-  readonly #time: VirtualTime;
+  readonly #world: Surroundings;
   readonly #random: Random;
-  readonly #conditions: Conditions['disk'];
-  readonly #counts: Counts;
   #root = new SimDirectory();
   /** Null until it is asked for again. */
   #durableLog: DurableLog | null = null;
@@ -34,17 +32,9 @@ export class SimDisk {
   #calm = false;
   #onWrite: (() => void) | null = null;
 
-  constructor(options: {
-    readonly time: VirtualTime;
-    readonly seed: number;
-    readonly node: NodeId;
-    readonly conditions: Conditions['disk'];
-    readonly counts: Counts;
-  }) {
-    this.#time = options.time;
-    this.#random = seededRandom(forkSeed(options.seed, `disk-${options.node}`));
-    this.#conditions = options.conditions;
-    this.#counts = options.counts;
+  constructor(world: Surroundings, node: NodeId) {
+    this.#world = world;
+    this.#random = seededRandom(forkSeed(world.seed, `disk-${node}`));
   }
 
   /** The hard state that would survive if everything stopped now. */
@@ -111,11 +101,11 @@ export class SimDisk {
     this.#crashes += 1;
     this.#onWrite = null;
     this.#waiting = undefined;
-    if (this.#random.chance(this.#conditions.keepsPower) && !isPowerCut) return;
+    if (this.#random.chance(this.#world.conditions.disk.keepsPower) && !isPowerCut) return;
     this.#durableLog = null;
     this.#root.losePower(this.#random, (name, left) => {
-      if (left === 'nothing' || left === 'part') this.#counts.unsyncedWritesLost += 1;
-      if (left === 'part' && name.endsWith('.log')) this.#counts.restartsWithTornTail += 1;
+      if (left === 'nothing' || left === 'part') this.#world.counts.unsyncedWritesLost += 1;
+      if (left === 'part' && name.endsWith('.log')) this.#world.counts.restartsWithTornTail += 1;
     });
   }
 
@@ -133,7 +123,7 @@ export class SimDisk {
     const atOnce = <T>(work: () => T): Promise<T> =>
       new Promise((resolve) => {
         inProcess(() => {
-          this.#time.settled();
+          this.#world.time.settled();
           // An error that it throws is an answer too.
           resolve(new Promise((answer) => answer(work())));
         });
@@ -145,7 +135,7 @@ export class SimDisk {
     const later = (begin: () => number, end: () => void, isOnDisk = true): Promise<void> =>
       new Promise((resolve) => {
         const resume = (): void => {
-          this.#time.settled();
+          this.#world.time.settled();
           resolve();
         };
         inProcess(() =>
@@ -187,16 +177,15 @@ export class SimDisk {
         ),
       close: () => atOnce(() => undefined),
     });
-    const { snapshotMsMax } = this.#conditions;
-    const root = (): SimDirectory => this.#root;
+    const { snapshotMsMax } = this.#world.conditions.disk;
     return {
       makeDirectory: (path) => ifTaken(() => atOnce(() => this.#root.makeDirectory(path))),
       list: (path) => atOnce(() => [...this.#root.directory(path).names.keys()]),
       read: (path) => atOnce(() => this.#root.file(path).read()),
-      open(path, state, flushes = true) {
+      open: (path, state, flushes = true) => {
         const addedMsMax = path.includes(snapshotDirectory) ? snapshotMsMax : 0;
-        if (state !== 'new') return atOnce(() => open(root().file(path), addedMsMax, flushes));
-        return ifTaken(() => atOnce(() => open(root().newFile(path), addedMsMax, flushes)));
+        if (state !== 'new') return atOnce(() => open(this.#root.file(path), addedMsMax, flushes));
+        return ifTaken(() => atOnce(() => open(this.#root.newFile(path), addedMsMax, flushes)));
       },
       rename: (from, to) => ifTaken(() => atOnce(() => this.#root.rename(from, to))),
       remove: (path) => ifTaken(() => atOnce(() => this.#root.remove(path))),
@@ -234,18 +223,18 @@ export class SimDisk {
   /** Does work after a delay, unless everything stops first. */
   #after(ms: number, work: () => void): void {
     const crashes = this.#crashes;
-    this.#time.after(ms * nsPerMs, () => {
+    this.#world.time.after(ms * nsPerMs, () => {
       if (crashes === this.#crashes) work();
     });
   }
 
   /** @param addedMsMax the longest time that it takes in addition. */
   #flushMs(addedMsMax = 0): number {
-    const { flushMs, slow, slowMsMax } = this.#conditions;
+    const { flushMs, slow, slowMsMax } = this.#world.conditions.disk;
     if (this.#calm) return drawDelayMs(this.#random, flushMs);
     const addedMs = addedMsMax === 0 ? 0 : share(this.#random) * addedMsMax;
     if (!this.#random.chance(slow)) return drawDelayMs(this.#random, flushMs) + addedMs;
-    this.#counts.slowFlushes += 1;
+    this.#world.counts.slowFlushes += 1;
     return share(this.#random) * slowMsMax + addedMs;
   }
 

@@ -45,35 +45,35 @@ class Bytes {
 }
 
 /** How much of the unflushed bytes is there after a loss of power. */
-type Left = 'all' | 'part' | 'nothing';
+type Remainder = 'all' | 'part' | 'nothing';
 
 export class SimFile {
-  readonly #seen = new Bytes();
+  readonly #visible = new Bytes();
   readonly #flushed = new Bytes();
   /** Outside of these bounds both are equal. */
   #changed = { from: Infinity, to: 0 };
 
   get length(): number {
-    return this.#seen.length;
+    return this.#visible.length;
   }
 
   read(): Uint8Array {
-    return this.#seen.part(0).slice();
+    return this.#visible.part(0).slice();
   }
 
   write(bytes: Uint8Array, position: number): void {
     this.#change(Math.min(position, this.length), position + bytes.length);
-    this.#seen.put(bytes, position);
+    this.#visible.put(bytes, position);
   }
 
   truncate(length: number): void {
     this.#change(Math.min(length, this.length), Math.max(length, this.length));
-    this.#seen.resize(length);
+    this.#visible.resize(length);
   }
 
   flush(): void {
     this.#keep(this.#changed.from, this.#changed.to);
-    this.#flushed.resize(this.#seen.length);
+    this.#flushed.resize(this.#visible.length);
     this.#changed = { from: Infinity, to: 0 };
   }
 
@@ -82,23 +82,23 @@ export class SimFile {
     return this.#flushed.part(from);
   }
 
-  losePower(random: Random): Left {
+  losePower(random: Random): Remainder {
     const { from, to } = this.#changed;
     if (from >= to) return 'all';
-    const grows = this.#seen.length >= this.#flushed.length;
+    const grows = this.#visible.length >= this.#flushed.length;
     let kept = 0;
     if (grows && random.chance(scatteredShare)) {
       for (let sector = from - (from % sectorBytes); sector < to; sector += sectorBytes) {
         if (random.chance(1 / 2))
           kept += this.#keep(Math.max(from, sector), Math.min(to, sector + sectorBytes));
       }
-      this.#flushed.resize(this.#seen.length);
+      this.#flushed.resize(this.#visible.length);
     } else {
       kept = this.#keep(from, random.pick([from, random.int(from, to), to]));
-      if (!grows && random.chance(1 / 2)) this.#flushed.resize(this.#seen.length);
+      if (!grows && random.chance(1 / 2)) this.#flushed.resize(this.#visible.length);
     }
-    this.#seen.resize(0);
-    this.#seen.put(this.#flushed.part(0), 0);
+    this.#visible.resize(0);
+    this.#visible.put(this.#flushed.part(0), 0);
     this.#changed = { from: Infinity, to: 0 };
     if (kept === 0) return 'nothing';
     return kept === to - from ? 'all' : 'part';
@@ -106,7 +106,7 @@ export class SimFile {
 
   /** Brings bytes to the disk; returns how many. */
   #keep(from: number, to: number): number {
-    if (from < to) this.#flushed.put(this.#seen.part(from, to), from);
+    if (from < to) this.#flushed.put(this.#visible.part(from, to), from);
     return Math.max(0, to - from);
   }
 
@@ -118,13 +118,13 @@ export class SimFile {
 type Names = Map<string, SimFile | SimDirectory>;
 
 export class SimDirectory {
-  #seen: Names = new Map();
+  #visible: Names = new Map();
   readonly #flushed: Names = new Map();
   /** Changes that were not flushed. A file system keeps their order within one directory. */
   #changes: ((names: Names) => void)[] = [];
 
   get names(): ReadonlyMap<string, SimFile | SimDirectory> {
-    return this.#seen;
+    return this.#visible;
   }
 
   /** The names that would survive a loss of power. */
@@ -134,7 +134,7 @@ export class SimDirectory {
 
   /** All that its files hold. */
   get bytes(): number {
-    return this.#seen
+    return this.#visible
       .values()
       .reduce((sum, entry) => sum + (entry instanceof SimFile ? entry.length : entry.bytes), 0);
   }
@@ -142,7 +142,7 @@ export class SimDirectory {
   /** @param path from this directory on. */
   directory(path: string): SimDirectory {
     return path.split('/').reduce<SimDirectory>((directory, name) => {
-      const entry = name === '' ? directory : directory.#seen.get(name);
+      const entry = name === '' ? directory : directory.#visible.get(name);
       if (!(entry instanceof SimDirectory)) throw missing(path);
       return entry;
     }, this);
@@ -150,14 +150,14 @@ export class SimDirectory {
 
   file(path: string): SimFile {
     const { directory, name } = this.#place(path);
-    const entry = directory.#seen.get(name);
+    const entry = directory.#visible.get(name);
     if (!(entry instanceof SimFile)) throw missing(path);
     return entry;
   }
 
   makeDirectory(path: string): void {
     const { directory, name } = this.#place(path);
-    if (directory.#seen.has(name)) return;
+    if (directory.#visible.has(name)) return;
     const made = new SimDirectory();
     directory.#change((names) => names.set(name, made));
   }
@@ -165,7 +165,7 @@ export class SimDirectory {
   /** An empty file, also if there was one of this name. */
   newFile(path: string): SimFile {
     const { directory, name } = this.#place(path);
-    const there = directory.#seen.get(name);
+    const there = directory.#visible.get(name);
     if (there instanceof SimFile) {
       there.truncate(0);
       return there;
@@ -197,11 +197,11 @@ export class SimDirectory {
   }
 
   /** Power is lost. @param onFile is told the fate of each file that is still there. */
-  losePower(random: Random, onFile: (name: string, left: Left) => void): void {
+  losePower(random: Random, onFile: (name: string, left: Remainder) => void): void {
     this.#changes.length = random.int(0, this.#changes.length);
     this.flush();
-    this.#seen = new Map(this.#flushed);
-    for (const [name, entry] of this.#seen) {
+    this.#visible = new Map(this.#flushed);
+    for (const [name, entry] of this.#visible) {
       if (entry instanceof SimFile) onFile(name, entry.losePower(random));
       else entry.losePower(random, onFile);
     }
@@ -213,7 +213,7 @@ export class SimDirectory {
   }
 
   #change(change: (names: Names) => void): void {
-    change(this.#seen);
+    change(this.#visible);
     this.#changes.push(change);
   }
 }

@@ -1,33 +1,24 @@
 /** The links of a simulated cluster: one flow for each direction between any two ends. */
 import { forkSeed, seededRandom } from '@raft-lab/workloads';
 import { LabError } from '../../lab-error.ts';
-import type { Flow as FlowEnds, LinkEnd, LinkRule, Links } from '../../links/links.ts';
+import type { LinkEnd, LinkRule, Links } from '../../links/links.ts';
 import { Flow } from './flow.ts';
-import type { VirtualTime } from './virtual-time.ts';
+import type { Surroundings } from './surroundings.ts';
 
 export class SimLinks implements Links {
   /** By the end at which they begin, then by the one at which they end. */
   readonly #flows = new Map<LinkEnd, ReadonlyMap<LinkEnd, Flow>>();
   readonly #imposed = new Map<string, readonly Flow[]>();
   readonly #onReset: () => void;
-  readonly #onReleased: (count: number) => void;
-  readonly #onCut: (flows: readonly FlowEnds[]) => void;
+  readonly #world: Surroundings;
 
   /**
    * @param ends everything between which there are flows, each to each.
    * @param onReset called when everything is lifted. Then the other troubles of the world end as well, so that
    * the cluster has to work from there on.
-   * @param onReleased told how many held messages go on their way.
-   * @param onCut told which flows let nothing through, whenever that may have changed.
    */
-  constructor(
-    time: VirtualTime,
-    seed: number,
-    ends: readonly LinkEnd[],
-    onReset: () => void,
-    onReleased: (count: number) => void,
-    onCut: (flows: readonly FlowEnds[]) => void,
-  ) {
+  constructor(world: Surroundings, ends: readonly LinkEnd[], onReset: () => void) {
+    const { time, seed } = world;
     for (const from of ends) {
       const others = ends.filter((to) => to !== from);
       const flowTo = (to: LinkEnd): Flow =>
@@ -35,8 +26,7 @@ export class SimLinks implements Links {
       this.#flows.set(from, new Map(others.map((to) => [to, flowTo(to)])));
     }
     this.#onReset = onReset;
-    this.#onReleased = onReleased;
-    this.#onCut = onCut;
+    this.#world = world;
   }
 
   flow(from: LinkEnd, to: LinkEnd): Flow {
@@ -67,9 +57,11 @@ export class SimLinks implements Links {
     const wanted = rules.map(({ flow, effect }) => ({ found: this.flow(flow.from, flow.to), effect }));
     for (const { found, effect } of wanted) if (!before.includes(found)) found.impose(name, effect);
     const flows = wanted.map(({ found }) => found);
-    for (const flow of before) if (!flows.includes(flow)) this.#onReleased(flow.lift(name));
     this.#imposed.set(name, flows);
-    this.#tellCuts();
+    this.#release(
+      name,
+      before.filter((flow) => !flows.includes(flow)),
+    );
     return Promise.resolve();
   }
 
@@ -77,8 +69,7 @@ export class SimLinks implements Links {
     const flows = this.#imposed.get(name);
     if (flows === undefined) return refusal(`No faults are in force under the name "${name}".`);
     this.#imposed.delete(name);
-    for (const flow of new Set(flows)) this.#onReleased(flow.lift(name));
-    this.#tellCuts();
+    this.#release(name, new Set(flows));
     return Promise.resolve();
   }
 
@@ -87,12 +78,16 @@ export class SimLinks implements Links {
     this.#onReset();
   }
 
+  #release(name: string, flows: Iterable<Flow>): void {
+    for (const flow of flows) this.#world.counts.messagesHeldAndReleased += flow.lift(name);
+    this.#tellCuts();
+  }
+
   #tellCuts(): void {
-    this.#onCut(
-      [...this.#flows].flatMap(([from, flows]) =>
-        [...flows].filter(([, flow]) => flow.isCut).map(([to]) => ({ from, to })),
-      ),
+    const cuts = [...this.#flows].flatMap(([from, flows]) =>
+      [...flows].filter(([, flow]) => flow.isCut).map(([to]) => ({ from, to })),
     );
+    this.#world.tell({ kind: 'cut', flows: cuts });
   }
 }
 

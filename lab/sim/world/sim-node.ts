@@ -34,6 +34,7 @@ interface Incarnation {
 const outputLinesMax = 50;
 const msPerSecond = 1_000;
 const utf8 = new TextEncoder();
+
 export class SimNode implements Receiver {
   readonly id: NodeId;
   readonly disk: SimDisk;
@@ -55,14 +56,7 @@ export class SimNode implements Receiver {
     this.id = id;
     this.#world = world;
     this.#random = seededRandom(forkSeed(world.seed, `node-${id}`));
-    const { time, seed, conditions, counts } = world;
-    this.disk = new SimDisk({
-      time,
-      seed,
-      node: id,
-      conditions: conditions.disk,
-      counts,
-    });
+    this.disk = new SimDisk(world, id);
   }
 
   get state(): NodeState {
@@ -163,25 +157,13 @@ export class SimNode implements Receiver {
   }
 
   async #begin(start: number): Promise<void> {
-    const {
-      conditions,
-      time,
-      network,
-      counts,
-      tickMs,
-      catchUpTicks,
-      settings,
-      nodes,
-      mutant,
-      voters,
-      rules,
-      isLawful,
-      isTraced,
-      tell,
-    } = this.#world;
+    const world = this.#world;
+    const { conditions, time, tickMs, catchUpTicks, nodes, voters, mutant, tell } = world;
     const { chunkBytes } = conditions;
     const mute = mutant === undefined ? referenceComposition : compose(mutant, referenceComposition);
-    const parts = isTraced ? traced(mute, (lines) => tell({ kind: 'told', node: this.id, lines })) : mute;
+    const parts = world.isTraced
+      ? traced(mute, (lines) => tell({ kind: 'told', node: this.id, lines }))
+      : mute;
     const createRaft: Composition['createRaft'] = (options) =>
       parts.createRaft({ ...options, chunkBytes, timing: { ...options.timing, catchUpTicks } });
     const storage = await parts.openStorage({
@@ -195,18 +177,18 @@ export class SimNode implements Receiver {
     });
     if (this.#starts !== start || this.#state !== 'starting') return;
     this.#become('up');
-    if (start > 1) counts.restarts += 1;
+    if (start > 1) world.counts.restarts += 1;
     this.#print(`${this.id} starts, incarnation ${start}`);
     this.#drift = 1 + (share(this.#random) * 2 - 1) * conditions.drift;
-    if (this.#drift !== 1) counts.clocksAdrift += 1;
-    const life = start * nodes.length + nodes.indexOf(this.id);
-    const monitor = new NodeMonitor(this.id, storage.recovered, this.#world);
-    const whole = settling({ ...parts, createRaft, rules }, life, time);
+    if (this.#drift !== 1) world.counts.clocksAdrift += 1;
+    const incarnation = start * nodes.length + nodes.indexOf(this.id);
+    const monitor = new NodeMonitor(this.id, storage.recovered, world);
+    const whole = settling({ ...parts, createRaft, rules: world.rules }, incarnation, time);
     const node = new Node({
-      settings: { ...settings, id: this.id },
+      settings: { ...world.settings, id: this.id },
       names: nodes,
-      composition: isLawful ? monitor.watch(whole) : whole,
-      incarnation: life,
+      composition: world.isLawful ? monitor.watch(whole) : whole,
+      incarnation,
       tickMs,
       storage,
       transport: { send: (to, messages) => this.#send(monitor, to, messages) },
@@ -218,7 +200,7 @@ export class SimNode implements Receiver {
     });
     this.#incarnation = { node, monitor };
     node.begin();
-    network.restarted(this.id);
+    world.network.restarted(this.id);
     this.#lastTickNs = time.nowNs();
     this.#tickLater(start);
   }
@@ -258,10 +240,8 @@ export class SimNode implements Receiver {
     if (this.#starts !== start || this.#state !== 'up') return;
     this.#lastTickNs = this.#world.time.nowNs();
     this.#tickLater(start);
-    this.#later(() => {
-      // A client that has waited too long is answered, by a promise.
-      if (this.#incarnation?.node.tick(missed) === true) this.#world.time.settled();
-    })();
+    // A client that has waited too long is answered, by a promise.
+    if (this.#incarnation?.node.tick(missed) === true) this.#world.time.settled();
   }
 
   #become(state: NodeState): void {

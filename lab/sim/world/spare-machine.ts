@@ -5,9 +5,9 @@
  */
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 import { drawDelayMs } from './conditions.ts';
-import type { Counts } from '../counters.ts';
 import type { SimNode } from './sim-node.ts';
-import { nsPerMs, type VirtualTime } from './virtual-time.ts';
+import type { Surroundings } from './surroundings.ts';
+import { nsPerMs } from './virtual-time.ts';
 
 /** The number of its names; with the last one it keeps its disk. */
 const namesMax = 8;
@@ -15,23 +15,19 @@ const namesMax = 8;
 export const spareNames: readonly string[] = Array.from({ length: namesMax }, (_, i) => `s${i + 1}`);
 
 export class SpareMachine {
-  readonly #time: VirtualTime;
+  readonly #world: Surroundings;
   readonly #random: Random;
-  readonly #counts: Counts;
   readonly #names: readonly SimNode[];
-  readonly #everyMs: number;
   #present = 0;
   #calm = false;
 
   /** @param names its names, one after the other. */
-  constructor(time: VirtualTime, seed: number, counts: Counts, names: readonly SimNode[], everyMs: number) {
-    this.#time = time;
-    this.#random = seededRandom(forkSeed(seed, 'spare'));
-    this.#counts = counts;
+  constructor(world: Surroundings, names: readonly SimNode[], everyMs: number) {
+    this.#world = world;
+    this.#random = seededRandom(forkSeed(world.seed, 'spare'));
     this.#names = names;
-    this.#everyMs = everyMs;
     this.node?.start(() => undefined);
-    this.#wipeLater();
+    this.#wipeLater(everyMs);
   }
 
   /** The machine under its present name. */
@@ -44,19 +40,19 @@ export class SpareMachine {
     this.#calm = true;
   }
 
-  #wipeLater(): void {
-    this.#time.after(drawDelayMs(this.#random, [1, this.#everyMs]) * nsPerMs, () => {
+  #wipeLater(everyMs: number): void {
+    this.#world.time.after(drawDelayMs(this.#random, [1, everyMs]) * nsPerMs, () => {
       if (this.#calm || this.#present === this.#names.length - 1) return;
       this.#wipe();
-      this.#wipeLater();
+      this.#wipeLater(everyMs);
     });
   }
 
   #wipe(): void {
     const { node } = this;
     const status = node?.running?.monitor.status;
-    this.#counts.wipes += 1;
-    if (node !== undefined && status?.voters.includes(node.id) === true) this.#counts.votersWiped += 1;
+    this.#world.counts.wipes += 1;
+    if (node !== undefined && status?.voters.includes(node.id) === true) this.#world.counts.votersWiped += 1;
     node?.end('loses its disk');
     this.#present += 1;
     this.node?.start(() => undefined);

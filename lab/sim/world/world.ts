@@ -1,24 +1,15 @@
-/** The surroundings that the nodes of a simulated cluster share. */
+/** All that a simulated node needs of its cluster. */
 import type { Rules } from '@raft-lab/node/core/rules.ts';
 import type { NodeOptions } from '@raft-lab/node/runtime/node.ts';
 import type { NodeId } from '../../links/links.ts';
-import type { Conditions } from './conditions.ts';
-import type { Counts } from '../counters.ts';
 import type { ReportLaw } from '../laws/law-broken.ts';
 import type { Laws, Leader } from '../laws/laws.ts';
 import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
 import type { PeerNetwork } from './peer-network.ts';
-import type { VirtualTime } from './virtual-time.ts';
-import type { WorldEvent } from './world-event.ts';
+import type { Surroundings } from './surroundings.ts';
 
-export interface World {
-  readonly seed: number;
-  readonly time: VirtualTime;
-  readonly conditions: Conditions;
-  readonly counts: Counts;
+export interface World extends Surroundings {
   readonly laws: Laws;
-  /** Tells the listeners an event that happens now. */
-  readonly tell: (event: WorldEvent) => void;
   readonly network: PeerNetwork;
   /** Every node that may ever take part. */
   readonly nodes: readonly NodeId[];

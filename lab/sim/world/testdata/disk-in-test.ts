@@ -1,6 +1,7 @@
 /** A simulated disk with a clock of its own, and the processes that use it one after another. */
 import type { Disk } from '@raft-lab/node/storage/disk.ts';
 import { zeroCounts, type Counts } from '../../counters.ts';
+import { realConditions } from '../conditions.ts';
 import { SimDisk } from '../sim-disk.ts';
 import { VirtualTime } from '../virtual-time.ts';
 
@@ -11,8 +12,10 @@ export class DiskInTest {
   #processes = 0;
 
   constructor(seed: number) {
-    const conditions = { keepsPower: 3 / 4, flushMs: [1, 1], slow: 0, slowMsMax: 0, snapshotMsMax: 0, logFileBytesMax: 2 ** 24 } as const;
-    this.disk = new SimDisk({ time: this.time, seed, node: 'n1', conditions, counts: this.counts });
+    const disk = { keepsPower: 3 / 4, flushMs: [1, 1], slow: 0, slowMsMax: 0, snapshotMsMax: 0, logFileBytesMax: 2 ** 24 } as const;
+    const { time, counts } = this;
+    const conditions = { ...realConditions, disk };
+    this.disk = new SimDisk({ time, seed, conditions, counts, tell: () => undefined }, 'n1');
   }
 
   /** A process begins to use the disk; the one before it does so no more. */
