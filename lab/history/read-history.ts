@@ -69,7 +69,8 @@ export async function readHistory(
       bytesLeft -= end;
       if (bytesLeft < 0) parser.keepNoMore();
       rest = bytes.subarray(end);
-      if (rest.length > lineBytesMax) throw parser.tooLong();
+      if (rest.length > lineBytesMax)
+        throw parser.broken('the line', `it has more than ${lineBytesMax / 2 ** 20} MiB`);
     }
   } catch (cause) {
     if (cause instanceof LabError) throw cause;
@@ -133,7 +134,7 @@ class HistoryParser {
       // An editor may have added empty lines; the index of each event shows that none is missing.
       if (line.trim() !== '') {
         const json = parseJson(line);
-        if (json === undefined) throw broken(this.#name, this.#lines, 'the line', 'expected one JSON object');
+        if (json === undefined) throw this.broken('the line', 'expected one JSON object');
         this.#take(json);
       }
       this.#lines += 1;
@@ -142,7 +143,24 @@ class HistoryParser {
 
   /** @param tail the text after the last line feed; if the writer was stopped in the middle, a torn line */
   end(tail: Buffer): StoredHistory {
-    return { ...this.#end(tail), ...this.#rest() };
+    // If lines end with a carriage return alone, all of them are here.
+    const whole = tail.lastIndexOf(carriageReturn) + 1;
+    if (whole > 0) this.takeLines(tail.subarray(0, whole));
+    const lastLine = tail.subarray(whole).toString();
+    const json = parseJson(lastLine);
+    if (json !== undefined) this.#take(json);
+    const history = { events: this.#events, ...this.#rest() };
+    if (json !== undefined || lastLine.trim() === '') return history;
+    const note = `The last line of ${this.#name} (line ${this.#lines + 1}) is torn, as when a run is interrupted: it was dropped.`;
+    return { ...history, note };
+  }
+
+  /** The error for a mistake in the present line. */
+  broken(where: string, what: string): LabError {
+    return new LabError(
+      'store',
+      `${this.#name}, line ${this.#lines + 1}, ${where}: ${what}. The file is not as the lab wrote it; restore it, or run the test again.`,
+    );
   }
 
   #rest(): Pick<StoredHistory, 'rest'> {
@@ -150,28 +168,6 @@ class HistoryParser {
     if (this.#answers === undefined || events === 0) return {};
     const mebibytesNeeded = Math.ceil(this.#answers.bytesNeeded / 2 ** 20);
     return { rest: { events, violation: this.#violation, mebibytesNeeded } };
-  }
-
-  #end(tail: Buffer): StoredHistory {
-    const events = this.#events;
-    // If lines end with a carriage return alone, all of them are here.
-    const whole = tail.lastIndexOf(carriageReturn) + 1;
-    if (whole > 0) {
-      this.takeLines(tail.subarray(0, whole));
-      return this.#end(tail.subarray(whole));
-    }
-    if (tail.toString().trim() === '') return { events };
-    const last = parseJson(tail.toString());
-    if (last !== undefined) {
-      this.#take(last);
-      return { events };
-    }
-    const note = `The last line of ${this.#name} (line ${this.#lines + 1}) is torn, as when a run is interrupted: it was dropped.`;
-    return { events, note };
-  }
-
-  tooLong(): LabError {
-    return broken(this.#name, this.#lines, 'the line', `it has more than ${lineBytesMax / 2 ** 20} MiB`);
   }
 
   #decoded(bytes: Buffer): string {
@@ -184,43 +180,31 @@ class HistoryParser {
   }
 
   #take(json: unknown): void {
-    const event = validated(json, this.#lines, this.#count, this.#name);
+    const event = this.#validate(json);
     this.#count += 1;
     if (this.#keeps) this.#events.push(event);
     if (this.#answers !== undefined && isClientEvent(event))
       this.#violation ??= this.#answers.monitor.see(event);
   }
-}
 
-/** @param at the line, from 0 on */
-function validated(json: unknown, at: number, index: number, name: string): HistoryEvent {
-  const schema = schemaFor(json);
-  if (schema === undefined)
-    throw broken(
-      name,
-      at,
-      'field process',
-      'expected a number with f read, write or cas, or "nemesis", "operator" or "observer"',
-    );
-  const result = schema.safeParse(json);
-  if (!result.success) {
-    const issue = result.error.issues[0];
-    const path = issue?.path.join('.') ?? '';
-    throw broken(
-      name,
-      at,
-      path === '' ? 'the object' : `field ${path}`,
-      issue?.message ?? 'is not as expected',
+  #validate(json: unknown): HistoryEvent {
+    const result = schemaFor(json)?.safeParse(json);
+    if (result === undefined) {
+      const processes = 'a number with f read, write or cas, or "nemesis", "operator" or "observer"';
+      throw this.broken('field process', `expected ${processes}`);
+    }
+    if (!result.success) {
+      const issue = result.error.issues[0];
+      const path = issue?.path.join('.') ?? '';
+      throw this.broken(path === '' ? 'the object' : `field ${path}`, issue?.message ?? 'is not as expected');
+    }
+    const { index } = result.data;
+    if (index === this.#count) return result.data;
+    throw this.broken(
+      'field index',
+      `expected ${this.#count}, since events are numbered from 0 in order, but saw ${index}`,
     );
   }
-  if (result.data.index !== index)
-    throw broken(
-      name,
-      at,
-      'field index',
-      `expected ${index}, since events are numbered from 0 in order, but saw ${result.data.index}`,
-    );
-  return result.data;
 }
 
 const [readOpen, readOk, write, casOpen, casOk] = clientEventSchema.options;
@@ -243,11 +227,4 @@ function schemaFor(json: unknown): z.ZodType<HistoryEvent> | undefined {
     default:
       return undefined;
   }
-}
-
-function broken(name: string, at: number, where: string, what: string): LabError {
-  return new LabError(
-    'store',
-    `${name}, line ${at + 1}, ${where}: ${what}. The file is not as the lab wrote it; restore it, or run the test again.`,
-  );
 }
