@@ -3,9 +3,7 @@
  * unknown outcome counts as both: the configuration before it and the one it asked for. In a joint
  * configuration both count too, so that a quorum of every possible configuration is a quorum in any case.
  */
-import type { HistoryEvent, Membership, NodeId, OperatorEvent, Status } from './history.ts';
-
-type ChangeEvent = Extract<OperatorEvent, { f: 'change-membership' }>;
+import type { ChangeEvent, HistoryEvent, Membership, NodeId, Status } from './history.ts';
 
 /** A request that may have taken effect, or may yet. */
 interface Pending {

@@ -143,6 +143,7 @@ export const operatorEventSchema = z.discriminatedUnion('f', [
   }),
 ]);
 export type OperatorEvent = z.infer<typeof operatorEventSchema>;
+export type ChangeEvent = Extract<OperatorEvent, { f: 'change-membership' }>;
 
 /** The answer to `GET /status`, without fields beyond the contract. */
 export const statusSchema = z.object({

@@ -2,10 +2,11 @@
  * A node that takes snapshots (feature `snapshot`) keeps its log short: the number of applied entries behind
  * the last snapshot stays bounded, and so does the disk. A node that needs compacted entries is brought back.
  */
-import { isBack, leftBehind, notBroughtBack } from './snapshot-catch-up.ts';
-import type { Facts } from './facts/facts.ts';
+import type { NodeId } from '../history/history.ts';
+import { graceNs } from './facts/calm.ts';
+import { votersAt, type Facts } from './facts/facts.ts';
 import type { Poll } from './facts/polls.ts';
-import { doubt, property, violation, type Finding } from './property.ts';
+import { doubt, late, property, violation, type Finding } from './property.ts';
 import { listed, seconds } from './words.ts';
 
 /** A node compacts after "about" the planned number of entries: under load it may be this many times late. */
@@ -74,4 +75,60 @@ function fullDisks({ plan, history }: Facts): Finding[] {
 
 function mebibytes(bytes: number): number {
   return Math.round(bytes / 1_024 / 1_024);
+}
+
+/** A node that lacked compacted entries when it was healed. */
+interface LeftBehind {
+  readonly node: NodeId;
+  readonly healedNs: number;
+  readonly index: number;
+  /** The end of its log then, and the index up to which every other voter had compacted its own. */
+  readonly lastLogIndex: number;
+  readonly compacted: number;
+}
+
+/** Finds them by the statuses before the lab lifted the cut. A node that tells no indices proves nothing. */
+function leftBehind(facts: Facts): LeftBehind[] {
+  return facts.history.flatMap((event) => {
+    if (event.f !== 'fall-behind' || event.value.stage !== 'ends') return [];
+    const { index, time: healedNs } = event;
+    const voters = votersAt(facts, healedNs);
+    const before = (node: NodeId): Poll | undefined =>
+      facts.pollsByNode.get(node)?.findLast(({ answeredNs }) => answeredNs <= healedNs);
+    return event.value.nodes.flatMap((node) => {
+      const lastLogIndex = before(node)?.status.lastLogIndex;
+      const others = voters.filter((voter) => voter !== node);
+      const compacted = Math.min(...others.map((voter) => before(voter)?.status.snapshotIndex ?? 0));
+      if (lastLogIndex === undefined || others.length === 0 || compacted <= lastLogIndex) return [];
+      return [{ node, healedNs, index, lastLogIndex, compacted }];
+    });
+  });
+}
+
+function isBack(facts: Facts, { node, healedNs, compacted }: LeftBehind): boolean {
+  const polls = pollsSince(facts, node, healedNs);
+  return polls.some(({ status }) => (status.appliedIndex ?? 0) >= compacted);
+}
+
+function pollsSince({ pollsByNode }: Facts, node: NodeId, sinceNs: number): readonly Poll[] {
+  return pollsByNode.get(node)?.filter(({ askedNs }) => askedNs >= sinceNs) ?? [];
+}
+
+function notBroughtBack(facts: Facts, behind: readonly LeftBehind[]): Finding[] {
+  return behind.flatMap((one) => {
+    const { node, healedNs, index, lastLogIndex, compacted } = one;
+    if (isBack(facts, one)) return [];
+    // It is owed while the node is a member, and only once nothing stood in the way for long enough.
+    const calm = facts.settled.find(
+      ({ configuration, fromNs, toNs }) =>
+        configuration.voters.includes(node) && toNs - Math.max(fromNs, healedNs) >= graceNs(facts),
+    );
+    const last = pollsSince(facts, node, healedNs).at(-1);
+    if (calm === undefined || last?.status.appliedIndex === undefined) return [];
+    const summary =
+      `Expected ${node}, whose log ended at ${lastLogIndex} when the others had compacted up to ${compacted}, to be brought back by a snapshot after it was healed ` +
+      `at ${seconds(healedNs)}, but at ${seconds(last.answeredNs)} it had applied ${last.status.appliedIndex}.`;
+    const measured = { fromNs: Math.max(calm.fromNs, healedNs), toNs: calm.toNs };
+    return [late(facts, measured, graceNs(facts), { summary, events: [index, last.index] })];
+  });
 }

@@ -9,7 +9,7 @@ import { parseJson } from '../parse-json.ts';
 import { agreedUpTo } from './rules/node-messages.ts';
 
 /** An entry that leaders have sent. */
-export interface Sent {
+export interface SentEntry {
   readonly index: number;
   readonly term: number;
   readonly timeNs: number;
@@ -31,7 +31,7 @@ interface Leadership {
 export type Configurations = readonly { readonly voters: readonly NodeId[] }[];
 
 export class HeardEntries {
-  readonly #entries = new Map<string, Sent[]>();
+  readonly #entries = new Map<string, SentEntry[]>();
   readonly #leaderships = new Map<number, Leadership>();
   /** The terms in which nodes called elections or led. */
   readonly #terms = new Map<NodeId, Progress>();
@@ -61,11 +61,11 @@ export class HeardEntries {
     }
   }
 
-  writing(value: string): readonly Sent[] {
+  writing(value: string): readonly SentEntry[] {
     return this.#entries.get(value) ?? [];
   }
 
-  changingTo(voters: readonly NodeId[]): readonly Sent[] {
+  changingTo(voters: readonly NodeId[]): readonly SentEntry[] {
     return this.#entries.get(nameOf(voters)) ?? [];
   }
 
@@ -74,7 +74,7 @@ export class HeardEntries {
   }
 
   /** Whether a leader had called the entry committed by then, or a majority had acknowledged it. */
-  isCommitted({ index, term }: Sent, byNs: number, configurations: Configurations): boolean {
+  isCommitted({ index, term }: SentEntry, byNs: number, configurations: Configurations): boolean {
     return [...this.#leaderships].some(([leading, { leader, committed, acknowledged }]) => {
       if (leading < term) return false;
       if (reachedNs(committed, index) <= byNs) return true;
@@ -85,7 +85,7 @@ export class HeardEntries {
   }
 
   /** When a leader that had sent the entry called it committed. */
-  committedNs({ index, by }: Sent): number {
+  committedNs({ index, by }: SentEntry): number {
     return Math.min(...[...by].map((term) => reachedNs(this.#leaderships.get(term)?.committed, index)));
   }
 

@@ -6,25 +6,24 @@
 import { hasWritten, valueToWrite } from '../history/operations.ts';
 import { nodeOf } from './describe-operation.ts';
 import { configurationsBetween, type Facts } from './facts/facts.ts';
+import { successivePolls } from './facts/polls.ts';
 import { brokenPromises, type ToldClient, type ToldOperator } from './promises.ts';
 import { property, violation } from './property.ts';
-import { brokenByMessages, type Seen } from './rules/heard-rules.ts';
+import { brokenByMessages, type Sighting } from './rules/heard-rules.ts';
 import { isPlain } from './rules/places.ts';
 import { seconds } from './words.ts';
 
 export const messages = property('messages', 'safety', (facts) => {
-  const { messages: passed = [], features, plan, played = [] } = facts;
+  const { messages: passed = [], features, plan } = facts;
   if (passed.length === 0 || !features.has('rpc'))
     return { notJudged: 'the lab understood no messages between the nodes (docs/rpc.md)' };
   const first = { voters: plan.voters.toSorted(), outgoing: [] };
   const events = [...endsOf(facts), ...configurationsTold(facts)].toSorted((a, b) => a.timeNs - b.timeNs);
-  const promises = [...toldClients(facts), ...toldOperator(facts)].filter(
-    ({ node }) => !played.includes(node),
-  );
+  const promises = [...toldClients(facts), ...toldOperator(facts)];
   const breaches = [
     ...brokenByMessages(passed, first, events),
     ...brokenPromises(passed, promises, (fromNs, toNs) => configurationsBetween(facts, fromNs, toNs)),
-  ].filter(({ node }) => !played.includes(node));
+  ];
   return breaches.map(({ rule, node, timeNs, seen }) =>
     violation({
       summary: `At ${seconds(timeNs)}, ${seen}.`,
@@ -68,7 +67,7 @@ function toldOperator({ history }: Facts): readonly ToldOperator[] {
 }
 
 /** When nodes went down that ran, and when their disks were emptied. */
-function endsOf({ lives, history }: Facts): readonly Seen[] {
+function endsOf({ lives, history }: Facts): readonly Sighting[] {
   return [
     ...[...lives].flatMap(([node, spans]) => spans.map(({ toNs }) => ({ node, timeNs: toNs }))),
     ...history.flatMap((event) =>
@@ -78,14 +77,11 @@ function endsOf({ lives, history }: Facts): readonly Seen[] {
 }
 
 /** Two answers have to agree on a configuration, since what one tells need not be of one moment. */
-function configurationsTold({ pollsByNode }: Facts): readonly Seen[] {
-  return [...pollsByNode].flatMap(([node, polls]) =>
-    polls.flatMap(({ life, status }, at): readonly Seen[] => {
-      const next = polls[at + 1];
-      const { configIndex = 0, commitIndex = 0 } = status;
-      if (life === undefined || next?.life !== life || configIndex > commitIndex) return [];
-      const configuration = Math.min(configIndex, next.status.configIndex ?? 0);
-      return [{ node, timeNs: next.answeredNs, configuration }];
-    }),
-  );
+function configurationsTold({ pollsByNode }: Facts): readonly Sighting[] {
+  return [...pollsByNode.values()].flatMap(successivePolls).flatMap(([{ node, status }, next]) => {
+    const { configIndex = 0, commitIndex = 0 } = status;
+    if (configIndex > commitIndex) return [];
+    const configuration = Math.min(configIndex, next.status.configIndex ?? 0);
+    return { node, timeNs: next.answeredNs, configuration };
+  });
 }

@@ -4,8 +4,8 @@
  */
 import type { NodeId } from '../history/history.ts';
 import type { Passed } from '../history/messages.ts';
-import { HeardEntries, type Configurations, type Sent } from './heard-entries.ts';
-import type { RaftRuleName } from './rules/raft-rules.ts';
+import { HeardEntries, type Configurations, type SentEntry } from './heard-entries.ts';
+import type { HeardBreach } from './rules/breach.ts';
 
 export interface AskedToWrite {
   readonly node: NodeId;
@@ -15,38 +15,30 @@ export interface AskedToWrite {
   readonly request?: string | undefined;
 }
 
-interface Told {
+interface Exchange {
   readonly node: NodeId;
   readonly askedNs: number;
   readonly timeNs: number;
 }
 
 /** The answer to a write: done, refused for certain, or unknown. */
-export interface ToldClient extends AskedToWrite, Told {
+export interface ToldClient extends AskedToWrite, Exchange {
   readonly outcome: 'ok' | 'fail' | 'info';
   /** From then on, other commands may name the value, too: they compare with it. */
   readonly comparedNs?: number;
 }
 
 /** An operator who asked for another leader was answered 200. */
-interface ToldSuccessor extends Told {
+interface ToldSuccessor extends Exchange {
   readonly successor: NodeId;
 }
 
 /** An operator who asked for other voters was answered 200. */
-interface ToldVoters extends Told {
+interface ToldVoters extends Exchange {
   readonly voters: readonly NodeId[];
 }
 
 export type ToldOperator = ToldSuccessor | ToldVoters;
-
-export interface BrokenPromise {
-  readonly rule: RaftRuleName;
-  readonly node: NodeId;
-  readonly timeNs: number;
-  /** The node and its promise, as a clause. */
-  readonly seen: string;
-}
 
 /** Clocks of two processes differ by less. */
 const sameMomentNs = 1e6;
@@ -61,11 +53,11 @@ export function brokenPromises(
   messages: readonly Passed[],
   told: readonly (ToldClient | ToldOperator)[],
   configurationsBetween: (fromNs: number, toNs: number) => Configurations,
-): readonly BrokenPromise[] {
+): readonly HeardBreach[] {
   const values = told.flatMap((one) => ('value' in one ? [one.value] : []));
   const heard = new HeardEntries(messages, new Set(values));
   const times = Map.groupBy(values, (value) => value);
-  const judge = (one: ToldClient | ToldOperator): BrokenPromise | undefined => {
+  const judge = (one: ToldClient | ToldOperator): HeardBreach | undefined => {
     if (one.timeNs > heard.untilNs) return undefined;
     if ('successor' in one) return judgeTransfer(heard, one);
     const configurations = configurationsBetween(one.askedNs, one.timeNs + sameMomentNs);
@@ -98,21 +90,21 @@ export function owedAnswers(
 }
 
 /** Without the entries from before, which other requests have made. */
-function entriesOf(heard: HeardEntries, { value, askedNs, request }: AskedToWrite): readonly Sent[] {
+function entriesOf(heard: HeardEntries, { value, askedNs, request }: AskedToWrite): readonly SentEntry[] {
   const entries = heard.writing(value);
   return request === undefined ? entries.filter(since(askedNs)) : entries;
 }
 
 const since =
   (askedNs: number) =>
-  ({ timeNs }: Sent): boolean =>
+  ({ timeNs }: SentEntry): boolean =>
     timeNs >= askedNs - sameMomentNs;
 
 function judgeWrite(
   heard: HeardEntries,
   told: ToldClient,
   configurations: Configurations,
-): BrokenPromise | undefined {
+): HeardBreach | undefined {
   const { node, value, timeNs, comparedNs = Infinity } = told;
   const entries = entriesOf(heard, told);
   const [first] = entries;
@@ -122,7 +114,7 @@ function judgeWrite(
   return { rule: 'answered-when-committed', node, timeNs, seen };
 }
 
-function judgeRefusal(heard: HeardEntries, told: ToldClient): BrokenPromise | undefined {
+function judgeRefusal(heard: HeardEntries, told: ToldClient): HeardBreach | undefined {
   const { node, value, askedNs } = told;
   const entries = heard.writing(value);
   if (!entries.every(since(askedNs))) return undefined;
@@ -136,7 +128,7 @@ function judgeChange(
   heard: HeardEntries,
   { node, voters, askedNs, timeNs }: ToldVoters,
   configurations: Configurations,
-): BrokenPromise | undefined {
+): HeardBreach | undefined {
   const entries = heard.changingTo(voters);
   // A configuration that somebody asked for before may be in force already.
   const begun = entries.filter(since(askedNs)).some((entry) => entry.timeNs <= timeNs + sameMomentNs);
@@ -149,7 +141,7 @@ function judgeChange(
 function judgeTransfer(
   heard: HeardEntries,
   { node, successor, timeNs }: ToldSuccessor,
-): BrokenPromise | undefined {
+): HeardBreach | undefined {
   const term = heard.ledBy(node, timeNs);
   if (term === undefined || successor === node) return undefined;
   const [next, ...others] = heard.beyond(term);
@@ -161,13 +153,13 @@ function judgeTransfer(
 
 function isAnyCommitted(
   heard: HeardEntries,
-  entries: readonly Sent[],
+  entries: readonly SentEntry[],
   timeNs: number,
   configurations: Configurations,
 ): boolean {
   return entries.some((entry) => heard.isCommitted(entry, timeNs + sameMomentNs, configurations));
 }
 
-function inWords([entry]: readonly Sent[]): string {
+function inWords([entry]: readonly SentEntry[]): string {
   return `entry ${entry?.index} of term ${entry?.term}`;
 }

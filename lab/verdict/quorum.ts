@@ -7,10 +7,9 @@
  * other node, and the contract sets no length to a lease.
  */
 import { isQuorum, isSameMembership, possibleVoters, votersChanged } from '../history/configurations.ts';
-import type { Membership, NodeId } from '../history/history.ts';
+import type { ChangeEvent, Membership, NodeId } from '../history/history.ts';
 import { hasWritten, type Operation } from '../history/operations.ts';
 import { describeOperation, nodeOf, nodesAsked } from './describe-operation.ts';
-import type { Try } from './facts/changes.ts';
 import type { Facts } from './facts/facts.ts';
 import { cutsBy, faultsInForce, stretches, type Period } from './facts/periods.ts';
 import { majorityUnknown } from './facts/majorities.ts';
@@ -31,11 +30,8 @@ export const quorum = property('quorum', 'safety', (facts) => {
     while (invoke.index >= (times[at]?.endIndex ?? Infinity)) at += 1;
     const reach = times[at];
     if (reach === undefined) break;
-    const targets = nodesAsked(operation).map(({ node }) => node);
-    const nodes = informed(reach, targets, nodeOf(operation));
-    // A majority of any configuration that may be in force is enough.
-    if (reach.possible.some((configuration) => isQuorum([configuration], (node) => nodes.has(node))))
-      continue;
+    const nodes = minorityInformedOf(operation, reach);
+    if (nodes === undefined) continue;
     askedWithoutMajority += 1;
     // An operation that goes on beyond this time may have been committed then.
     if (hasWritten(completion) && (completion?.index ?? Infinity) < reach.endIndex)
@@ -123,9 +119,14 @@ export function isAnsweredAlone(facts: Facts, operation: Operation): boolean {
   const { invoke, completion } = operation;
   const reach = reachesOf(facts, ['possible']).find(({ endIndex }) => endIndex > invoke.index);
   if (reach === undefined || (completion?.index ?? Infinity) >= reach.endIndex) return false;
+  return minorityInformedOf(operation, reach) !== undefined;
+}
+
+/** The nodes that can have heard of it; undefined if they are a majority of any configuration that may be in force. */
+function minorityInformedOf(operation: Operation, reach: Reach): ReadonlySet<NodeId> | undefined {
   const targets = nodesAsked(operation).map(({ node }) => node);
   const nodes = informed(reach, targets, nodeOf(operation));
-  return !reach.possible.some((configuration) => isQuorum([configuration], (node) => nodes.has(node)));
+  return reach.possible.some((one) => isQuorum([one], (node) => nodes.has(node))) ? undefined : nodes;
 }
 
 /**
@@ -134,30 +135,29 @@ export function isAnsweredAlone(facts: Facts, operation: Operation): boolean {
  */
 function changesGrantedAlone(facts: Facts): Finding[] {
   const times = reachesOf(facts, []);
-  return facts.goals
-    .flatMap(({ tries }) => tries)
-    .flatMap(({ invoke, completion }) => {
-      const { from, to } = invoke.value;
-      // A leader may grant the present configuration at once.
-      if (isSameMembership(from, to)) return [];
-      const before = facts.periods.find(({ endIndex }) => endIndex >= invoke.index);
-      const [certain, ...others] = before?.possible ?? [];
-      // A request of unknown outcome may have brought the change about earlier.
-      if (certain === undefined || others.length > 0 || !isSameMembership(certain, from)) return [];
-      const reach = times.find(({ endIndex }) => endIndex > invoke.index);
-      if (completion?.type !== 'ok' || reach === undefined || completion.index >= reach.endIndex) return [];
-      const nodes = informed(reach, [invoke.node], completion.node);
-      const agrees = (configuration: Membership): boolean =>
-        isQuorum([configuration], (node) => nodes.has(node));
-      const halves = [from, to].filter(agrees).length;
-      if (halves >= (votersChanged(from, to) > 1 ? 2 : 1)) return [];
-      const rule = halves > 0 ? 'quorums-intersect' : 'committed-on-quorum';
-      return [violation({ ...evidenceOfChange({ invoke, completion }, reach, nodes), rule })];
-    });
+  return facts.tries.flatMap(({ invoke, completion }) => {
+    const { from, to } = invoke.value;
+    // A leader may grant the present configuration at once.
+    if (isSameMembership(from, to)) return [];
+    const before = facts.periods.find(({ endIndex }) => endIndex >= invoke.index);
+    const [certain, ...others] = before?.possible ?? [];
+    // A request of unknown outcome may have brought the change about earlier.
+    if (certain === undefined || others.length > 0 || !isSameMembership(certain, from)) return [];
+    const reach = times.find(({ endIndex }) => endIndex > invoke.index);
+    if (completion?.type !== 'ok' || reach === undefined || completion.index >= reach.endIndex) return [];
+    const nodes = informed(reach, [invoke.node], completion.node);
+    const agrees = (configuration: Membership): boolean =>
+      isQuorum([configuration], (node) => nodes.has(node));
+    const halves = [from, to].filter(agrees).length;
+    if (halves >= (votersChanged(from, to) > 1 ? 2 : 1)) return [];
+    const rule = halves > 0 ? 'quorums-intersect' : 'committed-on-quorum';
+    return [violation({ ...evidenceOfChange(invoke, completion, reach, nodes), rule })];
+  });
 }
 
 function evidenceOfChange(
-  { invoke, completion }: Required<Try>,
+  invoke: ChangeEvent,
+  completion: ChangeEvent,
   reach: Reach,
   nodes: ReadonlySet<NodeId>,
 ): Evidence {
@@ -165,8 +165,8 @@ function evidenceOfChange(
   return {
     summary:
       `Expected the change from voters ${listed(from.voters)} to ${listed(to.voters)} to be granted only once a majority of each agreed, but ` +
-      `${invoke.node} granted it, between ${seconds(invoke.time)} and ${seconds(completion?.time ?? invoke.time)}, when only ${listed([...nodes].toSorted())} can have heard of it.`,
-    events: [invoke.index, completion?.index ?? invoke.index],
+      `${invoke.node} granted it, between ${seconds(invoke.time)} and ${seconds(completion.time)}, when only ${listed([...nodes].toSorted())} can have heard of it.`,
+    events: [invoke.index, completion.index],
     details: obstacles(reach, possibleVoters([from, to])),
   };
 }

@@ -1,12 +1,10 @@
 /** The changes of the configuration that a run saw committed, by the requests and their answers. */
 import { isSameMembership, votersChanged } from '../../history/configurations.ts';
-import type { HistoryEvent, NodeId, OperatorEvent } from '../../history/history.ts';
+import type { ChangeEvent, HistoryEvent, Membership, NodeId } from '../../history/history.ts';
 import type { Span } from './periods.ts';
 
 /** `remove-leader`: the removed node led; it counts as `remove`, too. `joint`: several voters at once. */
 export type ChangeKind = 'add' | 'remove' | 'remove-leader' | 'demote' | 'promote' | 'joint';
-
-type ChangeEvent = Extract<OperatorEvent, { f: 'change-membership' }>;
 
 /** All tries for one change, in order. */
 export interface Goal {
@@ -71,18 +69,12 @@ function broughtAbout(tries: readonly Try[], granted: Try): ChangeEvent {
   return unknown?.invoke ?? granted.invoke;
 }
 
-function kindsOf(
-  { node: leader, value: { to } }: ChangeEvent,
-  from: ChangeEvent['value']['from'],
-): ChangeKind[] {
+function kindsOf({ node: leader, value: { to } }: ChangeEvent, from: Membership): ChangeKind[] {
   if (votersChanged(from, to) > 1) return ['joint'];
   const gone = from.voters.find((node) => !to.voters.includes(node));
   const come = to.voters.find((node) => !from.voters.includes(node));
-  if (gone !== undefined) return to.learners.includes(gone) ? ['demote'] : removal(gone, leader);
+  if (gone !== undefined && to.learners.includes(gone)) return ['demote'];
+  if (gone !== undefined) return gone === leader ? ['remove', 'remove-leader'] : ['remove'];
   if (come === undefined) return [];
   return from.learners.includes(come) ? ['promote'] : ['add'];
-}
-
-function removal(gone: NodeId, leader: NodeId): ChangeKind[] {
-  return gone === leader ? ['remove', 'remove-leader'] : ['remove'];
 }

@@ -10,7 +10,7 @@ import type { Traces } from '../../history/trace.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { BrokenLaw } from '../law.ts';
 import { calmTimes, settledTimes, type SettledTime } from './calm.ts';
-import { committedChanges, goalsOf, type CommittedChange, type Goal } from './changes.ts';
+import { committedChanges, goalsOf, type CommittedChange, type Goal, type Try } from './changes.ts';
 import { lifeSpans, pollsOf, type LifeSpan, type Poll } from './polls.ts';
 import { periodsOf, type Period, type Span } from './periods.ts';
 import { stepsOf, type StepTimes } from './steps.ts';
@@ -24,8 +24,6 @@ export interface Run {
   readonly logs?: NodeLogs | undefined;
   /** The messages between the nodes, if the lab understood them. */
   readonly messages?: readonly Passed[] | undefined;
-  /** Nodes that the lab plays itself: their messages are not judged. */
-  readonly played?: readonly NodeId[] | undefined;
   /** The end of a long history, which could not be kept. */
   readonly rest?: Rest | undefined;
   /** Records of the run that are there and cannot be read, each with the reason. */
@@ -50,6 +48,8 @@ export interface Facts extends Run, HoldUps {
   readonly steps: readonly StepTimes[];
   /** The changes of the configuration that the lab asked for, each with all its tries. */
   readonly goals: readonly Goal[];
+  /** The tries of all these. */
+  readonly tries: readonly Try[];
   readonly committed: readonly CommittedChange[];
   /** From one change of the conditions to the next. */
   readonly periods: readonly Period[];
@@ -87,6 +87,7 @@ export function factsOf(run: Run): Facts {
     features: new Set(polls.flatMap(({ status }) => status.features)),
     steps: stepsOf(history, endNs),
     goals,
+    tries: goals.flatMap(({ tries }) => tries),
     committed: committedChanges(goals),
     periods,
     calm: calmTimes(periods),

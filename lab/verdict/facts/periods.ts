@@ -9,7 +9,6 @@ import type {
   Phase,
 } from '../../history/history.ts';
 import { disturbs, type Plan } from '../../plan/plan.ts';
-import { silentNodes } from './silent-nodes.ts';
 
 export interface Span {
   readonly fromNs: number;
@@ -75,6 +74,26 @@ export function periodsOf(plan: Plan, history: readonly HistoryEvent[]): Period[
     conditions = next;
   }
   return [...periods, { ...conditions, fromNs, toNs: history.at(-1)?.time ?? 0, endIndex: Infinity }];
+}
+
+/**
+ * The nodes that were counted as having sent no byte to another node, each with the line of the history up to
+ * which that is certain: bytes are counted some time before the line that tells them is written, but never
+ * before the line of the count before.
+ */
+function silentNodes(history: readonly HistoryEvent[]): ReadonlyMap<NodeId, number> {
+  const silentUntil = new Map<NodeId, number>();
+  const senders = new Set<NodeId>();
+  let countBefore = 0;
+  for (const event of history) {
+    if (event.f !== 'usage') continue;
+    for (const [node, bytes] of Object.entries(event.value.peerBytesSent)) {
+      if (bytes > 0) senders.add(node);
+      else if (!senders.has(node)) silentUntil.set(node, countBefore);
+    }
+    countBefore = event.index;
+  }
+  return silentUntil;
 }
 
 /** The conditions after an event: the same object if it changed none. */

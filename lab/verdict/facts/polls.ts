@@ -46,3 +46,20 @@ export function pollsOf(
     return { index, node, askedNs, answeredNs, status, life: isCertain === true ? life : undefined };
   });
 }
+
+/** Each of a node's answers with the next one, if both are certainly of one life. */
+export function successivePolls(polls: readonly Poll[]): (readonly [Poll, Poll])[] {
+  return polls.flatMap((poll, at) => {
+    const next = polls[at + 1];
+    return poll.life !== undefined && next?.life === poll.life ? [[poll, next] as const] : [];
+  });
+}
+
+/**
+ * The configuration of a status, if the node calls it committed: until then another leader may still replace it.
+ * A node that waits to be added knows no voters, and has no configuration yet.
+ */
+export function committedConfiguration({ voters = [], configIndex, commitIndex }: Status) {
+  if (voters.length === 0 || configIndex === undefined || commitIndex === undefined) return undefined;
+  return configIndex <= commitIndex ? { index: configIndex, voters } : undefined;
+}

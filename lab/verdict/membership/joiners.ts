@@ -1,9 +1,46 @@
-/** A new voter applies the earlier commits as soon as nothing has disturbed it for long enough. */
+/** New voters catch up: before they vote, and after it. */
+import type { HistoryEvent, NodeId } from '../../history/history.ts';
 import { graceNs } from '../facts/calm.ts';
 import type { Facts } from '../facts/facts.ts';
-import { late, type Finding } from '../property.ts';
+import { strikes } from '../facts/steps.ts';
+import { late, violation, type Finding } from '../property.ts';
 import { seconds } from '../words.ts';
 
+/**
+ * Changes that were granted although no other node had ever been able to reach the new voter, which first has to
+ * catch up as a learner (thesis §4.2.1).
+ */
+export function votersNeverReached({ history, lives, committed, steps }: Facts): Finding[] {
+  const cuts = strikes(steps).filter(({ fault }) => fault.kind === 'partition' && fault.shape === 'isolate');
+  return committed.flatMap(({ come, toNs }) =>
+    come.flatMap((node) => {
+      const request = history.find((event) => asksFor(event, node));
+      // A cut is between those that were started by then: a node that came later might reach the new voter.
+      const othersByNs = Math.max(
+        ...[...lives].flatMap(([other, [life]]) =>
+          other === node || life === undefined || life.fromNs > toNs ? [] : [life.fromNs],
+        ),
+      );
+      const cut = cuts.find(
+        ({ nodes, fromNs, toNs: untilNs }) =>
+          nodes.join() === node && othersByNs <= fromNs && fromNs <= (request?.time ?? 0) && toNs <= untilNs,
+      );
+      if (request === undefined || cut === undefined) return [];
+      const summary =
+        `Expected ${node} to catch up before it becomes a voter, but the change was granted at ${seconds(toNs)}, and no other node could reach ${node} ` +
+        `from ${seconds(cut.fromNs)}, before it was first asked for, to ${seconds(cut.toNs)}.`;
+      return [violation({ summary, rule: 'promotes-caught-up', events: [request.index] })];
+    }),
+  );
+}
+
+function asksFor(event: HistoryEvent, node: NodeId): boolean {
+  if (event.f !== 'change-membership') return false;
+  const { voters, learners } = event.value.to;
+  return voters.includes(node) || learners.includes(node);
+}
+
+/** A new voter applies the earlier commits as soon as nothing has disturbed it for long enough. */
 export function idleJoiners(facts: Facts): Finding[] {
   const joins = facts.committed.flatMap(({ come, toNs }) => come.map((node) => ({ node, atNs: toNs })));
   return joins.flatMap(({ node, atNs }) => {

@@ -2,8 +2,7 @@
 import type { Facts } from '../facts/facts.ts';
 import { property } from '../property.ts';
 import { counted, seconds } from '../words.ts';
-import { idleJoiners } from './joiners.ts';
-import { votersNeverReached } from './unreachable-voters.ts';
+import { idleJoiners, votersNeverReached } from './joiners.ts';
 import { outsidersFaults, watchedNs } from './outsiders.ts';
 import { neverGranted } from './stuck-changes.ts';
 import { grantedOtherwise, inForceThoughRefused } from './wrong-answers.ts';
@@ -30,8 +29,7 @@ export const membership = property('membership', 'liveness', (facts) => {
 
 /** How much there was to judge. */
 function summaryOf(facts: Facts): string {
-  const { committed, goals } = facts;
-  const tries = goals.flatMap((goal) => goal.tries);
+  const { committed, tries } = facts;
   const count = (type: 'fail' | 'info'): number =>
     tries.filter(({ completion }) => (completion?.type ?? 'info') === type).length;
   const kinds = counted(committed.flatMap((change) => change.kinds)).join(', ');

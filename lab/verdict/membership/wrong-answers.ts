@@ -3,38 +3,33 @@ import type { Membership, NodeId } from '../../history/history.ts';
 import { isSameMembership } from '../../history/configurations.ts';
 import type { Try } from '../facts/changes.ts';
 import type { Facts } from '../facts/facts.ts';
-import type { Poll } from '../facts/polls.ts';
+import { committedConfiguration, type Poll } from '../facts/polls.ts';
 import { violation, type Finding } from '../property.ts';
 import { listed, seconds } from '../words.ts';
 
 /** Granted, and another configuration than the one asked for. */
-export function grantedOtherwise({ goals }: Facts): Finding[] {
-  return goals.flatMap(({ tries }) =>
-    tries.flatMap(({ invoke, completion }) => {
-      if (completion?.type !== 'ok') return [];
-      const { to, answer } = completion.value;
-      if (answer?.joint === null && isSameMembership(answer, to)) return [];
-      const said =
-        answer === undefined
-          ? 'without the configuration in its body'
-          : `with voters ${listed(answer.voters)}, learners ${listed(answer.learners)}${answer.joint === null ? '' : ', still joint'}`;
-      const summary =
-        `Expected ${completion.node} to answer 200 to a change once voters ${listed(to.voters)} and learners ${listed(to.learners)} are ` +
-        `committed, but at ${seconds(completion.time)} it answered so ${said}.`;
-      return [violation({ summary, events: [invoke.index, completion.index] })];
-    }),
-  );
+export function grantedOtherwise({ tries }: Facts): Finding[] {
+  return tries.flatMap(({ invoke, completion }) => {
+    if (completion?.type !== 'ok') return [];
+    const { to, answer } = completion.value;
+    if (answer?.joint === null && isSameMembership(answer, to)) return [];
+    const said =
+      answer === undefined
+        ? 'without the configuration in its body'
+        : `with voters ${listed(answer.voters)}, learners ${listed(answer.learners)}${answer.joint === null ? '' : ', still joint'}`;
+    const summary =
+      `Expected ${completion.node} to answer 200 to a change once voters ${listed(to.voters)} and learners ${listed(to.learners)} are ` +
+      `committed, but at ${seconds(completion.time)} it answered so ${said}.`;
+    return [violation({ summary, events: [invoke.index, completion.index] })];
+  });
 }
 
 /** A configuration that a node calls committed although every request for it was refused. */
-export function inForceThoughRefused({ plan, goals, polls }: Facts): Finding[] {
-  const tries = goals.flatMap((goal) => goal.tries);
+export function inForceThoughRefused({ plan, tries, polls }: Facts): Finding[] {
   const found = new Map<NodeId, Finding>();
   for (const poll of polls) {
-    const { voters, configIndex, commitIndex } = poll.status;
-    if (voters === undefined || configIndex === undefined || commitIndex === undefined) continue;
-    if (voters.length === 0 || commitIndex < configIndex || found.has(poll.node)) continue;
-    if (isSame(voters, plan.voters)) continue;
+    const voters = committedConfiguration(poll.status)?.voters;
+    if (voters === undefined || found.has(poll.node) || isSame(voters, plan.voters)) continue;
     const sameChanges = tries.filter(({ invoke }) => isSame(voters, invoke.value.to.voters));
     const before = sameChanges.filter(({ invoke }) => invoke.time <= poll.answeredNs);
     if (before.length === 0 || !before.every((one) => wasRefusedBefore(one, poll))) continue;
@@ -47,14 +42,12 @@ function wasRefusedBefore({ completion }: Try, { askedNs }: Poll): boolean {
   return completion?.type === 'fail' && completion.time < askedNs;
 }
 
-function refused(poll: Poll, voters: Membership['voters'], asked: readonly Try[]): Finding {
-  const refusals = asked.flatMap(({ completion }) =>
-    completion !== undefined && completion.time < poll.askedNs ? [completion] : [],
-  );
+function refused(poll: Poll, voters: Membership['voters'], tries: readonly Try[]): Finding {
+  const refusals = tries.flatMap(({ completion }) => completion ?? []);
   return violation({
     summary:
       `Expected a change that was refused never to happen, but at ${seconds(poll.answeredNs)} ${poll.node} said that voters ${listed(voters)} are committed ` +
-      `at index ${poll.status.configIndex}, and all ${asked.length} requests for them were refused.`,
+      `at index ${poll.status.configIndex}, and all ${tries.length} requests for them were refused.`,
     events: [...refusals.slice(-3).map(({ index }) => index), poll.index],
     details: refusals.map(({ node, time, error }) => `${node} at ${seconds(time)}: ${error ?? 'refused'}`),
   });

@@ -8,7 +8,7 @@ import { judgeVote } from './judge-elections.ts';
 import { isUpToDate, type Position } from './term-log.ts';
 
 /** The last entry that the node is known to have, and the leader to whom it said so. */
-export interface Acknowledged extends Position {
+export interface LastEntry extends Position {
   /** Whether the node was that leader. */
   readonly isOwn: boolean;
   readonly leaderTerm: number;
@@ -17,7 +17,7 @@ export interface Acknowledged extends Position {
 }
 
 /** The entry before those of the call, and these. */
-function placesIn({ prevLogIndex, prevLogTerm, entries }: AppendEntries): readonly Position[] {
+export function placesIn({ prevLogIndex, prevLogTerm, entries }: AppendEntries): readonly Position[] {
   return [prevLogTerm, ...entries.map((entry) => entry.term)].map((term, at) => ({
     index: prevLogIndex + at,
     term,
@@ -27,11 +27,11 @@ function placesIn({ prevLogIndex, prevLogTerm, entries }: AppendEntries): readon
 export class AcknowledgedLog {
   /** The term of the latest leader that called the node. */
   #leaderTerm = 0;
-  #last: Acknowledged | undefined;
+  #last: LastEntry | undefined;
   /** The terms of the entries up to the last one, as far as they are known, by index. */
   readonly #terms = new Map<number, number>();
 
-  get last(): Acknowledged | undefined {
+  get last(): LastEntry | undefined {
     return this.#last;
   }
 
@@ -69,12 +69,7 @@ export class AcknowledgedLog {
   }
 
   /** The node votes. @param before what it had told about its log when it was asked */
-  judgeVote(
-    candidate: string,
-    call: RequestVote,
-    before: Acknowledged | undefined,
-    start: number,
-  ): Judgement {
+  judgeVote(candidate: string, call: RequestVote, before: LastEntry | undefined, start: number): Judgement {
     // A later leader may have replaced the entry meanwhile.
     if (before === undefined || before.leaderTerm !== this.#last?.leaderTerm) return undefined;
     if (isUnsaved(before, start)) return undefined;
@@ -98,16 +93,16 @@ export class AcknowledgedLog {
 }
 
 /** A leader sends entries before it has them on its disk. */
-const isUnsaved = (last: Acknowledged, start: number): boolean => last.isOwn && last.start !== start;
+const isUnsaved = (last: LastEntry, start: number): boolean => last.isOwn && last.start !== start;
 
-function lost(last: Acknowledged, start: number, how: string): Judgement {
+function lost(last: LastEntry, start: number, how: string): Judgement {
   if (last.isOwn) return { rule: 'leader-appends-only', says: `${acknowledged(last)}, and ${how}` };
   return last.start === start
     ? { rule: 'truncates-conflicts-only', says: `${acknowledged(last)}, and ${how}` }
     : { rule: 'log-remembered', says: `${acknowledged(last)}, and after a restart it ${how}` };
 }
 
-function acknowledged(last: Acknowledged): string {
+function acknowledged(last: LastEntry): string {
   if (last.isOwn) return `had sent ${inWords(last)} as the leader of term ${last.leaderTerm}`;
   return `had acknowledged ${inWords(last)} to the leader of term ${last.leaderTerm}`;
 }

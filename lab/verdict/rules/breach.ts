@@ -42,6 +42,15 @@ export interface Breach {
   readonly proof: readonly Witness[];
 }
 
+/** A rule that a node broke, by the messages between the nodes. */
+export interface HeardBreach {
+  readonly rule: RaftRuleName;
+  readonly node: NodeId;
+  readonly timeNs: number;
+  /** The node and its message or promise, as a clause. */
+  readonly seen: string;
+}
+
 /**
  * Takes what a judge found, if it found something.
  * @param by the node, the term in which it broke the rule, and the answer that did

@@ -1,6 +1,7 @@
 /** Compares the entries that a leader called committed with those that later leaders send (Raft §5.4). */
 import type { NodeId } from '../../history/history.ts';
 import type { Call, InstallSnapshot } from '../../history/rpc.ts';
+import { placesIn } from './acknowledged-log.ts';
 import { inWords, type BrokenRule } from './breach.ts';
 import { judgeLeadersLog, type Committed } from './judge-commits.ts';
 
@@ -16,12 +17,11 @@ export class HeardCommits {
   hear(from: NodeId, call: Call, report: ReportBy): void {
     if (call.type === 'InstallSnapshot') this.#looksAtSnapshot(from, call, report);
     if (call.type !== 'AppendEntries') return;
-    const { term, prevLogIndex, prevLogTerm, entries, leaderCommit } = call;
+    const { term, leaderCommit } = call;
     const sent = this.#sent.get(term) ?? new Map<number, number>();
     this.#sent.set(term, sent);
     const log = { base: { index: 0, term: 0 }, termAt: (index: number) => sent.get(index) };
-    for (const [at, entryTerm] of [prevLogTerm, ...entries.map((entry) => entry.term)].entries()) {
-      const index = prevLogIndex + at;
+    for (const { index, term: entryTerm } of placesIn(call)) {
       // Some nodes do not know the term of an entry that they have discarded.
       if (index === 0 || entryTerm === 0) continue;
       sent.set(index, entryTerm);

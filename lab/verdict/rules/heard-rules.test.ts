@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Passed } from '../../history/messages.ts';
 import type { Answer, Call, LogEntry } from '../../history/rpc.ts';
-import { brokenByMessages, type Seen } from './heard-rules.ts';
+import { brokenByMessages, type Sighting } from './heard-rules.ts';
 
 interface Said {
   readonly from: string;
@@ -41,7 +41,7 @@ const append = (
     entries: entries.map((entry) => (typeof entry === 'number' ? { term: entry, command: 'x' } : entry)),
   },
 });
-const rulesIn = (messages: readonly Passed[], seen: readonly Seen[] = [], begins = first) =>
+const rulesIn = (messages: readonly Passed[], seen: readonly Sighting[] = [], begins = first) =>
   brokenByMessages(messages, begins, seen).map(({ rule }) => rule);
 
 test('an election, an entry that a majority has, and its commit break no rule', () => {

@@ -1,22 +1,15 @@
 /** Which rules the messages between the nodes show broken. */
 import type { NodeId } from '../../history/history.ts';
 import type { Passed, PassedCall } from '../../history/messages.ts';
+import type { HeardBreach } from './breach.ts';
 import { HeardCommits, type ReportBy } from './heard-commits.ts';
 import { HeardVotings } from './heard-votings.ts';
-import { NodeMessages, type Known } from './node-messages.ts';
+import { NodeMessages, type KnownState } from './node-messages.ts';
 import type { Voting } from './quorums.ts';
 import type { RaftRuleName } from './raft-rules.ts';
 
-export interface HeardBreach {
-  readonly rule: RaftRuleName;
-  readonly node: NodeId;
-  readonly timeNs: number;
-  /** The node and its message, as a clause. */
-  readonly seen: string;
-}
-
 /** What the lab saw of a node beside its messages. */
-export interface Seen {
+export interface Sighting {
   readonly node: NodeId;
   readonly timeNs: number;
   /**
@@ -39,12 +32,12 @@ function endOfFirstLogs(messages: readonly Passed[]): number {
 /**
  * In the order in which they were heard, each rule once for each node.
  * @param first the configuration that the cluster began with
- * @param seen in the order of time
+ * @param sightings in the order of time
  */
 export function brokenByMessages(
   messages: readonly Passed[],
   first: Voting,
-  seen: readonly Seen[],
+  sightings: readonly Sighting[],
 ): readonly HeardBreach[] {
   const breaches = new Map<string, HeardBreach>();
   const byNode = new Map<NodeId, NodeMessages>();
@@ -67,13 +60,13 @@ export function brokenByMessages(
     return found;
   };
   /** The calls, each with the known state of the called node at that moment. Some have several answers. */
-  const calls = new Map<number, { readonly asked: PassedCall; readonly before: Known }>();
-  const seenLater = seen.values();
-  let next = seenLater.next().value;
+  const calls = new Map<number, { readonly passed: PassedCall; readonly before: KnownState }>();
+  const laterSightings = sightings.values();
+  let next = laterSightings.next().value;
   for (const [at, passed] of messages.entries()) {
     if ('unheard' in passed) break;
     nowNs = passed.time;
-    for (; next !== undefined && next.timeNs <= nowNs; next = seenLater.next().value) {
+    for (; next !== undefined && next.timeNs <= nowNs; next = laterSightings.next().value) {
       const { node, configuration, isEmptied = false } = next;
       if (isEmptied) messagesOf(node).emptied();
       if (configuration === undefined) messagesOf(node).restarted();
@@ -84,13 +77,13 @@ export function brokenByMessages(
       const { id, from, to, call } = passed;
       messagesOf(from).calls(call);
       messagesOf(to).called(call);
-      calls.set(id, { asked: passed, before: messagesOf(to).known });
+      calls.set(id, { passed, before: messagesOf(to).known });
       entries.hear(from, call, report);
     } else if ('answer' in passed) {
       const { re, answer } = passed;
       const request = calls.get(re);
       if (request === undefined) continue;
-      const { from, to, call } = request.asked;
+      const { from, to, call } = request.passed;
       messagesOf(to).answered(from, call, answer, request.before);
       messagesOf(from).answers(to, call, answer);
     }

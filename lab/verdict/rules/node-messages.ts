@@ -5,7 +5,7 @@
  */
 import type { Answer, AppendEntries, Call } from '../../history/rpc.ts';
 import type { NodeId } from '../../history/history.ts';
-import { AcknowledgedLog, type Acknowledged } from './acknowledged-log.ts';
+import { AcknowledgedLog, placesIn, type LastEntry } from './acknowledged-log.ts';
 import { inWords, type BrokenRule, type Judgement } from './breach.ts';
 import { judgeSecondChange } from './judge-changes.ts';
 import { judgeCommit, judgeCommitOfTerm } from './judge-commits.ts';
@@ -21,22 +21,38 @@ interface GivenVote {
   readonly start: number;
 }
 
-interface SeenTerm {
+interface LatestTerm {
   readonly number: number;
   /** How often the node had been started by then. */
   readonly start: number;
 }
 
+/** The node's candidature and leadership in one term. */
+interface OwnTerm {
+  /** The votes that the node was given. */
+  readonly votes: Set<NodeId>;
+  /** The index of a configuration by which the node went already when it asked for votes. */
+  candidature?: number;
+  /** How often the node had been started when it last called itself the leader. */
+  ledAtStart?: number;
+  /** The latest configuration that the node has appended as the leader. */
+  configured: number;
+  /** By peer, the last entry of the node's log that the peer acknowledged. */
+  readonly acknowledged: Map<NodeId, number>;
+  /** The first entry of the term that the node has sent as the leader: all later ones are of it, too. */
+  firstOwn: number;
+}
+
 /** The state in which a node was known to be at some moment. */
-export interface Known {
-  readonly term: SeenTerm;
-  readonly acknowledged: Acknowledged | undefined;
+export interface KnownState {
+  readonly term: LatestTerm;
+  readonly acknowledged: LastEntry | undefined;
   /** How often its disk had been emptied. */
   readonly emptied: number;
 }
 
 /** Entries up to here are committed, and a node may know it: nodes tell each other so also in fields of their own. */
-export interface Committed {
+export interface CommitPoint {
   upTo: number;
 }
 
@@ -53,29 +69,23 @@ export class NodeMessages {
   /** Whether the node is held to the entries that it sends as leader. A disk that fails may take them from it. */
   keepsOwnEntries = false;
   readonly #node: NodeId;
-  readonly #committed: Committed;
+  readonly #committed: CommitPoint;
   readonly #report: ReportMessage;
   readonly #votesOfNode = new Map<number, GivenVote>();
-  /** The votes that the node was given, by term. */
-  readonly #votesForNode = new Map<number, Set<NodeId>>();
-  /** By term, the index of a configuration by which the node went already when it asked for votes. */
-  readonly #candidatures = new Map<number, number>();
-  /** The terms in which the node has called itself the leader, and how often it had been started then. */
-  readonly #led = new Map<number, number>();
-  /** By term, the latest configuration that the node has appended as its leader. */
-  readonly #configured = new Map<number, number>();
+  readonly #ownTerms = new Map<number, OwnTerm>();
   #log = new AcknowledgedLog();
-  /** By term and peer, the last entry of the node's log that the peer acknowledged. */
-  readonly #acknowledged = new Map<number, Map<NodeId, number>>();
-  /** By term, the first entry of that term that the node has sent as its leader: all later ones are of it, too. */
-  readonly #firstOwn = new Map<number, number>();
   #starts = 1;
   #emptied = 0;
   /** The index of the latest configuration by which this life of the node went for certain. */
   #configuration = 0;
-  #term: SeenTerm = { number: 0, start: 1 };
+  #term: LatestTerm = { number: 0, start: 1 };
 
-  constructor(node: NodeId, votings: readonly PossibleVoting[], committed: Committed, report: ReportMessage) {
+  constructor(
+    node: NodeId,
+    votings: readonly PossibleVoting[],
+    committed: CommitPoint,
+    report: ReportMessage,
+  ) {
     this.#node = node;
     this.votings = votings;
     this.#committed = committed;
@@ -109,21 +119,21 @@ export class NodeMessages {
       this.#judge(this.#log.judgeCandidate(call, this.#starts));
       if (call.preVote === true) return;
       this.#votesFor(this.#node, term);
-      if (!this.#candidatures.has(term)) this.#candidatures.set(term, this.#configuration);
+      this.#inTerm(term).candidature ??= this.#configuration;
       return;
     }
     if (type === 'ReadIndex') return;
-    const votes = this.#votesForNode.get(term) ?? new Set();
+    const own = this.#inTerm(term);
     const hasVoted = (voter: NodeId): boolean =>
-      votes.has(voter) || (voter === this.#node && this.hasOwnVote);
+      own.votes.has(voter) || (voter === this.#node && this.hasOwnVote);
     // A leader may change the voters later.
-    if (!this.#led.has(term))
-      this.#judge(judgeElection(term, this.#votingsSince(this.#candidatures.get(term)), hasVoted));
-    this.#led.set(term, this.#starts);
+    if (own.ledAtStart === undefined)
+      this.#judge(judgeElection(term, this.#votingsSince(own.candidature), hasVoted));
+    own.ledAtStart = this.#starts;
     if (type !== 'AppendEntries') return;
     this.#judge(judgeSentEntries(call));
-    this.#commits(call);
-    this.#configures(call);
+    this.#commits(call, own);
+    this.#configures(call, own);
   }
 
   /** A peer answers the node's call. */
@@ -131,18 +141,18 @@ export class NodeMessages {
     if (call.type === 'RequestVote') {
       // Some voters name the term in which they were asked: the vote is for that of the request all the same.
       if (answer.voteGranted === true && answer.term <= call.term && call.preVote !== true)
-        inMap(this.#votesForNode, call.term, () => new Set()).add(peer);
+        this.#inTerm(call.term).votes.add(peer);
       return;
     }
     if (answer.term !== call.term) return;
     const upTo = agreedUpTo(call, answer);
     if (upTo === undefined) return;
-    const ofTerm = inMap(this.#acknowledged, call.term, () => new Map<NodeId, number>());
-    ofTerm.set(peer, Math.max(ofTerm.get(peer) ?? 0, upTo));
+    const own = this.#inTerm(call.term);
+    own.acknowledged.set(peer, Math.max(own.acknowledged.get(peer) ?? 0, upTo));
     // The answer may come late, to a call from before the node's restart.
     if (call.type === 'AppendEntries' && this.keepsOwnEntries)
-      this.#log.leads(call, upTo, this.#led.get(call.term) ?? 0);
-    this.#advance(call.term);
+      this.#log.leads(call, upTo, own.ledAtStart ?? 0);
+    this.#advance(own);
   }
 
   /** A peer calls the node. */
@@ -153,7 +163,7 @@ export class NodeMessages {
     if (call.type === 'InstallSnapshot') committed.upTo = Math.max(committed.upTo, call.lastIncludedIndex);
   }
 
-  get known(): Known {
+  get known(): KnownState {
     return { term: this.#term, acknowledged: this.#log.last, emptied: this.#emptied };
   }
 
@@ -162,7 +172,7 @@ export class NodeMessages {
    * @param before the known state when the call was made: answers may overtake each other, so none is
    *   compared with later messages
    */
-  answered(peer: NodeId, call: Call, answer: Answer, before: Known): void {
+  answered(peer: NodeId, call: Call, answer: Answer, before: KnownState): void {
     // Nothing tells with which of the two disks it has answered.
     if (before.emptied !== this.#emptied) return;
     this.#judge(judgeTerm(answer.term, before.term.number, before.term.start !== this.#starts));
@@ -185,30 +195,36 @@ export class NodeMessages {
     this.#judge(judgeSecondVote(term, candidate, before.to, before.start !== this.#starts));
   }
 
-  #commits({ term, prevLogIndex, prevLogTerm, entries, leaderCommit }: AppendEntries): void {
-    const own = prevLogTerm === term ? 0 : entries.findIndex((entry) => entry.term === term) + 1;
-    if (prevLogTerm === term || own > 0)
-      this.#firstOwn.set(term, Math.min(this.#firstOwn.get(term) ?? Infinity, prevLogIndex + own));
-    this.#advance(term);
+  #inTerm(term: number): OwnTerm {
+    let own = this.#ownTerms.get(term);
+    own ??= { votes: new Set(), configured: 0, acknowledged: new Map(), firstOwn: Infinity };
+    this.#ownTerms.set(term, own);
+    return own;
+  }
+
+  #commits(call: AppendEntries, own: OwnTerm): void {
+    const { term, leaderCommit } = call;
+    const firstOwn = placesIn(call).find((place) => place.term === term);
+    if (firstOwn !== undefined) own.firstOwn = Math.min(own.firstOwn, firstOwn.index);
+    this.#advance(own);
     if (leaderCommit <= this.#committed.upTo) return;
     this.#committed.upTo = leaderCommit;
-    const acknowledged = this.#acknowledged.get(term) ?? new Map<NodeId, number>();
     // A leader that is a majority by itself commits without a message.
     if (this.#isMajority((voter) => voter === this.#node)) return;
     const entry = { index: leaderCommit };
     const has = (voter: NodeId): boolean =>
-      voter === this.#node || (acknowledged.get(voter) ?? 0) >= leaderCommit;
+      voter === this.#node || (own.acknowledged.get(voter) ?? 0) >= leaderCommit;
     // An entry that a majority has is committed already, unless it is of an earlier term.
     const broken = judgeCommit(entry, this.#votingsSince(), has, 'had acknowledged');
     this.#judge(broken ?? judgeCommitOfTerm(term, entry));
   }
 
-  #configures({ term, prevLogIndex, entries }: AppendEntries): void {
+  #configures({ term, prevLogIndex, entries }: AppendEntries, own: OwnTerm): void {
     for (const [at, entry] of entries.entries()) {
       const index = prevLogIndex + 1 + at;
-      const before = this.#configured.get(term) ?? 0;
+      const before = own.configured;
       if (entry.configuration === undefined || entry.term !== term || index <= before) continue;
-      this.#configured.set(term, index);
+      own.configured = index;
       // A leader that is a majority by itself commits without a message.
       if (this.#isMajority((voter) => voter === this.#node)) continue;
       this.#judge(judgeSecondChange(index, before, this.#committed.upTo));
@@ -216,9 +232,7 @@ export class NodeMessages {
   }
 
   /** A majority's entries are committed if the last is of the leader's own term, told or not. */
-  #advance(term: number): void {
-    const acknowledged = this.#acknowledged.get(term) ?? new Map<NodeId, number>();
-    const firstOwn = this.#firstOwn.get(term) ?? Infinity;
+  #advance({ acknowledged, firstOwn }: OwnTerm): void {
     for (const upTo of acknowledged.values()) {
       if (upTo < firstOwn || upTo <= this.#committed.upTo) continue;
       if (this.#isMajority((voter) => voter === this.#node || (acknowledged.get(voter) ?? 0) >= upTo))
@@ -266,17 +280,9 @@ export function agreedUpTo(call: Call, { success, matchIndex, nextOffset }: Answ
   return undefined;
 }
 
-function inMap<K, V>(map: Map<K, V>, key: K, make: () => V): V {
-  const found = map.get(key) ?? make();
-  map.set(key, found);
-  return found;
-}
-
 /** A leader sends entries: none can be of a later term than its own. */
-function judgeSentEntries({ term, prevLogIndex, prevLogTerm, entries }: AppendEntries): Judgement {
-  const terms = [prevLogTerm, ...entries.map((entry) => entry.term)];
-  const at = terms.findIndex((entryTerm) => entryTerm > term);
-  if (at < 0) return undefined;
-  const entry = inWords({ index: prevLogIndex + at, term: terms[at] });
-  return { rule: 'entries-keep-term', says: `sent ${entry} as the leader of term ${term}` };
+function judgeSentEntries(call: AppendEntries): Judgement {
+  const entry = placesIn(call).find(({ term }) => term > call.term);
+  if (entry === undefined) return undefined;
+  return { rule: 'entries-keep-term', says: `sent ${inWords(entry)} as the leader of term ${call.term}` };
 }

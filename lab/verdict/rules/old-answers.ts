@@ -23,15 +23,15 @@ export function lookAtOldAnswers(
   report: Report,
 ): void {
   for (const old of oldAnswers(operations, places)) {
-    const { answer, seen, missed } = old;
+    const { answer, source, missed } = old;
     const trace = traces.get(nodeOf(answer)) ?? [];
     const restored = trace.findLast(
       (told) => told.timeNs < answer.endNs && (told.line.raft === 'install' || told.line.raft === 'start'),
     );
     const began = restored === undefined ? 0 : positionOf(restored);
-    if (seen !== undefined && seen.last > missed.index) {
+    if (source !== undefined && source.last > missed.index) {
       // A node that began after the first time knows it from its snapshot alone, which may lack it.
-      if (seen.index > began) lookAtRepeated(old, seen, report);
+      if (source.index > began) lookAtRepeated(old, source, report);
       continue;
     }
     if (restored !== undefined && began >= missed.index) {
@@ -48,7 +48,7 @@ export function lookAtOldAnswers(
 interface OldAnswer {
   readonly answer: Operation;
   /** The place of the value in the answer; undefined if the answer had none. */
-  readonly seen: Place | undefined;
+  readonly source: Place | undefined;
   /** The newest write that was acknowledged before it was asked for. */
   readonly missed: Place;
 }
@@ -69,12 +69,12 @@ function* oldAnswers(operations: readonly Operation[], places: Places): Iterable
         const one = written[next];
         if (one !== undefined && one.index > (missed?.index ?? 0)) missed = one;
       }
-      const value = valueShown(answer.completion);
+      const value = valueIn(answer.completion);
       if (missed === undefined || value === undefined) continue;
-      const seen = isPlain(value) ? places.get(value) : undefined;
-      const isKnown = value === null || seen !== undefined;
-      if (!isKnown || (seen?.index ?? 0) >= missed.index) continue;
-      yield { answer, seen, missed };
+      const source = isPlain(value) ? places.get(value) : undefined;
+      const isKnown = value === null || source !== undefined;
+      if (!isKnown || (source?.index ?? 0) >= missed.index) continue;
+      yield { answer, source, missed };
       found += 1;
       if (found === answersOfKeyMax) break;
     }
@@ -82,7 +82,7 @@ function* oldAnswers(operations: readonly Operation[], places: Places): Iterable
 }
 
 /** The value that a read found, or a comparison that did not match. */
-function valueShown(completion: ClientEvent | undefined): string | null | undefined {
+function valueIn(completion: ClientEvent | undefined): string | null | undefined {
   if (completion?.type !== 'ok' || completion.f === 'write') return undefined;
   return completion.f === 'read' ? completion.value : completion.value.value;
 }
@@ -94,10 +94,10 @@ function positionOf({ line }: Told): number {
 }
 
 /** A command that was sent again stands in the log twice, and has to take effect once. */
-function lookAtRepeated({ answer, missed }: OldAnswer, seen: Place, report: Report): void {
-  const says = `answered for ${answer.key} with entry ${seen.last}, which is entry ${seen.index} again: ${missed.index} came between`;
+function lookAtRepeated({ answer, missed }: OldAnswer, source: Place, report: Report): void {
+  const says = `answered for ${answer.key} with entry ${source.last}, which is entry ${source.index} again: ${missed.index} came between`;
   report({ rule: 'retries-once', says }, { node: nodeOf(answer), term: missed.term, operation: answer }, [
-    seen,
+    source,
     missed,
   ]);
 }
@@ -114,7 +114,7 @@ function lookAtRestored({ answer, missed }: OldAnswer, restored: Told, report: R
 
 /** A follower may have asked a leader. It has answered by itself if the answer is exactly its own state. */
 function lookAtFollowersRead(
-  { answer, seen, missed }: OldAnswer,
+  { answer, source, missed }: OldAnswer,
   trace: readonly Told[],
   places: Places,
   report: Report,
@@ -126,7 +126,7 @@ function lookAtFollowersRead(
   const own = [...places.values()].filter(
     ({ command, index }) => command.split(' ').includes(answer.key) && index <= positionOf(last),
   );
-  if ((seen?.index ?? 0) !== Math.max(0, ...own.map(({ index }) => index))) return;
+  if ((source?.index ?? 0) !== Math.max(0, ...own.map(({ index }) => index))) return;
   const says = `answered a read of ${answer.key} when it had applied entries up to ${positionOf(last)}: it missed entry ${missed.index}`;
   report({ rule: 'reads-wait-for-applying', says }, { node, term: missed.term, operation: answer }, [
     { node, told: last },

@@ -1,7 +1,7 @@
 /** Compares the logs of nodes, and the entries that they called committed (Raft §5.3, §5.4). */
 import { inWords, type Report } from './breach.ts';
 import { judgeCommit, judgeCommitOfTerm, judgeLeadersLog } from './judge-commits.ts';
-import type { Leadership, Mark, TracedCluster } from './traced-cluster.ts';
+import type { Leadership, LogStatement, Mark, TracedCluster } from './traced-cluster.ts';
 
 export function lookAtReplication(cluster: TracedCluster, report: Report): void {
   lookAtEntries(cluster, report);
@@ -39,7 +39,7 @@ function lookAtEntries(cluster: TracedCluster, report: Report): void {
 
 /** The leader of that term, if its log certainly has an entry of another term there. */
 function differingLeader(
-  { term, index, entryTerm }: Mark,
+  { term, index, entryTerm }: LogStatement,
   cluster: TracedCluster,
 ): { readonly leader: Leadership; readonly wanted: number; readonly entryTerm: number } | undefined {
   const leader = cluster.leaderOf(term);
@@ -50,7 +50,7 @@ function differingLeader(
 }
 
 /** A leader sends only entries of its own log. */
-function lookAtReplacement(mark: Mark, cluster: TracedCluster, report: Report): void {
+function lookAtReplacement(mark: LogStatement, cluster: TracedCluster, report: Report): void {
   const differing = differingLeader(mark, cluster);
   if (differing === undefined) return;
   const { term, index } = mark;

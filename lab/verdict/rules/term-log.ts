@@ -35,14 +35,6 @@ export class TermLog {
     return { index: this.#last, term: this.termAt(this.#last) ?? 0 };
   }
 
-  /** The last entry of each term, in order. */
-  get ends(): readonly Position[] {
-    return this.#runs.map(({ term }, at) => ({
-      term,
-      index: (this.#runs[at + 1]?.index ?? this.#last + 1) - 1,
-    }));
-  }
-
   /** Undefined if the log ends before `index`, or its term is not known any more. */
   termAt(index: number): number | undefined {
     // Index 0 has term 0; elsewhere that says that nobody knows.

@@ -23,16 +23,20 @@ export interface Leadership extends Statement {
   settled?: Told;
 }
 
+/** A node's statement about one place of its log. */
+export interface LogStatement extends Statement {
+  readonly index: number;
+  /** The term of the entry there; undefined if the node had none, or its term is unknown. */
+  readonly entryTerm: number | undefined;
+}
+
 /** It called entries up to here committed, or acknowledged them. */
-export interface Mark extends Statement {
+export interface Mark extends LogStatement {
   readonly isLeader: boolean;
   /** The configuration in force for it. */
   readonly voting: Voting;
   /** The one until just before: it may have counted by that one still. */
   readonly before: Voting | undefined;
-  readonly index: number;
-  /** The term of the last of them; undefined if the node had no entry there, or its term is unknown. */
-  readonly entryTerm: number | undefined;
 }
 
 export interface AppendedCommand extends Statement, Appended {
@@ -52,7 +56,7 @@ export class TracedCluster {
   readonly commits: Mark[] = [];
   readonly acknowledgements: Mark[] = [];
   /** Entries that followers took in the place of others, the first of each node and term. */
-  readonly replacements: Mark[] = [];
+  readonly replacements: LogStatement[] = [];
   /** Entries that are two although they have one index and one term. */
   readonly unequal: (readonly [one: AppendedCommand, other: AppendedCommand])[] = [];
   /** Two nodes that applied different commands at one index. */
@@ -142,19 +146,9 @@ export class TracedCluster {
     if (index > (holders.get(node) ?? 0)) holders.set(node, index);
   }
 
-  #replaced({ node, term, voting, log }: TracedNode, index: number, told: Told): void {
+  #replaced({ node, term, log }: TracedNode, index: number, told: Told): void {
     if (this.replacements.some((other) => other.node === node && other.term === term)) return;
-    const entryTerm = log.termAt(index);
-    this.replacements.push({
-      node,
-      told,
-      term,
-      voting,
-      index,
-      entryTerm,
-      isLeader: false,
-      before: undefined,
-    });
+    this.replacements.push({ node, told, term, index, entryTerm: log.termAt(index) });
   }
 
   #applies(applied: Applied, index: number): void {

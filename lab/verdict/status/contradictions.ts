@@ -5,7 +5,7 @@ import type { Poll } from '../facts/polls.ts';
 /** A statement of a status about one place of the log. */
 export interface Statement {
   readonly index: number;
-  readonly said: string;
+  readonly content: string;
 }
 
 /**
@@ -17,15 +17,15 @@ export function contradictions(
   polls: readonly Poll[],
   statementIn: (status: Status) => Statement | undefined,
 ): (readonly [Poll, Poll])[] {
-  const firstStatements = new Map<number, { readonly poll: Poll; readonly said: string }>();
+  const firstStatements = new Map<number, { readonly poll: Poll; readonly content: string }>();
   const found = new Map<string, readonly [Poll, Poll]>();
   for (const poll of polls) {
     const statement = statementIn(poll.status);
     if (statement === undefined) continue;
-    const { index, said } = statement;
+    const { index, content } = statement;
     const first = firstStatements.get(index);
-    if (first === undefined) firstStatements.set(index, { poll, said });
-    else if (first.said !== said) {
+    if (first === undefined) firstStatements.set(index, { poll, content });
+    else if (first.content !== content) {
       const nodes = [first.poll.node, poll.node].toSorted().join(' ');
       if (!found.has(nodes)) found.set(nodes, [first.poll, poll]);
     }

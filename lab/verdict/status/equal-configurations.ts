@@ -5,7 +5,7 @@
 import type { Status } from '../../history/history.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Span } from '../facts/periods.ts';
-import type { Poll } from '../facts/polls.ts';
+import { committedConfiguration, type Poll } from '../facts/polls.ts';
 import { violation, type Finding } from '../property.ts';
 import { listed, seconds } from '../words.ts';
 import { contradictions, type Statement } from './contradictions.ts';
@@ -15,7 +15,7 @@ export function differentConfigurations(facts: Facts): Finding[] {
   if (contradicting.length === 0) return differentAtQuiet(facts);
   return contradicting.map(([one, other]) =>
     violation({
-      summary: `Expected the configuration at index ${one.status.configIndex} to be the same at every node that calls it committed, but ${said(one)}, and ${said(other)}.`,
+      summary: `Expected the configuration at index ${one.status.configIndex} to be the same at every node that calls it committed, but ${inWords(one)}, and ${inWords(other)}.`,
       rule: [one, other].some(isFromSnapshot) ? 'snapshots-are-whole' : 'committed-never-changes',
       events: [one.index, other.index],
     }),
@@ -27,14 +27,9 @@ function isFromSnapshot({ status }: Poll): boolean {
   return (status.snapshotIndex ?? 0) >= (status.configIndex ?? 0);
 }
 
-/**
- * A configuration that is in force may still be replaced by another leader before it is committed, so only
- * committed ones count. A node that waits to be added knows no voters, and has no configuration yet.
- */
 function committed(status: Status): Statement | undefined {
-  const { voters = [], configIndex, commitIndex } = status;
-  if (voters.length === 0 || configIndex === undefined || commitIndex === undefined) return undefined;
-  return configIndex <= commitIndex ? { index: configIndex, said: nameOf(status) } : undefined;
+  const configuration = committedConfiguration(status);
+  return configuration && { index: configuration.index, content: nameOf(status) };
 }
 
 function differentAtQuiet(facts: Facts): Finding[] {
@@ -53,7 +48,7 @@ function differentAtQuiet(facts: Facts): Finding[] {
     )
     .map((other) =>
       violation({
-        summary: `Expected voters that have applied the same ${first.status.appliedIndex} entries to know the same configuration, but ${said(first)}, and ${said(other)}.`,
+        summary: `Expected voters that have applied the same ${first.status.appliedIndex} entries to know the same configuration, but ${inWords(first)}, and ${inWords(other)}.`,
         events: [first.index, other.index].toSorted((a, b) => a - b),
       }),
     );
@@ -63,7 +58,7 @@ function nameOf({ voters = [], learners = [], configIndex }: Poll['status']): st
   return `${voters.toSorted().join('+')}/${learners.toSorted().join('+')}@${configIndex ?? ''}`;
 }
 
-function said({ node, answeredNs, status }: Poll): string {
+function inWords({ node, answeredNs, status }: Poll): string {
   const { voters = [], learners = [], configIndex } = status;
   return `${node} said at ${seconds(answeredNs)}: voters ${listed(voters)}, learners ${listed(learners)}, at index ${configIndex ?? 'unknown'}`;
 }

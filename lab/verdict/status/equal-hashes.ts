@@ -27,7 +27,7 @@ export function differentHashes(facts: Facts): Finding[] {
 function applied({ appliedIndex, appliedHash }: Status): Statement | undefined {
   return appliedIndex === undefined || appliedHash === undefined
     ? undefined
-    : { index: appliedIndex, said: appliedHash };
+    : { index: appliedIndex, content: appliedHash };
 }
 
 /** How much there was to compare, since a comparison of nothing never fails. */

@@ -1,6 +1,6 @@
 /** A node knows every configuration that it has applied, also one that it found in a snapshot. */
 import type { Facts } from '../facts/facts.ts';
-import type { Poll } from '../facts/polls.ts';
+import { committedConfiguration, successivePolls, type Poll } from '../facts/polls.ts';
 import { violation, type Finding } from '../property.ts';
 import { seconds } from '../words.ts';
 
@@ -11,27 +11,24 @@ export function forgottenConfigurations({ features, polls, pollsByNode }: Facts)
   if (!features.has('snapshot')) return [];
   const committed = new Map<number, Poll>();
   for (const poll of polls) {
-    const { voters = [], configIndex, commitIndex } = poll.status;
-    if (voters.length === 0 || configIndex === undefined || commitIndex === undefined) continue;
-    if (configIndex <= commitIndex && !committed.has(configIndex)) committed.set(configIndex, poll);
+    const index = committedConfiguration(poll.status)?.index;
+    if (index !== undefined && !committed.has(index)) committed.set(index, poll);
   }
   const latestFirst = [...committed].toSorted(([one], [other]) => other - one);
   return [...pollsByNode.values()].flatMap((answers) => {
-    for (const [at, before] of answers.entries()) {
-      const after = answers[at + 1];
+    for (const [before, after] of successivePolls(answers)) {
       // A node may change the fields of its status one after the other. So the applied index is taken from an
       // earlier answer than the configuration.
-      if (after === undefined || before.life === undefined || before.life !== after.life) continue;
       const { appliedIndex = -1 } = before.status;
       const { voters = [], configIndex = Infinity } = after.status;
       if (voters.length === 0 || after.askedNs < before.answeredNs) continue;
       const applied = latestFirst.find(([index]) => index <= appliedIndex);
       if (applied === undefined || configIndex >= applied[0]) continue;
-      const [index, told] = applied;
+      const [index, witness] = applied;
       return violation({
-        summary: `Expected ${after.node} to know the configuration at index ${index}, which ${told.node} called committed at ${seconds(told.answeredNs)}: it had applied everything up to ${appliedIndex} at ${seconds(before.answeredNs)}, and went by the one at index ${configIndex} at ${seconds(after.answeredNs)}.`,
+        summary: `Expected ${after.node} to know the configuration at index ${index}, which ${witness.node} called committed at ${seconds(witness.answeredNs)}: it had applied everything up to ${appliedIndex} at ${seconds(before.answeredNs)}, and went by the one at index ${configIndex} at ${seconds(after.answeredNs)}.`,
         ...((before.status.snapshotIndex ?? 0) >= index && { rule: 'snapshots-are-whole' as const }),
-        events: [told.index, before.index, after.index].toSorted((a, b) => a - b),
+        events: [witness.index, before.index, after.index].toSorted((a, b) => a - b),
       });
     }
     return [];

@@ -3,7 +3,6 @@
  * `term` and `snapshotIndex` across its restarts. The log's end never falls below the commit index of a
  * living process.
  */
-import type { Status } from '../../history/history.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Poll } from '../facts/polls.ts';
 import { violation, type Evidence, type Finding } from '../property.ts';
@@ -60,9 +59,7 @@ function backwards(answers: readonly Poll[]): Evidence[] {
 }
 
 function peaksOf(lives: Map<number, Peaks>, life: number): Peaks {
-  const earlierPeaks = lives.get(life);
-  if (earlierPeaks !== undefined) return earlierPeaks;
-  const peaks: Peaks = new Map();
+  const peaks = lives.get(life) ?? new Map<Field, Peak>();
   lives.set(life, peaks);
   return peaks;
 }
@@ -97,7 +94,7 @@ function ruleOf(field: Field, isOneLife: boolean): Pick<Evidence, 'rule'> {
 }
 
 function logBelowCommit(peaks: Peaks, answer: Poll): Evidence | undefined {
-  const { commitIndex, lastLogIndex }: Status = answer.status;
+  const { commitIndex, lastLogIndex } = answer.status;
   if (lastLogIndex === undefined) return undefined;
   const earlier = peaks.get('commitIndex');
   const committed = Math.max(commitIndex ?? 0, earlier?.value ?? 0);

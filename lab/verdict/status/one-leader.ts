@@ -1,7 +1,7 @@
 /** At most one leader in a term (Raft §5.2, Election Safety). */
 import type { NodeId } from '../../history/history.ts';
 import type { Facts } from '../facts/facts.ts';
-import type { Poll } from '../facts/polls.ts';
+import { successivePolls, type Poll } from '../facts/polls.ts';
 import { violation, type Finding } from '../property.ts';
 import { listed, seconds } from '../words.ts';
 
@@ -18,29 +18,14 @@ export interface Claim {
 
 /** The first claim of each node to each term. */
 export function claims({ pollsByNode }: Facts): Claim[] {
-  const found: Claim[] = [];
-  for (const [node, answers] of pollsByNode) {
-    const terms = new Set<number>();
-    let previous: Poll | undefined;
-    for (const answer of answers) {
-      const first = previous;
-      previous = answer;
-      if (first === undefined || !agree(first, answer) || terms.has(answer.status.term)) continue;
-      terms.add(answer.status.term);
-      found.push({ node, term: answer.status.term, first, second: answer });
-    }
+  const found = new Map<string, Claim>();
+  for (const [first, second] of [...pollsByNode.values()].flatMap(successivePolls)) {
+    const { node } = first;
+    const { term } = first.status;
+    const isClaim = [first, second].every(({ status }) => status.role === 'leader' && status.term === term);
+    if (isClaim && !found.has(`${node} ${term}`)) found.set(`${node} ${term}`, { node, term, first, second });
   }
-  return found;
-}
-
-function agree(first: Poll, second: Poll): boolean {
-  return (
-    first.life !== undefined &&
-    first.life === second.life &&
-    first.status.role === 'leader' &&
-    second.status.role === 'leader' &&
-    first.status.term === second.status.term
-  );
+  return [...found.values()];
 }
 
 /** One finding for each term that two nodes claimed. */

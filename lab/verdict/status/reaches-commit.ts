@@ -4,7 +4,7 @@ import { doubt, late, type Finding } from '../property.ts';
 import { nsPerMs, seconds } from '../words.ts';
 
 export function behindCommit(facts: Facts): Finding[] {
-  const { plan, polls, pollsByNode, phases, finalVoters, goals } = facts;
+  const { plan, polls, pollsByNode, phases, finalVoters, tries } = facts;
   const recover = phases.get('recover');
   if (recover === undefined) return [];
   const commitOf = ({ status }: (typeof polls)[number]): number => status.commitIndex ?? -1;
@@ -14,10 +14,7 @@ export function behindCommit(facts: Facts): Finding[] {
   if (highest?.status.commitIndex === undefined) return [];
   const { commitIndex } = highest.status;
   // A voter that joined by the last change of the configuration had to catch up from then on only.
-  const changedNs = Math.max(
-    0,
-    ...goals.flatMap(({ tries }) => tries.map(({ invoke, completion }) => (completion ?? invoke).time)),
-  );
+  const changedNs = Math.max(0, ...tries.map(({ invoke, completion }) => (completion ?? invoke).time));
   const fromNs = Math.max(recover.fromNs, highest.answeredNs, changedNs);
   return finalVoters.flatMap((voter) => {
     const answers = (pollsByNode.get(voter) ?? []).filter(({ askedNs }) => askedNs >= recover.fromNs);
@@ -26,17 +23,17 @@ export function behindCommit(facts: Facts): Finding[] {
     if (answers.some(({ status }) => (status.appliedIndex ?? 0) >= commitIndex)) return [];
     const hadNs = last.askedNs - fromNs;
     const events = [highest.index, last.index].toSorted((a, b) => a - b);
-    const seen = `${voter} had applied only ${last.status.appliedIndex} at ${seconds(last.answeredNs)}, while ${highest.node} had reported commit ${commitIndex} at ${seconds(highest.answeredNs)}`;
+    const lag = `${voter} had applied only ${last.status.appliedIndex} at ${seconds(last.answeredNs)}, while ${highest.node} had reported commit ${commitIndex} at ${seconds(highest.answeredNs)}`;
     const limitNs = plan.recoverWithinMs * nsPerMs;
     if (hadNs < limitNs)
       return [
         doubt(
           'liveness',
-          `${seen}; the run ended ${seconds(Math.max(0, hadNs))} later, too early to tell whether ${voter} catches up. A longer run would decide it.`,
+          `${lag}; the run ended ${seconds(Math.max(0, hadNs))} later, too early to tell whether ${voter} catches up. A longer run would decide it.`,
           events,
         ),
       ];
-    const summary = `Expected every voter to apply what is committed within ${seconds(limitNs)} after healing, but ${seen}.`;
+    const summary = `Expected every voter to apply what is committed within ${seconds(limitNs)} after healing, but ${lag}.`;
     return [late(facts, { fromNs, toNs: last.answeredNs }, limitNs, { summary, events })];
   });
 }

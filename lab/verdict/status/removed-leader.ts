@@ -4,7 +4,7 @@
  * told to be in force.
  */
 import type { Facts } from '../facts/facts.ts';
-import type { Poll } from '../facts/polls.ts';
+import { committedConfiguration, type Poll } from '../facts/polls.ts';
 import { violation, type Finding } from '../property.ts';
 import { nsPerMs, seconds } from '../words.ts';
 
@@ -15,14 +15,12 @@ const electionsToLeave = 3;
 const togetherMs = 500;
 
 /** One finding for each node that says on and on that it leads, and that a configuration without it is committed. */
-export function leadsThoughRemoved({ plan, pollsByNode, goals }: Facts): Finding[] {
-  const settled = new Set(
-    goals.flatMap(({ tries }) =>
-      tries.flatMap(({ completion }) => {
-        const answer = completion?.type === 'ok' ? completion.value.answer : undefined;
-        return answer?.joint === null ? [answer.index] : [];
-      }),
-    ),
+export function leadsThoughRemoved({ plan, pollsByNode, tries }: Facts): Finding[] {
+  const grantedIndices = new Set(
+    tries.flatMap(({ completion }) => {
+      const answer = completion?.type === 'ok' ? completion.value.answer : undefined;
+      return answer?.joint === null ? [answer.index] : [];
+    }),
   );
   const graceNs = Math.max(leaveWithinMs, electionsToLeave * plan.electionMs[1]) * nsPerMs;
   return [...pollsByNode].flatMap(([node, answers]) => {
@@ -35,7 +33,7 @@ export function leadsThoughRemoved({ plan, pollsByNode, goals }: Facts): Finding
         previous.status.term === answer.status.term &&
         answer.answeredNs - previous.askedNs <= togetherMs * nsPerMs;
       previous = answer;
-      if (!isRemovedLeader(answer, settled)) first = undefined;
+      if (!isRemovedLeader(answer, grantedIndices)) first = undefined;
       else if (first === undefined || !follows) first = answer;
       else if (answer.askedNs - first.answeredNs > graceNs) return [leadsOn(node, first, answer)];
     }
@@ -43,13 +41,10 @@ export function leadsThoughRemoved({ plan, pollsByNode, goals }: Facts): Finding
   });
 }
 
-function isRemovedLeader({ node, status }: Poll, settled: ReadonlySet<number>): boolean {
-  const { role, voters, configIndex, commitIndex } = status;
-  if (role !== 'leader' || voters === undefined || configIndex === undefined || commitIndex === undefined)
-    return false;
-  return (
-    voters.length > 0 && !voters.includes(node) && configIndex <= commitIndex && settled.has(configIndex)
-  );
+function isRemovedLeader({ node, status }: Poll, grantedIndices: ReadonlySet<number>): boolean {
+  const configuration = committedConfiguration(status);
+  if (status.role !== 'leader' || configuration === undefined) return false;
+  return !configuration.voters.includes(node) && grantedIndices.has(configuration.index);
 }
 
 function leadsOn(node: string, first: Poll, last: Poll): Finding {
