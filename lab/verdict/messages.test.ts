@@ -13,9 +13,13 @@ const twice: readonly Passed[] = ['n1', 'n3'].flatMap((candidate, at): Passed[] 
   ];
 });
 
-test('a node is judged by its messages', () => {
+test('a node is judged by its messages, unless the lab plays it', () => {
   const { plan, history } = new RunBuilder({ nodes: ['n1', 'n2', 'n3'] })
     .status(1, 'n1', { features: ['rpc'] })
     .build();
   expect(messages(factsOf({ plan, history, messages: twice }))).toMatchObject({ verdict: 'fail' });
+  const played = ['n2', 'n3'];
+  expect(messages(factsOf({ plan, history, messages: twice, played }))).not.toMatchObject({
+    verdict: 'fail',
+  });
 });

@@ -14,16 +14,18 @@ import { isPlain } from './rules/places.ts';
 import { seconds } from './words.ts';
 
 export const messages = property('messages', 'safety', (facts) => {
-  const { messages: passed = [], features, plan } = facts;
+  const { messages: passed = [], features, plan, played = [] } = facts;
   if (passed.length === 0 || !features.has('rpc'))
     return { notJudged: 'the lab understood no messages between the nodes (docs/rpc.md)' };
   const first = { voters: plan.voters.toSorted(), outgoing: [] };
   const events = [...endsOf(facts), ...configurationsTold(facts)].toSorted((a, b) => a.timeNs - b.timeNs);
-  const promises = [...toldClients(facts), ...toldOperator(facts)];
+  const promises = [...toldClients(facts), ...toldOperator(facts)].filter(
+    ({ node }) => !played.includes(node),
+  );
   const breaches = [
     ...brokenByMessages(passed, first, events),
     ...brokenPromises(passed, promises, (fromNs, toNs) => configurationsBetween(facts, fromNs, toNs)),
-  ];
+  ].filter(({ node }) => !played.includes(node));
   return breaches.map(({ rule, node, timeNs, seen }) =>
     violation({
       summary: `At ${seconds(timeNs)}, ${seen}.`,

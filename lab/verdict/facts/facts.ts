@@ -24,6 +24,8 @@ export interface Run {
   readonly logs?: NodeLogs | undefined;
   /** The messages between the nodes, if the lab understood them. */
   readonly messages?: readonly Passed[] | undefined;
+  /** Nodes that the caller plays itself: their messages are not judged. */
+  readonly played?: readonly NodeId[] | undefined;
   /** The end of a long history, which could not be kept. */
   readonly rest?: Rest | undefined;
   /** Records of the run that are there and cannot be read, each with the reason. */
