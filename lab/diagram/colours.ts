@@ -6,11 +6,13 @@ const firstHue = 205;
 const goldenAngle = 137.508;
 const reds = 40;
 
-/** The colour of a term: a hue around the wheel, without its reds. */
-export function termColour(term: number): string {
+/** A hue around the wheel, without its reds. */
+export function termHue(term: number): number {
   const turn = (firstHue + (term - 1) * goldenAngle) % 360;
-  return `hsl(${Math.round(reds / 2 + (turn * (360 - reds)) / 360)} 62% var(--node-lightness))`;
+  return Math.round(reds / 2 + (turn * (360 - reds)) / 360);
 }
+
+export const termColour = (term: number): string => `hsl(${termHue(term)} 62% var(--node-lightness))`;
 
 const topicColours: Readonly<Record<Topic, string>> = {
   election: 'vote',

@@ -27,8 +27,6 @@ const palette: Readonly<Record<string, readonly [light: string, dark: string]>> 
   paused: ['#7a8699aa', '#5a6677aa'],
   candidate: ['#e0b000', '#e3bd3a'],
   vote: ['#a97c00', '#f0cf5e'],
-  entry: ['#1b243090', '#e6ebf2a0'],
-  ack: ['#1b243040', '#e6ebf248'],
   ok: ['#5b8bd0', '#4c7fc7'],
   fail: ['#b3a8ad', '#7c7479'],
   info: ['#6e0d2a', '#ffe0e5'],

@@ -8,8 +8,7 @@ import { diagramCss } from '../diagram/colours.ts';
 import { escaped } from '../escape.ts';
 import { harmless, headline } from './headline.ts';
 import { htmlPage, lexicon } from './html-page.ts';
-import { nodeBands } from './node-bands.ts';
-import { nextCommand, type RunInfo } from './run-info.ts';
+import type { RunInfo } from './run-info.ts';
 import { packedData } from './packed-data.ts';
 import { propertyCards } from './property-cards.ts';
 import type { Results } from './results.ts';
@@ -26,7 +25,7 @@ export const pageScript = joinedScript(new URL('./page/main.mjs', import.meta.ur
 
 export function renderHtml(judgement: Judgement, results: Results, info: RunInfo): string {
   const { facts, properties } = judgement;
-  const timeline = timelineData(facts, nodeBands(facts), properties);
+  const timeline = timelineData(facts, properties);
   const cards = propertyCards(judgement, info.cluster !== 'sim');
   const story = tellStory(judgement);
   const body = [
@@ -34,8 +33,8 @@ export function renderHtml(judgement: Judgement, results: Results, info: RunInfo
     '<main>',
     ...(story === undefined
       ? [`<div class="column">${cards.first}</div>`]
-      : [storySection(story, nextCommand(info), info)]),
-    timelineSection(timeline.traces !== undefined),
+      : [storySection(story, facts, info)]),
+    timelineSection,
     '<div class="column">',
     ...(story === undefined ? [] : [cards.first]),
     cards.rest,
@@ -105,48 +104,26 @@ const swatches: readonly (readonly [name: string, colour: string])[] = [
   ['the lab stood still', 'lag-veil'],
 ];
 
-/** Drawn only if the nodes printed traces. */
-const strokes: readonly (readonly [name: string, colour: string])[] = [
-  ['vote, until its candidate leads', 'vote'],
-  ['entries, from leader to follower', 'entry'],
-  ['acknowledged, until the leader commits', 'ack'],
-  ['the entry of a write', 'accent'],
-];
-
-/** The page's program fills it with the state at the cursor. */
-const nodesPanel = (hasTraces: boolean): string =>
-  [
-    '<details id="nodes" open><summary>Nodes at <b></b>, as they had last answered</summary>',
-    hasTraces
-      ? '<p>A term has one colour on the whole page. Pale: not known to be committed. Older entries are narrower.</p>'
-      : '',
-    '<div class="scroll" tabindex="0"><table><thead></thead><tbody></tbody></table></div></details>',
-  ].join('');
-
-const timelineSection = (hasTraces: boolean): string =>
-  [
-    '<section id="timeline-section">',
-    '<h2>Timeline</h2>',
-    `<p class="reading">${lexicon}</p>`,
-    '<div class="toolbar">',
-    '<button id="zoom-in" title="zoom in (+)">+</button><button id="zoom-out" title="zoom out (−)">−</button><button id="zoom-all" title="the whole run (0)">whole run</button>',
-    '<select id="key" aria-label="emphasise one key"><option value="">all keys</option></select>',
-    '<button id="forget" hidden>forget the evidence</button>',
-    '<span id="span" class="mono"></span>',
-    '<span class="hint">drag moves · Ctrl + wheel or double-click zooms · drag over the strip chooses · keys + − 0 ← →, with Shift for the cursor</span>',
-    '</div>',
-    '<div class="stage"><canvas id="overview" aria-label="the whole run in short"></canvas><canvas id="timeline" tabindex="0" aria-label="timeline of the run"></canvas>',
-    nodesPanel(hasTraces),
-    '</div>',
-    `<div class="legend">${legend(swatches, 'area')}${hasTraces ? legend(strokes, 'stroke') : ''}</div>`,
-    '</section>',
-  ].join('\n');
-
-function legend(entries: typeof swatches, shape: 'area' | 'stroke'): string {
-  return entries
-    .map(([name, colour]) => `<span><i class="${shape}" style="--swatch:var(--${colour})"></i>${name}</span>`)
-    .join('');
-}
+const timelineSection = [
+  '<section id="timeline-section">',
+  '<h2>Timeline</h2>',
+  `<p class="reading">${lexicon}</p>`,
+  '<div class="toolbar">',
+  '<button id="zoom-in" title="zoom in (+)">+</button><button id="zoom-out" title="zoom out (−)">−</button><button id="zoom-all" title="the whole run (0)">whole run</button>',
+  '<select id="key" aria-label="emphasise one key"><option value="">all keys</option></select>',
+  '<button id="forget" hidden>forget the evidence</button>',
+  '<span id="span" class="mono"></span>',
+  '<span class="hint">drag moves · Ctrl + wheel or double-click zooms · drag over the strip chooses · keys + − 0 ← →, with Shift for the cursor</span>',
+  '</div>',
+  '<div class="stage"><canvas id="overview" aria-label="the whole run in short"></canvas><canvas id="timeline" tabindex="0" aria-label="timeline of the run"></canvas>',
+  '<div id="cursor"></div>',
+  '<details id="nodes" open><summary>Nodes at <b></b>, as they had last answered</summary><div class="scroll" tabindex="0"><table></table></div></details>',
+  '</div>',
+  '<div class="legend">',
+  ...swatches.map(([name, colour]) => `<span><i style="--swatch:var(--${colour})"></i>${name}</span>`),
+  '</div>',
+  '</section>',
+].join('\n');
 
 function footer(info: RunInfo): string {
   const again = [`raft-lab check ${info.directory}`, ...(info.replay === undefined ? [] : [info.replay])];

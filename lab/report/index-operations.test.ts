@@ -1,5 +1,4 @@
 import { expect, test } from '@jest/globals';
-import { nodeBands } from './node-bands.ts';
 import { packedData } from './packed-data.ts';
 import { largeRun } from './testdata/large-run.ts';
 import { pageModule } from './testdata/page-module.ts';
@@ -21,7 +20,7 @@ const { indexOperations } = await pageModule<{
 }>('index-operations');
 
 const run = largeRun(3_000);
-const data = timelineData(run, nodeBands(run), []);
+const data = timelineData(run, []);
 const { operations } = await unpackedData(packedData(data));
 const index = indexOperations(operations, data.lanes);
 const all = [...operations.from.keys()];

@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
 import type { Facts } from '../verdict/facts/facts.ts';
-import { nodeBands } from './node-bands.ts';
 import { packedData } from './packed-data.ts';
 import { largeRun } from './testdata/large-run.ts';
 import { pageModule } from './testdata/page-module.ts';
@@ -10,7 +9,7 @@ import { timelineData, type TimelineData } from './timeline-data.ts';
 const { unpackedData } = await pageModule<{ unpackedData: (text: string) => Promise<TimelineData> }>(
   'unpack',
 );
-const dataOf = (run: Facts): TimelineData => timelineData(run, nodeBands(run), []);
+const dataOf = (run: Facts): TimelineData => timelineData(run, []);
 
 test('the page reads what was packed', async () => {
   const data = dataOf(smallRun({ stale: true }));

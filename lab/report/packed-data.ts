@@ -1,6 +1,5 @@
 /** The data of the timeline as base64, small also with 100,000 operations: `page/unpack.mjs` reads it. */
 import { deflateSync } from 'node:zlib';
-import { differences } from './packed-rows.ts';
 import { kinds, type TimelineData } from './timeline-data.ts';
 
 /** Leaves out data that follows from other columns. Growing numbers become differences, which are shorter. */
@@ -18,4 +17,8 @@ export function packedData({ operations, ...others }: TimelineData): string {
     call: call.map((text, at) => text.slice(beginning(at).length)),
   };
   return deflateSync(JSON.stringify({ ...others, kinds, laneOf, operations: packed })).toString('base64');
+}
+
+function differences(numbers: readonly number[]): number[] {
+  return numbers.map((number, at) => number - (numbers[at - 1] ?? 0));
 }

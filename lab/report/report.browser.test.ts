@@ -122,23 +122,19 @@ describeInBrowser('the report in a browser', () => {
     throw new Error('pointed along the lane of the stale read, but the page never told of it');
   });
 
-  /** The nodes at the cursor, each with its values and the terms of its log. */
+  /** The nodes at the cursor, each with its values. */
   const rows = async () =>
     (await page.locator('#nodes tbody tr').allInnerTexts()).map((row) => row.trim().split(/\s+/).join(' '));
 
   test('the nodes are those of the moment pointed at, and stay when the pointer leaves', async () => {
     await page.click('#zoom-all');
-    // Half a second of two: n1 is cut off, with an entry that nobody else has.
+    // Half a second of two: n2 has been elected.
     const box = await page.locator('#timeline').boundingBox();
     if (box === null) throw new Error('expected the timeline to be on the page');
     const plotPx = box.width - 92 - 12;
     await page.locator('#timeline').hover({ position: { x: 92 + plotPx / 4, y: 80 } });
     await page.locator('#nodes b', { hasText: /^0\.(49|50)/ }).waitFor();
-    const then = [
-      'n1 follower 2 n1 3 4 0 t1 t1',
-      'n2 leader 2 n2 4 4 0 t1 t2',
-      'n3 follower 2 n2 3 4 3 snapshot t2',
-    ];
+    const then = ['n1 follower 2', 'n2 leader 2', 'n3 follower 2'];
     expect(await rows()).toEqual(then);
     await page.locator('h2').first().hover();
     expect(await rows()).toEqual(then);
@@ -148,10 +144,18 @@ describeInBrowser('the report in a browser', () => {
     const timeline = page.locator('#timeline');
     for (let presses = 0; presses < 25; presses += 1) await timeline.press('Shift+ArrowRight');
     await page.locator('#nodes b', { hasText: /^(0\.99|1\.0)/ }).waitFor();
-    expect((await rows())[1]).toBe('n2 down 2 n2 4 4 0 t1 t2');
+    expect((await rows())[1]).toBe('n2 down');
     await page.touchscreen.tap(...(await placeOf(0.75)));
     await page.locator('#nodes b', { hasText: /^1\.4/ }).waitFor();
-    expect((await rows())[2]).toMatch(/^n3 leader 3 /);
+    expect((await rows())[2]).toBe('n3 leader 3');
+  });
+
+  test('each step of the story has the messages before it', async () => {
+    const arrows = () => page.locator('[data-messages]:not([hidden]) line > title').allTextContents();
+    expect(await arrows()).toContain('n2 → n1: entries up to 4');
+    await page.click('[data-to="0"]');
+    expect(await arrows()).toContain('n2 → n1: its vote in term 1');
+    expect(await arrows()).not.toContain('n2 → n1: entries up to 4');
   });
 
   test('a fault of the table is shown on the timeline', async () => {

@@ -1,12 +1,15 @@
 /** The story of a failure. Every step is drawn here; the page shows one at a time. */
 import { drawRing } from '../diagram/ring.ts';
+import { drawSpaceTime } from '../diagram/space-time.ts';
 import { escaped } from '../escape.ts';
+import { stretchesBefore } from '../story/passages.ts';
 import { playedIn } from '../story/playground-scenes.ts';
 import { markSigns, type Step, type Story } from '../story/story.ts';
 import { sidesOf } from '../story/story-lines.ts';
 import { timeOf, type Text } from '../story/text.ts';
+import type { Facts } from '../verdict/facts/facts.ts';
 import { bilingual } from './bilingual.ts';
-import type { RunInfo } from './run-info.ts';
+import { nextCommand, type RunInfo } from './run-info.ts';
 import { drawIndexes, drawLog } from '../diagram/log-strip.ts';
 import type { NodeMoment } from '../diagram/moment.ts';
 
@@ -41,9 +44,13 @@ const texts = {
     en: 'From the status of the nodes; they told nothing of their entries.',
     zh: '来自各节点的状态；它们没有说明自己的条目。',
   },
+  messages: {
+    en: 'The last messages before this step. Brown: a vote, until its candidate leads. Green: entries. Blue: an acknowledgement, until the leader commits.',
+    zh: '这一步之前的最后几条消息。棕色：选票，直到候选者当选。绿色：条目。蓝色：确认，直到领导者提交。',
+  },
 } as const;
 
-export function storySection(story: Story, next: string, info: RunInfo): string {
+export function storySection(story: Story, facts: Facts, info: RunInfo): string {
   const { playground, known } = info;
   const last = story.steps.length - 1;
   return [
@@ -64,10 +71,19 @@ export function storySection(story: Story, next: string, info: RunInfo): string 
       `id="story-on" data-next="${texts.next.en}" data-next-zh="${texts.next.zh}"`,
     ),
     bilingual('button', texts.back, 'id="story-back"'),
-    `<span>${bilingual('span', playground === undefined ? texts.mended : texts.play)} <code>${escaped(next)}</code></span>`,
+    `<span>${bilingual('span', playground === undefined ? texts.mended : texts.play)} <code>${escaped(nextCommand(info))}</code></span>`,
     '</p>',
+    ...messages(story, facts),
     '</section>',
   ].join('\n');
+}
+
+function messages({ steps }: Story, facts: Facts): string[] {
+  const timesNs = steps.map(({ atNs }) => atNs);
+  return stretchesBefore(timesNs, facts).map(
+    (stretch, at) =>
+      `<figure data-messages="${at}"${at === steps.length - 1 ? '' : ' hidden'}><div class="scroll" tabindex="0">${drawSpaceTime(stretch, timesNs[at])}</div>${bilingual('small', texts.messages)}</figure>`,
+  );
 }
 
 /** The fewest steps that show the failure, and the command that plays them. */

@@ -1,12 +1,12 @@
 import { expect, test } from '@jest/globals';
+import { termColour } from '../diagram/colours.ts';
 import { RunBuilder } from '../verdict/testdata/run-builder.ts';
 import { judge } from '../verdict/verdict.ts';
-import { nodeBands } from './node-bands.ts';
 import { smallRun } from './testdata/small-run.ts';
 import { timelineData } from './timeline-data.ts';
 
 const run = smallRun({ stale: true });
-const data = timelineData(run, nodeBands(run), judge(run).properties);
+const data = timelineData(run, judge(run).properties);
 
 test('every operation has its column entries, times in microseconds and its lines', () => {
   const { operations } = data;
@@ -44,10 +44,12 @@ test('each node has its roles, and lies down while it was dead', () => {
   expect(data.lags).toEqual([[530_000, 650_000]]);
 });
 
+test('a term has the colour on the timeline that it has in every drawing', () => {
+  for (const term of [1, 2, 3]) expect(termColour(term)).toContain(`hsl(${data.hues[term]} `);
+});
+
 test('an operation that was sent more than once says so', () => {
   const attempts = ['n1 timeout', 'n2 ok'];
   const resent = new RunBuilder().write('a', { process: 0, from: 1, to: 9, attempts }).build();
-  expect(timelineData(resent, nodeBands(resent), []).operations.error).toEqual([
-    'sent 2 times: n1 timeout, n2 ok',
-  ]);
+  expect(timelineData(resent, []).operations.error).toEqual(['sent 2 times: n1 timeout, n2 ok']);
 });

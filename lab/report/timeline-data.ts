@@ -1,28 +1,21 @@
 /** The timeline of a run as plain data for the page: times in microseconds, operations in columns. */
-import { tracesIn } from '../history/message-traces.ts';
-import type { NodeId } from '../history/history.ts';
+import { termHue } from '../diagram/colours.ts';
 import type { Operation } from '../history/operations.ts';
 import { describeFault, nameFault } from '../plan/describe-fault.ts';
 import { attemptsOf, callOf, nodeOf } from '../verdict/describe-operation.ts';
 import type { Facts } from '../verdict/facts/facts.ts';
+import type { Poll } from '../verdict/facts/polls.ts';
 import type { PropertyResult } from '../verdict/property.ts';
-import type { NodeBand } from './node-bands.ts';
-import { statusData } from './status-data.ts';
-import { traceData } from './trace-data.ts';
-import { writtenEntries } from './written-entries.ts';
+import { nodeBands } from './node-bands.ts';
 
 export type TimelineData = ReturnType<typeof timelineData>;
 
 export const kinds = ['read', 'write', 'cas'] as const;
 const outcomes = ['ok', 'fail', 'info'] as const;
 
-export function timelineData(
-  facts: Facts,
-  bands: ReadonlyMap<NodeId, readonly NodeBand[]>,
-  properties: readonly PropertyResult[],
-) {
-  const { plan, operations, phases, lags, endNs } = facts;
-  const traces = tracesIn(facts);
+export function timelineData(facts: Facts, properties: readonly PropertyResult[]) {
+  const { plan, operations, phases, lags, polls, pollsByNode, endNs } = facts;
+  const bands = nodeBands(facts);
   const lanes = processLanes(operations, endNs);
   const faults = faultBars(facts);
   return {
@@ -44,11 +37,27 @@ export function timelineData(
     operations: columnsOf(facts, lanes),
     /** Lines of the history that evidence names and that belong to no operation: index and time. */
     marks: marksOf(facts, properties),
-    ...statusData(facts),
-    /** The traces of the nodes, or their messages, in the order of `nodes`; missing if there are neither. */
-    ...(traces.size === 0
-      ? {}
-      : { traces: traceData(plan.nodes, traces), entries: writtenEntries(operations, traces) }),
+    /** By node: its answers to `GET /status`. */
+    statuses: plan.nodes.map((node) => (pollsByNode.get(node) ?? []).map(statusRow)),
+    /** By term: a term has one colour on the whole page. */
+    hues: Object.fromEntries(polls.map(({ status: { term } }) => [term, termHue(term)])),
+  };
+}
+
+/** The fields have the names of the columns below the timeline. */
+function statusRow({ answeredNs, status }: Poll) {
+  const { voters = [], learners = [] } = status;
+  const learning = learners.length === 0 ? '' : ` (${learners.toSorted().join(' ')})`;
+  return {
+    us: microseconds(answeredNs),
+    term: status.term,
+    leader: status.leader,
+    commit: status.commitIndex ?? null,
+    applied: status.appliedIndex ?? null,
+    last: status.lastLogIndex ?? null,
+    snapshot: status.snapshotIndex ?? null,
+    /** `n1 n2 n3`, or `n1 n2 n3 (n4)` where n4 is a learner. */
+    voters: voters.length === 0 ? null : `${voters.toSorted().join(' ')}${learning}`,
   };
 }
 

@@ -1,5 +1,4 @@
 /** Finds operations by lane and time, by outcome and time, and by history line. */
-import { firstPlace } from './rows.mjs';
 
 export function indexOperations(operations, lanes) {
   const placesByLane = Array.from({ length: lanes }, () => []);
@@ -50,4 +49,16 @@ export function indexOperations(operations, lanes) {
       return best?.at;
     },
   };
+}
+
+/** The place of the first item for which it holds; it must hold for all that follow. */
+function firstPlace(items, holds) {
+  let low = 0;
+  let high = items.length;
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (holds(items[middle])) high = middle;
+    else low = middle + 1;
+  }
+  return low;
 }

@@ -1,15 +1,15 @@
 /** Ties the timeline, its controls and the evidence together. */
-import { deliveriesIn, votesIn } from './arrows.mjs';
+import { clusterTracks } from './cluster-tracks.mjs';
 import { indexOperations } from './index-operations.mjs';
 import { createLayout, gutter, nodeHeight } from './layout.mjs';
-import { bandAt } from './node-at.mjs';
-import { createNodes } from './nodes.mjs';
+import { bandAt, showNodes } from './nodes.mjs';
+import { numberTracks } from './number-tracks.mjs';
+import { operationTracks } from './operation-tracks.mjs';
 import { createOverview } from './overview.mjs';
-import { createPainter } from './painter.mjs';
+import { createPen } from './pen.mjs';
 import { createTip, watchKeys, watchPointer } from './pointer-and-keys.mjs';
-import { unpackedRows, unpackedTrace } from './rows.mjs';
 import { watchStory } from './story.mjs';
-import { createTheme } from './theme.mjs';
+import { currentColours } from './theme.mjs';
 import { unpackedData } from './unpack.mjs';
 import { createView, timeText } from './view.mjs';
 
@@ -24,67 +24,56 @@ const data = await unpackedData(find('run-data').textContent);
 const { operations } = data;
 const index = indexOperations(operations, data.lanes);
 const layout = createLayout(data);
-const theme = createTheme();
-/** The traces of the nodes, if there are any, and the log entry of each write. */
-const traces = (data.traces ?? []).map(unpackedTrace);
-const arrows = { votes: votesIn(traces), deliveries: deliveriesIn(traces) };
-const entries = new Map(unpackedRows(data.entries ?? {}).map((row) => [row.operation, row]));
 /** The emphasised evidence, key and fault, and the last place of the pointer. */
-const state = {
-  lit: new Set(),
-  lines: new Set(),
-  key: undefined,
-  fault: undefined,
-  cursor: data.endUs,
-  pointed: undefined,
-};
+const state = { lit: new Set(), lines: new Set(), key: undefined, fault: undefined, cursor: data.endUs };
+/** Evidence, or a chosen key, makes all other operations faint. */
+const isFaint = (at) =>
+  !state.lit.has(at) && (state.key === undefined ? state.lit.size > 0 : operations.key[at] !== state.key);
+const view = createView(data.endUs, redraw);
+const pen = createPen(find('timeline'), layout, view);
+const parts = { pen, data, layout, index, view, state, isFaint };
+const tracks = [...clusterTracks(parts), ...numberTracks(parts), ...operationTracks(parts)];
+const overview = createOverview({ ...parts, canvas: find('overview') });
 
 let frame;
-/** Whether anything else than the cursor has changed. */
-let isStale = false;
-const redrawCursor = () => {
+function redraw() {
   frame ??= requestAnimationFrame(() => {
     frame = undefined;
-    painter.draw(isStale);
-    if (isStale) {
-      overview.draw();
-      const span = view.to - view.from;
-      find('span').textContent = `${timeText(span, span / 30)} of ${timeText(view.whole, 1e5)}`;
-      isStale = false;
-    }
-    const cursor = view.nearest(state.cursor);
-    nodes.show(cursor, moment(cursor));
+    const colours = currentColours(data.hues);
+    pen.clear();
+    for (const track of tracks) track(colours);
+    overview.draw(colours);
+    const span = view.to - view.from;
+    find('span').textContent = `${timeText(span, span / 30)} of ${timeText(view.whole, 1e5)}`;
+    moveCursorTo(state.cursor);
   });
-};
-const redraw = () => {
-  isStale = true;
-  redrawCursor();
-};
-const view = createView(data.endUs, redraw);
-const parts = { data, layout, index, view, state, traces, arrows, entries, theme: theme.colours };
-const painter = createPainter({ ...parts, canvas: find('timeline') });
-const overview = createOverview({ ...parts, canvas: find('overview') });
-const nodes = createNodes({ ...parts, element: find('nodes') });
+}
+
+/** The cursor lies above the canvas, so that it moves without a new drawing of all operations. */
+function moveCursorTo(us) {
+  state.cursor = us;
+  const cursorUs = view.nearest(us);
+  const top = find('timeline').offsetTop + layout.nodes.top - 4;
+  find('cursor').style.cssText =
+    `left:${Math.round(pen.x(cursorUs))}px;top:${top}px;height:${layout.nodes.height + 4}px`;
+  find('nodes').querySelector('b').textContent = moment(cursorUs);
+  showNodes(find('nodes').querySelector('table'), data, cursorUs);
+}
 
 /** A moment as exactly as the timeline shows it. */
-const moment = (us) => timeText(us, painter.usPerPixel() * 10);
+const moment = (us) => timeText(us, pen.usPerPixel() * 10);
 const kinds = ['ok', 'refused', 'unknown'];
-
-/** The operation at this place of the canvas, or undefined. */
-function operationAt(x, y) {
-  const { top, bottom } = layout.lanes;
-  if (x < gutter || y < top || y >= bottom) return undefined;
-  const lane = Math.floor((y - top) / layout.laneHeight);
-  return index.nearest(lane, painter.us(x), painter.usPerPixel() * 4);
-}
 
 /** Lines about the thing at this place of the canvas, or undefined. */
 function describe(x, y) {
-  const us = painter.us(x);
+  const us = pen.us(x);
   if (x < gutter) return undefined;
-  const operation = operationAt(x, y);
-  if (operation !== undefined) return describeOperation(operation);
   const within = (track) => y >= track.top && y < track.bottom;
+  if (within(layout.lanes)) {
+    const lane = Math.floor((y - layout.lanes.top) / layout.laneHeight);
+    const operation = index.nearest(lane, us, pen.usPerPixel() * 4);
+    return operation === undefined ? undefined : describeOperation(operation);
+  }
   if (within(layout.faults)) {
     const row = Math.floor((y - layout.faults.top) / 20);
     const fault = data.faults.find(({ row: its, times }) => its === row && us >= times[0] && us <= times[3]);
@@ -117,13 +106,11 @@ function describe(x, y) {
 function describeOperation(at) {
   const from = operations.from[at];
   const error = operations.error[at];
-  const entry = entries.get(at);
   return [
     operations.call[at],
     `process ${operations.process[at]} at ${data.nodes[operations.node[at]]}`,
     `${kinds[operations.outcome[at]]}${error === '' ? '' : `: ${error}`}`,
     `at ${moment(from)}, for ${(operations.length[at] / 1e3).toFixed(1)} ms`,
-    ...(entry === undefined ? [] : [`entry ${entry.index} of term ${entry.term}`]),
     `history lines ${operations.line[at] + 1}${operations.endLine[at] < 0 ? '' : ` and ${operations.endLine[at] + 1}`}`,
   ];
 }
@@ -150,17 +137,9 @@ function chooseKey(value) {
 }
 
 const tip = createTip(find('tip'));
-const onPoint = (x, y) => {
-  state.cursor = painter.us(x);
-  state.pointed = operationAt(x, y);
-  redrawCursor();
-};
-watchPointer({ canvas: find('timeline'), tip, painter, view, find: describe, onPoint });
-const moveCursor = (byUs) => {
-  state.cursor = view.nearest(view.nearest(state.cursor) + byUs);
-  state.pointed = undefined;
-  redrawCursor();
-};
+const onPoint = (x) => moveCursorTo(pen.us(x));
+watchPointer({ canvas: find('timeline'), tip, pen, view, find: describe, onPoint });
+const moveCursor = (byUs) => moveCursorTo(view.nearest(view.nearest(state.cursor) + byUs));
 const actions = watchKeys(find('timeline'), view, moveCursor);
 find('zoom-in').addEventListener('click', actions.in);
 find('zoom-out').addEventListener('click', actions.out);
@@ -188,20 +167,15 @@ for (const button of document.querySelectorAll('[data-step]'))
     view.show(from - (to - from) * 0.3, to + (to - from) * 0.3);
     find('timeline-section').scrollIntoView({ behavior: 'smooth', block: 'start' });
   });
-find('nodes').addEventListener('toggle', redrawCursor);
-const recolour = () => {
-  theme.forget();
-  redraw();
-};
 find('theme').addEventListener('click', () => {
   const dark = getComputedStyle(document.documentElement).colorScheme === 'dark';
   document.documentElement.dataset.theme = dark ? 'light' : 'dark';
-  recolour();
+  redraw();
 });
-matchMedia('(prefers-color-scheme: dark)').addEventListener('change', recolour);
+matchMedia('(prefers-color-scheme: dark)').addEventListener('change', redraw);
 
 const fit = () => {
-  painter.resize();
+  pen.resize();
   overview.resize();
   redraw();
 };

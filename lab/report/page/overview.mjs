@@ -4,14 +4,13 @@ import { createPen } from './pen.mjs';
 
 const height = 46;
 
-export function createOverview({ canvas, data, index, view, state, theme }) {
+export function createOverview({ canvas, data, index, view, state }) {
   const { operations } = data;
   const pen = createPen(canvas, { height }, { from: 0, to: view.whole });
   const { context, x, plotWidth } = pen;
   const us = (place) => Math.min(view.whole, Math.max(0, pen.us(place)));
 
-  function draw() {
-    const colours = theme();
+  function draw(colours) {
     pen.clear();
     context.fillStyle = colours.phase;
     context.fillRect(gutter, 0, plotWidth(), height);

@@ -46,13 +46,6 @@ export function createPen(canvas, layout, view) {
       canvas.height = Math.round(layout.height * ratio);
       context.setTransform(ratio, 0, 0, ratio, 0, 0);
     },
-    /** Pixel by pixel. */
-    copy(picture) {
-      context.save();
-      context.resetTransform();
-      context.drawImage(picture, 0, 0);
-      context.restore();
-    },
     clear() {
       context.clearRect(0, 0, width, layout.height);
       context.font = font;

@@ -3,7 +3,7 @@
 const zoomStep = 0.6;
 
 /** Calls `onPoint` with the place of the pointer; `find` returns lines about that place. */
-export function watchPointer({ canvas, tip, painter, view, find, onPoint }) {
+export function watchPointer({ canvas, tip, pen, view, find, onPoint }) {
   let drag;
   canvas.addEventListener('pointerdown', (event) => {
     drag = { at: event.clientX, moved: false };
@@ -16,22 +16,22 @@ export function watchPointer({ canvas, tip, painter, view, find, onPoint }) {
       drag.moved ||= Math.abs(by) > 3;
       if (!drag.moved) return;
       drag.at = event.clientX;
-      view.pan(-by * painter.usPerPixel());
+      view.pan(-by * pen.usPerPixel());
       tip.hide();
       return;
     }
-    onPoint(event.offsetX, event.offsetY);
+    onPoint(event.offsetX);
     tip.show(find(event.offsetX, event.offsetY), event.clientX, event.clientY);
   });
   canvas.addEventListener('pointerup', (event) => {
     // A finger has no other way to point than to tap.
-    if (drag?.moved === false) onPoint(event.offsetX, event.offsetY);
+    if (drag?.moved === false) onPoint(event.offsetX);
     drag = undefined;
   });
   canvas.addEventListener('pointercancel', () => (drag = undefined));
   canvas.addEventListener('pointerleave', () => tip.hide());
   canvas.addEventListener('dblclick', (event) =>
-    view.zoom(painter.us(event.offsetX), event.shiftKey ? 1 / zoomStep ** 3 : zoomStep ** 3),
+    view.zoom(pen.us(event.offsetX), event.shiftKey ? 1 / zoomStep ** 3 : zoomStep ** 3),
   );
   canvas.addEventListener(
     'wheel',
@@ -39,10 +39,10 @@ export function watchPointer({ canvas, tip, painter, view, find, onPoint }) {
       // A bare wheel goes on scrolling the page, except sideways.
       if (event.ctrlKey || event.metaKey) {
         event.preventDefault();
-        view.zoom(painter.us(event.offsetX), Math.exp(Math.max(-80, Math.min(80, event.deltaY)) / 160));
+        view.zoom(pen.us(event.offsetX), Math.exp(Math.max(-80, Math.min(80, event.deltaY)) / 160));
       } else if (event.shiftKey || Math.abs(event.deltaX) > Math.abs(event.deltaY)) {
         event.preventDefault();
-        view.pan((event.shiftKey && event.deltaX === 0 ? event.deltaY : event.deltaX) * painter.usPerPixel());
+        view.pan((event.shiftKey && event.deltaX === 0 ? event.deltaY : event.deltaX) * pen.usPerPixel());
       }
     },
     { passive: false },

@@ -12,6 +12,8 @@ export function watchStory() {
   const show = (at) => {
     now = (at + pictures.length) % pictures.length;
     for (const [place, picture] of pictures.entries()) picture.hidden = place !== now;
+    for (const [place, figure] of story.querySelectorAll('[data-messages]').entries())
+      figure.hidden = place !== now;
     for (const [place, button] of buttons.entries())
       if (place === now) button.setAttribute('aria-current', 'step');
       else button.removeAttribute('aria-current');

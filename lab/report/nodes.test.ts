@@ -1,20 +1,12 @@
 import { expect, test } from '@jest/globals';
 import { RunBuilder } from '../verdict/testdata/run-builder.ts';
-import { nodeBands } from './node-bands.ts';
-import type { StatusData, StatusRow } from './status-data.ts';
 import { pageModule } from './testdata/page-module.ts';
 import { timelineData, type TimelineData } from './timeline-data.ts';
 
+type OfNode<Part extends 'bands' | 'statuses'> = TimelineData[Part][number] | undefined;
 const { nodeAt } = await pageModule<{
-  nodeAt: (
-    bands: TimelineData['bands'][number] | undefined,
-    rows: readonly StatusRow[],
-    us: number,
-  ) => object;
-}>('node-at');
-const { unpackedRows } = await pageModule<{
-  unpackedRows: (packed: StatusData['statuses'][number] | undefined) => readonly StatusRow[];
-}>('rows');
+  nodeAt: (bands: OfNode<'bands'>, statuses: OfNode<'statuses'>, us: number) => { readonly voters?: string };
+}>('nodes');
 
 const voters = ['n1', 'n2', 'n3'];
 const indexes = { commitIndex: 7, appliedIndex: 6, lastLogIndex: 9, snapshotIndex: 4 };
@@ -28,22 +20,20 @@ const run = new RunBuilder()
   .status(600, 'n1', { term: 3, leader: null }, { life: 2 })
   .phase(700, 'stop')
   .build();
-const data = timelineData(run, nodeBands(run), []);
-const at = (node: number, ms: number) =>
-  nodeAt(data.bands[node], unpackedRows(data.statuses[node]), ms * 1_000);
+const data = timelineData(run, []);
+const at = (node: number, ms: number) => nodeAt(data.bands[node], data.statuses[node], ms * 1_000);
 
 test('a node is what it last said, until it is paused, goes down or says something else', () => {
-  const told = { term: 2, leader: 0, commit: 7, applied: 6, last: 9, snapshot: 4 };
+  const told = { term: 2, leader: 'n1', commit: 7, applied: 6, last: 9, snapshot: 4 };
   expect(at(0, 50)).toEqual({ state: 'no answer' });
   expect(at(0, 150)).toMatchObject({ state: 'leader', ...told });
   expect(at(0, 250)).toMatchObject({ state: 'paused', ...told });
   expect(at(0, 450)).toEqual({ state: 'down' });
   // It is up again, but its status from before the restart no longer holds.
   expect(at(0, 550)).toEqual({ state: 'no answer' });
-  expect(at(0, 650)).toMatchObject({ state: 'follower', term: 3, leader: -1, commit: -1, configuration: -1 });
+  expect(at(0, 650)).toMatchObject({ state: 'follower', term: 3, leader: null, commit: null, voters: null });
 });
 
 test('configurations are told in words', () => {
-  const configurationAt = (node: number) => data.configurations[(at(node, 150) as StatusRow).configuration];
-  expect([0, 1].map(configurationAt)).toEqual(['n1 n2 n3 (n4)', 'n1 n2 n3']);
+  expect([0, 1].map((node) => at(node, 150).voters)).toEqual(['n1 n2 n3 (n4)', 'n1 n2 n3']);
 });
