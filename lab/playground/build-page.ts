@@ -1,10 +1,8 @@
 /** The playground as one file that needs no network. */
-import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
-import { diagramCss } from '../diagram/colours.ts';
 import { keyCss } from '../diagram/key.ts';
-import { htmlPage } from '../report/html-page.ts';
+import { htmlPage, styleSheets } from '../report/html-page.ts';
 
 /** @param docs the address of a page of the documentation, as seen from this one: a star stands for its path */
 export async function playgroundPage(docs = '*.md'): Promise<string> {
@@ -23,13 +21,8 @@ export async function playgroundPage(docs = '*.md'): Promise<string> {
     target: 'es2022',
     logLevel: 'silent',
   });
-  const css = await readFile(new URL('page/page.css', import.meta.url), 'utf8');
+  const css = styleSheets('report/page/panels.css', 'playground/page/page.css') + keyCss;
   // A script element ends at the first `</script`, also inside a string.
   const script = outputFiles.map(({ text }) => text.replaceAll('</script', '<\\/script')).join('');
-  return htmlPage(
-    'Raft playground',
-    [css, diagramCss, keyCss].join('\n'),
-    [`<script type="module">${script}</script>`],
-    'scripts',
-  );
+  return htmlPage('Raft playground', css, [`<script type="module">${script}</script>`], 'scripts');
 }

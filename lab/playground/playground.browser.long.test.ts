@@ -157,8 +157,8 @@ describeInBrowser('the playground', () => {
     'a mutant opens on the moment in which it is caught',
     async () => {
       await open('#mutant=is-disturbed&seed=1');
-      await page.locator('.light.on').waitFor();
-      expect(await page.locator('.light.on').innerText()).toMatch(/A rule of Raft was broken/);
+      await page.locator('.light.fail').waitFor();
+      expect(await page.locator('.light.fail').innerText()).toMatch(/A rule of Raft was broken/);
     },
     limitMs,
   );

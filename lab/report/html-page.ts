@@ -1,5 +1,8 @@
-import { escaped } from '../escape.ts';
+import { readFileSync } from 'node:fs';
+import { diagramCss } from '../diagram/colours.ts';
 import { paletteCss } from '../diagram/palette.ts';
+import { escaped } from '../escape.ts';
+import type { Text } from '../story/text.ts';
 
 /** Common to all pages. */
 const baseCss = [
@@ -21,6 +24,12 @@ const baseCss = [
   '.undecided{--colour:var(--undecided);--tint:var(--undecided-soft)}',
   '.error{--colour:var(--error);--tint:var(--error-soft)}',
 ].join('\n');
+
+/** The style of a page with drawings: the common sheets, and then these, by their paths below `lab`. */
+export function styleSheets(...paths: readonly string[]): string {
+  const read = (path: string): string => readFileSync(new URL(`../${path}`, import.meta.url), 'utf8');
+  return [diagramCss, ...['report/page/common.css', ...paths].map(read)].join('\n');
+}
 
 const policies = {
   'no scripts': '',
@@ -54,6 +63,11 @@ export function htmlPage(
     '</html>',
     '',
   ].join('\n');
+}
+
+/** An element of the page, with its text in Chinese for the browsers that prefer that. */
+export function bilingual(tag: string, { en, zh }: Text, attributes = ''): string {
+  return `<${tag} ${attributes} data-zh="${escaped(zh)}">${escaped(en)}</${tag}>`;
 }
 
 /** Explains the lab's own words in evidence and on the timeline; HTML. */

@@ -1,13 +1,10 @@
 /** `report.html`: the story or the verdict, the timeline, the evidence, and the numbers, in one file. */
-import { readFileSync } from 'node:fs';
 import type { Story } from '../story/story.ts';
 import { tellStory } from '../story/tell-story.ts';
 import type { Judgement } from '../verdict/verdict.ts';
-import { bilingual } from './bilingual.ts';
-import { diagramCss } from '../diagram/colours.ts';
 import { escaped } from '../escape.ts';
 import { harmless, headline } from './headline.ts';
-import { htmlPage, lexicon } from './html-page.ts';
+import { bilingual, htmlPage, lexicon, styleSheets } from './html-page.ts';
 import type { RunInfo } from './run-info.ts';
 import { packedData } from './packed-data.ts';
 import { propertyCards } from './property-cards.ts';
@@ -18,9 +15,7 @@ import { timelineData } from './timeline-data.ts';
 import { joinedScript } from './page-script.ts';
 
 /** The style sheet and the program that are part of every report. */
-const pageCss = ['page', 'story']
-  .map((name) => readFileSync(new URL(`./page/${name}.css`, import.meta.url), 'utf8'))
-  .join('\n');
+const pageCss = styleSheets('report/page/page.css', 'report/page/story.css');
 export const pageScript = joinedScript(new URL('./page/main.mjs', import.meta.url));
 
 export function renderHtml(judgement: Judgement, results: Results, info: RunInfo): string {
@@ -39,7 +34,7 @@ export function renderHtml(judgement: Judgement, results: Results, info: RunInfo
     ...(story === undefined ? [] : [cards.first]),
     cards.rest,
     ...(story === undefined ? [] : [runFacts(results, info)]),
-    '<div class="tables">',
+    '<div class="tables tiles">',
     latencyTable(results),
     coverageTable(results),
     '</div>',
@@ -52,21 +47,21 @@ export function renderHtml(judgement: Judgement, results: Results, info: RunInfo
     `<script type="text/plain" id="run-data">${packedData(timeline)}</script>`,
     `<script type="module">${pageScript}</script>`,
   ];
-  return htmlPage(`${results.verdict}: ${info.runId}`, `${diagramCss}\n${pageCss}`, body, 'scripts');
+  return htmlPage(`${results.verdict}: ${info.runId}`, pageCss, body, 'scripts');
 }
 
 /** A failure begins with its story, any other run with the verdict and its numbers. */
 function pageHeader(judgement: Judgement, results: Results, info: RunInfo, story: Story | undefined): string {
   const theme = '<button id="theme" title="light or dark">◐</button>';
-  const noted = harmless(judgement);
+  const note = harmless(judgement);
   const top =
     story === undefined
       ? [
-          `<div class="topline"><h1>${results.verdict}</h1>${bilingual('p', headline(judgement))}${theme}</div>`,
+          `<div class="row"><h1>${results.verdict}</h1>${bilingual('p', headline(judgement))}${theme}</div>`,
           runFacts(results, info),
-          ...(noted === undefined ? [] : [bilingual('p', noted, 'class="notes"')]),
+          ...(note === undefined ? [] : [bilingual('p', note, 'class="notes soft"')]),
         ]
-      : [`<div class="topline">${bilingual('h1', story.headline)}${theme}</div>`];
+      : [`<div class="row">${bilingual('h1', story.headline)}${theme}</div>`];
   return [`<header class="${results.verdict}"><div>`, ...top, '</div></header>'].join('\n');
 }
 
@@ -86,8 +81,8 @@ function runFacts(
     ['clients and faults', `${(durationsMs.run / 1_000).toFixed(1)} s, checked in ${durationsMs.check} ms`],
   ];
   return [
-    `<ul class="facts">${facts.map(([name, value]) => `<li><span>${name}</span><b>${escaped(value)}</b></li>`).join('')}</ul>`,
-    ...(info.notes ?? []).map((note) => `<p class="notes">${escaped(note)}</p>`),
+    `<ul class="facts row">${facts.map(([name, value]) => `<li><span class="soft">${name}</span><b>${escaped(value)}</b></li>`).join('')}</ul>`,
+    ...(info.notes ?? []).map((note) => `<p class="notes soft">${escaped(note)}</p>`),
   ].join('\n');
 }
 
@@ -107,19 +102,19 @@ const swatches: readonly (readonly [name: string, colour: string])[] = [
 const timelineSection = [
   '<section id="timeline-section">',
   '<h2>Timeline</h2>',
-  `<p class="reading">${lexicon}</p>`,
-  '<div class="toolbar">',
+  `<p class="small">${lexicon}</p>`,
+  '<div class="row buttons">',
   '<button id="zoom-in" title="zoom in (+)">+</button><button id="zoom-out" title="zoom out (−)">−</button><button id="zoom-all" title="the whole run (0)">whole run</button>',
   '<select id="key" aria-label="emphasise one key"><option value="">all keys</option></select>',
   '<button id="forget" hidden>forget the evidence</button>',
   '<span id="span" class="mono"></span>',
-  '<span class="hint">drag moves · Ctrl + wheel or double-click zooms · drag over the strip chooses · keys + − 0 ← →, with Shift for the cursor</span>',
+  '<span class="hint small">drag moves · Ctrl + wheel or double-click zooms · drag over the strip chooses · keys + − 0 ← →, with Shift for the cursor</span>',
   '</div>',
   '<div class="stage"><canvas id="overview" aria-label="the whole run in short"></canvas><canvas id="timeline" tabindex="0" aria-label="timeline of the run"></canvas>',
   '<div id="cursor"></div>',
   '<details id="nodes" open><summary>Nodes at <b></b>, as they had last answered</summary><div class="scroll" tabindex="0"><table></table></div></details>',
   '</div>',
-  '<div class="legend">',
+  '<div class="legend row small">',
   ...swatches.map(([name, colour]) => `<span><i style="--swatch:var(--${colour})"></i>${name}</span>`),
   '</div>',
   '</section>',
@@ -127,5 +122,5 @@ const timelineSection = [
 
 function footer(info: RunInfo): string {
   const again = [`raft-lab check ${info.directory}`, ...(info.replay === undefined ? [] : [info.replay])];
-  return `<footer>${again.map((command) => `<code>${escaped(command)}</code>`).join(' · ')}</footer>`;
+  return `<footer class="small">${again.map((command) => `<code>${escaped(command)}</code>`).join(' · ')}</footer>`;
 }

@@ -30,7 +30,7 @@ export function propertyCards({ facts, properties, notJudged }: Judgement, hasLo
   };
   const ticks = [
     ...held.map(({ name }) => `<span><b>✓</b> ${escaped(name)}</span>`),
-    ...notJudged.map(({ name }) => `<span class="idle">– ${escaped(name)}, not judged</span>`),
+    ...notJudged.map(({ name }) => `<span class="soft">– ${escaped(name)}, not judged</span>`),
   ];
   const rest = line('pass', ticks.join(' '), [
     ...held.map(quiet),
@@ -52,18 +52,18 @@ export function propertyCards({ facts, properties, notJudged }: Judgement, hasLo
 }
 
 function quiet({ name, verdict, evidence }: PropertyResult): string {
-  const said = evidence.map(({ summary }) => `<p>${escaped(summary)}</p>`).join('\n');
+  const said = evidence.map(({ summary }) => `<p class="small">${escaped(summary)}</p>`).join('\n');
   return section(verdict, name, words[verdict], promiseOf(name), said);
 }
 
 function line(kind: string, summary: string, cards: readonly string[]): string {
-  return `<details class="line ${kind}"><summary>${summary}</summary><div class="quiet">${cards.join('\n')}</div></details>`;
+  return `<details class="line ${kind}"><summary>${summary}</summary><div class="tiles">${cards.join('\n')}</div></details>`;
 }
 
 function section(kind: string, name: string, word: string, promise: string, content = ''): string {
   return [
-    `<section class="property ${kind}" id="${escaped(name)}"><div class="head"><span class="name">${escaped(name)}</span>`,
-    `<span class="word">${word}</span><span class="promise">${escaped(promise)}</span></div>${content}</section>`,
+    `<section class="property ${kind}" id="${escaped(name)}"><div class="row"><b class="name">${escaped(name)}</b>`,
+    `<b class="word">${word}</b><span class="promise soft">${escaped(promise)}</span></div>${content}</section>`,
   ].join('');
 }
 
@@ -79,7 +79,8 @@ function evidenceBlock(
 ): string {
   const text = details.length === 0 ? '' : `<pre tabindex="0">${details.map(escaped).join('\n')}</pre>`;
   const more = [text, whereToLook(events, facts, hasLogs)].join('\n');
-  const folded = more.trim() === '' ? '' : `<details><summary>details</summary>${more}</details>`;
+  const folded =
+    more.trim() === '' ? '' : `<details class="small"><summary>details</summary>${more}</details>`;
   return `<div class="evidence">\n<p>${escaped(summary)}</p>\n${isOpen ? more : folded}\n</div>`;
 }
 
@@ -90,9 +91,9 @@ function whereToLook(lines: readonly number[], { history }: Facts, hasLogs: bool
   const logs = [...new Set(events.flatMap(nodesOf))].toSorted().map((node) => `nodes/${node}.log`);
   const output =
     hasLogs && logs.length > 0
-      ? `<span>or read what the nodes printed from ${seconds(first.time)} to ${seconds(last.time)}: ${escaped(listed(logs))}</span>`
+      ? `<small>or read what the nodes printed from ${seconds(first.time)} to ${seconds(last.time)}: ${escaped(listed(logs))}</small>`
       : '';
-  return `<p class="look"><button data-lines="${escaped(JSON.stringify(lines))}">Show on the timeline</button>${output}</p>`;
+  return `<p class="row"><button data-lines="${escaped(JSON.stringify(lines))}">Show on the timeline</button>${output}</p>`;
 }
 
 function nodesOf(event: HistoryEvent): readonly NodeId[] {

@@ -8,7 +8,7 @@ import { markSigns, type Step, type Story } from '../story/story.ts';
 import { sidesOf } from '../story/story-lines.ts';
 import { timeOf, type Text } from '../story/text.ts';
 import type { Facts } from '../verdict/facts/facts.ts';
-import { bilingual } from './bilingual.ts';
+import { bilingual } from './html-page.ts';
 import { nextCommand, type RunInfo } from './run-info.ts';
 import { drawIndexes, drawLog } from '../diagram/log-strip.ts';
 import type { NodeMoment } from '../diagram/moment.ts';
@@ -59,12 +59,15 @@ export function storySection(story: Story, facts: Facts, info: RunInfo): string 
     ...story.steps.map((step, at) => picture(story, step, at, at === last)),
     `<ol class="steps">${story.steps.map((step, at) => stepButton(step, at, at === last)).join('')}</ol>`,
     signs(story),
-    `<div class="sides">${sidesOf(story)
-      .map(([heading, says]) => `<section>${bilingual('h2', heading)}${bilingual('p', says)}</section>`)
+    `<div class="sides tiles">${sidesOf(story)
+      .map(
+        ([heading, says], at) =>
+          `<section class="${at === 0 ? 'fail' : 'pass'}">${bilingual('h2', heading)}${bilingual('p', says)}</section>`,
+      )
       .join('')}</div>`,
     ...(known === undefined ? [] : [`<p>${bilingual('span', texts.known)} ${escaped(known)}</p>`]),
     ...playedRight(story),
-    '<p class="onward">',
+    '<p class="row">',
     bilingual(
       'button',
       texts.again,
@@ -82,7 +85,7 @@ function messages({ steps }: Story, facts: Facts): string[] {
   const timesNs = steps.map(({ atNs }) => atNs);
   return stretchesBefore(timesNs, facts).map(
     (stretch, at) =>
-      `<figure data-messages="${at}"${at === steps.length - 1 ? '' : ' hidden'}><div class="scroll" tabindex="0">${drawSpaceTime(stretch, timesNs[at])}</div>${bilingual('small', texts.messages)}</figure>`,
+      `<figure data-messages="${at}"${at === steps.length - 1 ? '' : ' hidden'}><div class="space-time" tabindex="0">${drawSpaceTime(stretch, timesNs[at])}</div>${bilingual('small', texts.messages)}</figure>`,
   );
 }
 
@@ -103,7 +106,7 @@ function smallTest({ smallTest: shown }: RunInfo): string[] {
 function signs({ steps }: Story): string {
   const marks = (['mistake', 'harm'] as const).filter((mark) => steps.some((step) => step.mark === mark));
   const explained = marks.map((mark) => `<span>${markSigns[mark]} ${bilingual('span', texts[mark])}</span>`);
-  return `<p class="signs soft">${[...explained, bilingual('span', texts.lately)].join('')}</p>`;
+  return `<p class="signs row small">${[...explained, bilingual('span', texts.lately)].join('')}</p>`;
 }
 
 /** Leads to the same situation with the rule in force. */
@@ -150,7 +153,7 @@ function storyLogs({ steps, key, marked }: Story, { moment, part, mark, node: sp
     const log = hasLogs ? drawLog(node, part.from, part.count) : String(commitIndex);
     const value = shortened(registers.get(key ?? '') ?? '?');
     const speaks = id === speaker ? ` class="speaks ${mark ?? ''}"` : '';
-    return `<tr${speaks}><th>${escaped(id)}${leads}</th><td>${log}</td>${hasValues ? `<td class="value">${escaped(value)}</td>` : ''}</tr>`;
+    return `<tr${speaks}><th>${escaped(id)}${leads}</th><td>${log}</td>${hasValues ? `<td class="value mono">${escaped(value)}</td>` : ''}</tr>`;
   };
   const head = hasLogs
     ? `${bilingual('th', texts.log)}<td>${drawIndexes(part.from, part.count, marked)}</td>`

@@ -23,7 +23,7 @@ export function comparePage(one: JudgedRun, other: JudgedRun): string {
       ? ''
       : `<h2>${caption}</h2><table class="compared"><thead><tr><td></td>${head(one)}${head(other)}</tr></thead><tbody>${some.map(drawn).join('')}</tbody></table>`;
   return servedPage('Two runs', [
-    '<header><h1>Two runs</h1><a href="/">All runs</a></header>',
+    '<header class="row"><h1>Two runs</h1><a href="/">All runs</a></header>',
     '<main>',
     table(
       'In this they differ',

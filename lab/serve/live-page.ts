@@ -14,14 +14,14 @@ export function livePage(id: string, node: string, plan: Plan, isDriven: boolean
   return servedPage(
     title,
     [
-      `<header><h1>${escaped(title)}</h1><span class="soft">${escaped(id)}, seed ${plan.seed}</span><a href="/">All runs</a></header>`,
+      `<header class="row"><h1>${escaped(title)}</h1><span class="soft">${escaped(id)}, seed ${plan.seed}</span><a href="/">All runs</a></header>`,
       '<main>',
       '<p class="panel outcome" role="status" id="outcome"></p>',
       '<p class="notice" role="alert" id="problem"></p>',
-      '<div class="stage live">',
+      '<div class="stage">',
       '<div class="ring" id="ring"></div>',
       '<div class="side">',
-      '<section class="panel" aria-label="Now"><dl id="numbers"><dt>phase</dt><dd>reading the history …</dd></dl></section>',
+      '<section class="panel" aria-label="Now"><dl id="numbers"><dt class="soft">phase</dt><dd>reading the history …</dd></dl></section>',
       `<ul class="nodes">${plan.nodes.map((one) => `<li>${cardHolder(one, isDriven)}</li>`).join('')}</ul>`,
       ...(isDriven
         ? [...plan.nodes.map(panel), '<p class="soft" id="hint">Press a node to act on it.</p>']

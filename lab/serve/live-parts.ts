@@ -48,18 +48,20 @@ export function steadyParts(run: LiveRun): Parts {
 function numbers({ progress, nowNs }: LiveRun): string {
   const { counts, faults, alarms, leader, term, phase } = progress;
   const row = (name: string, value: string, mark = ''): string =>
-    `<dt>${name}</dt><dd class="${mark}">${escaped(value)}</dd>`;
+    `<dt class="soft">${name}</dt><dd class="${mark}">${escaped(value)}</dd>`;
   return [
     row('phase', `${phaseWords[phase]}, at ${Math.floor(nowNs / 1e9)} s`),
     row('clients', `${progress.okPerSecond(nowNs)} answers a second`),
     row('', `${counts.ok} ok, ${counts.fail} refused, ${counts.info} unknown`),
-    leader === undefined ? row('leader', 'nobody', 'lacking') : row('leader', `${leader} in term ${term}`),
+    leader === undefined
+      ? row('leader', 'nobody', 'word undecided')
+      : row('leader', `${leader} in term ${term}`),
     row(
       'faults',
       faults.size === 0 ? 'none in force' : [...faults.values()].join(' · '),
-      faults.size === 0 ? '' : 'bad',
+      faults.size === 0 ? '' : 'word fail',
     ),
-    ...alarms.map((alarm) => row('alarm', alarm, 'bad')),
+    ...alarms.map((alarm) => row('alarm', alarm, 'word fail')),
   ].join('');
 }
 

@@ -33,13 +33,13 @@ export function nodeButtons(run: LiveRun, node: NodeMoment): string {
   const isStruck = (act: Act): boolean => run.inForce.some((one) => isEndedBy(act, one));
   const others = run.moment.nodes.filter((one) => one.id !== id && one.state === 'up');
   return [
-    `<h2>${escaped(id)}</h2><div class="buttons">`,
+    `<h2>${escaped(id)}</h2><div class="row buttons">`,
     ...actsOn(run, node, isStruck).map((act) => button({ do: act, node: id })),
     '</div>',
     ...(node.state !== 'up' || others.length === 0
       ? []
       : [
-          '<h3>Links to</h3><div class="links">',
+          '<h3>Links to</h3><div class="row">',
           ...others.map((other) => linkButtons([id, other.id], isStruck)),
           '</div>',
         ]),

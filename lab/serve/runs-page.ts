@@ -20,7 +20,7 @@ export function runsPage(store: string, runs: readonly StoredRun[], filter: Filt
   const found = runs.filter((run) => isFound(store, run, filter));
   const name = basename(resolve(store));
   return servedPage(`${name}: runs`, [
-    `<header><h1>Runs in ${escaped(name)}</h1></header>`,
+    `<header class="row"><h1>Runs in ${escaped(name)}</h1></header>`,
     '<main>',
     ...(runs.length === 0
       ? [`<p>No run is here yet. This makes one: <code>${escaped(labCommand)} test</code></p>`]
@@ -44,7 +44,7 @@ function filterForm({ text, state }: Filter, found: number, all: number): string
   const option = (value: string, says = value) =>
     `<option value="${value}"${value === state ? ' selected' : ''}>${says}</option>`;
   return [
-    '<form class="filter" role="search">',
+    '<form class="filter row" role="search">',
     `<label>Find <input type="search" name="text" value="${escaped(text)}" placeholder="node, seed, property …"></label>`,
     `<label>that are <select name="state">${option('', 'any')}${states.map((one) => option(one)).join('')}</select></label>`,
     `<button>Filter</button> <span class="soft">${found} of ${all}</span>`,
@@ -77,7 +77,7 @@ function row(store: string, run: StoredRun): string {
     `<td><a href="/runs/${encodeURIComponent(id)}/">${name}</a></td>`,
     ...facts(run).map((fact) => `<td>${escaped(fact)}</td>`),
     '</tr>',
-    text === '' ? '' : `<tr class="finding"><td></td><td colspan="6">${escaped(text)}</td></tr>`,
+    text === '' ? '' : `<tr class="finding soft"><td></td><td colspan="6">${escaped(text)}</td></tr>`,
     '</tbody>',
   ].join('');
 }

@@ -5,10 +5,10 @@ import { scenes } from '../scenes/scenes.ts';
 
 export function narrator({ player, language, say, does }) {
   const { scene, steps, stepAt, isOver, isPlaying } = player;
-  if (scene === null) return html`<section class="narrator"><p>${say('intro')}</p></section>`;
-  return html`<section class="narrator" aria-label=${scene.title[language]}>
-    <p class="says" role="status" lang=${language}>${steps[stepAt].says[language]}</p>
-    <div class="steps">
+  if (scene === null) return html`<section class="narrator panel"><p>${say('intro')}</p></section>`;
+  return html`<section class="narrator panel" aria-label=${scene.title[language]}>
+    <p class="says row" role="status" lang=${language}>${steps[stepAt].says[language]}</p>
+    <div class="steps row buttons">
       ${steps.map(
         ({ atNs }, at) =>
           html`<button

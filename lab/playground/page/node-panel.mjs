@@ -17,7 +17,7 @@ export function nodePanel({ player, chosen, say, act, choose, nodes }) {
   const does = (name, more = {}) => button(say(name), () => act({ do: name, node: id, ...more }));
   return html`<section class="panel acts" aria-label=${id}>
     <h2>${id} <button aria-label=${say('close')} @click=${() => choose(id)}>✕</button></h2>
-    <div class="buttons">
+    <div class="row buttons">
       ${
         state === 'down'
           ? does('start')
@@ -38,7 +38,7 @@ export function nodePanel({ player, chosen, say, act, choose, nodes }) {
       }
     </div>
     <h3>${say('links')}</h3>
-    <div class="links">
+    <div class="row">
       ${others.map((other) => linkButtons({ player, say, act, link: [id, other.id], isCut: isCut(other.id) }))}
     </div>
   </section>`;

@@ -23,7 +23,7 @@ export function view({ player, chosen, language, notice, answer, does }) {
   const { nodes } = player.moment;
   const shared = { player, chosen, say, nodes, act: does.act, choose: does.choose };
   return html`
-    <header>
+    <header class="row">
       <h1>${say('title')}</h1>
       <label
         >${say('scenes')}
@@ -45,8 +45,8 @@ export function view({ player, chosen, language, notice, answer, does }) {
     <main data-digest=${experiment.digest}>
       ${notice === undefined ? nothing : html`<p class="notice" role="status">${say(notice)}</p>`}
       ${narrator({ player, language, say, does })}
-      <div class="stage played">
-        <div class="drawing">
+      <div class="stage">
+        <div>
           <div class="ring" @pointerdown=${does.press}>${unsafeHTML(drawRing(player.moment))}</div>
           ${controls(player, say, does)}
         </div>
@@ -86,7 +86,7 @@ function requestsAt({ experiment, atNs }) {
 function lights({ rule, client }, atNs, say, does) {
   const light = (found, broken, holds) => {
     const isOn = found !== undefined && found.atNs <= atNs;
-    return html`<div class=${`light ${isOn ? 'on' : ''}`} role="status">
+    return html`<div class=${`light ${isOn ? 'fail' : 'pass'}`} role="status">
       <b>${say(isOn ? broken : holds)}</b>
       ${
         isOn
@@ -98,7 +98,7 @@ function lights({ rule, client }, atNs, say, does) {
       }
     </div>`;
   };
-  return html`<div class="lights">
+  return html`<div class="row buttons">
     ${light(rule, 'rule', 'ruleHolds')} ${light(client, 'client', 'clientHolds')}
   </div>`;
 }
@@ -107,7 +107,7 @@ function controls(player, say, does) {
   const { atNs, endNs, isPlaying, isDrawn } = player;
   const key = (label, sign, run) =>
     html`<button title=${label} aria-label=${label} @click=${run}>${sign}</button>`;
-  return html`<div class="controls">
+  return html`<div class="controls row buttons">
     ${key(say('back'), '◀|', does.back)}
     ${key(say(isPlaying ? 'pause' : 'play'), isPlaying ? '❚❚' : '▶', does.play)}
     ${key(say('forward'), '|▶', does.forward)} ${key(say('slower'), '−', () => does.speed(1 / 2))}
@@ -140,13 +140,13 @@ function rules(experiment, say, does) {
         ${breakableRules.map(
           ([theme, rules]) =>
             html`<fieldset>
-              <legend>${say(theme)}</legend>
+              <legend class="soft">${say(theme)}</legend>
               ${rules.map((rule) => ruleBox(rule, experiment, does))}
             </fieldset>`,
         )}
       </div>
     </details>
-    <div class="anew">
+    <div class="anew row">
       <label
         >${say('clients')}
         <select id="rate">

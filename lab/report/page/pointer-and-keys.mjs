@@ -82,7 +82,7 @@ export function createTip(element) {
       }
       element.replaceChildren(
         ...lines.map((line, at) => {
-          const row = document.createElement(at === 0 ? 'strong' : 'span');
+          const row = document.createElement(at === 0 ? 'strong' : 'div');
           row.textContent = line;
           return row;
         }),
