@@ -5,7 +5,6 @@ import { nsPerMs } from '../sim/world/virtual-time.ts';
 import type { Text } from '../story/text.ts';
 import type { Act, Setup } from './acts.ts';
 import type { Experiment } from './experiment.ts';
-import { told, type LineName, type Values } from './scenes/lines.ts';
 
 export interface PlaygroundScene {
   /** In links. */
@@ -38,7 +37,6 @@ export const labs = {
 /** A sentence, and the moment of the run that it belongs to. */
 export interface Step {
   readonly atNs: number;
-  readonly name: LineName;
   readonly says: Text;
 }
 
@@ -62,11 +60,9 @@ export class Hand {
     for (const act of acts) this.experiment.do(act);
   }
 
-  /** Tells the present moment, before anything else happens. A `node` that is named brings its term along. */
-  async tell(name: LineName, values: Values = {}): Promise<void> {
-    const { node } = values;
-    const term = typeof node === 'string' ? this.node(node).term : 0;
-    this.steps.push({ atNs: this.experiment.nowNs, name, says: told(name, { term, ...values }) });
+  /** Tells the present moment, before anything else happens. */
+  async tell(en: string, zh: string): Promise<void> {
+    this.steps.push({ atNs: this.experiment.nowNs, says: { en, zh } });
     await this.wait(stepMs);
   }
 
@@ -92,6 +88,13 @@ export class Hand {
     return leaderIn(this.now, others) ?? '';
   }
 
+  /** Waits until one of the nodes is elected, though it may have committed nothing. */
+  async winner(nodes: readonly NodeId[]): Promise<NodeId> {
+    const leads = (node: NodeId): boolean => this.node(node).role === 'leader';
+    await this.until(() => nodes.some(leads));
+    return nodes.find(leads) ?? '';
+  }
+
   /** Waits until two nodes ask for votes in the same term. */
   async rivals(): Promise<{ readonly nodes: readonly NodeId[]; readonly term: number }> {
     const found = (): readonly NodeMoment[] => {
@@ -110,13 +113,20 @@ export class Hand {
     const last = this.node(node).lastIndex + values.length;
     for (const value of values) this.do({ do: 'write', node, key: 'x', value });
     await this.until(() => this.node(node).lastIndex >= last);
-    await this.tell('cut-off-writes', { node, count: values.length });
+    await this.tell(
+      `${node} led, and is cut off. It appends ${values.length} writes that nobody else has.`,
+      `${node} 原是领导者，现在被隔离。它追加了 ${values.length} 条别的节点都没有的写入。`,
+    );
   }
 
   node(id: NodeId): NodeMoment {
     const found = this.now.nodes.find((node) => node.id === id);
     if (found === undefined) throw new RangeError(`${id} is not a node of this experiment`);
     return found;
+  }
+
+  term(id: NodeId): number {
+    return this.node(id).term;
   }
 
   /** The voters of a leader but itself, in the order of their names. */

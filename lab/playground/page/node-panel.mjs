@@ -15,27 +15,22 @@ export function nodePanel({ player, chosen, say, act, choose, nodes }) {
   const isOff = others.every((other) => isCut(other.id));
   const value = `v${player.experiment.acts.length + 1}`;
   const does = (name, more = {}) => button(say(name), () => act({ do: name, node: id, ...more }));
+  const running = [
+    does('write', { key: 'x', value }),
+    does('read', { key: 'x' }),
+    does('kill'),
+    does('cut-power'),
+    does(state === 'paused' ? 'resume' : 'pause'),
+    role === 'leader' ? nothing : does('lead'),
+    does('snapshot'),
+  ];
+  const isVoter = voters.includes(id);
+  const nextVoters = isVoter ? voters.filter((one) => one !== id) : [...voters, id].toSorted();
   return html`<section class="panel acts" aria-label=${id}>
     <h2>${id} <button aria-label=${say('close')} @click=${() => choose(id)}>✕</button></h2>
     <div class="row buttons">
-      ${
-        state === 'down'
-          ? does('start')
-          : html`${does('write', { key: 'x', value })} ${does('read', { key: 'x' })} ${does('kill')}
-            ${does('cut-power')}
-            ${
-              state === 'paused'
-                ? does('resume')
-                : button(say('pause-node'), () => act({ do: 'pause', node: id }))
-            }
-            ${role === 'leader' ? nothing : does('lead')} ${does('snapshot')}`
-      }
-      ${isOff ? does('rejoin') : does('isolate')}
-      ${
-        voters.includes(id)
-          ? button(say('remove'), () => act({ do: 'voters', nodes: voters.filter((one) => one !== id) }))
-          : button(say('add'), () => act({ do: 'voters', nodes: [...voters, id].toSorted() }))
-      }
+      ${state === 'down' ? does('start') : running} ${does(isOff ? 'rejoin' : 'isolate')}
+      ${button(say(isVoter ? 'remove' : 'add'), () => act({ do: 'voters', nodes: nextVoters }))}
     </div>
     <h3>${say('links')}</h3>
     <div class="row">
@@ -47,18 +42,9 @@ export function nodePanel({ player, chosen, say, act, choose, nodes }) {
 /** Links are changed one by one; a node that is cut off as a whole is reconnected as a whole. */
 function linkButtons({ player, say, act, link, isCut }) {
   const name = link.toSorted().join('~');
-  const touched = player.experiment.acts.findLast(
-    ({ act: done }) => done.link !== undefined && done.link.toSorted().join('~') === name,
-  )?.act.do;
-  const isTouched = touched !== undefined && touched !== 'heal';
-  return html`<span class=${isCut ? 'is-cut' : ''}
-    ><b>${link[1]}</b> ${
-      isTouched
-        ? button(say('heal'), () => act({ do: 'heal', link }))
-        : isCut
-          ? nothing
-          : html`${button(say('cut'), () => act({ do: 'cut', link }))}
-            ${button(say('slow'), () => act({ do: 'slow', link }))}`
-    }</span
-  >`;
+  const latest = player.experiment.acts.findLast((one) => one.act.link?.toSorted().join('~') === name);
+  const isChanged = latest !== undefined && latest.act.do !== 'heal';
+  const choices = isChanged ? ['heal'] : isCut ? [] : ['cut', 'slow'];
+  const buttons = choices.map((choice) => html` ${button(say(choice), () => act({ do: choice, link }))}`);
+  return html`<span class=${isCut ? 'is-cut' : ''}><b>${link[1]}</b>${buttons}</span>`;
 }

@@ -11,7 +11,7 @@ const quick = 350;
 /** One frame never takes the cursor further, however long the page stood still. */
 const frameMsMax = 100;
 /** An experiment is bounded: its whole past is kept. */
-export const longestMs = 300_000;
+const longestMs = 300_000;
 /** A run that broke a rule opens this long before the break. */
 const leadInMs = 120;
 
@@ -110,13 +110,9 @@ export class Player {
     const pace = this.#isWorthSeeing() ? slow : quick;
     const toNs = this.atNs + inNs((Math.min(tookMs, frameMsMax) / 1_000) * pace * this.factor);
     const next = this.steps.find(({ atNs }) => atNs > this.atNs);
-    if (next !== undefined && toNs >= next.atNs) {
-      this.atNs = next.atNs;
-      this.isPlaying = false;
-      return true;
-    }
-    if (toNs >= this.endNs && this.isDrawn) {
-      this.atNs = this.endNs;
+    const stopNs = next?.atNs ?? (this.isDrawn ? this.endNs : Infinity);
+    if (toNs >= stopNs) {
+      this.atNs = stopNs;
       this.isPlaying = false;
       return true;
     }

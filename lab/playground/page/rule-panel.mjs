@@ -7,8 +7,7 @@ import { questions } from '../../rules/questions/questions.ts';
 import { renderConversation } from '../../rules/render-answers.ts';
 
 export function rulePanel({ answer, say, ask }) {
-  const ofForm = (event) => new FormData(event.target.closest('form'));
-  const change = (event) => ask(ofForm(event).get('question'), ofForm(event).get('mutant'));
+  const change = ({ currentTarget: { elements } }) => ask(elements.question.value, elements.mutant.value);
   return html`<details class="rules">
     <summary>${say('ask')}</summary>
     <p class="soft">${say('askHint')}</p>
@@ -22,11 +21,11 @@ export function rulePanel({ answer, say, ask }) {
         ${mutants.map(({ name, does }) => html`<option value=${name}>${does}</option>`)}
       </select>
     </form>
-    ${answer === undefined ? nothing : answered(answer, say)}
+    ${answer === undefined ? nothing : answerSection(answer, say)}
   </details>`;
 }
 
-function answered({ outcome, expected, seen, conversation }, say) {
+function answerSection({ outcome, expected, seen, conversation }, say) {
   return html`<p role="status">
       <b>${say(outcome)}</b>
       ${outcome === 'broken' ? html`<span lang="en">${seen}; expected ${expected}</span>` : nothing}

@@ -21,6 +21,7 @@ export function view({ player, chosen, language, notice, answer, does }) {
   const say = wordsOf(language);
   const { experiment, atNs, scene } = player;
   const { nodes } = player.moment;
+  const stretch = experiment.moments.between(Math.max(0, atNs - stretchNs), Math.max(atNs, stretchNs));
   const shared = { player, chosen, say, nodes, act: does.act, choose: does.choose };
   return html`
     <header class="row">
@@ -61,14 +62,7 @@ export function view({ player, chosen, language, notice, answer, does }) {
           </section>
         </div>
       </div>
-      <div class="space-time" tabindex="0">
-        ${unsafeHTML(
-          drawSpaceTime(
-            experiment.moments.between(Math.max(0, atNs - stretchNs), Math.max(atNs, stretchNs)),
-            atNs,
-          ),
-        )}
-      </div>
+      <div class="space-time" tabindex="0">${unsafeHTML(drawSpaceTime(stretch, atNs))}</div>
       ${player.isDrawn ? nothing : rules(experiment, say, does)} ${rulePanel({ answer, say, ask: does.ask })}
     </main>
   `;
@@ -105,6 +99,7 @@ function lights({ rule, client }, atNs, say, does) {
 
 function controls(player, say, does) {
   const { atNs, endNs, isPlaying, isDrawn } = player;
+  const remark = isDrawn ? 'follows' : atNs < endNs && !isPlaying ? 'past' : undefined;
   const key = (label, sign, run) =>
     html`<button title=${label} aria-label=${label} @click=${run}>${sign}</button>`;
   return html`<div class="controls row buttons">
@@ -121,13 +116,7 @@ function controls(player, say, does) {
       @input=${(event) => does.seek(Number(event.target.value) * 1e6)}
     />
     <output>${(atNs / 1e9).toFixed(3)} s</output>
-    ${
-      isDrawn
-        ? html`<p class="soft">${say('follows')}</p>`
-        : atNs < endNs && !isPlaying
-          ? html`<p class="soft">${say('past')}</p>`
-          : nothing
-    }
+    ${remark && html`<p class="soft">${say(remark)}</p>`}
   </div>`;
 }
 

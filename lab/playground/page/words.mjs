@@ -31,7 +31,6 @@ const words = {
   kill: ['kill', '杀掉'],
   'cut-power': ['cut the power', '断电'],
   start: ['start', '启动'],
-  'pause-node': ['pause', '暂停'],
   resume: ['resume', '恢复运行'],
   isolate: ['cut off', '隔离'],
   rejoin: ['reconnect', '重新连接'],

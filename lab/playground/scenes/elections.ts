@@ -1,7 +1,8 @@
 /** Scenes of elections. */
 import type { NodeMoment } from '../../diagram/moment.ts';
-import type { NodeId } from '../../links/links.ts';
+import { names } from '../../story/text.ts';
 import type { PlaygroundScene } from '../scene.ts';
+import { tellGivingUp, tellLeader, tellSuccessor } from './sentences.ts';
 
 export const elections: readonly PlaygroundScene[] = [
   {
@@ -25,16 +26,32 @@ export const elections: readonly PlaygroundScene[] = [
       const endOf = ({ timer }: NodeMoment): number => timer?.endNs ?? Infinity;
       const [first] = nodes.toSorted((one, other) => endOf(one) - endOf(other));
       const node = first?.id ?? '';
-      await hand.tell('nobody-leads', { node });
+      await hand.tell(
+        `Nobody leads yet. The arc round a node is the time that it still waits for a leader. ${node} has the shortest.`,
+        `还没有领导者。节点周围的弧线是它继续等待领导者的时间。${node} 的弧线最短。`,
+      );
       await hand.until(() => hand.node(node).role === 'pre-candidate');
-      await hand.tell('asks-first', { node });
+      await hand.tell(
+        `${node} has heard no leader for its whole time-out. It first asks whether it could win, and changes no term yet.`,
+        `${node} 直到超时都没有听到领导者。它先询问自己能否当选，任期还不变。`,
+      );
       await hand.until(() => hand.node(node).role === 'candidate');
-      await hand.tell('asks-for-votes', { node });
+      await hand.tell(
+        `It could. ${node} begins term ${hand.term(node)} as a candidate: it votes for itself, and asks the others for their votes.`,
+        `可以当选。${node} 作为候选人开始任期 ${hand.term(node)}：投票给自己，并向其他节点拉票。`,
+      );
       await hand.until(() => hand.node(node).role === 'leader');
-      await hand.tell('has-majority', { node, votes: hand.node(node).votes?.length ?? 0 });
+      const votes = hand.node(node).votes?.length ?? 0;
+      await hand.tell(
+        `With ${votes} votes of five, a majority, ${node} leads term ${hand.term(node)}.`,
+        `${node} 得到五票中的 ${votes} 票，这是多数，于是它成为任期 ${hand.term(node)} 的领导者。`,
+      );
       await hand.leader();
       await hand.wait(250);
-      await hand.tell('heartbeats-hold', { node });
+      await hand.tell(
+        `Each heartbeat of ${node} makes the others wait anew: see their arcs. Nobody else calls an election.`,
+        `${node} 的每次心跳都让其他节点重新计时，看它们的弧线。没有别的节点发起选举。`,
+      );
     },
     shows: ({ moments, nowNs }) => {
       const { standings } = moments.between(0, nowNs);
@@ -58,15 +75,25 @@ export const elections: readonly PlaygroundScene[] = [
     setup: { electionMs: [400, 450] },
     play: async (hand) => {
       await hand.until(({ nodes }) => nodes.every(({ state }) => state === 'up'));
-      await hand.tell('same-time-outs');
+      await hand.tell(
+        'Here the time-outs are nearly the same: the arcs end almost at once.',
+        '这里各节点的超时几乎相同：弧线差不多同时走完。',
+      );
       const { nodes, term } = await hand.rivals();
-      await hand.tell('two-ask', { nodes, term });
+      await hand.tell(
+        `${names(nodes).en} ask for votes in the same term ${term}. Each has voted for itself, and may not vote again.`,
+        `${names(nodes).zh} 在同一个任期 ${term} 里拉票。每个都已投票给自己，不能再投。`,
+      );
       const later = ({ role, term: next }: NodeMoment): boolean => role === 'candidate' && next > term;
       await hand.until((moment) => moment.nodes.some(later));
-      await hand.tell('next-term', { node: hand.now.nodes.find(later)?.id ?? '', lost: term });
+      const next = hand.now.nodes.find(later)?.id ?? '';
+      await hand.tell(
+        `In term ${term} nobody got a majority. ${next} has waited again, and asks in term ${hand.term(next)}.`,
+        `任期 ${term} 里谁也没有得到多数票。${next} 又等了一次超时，在任期 ${hand.term(next)} 里拉票。`,
+      );
       const node = await hand.leader();
       await hand.wait(150);
-      await hand.tell('leads', { node });
+      await tellLeader(hand, node);
     },
     shows: ({ moments, nowNs }) => {
       const { standings } = moments.between(0, nowNs);
@@ -91,16 +118,22 @@ export const elections: readonly PlaygroundScene[] = [
       const old = await hand.leader();
       hand.do({ do: 'write', node: old, key: 'x', value: 'a' });
       await hand.wait(150);
-      await hand.tell('leads', { node: old });
+      await tellLeader(hand, old);
       hand.do({ do: 'kill', node: old });
       await hand.wait(40);
-      await hand.tell('killed', { node: old });
+      await hand.tell(
+        `${old} is killed. No more heartbeats come, and the arcs of the others run out.`,
+        `${old} 被杀掉。不再有心跳，其他节点的弧线逐渐走完。`,
+      );
       const next = await hand.leader(old);
-      await hand.tell('elected', { node: next, old });
+      await tellSuccessor(hand, next, old);
       hand.do({ do: 'start', node: old }, { do: 'write', node: next, key: 'x', value: 'b' });
       await hand.until(() => hand.node(old).leader === next);
       await hand.wait(150);
-      await hand.tell('follows-again', { node: old, leader: next });
+      await hand.tell(
+        `${old} is back. It hears of term ${hand.term(old)}, and follows ${next}.`,
+        `${old} 回来了。它得知现在是任期 ${hand.term(old)}，于是跟随 ${next}。`,
+      );
     },
     shows: ({ moments, nowNs }) =>
       moments.at(nowNs).nodes.every(({ registers }) => registers.get('x') === 'b'),
@@ -121,16 +154,25 @@ export const elections: readonly PlaygroundScene[] = [
     play: async (hand) => {
       const old = await hand.leader();
       hand.do({ do: 'pause', node: old });
-      await hand.tell('paused', { node: old });
+      await hand.tell(
+        `${old} leads, and now stands still, as in a long garbage collection. It will know nothing of what follows.`,
+        `${old} 是领导者，现在停顿了，就像一次漫长的垃圾回收。接下来发生的事它都不知道。`,
+      );
       const next = await hand.leader(old);
-      await hand.tell('elected', { node: next, old });
+      await tellSuccessor(hand, next, old);
       hand.do({ do: 'write', node: next, key: 'x', value: 'new' });
       await hand.wait(200);
       hand.do({ do: 'resume', node: old }, { do: 'read', node: old, key: 'x' });
-      await hand.tell('wakes', { node: old });
+      await hand.tell(
+        `${old} goes on, and a client asks it for x. Its clock shows that no majority has answered it for too long: it leads no more.`,
+        `${old} 继续运行，一个客户端向它读 x。它的时钟表明，多数节点已经太久没有回答它：它不再领导。`,
+      );
       await hand.until(() => hand.node(old).leader === next);
       await hand.wait(200);
-      await hand.tell('follows-next', { node: old, leader: next });
+      await hand.tell(
+        `${old} hears ${next}, and follows it in term ${hand.term(old)}. It has told the client no old value.`,
+        `${old} 听到了 ${next}，在任期 ${hand.term(old)} 里跟随它。它没有把旧值告诉客户端。`,
+      );
     },
     shows: ({ lights }) => lights.client === undefined && lights.rule === undefined,
   },
@@ -152,13 +194,16 @@ export const elections: readonly PlaygroundScene[] = [
       for (const node of hand.followers(old)) hand.do({ do: 'cut', link: [node, old], oneWay: true });
       hand.do({ do: 'write', node: old, key: 'x', value: 'unheard' });
       await hand.wait(40);
-      await hand.tell('half-deaf', { node: old });
+      await hand.tell(
+        `The messages of ${old} arrive, the answers do not. The others hear a leader and wait, and ${old} can commit nothing.`,
+        `${old} 的消息能送达，回答却回不来。其他节点听得到领导者，就一直等着；${old} 什么都无法提交。`,
+      );
       await hand.until(() => hand.node(old).role !== 'leader');
-      await hand.tell('gives-up', { node: old });
+      await tellGivingUp(hand, old);
       const next = await hand.leader(old);
       hand.do({ do: 'write', node: next, key: 'x', value: 'heard' });
       await hand.wait(200);
-      await hand.tell('elected', { node: next, old });
+      await tellSuccessor(hand, next, old);
     },
     shows: ({ moments, nowNs }) =>
       moments.at(nowNs).nodes.filter(({ registers }) => registers.get('x') === 'heard').length >= 3,
@@ -182,71 +227,19 @@ export const elections: readonly PlaygroundScene[] = [
       await hand.wait(300);
       const [successor = ''] = hand.followers(old);
       hand.do({ do: 'lead', node: successor });
-      await hand.tell('hands-over', { node: old, next: successor });
+      await hand.tell(
+        `${old} leads term ${hand.term(old)}. It is asked to let ${successor} lead, and first sends what ${successor} lacks.`,
+        `${old} 是任期 ${hand.term(old)} 的领导者。它被要求让 ${successor} 来领导，先把 ${successor} 缺少的日志发过去。`,
+      );
       await hand.until(() => hand.node(successor).role === 'candidate');
-      await hand.tell('told-to-ask', { node: successor });
+      await hand.tell(
+        `${successor} has the whole log, and was told to call an election now. Nobody waits for an arc to end.`,
+        `${successor} 已有完整的日志，并被告知现在就发起选举。谁也不用等弧线走完。`,
+      );
       await hand.until(() => hand.node(successor).role === 'leader');
       await hand.wait(200);
-      await hand.tell('elected', { node: successor, old });
+      await tellSuccessor(hand, successor, old);
     },
     shows: ({ lights }) => lights.rule === undefined,
-  },
-  {
-    name: 'two-votes',
-    title: { en: 'A node that votes twice', zh: '投了两次票的节点' },
-    question: { en: 'Where must a vote stand before it is given?', zh: '投票之前，这一票必须先记录在哪里？' },
-    answer: {
-      en: 'On the disk. A node that forgets its vote in a crash votes twice as well.',
-      zh: '磁盘上。宕机后忘记自己投过票的节点，同样会投两次。',
-    },
-    section: 'Raft, figure 2',
-    lab: 1,
-    setup: { electionMs: [400, 450], mutant: 'votes-twice' },
-    play: async (hand) => {
-      await hand.until(({ nodes }) => nodes.every(({ state }) => state === 'up'));
-      await hand.tell('votes-for-all');
-      const rivals = await hand.rivals();
-      await hand.tell('gets-all-votes', rivals);
-      const lead = (node: NodeId): boolean => hand.node(node).role === 'leader';
-      await hand.until(() => rivals.nodes.every(lead));
-      await hand.tell('two-lead', rivals);
-    },
-    shows: ({ lights }) => lights.rule !== undefined,
-  },
-  {
-    name: 'short-log-leads',
-    title: { en: 'A leader that missed a write', zh: '缺了一次写入的领导者' },
-    question: {
-      en: 'Which log is newer: the longer one, or the one with the later last term?',
-      zh: '哪份日志更新：更长的，还是最后一条任期更大的？',
-    },
-    answer: {
-      en: 'The later last term; length decides only between equal terms.',
-      zh: '最后一条任期更大的；任期相同时才比较长度。',
-    },
-    section: 'Raft §5.4.1',
-    lab: 1,
-    play: async (hand) => {
-      const old = await hand.leader();
-      const [behind = '', ...others] = hand.followers(old);
-      hand.do({ do: 'break', rule: 'votes-for-any-log' }, { do: 'isolate', node: behind });
-      await hand.wait(30);
-      hand.do({ do: 'write', node: old, key: 'x', value: 'kept?' });
-      const { commitIndex } = hand.node(old);
-      await hand.until(() => hand.node(old).commitIndex > commitIndex);
-      await hand.tell('written-without', { node: old, value: 'kept?', other: behind });
-      await hand.wait(2);
-      // The others stand still until the one that is behind asks for their votes.
-      for (const node of [old, ...others]) hand.do({ do: node === old ? 'isolate' : 'pause', node });
-      hand.do({ do: 'rejoin', node: behind });
-      await hand.until(() => hand.node(behind).role === 'pre-candidate');
-      await hand.tell('asks-with-old-log', { node: behind });
-      for (const node of others) hand.do({ do: 'resume', node });
-      const next = await hand.leader(old);
-      hand.do({ do: 'read', node: next, key: 'x' });
-      await hand.wait(200);
-      await hand.tell('read-shows-loss', { node: next });
-    },
-    shows: ({ lights }) => lights.client !== undefined && lights.rule !== undefined,
   },
 ];

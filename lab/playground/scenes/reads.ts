@@ -1,5 +1,6 @@
 /** Scenes of answers: reads, lost answers, and a disk that forgets. */
 import type { PlaygroundScene } from '../scene.ts';
+import { tellLoss } from './sentences.ts';
 
 export const reads: readonly PlaygroundScene[] = [
   {
@@ -18,15 +19,24 @@ export const reads: readonly PlaygroundScene[] = [
       hand.do({ do: 'write', node: old, key: 'x', value: 'old' });
       await hand.wait(150);
       hand.do({ do: 'isolate', node: old });
-      await hand.tell('cut-off', { node: old, value: 'old' });
+      await hand.tell(
+        `x = old is committed. ${old}, which led, is cut off and does not know it.`,
+        `x = old 已提交。原来的领导者 ${old} 被隔离，自己并不知情。`,
+      );
       const next = await hand.leader(old);
       // Be quick: the old leader soon notices that it is cut off.
       hand.do({ do: 'write', node: next, key: 'x', value: 'new' });
       await hand.wait(60);
       hand.do({ do: 'read', node: old, key: 'x' });
-      await hand.tell('new-value', { node: next, old, value: 'new' });
+      await hand.tell(
+        `${next} leads term ${hand.term(next)} and has committed x = new. Now a client asks ${old} for x.`,
+        `${next} 是任期 ${hand.term(next)} 的领导者，已提交 x = new。这时一个客户端向 ${old} 读取 x。`,
+      );
       await hand.wait(100);
-      await hand.tell('stale-answer', { node: old, value: 'old' });
+      await hand.tell(
+        `${old} asked nobody whether it still leads, and answered x = old from its memory.`,
+        `${old} 没有询问任何节点自己是否仍是领导者，就用内存里的 x = old 作了回答。`,
+      );
     },
     shows: ({ lights }) => lights.rule !== undefined && lights.client !== undefined,
   },
@@ -56,14 +66,21 @@ export const reads: readonly PlaygroundScene[] = [
       await hand.until(() => hand.node(old).commitIndex > commitIndex);
       await hand.wait(2);
       hand.do({ do: 'isolate', node: old });
-      await hand.tell('followers-unaware', { node: old, value: 'new' });
-      const leads = (): string | undefined => followers.find((node) => hand.node(node).role === 'leader');
-      await hand.until(() => leads() !== undefined);
-      const next = leads() ?? '';
+      await hand.tell(
+        `x = new is committed and answered. ${old} is cut off before its followers learn of that.`,
+        `x = new 已提交并答复。${old} 在跟随者得知之前就被隔离了。`,
+      );
+      const next = await hand.winner(followers);
       hand.do({ do: 'read', node: next, key: 'x' });
-      await hand.tell('leads-unsure', { node: next });
+      await hand.tell(
+        `${next} leads term ${hand.term(next)}. It has the entry, and does not know that it is committed. A client asks for x.`,
+        `${next} 是任期 ${hand.term(next)} 的领导者。它有这条日志，却不知道它已经提交。一个客户端读取 x。`,
+      );
       await hand.wait(250);
-      await hand.tell('answers-too-early', { node: next, value: 'old' });
+      await hand.tell(
+        `A right node would commit an entry of its own term first. ${next} answered at once, with x = old.`,
+        `正确的节点会先提交一条自己任期的日志。${next} 立刻就回答了 x = old。`,
+      );
     },
     shows: ({ lights }) => lights.rule !== undefined && lights.client !== undefined,
   },
@@ -82,14 +99,20 @@ export const reads: readonly PlaygroundScene[] = [
       hand.do({ do: 'cut', link: [leader, 'clients'], oneWay: true });
       const entry = hand.node(leader).lastIndex + 1;
       hand.do({ do: 'write', node: leader, key: 'x', value: 'arrived?' });
-      await hand.tell('answers-cut', { node: leader });
+      await hand.tell(
+        `${leader} leads term ${hand.term(leader)}. A client sends it a write, and no answer will get back to the client.`,
+        `${leader} 是任期 ${hand.term(leader)} 的领导者。客户端向它发送一次写入，而任何答复都回不到客户端。`,
+      );
       await hand.until(() => hand.node(leader).commitIndex >= entry);
       await hand.wait(40);
-      await hand.tell('answer-lost', { entry });
+      await hand.tell(
+        `Entry ${entry} is committed, and its answer is lost. For the client the outcome is unknown.`,
+        `日志 ${entry} 已提交，但答复丢失了。对客户端来说，结果未知。`,
+      );
       await hand.wait(200);
       hand.do({ do: 'heal', link: [leader, 'clients'] }, { do: 'read', node: leader, key: 'x' });
       await hand.wait(150);
-      await hand.tell('took-effect');
+      await hand.tell('A later read shows that the write took effect.', '之后的读取表明这次写入生效了。');
     },
     shows: ({ lights, moments, nowNs }) =>
       lights.client === undefined &&
@@ -113,16 +136,22 @@ export const reads: readonly PlaygroundScene[] = [
       const leader = await hand.leader();
       hand.do({ do: 'write', node: leader, key: 'x', value: 'kept?' });
       await hand.wait(200);
-      await hand.tell('never-flushed', { node: leader, value: 'kept?' });
+      await hand.tell(
+        `These nodes never wait for their disks. ${leader} has told a client that x = kept? is written.`,
+        `这些节点从不等待磁盘。${leader} 已告诉客户端 x = kept? 写好了。`,
+      );
       const all = hand.now.nodes.map(({ id }) => id);
       for (const node of all) hand.do({ do: 'cut-power', node });
       await hand.wait(100);
-      await hand.tell('power-cut');
+      await hand.tell(
+        'The power of all five fails. What was not on a disk is gone.',
+        '五个节点同时断电。没有落盘的内容都丢了。',
+      );
       for (const node of all) hand.do({ do: 'start', node });
       const next = await hand.leader();
       hand.do({ do: 'read', node: next, key: 'x' });
       await hand.wait(100);
-      await hand.tell('read-shows-loss', { node: next });
+      await tellLoss(hand, next);
     },
     shows: ({ lights }) => lights.client !== undefined,
   },

@@ -1,14 +1,20 @@
 /** Scenes of entries: how they travel, and when one is committed. */
+import type { NodeMoment } from '../../diagram/moment.ts';
 import type { NodeId } from '../../links/links.ts';
+import { names } from '../../story/text.ts';
 import type { Experiment } from '../experiment.ts';
 import type { Hand, PlaygroundScene } from '../scene.ts';
+import { tellGivingUp, tellReturn } from './sentences.ts';
 
-const hasLights = ({ lights }: Parameters<PlaygroundScene['shows']>[0]): boolean =>
+const hasLights = ({ lights }: Experiment): boolean =>
   lights.rule !== undefined || lights.client !== undefined;
 
-/** Whether a node still has an entry that says this. */
+/** Whether the node has an entry that says this. */
+const holds = ({ entries }: NodeMoment, words: string): boolean =>
+  entries.some(({ says }) => says.includes(words));
+
 const isInALog = ({ moments, nowNs }: Experiment, words: string): boolean =>
-  moments.at(nowNs).nodes.some(({ entries }) => entries.some(({ says }) => says.includes(words)));
+  moments.at(nowNs).nodes.some((node) => holds(node, words));
 
 export const replication: readonly PlaygroundScene[] = [
   {
@@ -23,13 +29,25 @@ export const replication: readonly PlaygroundScene[] = [
       await hand.wait(120);
       const entry = hand.node(leader).lastIndex + 1;
       hand.do({ do: 'write', node: leader, key: 'x', value: '1' });
-      await hand.tell('asked', { node: leader, value: '1' });
+      await hand.tell(
+        `${leader} leads term ${hand.term(leader)}. A client asks it to write x = 1.`,
+        `${leader} 是任期 ${hand.term(leader)} 的领导者。一个客户端请它写入 x = 1。`,
+      );
       await hand.until(() => hand.node(leader).lastIndex >= entry);
-      await hand.tell('appended', { node: leader, entry });
+      await hand.tell(
+        `${leader} appends entry ${entry} and sends it to all. It is pale in the logs: not committed yet.`,
+        `${leader} 追加日志 ${entry} 并发给所有节点。日志里它是浅色的：尚未提交。`,
+      );
       await hand.until(() => hand.node(leader).commitIndex >= entry);
-      await hand.tell('committed', { node: leader, entry });
+      await hand.tell(
+        `Entry ${entry} is on the disks of a majority. ${leader} commits it, and answers the client.`,
+        `日志 ${entry} 已经在多数节点的磁盘上。${leader} 提交了它，并回答客户端。`,
+      );
       await hand.until(({ nodes }) => nodes.every(({ registers }) => registers.get('x') === '1'));
-      await hand.tell('all-know', { entry });
+      await hand.tell(
+        `With the next message the others learn that entry ${entry} is committed, and apply it.`,
+        `其他节点从下一条消息得知日志 ${entry} 已经提交，并应用它。`,
+      );
     },
     shows: ({ lights }) => lights.rule === undefined,
   },
@@ -50,13 +68,19 @@ export const replication: readonly PlaygroundScene[] = [
       for (const node of down) hand.do({ do: 'kill', node });
       hand.do({ do: 'write', node: leader, key: 'x', value: 'waits' });
       await hand.wait(40);
-      await hand.tell('three-down', { node: leader, nodes: down });
+      await hand.tell(
+        `${names(down).en} are down. ${leader} takes a write, and with two of five it cannot commit it.`,
+        `${names(down).zh} 宕机。${leader} 接受了一次写入，但五个里只有两个节点，无法提交。`,
+      );
       await hand.until(() => hand.node(leader).role !== 'leader');
-      await hand.tell('gives-up', { node: leader });
+      await tellGivingUp(hand, leader);
       hand.do({ do: 'start', node: first });
       const next = await hand.leader();
       await hand.wait(200);
-      await hand.tell('three-of-five', { node: next, back: first });
+      await hand.tell(
+        `${first} is back. Three of five are a majority: ${next} leads term ${hand.term(next)}, and the cluster serves again.`,
+        `${first} 回来了。五个中的三个就是多数：${next} 是任期 ${hand.term(next)} 的领导者，集群恢复服务。`,
+      );
     },
     shows: ({ lights }) => lights.rule === undefined,
   },
@@ -77,10 +101,13 @@ export const replication: readonly PlaygroundScene[] = [
       for (const value of ['a', 'b', 'c']) hand.do({ do: 'write', node: next, key: 'x', value });
       await hand.wait(200);
       hand.do({ do: 'rejoin', node: old });
-      await hand.tell('others-go-on', { node: next, old });
+      await tellReturn(hand, next, old);
       await hand.until(() => hand.node(old).registers.get('x') !== undefined);
       await hand.wait(100);
-      await hand.tell('taken-back', { node: old, leader: next });
+      await hand.tell(
+        `The entries of ${old} gave way to those of ${next}. They were never committed, and no client was told that they were.`,
+        `${old} 的日志让位给了 ${next} 的日志。它们从未提交，也没有客户端被告知它们已提交。`,
+      );
     },
     shows: (experiment) => !hasLights(experiment) && !isInALog(experiment, 'lost'),
   },
@@ -108,12 +135,18 @@ export const replication: readonly PlaygroundScene[] = [
       for (const value of ['2', '3']) hand.do({ do: 'write', node: third, key: 'y', value });
       await hand.wait(200);
       hand.do({ do: 'rejoin', node: first }, { do: 'rejoin', node: second });
-      await hand.tell('logs-differ', { node: third, nodes: [first, second] });
+      await hand.tell(
+        `${third} leads term ${hand.term(third)}. The logs differ, as in figure 7. Now ${names([first, second]).en} are connected again.`,
+        `${third} 是任期 ${hand.term(third)} 的领导者。各节点的日志不同，就像图 7。现在 ${names([first, second]).zh} 重新连上。`,
+      );
       await hand.until(({ nodes }) =>
         nodes.every(({ registers }) => registers.has('y') && !registers.has('x')),
       );
       await hand.wait(100);
-      await hand.tell('logs-same', { node: third });
+      await hand.tell(
+        `${third} went back in each log to the last entry on which both agree, and sent what follows it. All logs are the same.`,
+        `${third} 在每份日志中退到双方一致的最后一条，再发送其后的内容。所有日志都一致了。`,
+      );
     },
     shows: (experiment) => !hasLights(experiment),
   },
@@ -134,8 +167,11 @@ export const replication: readonly PlaygroundScene[] = [
     play: async (hand) => {
       hand.do({ do: 'break', rule: 'commits-earlier-terms' });
       await playFigure8(hand);
-      const keeps = hand.now.nodes.filter(({ entries }) => entries.some(({ says }) => says.includes('old')));
-      await hand.tell('figure-8-lost', { nodes: keeps.map(({ id }) => id) });
+      const keepers = hand.now.nodes.filter((node) => holds(node, 'old')).map(({ id }) => id);
+      await hand.tell(
+        `A client reads x, and its acknowledged write is gone. Only ${names(keepers).en} took it for committed and will not give it up; every other log has the new entry.`,
+        `客户端读取 x，已经确认的写入不见了。只有 ${names(keepers).zh} 认为它已提交，不肯放弃；其他日志里都是新的条目。`,
+      );
     },
     shows: ({ lights }) => lights.rule !== undefined && lights.client !== undefined,
   },
@@ -152,7 +188,10 @@ export const replication: readonly PlaygroundScene[] = [
     setup: { entriesMax: 1 },
     play: async (hand) => {
       await playFigure8(hand);
-      await hand.tell('figure-8-kept');
+      await hand.tell(
+        'The old entry is gone from every log. That is allowed: nobody was told that it was committed.',
+        '旧日志从所有节点上消失了。这是允许的：没有谁被告知它已提交。',
+      );
     },
     shows: (experiment) => !hasLights(experiment) && !isInALog(experiment, 'old'),
   },
@@ -177,10 +216,13 @@ export const replication: readonly PlaygroundScene[] = [
       for (const value of ['a', 'b']) hand.do({ do: 'write', node: next, key: 'x', value });
       await hand.wait(200);
       hand.do({ do: 'rejoin', node: old });
-      await hand.tell('others-go-on', { node: next, old });
+      await tellReturn(hand, next, old);
       await hand.until(() => hand.experiment.lights.rule !== undefined);
       await hand.wait(400);
-      await hand.tell('keeps-its-own', { node: old, leader: next });
+      await hand.tell(
+        `${next} sends ${old} other entries for the same places, and here ${old} keeps its own. Their logs differ for good.`,
+        `${next} 为相同的位置向 ${old} 发送别的日志，而这里 ${old} 保留自己的。两份日志从此不同。`,
+      );
     },
     shows: ({ lights }) => lights.rule !== undefined,
   },
@@ -201,35 +243,53 @@ async function playFigure8(hand: Hand): Promise<void> {
   const entry = hand.node(first).lastIndex + 1;
   await hand.until(() => hand.node(partner).flushedIndex >= entry);
   isolate(first, partner);
-  await hand.tell('figure-8-a', { node: first, other: partner, entry });
+  await hand.tell(
+    `(a) ${first} leads term ${hand.term(first)}. Its entry ${entry} reaches only ${partner}, and then both are cut off.`,
+    `（a）${first} 是任期 ${hand.term(first)} 的领导者。它的日志 ${entry} 只到达了 ${partner}，随后这两个节点都被隔离。`,
+  );
   for (const node of others) hand.do({ do: 'heal', link: [first, node] });
   // (b) Another node is elected, and has an entry that nobody else gets.
-  const leads = (node: NodeId): boolean => hand.node(node).role === 'leader';
-  await hand.until(() => others.some(leads));
-  const second = others.find(leads) ?? '';
+  const second = await hand.winner(others);
   isolate(second);
   await hand.until(() => hand.node(second).flushedIndex >= entry);
-  await hand.tell('figure-8-b', { node: second });
+  await hand.tell(
+    `(b) ${second} leads term ${hand.term(second)}. In the same place it has an entry of its own, which nobody else gets.`,
+    `（b）${second} 是任期 ${hand.term(second)} 的领导者。它在相同的位置有自己的一条日志，别的节点都没有收到。`,
+  );
   // (c) The first leads again, and its old entry reaches a majority.
   rejoin(first);
   const rest = others.filter((node) => node !== second);
-  const hasOld = (node: NodeId): boolean => hand.node(node).entries.some(({ says }) => says.includes('old'));
-  await hand.until(() => rest.every((node) => hasOld(node) && hand.node(node).flushedIndex >= entry));
-  await hand.tell('figure-8-c', { node: first, entry });
+  await hand.until(() =>
+    rest.every((node) => holds(hand.node(node), 'old') && hand.node(node).flushedIndex >= entry),
+  );
+  await hand.tell(
+    `(c) Now ${first} leads term ${hand.term(first)}, and sends its old entry ${entry} on. A majority has it.`,
+    `（c）${first} 在任期 ${hand.term(first)} 再次成为领导者，继续发送旧的日志 ${entry}。现在多数节点都有它。`,
+  );
   await hand.until(
     () =>
       hand.node(first).commitIndex >= entry ||
       hand.now.passages.every(({ from, topic }) => from === first || topic !== 'answer'),
   );
   await hand.wait(2);
-  await hand.tell(hand.node(first).commitIndex >= entry ? 'figure-8-counted' : 'figure-8-waits', {
-    node: first,
-  });
+  if (hand.node(first).commitIndex >= entry)
+    await hand.tell(
+      `Here ${first} counts the copies and commits the old entry. The client is told that its write took effect.`,
+      `这里 ${first} 统计了副本，提交了这条旧日志。客户端得知写入已生效。`,
+    );
+  else
+    await hand.tell(
+      `${first} does not count copies of an earlier term. It waits for an entry of its own term, and has promised nothing.`,
+      `${first} 不统计旧任期的副本。它要等自己任期的一条日志，还没有作出任何承诺。`,
+    );
   // (d) The second is elected, since its last term is later.
   isolate(first);
   rejoin(second);
-  await hand.until(() => leads(second) && hand.node(second).commitIndex > entry);
-  await hand.tell('figure-8-d', { node: second, entry });
+  await hand.until(() => hand.node(second).role === 'leader' && hand.node(second).commitIndex > entry);
+  await hand.tell(
+    `(d) ${second} leads term ${hand.term(second)}: its last entry has a later term than the old one. It replaces entry ${entry}.`,
+    `（d）${second} 是任期 ${hand.term(second)} 的领导者：它最后一条日志的任期比那条旧日志更大。它替换了日志 ${entry}。`,
+  );
   hand.do({ do: 'read', node: second, key: 'x' });
   rejoin(first, partner);
   await hand.wait(400);

@@ -5,10 +5,7 @@ import { playedIn } from '../../story/playground-scenes.ts';
 import { Experiment } from '../experiment.ts';
 import { openScene, seedsMax, type PlayedScene } from '../open-scene.ts';
 import { labs } from '../scene.ts';
-import { lineNames } from './lines.ts';
 import { scenes } from './scenes.ts';
-
-const told = new Set<string>();
 
 test('there are twenty, with names of their own, and all words in both languages', () => {
   expect(scenes.length).toBeGreaterThanOrEqual(20);
@@ -46,17 +43,12 @@ test.each(scenes)('$name', async (scene) => {
   experiment.end();
 });
 
-test('no line is left that nobody tells', () => {
-  expect(lineNames.filter((name) => !told.has(name))).toEqual([]);
-});
-
 /** Each sentence has a moment of its own; a node that it calls a leader is one then. */
 function tellsTheTruth({ experiment, steps }: PlayedScene): void {
   const times = steps.map(({ atNs }) => atNs);
   expect(times.length).toBeGreaterThanOrEqual(3);
   expect(times).toEqual([...new Set(times)].toSorted((one, other) => one - other));
-  for (const { atNs, name, says } of steps) {
-    told.add(name);
+  for (const { atNs, says } of steps) {
     const { nodes } = experiment.moments.at(atNs);
     for (const { id, role, votes = [], voters } of nodes)
       if (role === 'leader' && votes.length > 0)

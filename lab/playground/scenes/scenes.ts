@@ -4,5 +4,12 @@ import { elections } from './elections.ts';
 import { membership } from './membership.ts';
 import { reads } from './reads.ts';
 import { replication } from './replication.ts';
+import { wrongVotes } from './wrong-votes.ts';
 
-export const scenes: readonly PlaygroundScene[] = [...elections, ...replication, ...reads, ...membership];
+export const scenes: readonly PlaygroundScene[] = [
+  ...elections,
+  ...wrongVotes,
+  ...replication,
+  ...reads,
+  ...membership,
+];
