@@ -7,8 +7,8 @@ const shownMax = 8;
 
 /** A client's request, and its answer if it has one. */
 interface Request {
-  readonly asked: ClientEvent;
-  readonly told: ClientEvent | undefined;
+  readonly invocation: ClientEvent;
+  readonly completion: ClientEvent | undefined;
 }
 
 const words = {
@@ -26,10 +26,12 @@ export class LatestRequests {
 
   see(event: ClientEvent): void {
     if (event.type === 'invoke')
-      this.#all = [{ asked: event, told: undefined }, ...this.#all.slice(0, shownMax - 1)];
+      this.#all = [{ invocation: event, completion: undefined }, ...this.#all.slice(0, shownMax - 1)];
     else
       this.#all = this.#all.map((one) =>
-        one.told === undefined && one.asked.process === event.process ? { ...one, told: event } : one,
+        one.completion === undefined && one.invocation.process === event.process
+          ? { ...one, completion: event }
+          : one,
       );
   }
 
@@ -40,10 +42,10 @@ export class LatestRequests {
   }
 }
 
-function row({ asked, told }: Request, say: Say): string {
-  const cells = [told?.node ?? asked.node, requestWords(asked), answerWords(told, say)];
+function row({ invocation, completion }: Request, say: Say): string {
+  const cells = [completion?.node ?? invocation.node, requestWords(invocation), answerWords(completion, say)];
   return [
-    `<tr class="${told?.type ?? ''}"><td class="soft">${(asked.time / 1e9).toFixed(2)} s</td>`,
+    `<tr class="${completion?.type ?? ''}"><td class="soft">${(invocation.time / 1e9).toFixed(2)} s</td>`,
     ...cells.map((cell) => `<td>${escaped(cell)}</td>`),
     '</tr>',
   ].join('');
@@ -56,9 +58,9 @@ function requestWords({ f, key, value }: ClientEvent): string {
   return 'to' in value ? `${key}: ${value.from ?? '∅'} → ${value.to}` : key;
 }
 
-function answerWords(told: Request['told'], say: Say): string {
-  if (told === undefined) return say('waits');
-  if (told.type === 'fail' || told.type === 'info') return say(told.type);
-  if (told.f === 'read') return told.value ?? say('nothing');
-  return told.f === 'cas' && 'swapped' in told.value && !told.value.swapped ? '✗' : '✓';
+function answerWords(completion: Request['completion'], say: Say): string {
+  if (completion === undefined) return say('waits');
+  if (completion.type === 'fail' || completion.type === 'info') return say(completion.type);
+  if (completion.f === 'read') return completion.value ?? say('nothing');
+  return completion.f === 'cas' && 'swapped' in completion.value && !completion.value.swapped ? '✗' : '✓';
 }

@@ -90,14 +90,14 @@ function messages({ steps }: Story, facts: Facts): string[] {
 }
 
 /** The fewest steps that show the failure, and the command that plays them. */
-function smallTest({ smallTest: shown }: RunInfo): string[] {
-  if (shown === undefined) return [];
+function smallTest({ smallTest: test }: RunInfo): string[] {
+  if (test === undefined) return [];
   return [
     '<div class="small-test">',
     bilingual('h2', texts.alone),
-    `<ol>${shown.steps.map((step) => `<li>${escaped(step)}</li>`).join('')}</ol>`,
-    `<p><b>${escaped(shown.seen)}</b></p>`,
-    `<p>${bilingual('span', texts.once)} <code>${escaped(shown.again)}</code></p>`,
+    `<ol>${test.steps.map((step) => `<li>${escaped(step)}</li>`).join('')}</ol>`,
+    `<p><b>${escaped(test.seen)}</b></p>`,
+    `<p>${bilingual('span', texts.once)} <code>${escaped(test.again)}</code></p>`,
     '</div>',
   ];
 }
@@ -116,9 +116,9 @@ function playedRight({ rule }: Story): string[] {
   return [`<p>${bilingual('span', texts.right)} <code>docs/playground.html#scene=${scene}</code></p>`];
 }
 
-function picture(story: Story, step: Step, at: number, isShown: boolean): string {
+function picture(story: Story, step: Step, at: number, isCurrent: boolean): string {
   return [
-    `<div data-picture="${at}"${isShown ? '' : ' hidden'}>`,
+    `<div data-picture="${at}"${isCurrent ? '' : ' hidden'}>`,
     bilingual('small', texts.step(at + 1, story.steps.length, timeOf(step.atNs))),
     bilingual('p', step.says, 'class="says" aria-live="polite"'),
     ...printedLines(step),
@@ -135,18 +135,18 @@ function printedLines({ printed }: Step): string[] {
   ];
 }
 
-function stepButton({ atNs, title, mark }: Step, at: number, isShown: boolean): string {
+function stepButton({ atNs, title, mark }: Step, at: number, isCurrent: boolean): string {
   const sign = mark === undefined ? '' : ` ${markSigns[mark]}`;
-  return `<li><button data-to="${at}"${mark === undefined ? '' : ` class="${mark}"`}${isShown ? ' aria-current="step"' : ''}><b>${at + 1} · ${timeOf(atNs)}${sign}</b>${bilingual('span', title)}</button></li>`;
+  return `<li><button data-to="${at}"${mark === undefined ? '' : ` class="${mark}"`}${isCurrent ? ' aria-current="step"' : ''}><b>${at + 1} · ${timeOf(atNs)}${sign}</b>${bilingual('span', title)}</button></li>`;
 }
 
 /** The nodes at a step, as a table: their logs below each other, and the value of the key. */
 function storyLogs({ steps, key, marked }: Story, { moment, part, mark, node: speaker }: Step): string {
   // A column stays from the first step to the last.
-  const isSeen = (of: (node: NodeMoment) => boolean): boolean =>
+  const occurs = (of: (node: NodeMoment) => boolean): boolean =>
     steps.some((step) => step.moment.nodes.some(of));
-  const hasLogs = isSeen(({ entries }) => entries.length > 0);
-  const hasValues = isSeen(({ registers }) => registers.size > 0);
+  const hasLogs = occurs(({ entries }) => entries.length > 0);
+  const hasValues = occurs(({ registers }) => registers.size > 0);
   const row = (node: NodeMoment): string => {
     const { id, role, state, registers, commitIndex } = node;
     const leads = role === 'leader' && state === 'up' ? ' ★' : '';

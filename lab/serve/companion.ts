@@ -12,7 +12,7 @@ import type { Act } from './acts.ts';
 const startTimeoutMs = 30_000;
 
 /** To the companion: the run that it shows. */
-export interface ShownRun {
+export interface CompanionTask {
   readonly store: string;
   readonly run: string;
   readonly isDriven: boolean;
@@ -40,7 +40,7 @@ export async function startCompanion(
   const { NODE_OPTIONS: _, ...env } = process.env;
   // In a session of its own it hears no Ctrl-C that is meant for the run.
   const child = fork(moduleBeside(import.meta.url, './main'), { detached: true, stdio: 'ignore', env });
-  child.send({ store, run, isDriven: drive !== undefined } satisfies ShownRun);
+  child.send({ store, run, isDriven: drive !== undefined } satisfies CompanionTask);
   try {
     const limit = AbortSignal.timeout(startTimeoutMs);
     const ended = once(child, 'exit', { signal: limit }).then(() => {

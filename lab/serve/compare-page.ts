@@ -2,11 +2,11 @@
 import { escaped } from '../escape.ts';
 import { badge } from './outcome.ts';
 import { servedPage } from './page-shell.ts';
-import type { ShownResults } from './stored-runs.ts';
+import type { ResultsExcerpt } from './stored-runs.ts';
 
 export interface JudgedRun {
   readonly id: string;
-  readonly results: ShownResults;
+  readonly results: ResultsExcerpt;
 }
 
 /** A row: its name, and the HTML of both cells. */
@@ -34,8 +34,8 @@ export function comparePage(one: JudgedRun, other: JudgedRun): string {
   ]);
 }
 
-function rowsOf(one: ShownResults, other: ShownResults): Row[] {
-  const row = (name: string, of: (results: ShownResults) => string | number): Row => [
+function rowsOf(one: ResultsExcerpt, other: ResultsExcerpt): Row[] {
+  const row = (name: string, of: (results: ResultsExcerpt) => string | number): Row => [
     name,
     escaped(String(of(one))),
     escaped(String(of(other))),
@@ -58,15 +58,15 @@ function rowsOf(one: ShownResults, other: ShownResults): Row[] {
 }
 
 function namesIn(
-  one: ShownResults,
-  other: ShownResults,
-  of: (results: ShownResults) => readonly string[],
+  one: ResultsExcerpt,
+  other: ResultsExcerpt,
+  of: (results: ResultsExcerpt) => readonly string[],
 ): string[] {
   return [...new Set([...of(one), ...of(other)])];
 }
 
 /** The evidence belongs to the run, so two failures of one property differ. */
-function propertyOf({ properties }: ShownResults, wanted: string): string {
+function propertyOf({ properties }: ResultsExcerpt, wanted: string): string {
   const property = properties.find(({ name }) => name === wanted);
   if (property === undefined) return 'not judged';
   const [first] = property.evidence;
@@ -74,6 +74,6 @@ function propertyOf({ properties }: ShownResults, wanted: string): string {
   return `<b class="word ${property.verdict}">${property.verdict}</b>${says}`;
 }
 
-function latencyWords(latency: ShownResults['latencyMs'][string] | undefined): string {
+function latencyWords(latency: ResultsExcerpt['latencyMs'][string] | undefined): string {
   return latency === undefined ? 'none' : `${latency.p50.toFixed(1)} / ${latency.p99.toFixed(1)} ms`;
 }

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { setPriority } from 'node:os';
 import { join } from 'node:path';
 import type { Act } from './acts.ts';
-import type { Call, Reply, ShownRun } from './companion.ts';
+import type { Call, Reply, CompanionTask } from './companion.ts';
 import { startServer } from './server.ts';
 
 /** The run comes first. */
@@ -15,9 +15,9 @@ const quietMsMax = 300_000;
 const waiting = new Map<number, (reply: Reply) => void>();
 let calls = 0;
 
-process.once('message', (run) => void show(run as ShownRun));
+process.once('message', (run) => void show(run as CompanionTask));
 
-async function show({ store, run, isDriven }: ShownRun): Promise<void> {
+async function show({ store, run, isDriven }: CompanionTask): Promise<void> {
   setPriority(lowPriority);
   const server = await startServer({ store, port: 0, ...(isDriven ? { driven: { run, act: ask } } : {}) });
   process.on('message', (reply: Reply) => waiting.get(reply.number)?.(reply));

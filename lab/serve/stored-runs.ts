@@ -3,7 +3,7 @@ import { lstat, readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { labCommand } from '../lab-command.ts';
-import { usage } from '../lab-error.ts';
+import { messageOf, usage } from '../lab-error.ts';
 import { shellWord } from '../shell-word.ts';
 
 const count = z.int().min(0);
@@ -31,10 +31,10 @@ const resultsSchema = z.object({
   durationsMs: z.object({ run: z.number() }),
   plan: z.object({ faults: z.record(z.string(), count) }),
 });
-export type ShownResults = z.infer<typeof resultsSchema>;
+export type ResultsExcerpt = z.infer<typeof resultsSchema>;
 
 export type RunState =
-  | { readonly kind: 'judged'; readonly results: ShownResults }
+  | { readonly kind: 'judged'; readonly results: ResultsExcerpt }
   | { readonly kind: 'running' }
   /** Nobody judged it, and nothing was added to its history for long. */
   | { readonly kind: 'broken-off' }
@@ -97,6 +97,6 @@ async function stateOf(folder: string): Promise<RunState> {
     const [issue] = read.error.issues;
     return { kind: 'damaged', problem: `${issue?.path.join('.') ?? ''}: ${issue?.message ?? ''}` };
   } catch (error) {
-    return { kind: 'damaged', problem: error instanceof Error ? error.message : String(error) };
+    return { kind: 'damaged', problem: messageOf(error) };
   }
 }

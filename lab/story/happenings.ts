@@ -5,20 +5,13 @@ import type { Traces } from '../history/trace.ts';
 import type { Facts } from '../verdict/facts/facts.ts';
 import type { Period } from '../verdict/facts/periods.ts';
 import { groups } from '../verdict/facts/majorities.ts';
-import {
-  elected,
-  linksChanged,
-  nodesChanged,
-  saysItLeads,
-  type Change,
-  type StepWords,
-} from './step-words.ts';
+import * as wording from './step-words.ts';
 import type { Mark, Printed } from './story.ts';
 import { cutsIn } from './watched-cluster.ts';
 
 export interface Happening {
   readonly atNs: number;
-  readonly words: (moment: Moment) => StepWords;
+  readonly words: (moment: Moment) => wording.StepWords;
   readonly mark?: Mark;
   /** In the place of the lines that its node printed at this time. */
   readonly printed?: Printed;
@@ -50,13 +43,13 @@ export function electionsIn({ polls }: Facts, traces: Traces): readonly Election
       .filter((vote) => vote.line.raft === 'vote' && vote.line.vote === node && vote.timeNs <= atNs)
       .map((vote) => vote.node);
     const others = [...new Set(voters)].filter((voter) => voter !== node).toSorted();
-    const words = (moment: Moment): StepWords => elected(node, term, others, stillLeading(moment, term));
+    const words = (moment: Moment) => wording.election(node, term, others, stillLeading(moment, term));
     found.set(`${node} ${term}`, { node, term, atNs, words });
   }
   for (const { node, status, answeredNs: atNs } of polls) {
     const { role, term } = status;
     if (role !== 'leader' || found.has(`${node} ${term}`)) continue;
-    const words = (moment: Moment): StepWords => saysItLeads(node, term, stillLeading(moment, term));
+    const words = (moment: Moment) => wording.leadership(node, term, stillLeading(moment, term));
     found.set(`${node} ${term}`, { node, term, atNs, words });
   }
   return [...found.values()].toSorted((a, b) => a.atNs - b.atNs);
@@ -69,7 +62,7 @@ function stillLeading({ nodes }: Moment, term: number): readonly NodeId[] {
 }
 
 export interface Disruption extends Happening {
-  readonly change: Change | 'cut' | 'healed';
+  readonly change: wording.Change | 'cut' | 'healed';
   readonly nodes: readonly NodeId[];
 }
 
@@ -80,13 +73,13 @@ const togetherNs = 3e8;
 export function disruptionsIn({ periods, history }: Facts): readonly Disruption[] {
   const ended = new Set(history.flatMap((event) => (event.f === 'exit' ? [event.index] : [])));
   const found: Disruption[] = [];
-  const nodesChange = (change: Change, nodes: ReadonlySet<NodeId>, atNs: number): void => {
+  const nodesChange = (change: wording.Change, nodes: ReadonlySet<NodeId>, atNs: number): void => {
     if (nodes.size === 0) return;
     const last = found.at(-1);
     const isSame = last?.change === change && atNs - last.atNs < togetherNs;
     const all = [...new Set([...(isSame ? last.nodes : []), ...nodes])].toSorted();
     if (isSame) found.pop();
-    found.push({ change, nodes: all, atNs, words: () => nodesChanged(change, all) });
+    found.push({ change, nodes: all, atNs, words: () => wording.nodeChange(change, all) });
   };
   periods.forEach((now, at) => {
     const before = periods[at - 1];
@@ -98,7 +91,7 @@ export function disruptionsIn({ periods, history }: Facts): readonly Disruption[
     if (keyOf(cuts) !== keyOf(cutsBefore)) {
       const change = cuts.length > 0 ? 'cut' : 'healed';
       const nodes = [...new Set(cuts.flatMap(({ from, to }) => [from, to]))];
-      found.push({ change, nodes, atNs, words: () => linksChanged(groupsIn(now, cuts), cuts) });
+      found.push({ change, nodes, atNs, words: () => wording.linkChange(groupsIn(now, cuts), cuts) });
     }
     const isByItself = ended.has(before.endIndex);
     nodesChange(isByItself ? 'ended' : 'killed', now.down.difference(before.down), atNs);

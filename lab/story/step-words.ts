@@ -19,14 +19,14 @@ const words = (title: string, says: string, titleZh: string, saysZh: string): St
 });
 
 const valueMax = 24;
-const shown = (value: string | null | undefined): string => {
+const valueText = (value: string | null | undefined): string => {
   if (value === null || value === undefined) return '∅';
   if (value === '') return '""';
   return value.length > valueMax ? `${value.slice(0, valueMax)}…` : value;
 };
 
 /** @param others nodes that still lead an earlier term */
-export function elected(
+export function election(
   node: NodeId,
   term: number,
   votes: readonly NodeId[],
@@ -49,7 +49,7 @@ export function elected(
 }
 
 /** By its status, which comes some time after its election. */
-export function saysItLeads(node: NodeId, term: number, others: readonly NodeId[]): StepWords {
+export function leadership(node: NodeId, term: number, others: readonly NodeId[]): StepWords {
   const still = stillLeading(others);
   return words(
     `${node} leads`,
@@ -69,7 +69,7 @@ function stillLeading(others: readonly NodeId[]): Text {
 }
 
 /** @param groups nodes that hear each other, and nobody outside; fewer than two if only some directions are cut */
-export function linksChanged(
+export function linkChange(
   groups: readonly (readonly NodeId[])[],
   cuts: readonly { readonly from: NodeId; readonly to: NodeId }[],
 ): StepWords {
@@ -133,7 +133,7 @@ const changes: Readonly<
   ],
 };
 
-export function nodesChanged(change: Change, nodes: readonly NodeId[]): StepWords {
+export function nodeChange(change: Change, nodes: readonly NodeId[]): StepWords {
   const who = names(nodes);
   const [title, says, titleZh, saysZh] = changes[change];
   return words(
@@ -144,17 +144,17 @@ export function nodesChanged(change: Change, nodes: readonly NodeId[]): StepWord
   );
 }
 
-export function asked(operation: Operation): StepWords {
-  return { ...answered(operation), node: nodeOf(operation) };
+export function answer(operation: Operation): StepWords {
+  return { ...answerWords(operation), node: nodeOf(operation) };
 }
 
-function answered(operation: Operation): StepWords {
+function answerWords(operation: Operation): StepWords {
   const { f, key, outcome, completion } = operation;
   const node = nodeOf(operation);
-  const value = shown(valueToWrite(operation));
-  if (outcome !== 'ok' || completion?.type !== 'ok') return unanswered(operation, node);
+  const value = valueText(valueToWrite(operation));
+  if (outcome !== 'ok' || completion?.type !== 'ok') return failureWords(operation, node);
   if (completion.f === 'read') {
-    const found = shown(completion.value);
+    const found = valueText(completion.value);
     return words(
       `${node}: ${key} is ${found}`,
       `A client asks ${node} for ${key}, and ${node} says ${found}.`,
@@ -169,7 +169,7 @@ function answered(operation: Operation): StepWords {
       `${key} := ${value}`,
       `客户端把 ${value} 写入 ${key}，${node} 回答已完成。`,
     );
-  const from = shown(
+  const from = valueText(
     operation.invoke.f === 'cas' && operation.invoke.type === 'invoke' ? operation.invoke.value.from : null,
   );
   if (completion.f === 'cas' && completion.value.swapped)
@@ -179,7 +179,7 @@ function answered(operation: Operation): StepWords {
       `${key}：${from} → ${value}`,
       `${node} 在 ${key} 中看到 ${from}，把它换成 ${value}。`,
     );
-  const saw = completion.f === 'cas' ? shown(completion.value.value) : '∅';
+  const saw = completion.f === 'cas' ? valueText(completion.value.value) : '∅';
   return words(
     `${node}: ${key} is ${saw}`,
     `${node} is to replace ${from} in ${key}, and says that ${saw} is there.`,
@@ -188,9 +188,9 @@ function answered(operation: Operation): StepWords {
   );
 }
 
-function unanswered(operation: Operation, node: NodeId): StepWords {
+function failureWords(operation: Operation, node: NodeId): StepWords {
   const { key, outcome } = operation;
-  const value = shown(valueToWrite(operation));
+  const value = valueText(valueToWrite(operation));
   const error = answerOf(operation);
   if (outcome === 'fail')
     return words(
@@ -208,7 +208,7 @@ function unanswered(operation: Operation, node: NodeId): StepWords {
 }
 
 /** The act of a node, by its own line. */
-export function doing(node: NodeId, line: TraceLine): Text {
+export function actTitle(node: NodeId, line: TraceLine): Text {
   switch (line.raft) {
     case 'vote':
       if (line.vote === node) return { en: `${node} asks for votes`, zh: `${node} 请求选票` };
@@ -235,18 +235,18 @@ export function doing(node: NodeId, line: TraceLine): Text {
 }
 
 /** A mistake without a client: the sentence about it stands beside the steps. */
-export function broke(title: Text | undefined, says: Text): StepWords {
+export function breach(title: Text | undefined, says: Text): StepWords {
   return title === undefined
     ? { title: { en: 'The rule is broken', zh: '违反规则' }, says }
     : { title, says: { en: `${title.en}. That breaks the rule.`, zh: `${title.zh}。这违反了规则。` } };
 }
 
 /** An act that is not wrong by itself. */
-export function did(title: Text): StepWords {
+export function act(title: Text): StepWords {
   return { title, says: { en: `${title.en}.`, zh: `${title.zh}。` } };
 }
 
-export function told(node: NodeId, { role, term, appliedIndex }: Status): StepWords {
+export function status(node: NodeId, { role, term, appliedIndex }: Status): StepWords {
   const applied = appliedIndex === undefined ? '' : `, and has applied entries up to ${appliedIndex}`;
   const appliedZh = appliedIndex === undefined ? '' : `，已应用到条目 ${appliedIndex}`;
   return words(
@@ -257,7 +257,7 @@ export function told(node: NodeId, { role, term, appliedIndex }: Status): StepWo
   );
 }
 
-export function standsStill(node: NodeId): StepWords {
+export function standstill(node: NodeId): StepWords {
   return words(
     `${node} stands still`,
     `${node} answers nobody from now on, although nothing holds it.`,
@@ -266,12 +266,12 @@ export function standsStill(node: NodeId): StepWords {
   );
 }
 
-export function shows(says: Text): StepWords {
+export function symptom(says: Text): StepWords {
   return { title: { en: 'Here it shows', zh: '在此显现' }, says };
 }
 
 /** An event that did not come, without a single node to blame. */
-export function missing(says: Text): StepWords {
+export function absence(says: Text): StepWords {
   return { title: { en: 'Still nothing', zh: '仍然没有' }, says };
 }
 
@@ -304,7 +304,7 @@ const headlines: Readonly<Record<string, Text>> = {
   budget: { en: 'A node sends its peers far too much.', zh: '有节点向其他节点发送了过多数据。' },
 };
 
-export function headlineFor(property: string, key: string | undefined): Text {
+export function headline(property: string, key: string | undefined): Text {
   if (property === 'linearizable' && key !== undefined)
     return { en: `The answers about ${key} contradict each other.`, zh: `关于 ${key} 的回答自相矛盾。` };
   return (
@@ -329,9 +329,9 @@ const anomalies: Readonly<Record<Anomaly, string>> = {
 };
 
 /** A sentence of the verdict, which is English, beside its gist in Chinese. */
-export function seenAs(property: string, key: string | undefined, en: string): Text {
+export function finding(property: string, key: string | undefined, en: string): Text {
   const found = Object.entries(anomalies).find(([anomaly]) =>
     en.toLowerCase().startsWith(`${anomaly} on key`),
   );
-  return { en, zh: found === undefined ? headlineFor(property, key).zh : `键 ${key} 上${found[1]}。` };
+  return { en, zh: found === undefined ? headline(property, key).zh : `键 ${key} 上${found[1]}。` };
 }

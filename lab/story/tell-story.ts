@@ -12,19 +12,7 @@ import type { Judgement } from '../verdict/verdict.ts';
 import { didWrong, doneRight } from './deeds/deeds.ts';
 import { disruptionsIn, electionsIn, type Disruption, type Election, type Happening } from './happenings.ts';
 import { mistakeIn, type Mistake } from './mistake.ts';
-import {
-  asked,
-  broke,
-  did,
-  doing,
-  headlineFor,
-  missing,
-  nodesChanged,
-  seenAs,
-  shows,
-  standsStill,
-  told,
-} from './step-words.ts';
+import * as wording from './step-words.ts';
 import type { Printed, Step, Story } from './story.ts';
 import { watchedCluster } from './watched-cluster.ts';
 
@@ -49,7 +37,7 @@ export function tellStory({ facts, verdict, properties, cause }: Judgement): Sto
   const marked = entriesOf(core, mistake, traces);
   const clusterAt = watchedCluster(facts, traces, key, marked);
   return {
-    headline: mistake ? didWrong(mistake.rule, mistake.node) : headlineFor(failed.name, key),
+    headline: mistake ? didWrong(mistake.rule, mistake.node) : wording.headline(failed.name, key),
     rule: cause?.rule,
     steps: happenings.map((happening): Step => {
       const { atNs, words, mark } = happening;
@@ -68,7 +56,7 @@ export function tellStory({ facts, verdict, properties, cause }: Judgement): Sto
     }),
     node: mistake?.node,
     did: mistake?.deed && mistake.says,
-    seen: seenAs(failed.name, key, firstSentence(evidence.summary)),
+    seen: wording.finding(failed.name, key, firstSentence(evidence.summary)),
     does: cause && doneRight(cause.rule),
     key,
     marked,
@@ -101,16 +89,21 @@ function essentials(
       ...standstillsIn(facts)
         .slice(0, standstillsMax)
         .map(({ node, fromNs, waits }): Happening => {
-          const says = standsStill(node);
+          const says = wording.standstill(node);
           return { atNs: fromNs, words: () => says, printed: { node, lines: waits } };
         }),
-      { atNs: endNs, words: () => missing(headlineFor(name, undefined)), mark: 'harm', isLast: true },
+      {
+        atNs: endNs,
+        words: () => wording.absence(wording.headline(name, undefined)),
+        mark: 'harm',
+        isLast: true,
+      },
     ];
   const operations = fewest(core, mistake?.operation);
   const final = operations.toSorted((a, b) => momentOf(a) - momentOf(b)).at(-1);
   const answers = operations.map((operation): Happening => ({
     atNs: momentOf(operation),
-    words: () => asked(operation),
+    words: () => wording.answer(operation),
     ...(operation === mistake?.operation ? { mark: 'mistake' } : operation === final && { mark: 'harm' }),
   }));
   const lines = core.length > 0 ? [] : events.flatMap((line) => happeningOf(facts.history[line], mistake));
@@ -119,7 +112,7 @@ function essentials(
   // Evidence without an answer or a status has a step with the headline.
   return all.length > 0
     ? all
-    : [{ atNs: endNs, words: () => shows(headlineFor(name, undefined)), mark: 'harm' }];
+    : [{ atNs: endNs, words: () => wording.symptom(wording.headline(name, undefined)), mark: 'harm' }];
 }
 
 /** The mistake, unless it was an answer, and the vote that it contradicts. */
@@ -127,13 +120,13 @@ function ownHappenings(mistake: Mistake | undefined): readonly Happening[] {
   if (mistake?.atNs === undefined || mistake.operation !== undefined) return [];
   const { atNs, says, deed } = mistake;
   const { line, vote } = deed ?? {};
-  const title = deed && line && doing(deed.node, line);
+  const title = deed && line && wording.actTitle(deed.node, line);
   // For a start, the sentence tells the state that the node found, which says more than the start itself.
-  const words = line?.raft === 'start' ? { title: title ?? says, says } : broke(title, says);
+  const words = line?.raft === 'start' ? { title: title ?? says, says } : wording.breach(title, says);
   const own: Happening = { atNs, words: () => words, mark: 'mistake' };
   return vote === undefined
     ? [own]
-    : [{ atNs: vote.atNs, words: () => did(doing(vote.node, vote.line)) }, own];
+    : [{ atNs: vote.atNs, words: () => wording.act(wording.actTitle(vote.node, vote.line)) }, own];
 }
 
 /** Evidence that is no client's. */
@@ -142,7 +135,8 @@ function happeningOf(event: HistoryEvent | undefined, mistake: Mistake | undefin
   // The simulator ends a node at its mistake.
   if (event.node === mistake?.node && event.time === mistake.atNs) return [];
   const { node, time: atNs } = event;
-  const words = event.f === 'exit' ? nodesChanged('ended', [node]) : told(node, event.value.status);
+  const words =
+    event.f === 'exit' ? wording.nodeChange('ended', [node]) : wording.status(node, event.value.status);
   return [{ atNs, words: () => words, mark: 'harm' }];
 }
 

@@ -18,27 +18,24 @@ export function clusterTracks({ pen, data, layout, view, state }) {
     const { at, step } = ticks(view.from, view.to, Math.max(2, pen.plotWidth() / 120));
     context.fillStyle = colours.soft;
     context.strokeStyle = colours.grid;
-    context.beginPath();
     for (const us of at) {
       const place = Math.round(pen.x(us)) + 0.5;
-      context.moveTo(place, layout.ruler.bottom - 6);
-      context.lineTo(place, layout.height);
+      pen.line(place, layout.ruler.bottom - 6, place, layout.height);
       context.fillText(timeText(us, step), place + 4, layout.ruler.top + 10);
     }
-    context.stroke();
   }
 
   /** Faults, and times in which the lab stood still, show through all tracks below. */
   function drawBehind(colours) {
     context.fillStyle = colours.faultVeil;
     for (const { times } of data.faults) {
-      if (!pen.seen(times[1], times[2])) continue;
+      if (!pen.isInSight(times[1], times[2])) continue;
       const [left, right] = pen.extent(times[1], times[2]);
       context.fillRect(left, layout.nodes.top - 6, right - left, layout.height - layout.nodes.top);
     }
     context.fillStyle = colours.lagVeil;
     for (const [from, to] of data.lags) {
-      if (!pen.seen(from, to)) continue;
+      if (!pen.isInSight(from, to)) continue;
       const [left, right] = pen.extent(from, to);
       context.fillRect(left, layout.phases.top, Math.max(1, right - left), layout.height - layout.phases.top);
     }
@@ -47,7 +44,7 @@ export function clusterTracks({ pen, data, layout, view, state }) {
   function drawPhases(colours) {
     const { top, height } = layout.phases;
     data.phases.forEach(([name, from, to], at) => {
-      if (!pen.seen(from, to)) return;
+      if (!pen.isInSight(from, to)) return;
       const [left, right] = pen.extent(from, to);
       context.fillStyle = at % 2 === 0 ? colours.phase : colours.phaseOther;
       context.fillRect(left, top, right - left, height);
@@ -58,7 +55,7 @@ export function clusterTracks({ pen, data, layout, view, state }) {
 
   function drawFaults(colours) {
     for (const { row, times, label: text, name, step } of data.faults) {
-      if (!pen.seen(times[0], times[3])) continue;
+      if (!pen.isInSight(times[0], times[3])) continue;
       const top = layout.faults.top + row * 20;
       const [left, right] = pen.extent(times[0], times[3]);
       const [inLeft, inRight] = pen.extent(times[1], times[2]);
@@ -75,7 +72,7 @@ export function clusterTracks({ pen, data, layout, view, state }) {
     data.bands.forEach((bands, node) => {
       const top = layout.nodes.top + node * nodeHeight;
       for (const [role, term, from, to] of bands) {
-        if (!pen.seen(from, to)) continue;
+        if (!pen.isInSight(from, to)) continue;
         const [left, right] = pen.extent(from, to);
         const wide = Math.max(1, right - left);
         const inset = insetsPx[role] ?? 0;

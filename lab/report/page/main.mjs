@@ -7,7 +7,7 @@ import { numberTracks } from './number-tracks.mjs';
 import { operationTracks } from './operation-tracks.mjs';
 import { createOverview } from './overview.mjs';
 import { createPen } from './pen.mjs';
-import { createTip, watchKeys, watchPointer } from './pointer-and-keys.mjs';
+import { watchKeys, watchPointer } from './pointer-and-keys.mjs';
 import { watchStory } from './story.mjs';
 import { currentColours } from './theme.mjs';
 import { unpackedData } from './unpack.mjs';
@@ -136,9 +136,8 @@ function chooseKey(value) {
   redraw();
 }
 
-const tip = createTip(find('tip'));
 const onPoint = (x) => moveCursorTo(pen.us(x));
-watchPointer({ canvas: find('timeline'), tip, pen, view, find: describe, onPoint });
+watchPointer({ canvas: find('timeline'), tip: find('tip'), pen, view, describe, onPoint });
 const moveCursor = (byUs) => moveCursorTo(view.nearest(view.nearest(state.cursor) + byUs));
 const actions = watchKeys(find('timeline'), view, moveCursor);
 find('zoom-in').addEventListener('click', actions.in);

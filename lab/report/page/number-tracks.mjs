@@ -49,10 +49,7 @@ export function numberTracks({ pen, data, layout, index, view, isFaint }) {
     context.textAlign = 'right';
     for (const ms of [1, 10, 100, 1_000]) {
       const place = Math.round(y(latencyShare(ms * 1_000))) + 0.5;
-      context.beginPath();
-      context.moveTo(gutter, place);
-      context.lineTo(pen.right, place);
-      context.stroke();
+      pen.line(gutter, place, pen.right, place);
       context.fillText(ms < 1_000 ? `${ms} ms` : '1 s', gutter - 8, place);
     }
     context.textAlign = 'left';

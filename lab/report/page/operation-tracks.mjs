@@ -1,4 +1,5 @@
 /** The lower track: every operation in the lane of its client, and the marks of evidence. */
+import { gutter } from './layout.mjs';
 import { createRaster, pixelColour } from './raster.mjs';
 
 const faintAlpha = 0.13;
@@ -36,9 +37,9 @@ export function operationTracks({ pen, data, layout, index, view, state, isFaint
     }
     const { top } = layout.lanes;
     const wide = pen.plotWidth() + 1;
-    narrow.drawOn(context, { left: pen.left, top, wide, tall: laneHeight - 2, step: laneHeight });
+    narrow.drawOn(context, { left: gutter, top, wide, tall: laneHeight - 2, step: laneHeight });
     for (const at of state.lit) {
-      if (!pen.seen(operations.from[at], operations.to[at])) continue;
+      if (!pen.isInSight(operations.from[at], operations.to[at])) continue;
       const top = layout.lanes.top + operations.lane[at] * laneHeight;
       const [left, right] = pen.extent(operations.from[at], operations.to[at]);
       drawOperation(colours, at, left, right, top, laneHeight);
@@ -71,10 +72,7 @@ export function operationTracks({ pen, data, layout, index, view, state, isFaint
     for (const [line, at] of data.marks) {
       if (!state.lines.has(line) || at < view.from || at > view.to) continue;
       const place = pen.x(at);
-      context.beginPath();
-      context.moveTo(place, layout.ruler.bottom);
-      context.lineTo(place, layout.height);
-      context.stroke();
+      pen.line(place, layout.ruler.bottom, place, layout.height);
       context.beginPath();
       context.moveTo(place - 5, layout.ruler.bottom - 8);
       context.lineTo(place + 5, layout.ruler.bottom - 8);

@@ -11,7 +11,6 @@ export function createPen(canvas, layout, view) {
 
   return {
     context,
-    left: gutter,
     get right() {
       return width - rightMargin;
     },
@@ -19,7 +18,7 @@ export function createPen(canvas, layout, view) {
     x: (us) => gutter + ((us - view.from) / (view.to - view.from)) * plotWidth(),
     us: (place) => view.from + ((place - gutter) / plotWidth()) * (view.to - view.from),
     usPerPixel: () => (view.to - view.from) / plotWidth(),
-    seen: (from, to) => to >= view.from && from <= view.to,
+    isInSight: (from, to) => to >= view.from && from <= view.to,
     /** Left and right of an interval, cut off at the edges of the plot. */
     extent(from, to) {
       return [Math.max(gutter, this.x(from)), Math.min(this.right, this.x(to))];
@@ -31,6 +30,12 @@ export function createPen(canvas, layout, view) {
           context.fillText(candidate, left + 4, y);
           return;
         }
+    },
+    line(left, top, right, bottom) {
+      context.beginPath();
+      context.moveTo(left, top);
+      context.lineTo(right, bottom);
+      context.stroke();
     },
     roundRect(left, top, wide, tall, radius) {
       context.beginPath();

@@ -2,8 +2,8 @@
 
 const zoomStep = 0.6;
 
-/** Calls `onPoint` with the place of the pointer; `find` returns lines about that place. */
-export function watchPointer({ canvas, tip, pen, view, find, onPoint }) {
+/** Calls `onPoint` with the place of the pointer; `describe` returns lines about that place. */
+export function watchPointer({ canvas, tip, pen, view, describe, onPoint }) {
   let drag;
   canvas.addEventListener('pointerdown', (event) => {
     drag = { at: event.clientX, moved: false };
@@ -17,11 +17,11 @@ export function watchPointer({ canvas, tip, pen, view, find, onPoint }) {
       if (!drag.moved) return;
       drag.at = event.clientX;
       view.pan(-by * pen.usPerPixel());
-      tip.hide();
+      tip.hidden = true;
       return;
     }
     onPoint(event.offsetX);
-    tip.show(find(event.offsetX, event.offsetY), event.clientX, event.clientY);
+    showTip(tip, describe(event.offsetX, event.offsetY), event);
   });
   canvas.addEventListener('pointerup', (event) => {
     // A finger has no other way to point than to tap.
@@ -29,7 +29,7 @@ export function watchPointer({ canvas, tip, pen, view, find, onPoint }) {
     drag = undefined;
   });
   canvas.addEventListener('pointercancel', () => (drag = undefined));
-  canvas.addEventListener('pointerleave', () => tip.hide());
+  canvas.addEventListener('pointerleave', () => (tip.hidden = true));
   canvas.addEventListener('dblclick', (event) =>
     view.zoom(pen.us(event.offsetX), event.shiftKey ? 1 / zoomStep ** 3 : zoomStep ** 3),
   );
@@ -56,7 +56,7 @@ export function watchKeys(canvas, view, moveCursor) {
     '+': () => view.zoom(middle(), zoomStep),
     '=': () => view.zoom(middle(), zoomStep),
     '-': () => view.zoom(middle(), 1 / zoomStep),
-    0: () => view.all(),
+    0: () => view.show(0, view.whole),
     ArrowLeft: () => view.pan((view.from - view.to) / 5),
     ArrowRight: () => view.pan((view.to - view.from) / 5),
     'Shift+ArrowLeft': () => moveCursor((view.from - view.to) / 100),
@@ -73,27 +73,13 @@ export function watchKeys(canvas, view, moveCursor) {
 }
 
 /** A small box beside the pointer; its lines are text, never markup. */
-export function createTip(element) {
-  return {
-    show(lines, left, top) {
-      if (lines === undefined) {
-        this.hide();
-        return;
-      }
-      element.replaceChildren(
-        ...lines.map((line, at) => {
-          const row = document.createElement(at === 0 ? 'strong' : 'div');
-          row.textContent = line;
-          return row;
-        }),
-      );
-      element.hidden = false;
-      const { offsetWidth: wide, offsetHeight: tall } = element;
-      element.style.left = `${Math.min(left + 14, window.innerWidth - wide - 8)}px`;
-      element.style.top = `${top + 18 + tall > window.innerHeight ? top - tall - 10 : top + 18}px`;
-    },
-    hide() {
-      element.hidden = true;
-    },
-  };
+function showTip(tip, lines, { clientX: left, clientY: top }) {
+  tip.hidden = lines === undefined;
+  if (tip.hidden) return;
+  tip.replaceChildren();
+  for (const [at, line] of lines.entries())
+    tip.appendChild(document.createElement(at === 0 ? 'strong' : 'div')).textContent = line;
+  const { offsetWidth: wide, offsetHeight: tall } = tip;
+  tip.style.left = `${Math.min(left + 14, window.innerWidth - wide - 8)}px`;
+  tip.style.top = `${top + 18 + tall > window.innerHeight ? top - tall - 10 : top + 18}px`;
 }

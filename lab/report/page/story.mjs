@@ -3,20 +3,19 @@ export function watchStory() {
   const story = document.getElementById('story');
   if (story === null) return;
   const pictures = [...story.querySelectorAll('[data-picture]')];
+  const messages = [...story.querySelectorAll('[data-messages]')];
   const buttons = [...story.querySelectorAll('[data-to]')];
   const on = document.getElementById('story-on');
-  const language = on.lang === 'zh' ? 'zh' : 'en';
   const again = on.textContent;
-  const next = language === 'zh' ? on.dataset.nextZh : on.dataset.next;
+  const next = on.lang === 'zh' ? on.dataset.nextZh : on.dataset.next;
   let now = pictures.length - 1;
   const show = (at) => {
     now = (at + pictures.length) % pictures.length;
-    for (const [place, picture] of pictures.entries()) picture.hidden = place !== now;
-    for (const [place, figure] of story.querySelectorAll('[data-messages]').entries())
-      figure.hidden = place !== now;
-    for (const [place, button] of buttons.entries())
-      if (place === now) button.setAttribute('aria-current', 'step');
-      else button.removeAttribute('aria-current');
+    for (const place of pictures.keys()) {
+      pictures[place].hidden = place !== now;
+      if (place in messages) messages[place].hidden = place !== now;
+      buttons[place].ariaCurrent = place === now ? 'step' : null;
+    }
     on.textContent = now === pictures.length - 1 ? again : next;
   };
   for (const [at, button] of buttons.entries()) button.addEventListener('click', () => show(at));

@@ -4,39 +4,28 @@ const leastSpanUs = 200;
 
 export function createView(endUs, onChange) {
   const whole = Math.max(endUs, leastSpanUs);
-  let from = 0;
-  let to = whole;
-
-  const show = (wantedFrom, wantedTo) => {
-    const span = Math.min(whole, Math.max(leastSpanUs, wantedTo - wantedFrom));
-    const middle = (wantedFrom + wantedTo) / 2;
-    from = Math.min(Math.max(0, middle - span / 2), whole - span);
-    to = from + span;
-    onChange();
-  };
-
-  return {
-    get from() {
-      return from;
-    },
-    get to() {
-      return to;
-    },
+  const possibleSpan = (us) => Math.min(whole, Math.max(leastSpanUs, us));
+  const view = {
+    from: 0,
+    to: whole,
     whole,
     /** The moment itself if it is in sight, else the edge nearest to it. */
-    nearest: (us) => Math.min(to, Math.max(from, us)),
-    show,
-    all: () => show(0, whole),
+    nearest: (us) => Math.min(view.to, Math.max(view.from, us)),
+    show(from, to) {
+      const span = possibleSpan(to - from);
+      view.from = Math.min(Math.max(0, (from + to - span) / 2), whole - span);
+      view.to = view.from + span;
+      onChange();
+    },
     /** A factor below 1 zooms in. The moment `at` keeps its place on the screen. */
     zoom(at, factor) {
-      const span = Math.min(whole, Math.max(leastSpanUs, (to - from) * factor));
-      const share = (at - from) / (to - from);
-      show(at - share * span, at + (1 - share) * span);
+      const span = possibleSpan((view.to - view.from) * factor);
+      const share = (at - view.from) / (view.to - view.from);
+      view.show(at - share * span, at + (1 - share) * span);
     },
-    pan(byUs) {
-      show(from + byUs, to + byUs);
-    },
+    pan: (byUs) => view.show(view.from + byUs, view.to + byUs),
   };
+  return view;
 }
 
 /** Round numbers for an axis: multiples of 1, 2 or 5 in some power of ten, about `count` of them. */
