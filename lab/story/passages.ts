@@ -18,26 +18,35 @@ export function stretchesBefore(timesNs: readonly number[], facts: Facts): Stret
   const traces = tracesIn(facts);
   if (traces.size === 0) return [];
   const passagesBetween = passagesIn(traces);
-  return timesNs.map((atNs) => {
+  const parts = timesNs.map((atNs) => {
     const earliestNs = Math.max(0, atNs - stretchNsMax);
     const passages = passagesBetween(earliestNs, atNs);
-    const endsNs = passages.flatMap(({ sentNs, endNs = atNs }) => [sentNs, endNs]).toSorted((a, b) => a - b);
-    const [fromNs, toNs] = [Math.max(earliestNs, (endsNs[0] ?? 0) - marginNs), atNs + marginNs];
-    // The lanes show each node as it was at the ends of the arrows.
-    const clusterAt = watchedCluster(facts, traces, undefined, []);
-    const standings = new Standings();
-    for (const ns of [fromNs, ...endsNs.filter((one) => one > fromNs && one < atNs), atNs])
-      for (const node of clusterAt(ns).moment.nodes) standings.take(node.id, node, ns);
-    const nodes = clusterAt(atNs).moment.nodes.map(({ id }) => id);
-    return { fromNs, toNs, nodes, standings: standings.between(fromNs, toNs), passages, marks: [] };
+    const endsNs = passages.flatMap(({ sentNs, endNs = atNs }) => [sentNs, endNs]);
+    const fromNs = Math.max(earliestNs, passages.length === 0 ? 0 : Math.min(...endsNs) - marginNs);
+    return { passages, fromNs, toNs: atNs + marginNs, samplesNs: [fromNs, atNs, ...endsNs] };
+  });
+  // The lanes show each node as it was at the ends of the arrows.
+  const clusterAt = watchedCluster(facts, traces, undefined, []);
+  const lanes = new Standings();
+  for (const ns of parts.flatMap(({ samplesNs }) => samplesNs).toSorted((a, b) => a - b))
+    for (const node of clusterAt(ns).moment.nodes) lanes.take(node.id, node, ns);
+  return parts.map(({ passages, fromNs, toNs }) => {
+    const standings = lanes.between(fromNs, toNs);
+    const nodes = facts.plan.nodes.filter((id) => standings.some(({ node }) => node === id));
+    return { fromNs, toNs, nodes, standings, passages, marks: [] };
   });
 }
 
 /** Returns a function that finds the latest messages which followers printed between two times. */
 export function passagesIn(traces: Traces): (fromNs: number, toNs: number) => Passage[] {
   const leaders = new Map<number, NodeId>();
-  for (const [node, trace] of traces)
+  /** By node, kind of line and term, such as `n1 commit 3`. */
+  const lineGroups = new Map<string, Told[]>();
+  for (const [node, trace] of traces) {
     for (const { line } of trace) if (line.raft === 'leader') leaders.set(line.term, node);
+    const groups = Map.groupBy(trace, ({ line }) => ('term' in line ? `${line.raft} ${line.term}` : ''));
+    for (const [kind, lines] of groups) lineGroups.set(`${node} ${kind}`, lines);
+  }
   const signs = [...traces]
     .flatMap(([node, trace]) => signsIn(node, trace, leaders))
     .toSorted((a, b) => a.timeNs - b.timeNs);
@@ -45,11 +54,11 @@ export function passagesIn(traces: Traces): (fromNs: number, toNs: number) => Pa
     signs
       .filter(({ timeNs }) => timeNs >= fromNs && timeNs <= toNs)
       .slice(-passagesMax)
-      .map((sign, id) => ({ id, fate: 'arrived', ...arrowOf(sign, traces.get(sign.peer) ?? []) }));
+      .map((sign, id) => ({ id, fate: 'arrived', ...arrowOf(sign, lineGroups) }));
 }
 
 /** A line in which a follower shows its end of a message. */
-interface Sign extends Told {
+interface Sign extends Omit<Told, 'at'> {
   readonly node: NodeId;
   /** The candidate of a vote, or else the leader. */
   readonly peer: NodeId;
@@ -61,23 +70,21 @@ function signsIn(node: NodeId, trace: readonly Told[], leaders: ReadonlyMap<numb
   /** A node that starts prints the entries from its disk, up to here. */
   let lastOnDisk = 0;
   let lastAck = { term: 0, index: 0 };
-  return trace.flatMap((own, at) => {
-    const { line, timeNs } = own;
-    const sign = (peer = node): Sign[] => (peer === node ? [] : [{ ...own, node, peer, term }]);
+  const signs: Sign[] = [];
+  trace.forEach(({ line, timeNs }, at) => {
     if ('term' in line) term = line.raft === 'start' ? line.term : Math.max(term, line.term);
     if (line.raft === 'start') lastOnDisk = line.last;
     if (line.raft === 'truncate' || line.raft === 'install') lastOnDisk = 0;
-    if (line.raft === 'vote') return sign(line.vote ?? node);
-    if (line.raft === 'append' && line.index > lastOnDisk) {
-      // Of entries that came together, the last one stands for all.
-      const next = trace[at + 1];
-      return next?.line.raft === 'append' && next.timeNs === timeNs ? [] : sign(leaders.get(term));
-    }
+    // Of entries that came together, the last one stands for all.
+    const isLast = trace[at + 1]?.line.raft !== 'append' || trace[at + 1]?.timeNs !== timeNs;
+    const isArrival = line.raft === 'append' && line.index > lastOnDisk && isLast;
     // The answer to a heartbeat repeats the last acknowledgement.
-    if (line.raft !== 'ack' || (line.term === lastAck.term && line.index === lastAck.index)) return [];
-    lastAck = line;
-    return sign(leaders.get(term));
+    const isNewAck = line.raft === 'ack' && (line.term !== lastAck.term || line.index !== lastAck.index);
+    if (isNewAck) lastAck = line;
+    const peer = line.raft === 'vote' ? line.vote : isArrival || isNewAck ? leaders.get(term) : undefined;
+    if (typeof peer === 'string' && peer !== node) signs.push({ node, peer, term, line, timeNs });
   });
+  return signs;
 }
 
 /**
@@ -87,14 +94,13 @@ function signsIn(node: NodeId, trace: readonly Told[], leaders: ReadonlyMap<numb
  */
 function arrowOf(
   { node, peer, term, line, timeNs }: Sign,
-  ofPeer: readonly Told[],
+  lineGroups: ReadonlyMap<string, readonly Told[]>,
 ): Omit<Passage, 'id' | 'fate'> {
   const index = 'index' in line ? line.index : 0;
   const timeOf = (raft: Told['line']['raft']): number | undefined =>
-    ofPeer.find(
-      ({ line: one }) =>
-        one.raft === raft && 'term' in one && one.term === term && (!('index' in one) || one.index >= index),
-    )?.timeNs;
+    lineGroups
+      .get(`${peer} ${raft} ${term}`)
+      ?.find(({ line: one }) => !('index' in one) || one.index >= index)?.timeNs;
   if (line.raft === 'append') {
     // Entries of an earlier leader are sent from the election on.
     const sentNs = Math.min(timeNs, timeOf(line.term === term ? 'append' : 'leader') ?? timeNs);
