@@ -20,7 +20,6 @@ const read = [
   'grade/outputs/page.css',
   'grade/rubric/course',
   'grade/rubric/default',
-  'playground/page/page.css',
   'report/page',
   'serve/page',
 ];
