@@ -52,10 +52,13 @@ export class LiveRun {
     return { atNs: this.nowNs, nodes: [...this.#nodes.values()], passages: [], cuts: this.#cuts() };
   }
 
-  /** The last `ns` of the run, up to a whole second, so that the picture is drawn once a second. */
+  /**
+   * The last `ns` of the run, up to a whole second, so that the picture is drawn once a second. It ends with the
+   * present also in a young run: a narrow screen shows only its end.
+   */
   lately(ns: number): Stretch {
-    const toNs = Math.max(Math.floor(this.nowNs / 1e9) * 1e9, ns);
-    const fromNs = toNs - ns;
+    const toNs = Math.max(Math.floor(this.nowNs / 1e9), 1) * 1e9;
+    const fromNs = Math.max(0, toNs - ns);
     const standings = this.#standings
       .between(fromNs, toNs)
       .map((one) => ({ ...one, toNs: Math.min(one.toNs, this.nowNs) }));
