@@ -1,9 +1,7 @@
 /** Findings as text for a terminal, and as JSON for programs. Pure. */
-import { describeOutcome, excerpt, type Exchange } from './exchange.ts';
-import { exitCodeOf, type Failed, type Finding } from './finding.ts';
+import { failureLines, failureOf } from './failure.ts';
+import { exitCodeOf, type Finding } from './finding.ts';
 
-const outputLinesMax = 8;
-const outputLineLengthMax = 300;
 const mark = { pass: 'ok  ', fail: 'FAIL', 'not-tried': '-   ' } as const;
 
 /** One finding: a line, and for a failure the expected answer, the actual one, and advice. */
@@ -16,7 +14,7 @@ export function renderFinding(finding: Finding): string {
     case 'not-tried':
       return `${line}  (not tried: ${finding.reason})`;
     case 'fail':
-      return [line, ...renderFailure(finding).map((text) => `     ${text}`)].join('\n');
+      return [line, ...failureLines(failureOf(finding), finding.says)].join('\n     ');
   }
 }
 
@@ -52,39 +50,4 @@ export function renderSummary(findings: readonly Finding[], test = 'raft-lab tes
 /** All findings as JSON: `{exitCode, findings}`, with the findings' own fields. */
 export function findingsToJson(findings: readonly Finding[]): string {
   return `${JSON.stringify({ exitCode: exitCodeOf(findings), findings }, undefined, 2)}\n`;
-}
-
-function renderFailure({ says, link, expected, seen, exchanges, hint, output }: Failed): string[] {
-  return [
-    `contract  ${says}`,
-    `          ${link}`,
-    `expected  ${expected}`,
-    `seen      ${seen}`,
-    ...exchanges.flatMap(renderExchange),
-    `hint      ${hint}`,
-    ...renderOutput(output),
-  ];
-}
-
-function renderExchange(exchange: Exchange): string[] {
-  const { node, request } = exchange;
-  const headers = Object.entries(request.headers ?? {})
-    .map(([name, value]) => ` [${name}: ${name === 'authorization' ? 'Bearer …' : value}]`)
-    .join('');
-  const body = request.body === undefined ? '' : ` ${excerpt(request.body)}`;
-  return [
-    `  asked   ${node} ${request.method} ${excerpt(request.path)}${headers}${body}`,
-    `          → ${describeOutcome(exchange)}`,
-  ];
-}
-
-function renderOutput(output: string | undefined): string[] {
-  const lines = (output ?? '')
-    .trimEnd()
-    .split('\n')
-    .slice(-outputLinesMax)
-    .map((line) => (line.length > outputLineLengthMax ? `${line.slice(0, outputLineLengthMax)}…` : line));
-  if (output === undefined) return [];
-  if (output.trim() === '') return ['output    (it printed nothing)'];
-  return lines.map((line, position) => `${position === 0 ? 'output    ' : '          '}${line}`);
 }

@@ -1,12 +1,5 @@
-import {
-  jobKey,
-  reportLines,
-  type CheckResult,
-  type Evidence,
-  type Finding,
-  type Job,
-  type Tried,
-} from '../work/job.ts';
+import { failureLines } from '../../doctor/doctor.ts';
+import { jobKey, type CheckResult, type Evidence, type Finding, type Job, type Tried } from '../work/job.ts';
 import type { Item, PlanItem, RulesItem } from '../rubric/rubric.ts';
 
 /** The evidence of one run or examination about an item. */
@@ -54,16 +47,11 @@ function rulesStanding(item: RulesItem, progress: Progress): ItemStanding {
   const mine = examination.outcome.checks.filter(({ check }) => item.questions.includes(check));
   const broken = mine.filter(({ outcome }) => outcome === 'fail');
   if (broken.length === 0) return checksStanding(mine);
-  const findings = broken.map(({ check, says, text }) => ({
-    property: check,
-    summary: says,
-    details: text.split('\n'),
-  }));
   const rules = [...new Set(broken.map(({ section }) => section))];
   return {
     state: 'lost',
     why: `The node breaks ${rules.length === 1 ? 'the rule' : 'the rules'} ${rules.join(', ')}.`,
-    shown: [{ findings, remarks: [], seen: broken[0]?.seen }],
+    shown: [{ findings: broken.map(findingOf), remarks: [], seen: broken[0]?.seen }],
   };
 }
 
@@ -98,10 +86,9 @@ function checksStanding(mine: readonly CheckResult[]): ItemStanding {
   return { state: 'earned', shown: [] };
 }
 
-function findingOf({ check, says, text }: CheckResult): Finding {
-  // The report repeats the check's name and `says` in its first lines.
-  const details = reportLines(text.replace(/^( *contract {2}).*\n */m, '$1')).slice(1);
-  return { property: check, summary: says, details };
+function findingOf({ check, says, text, failure }: CheckResult): Finding {
+  const report = failure === undefined ? text : failureLines(failure).join('\n');
+  return { property: check, summary: says, details: report.split('\n') };
 }
 
 function planStanding(part: string, item: PlanItem, progress: Progress): ItemStanding {

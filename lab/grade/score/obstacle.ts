@@ -1,4 +1,5 @@
-import { reportLines, type Progress, type Tried } from '../work/job.ts';
+import { failureLines } from '../../doctor/doctor.ts';
+import type { Progress, Tried } from '../work/job.ts';
 import type { HandedIn } from '../submission/submission.ts';
 
 /** The obstacle to everything that is not graded yet. */
@@ -40,9 +41,11 @@ function inContract(tried: Tried | undefined): Obstacle | undefined {
     ({ check, outcome: found }) => found === 'fail' && vital.includes(check),
   );
   if (broken === undefined) return undefined;
+  const { check, says, text, failure } = broken;
+  const report = failure === undefined ? text : [`FAIL ${check}`, ...failureLines(failure, says)].join('\n');
   return {
     cause: 'node',
-    why: `The doctor's check "${broken.check}" failed, and nothing else can be tried before it holds: ${broken.says}`,
-    details: reportLines(broken.text),
+    why: `The doctor's check "${check}" failed, and nothing else can be tried before it holds: ${says}`,
+    details: report.split('\n'),
   };
 }

@@ -11,6 +11,7 @@ import {
   examinedEnvironment,
   exchange,
   exitCodeOf,
+  failureOf,
   featuresIn,
   jsonObjectOf,
   renderFinding,
@@ -83,6 +84,7 @@ function resultOf(finding: Finding): CheckResult {
     outcome,
     ...(finding.outcome === 'not-tried' ? { cause: finding.cause } : {}),
     text: renderFinding(finding),
+    ...(finding.outcome === 'fail' ? { failure: failureOf(finding) } : {}),
   };
 }
 

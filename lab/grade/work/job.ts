@@ -1,5 +1,6 @@
 /** The smallest thing that is graded: done once, kept in the journal, never done again. */
 import * as z from 'zod';
+import { failureSchema } from '../../doctor/doctor.ts';
 import { smallTestInfo } from '../../report/run-info.ts';
 
 export type Job =
@@ -37,15 +38,12 @@ const checkSchema = z.strictObject({
   cause: z.string().optional(),
   /** The wrong behaviour of the node, if the check is a question that it failed. */
   seen: z.string().optional(),
-  /** The report of it. */
+  /** The report of it, for people. */
   text: z.string(),
+  /** Of a check of the doctor's that failed. */
+  failure: failureSchema.optional(),
 });
 export type CheckResult = z.infer<typeof checkSchema>;
-
-/** The doctor's report of a failed check, without its indent. Journals of released versions hold only this text. */
-export function reportLines(text: string): string[] {
-  return text.split('\n').map((line) => line.replace(/^ {5}/, ''));
-}
 
 const evidence = {
   /** The reasons for lost points, or for a run that decides nothing. */

@@ -1,5 +1,6 @@
 /** The two kinds of lines in a journal: the class that is graded, and a job that is done. */
 import * as z from 'zod';
+import type { Failure } from '../../doctor/doctor.ts';
 import { outcomeSchema } from './job.ts';
 import { rubricSchema } from '../rubric/rubric.ts';
 import { handedInSchema } from '../submission/submission.ts';
@@ -40,8 +41,33 @@ export function contentOf(lines: readonly string[]): JournalContent {
   for (const line of lines) {
     const data: unknown = JSON.parse(line);
     const job = jobLineSchema.safeParse(data);
-    if (job.success) jobs.push(job.data);
+    if (job.success) jobs.push(withFailures(job.data));
     else gradedClass = classLineSchema.safeParse(data).data?.class ?? gradedClass;
   }
   return { gradedClass, jobs };
+}
+
+/** Released versions kept a failed check of the doctor's only as the text that its terminal showed. */
+function withFailures(line: JobLine): JobLine {
+  if (line.outcome.verdict !== 'examined') return line;
+  const checks = line.outcome.checks.map((check) => {
+    const failure = check.failure ?? failureIn(check.text);
+    return failure === undefined ? check : { ...check, failure };
+  });
+  return { ...line, outcome: { ...line.outcome, checks } };
+}
+
+const releasedReport =
+  /^FAIL .*?\n {15}(.*?)\n {5}expected {2}(.*?)\n {5}seen {6}(.*?)(\n {7}asked {3}.*?)?\n {5}hint {6}(.*?)(?:\n {5}output {4}(.*))?$/s;
+const releasedCall = /\n {7}asked {3}(.*?)\n {15}→ (.*?)(?=\n {7}asked {3}|$)/gs;
+
+function failureIn(text: string): Failure | undefined {
+  const [, link, expected = '', seen = '', callsText = '', hint = '', output] =
+    releasedReport.exec(text) ?? [];
+  if (link === undefined) return undefined;
+  const calls = [...callsText.matchAll(releasedCall)].map(([, request = '', outcome = '']) => ({
+    request,
+    outcome,
+  }));
+  return { link, expected, seen, calls, hint, output: output?.split(/\n {15}/) };
 }
