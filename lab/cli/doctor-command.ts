@@ -1,12 +1,8 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import type { Command } from 'commander';
 import {
   checksOfSystems,
+  clusterToExamine,
   examine,
-  examinedCluster,
-  examinedEnvironment,
   exitCodeOf,
   findingsToJson,
   renderSummary,
@@ -44,34 +40,23 @@ async function doctor(options: DoctorOptions): Promise<number> {
   const tell = options.json
     ? say
     : (line: string) => process.stdout.write(`${wrapLines(line, process.stdout)}\n`);
-  const logDirectory = await mkdtemp(join(tmpdir(), 'raft-lab-doctor-'));
-  try {
-    await using cluster = await chosen.create({
-      runId: `doctor-${process.pid}-${Date.now().toString(36)}`,
-      source: chosen.source,
-      logDirectory,
-      env: { ...examinedEnvironment, ...options.env },
-      ...examinedCluster,
-      ...(await suiting(options.speaks)).times,
-      readyTimeoutMs,
-    });
-    tell(`Examining ${nodeInWords(options, chosen.kind)}\n`);
-    const findings: Finding[] = [];
-    for await (const group of groupFindings(
-      examine(cluster, {
-        signal: interrupt.signal,
-        ...(options.speaks !== undefined && { checks: checksOfSystems }),
-      }),
-    )) {
-      findings.push(...group);
-      if (!options.json) tell(renderTogether(group));
-    }
-    if (options.json) process.stdout.write(findingsToJson(findings));
-    else
-      tell(`\n${renderSummary(findings, [labCommand, 'test', ...sameNode(options, options.env)].join(' '))}`);
-    tell(`Examined: ${nodeInWords(options, chosen.kind)}`);
-    return exitCodeOf(findings);
-  } finally {
-    await rm(logDirectory, { recursive: true, force: true });
+  await using cleanup = new AsyncDisposableStack();
+  const cluster = await clusterToExamine(cleanup, chosen, {
+    runId: `doctor-${process.pid}-${Date.now().toString(36)}`,
+    env: options.env,
+    ...(await suiting(options.speaks)).times,
+    readyTimeoutMs,
+  });
+  tell(`Examining ${nodeInWords(options, chosen.kind)}\n`);
+  const checks = options.speaks === undefined ? undefined : checksOfSystems;
+  const findings: Finding[] = [];
+  for await (const group of groupFindings(examine(cluster, { checks, signal: interrupt.signal }))) {
+    findings.push(...group);
+    if (!options.json) tell(renderTogether(group));
   }
+  if (options.json) process.stdout.write(findingsToJson(findings));
+  else
+    tell(`\n${renderSummary(findings, [labCommand, 'test', ...sameNode(options, options.env)].join(' '))}`);
+  tell(`Examined: ${nodeInWords(options, chosen.kind)}`);
+  return exitCodeOf(findings);
 }

@@ -1,5 +1,14 @@
 /** The calls of the contract, as requests. The caller encodes the keys. */
-import type { Ask } from './examined-nodes.ts';
+import type { EndpointRequest } from '../systems/endpoint.ts';
+
+/** A request as a check writes it: `json` becomes the body, with its content type. */
+export interface Ask {
+  readonly method: EndpointRequest['method'];
+  readonly path: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly json?: unknown;
+  readonly body?: string;
+}
 
 export const read = (key: string): Ask => ({ method: 'GET', path: `/registers/${key}` });
 

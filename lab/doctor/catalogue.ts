@@ -5,17 +5,15 @@
 import type { Feature } from '../history/features.ts';
 import type { Check } from './check.ts';
 import { callsAreAnswered } from './checks/calls.ts';
-import { clusterCallChecks } from './checks/cluster-calls.ts';
+import { clusterCallChecks, newVotersCatchUp } from './checks/cluster-calls.ts';
 import { connectionChecks } from './checks/connections.ts';
 import { contentTypeChecks, errorChecks } from './checks/errors.ts';
 import { followerChecks } from './checks/followers.ts';
 import { idempotencyChecks } from './checks/idempotency.ts';
 import { keyChecks } from './checks/keys.ts';
-import { nodesElectOne } from './checks/leader.ts';
-import { newVotersCatchUp } from './checks/new-voters.ts';
-import { registerChecks } from './checks/registers.ts';
+import { casChecks, registerChecks } from './checks/registers.ts';
 import { restartChecks } from './checks/restarts.ts';
-import { nodesStart } from './checks/start.ts';
+import { nodesElectOne, nodesStart } from './checks/start.ts';
 import { statusChecks, statusNeverGoesBack } from './checks/status.ts';
 import { traceChecks } from './checks/trace.ts';
 import { valueChecks } from './checks/values.ts';
@@ -25,6 +23,7 @@ export const catalogue: readonly Check[] = [
   ...statusChecks,
   nodesElectOne,
   ...registerChecks,
+  ...casChecks,
   ...valueChecks,
   ...keyChecks,
   ...errorChecks,

@@ -1,5 +1,8 @@
 import type { Feature } from '../history/features.ts';
+import type { Ask } from './asks.ts';
 import type { ExaminedNodes } from './examined-nodes.ts';
+import type { Exchange } from './exchange.ts';
+import type { Expectation } from './expectations.ts';
 
 /** One point of the contract, and how to find out whether a node keeps it. */
 export interface Check {
@@ -20,3 +23,26 @@ export interface Check {
    */
   readonly run: (nodes: ExaminedNodes) => Promise<void> | void;
 }
+
+/** Checks of one section of the contract, and what else they have in common. */
+export function inSection(
+  shared: Pick<Check, 'section' | 'feature' | 'triesAnyway'>,
+  checks: readonly Omit<Check, 'section'>[],
+): readonly Check[] {
+  return checks.map((check) => ({ ...shared, ...check }));
+}
+
+/** A request to the leader, and the expected answer. */
+export type Call = readonly [ask: Ask, expected: Expectation];
+
+/**
+ * Asks the leader one thing after the other. With an answer that is wrong, the exchange before it is shown.
+ * @param calls is given a key that no check has used; keys that begin with it are as new
+ */
+export const inTurn =
+  (calls: (key: string) => readonly Call[]): Check['run'] =>
+  async (nodes) => {
+    let earlier: readonly Exchange[] = [];
+    for (const [ask, expected] of calls(nodes.freshKey()))
+      earlier = [await nodes.expect(ask, expected, earlier)];
+  };

@@ -1,10 +1,15 @@
 /** The doctor's side that the commands use. */
 export { checksIn, checksOfSystems, contractSections } from './catalogue.ts';
 export { features } from '../history/features.ts';
-export { defaultLimits, type DoctorLimits } from './limits.ts';
-export { examine, examinedCluster, examinedEnvironment } from './examine.ts';
+export { defaultLimits } from './limits.ts';
+export { clusterToExamine, examine } from './examine.ts';
 export { exchange, featuresIn, jsonObjectOf } from './exchange.ts';
 export { failureLines, failureOf, failureSchema, type Failure } from './failure.ts';
 export { exitCodeOf, type Finding } from './finding.ts';
-export { findingsToJson, renderFinding, renderSummary, renderTogether } from './render-findings.ts';
-export { groupFindings } from './group-findings.ts';
+export {
+  findingsToJson,
+  groupFindings,
+  renderFinding,
+  renderSummary,
+  renderTogether,
+} from './render-findings.ts';

@@ -3,15 +3,24 @@
  * names each difference. The examination always ends: every wait has a limit, and a node that dies is started
  * again.
  */
-import type { Cluster } from '../cluster/cluster.ts';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { ChosenCluster } from '../cluster/choose-cluster.ts';
+import type { Cluster, ClusterOptions } from '../cluster/cluster.ts';
 import { catalogue } from './catalogue.ts';
 import type { Check } from './check.ts';
 import type { Finding } from './finding.ts';
 import { judge, notTried } from './judge.ts';
-import { defaultLimits, exitsMax, timeoutsMax, type DoctorLimits } from './limits.ts';
+import { defaultLimits, type DoctorLimits } from './limits.ts';
 import { Mismatch, NotTriedError } from './mismatch.ts';
 import { ExaminedNodes } from './examined-nodes.ts';
 import { drawPlan } from '../plan/draw-plan.ts';
+
+/** When nodes have ended by themselves this many times, the rest is not tried. */
+const exitsMax = 10;
+/** After this many calls without a whole answer, the rest is not tried: each call takes `callMs`. */
+const timeoutsMax = 20;
 
 /** Three nodes show everything that the contract asks of one, and of one among others. */
 const examinedNodes = 3;
@@ -27,12 +36,24 @@ export const examinedCluster = { nodes, voters, heartbeatMs, electionMs, snapsho
 /** The environment of its nodes: those that can are to talk in the calls of `docs/rpc.md`. */
 export const examinedEnvironment = { RAFT_RPC: 'on' };
 
+/** @param cleanup removes the cluster and its logs */
+export async function clusterToExamine(
+  cleanup: AsyncDisposableStack,
+  { create, source }: ChosenCluster,
+  options: Pick<ClusterOptions, 'runId' | 'env' | 'readyTimeoutMs'>,
+): Promise<Cluster> {
+  const logDirectory = await mkdtemp(join(tmpdir(), 'raft-lab-doctor-'));
+  cleanup.defer(() => rm(logDirectory, { recursive: true, force: true }));
+  const env = { ...examinedEnvironment, ...options.env };
+  return cleanup.use(await create({ ...examinedCluster, ...options, source, logDirectory, env }));
+}
+
 export interface ExamineOptions {
   readonly limits?: Partial<DoctorLimits>;
   /** When it is aborted, the check under way is finished, and the others are reported as not tried. */
   readonly signal?: AbortSignal;
   /** The checks to try, instead of all. */
-  readonly checks?: readonly Check[];
+  readonly checks?: readonly Check[] | undefined;
 }
 
 /**
@@ -50,8 +71,7 @@ export async function* examine(cluster: Cluster, options: ExamineOptions = {}): 
       yield notTried(check, obstacle);
       continue;
     }
-    const finding = await judge(nodes, check);
-    yield finding;
+    yield await judge(nodes, check);
     obstacle ??= await revive(nodes);
   }
 }
@@ -77,9 +97,7 @@ async function revive(nodes: ExaminedNodes): Promise<NotTriedError | undefined> 
       `${timeouts} calls have waited in vain so far, ${nodes.limits.callMs / 1_000} s each`,
     );
   try {
-    const answers = await Promise.all(nodes.running.map((node) => nodes.status(node)));
-    const silent = answers.filter(({ outcome }) => outcome.kind === 'none').map(({ node }) => node);
-    await nodes.end(silent, 'kill');
+    await nodes.end(await nodes.silent(), 'kill');
     await nodes.restart(nodes.down);
     return undefined;
   } catch (error) {

@@ -2,21 +2,15 @@
 import { NodeStartError, type Cluster, type Entrance } from '../cluster/cluster.ts';
 import type { EndpointRequest } from '../systems/endpoint.ts';
 import type { NodeId } from '../links/links.ts';
-import type { Feature } from '../history/features.ts';
-import { exchange, featuresIn, jsonObjectOf, type Exchange } from './exchange.ts';
+import type { Ask } from './asks.ts';
+import { exchange, jsonObjectOf, type Exchange } from './exchange.ts';
 import { problemTypeOf, type Expectation } from './expectations.ts';
-import { pollMs, type DoctorLimits } from './limits.ts';
+import type { DoctorLimits } from './limits.ts';
 import { Mismatch, NotTriedError } from './mismatch.ts';
 import { Records } from './records.ts';
 
-/** A request as a check writes it: `json` becomes the body, with its content type. */
-export interface Ask {
-  readonly method: EndpointRequest['method'];
-  readonly path: string;
-  readonly headers?: Readonly<Record<string, string>>;
-  readonly json?: unknown;
-  readonly body?: string;
-}
+/** Between two looks at something that is waited for. */
+const pollMs = 50;
 
 export type StartOutcome = 'up' | NodeStartError;
 
@@ -71,24 +65,16 @@ export class ExaminedNodes {
 
   /** One request to one node. */
   ask(node: NodeId, { json, ...ask }: Ask): Promise<Exchange> {
-    return this.#send(node, 'clients', {
-      timeoutMs: this.limits.callMs,
-      ...ask,
-      ...(json === undefined
-        ? {}
-        : {
-            body: JSON.stringify(json),
-            headers: { 'content-type': 'application/json', ...ask.headers },
-          }),
-    });
+    const request = { timeoutMs: this.limits.callMs, ...ask };
+    if (json === undefined) return this.#send(node, 'clients', request);
+    const headers = { 'content-type': 'application/json', ...ask.headers };
+    return this.#send(node, 'clients', { ...request, body: JSON.stringify(json), headers });
   }
 
   /** The same with the cluster token. */
   async askWithToken(node: NodeId, ask: Ask): Promise<Exchange> {
-    return this.ask(node, {
-      ...ask,
-      headers: { authorization: `Bearer ${this.cluster.token}`, ...ask.headers },
-    });
+    const headers = { authorization: `Bearer ${this.cluster.token}`, ...ask.headers };
+    return this.ask(node, { ...ask, headers });
   }
 
   /**
@@ -112,7 +98,7 @@ export class ExaminedNodes {
       }
       if (this.cluster.clock.nowNs() > until) return answer;
       node = this.#nodeNamedBy(answer) ?? (await this.#claimant()) ?? this.#after(node);
-      if (node === answer.node || type !== 'not-leader') await this.sleep(pollMs);
+      if (node === answer.node || type !== 'not-leader') await this.cluster.clock.sleep(pollMs);
     }
   }
 
@@ -131,23 +117,34 @@ export class ExaminedNodes {
     return answer;
   }
 
+  statuses(nodes = this.running): Promise<readonly Exchange[]> {
+    return Promise.all(nodes.map((node) => this.status(node)));
+  }
+
+  /** The nodes among these that do not answer `GET /status`. */
+  async silent(nodes = this.running): Promise<readonly NodeId[]> {
+    return (await this.statuses(nodes))
+      .filter(({ outcome }) => outcome.kind === 'none')
+      .map(({ node }) => node);
+  }
+
   /**
    * The node that claims to lead in two consecutive answers. Throws `NotTriedError` after `leaderMs` without
    * one.
    */
   async leader(): Promise<NodeId> {
-    const found = await this.eventually(this.leaderMs, async () => {
+    const leader = await this.eventually(this.leaderMs, async () => {
       const claimant = await this.#claimant();
       return claimant === (await this.#claimant()) ? claimant : undefined;
     });
-    if (found === undefined) {
+    if (leader === undefined) {
       throw new NotTriedError(
         'earlier-failure',
         `no node led in two consecutive answers within ${this.leaderMs} ms`,
       );
     }
-    this.#leader = found;
-    return found;
+    this.#leader = leader;
+    return leader;
   }
 
   /** The nodes that do not lead, while one does. */
@@ -161,11 +158,6 @@ export class ExaminedNodes {
     return follower;
   }
 
-  /** Whether every node lists the feature. If none runs, nobody has said so. */
-  async lists(feature: Feature): Promise<boolean> {
-    return featuresIn(await Promise.all(this.running.map((node) => this.status(node)))).includes(feature);
-  }
-
   /** Looks until there is something to see, or something holds, for at most `limitMs`. */
   async eventually<T>(limitMs: number, look: () => Promise<T | false | undefined>): Promise<T | undefined> {
     const until = this.#deadline(limitMs);
@@ -173,21 +165,13 @@ export class ExaminedNodes {
       const answer = await look();
       if (answer !== undefined && answer !== false) return answer;
       if (this.cluster.clock.nowNs() > until) return undefined;
-      await this.sleep(pollMs);
+      await this.cluster.clock.sleep(pollMs);
     }
-  }
-
-  async sleep(ms: number): Promise<void> {
-    await this.cluster.clock.sleep(ms);
   }
 
   /** The first start, of all nodes at once. Its outcomes are kept for the checks to judge. */
   async startAll(): Promise<void> {
-    await Promise.all(
-      this.names.map(async (node) => {
-        this.starts.set(node, await this.#start(node));
-      }),
-    );
+    await Promise.all(this.names.map(async (node) => this.starts.set(node, await this.#start(node))));
   }
 
   /**
@@ -199,7 +183,7 @@ export class ExaminedNodes {
       this.down
         .filter((node) => nodes.includes(node))
         .map(async (node) => {
-          this.records.newLife(node);
+          this.records.newIncarnation(node);
           const start = await this.#start(node);
           if (start === 'up') return;
           throw new Mismatch(`${node} to start again on its own disk and ports`, start.message, [], {
@@ -242,13 +226,11 @@ export class ExaminedNodes {
   }
 
   async #claimant(): Promise<NodeId | undefined> {
-    const claims = await Promise.all(
-      this.running.map(async (node) => {
-        const { role, term } = jsonObjectOf(await this.status(node)) ?? {};
-        return role === 'leader' && typeof term === 'number' ? [{ node, term }] : [];
-      }),
-    );
-    return claims.flat().sort((a, b) => b.term - a.term)[0]?.node;
+    const claims = (await this.statuses()).flatMap((answer) => {
+      const { role, term } = jsonObjectOf(answer) ?? {};
+      return role === 'leader' && typeof term === 'number' ? [{ node: answer.node, term }] : [];
+    });
+    return claims.sort((a, b) => b.term - a.term)[0]?.node;
   }
 
   #nodeNamedBy(refusal: Exchange): NodeId | undefined {

@@ -32,10 +32,14 @@ export async function exchange(
   }
 }
 
+/** Undefined if no whole answer came. */
+export function answerOf({ outcome }: Exchange): EndpointAnswer | undefined {
+  return outcome.kind === 'answer' ? outcome.answer : undefined;
+}
+
 /** The answer's body as a JSON object, or undefined if there is none or it is something else. */
-export function jsonObjectOf({ outcome }: Exchange): Readonly<Record<string, unknown>> | undefined {
-  if (outcome.kind === 'none') return undefined;
-  const body = parseJson(outcome.answer.body);
+export function jsonObjectOf(exchange: Exchange): Readonly<Record<string, unknown>> | undefined {
+  const body = parseJson(answerOf(exchange)?.body ?? '');
   const isObject = typeof body === 'object' && body !== null && !Array.isArray(body);
   return isObject ? (body as Readonly<Record<string, unknown>>) : undefined;
 }

@@ -1,5 +1,5 @@
 /** Expectations of an answer. Each throws a `Mismatch` that names the expected answer and the actual one. */
-import { describeOutcome, jsonObjectOf, type Exchange, excerpt } from './exchange.ts';
+import { answerOf, describeOutcome, jsonObjectOf, type Exchange, excerpt } from './exchange.ts';
 import { Mismatch } from './mismatch.ts';
 import { isProblemType, statusOfProblem, type ProblemType } from '../systems/problem-types.ts';
 
@@ -14,8 +14,7 @@ function fail(expected: string, exchange: Exchange, earlier: readonly Exchange[]
 export const answeredWith =
   (status: number): Expectation =>
   (exchange, earlier) => {
-    const isIt = exchange.outcome.kind === 'answer' && exchange.outcome.answer.status === status;
-    if (!isIt) fail(`${status}`, exchange, earlier);
+    if (answerOf(exchange)?.status !== status) fail(`${status}`, exchange, earlier);
   };
 
 /** 200 and a JSON object. `expected` is for the message. */
@@ -24,8 +23,8 @@ export function expectObject(
   expected: string,
   earlier: readonly Exchange[] = [],
 ): Readonly<Record<string, unknown>> {
-  const isOk = exchange.outcome.kind === 'answer' && exchange.outcome.answer.status === 200;
-  return (isOk ? jsonObjectOf(exchange) : undefined) ?? fail(expected, exchange, earlier);
+  const body = answerOf(exchange)?.status === 200 ? jsonObjectOf(exchange) : undefined;
+  return body ?? fail(expected, exchange, earlier);
 }
 
 /** A read's answer. */
@@ -74,8 +73,7 @@ export const notSwapped =
 /** The listed type of a refusal, if it is one: a problem whose type belongs to its status. */
 export function problemTypeOf(exchange: Exchange): ProblemType | undefined {
   const type = jsonObjectOf(exchange)?.type;
-  if (exchange.outcome.kind === 'none' || !isProblemType(type)) return undefined;
-  return statusOfProblem[type] === exchange.outcome.answer.status ? type : undefined;
+  return isProblemType(type) && statusOfProblem[type] === answerOf(exchange)?.status ? type : undefined;
 }
 
 /** A problem with one of these types and the status that belongs to it. */

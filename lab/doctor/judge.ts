@@ -1,7 +1,6 @@
 /** Tries one check on a node and words the finding. */
-import type { NodeId } from '../links/links.ts';
 import type { Check } from './check.ts';
-import type { Exchange } from './exchange.ts';
+import { featuresIn } from './exchange.ts';
 import { problemTypeOf } from './expectations.ts';
 import type { Failed, Finding, NotTried } from './finding.ts';
 import { Mismatch, NotTriedError } from './mismatch.ts';
@@ -15,15 +14,18 @@ export async function judge(nodes: ExaminedNodes, check: Check): Promise<Finding
   const exitsBefore = nodes.records.exits.length;
   const finding = await judgeAlone(nodes, check);
   if (finding.outcome === 'not-tried' && finding.cause === 'lab') return finding;
-  const silent = await firstSilent(nodes, exitsBefore);
+  // Asked twice: a busy machine may keep a node from answering for a while.
+  const [silent] = await nodes.silent(await nodes.silent());
+  if (silent !== undefined)
+    await nodes.eventually(exitNoticeMs, () => Promise.resolve(nodes.records.exits.length > exitsBefore));
   const exit = nodes.records.exits[exitsBefore];
   if (exit !== undefined) {
     const how = exit.signal === null ? `with exit code ${exit.code}` : `by ${exit.signal}`;
     return blame(check, finding, nodes, `${exit.node} ended ${how}`, exit.output);
   }
   if (silent === undefined) return finding;
-  const output = await nodes.cluster.output(silent.node);
-  return blame(check, finding, nodes, `${silent.node} no longer answers GET /status`, output);
+  const output = await nodes.cluster.output(silent);
+  return blame(check, finding, nodes, `${silent} no longer answers GET /status`, output);
 }
 
 export function notTried(check: Check, { why, message }: NotTriedError): NotTried {
@@ -37,7 +39,7 @@ async function judgeAlone(nodes: ExaminedNodes, check: Check, tries = 1): Promis
   const { feature } = check;
   nodes.records.beginCheck();
   try {
-    if (feature !== undefined && !(await nodes.lists(feature))) {
+    if (feature !== undefined && !featuresIn(await nodes.statuses()).includes(feature)) {
       return notTried(check, new NotTriedError('feature', `not all nodes list the feature ${feature}`));
     }
     await withinLimit(nodes, check);
@@ -67,32 +69,13 @@ async function withinLimit(nodes: ExaminedNodes, check: Check): Promise<void> {
   }
 }
 
-/**
- * The first running node that does not answer `/status`, after its end had time to become known. It is asked
- * twice: a busy machine may keep a node from answering for a while.
- */
-async function firstSilent(nodes: ExaminedNodes, exitsBefore: number): Promise<Exchange | undefined> {
-  const ask = (names: readonly NodeId[]): Promise<Exchange[]> =>
-    Promise.all(names.map((node) => nodes.status(node)));
-  const isSilent = ({ outcome }: Exchange): boolean => outcome.kind === 'none';
-  const quiet = (await ask(nodes.running)).filter(isSilent).map(({ node }) => node);
-  const silent = (await ask(quiet)).find(isSilent);
-  if (silent === undefined) return undefined;
-  await nodes.eventually(exitNoticeMs, () => Promise.resolve(nodes.records.exits.length > exitsBefore));
-  return silent;
-}
-
+/** A finding for a node that ended or fell silent. It keeps what the check itself found, if that failed too. */
 function blame(check: Check, finding: Finding, nodes: ExaminedNodes, event: string, output: string): Failed {
-  const because = finding.outcome === 'fail' ? `; and ${finding.seen}` : '';
-  return {
-    ...point(check),
-    outcome: 'fail',
-    expected: finding.outcome === 'fail' ? finding.expected : 'every node to go on running and answering',
-    seen: `${event} during this check${because}`,
-    exchanges: finding.outcome === 'fail' ? finding.exchanges : nodes.records.latestOfCheck,
-    hint: 'No request and no peer may end or block a node. Its last output is below.',
-    output,
-  };
+  const hint = 'No request and no peer may end or block a node. Its last output is below.';
+  const seen = `${event} during this check`;
+  if (finding.outcome === 'fail') return { ...finding, seen: `${seen}; and ${finding.seen}`, hint, output };
+  const expected = 'every node to go on running and answering';
+  return failed(check, new Mismatch(expected, seen, nodes.records.latestOfCheck, { hint, output }));
 }
 
 function failed(check: Check, { expected, seen, exchanges, more }: Mismatch): Failed {

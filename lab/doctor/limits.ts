@@ -16,15 +16,3 @@ export const defaultLimits: DoctorLimits = {
   effectMs: 10_000,
   checkMs: 180_000,
 };
-
-/** When nodes have ended by themselves this many times, the rest is not tried. */
-export const exitsMax = 10;
-
-/** After this many calls without a whole answer, the rest is not tried: each call takes `callMs`. */
-export const timeoutsMax = 20;
-
-/** How long a node may take to end after SIGTERM. */
-export const stopLimitMs = 5_000;
-
-/** Between two looks at something that is waited for. */
-export const pollMs = 50;

@@ -6,7 +6,7 @@ import { problemTypeOf } from './expectations.ts';
 
 const growing = {
   /** Never go back while a process lives. */
-  inALife: ['term', 'commitIndex', 'appliedIndex', 'snapshotIndex'],
+  inAnIncarnation: ['term', 'commitIndex', 'appliedIndex', 'snapshotIndex'],
   /** Never go back across restarts either. */
   forEver: ['term', 'snapshotIndex'],
 } as const;
@@ -30,7 +30,10 @@ export class Records {
   /** Calls to which no whole answer came in time. */
   timeouts = 0;
   readonly #ofCheck: Exchange[] = [];
-  readonly #latest = new Map<NodeId, { readonly exchange: Exchange; readonly isOfThisLife: boolean }>();
+  readonly #latest = new Map<
+    NodeId,
+    { readonly exchange: Exchange; readonly isOfThisIncarnation: boolean }
+  >();
 
   /** The last exchanges of the check under way, `GET /status` left out. */
   get latestOfCheck(): readonly Exchange[] {
@@ -56,9 +59,9 @@ export class Records {
     }
   }
 
-  newLife(node: NodeId): void {
+  newIncarnation(node: NodeId): void {
     const latest = this.#latest.get(node);
-    if (latest !== undefined) this.#latest.set(node, { ...latest, isOfThisLife: false });
+    if (latest !== undefined) this.#latest.set(node, { ...latest, isOfThisIncarnation: false });
   }
 
   /** Statuses of one node are added in the order in which they were asked for. */
@@ -68,12 +71,12 @@ export class Records {
     const latest = this.#latest.get(node);
     if (latest !== undefined) {
       const before = jsonObjectOf(latest.exchange) ?? {};
-      for (const field of latest.isOfThisLife ? growing.inALife : growing.forEver) {
+      for (const field of latest.isOfThisIncarnation ? growing.inAnIncarnation : growing.forEver) {
         const [was, is] = [before[field], status[field]];
         if (typeof was !== 'number' || typeof is !== 'number' || is >= was) continue;
         this.stepsBack.push({ field, before: latest.exchange, after: exchange });
       }
     }
-    this.#latest.set(node, { exchange, isOfThisLife: true });
+    this.#latest.set(node, { exchange, isOfThisIncarnation: true });
   }
 }

@@ -1,7 +1,13 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Exchange } from './exchange.ts';
 import type { Finding } from './finding.ts';
-import { findingsToJson, renderFinding, renderSummary } from './render-findings.ts';
+import {
+  findingsToJson,
+  groupFindings,
+  renderFinding,
+  renderSummary,
+  renderTogether,
+} from './render-findings.ts';
 
 const point = { says: 'A point of the contract.', link: 'docs/contract.md#values' };
 const exchange: Exchange = {
@@ -71,4 +77,45 @@ test('findings as JSON keep all fields and say the exit code', () => {
   expect(JSON.parse(findingsToJson([passed, failed]))).toEqual({ exitCode: 1, findings: [passed, failed] });
   expect(JSON.parse(findingsToJson([labFailed]))).toMatchObject({ exitCode: 4 });
   expect(JSON.parse(findingsToJson([passed, untried]))).toMatchObject({ exitCode: 0 });
+});
+
+const passOf = (check: string): Finding => ({ ...point, check, outcome: 'pass' });
+const untriedFor = (check: string, reason: string): Finding => ({
+  ...point,
+  check,
+  outcome: 'not-tried',
+  cause: 'feature',
+  reason,
+});
+
+// eslint-disable-next-line @typescript-eslint/require-await -- findings come as they are found
+async function* asTheyCome(findings: readonly Finding[]): AsyncGenerator<Finding> {
+  yield* findings;
+}
+
+test('checks that were not tried for one reason make one line', async () => {
+  const findings = [
+    passOf('a'),
+    passOf('b'),
+    ...['c', 'd', 'e', 'f', 'g', 'h', 'i'].map((check) => untriedFor(check, 'not up')),
+    untriedFor('j', 'not listed'),
+    passOf('k'),
+    untriedFor('l', 'not listed'),
+    untriedFor('m', 'not listed'),
+  ];
+  const lines: string[] = [];
+  const all: Finding[] = [];
+  for await (const group of groupFindings(asTheyCome(findings))) {
+    lines.push(renderTogether(group));
+    all.push(...group);
+  }
+  expect(lines).toEqual([
+    'ok   a',
+    'ok   b',
+    '-    c, d, e, f, g and 2 more  (not tried: not up)',
+    '-    j  (not tried: not listed)',
+    'ok   k',
+    '-    l, m  (not tried: not listed)',
+  ]);
+  expect(all).toEqual(findings);
 });

@@ -1,6 +1,6 @@
 /** Findings as text for a terminal, and as JSON for programs. Pure. */
 import { failureLines, failureOf } from './failure.ts';
-import { exitCodeOf, type Finding } from './finding.ts';
+import { exitCodeOf, type Finding, type NotTried } from './finding.ts';
 
 const mark = { pass: 'ok  ', fail: 'FAIL', 'not-tried': '-   ' } as const;
 
@@ -18,9 +18,29 @@ export function renderFinding(finding: Finding): string {
   }
 }
 
+/**
+ * Yields findings as they come, each alone. Findings in a row that were not tried for the same reason come
+ * together.
+ */
+export async function* groupFindings(
+  findings: AsyncIterable<Finding>,
+): AsyncGenerator<readonly [Finding, ...Finding[]]> {
+  let untried: [NotTried, ...NotTried[]] | undefined;
+  for await (const finding of findings) {
+    if (finding.outcome === 'not-tried' && finding.reason === untried?.[0].reason) {
+      untried.push(finding);
+      continue;
+    }
+    if (untried !== undefined) yield untried;
+    untried = finding.outcome === 'not-tried' ? [finding] : undefined;
+    if (untried === undefined) yield [finding];
+  }
+  if (untried !== undefined) yield untried;
+}
+
 const namesMax = 5;
 
-/** Findings that say the same of several checks (`groupFindings`), as one. */
+/** A group of findings as one. */
 export function renderTogether(findings: readonly [Finding, ...Finding[]]): string {
   const names = findings.map(({ check }) => check);
   const more = names.length - namesMax;

@@ -24,7 +24,7 @@ export const callsAreAnswered: Check = {
     });
     const place = { prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 };
     const answering = peers.call(leader, { type: 'AppendEntries', term: term + 1, ...place });
-    const answer = await Promise.race([answering, nodes.sleep(limits.callMs)]);
+    const answer = await Promise.race([answering, cluster.clock.sleep(limits.callMs)]);
     const [problem] = problems;
     if (problem !== undefined) throw new Mismatch('lines as docs/rpc.md has them', problem);
     if (answer?.success !== true)

@@ -1,43 +1,36 @@
 /** Calls that change the cluster: the token, membership, snapshots, leadership transfer. */
-import type { Check } from '../check.ts';
+import { write, type Ask } from '../asks.ts';
+import { inSection, type Check } from '../check.ts';
 import type { Feature } from '../../history/features.ts';
-import { jsonObjectOf, type Exchange } from '../exchange.ts';
+import { answerOf, jsonObjectOf, type Exchange } from '../exchange.ts';
 import { answeredWith, expectObject, problemTypeOf, refused } from '../expectations.ts';
 import { Mismatch, NotTriedError } from '../mismatch.ts';
-import type { Ask, ExaminedNodes } from '../examined-nodes.ts';
+import type { ExaminedNodes } from '../examined-nodes.ts';
 
-const membership: Ask = { method: 'GET', path: '/membership' };
-
-export const putMembership = (voters: unknown, ifMatch: string | undefined, learners: unknown = []): Ask => ({
+const putMembership = (voters: unknown, ifMatch: string | undefined, learners: unknown = []): Ask => ({
   method: 'PUT',
   path: '/membership',
   json: { voters, learners },
   headers: ifMatch === undefined ? {} : { 'if-match': ifMatch },
 });
 
-const firstWrite: Ask = { method: 'PUT', path: '/registers/doctor-command', json: { value: 'first' } };
-
 /**
  * A call with the token, sent to the leader. A write comes first: a leader may take no change before an entry
  * of its term is committed, and need not make that entry itself.
  */
-export async function command(nodes: ExaminedNodes, ask: Ask): Promise<Exchange> {
-  await nodes.askLeader(firstWrite);
+async function command(nodes: ExaminedNodes, ask: Ask): Promise<Exchange> {
+  await nodes.askLeader(write('doctor-command', 'first'));
   return nodes.askLeader(ask, (node) => nodes.askWithToken(node, ask));
 }
 
-const etagOf = ({ outcome }: Exchange): string | undefined =>
-  outcome.kind === 'answer' ? outcome.answer.headers.etag : undefined;
+const etagOf = (exchange: Exchange): string | undefined => answerOf(exchange)?.headers.etag;
 
-interface Configuration {
-  readonly seen: Exchange;
-  readonly voters: readonly string[];
-  readonly tag: string;
-}
+/** Names in one order, to compare them as sets. */
+const inOrder = (names: readonly unknown[]): string => names.map(String).sort().join(', ');
 
-/** The configuration that the leader reports, checked field by field. */
-export async function configuration(nodes: ExaminedNodes, node: string): Promise<Configuration> {
-  const answer = await nodes.ask(node, membership);
+/** The configuration that a node reports, checked field by field. */
+async function configuration(nodes: ExaminedNodes, node: string) {
+  const answer = await nodes.ask(node, { method: 'GET', path: '/membership' });
   const expected = '200 {"index":…,"voters":[…],"learners":[…],"joint":null} with ETag "<index>"';
   const { index, voters, learners, joint } = expectObject(answer, expected);
   const tag = etagOf(answer);
@@ -47,7 +40,7 @@ export async function configuration(nodes: ExaminedNodes, node: string): Promise
   if (tag !== `"${index}"`) {
     throw new Mismatch(`ETag: "${index}"`, tag === undefined ? 'no ETag' : `ETag: ${tag}`, [answer]);
   }
-  return { seen: answer, tag, voters: voters.map(String) };
+  return { answer, tag, voters: voters.map(String) };
 }
 
 /** The call is refused without the token and with a wrong one. */
@@ -74,32 +67,24 @@ async function askForSnapshot(nodes: ExaminedNodes, node: string): Promise<Excha
   return settled ?? ask();
 }
 
-const membershipPoint = { section: 'membership', feature: 'membership' } as const;
-
 /** No configuration has it, so that a node without a guard does not change its voters either. */
 const staleTag = '"1000000000"';
 
-export const clusterCallChecks: readonly Check[] = [
-  guarded('membership', putMembership(['n1'], staleTag)),
-  guarded('snapshot', { method: 'POST', path: '/snapshot' }),
-  guarded('transfer', { method: 'POST', path: '/leader', json: { to: 'n1' } }),
+const membershipChecks = inSection({ section: 'membership', feature: 'membership' }, [
   {
-    ...membershipPoint,
     name: 'membership-is-reported',
     says: 'Any node answers GET /membership with index, voters, learners, joint, and the index in quotes as its ETag.',
     hint: 'index is the log index of the configuration’s entry, the same on every node, and equals configIndex in /status.',
     run: async (nodes) => {
       await nodes.leader();
       for (const node of nodes.names) {
-        const { seen: answer, voters } = await configuration(nodes, node);
-        const wanted = [...nodes.names].sort().join(', ');
-        if ([...voters].sort().join(', ') === wanted) continue;
-        throw new Mismatch(`the voters ${wanted}`, voters.join(', '), [answer]);
+        const { answer, voters } = await configuration(nodes, node);
+        if (inOrder(voters) === inOrder(nodes.names)) continue;
+        throw new Mismatch(`the voters ${inOrder(nodes.names)}`, voters.join(', '), [answer]);
       }
     },
   },
   {
-    ...membershipPoint,
     name: 'membership-needs-if-match',
     says: 'PUT /membership without If-Match is 428 precondition-required; with a stale one it is 412 stale-configuration.',
     hint: 'Compare If-Match with the ETag of the configuration in force, before anything is proposed.',
@@ -110,7 +95,6 @@ export const clusterCallChecks: readonly Check[] = [
     },
   },
   {
-    ...membershipPoint,
     name: 'membership-in-force',
     says: 'PUT /membership with the configuration that is in force already is 200, with the body and ETag of GET.',
     hint: 'Compare as sets, and answer without proposing anything.',
@@ -118,15 +102,13 @@ export const clusterCallChecks: readonly Check[] = [
       const { voters, tag } = await configuration(nodes, await nodes.leader());
       const answer = await command(nodes, putMembership([...voters].reverse(), tag));
       const answered: unknown = expectObject(answer, '200 with the configuration').voters;
-      const isSame =
-        Array.isArray(answered) && answered.map(String).sort().join() === [...voters].sort().join();
+      const isSame = Array.isArray(answered) && inOrder(answered) === inOrder(voters);
       if (!isSame) throw new Mismatch(`"voters" ${voters.join()}`, JSON.stringify(answered), [answer]);
       if (etagOf(answer) === undefined)
         throw new Mismatch('an ETag, as GET /membership has', 'no ETag', [answer]);
     },
   },
   {
-    ...membershipPoint,
     name: 'membership-refuses-nonsense',
     says: 'A name that is not in RAFT_PEERS, no voters, and a name in both lists are 400 bad-request.',
     hint: 'Validate the lists before you propose the change.',
@@ -142,6 +124,13 @@ export const clusterCallChecks: readonly Check[] = [
       }
     },
   },
+]);
+
+export const clusterCallChecks: readonly Check[] = [
+  guarded('membership', putMembership(['n1'], staleTag)),
+  guarded('snapshot', { method: 'POST', path: '/snapshot' }),
+  guarded('transfer', { method: 'POST', path: '/leader', json: { to: 'n1' } }),
+  ...membershipChecks,
   {
     name: 'snapshot-compacts',
     says: 'POST /snapshot answers 202, and the asked node compacts: its snapshotIndex reaches what it had applied.',
@@ -185,3 +174,41 @@ export const clusterCallChecks: readonly Check[] = [
     },
   },
 ];
+
+/** Asks until these are the voters: another change may be open, or the leader new. */
+async function change(nodes: ExaminedNodes, voters: readonly string[]): Promise<void> {
+  let answer: Exchange | undefined;
+  const done = await nodes.eventually(nodes.leaderMs, async () => {
+    const now = await configuration(nodes, await nodes.leader());
+    if (inOrder(now.voters) === inOrder(voters)) return true;
+    answer = await command(nodes, putMembership(voters, now.tag));
+    return answerOf(answer)?.status === 200;
+  });
+  if (done === undefined && answer !== undefined) answeredWith(200)(answer);
+}
+
+export const newVotersCatchUp: Check = {
+  name: 'new-voters-catch-up',
+  says: 'A new voter first catches up as a learner: a node that is down does not become a voter.',
+  section: 'membership',
+  hint: 'Send the log to a new voter before you propose the configuration in which it votes; after 30 s without success answer 504 maybe.',
+  feature: 'membership',
+  run: async (nodes) => {
+    const gone = await nodes.follower();
+    const { voters } = await configuration(nodes, await nodes.leader());
+    const others = voters.filter((voter) => voter !== gone);
+    await change(nodes, others);
+    await nodes.end([gone], 'kill');
+    const leader = await nodes.leader();
+    const { tag } = await configuration(nodes, leader);
+    // A node that keeps the contract leaves this call open until its limit.
+    const request = await nodes.askWithToken(leader, putMembership(voters, tag));
+    const after = await configuration(nodes, leader);
+    if (after.voters.includes(gone)) {
+      const expected = `${gone}, which was removed and is down, to be no voter before it has caught up`;
+      throw new Mismatch(expected, `the voters ${after.voters.join(', ')}`, [request, after.answer]);
+    }
+    await nodes.restart([gone]);
+    await change(nodes, voters);
+  },
+};

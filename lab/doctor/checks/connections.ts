@@ -3,20 +3,20 @@ import { once } from 'node:events';
 import { Agent, get, type IncomingMessage } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 import { messageOf } from '../../lab-error.ts';
-import type { Check } from '../check.ts';
+import { inSection } from '../check.ts';
 import { Mismatch, NotTriedError } from '../mismatch.ts';
 import type { ExaminedNodes } from '../examined-nodes.ts';
 
 const connectionsMin = 256;
 
-interface Asked {
+interface StatusCall {
   /** Whether its connection had served another call before. */
   readonly isReused: boolean;
   readonly problem: string | undefined;
 }
 
 /** One call of `GET /status`. Its connection stays open. */
-async function ask(agent: Agent, url: string, limitMs: number): Promise<Asked> {
+async function ask(agent: Agent, url: string, limitMs: number): Promise<StatusCall> {
   const signal = AbortSignal.timeout(limitMs);
   const request = get(url, { agent, signal });
   // The answer, too, fails with the request.
@@ -38,17 +38,16 @@ function statusUrl(nodes: ExaminedNodes): string {
   throw new NotTriedError('impossible', 'this kind of cluster has no network to open connections on');
 }
 
-export const connectionChecks: readonly Check[] = [
+export const connectionChecks = inSection({ section: 'connections' }, [
   {
     name: 'keep-alive',
     says: 'HTTP/1.1 with keep-alive: a connection serves many requests, one after the other.',
-    section: 'connections',
     hint: 'Answer as HTTP/1.1, with a content-length or chunked, and do not close. (Python: protocol_version = "HTTP/1.1".)',
     run: async (nodes) => {
       const url = statusUrl(nodes);
       using cleanup = new DisposableStack();
       const agent = cleanup.adopt(new Agent({ keepAlive: true, maxSockets: 1 }), (one) => one.destroy());
-      const calls: Asked[] = [];
+      const calls: StatusCall[] = [];
       for (let call = 0; call < 5; call += 1) calls.push(await ask(agent, url, nodes.limits.callMs));
       const broken = calls.find(({ problem }) => problem !== undefined)?.problem;
       const reused = calls.filter(({ isReused }) => isReused).length;
@@ -62,7 +61,6 @@ export const connectionChecks: readonly Check[] = [
   {
     name: 'many-connections',
     says: 'At least 256 connections are open at a time, most of them idle.',
-    section: 'connections',
     hint: 'Raise the limit of connections or threads: an idle connection must not occupy a worker.',
     run: async (nodes) => {
       const url = statusUrl(nodes);
@@ -78,4 +76,4 @@ export const connectionChecks: readonly Check[] = [
       );
     },
   },
-];
+]);

@@ -1,12 +1,10 @@
 /** Requests that make no sense: a node refuses them. A refused write must not have happened. */
-import { read, write } from '../asks.ts';
-import type { Check } from '../check.ts';
-import type { Ask } from '../examined-nodes.ts';
-import { describeOutcome, type Exchange } from '../exchange.ts';
+import { read, write, type Ask } from '../asks.ts';
+import { inTurn, type Call, type Check } from '../check.ts';
+import { answerOf, describeOutcome, type Exchange } from '../exchange.ts';
 import { holds, refused, written } from '../expectations.ts';
 import { Mismatch } from '../mismatch.ts';
 import type { ProblemType } from '../../systems/problem-types.ts';
-import { inTurn, type Call } from './in-turn.ts';
 
 const json = { 'content-type': 'application/json' };
 
@@ -155,8 +153,7 @@ export const contentTypeChecks: readonly Check[] = [
 
 function hasNo(exchange: Exchange | undefined, expected: string): void {
   if (exchange === undefined) return;
-  const { outcome } = exchange;
-  const type = outcome.kind === 'answer' ? outcome.answer.headers['content-type'] : undefined;
+  const type = answerOf(exchange)?.headers['content-type'];
   const header = type === undefined ? 'no content-type' : `content-type: ${type}`;
   throw new Mismatch(`content-type: ${expected}`, `${header} on ${describeOutcome(exchange)}`, [exchange]);
 }

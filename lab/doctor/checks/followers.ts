@@ -1,7 +1,7 @@
 /** Nodes that do not lead forward calls, or refuse them truthfully. */
 import { cas, read, write } from '../asks.ts';
 import type { Check } from '../check.ts';
-import { jsonObjectOf, type Exchange } from '../exchange.ts';
+import { answerOf, jsonObjectOf, type Exchange } from '../exchange.ts';
 import { holds, problemTypeOf, refused, swapped, written } from '../expectations.ts';
 import { Mismatch } from '../mismatch.ts';
 import type { ExaminedNodes } from '../examined-nodes.ts';
@@ -12,12 +12,12 @@ const readRounds = 10;
  * Whether a node that does not lead forwarded the request, and was answered with 200. A refusal must be true.
  */
 function forwards(nodes: ExaminedNodes, exchange: Exchange): boolean {
-  if (exchange.outcome.kind === 'answer' && exchange.outcome.answer.status === 200) return true;
+  if (answerOf(exchange)?.status === 200) return true;
   refused('not-leader', 'no-leader', 'maybe')(exchange);
   if (problemTypeOf(exchange) !== 'not-leader') return false;
-  const named = jsonObjectOf(exchange)?.leader;
-  if (named === null || nodes.names.some((node) => node === named)) return false;
-  throw new Mismatch('"leader": a node’s name or null', `"leader": ${JSON.stringify(named)}`, [exchange]);
+  const name = jsonObjectOf(exchange)?.leader;
+  if (name === null || nodes.names.some((node) => node === name)) return false;
+  throw new Mismatch('"leader": a node’s name or null', `"leader": ${JSON.stringify(name)}`, [exchange]);
 }
 
 const hint =
@@ -96,14 +96,12 @@ export const followerChecks: readonly Check[] = [
     run: async (nodes) => {
       const leader = await nodes.leader();
       for (const node of nodes.othersThan(leader)) {
-        const refused = await nodes.ask(node, write(nodes.freshKey(), 'one'));
-        const named = jsonObjectOf(refused)?.leader;
-        if (problemTypeOf(refused) !== 'not-leader' || named === null || named === leader) continue;
+        const answer = await nodes.ask(node, write(nodes.freshKey(), 'one'));
+        const name = jsonObjectOf(answer)?.leader;
+        if (problemTypeOf(answer) !== 'not-leader' || name === null || name === leader) continue;
         // Leadership may have moved in between; then the refusal was right when it was given.
         if ((await nodes.leader()) !== leader) return;
-        throw new Mismatch(`${leader}, which leads, or null`, `"leader": ${JSON.stringify(named)}`, [
-          refused,
-        ]);
+        throw new Mismatch(`${leader}, which leads, or null`, `"leader": ${JSON.stringify(name)}`, [answer]);
       }
     },
   },

@@ -1,24 +1,16 @@
 /** Exactly once: the same key takes effect at most once, and gets the first answer again. */
-import { cas, read, write } from '../asks.ts';
-import type { Check } from '../check.ts';
-import type { Ask, ExaminedNodes } from '../examined-nodes.ts';
+import { cas, read, write, type Ask } from '../asks.ts';
+import { inSection, inTurn, type Call } from '../check.ts';
+import type { ExaminedNodes } from '../examined-nodes.ts';
 import type { Exchange } from '../exchange.ts';
 import { holds, notSwapped, refused, swapped, written, type Expectation } from '../expectations.ts';
 import { Mismatch } from '../mismatch.ts';
-import { inTurn, type Call } from './in-turn.ts';
 
-const exactlyOnce = {
-  section: 'exactly-once',
-  feature: 'idempotency',
-  hint: 'Keep, for each client, the last number and its answer in the replicated state, and look there when an entry is applied: not in a map of one node, and not before it is in the log.',
-} as const;
-
-type Headers = Readonly<Record<string, string>>;
+const sessionsHint =
+  'Keep, for each client, the last number and its answer in the replicated state, and look there when an entry is applied: not in a map of one node, and not before it is in the log.';
 
 /** A client by its name; each call of the result makes the header of its next request. */
-const client =
-  (name: string) =>
-  (n: number): Headers => ({ 'idempotency-key': `${name}/${n}` });
+const client = (name: string) => (n: number) => ({ 'idempotency-key': `${name}/${n}` });
 
 const isOk = ({ outcome }: Exchange): boolean => outcome.kind === 'answer' && outcome.answer.status < 300;
 
@@ -32,11 +24,11 @@ async function repeatEverywhere(nodes: ExaminedNodes, ask: Ask, expected: Expect
   await nodes.expect(ask, expected);
 }
 
-export const idempotencyChecks: readonly Check[] = [
+export const idempotencyChecks = inSection({ section: 'exactly-once', feature: 'idempotency' }, [
   {
-    ...exactlyOnce,
     name: 'repeated-write',
     says: 'A write that comes again with the same Idempotency-Key is answered 2xx again and has no second effect, at any node.',
+    hint: sessionsHint,
     run: async (nodes) => {
       const key = nodes.freshKey();
       const first = write(key, 'mine', client(`${key}-mine`)(1));
@@ -47,9 +39,9 @@ export const idempotencyChecks: readonly Check[] = [
     },
   },
   {
-    ...exactlyOnce,
     name: 'repeated-cas',
     says: 'A compare-and-set that comes again gets the first answer, swapped or not, even if the register has changed.',
+    hint: sessionsHint,
     run: async (nodes) => {
       const key = nodes.freshKey();
       await nodes.expect(write(key, 'a'), written);
@@ -64,7 +56,6 @@ export const idempotencyChecks: readonly Check[] = [
     },
   },
   {
-    ...exactlyOnce,
     name: 'lower-number',
     says: 'Once a number has taken effect, a lower one of the same client never does.',
     hint: 'Refuse a number below the client’s last one, unless you still know its own answer.',
@@ -80,7 +71,6 @@ export const idempotencyChecks: readonly Check[] = [
     },
   },
   {
-    ...exactlyOnce,
     name: 'numbers-skip',
     says: 'Request numbers grow and may skip; another client’s numbers are its own.',
     hint: 'Compare with the last number of this client only, and do not wait for the numbers between.',
@@ -94,7 +84,6 @@ export const idempotencyChecks: readonly Check[] = [
     }),
   },
   {
-    ...exactlyOnce,
     name: 'errors-are-not-remembered',
     says: 'A refused request can be sent again with the same key, and is then served.',
     hint: 'Remember applied requests only.',
@@ -104,4 +93,4 @@ export const idempotencyChecks: readonly Check[] = [
       [read(key), holds('one')],
     ]),
   },
-];
+]);

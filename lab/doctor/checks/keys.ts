@@ -1,8 +1,7 @@
 /** Which keys there are, and how they are written in a path. */
 import { read, write } from '../asks.ts';
-import type { Check } from '../check.ts';
+import { inSection, inTurn, type Call } from '../check.ts';
 import { answeredWith, holds, refused, written } from '../expectations.ts';
-import { inTurn, type Call } from './in-turn.ts';
 
 /** As they stand in the path: one character too many, and characters that are not allowed. */
 const badKeys = ['k'.repeat(257), 'a%20b', 'a%2Fb', 'a%00b', '%C3%A9', 'a:b', 'a~b'];
@@ -19,11 +18,10 @@ const cannotBeUsed = (
     [write(key, 'one'), refused(...types)],
   ]);
 
-export const keyChecks: readonly Check[] = [
+export const keyChecks = inSection({ section: 'keys' }, [
   {
     name: 'keys-allowed',
     says: 'A key is 1 to 256 characters out of A-Z a-z 0-9 . _ -, but not . and not ..',
-    section: 'keys',
     hint: 'Names with dots, such as ... or .a, are keys as well; upper and lower case differ.',
     run: inTurn((unique) => {
       const keys = [`${unique}.A`, `${unique}.a`, `.${unique}-_.`, unique.padEnd(256, 'k')];
@@ -41,7 +39,6 @@ export const keyChecks: readonly Check[] = [
   {
     name: 'keys-percent-encoded',
     says: 'A percent-encoded character in the path is that character.',
-    section: 'keys',
     hint: 'Decode the path after it was split at its slashes, and then compare with what a key may be.',
     run: inTurn((key) => [
       [write(key.replace('d', '%64'), 'one'), written],
@@ -52,15 +49,13 @@ export const keyChecks: readonly Check[] = [
   {
     name: 'keys-refused',
     says: 'Any other key is 400 bad-request, percent-encoded or not.',
-    section: 'keys',
     hint: 'Test the decoded key against ^[A-Za-z0-9._-]{1,256}$, and treat an escape that cannot be decoded as a bad key.',
     run: inTurn(() => [...cannotBeUsed(badKeys, 'bad-request'), [read(brokenEscape), answeredWith(400)]]),
   },
   {
     name: 'keys-dots-refused',
     says: '. and .. are no keys: 400 bad-request, or 404 not-found where the path was folded.',
-    section: 'keys',
     hint: 'Refuse these two by name after decoding; never hand a key to the file system.',
     run: inTurn(() => cannotBeUsed(dots, 'bad-request', 'not-found')),
   },
-];
+]);

@@ -1,6 +1,6 @@
 /** `GET /status`, field by field, at every node that answers it. */
 import * as z from 'zod';
-import type { Check } from '../check.ts';
+import { inSection, type Check } from '../check.ts';
 import { features } from '../../history/features.ts';
 import { statusSchema } from '../../history/history.ts';
 import { describeOutcome, jsonObjectOf, type Exchange } from '../exchange.ts';
@@ -24,7 +24,7 @@ const isAsWorded = (field: Field, value: unknown): boolean => fields[field].safe
 const places = ['snapshotIndex', 'appliedIndex', 'commitIndex', 'lastLogIndex'] as const;
 const index = 'an integer ≥ 0';
 
-const shown = (value: unknown): string => (value === undefined ? 'no such field' : JSON.stringify(value));
+const inWords = (value: unknown): string => (value === undefined ? 'no such field' : JSON.stringify(value));
 
 /** A node that did not come up was ended by the lab, and has been judged already. */
 function upIn({ running }: ExaminedNodes): ExaminedNodes['running'] {
@@ -33,7 +33,7 @@ function upIn({ running }: ExaminedNodes): ExaminedNodes['running'] {
 }
 
 async function statuses(nodes: ExaminedNodes): Promise<readonly Exchange[]> {
-  const answers = await Promise.all(upIn(nodes).map((node) => nodes.status(node)));
+  const answers = await nodes.statuses(upIn(nodes));
   const readable = answers.filter((answer) => jsonObjectOf(answer) !== undefined);
   if (readable.length > 0) return readable;
   throw new NotTriedError('earlier-failure', 'no node answered GET /status with a JSON object');
@@ -50,7 +50,7 @@ const requires =
     for (const answer of await statuses(nodes)) {
       const { [field]: value, role } = jsonObjectOf(answer) ?? {};
       if (holds(value, answer.node, role)) continue;
-      throw new Mismatch(`"${field}": ${expected}`, `"${field}": ${shown(value)}`, [answer]);
+      throw new Mismatch(`"${field}": ${expected}`, `"${field}": ${inWords(value)}`, [answer]);
     }
   };
 
@@ -66,11 +66,8 @@ const expects =
     throw new NotTriedError('unreported', `/status leaves out ${missing.join(', ')}, which the lab can use`);
   };
 
-const status = { section: 'status', triesAnyway: true } as const;
-
-export const statusChecks: readonly Check[] = [
+export const statusChecks = inSection({ section: 'status', triesAnyway: true }, [
   {
-    ...status,
     name: 'status-is-an-object',
     says: 'Every node answers GET /status with 200 and a JSON object, at any time, from local state.',
     hint: 'Answer from memory, without asking the leader and without waiting for one.',
@@ -81,28 +78,24 @@ export const statusChecks: readonly Check[] = [
     },
   },
   {
-    ...status,
     name: 'status-id',
     says: 'id is the node’s name, RAFT_ID.',
     hint: 'Take the name from RAFT_ID, and not from the host, the port, or the place in RAFT_PEERS.',
     run: requires('id', 'the name in RAFT_ID', (value, node) => value === node),
   },
   {
-    ...status,
     name: 'status-role',
     says: 'role is leader, follower, candidate, learner or idle.',
     hint: 'Role names are lower case, and a pre-candidate is a candidate.',
     run: requires('role', 'leader, follower, candidate, learner or idle'),
   },
   {
-    ...status,
     name: 'status-term',
     says: 'term is an integer, not negative.',
     hint: 'Write it as a JSON number, not as a string.',
     run: requires('term', index),
   },
   {
-    ...status,
     name: 'status-leader',
     says: 'leader is the name of the node that leads in this term, or null.',
     hint: 'Give a name out of RAFT_PEERS, not an address; null when unknown, and do not leave the field out. A leader names itself.',
@@ -111,14 +104,12 @@ export const statusChecks: readonly Check[] = [
     ),
   },
   {
-    ...status,
     name: 'status-features',
     says: 'features is an array of the names of the features that the lab may use.',
     hint: `The names are ${features.join(', ')}. An empty array is fine.`,
     run: requires('features', `an array out of ${features.join(', ')}`),
   },
   {
-    ...status,
     name: 'status-log-places',
     says: 'commitIndex, appliedIndex, lastLogIndex and snapshotIndex are integers, in one consistent picture.',
     hint: 'Take all fields at one moment: snapshotIndex ≤ appliedIndex ≤ commitIndex ≤ lastLogIndex. A snapshot moves all four.',
@@ -132,21 +123,18 @@ export const statusChecks: readonly Check[] = [
     },
   },
   {
-    ...status,
     name: 'status-applied-hash',
     says: 'appliedHash is a string: a hash of everything that was applied.',
     hint: 'Chain it: hash the previous hash with the entry, at each entry applied, and keep it in snapshots.',
     run: expects('a string', 'appliedHash'),
   },
   {
-    ...status,
     name: 'status-counters',
     says: 'snapshotsInstalled and electionsStarted count since the process started.',
     hint: 'Write them as JSON numbers.',
     run: expects(index, 'snapshotsInstalled', 'electionsStarted'),
   },
   {
-    ...status,
     name: 'status-configuration',
     says: 'A node with the feature membership reports voters, learners and configIndex.',
     hint: 'Report the configuration that is in force on this node, and the log index of its entry.',
@@ -157,7 +145,7 @@ export const statusChecks: readonly Check[] = [
       await requires('configIndex', index)(nodes);
     },
   },
-];
+]);
 
 /** Judged once more at the end, over everything that was seen. */
 export const statusNeverGoesBack: Check = {

@@ -2,7 +2,7 @@
 import { incarnationMark, readTrace, type TraceLine } from '../../history/trace.ts';
 import type { NodeId } from '../../links/links.ts';
 import { write } from '../asks.ts';
-import type { Check } from '../check.ts';
+import { inSection } from '../check.ts';
 import type { ExaminedNodes } from '../examined-nodes.ts';
 import { written } from '../expectations.ts';
 import { Mismatch } from '../mismatch.ts';
@@ -15,7 +15,7 @@ const ofEachNode: readonly Kind[] = ['start', 'vote'];
 /** Somebody was elected, and somebody followed. */
 const ofTheCluster: readonly Kind[] = ['leader', 'ack'];
 
-async function toldBy(nodes: ExaminedNodes, node: NodeId): Promise<TraceLine[]> {
+async function traceOf(nodes: ExaminedNodes, node: NodeId): Promise<TraceLine[]> {
   return readTrace(await nodes.cluster.log(node)).map(({ line }) => line);
 }
 
@@ -34,11 +34,11 @@ async function checkForm(nodes: ExaminedNodes, node: NodeId): Promise<void> {
 async function missing(
   nodes: ExaminedNodes,
   kinds: readonly Kind[],
-  told: () => Promise<readonly TraceLine[]>,
+  readLines: () => Promise<readonly TraceLine[]>,
 ): Promise<string | undefined> {
   let absent = kinds;
   await nodes.eventually(nodes.limits.effectMs, async () => {
-    const lines = await told();
+    const lines = await readLines();
     absent = kinds.filter((kind) => !lines.some(({ raft }) => raft === kind));
     return absent.length === 0;
   });
@@ -46,28 +46,28 @@ async function missing(
 }
 
 /** The part of the disk that the lines tell of. */
-interface Held {
+interface DiskState {
   readonly term: number;
   readonly vote: NodeId | null;
   readonly last: number;
 }
 
-function heldAfter(lines: readonly TraceLine[]): Held {
-  return lines.reduce<Held>(
-    (held, line) => {
+function diskAfter(lines: readonly TraceLine[]): DiskState {
+  return lines.reduce<DiskState>(
+    (disk, line) => {
       switch (line.raft) {
         case 'start':
           return line;
         case 'vote':
-          return { ...held, term: line.term, vote: line.vote };
+          return { ...disk, term: line.term, vote: line.vote };
         case 'append':
-          return { ...held, last: Math.max(held.last, line.index) };
+          return { ...disk, last: Math.max(disk.last, line.index) };
         case 'truncate':
-          return { ...held, last: Math.min(held.last, line.index - 1) };
+          return { ...disk, last: Math.min(disk.last, line.index - 1) };
         case 'install':
-          return { ...held, last: line.last };
+          return { ...disk, last: line.last };
         default:
-          return held;
+          return disk;
       }
     },
     { term: 0, vote: null, last: 0 },
@@ -75,43 +75,39 @@ function heldAfter(lines: readonly TraceLine[]): Held {
 }
 
 /** The disk may hold more than the lines tell of: a node can be killed between a write and its line. */
-const holds = (found: Held, told: Held): boolean =>
-  found.last >= told.last &&
-  (found.term > told.term || (found.term === told.term && [null, found.vote].includes(told.vote)));
+const holds = (disk: DiskState, trace: DiskState): boolean =>
+  disk.last >= trace.last &&
+  (disk.term > trace.term || (disk.term === trace.term && [null, disk.vote].includes(trace.vote)));
 
-const describe = ({ term, vote, last }: Held): string =>
+const describe = ({ term, vote, last }: DiskState): string =>
   `term ${term}, ${vote === null ? 'no vote' : `a vote for ${vote}`} and a log up to ${last}`;
 
-const trace = { section: 'trace', feature: 'trace' } as const;
-
-export const traceChecks: readonly Check[] = [
+export const traceChecks = inSection({ section: 'trace', feature: 'trace' }, [
   {
-    ...trace,
     name: 'trace-tells',
     says: 'With RAFT_TRACE=on a node prints a line at each moment that counts, with the fields of its kind, and at once.',
     hint: 'docs/trace.md has the table of lines. Flush each one: what waits in a buffer is lost when the node is killed. Print it with one call.',
     run: async (nodes) => {
       const before = new Map<NodeId, number>();
-      for (const node of nodes.running) before.set(node, (await toldBy(nodes, node)).length);
+      for (const node of nodes.running) before.set(node, (await traceOf(nodes, node)).length);
       const exchange = await nodes.expect(write(nodes.freshKey(), 'told'), written);
       for (const node of nodes.running) {
         const ofWrite = await missing(nodes, ofEachWrite, async () =>
-          (await toldBy(nodes, node)).slice(before.get(node)),
+          (await traceOf(nodes, node)).slice(before.get(node)),
         );
         await checkForm(nodes, node);
-        const absent = ofWrite ?? (await missing(nodes, ofEachNode, () => toldBy(nodes, node)));
+        const absent = ofWrite ?? (await missing(nodes, ofEachNode, () => traceOf(nodes, node)));
         if (absent === undefined) continue;
         const when = ofWrite === undefined ? 'since it was first started' : 'after this write';
         throw new Mismatch(`a line of each kind from ${node}`, `no ${absent} ${when}`, [exchange]);
       }
-      const all = async () => (await Promise.all(nodes.running.map((node) => toldBy(nodes, node)))).flat();
+      const all = async () => (await Promise.all(nodes.running.map((node) => traceOf(nodes, node)))).flat();
       const absent = await missing(nodes, ofTheCluster, all);
       if (absent === undefined) return;
       throw new Mismatch('a leader that says so, and followers that acknowledge', `no ${absent}`);
     },
   },
   {
-    ...trace,
     name: 'trace-survives',
     says: 'After a restart the line "start" comes first, and shows what the lines before told of; the entries follow.',
     hint: 'Save, print, answer: a line tells of what the disk has already. "start" tells what was read from RAFT_DATA, before anything else happens.',
@@ -119,7 +115,7 @@ export const traceChecks: readonly Check[] = [
       await nodes.expect(write(nodes.freshKey(), 'told'), written);
       const node = await nodes.follower();
       await nodes.end([node], 'kill');
-      const held = heldAfter(await toldBy(nodes, node));
+      const before = diskAfter(await traceOf(nodes, node));
       await nodes.restart([node]);
       const fresh = async (): Promise<readonly TraceLine[]> => {
         const log = await nodes.cluster.log(node);
@@ -131,13 +127,13 @@ export const traceChecks: readonly Check[] = [
         const line = start === undefined ? 'nothing' : JSON.stringify(start);
         throw new Mismatch(`"start" as the first line of ${node} after a restart`, line);
       }
-      if (!holds(start, held)) {
-        throw new Mismatch(`${node} to find what it had told of: ${describe(held)}`, describe(start));
+      if (!holds(start, before)) {
+        throw new Mismatch(`${node} to find what it had told of: ${describe(before)}`, describe(start));
       }
-      const found = start.last - start.snapshot;
+      const entries = start.last - start.snapshot;
       const appended = await nodes.eventually(nodes.limits.effectMs, async () => {
         const indices = (await fresh()).flatMap((line) => (line.raft === 'append' ? [line.index] : []));
-        return indices.length >= found ? indices.slice(0, found) : undefined;
+        return indices.length >= entries ? indices.slice(0, entries) : undefined;
       });
       if (appended?.every((index, place) => index === start.snapshot + 1 + place) === true) return;
       throw new Mismatch(
@@ -146,4 +142,4 @@ export const traceChecks: readonly Check[] = [
       );
     },
   },
-];
+]);

@@ -1,8 +1,7 @@
 /** The longest, the shortest and the strangest values. */
 import { cas, read, write } from '../asks.ts';
-import type { Check } from '../check.ts';
+import { inSection, inTurn, type Call, type Check } from '../check.ts';
 import { holds, refused, swapped, written } from '../expectations.ts';
-import { inTurn, type Call } from './in-turn.ts';
 
 const valueBytesMax = 65_536;
 
@@ -25,11 +24,10 @@ const roundTrips = (key: string, values: readonly string[]): readonly Call[] =>
     [read(`${key}-${place}`), holds(value)],
   ]);
 
-export const valueChecks: readonly Check[] = [
+export const valueChecks = inSection({ section: 'values' }, [
   {
     name: 'value-empty',
     says: 'The empty string is a value, and not null.',
-    section: 'values',
     hint: 'Look for tests such as `if (!value)` that take the empty string for nothing.',
     run: inTurn((key) => [
       ...roundTrips(key, ['']),
@@ -40,14 +38,12 @@ export const valueChecks: readonly Check[] = [
   {
     name: 'value-unicode',
     says: 'Values are UTF-8 strings and come back exactly as they were written.',
-    section: 'values',
     hint: 'Use a JSON library for both directions, do not trim or normalise, and write UTF-8 to log and socket.',
     run: inTurn((key) => roundTrips(key, awkward)),
   },
   {
     name: 'value-64-kib',
     says: 'Values of up to 65,536 bytes of UTF-8 are accepted, however long their escaped form is.',
-    section: 'values',
     hint: 'Raise your framework’s limit for bodies: escaped, such a value takes several times as many bytes, and a compare-and-set carries two. Count the value itself.',
     run: inTurn((key) => {
       const filledWith = (unit: string): string => unit.repeat(valueBytesMax / Buffer.byteLength(unit));
@@ -61,7 +57,6 @@ export const valueChecks: readonly Check[] = [
   {
     name: 'value-too-large',
     says: 'A value above 65,536 bytes of UTF-8 is 413 too-large, and is not written.',
-    section: 'values',
     hint: 'Count bytes, not characters, and answer a body above your framework’s limit with the same problem document.',
     run: inTurn((key) =>
       ['a'.repeat(valueBytesMax + 1), '水'.repeat(30_000)].flatMap((value): readonly Call[] => [
@@ -73,7 +68,6 @@ export const valueChecks: readonly Check[] = [
   {
     name: 'value-is-a-string',
     says: 'null, numbers, booleans, objects and arrays cannot be written: 400 bad-request.',
-    section: 'values',
     hint: 'Check the type of value (and of to) before the request goes into the log.',
     run: inTurn((key) => [
       ...[null, 7, true, {}, ['one']]
@@ -83,4 +77,4 @@ export const valueChecks: readonly Check[] = [
       [read(key), holds(null)],
     ]),
   },
-];
+]);

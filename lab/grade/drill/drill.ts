@@ -13,7 +13,7 @@ import type { Item, Part, PlanItem, RulesItem } from '../rubric/rubric.ts';
 import { itemStanding, type ItemStanding } from '../score/item-standing.ts';
 import { exitCodeFor } from '../score/judge-item.ts';
 import { askRules } from '../work/ask-rules.ts';
-import { examineNode } from '../work/examine-contract.ts';
+import { examineContract } from '../work/examine-contract.ts';
 import { attemptsMax, jobKey, type Tried } from '../work/job.ts';
 import type { NodeUnderTest } from '../work/node-under-test.ts';
 import { runForItem } from '../work/run-plan.ts';
@@ -49,8 +49,7 @@ export function startDrill({ node, out, signal }: DrillOptions) {
   /** An item with a plan needs no more of an examination than the features that the node lists. */
   const examine = async (item: Item): Promise<boolean> => {
     const sections = item.kind === 'contract' ? item.sections : [];
-    const limits = { leaderMs };
-    const outcome = await examineNode(node, { sections, limits, widening: asWorded }, signal);
+    const outcome = await examineContract(node, asWorded, signal, sections, leaderMs);
     if (outcome === undefined) return false;
     if (outcome.verdict !== 'examined')
       throw new LabError('environment', `the node could not be examined: ${outcome.findings[0]?.summary}`);

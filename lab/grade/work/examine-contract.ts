@@ -1,21 +1,16 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import type { Cluster } from '../../cluster/cluster.ts';
 import {
   checksIn,
+  clusterToExamine,
   contractSections,
   defaultLimits,
   examine,
-  examinedCluster,
-  examinedEnvironment,
   exchange,
   exitCodeOf,
   failureOf,
   featuresIn,
   jsonObjectOf,
   renderFinding,
-  type DoctorLimits,
   type Finding,
 } from '../../doctor/doctor.ts';
 import { plainOutcome, type CheckResult, type Outcome } from './job.ts';
@@ -24,55 +19,33 @@ import type { Widening } from './calibration.ts';
 
 const statusTimeoutMs = 2_000;
 
-/** Examines a submission by the whole contract. Resolves with undefined when it was told to stop. */
-export async function examineContract(
-  node: NodeUnderTest,
-  widening: Widening,
-  signal: AbortSignal,
-): Promise<Outcome | undefined> {
-  const limits = Object.fromEntries(
-    Object.entries(defaultLimits).map(([name, ms]) => [name, Number(ms) * widening.factor]),
-  );
-  return examineNode(node, { sections: contractSections, limits, widening }, signal);
-}
-
-interface Examination {
-  /** Sections of docs/contract.md. */
-  readonly sections: readonly string[];
-  readonly limits: Partial<DoctorLimits>;
-  readonly widening: Pick<Widening, 'factor'>;
-}
-
 /**
  * Lets the doctor go through sections of the contract, and notes the features that all nodes list. Resolves
  * with undefined when it was told to stop.
+ * @param leaderMs how long to wait for a leader, on a machine that is fast enough
  */
-export async function examineNode(
+export async function examineContract(
   node: NodeUnderTest,
-  { sections, limits, widening }: Examination,
+  { factor }: Pick<Widening, 'factor'>,
   signal: AbortSignal,
+  sections = contractSections,
+  leaderMs = defaultLimits.leaderMs,
 ): Promise<Outcome | undefined> {
-  const logDirectory = await mkdtemp(join(tmpdir(), 'raft-lab-grade-'));
-  try {
-    await using cluster = await node.create({
-      ...gradedClusterOptions(widening),
-      ...examinedCluster,
-      source: node.source,
-      logDirectory,
-      env: { ...examinedEnvironment, ...node.env },
-    });
-    const findings: Finding[] = [];
-    const checks = checksIn(sections);
-    for await (const finding of examine(cluster, { limits, checks, signal })) findings.push(finding);
-    if (signal.aborted) return undefined;
-    const untried = findings.find((finding) => finding.outcome === 'not-tried' && finding.cause === 'lab');
-    if (exitCodeOf(findings) === 4 && untried?.outcome === 'not-tried')
-      return plainOutcome({ undecided: 'lab' }, untried.check, untried.reason);
-    const listed = await listedFeatures(cluster);
-    return { verdict: 'examined', checks: findings.map((finding) => resultOf(finding)), features: listed };
-  } finally {
-    await rm(logDirectory, { recursive: true, force: true });
-  }
+  await using cleanup = new AsyncDisposableStack();
+  const cluster = await clusterToExamine(cleanup, node, {
+    ...gradedClusterOptions({ factor }),
+    env: node.env,
+  });
+  const usualLimits = Object.entries({ ...defaultLimits, leaderMs });
+  const limits = Object.fromEntries(usualLimits.map(([name, ms]) => [name, ms * factor]));
+  const checks = checksIn(sections);
+  const findings: Finding[] = [];
+  for await (const finding of examine(cluster, { limits, checks, signal })) findings.push(finding);
+  if (signal.aborted) return undefined;
+  const untried = findings.find((finding) => finding.outcome === 'not-tried' && finding.cause === 'lab');
+  if (exitCodeOf(findings) === 4 && untried?.outcome === 'not-tried')
+    return plainOutcome({ undecided: 'lab' }, untried.check, untried.reason);
+  return { verdict: 'examined', checks: findings.map(resultOf), features: await listedFeatures(cluster) };
 }
 
 function resultOf(finding: Finding): CheckResult {
