@@ -70,20 +70,25 @@ async function drill(options: DrillOptions): Promise<number> {
   if (goesOn) tell('Going on where the last drill stopped; --from-start begins anew.');
 
   const again = [labCommand, 'drill', ...flags].join(' ');
-  const tested = { ...chosen, env };
+  const nodeUnderTest = { ...chosen, choice, env };
   const record = nodeRecord(choice, chosen, env);
   for (const mistake of fromStart ? [] : await mistakesOf(out, record)) {
-    if (await isMended(mistake, tested, interrupt.signal)) continue;
+    if (await isMended(mistake, nodeUnderTest, interrupt.signal)) continue;
     tell(`\nThen go on here:\n  ${again}`);
     return 1;
   }
-  const trial = startDrill({ node: { ...chosen, choice, env }, out, signal: interrupt.signal });
+  const trial = startDrill(nodeUnderTest, out, interrupt.signal);
   for (const part of partsLeft(rubric, passed, only)) {
     const exitCode = await drillPart(trial, part, async (item, result) => {
       const hasPassed = result?.standing.state === 'earned';
       const file = mistakeFile(out, part, item);
       if (result?.judgement !== undefined && result.exitCode !== 0)
-        await smallTestOfRun(result.judgement, tested, { file, record, signal: interrupt.signal, say });
+        await smallTestOfRun(result.judgement, nodeUnderTest, {
+          file,
+          record,
+          signal: interrupt.signal,
+          say,
+        });
       else if (result !== undefined && item.kind === 'rules')
         await keepQuestion(file, result.standing, record);
       if (hasPassed) passed.add(itemKey(part, item));

@@ -1,17 +1,26 @@
-import { join } from 'node:path';
+import { join, relative, resolve } from 'node:path';
 import { Option, type Command } from 'commander';
+import { parseArgsStringToArgv } from 'string-argv';
 import { defaultRubric, readRubric } from '../grade/rubric/read-rubric.ts';
 import { rubricPoints } from '../grade/rubric/rubric.ts';
 import type { Grade } from '../grade/score/grade.ts';
+import type { SlurmOptions } from '../grade/slurm/grade-with-slurm.ts';
 import { findSubmissions } from '../grade/submission/find-submissions.ts';
 import { shareNamed, type Share } from '../grade/submission/share.ts';
 import { labCommand } from '../lab-command.ts';
+import { usage } from '../lab-error.ts';
+import { shellWord } from '../shell-word.ts';
 import { interruptSignal } from './interrupt.ts';
 import { numberOption } from './option-values.ts';
-import { slurmJobs, slurmOptions, type SlurmChoice } from './slurm-grading.ts';
 import { say } from './say.ts';
 
-interface GradeCommandOptions extends SlurmChoice {
+interface GradeCommandOptions {
+  readonly rubric: string;
+  readonly out: string;
+  readonly cluster: 'process' | 'docker';
+  /** True if the lab chooses the number of jobs. */
+  readonly slurm?: number | true;
+  readonly slurmOptions?: string;
   readonly jobs?: number;
   readonly queue?: string;
   readonly share?: Share;
@@ -21,6 +30,8 @@ interface GradeCommandOptions extends SlurmChoice {
 const defaultJobs = 2;
 /** Behind a queue: a submission that nobody has time for yet costs nothing but its packed folder. */
 const defaultQueued = 64;
+/** Beyond this many, jobs take turns on most clusters, and each calibrates itself first. */
+const defaultSlurmJobsMax = 32;
 const undecidedExitCode = 3;
 const interruptedExitCode = 4;
 
@@ -48,10 +59,22 @@ export function defineGrade(command: Command, finish: (exitCode: number) => void
         .choices(['process', 'docker'])
         .default('process'),
     )
+    .addOption(
+      numberOption(
+        '--slurm [jobs]',
+        `the number of Slurm jobs, each of which grades a share (default: by the size of the class, at most ${defaultSlurmJobsMax})`,
+        [1, 1_000],
+      ).conflicts(['queue', 'share']),
+    )
+    .addOption(
+      new Option(
+        '--slurm-options <options>',
+        "sbatch's own, as in '--partition=teach --time=2:00:00'",
+      ).implies({ slurm: true }),
+    )
     .action(async (directory: string, options: GradeCommandOptions) =>
       finish(await gradeClass(directory, options)),
     );
-  for (const option of slurmOptions) command.addOption(option);
   addMergeCommand(command, finish);
 }
 
@@ -84,6 +107,30 @@ async function gradeClass(directory: string, options: GradeCommandOptions): Prom
   return tellGrades(grades, options.out);
 }
 
+/**
+ * The number of jobs for a class, the command that each of them runs, and the options of sbatch.
+ * @param workers submissions that a job grades at the same time
+ */
+function slurmJobs(
+  { rubric, out, cluster, slurm, slurmOptions: given = '' }: GradeCommandOptions,
+  directory: string,
+  submissions: number,
+  workers: number,
+): Pick<SlurmOptions, 'jobs' | 'command' | 'options'> {
+  if (!relative(resolve(directory), resolve(out)).startsWith('..'))
+    throw usage(
+      `${out} lies in ${directory}, where a job would take it for a submission. Name another --out.`,
+    );
+  const lab = [process.execPath, ...process.execArgv, process.argv[1] ?? ''];
+  const same = ['--rubric', resolve(rubric), '--cluster', cluster, '--jobs', String(workers)];
+  const words = [...lab, 'grade', resolve(directory), ...same].map(shellWord).join(' ');
+  return {
+    jobs: typeof slurm === 'number' ? slurm : Math.min(Math.ceil(submissions / workers), defaultSlurmJobsMax),
+    command: (share, shareOut) => `${words} --share ${share} --out ${shareOut}`,
+    options: ['--cpus-per-task', String(workers), ...parseArgsStringToArgv(given)],
+  };
+}
+
 function addMergeCommand(grade: Command, finish: (exitCode: number) => void): void {
   grade
     // Without this, grade itself would take merge's --out.
@@ -98,7 +145,7 @@ function addMergeCommand(grade: Command, finish: (exitCode: number) => void): vo
     .option('--out <directory>', 'where the class is kept; a class that is there goes on', 'grades')
     .action(async (folders: [string, ...string[]], { out }: { readonly out: string }) => {
       const { merge } = await import('../grade/merge/merge.ts');
-      finish(tellGrades(await merge({ folders, out, say }), out));
+      finish(tellGrades(await merge(folders, out, say), out));
     });
 }
 

@@ -1,18 +1,12 @@
 /** The doctor's limits. Every wait has one, so that no node can hang it. */
-export interface DoctorLimits {
+export const defaultLimits = {
   /** For one answer. The lab's clients wait 2 s; here a slow machine must not look like a wrong node. */
-  readonly callMs: number;
-  /** For a leader to emerge, after the start and whenever one is needed; a tenth of it once none emerged. */
-  readonly leaderMs: number;
-  /** For work that a node does after its answer, as compacting after `POST /snapshot`. */
-  readonly effectMs: number;
-  /** For one check as a whole. Every step has a limit of its own, so beyond this one the lab is to blame. */
-  readonly checkMs: number;
-}
-
-export const defaultLimits: DoctorLimits = {
   callMs: 5_000,
+  /** For a leader to emerge, after the start and whenever one is needed; a tenth of it once none emerged. */
   leaderMs: 15_000,
+  /** For work that a node does after its answer, as compacting after `POST /snapshot`. */
   effectMs: 10_000,
+  /** For one check as a whole. Every step has a limit of its own, so beyond this one the lab is to blame. */
   checkMs: 180_000,
 };
+export type DoctorLimits = Readonly<typeof defaultLimits>;

@@ -4,11 +4,11 @@ import { againCommand, replayCommand } from '../lab-command.ts';
 import { questionsOf, type Rubric } from './rubric/rubric.ts';
 import { gradeOf } from './score/grade.ts';
 import { keepsCopy, markCopy, unmarkCopy } from './submission/kept-copies.ts';
-import { nameOf, isAttempted, type Submission, type HandedIn } from './submission/submission.ts';
-import { attemptsMax, jobKey, plainOutcome, type Job, type Outcome, type Progress } from './work/job.ts';
+import { nameOf, isAttempted, type Submission, type SubmissionRecord } from './submission/submission.ts';
+import { attemptsMax, jobKey, labsFault, type Job, type Outcome, type Progress } from './work/job.ts';
 import type { Journal } from './work/journal.ts';
 import { buildLogOf, smallTestFile, type ClusterWish, type Places, type Task } from './work/task.ts';
-import type { Done, Workforce } from './work/workforce.ts';
+import type { TaskResult, Workforce } from './work/workforce.ts';
 import { itemStanding } from './score/item-standing.ts';
 import { obstacle } from './score/obstacle.ts';
 
@@ -34,13 +34,13 @@ export async function gradeSubmission(grading: Grading, submission: Submission, 
   const interrupted = (): boolean => signal.aborted;
   const places: Places = { source: directory, copy, outputs: grading.out };
 
-  const perform = async (job: Job, attempt: number): Promise<Done> => {
-    const task = taskOf(grading, submission, job, places);
+  const perform = async (job: Job, attempt: number): Promise<TaskResult> => {
+    const task = taskOf(grading, submission, job, copy);
     if (job.kind !== 'prepare') return workforce.do(task, places, { attempt, rank });
     await unmarkCopy(copy);
-    const done = await workforce.do(task, places, { attempt, rank });
-    if (outcomeOf(done)?.verdict === 'pass') await markCopy(copy, digest);
-    return done;
+    const result = await workforce.do(task, places, { attempt, rank });
+    if (outcomeOf(result)?.verdict === 'pass') await markCopy(copy, digest);
+    return result;
   };
 
   /**
@@ -51,10 +51,10 @@ export async function gradeSubmission(grading: Grading, submission: Submission, 
     let why: string | undefined;
     for (let build = 1; !(await keepsCopy(copy, digest)); build += 1) {
       if (build > attemptsMax || interrupted()) return why ?? 'interrupted';
-      const done = await perform({ kind: 'prepare' }, 0);
+      const result = await perform({ kind: 'prepare' }, 0);
       // A queue would give the same answer to the next attempt.
-      await done.forget?.();
-      const outcome = outcomeOf(done);
+      await result.forget?.();
+      const outcome = outcomeOf(result);
       why = outcome && inWords(outcome);
     }
     return undefined;
@@ -72,12 +72,12 @@ export async function gradeSubmission(grading: Grading, submission: Submission, 
       );
       return;
     }
-    const done = await perform(job, (progress.get(jobKey(job))?.attempts ?? 0) + 1);
-    const outcome = outcomeOf(done);
+    const result = await perform(job, (progress.get(jobKey(job))?.attempts ?? 0) + 1);
+    const outcome = outcomeOf(result);
     if (outcome === undefined) return;
-    await journal.done(submission, jobKey(job), outcome, done);
-    await done.forget?.();
-    say(`${id}  ${jobKey(job)}: ${inWords(outcome)} (${(done.ms / 1_000).toFixed(1)} s)`);
+    await journal.done(submission, jobKey(job), outcome, result);
+    await result.forget?.();
+    say(`${id}  ${jobKey(job)}: ${inWords(outcome)} (${(result.ms / 1_000).toFixed(1)} s)`);
     await grading.write();
   }
   if (interrupted()) return;
@@ -89,15 +89,12 @@ export async function gradeSubmission(grading: Grading, submission: Submission, 
  * The next job of a submission, or undefined when it is graded. Jobs that cannot earn points any more are
  * left out. Pure.
  */
-export function nextJob(rubric: Rubric, submission: HandedIn, progress: Progress): Job | undefined {
-  if ('problem' in submission.manifest) return undefined;
-  for (const job of [{ kind: 'prepare' }, { kind: 'contract' }] as const)
-    if (progress.get(jobKey(job))?.settled !== true) {
-      return obstacle(submission, progress) === undefined ? job : undefined;
-    }
+export function nextJob(rubric: Rubric, submission: SubmissionRecord, progress: Progress): Job | undefined {
   if (obstacle(submission, progress) !== undefined) return undefined;
+  for (const kind of ['prepare', 'contract'] as const)
+    if (progress.get(kind)?.settled !== true) return { kind };
   for (const part of rubric.parts) {
-    if (!isAttempted(submission.manifest, part.name)) continue;
+    if (!isAttempted(submission, part.name)) continue;
     for (const item of part.items) {
       const standing = itemStanding(part.name, item, progress);
       if (standing.state === 'pending' && standing.next !== undefined) return standing.next;
@@ -110,7 +107,7 @@ function taskOf(
   { out, cluster, rubric, journal }: Grading,
   submission: Submission,
   job: Job,
-  { copy }: Places,
+  copy: string,
 ): Task {
   const { id, digest, manifest } = submission;
   const about = { submission: { id, digest, manifest }, cluster, buildSeconds: rubric.buildSeconds };
@@ -123,16 +120,13 @@ function taskOf(
       return { kind: 'rules', questions: questionsOf(rubric), ...about };
     case 'plan': {
       const part = rubric.parts.find(({ name }) => name === job.part);
-      const named = part?.items.find(({ name }) => name === job.item);
-      const item = named?.kind === 'rules' ? named.otherwise : named;
-      if (part === undefined || item?.kind !== 'plan')
-        throw new TypeError(`${jobKey(job)} is not in the rubric`);
+      if (part === undefined) throw new TypeError(`${jobKey(job)} is not in the rubric`);
       const progress = journal.progressOf(submission);
       const hasFailed = [...progress.values()].some(({ outcome }) => outcome.verdict === 'fail');
-      const run = join('submissions', id, 'runs', `${job.part}-${job.item}-${job.seed}`);
+      const run = join('submissions', id, 'runs', `${job.part}-${job.item}-${job.plan.seed}`);
       return {
         kind: 'plan',
-        plan: { ...item.plan, seed: job.seed },
+        plan: job.plan,
         judgedBy: part.judgedBy,
         run,
         replay: replayCommand(join(out, run)),
@@ -146,14 +140,14 @@ function taskOf(
 }
 
 /** Undefined if the task was given up. */
-function outcomeOf({ answer }: Done): Outcome | undefined {
+function outcomeOf({ answer }: TaskResult): Outcome | undefined {
   switch (answer.kind) {
     case 'outcome':
       return answer.outcome;
     case 'stopped':
       return undefined;
     case 'failed':
-      return plainOutcome({ undecided: 'lab' }, 'lab', answer.message);
+      return labsFault('lab', answer.message);
   }
 }
 

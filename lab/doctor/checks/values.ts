@@ -1,6 +1,6 @@
 /** The longest, the shortest and the strangest values. */
 import { cas, read, write } from '../asks.ts';
-import { inSection, inTurn, type Call, type Check } from '../check.ts';
+import { inSection, inTurn, type Call } from '../check.ts';
 import { holds, refused, swapped, written } from '../expectations.ts';
 
 const valueBytesMax = 65_536;

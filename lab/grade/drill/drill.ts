@@ -14,20 +14,13 @@ import { itemStanding, type ItemStanding } from '../score/item-standing.ts';
 import { exitCodeFor } from '../score/judge-item.ts';
 import { askRules } from '../work/ask-rules.ts';
 import { examineContract } from '../work/examine-contract.ts';
-import { attemptsMax, jobKey, type Tried } from '../work/job.ts';
+import { attemptsMax, jobKey, type Outcome, type JobProgress } from '../work/job.ts';
 import type { NodeUnderTest } from '../work/node-under-test.ts';
 import { runForItem } from '../work/run-plan.ts';
 
 /** As long as the plans give a cluster to elect a leader: a student without elections need not wait longer. */
 const leaderMs = 5_000;
 const asWorded = { factor: 1 };
-
-export interface DrillOptions {
-  readonly node: NodeUnderTest;
-  /** The folder for runs. */
-  readonly out: string;
-  readonly signal: AbortSignal;
-}
 
 export interface ItemResult {
   readonly standing: ItemStanding;
@@ -38,12 +31,15 @@ export interface ItemResult {
 
 export type Drill = ReturnType<typeof startDrill>;
 
-export function startDrill({ node, out, signal }: DrillOptions) {
-  const progress = new Map<string, Pick<Tried, 'outcome' | 'settled' | 'attempts'>>();
+/** @param out the folder for runs */
+export function startDrill(node: NodeUnderTest, out: string, signal: AbortSignal) {
+  const progress = new Map<string, JobProgress>();
+  const settle = (job: string, outcome: Outcome, attempts = 1): void =>
+    void progress.set(job, { outcome, settled: true, attempts, ms: 0, widening: 1 });
 
   const lists = (feature: string): boolean => {
-    const examined = progress.get('contract')?.outcome;
-    return examined?.verdict === 'examined' && examined.features.includes(feature);
+    const outcome = progress.get('contract')?.outcome;
+    return outcome?.verdict === 'examined' && outcome.features.includes(feature);
   };
 
   /** An item with a plan needs no more of an examination than the features that the node lists. */
@@ -53,7 +49,7 @@ export function startDrill({ node, out, signal }: DrillOptions) {
     if (outcome === undefined) return false;
     if (outcome.verdict !== 'examined')
       throw new LabError('environment', `the node could not be examined: ${outcome.findings[0]?.summary}`);
-    progress.set('contract', { outcome, settled: true, attempts: 1 });
+    settle('contract', outcome);
     return true;
   };
 
@@ -61,7 +57,7 @@ export function startDrill({ node, out, signal }: DrillOptions) {
   const ask = async ({ questions }: RulesItem): Promise<void> => {
     const outcome = await askRules(node, questions, asWorded, signal);
     if (outcome === undefined) progress.delete('rules');
-    else progress.set('rules', { outcome, settled: true, attempts: 1 });
+    else settle('rules', outcome);
   };
 
   const runOnce = async ({ name, judgedBy }: Part, item: PlanItem, plan: Plan) => {
@@ -76,13 +72,12 @@ export function startDrill({ node, out, signal }: DrillOptions) {
   const run = async (part: Part, item: PlanItem): Promise<ItemResult | undefined> => {
     const before = itemStanding(part.name, item, progress);
     if (before.state !== 'pending' || before.next?.kind !== 'plan') return { standing: before, exitCode: 0 };
-    const plan = { ...item.plan, seed: before.next.seed };
     for (let attempts = 1; ; attempts += 1) {
-      const judged = await runOnce(part, item, plan);
-      if (judged === undefined) return undefined;
-      const { outcome, judgement } = judged;
+      const result = await runOnce(part, item, before.next.plan);
+      if (result === undefined) return undefined;
+      const { outcome, judgement } = result;
       if (outcome.verdict === 'undecided' && outcome.cause === 'lab' && attempts < attemptsMax) continue;
-      progress.set(jobKey(before.next), { outcome, settled: true, attempts });
+      settle(jobKey(before.next), outcome, attempts);
       const standing = itemStanding(part.name, item, progress);
       return { standing, exitCode: exitCodeFor(judgement, part.judgedBy), judgement };
     }

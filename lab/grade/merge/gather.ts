@@ -4,24 +4,23 @@ import { join } from 'node:path';
 import { replayCommand } from '../../lab-command.ts';
 import { notStored, LabError, messageOf, usage } from '../../lab-error.ts';
 import { contentOf, type GradedClass, type JobLine } from '../work/journal-lines.ts';
-import { beginGrading } from '../begin-grading.ts';
 import { outputsIn } from '../outputs/outputs.ts';
 import { gradeOf, type Grade } from '../score/grade.ts';
-import { standing } from '../work/job.ts';
+import { decisiveOutcome } from '../work/job.ts';
 import { buildLogOf } from '../work/task.ts';
-import { journalName } from '../work/journal.ts';
+import { beginGrading, journalName, type Journal } from '../work/journal.ts';
 import { readSignedLines } from '../work/signed-lines.ts';
 import { journalKey } from '../work/journal-key.ts';
 
 /** A folder that `raft-lab grade` has written, as its journal tells it. */
-export interface Part {
+export interface GradedFolder {
   readonly folder: string;
   readonly gradedClass: GradedClass;
   readonly jobs: readonly JobLine[];
 }
 
 /** @throws LabError `usage` if the folder has no line that this user's key signed */
-export async function readPart(folder: string, say: (line: string) => void): Promise<Part> {
+export async function readGradedFolder(folder: string, say: (line: string) => void): Promise<GradedFolder> {
   const path = join(folder, journalName);
   const key = await journalKey();
   const { lines, foreign } = await readSignedLines(path, key).catch((cause: unknown) => {
@@ -45,28 +44,27 @@ export async function readPart(folder: string, say: (line: string) => void): Pro
   return { folder, gradedClass, jobs };
 }
 
-export interface GatherOptions {
-  readonly gradedClass: GradedClass;
-  readonly parts: readonly Pick<Part, 'folder' | 'jobs'>[];
-  readonly out: string;
-  readonly say: (line: string) => void;
-}
-
 /**
  * Takes over into `out` the grades of several folders, with their evidence, and writes all outputs. Grades
  * that `out` has already stay.
  * @throws LabError `store` if there is no room, or another grading is at work in `out`
  */
-export async function gather({ gradedClass, parts, out, say }: GatherOptions): Promise<readonly Grade[]> {
+export async function gather(
+  gradedClass: GradedClass,
+  folders: readonly GradedFolder[],
+  out: string,
+  say: (line: string) => void,
+): Promise<readonly Grade[]> {
   const { cluster, rubric, submissions } = gradedClass;
   await using cleanup = new AsyncDisposableStack();
   const journal = await beginGrading(cleanup, out, gradedClass, say);
-  for (const { folder, jobs } of parts)
-    for (const line of newLines(journal.jobs, jobs)) {
-      const submission = submissions.find(({ id }) => id === line.submission);
+  const submissionOf = new Map(submissions.map((one) => [one.id, one]));
+  for (const { folder, jobs } of folders)
+    for (const line of newLines(journal, jobs)) {
+      const submission = submissionOf.get(line.submission);
       if (submission === undefined || !journal.counts(submission, line)) continue;
       const before = journal.progressOf(submission).get(line.job)?.outcome;
-      if (before === undefined || standing(before, line.outcome) === line.outcome)
+      if (before === undefined || decisiveOutcome(before, line.outcome) === line.outcome)
         await copyEvidence(line, folder, out);
       await journal.add(lineFor(out, line));
     }
@@ -79,15 +77,15 @@ export async function gather({ gradedClass, parts, out, say }: GatherOptions): P
  * The lines of another journal that this one lacks, so that each attempt at a job is counted once however
  * often journals are merged. Equal lines within one journal are different attempts.
  */
-function newLines(own: readonly JobLine[], others: readonly JobLine[]): readonly JobLine[] {
-  const concerned = new Set(others.map(({ submission }) => submission));
-  const held = new Map<string, number>();
-  for (const line of own.filter(({ submission }) => concerned.has(submission)))
-    held.set(attemptOf(line), (held.get(attemptOf(line)) ?? 0) + 1);
+function newLines(own: Journal, others: readonly JobLine[]): readonly JobLine[] {
+  const ids = new Set(others.map(({ submission }) => submission));
+  const counts = new Map<string, number>();
+  for (const line of [...ids].flatMap((id) => own.jobsOf(id)))
+    counts.set(attemptOf(line), (counts.get(attemptOf(line)) ?? 0) + 1);
   return others.filter((line) => {
     const attempt = attemptOf(line);
-    const left = held.get(attempt) ?? 0;
-    held.set(attempt, left - 1);
+    const left = counts.get(attempt) ?? 0;
+    counts.set(attempt, left - 1);
     return left <= 0;
   });
 }

@@ -57,11 +57,7 @@ async function graded(
 
 const merged = async (...folders: [string, ...string[]]) => {
   const [first, ...others] = folders.map((folder) => at(folder));
-  const grades = await merge({
-    folders: [first ?? '', ...others],
-    out: at('out'),
-    say: (line) => said.push(line),
-  });
+  const grades = await merge([first ?? '', ...others], at('out'), (line) => said.push(line));
   return Object.fromEntries(grades.map((grade) => [grade.id, grade]));
 };
 const read = (...path: string[]) => readFile(at(...path), 'utf8');

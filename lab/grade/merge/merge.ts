@@ -4,28 +4,24 @@ import { join } from 'node:path';
 import { usage } from '../../lab-error.ts';
 import type { GradedClass } from '../work/journal-lines.ts';
 import type { Grade } from '../score/grade.ts';
-import type { HandedIn } from '../submission/submission.ts';
+import type { SubmissionRecord } from '../submission/submission.ts';
 import { journalName } from '../work/journal.ts';
-import { gather, readPart, type Part } from './gather.ts';
+import { gather, readGradedFolder, type GradedFolder } from './gather.ts';
 
-export interface MergeOptions {
-  readonly folders: readonly [string, ...string[]];
-  /** A class that is there already goes on. */
-  readonly out: string;
-  readonly say: (line: string) => void;
-}
-
-/** @throws LabError `usage` if the folders hold no parts of one class */
-export async function merge({
-  folders: [first, ...others],
-  out,
-  say,
-}: MergeOptions): Promise<readonly Grade[]> {
-  const read = (folder: string) => readPart(folder, say);
+/**
+ * @param out a class that is there already goes on
+ * @throws LabError `usage` if the folders hold no parts of one class
+ */
+export async function merge(
+  [first, ...others]: readonly [string, ...string[]],
+  out: string,
+  say: (line: string) => void,
+): Promise<readonly Grade[]> {
+  const read = (folder: string) => readGradedFolder(folder, say);
   const parts = [await read(first), ...(await Promise.all(others.map(read)))] as const;
   const before = existsSync(join(out, journalName)) ? await read(out) : undefined;
   const gradedClass = joinClasses(before === undefined ? parts : [before, ...parts], say);
-  return gather({ gradedClass, parts, out, say });
+  return gather(gradedClass, parts, out, say);
 }
 
 /**
@@ -33,10 +29,13 @@ export async function merge({
  * folders, the later folder counts.
  * @throws LabError `usage` if they were not graded alike
  */
-function joinClasses(parts: readonly [Part, ...Part[]], say: (line: string) => void): GradedClass {
+function joinClasses(
+  parts: readonly [GradedFolder, ...GradedFolder[]],
+  say: (line: string) => void,
+): GradedClass {
   const [{ folder: first, gradedClass }] = parts;
   const { cluster, rubric } = gradedClass;
-  const submissions = new Map<string, HandedIn>();
+  const submissions = new Map<string, SubmissionRecord>();
   for (const { folder, gradedClass: other } of parts) {
     if (other.rubric.digest !== rubric.digest)
       throw usage(

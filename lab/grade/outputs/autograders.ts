@@ -5,9 +5,12 @@ import { asText, gradeWords, states } from './standing-words.ts';
 /** `results.json` as Gradescope's autograder takes it. The shape is in `testdata/gradescope.schema.json`. */
 export function renderGradescope(grade: Grade): string {
   const score = scaledPoints(grade);
+  const tests = grade.parts.flatMap((part, at) =>
+    part.items.map((item, i) => testOf(part, item, `${at + 1}.${i + 1}`)),
+  );
   const results = {
     // Without a score the autograder has failed there, and can be run again.
-    ...(score === undefined ? {} : { score }),
+    score,
     execution_time: Math.round(grade.ms / 1_000),
     output: gradeWords(grade).join('\n'),
     output_format: 'text',
@@ -19,13 +22,9 @@ export function renderGradescope(grade: Grade): string {
       maximum: grade.maximum,
       finished: grade.finished,
     },
-    ...(score === undefined ? {} : { tests: testsOf(grade) }),
+    tests: score === undefined ? undefined : tests,
   };
   return `${JSON.stringify(results, null, 2)}\n`;
-}
-
-function testsOf({ parts }: Grade) {
-  return parts.flatMap((part, at) => part.items.map((item, i) => testOf(part, item, `${at + 1}.${i + 1}`)));
 }
 
 function testOf(part: PartGrade, item: ItemGrade, number: string) {

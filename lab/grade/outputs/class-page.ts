@@ -5,8 +5,6 @@ import { htmlPage } from '../../report/html-page.ts';
 import { joinedScript } from '../../report/page-script.ts';
 import type { Grade, ItemGrade, PartGrade } from '../score/grade.ts';
 import type { WorkerNote } from '../work/workforce.ts';
-import { mostLostSection } from './most-lost.ts';
-import { partLink } from './part-link.ts';
 import { limitWords } from './standing-words.ts';
 import { underWaySection } from './under-way.ts';
 import { figure, isPending, shareClass, soFar } from './points.ts';
@@ -49,6 +47,46 @@ export function renderClassPage(grades: readonly Grade[], info: ClassInfo): stri
   return htmlPage(info.title, css, body, 'scripts');
 }
 
+const lossesMax = 5;
+/** A mistake of one submission says nothing about the class. */
+const lostByMin = 2;
+
+/** The items that cost most submissions their points, most first: subjects for the next lecture. */
+export function mostLost(grades: readonly Grade[]) {
+  const losses = (grades[0]?.parts ?? []).flatMap((part, at) =>
+    part.items.map((item, i) => {
+      const having = (state: ItemGrade['standing']['state']): Grade[] =>
+        grades.filter((grade) => grade.parts[at]?.items[i]?.standing.state === state);
+      const lostBy = having('lost');
+      // In others it was not tried, or not decided.
+      const graded = lostBy.length + having('earned').length;
+      return { part: part.name, item, lostBy, graded };
+    }),
+  );
+  return losses
+    .filter(({ lostBy }) => lostBy.length >= lostByMin)
+    .toSorted((a, b) => b.lostBy.length - a.lostBy.length)
+    .slice(0, lossesMax);
+}
+
+function mostLostSection(grades: readonly Grade[]): string[] {
+  const losses = mostLost(grades);
+  if (losses.length === 0) return [];
+  return ['<section class="losses"><h2>Most often lost</h2><ol>', ...losses.map(lossLine), '</ol></section>'];
+}
+
+/** The first link is for the page's program, which shows these submissions; the last needs none. */
+function lossLine({ part, item, lostBy, graded }: ReturnType<typeof mostLost>[number]): string {
+  // A good submission shows one mistake, and not ten.
+  const [example] = lostBy.toSorted((a, b) => b.earned - a.earned);
+  return [
+    `<li><a class="filter" href="#lost=${part}.${item.name}">${part}: ${item.name}</a>`,
+    `<b>${lostBy.length} of ${graded}</b> <span>${escaped(item.says)}</span>`,
+    example && ` <span>such as <a href="${partLink(example, part)}">${escaped(example.name)}</a></span>`,
+    '</li>',
+  ].join('');
+}
+
 /** The items that the lab could not decide, submission by submission. */
 function notGradedSection(grades: readonly Grade[]): string[] {
   const lines = grades.flatMap((grade) => grade.parts.flatMap((part) => linesOf(grade, part)));
@@ -60,7 +98,7 @@ function notGradedSection(grades: readonly Grade[]): string[] {
   ];
 }
 
-function linesOf(grade: Grade, { name: part, items }: Grade['parts'][number]): string[] {
+function linesOf(grade: Grade, { name: part, items }: PartGrade): string[] {
   return items.flatMap(({ name, points, standing }) =>
     standing.state === 'not-graded'
       ? [
@@ -126,4 +164,10 @@ function lostIn({ name, items }: PartGrade): string[] {
     !isPending(item) && item.standing.state !== 'earned' && item.standing.state !== 'not-graded';
   const tried = items.filter(({ standing }) => standing.state === 'lost');
   return [...(items.some(isLost) ? [name] : []), ...tried.map((item) => `${name}.${item.name}`)];
+}
+
+/** From the class's page to a submission's, or to the evidence for one part of it; as an attribute. */
+function partLink({ id }: Grade, part?: string): string {
+  const page = `submissions/${escaped(encodeURIComponent(id))}/index.html`;
+  return part === undefined ? page : `${page}#${part}`;
 }

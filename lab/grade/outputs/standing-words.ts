@@ -1,6 +1,6 @@
 /** How an item stands, in words and in lines of text. */
 import type { Finding } from '../work/job.ts';
-import type { Shown } from '../score/item-standing.ts';
+import type { ItemEvidence } from '../score/item-standing.ts';
 import { scaledPoints, type Grade, type ItemGrade, type Standing } from '../score/grade.ts';
 
 /** Each state in words, as a mark on the page, and as the outcome of a test case. */
@@ -39,7 +39,7 @@ export function whyOf(standing: Standing): string {
   return standing.state === 'pending' ? 'Its turn has not come yet.' : '';
 }
 
-export function shownOf(standing: Standing): readonly Shown[] {
+export function evidenceOf(standing: Standing): readonly ItemEvidence[] {
   return standing.state === 'earned' || standing.state === 'lost' ? standing.shown : [];
 }
 
@@ -48,20 +48,21 @@ const detailsMax = 40;
 /** Everything that shows why, as plain text. */
 export function asText({ says, standing }: ItemGrade): string {
   const lines = [says, whyOf(standing)];
-  for (const shown of shownOf(standing)) {
-    if (shown.findings.length > 0) lines.push('', ...shown.findings.flatMap(findingLines));
-    if (shown.findings.length > 0 && shown.seed !== undefined) lines.push(`  with seed ${shown.seed}`);
-    if (shown.findings.length > 0 && shown.run !== undefined)
-      lines.push(`  report: ${shown.run}/report.html`);
-    if (shown.findings.length > 0 && shown.replay !== undefined) lines.push(`  again: ${shown.replay}`);
-    if (shown.smallTest !== undefined) lines.push(...smallTestLines(shown.smallTest));
-    for (const remark of shown.remarks)
-      lines.push('', `Seen too, and no matter of this part: ${remark.property}. ${remark.summary}`);
+  for (const { findings, seed, run, replay, smallTest, remarks } of evidenceOf(standing)) {
+    if (findings.length > 0) {
+      lines.push('', ...findings.flatMap(findingLines));
+      if (seed !== undefined) lines.push(`  with seed ${seed}`);
+      if (run !== undefined) lines.push(`  report: ${run}/report.html`);
+      if (replay !== undefined) lines.push(`  again: ${replay}`);
+    }
+    if (smallTest !== undefined) lines.push(...smallTestLines(smallTest));
+    for (const { property, summary } of remarks)
+      lines.push('', `Seen too, and no matter of this part: ${property}. ${summary}`);
   }
   return lines.filter((line, at) => line !== '' || (at > 0 && lines[at - 1] !== '')).join('\n');
 }
 
-function smallTestLines({ steps, seen, again }: NonNullable<Shown['smallTest']>): string[] {
+function smallTestLines({ steps, seen, again }: NonNullable<ItemEvidence['smallTest']>): string[] {
   const numbered = steps.map((step, at) => `  ${at + 1}. ${step}`);
   return ['', 'One node shows it alone:', ...numbered, `  ${seen}`, `  again: ${again}`];
 }

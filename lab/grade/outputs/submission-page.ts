@@ -5,11 +5,11 @@ import { htmlPage, lexicon } from '../../report/html-page.ts';
 import { promiseOf } from '../../verdict/verdict.ts';
 import { linearizableWrites, promiseOfWrites } from '../score/linearizable-writes.ts';
 import type { Finding } from '../work/job.ts';
-import type { Shown } from '../score/item-standing.ts';
+import type { ItemEvidence } from '../score/item-standing.ts';
 import type { Grade, ItemGrade, PartGrade } from '../score/grade.ts';
 import type { ClassInfo } from './class-page.ts';
 import { figure, isPending, shareClass, soFar } from './points.ts';
-import { limitWords, shownOf, states, whyOf } from './standing-words.ts';
+import { limitWords, evidenceOf, states, whyOf } from './standing-words.ts';
 
 const css = readFileSync(new URL('./page.css', import.meta.url), 'utf8');
 
@@ -82,19 +82,19 @@ function itemBlock(item: ItemGrade, { obstacle }: Grade): string {
     `<article class="item ${standing.state}">`,
     `<div class="line"><span class="mark">${states[standing.state].mark}</span><span class="name">${escaped(item.name)}</span><span class="says">${escaped(item.says)}</span><span class="word">${states[standing.state].words}</span><span class="points">${isPending(item) ? '…' : earned} / ${points}</span></div>`,
     ...(why === '' ? [] : [`<p class="why">${lines(why)}</p>`]),
-    ...shownOf(standing).flatMap((shown) => shownBlock(shown, standing.state === 'lost')),
+    ...evidenceOf(standing).flatMap((evidence) => evidenceBlock(evidence, standing.state === 'lost')),
     '</article>',
   ].join('\n');
 }
 
-function shownBlock(shown: Shown, lost: boolean): string[] {
+function evidenceBlock(evidence: ItemEvidence, lost: boolean): string[] {
   const blocks = [
-    ...(lost ? shown.findings.map((finding) => findingBlock(finding)) : []),
-    ...(shown.smallTest === undefined ? [] : [smallTestBlock(shown.smallTest)]),
-    ...shown.remarks.map((remark) => remarkBlock(remark)),
+    ...(lost ? evidence.findings.map(findingBlock) : []),
+    ...(evidence.smallTest === undefined ? [] : [smallTestBlock(evidence.smallTest)]),
+    ...evidence.remarks.map(remarkBlock),
   ];
   if (blocks.length === 0) return [];
-  return [`<div class="shown">`, ...blocks, where(shown), '</div>'];
+  return [`<div class="shown">`, ...blocks, where(evidence), '</div>'];
 }
 
 function findingBlock({ property, summary, why, details }: Finding): string {
@@ -103,7 +103,7 @@ function findingBlock({ property, summary, why, details }: Finding): string {
   return `<div class="finding"><p><b>${escaped(property)}</b>${promise === '' ? '' : ` <span class="soft">${escaped(promise)}</span>`}</p><p>${lines(summary)}</p>${cause}${detailsBlock(details)}</div>`;
 }
 
-function smallTestBlock({ steps, seen, again }: NonNullable<Shown['smallTest']>): string {
+function smallTestBlock({ steps, seen, again }: NonNullable<ItemEvidence['smallTest']>): string {
   return `<div class="finding"><p><b>One node shows it alone</b></p><ol>${steps.map((step) => `<li>${escaped(step)}</li>`).join('')}</ol><p>${escaped(seen)}</p><p>To play these steps again: <code>${escaped(again)}</code></p></div>`;
 }
 
@@ -112,13 +112,10 @@ function remarkBlock({ property, summary }: Finding): string {
 }
 
 /** Links to the run and the command that shows it again. The page lies two folders below the output's. */
-function where({ run, replay, seed }: Shown): string {
+function where({ run, replay, seed }: ItemEvidence): string {
+  const folder = run && escaped(run.split('/').map(encodeURIComponent).join('/'));
   const parts = [
-    ...(run === undefined
-      ? []
-      : [
-          `<a href="../../${escaped(run.split('/').map(encodeURIComponent).join('/'))}/report.html">the run, on a timeline</a>`,
-        ]),
+    ...(folder === undefined ? [] : [`<a href="../../${folder}/report.html">the run, on a timeline</a>`]),
     ...(seed === undefined ? [] : [`seed ${seed}`]),
     ...(replay === undefined ? [] : [`again: <code>${escaped(replay)}</code>`]),
   ];

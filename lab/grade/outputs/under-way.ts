@@ -1,6 +1,7 @@
 /** While a class is being graded: how far it is, how long the rest will take, and the workers. */
 import { escaped } from '../../escape.ts';
-import type { Grade } from '../score/grade.ts';
+import { pointsOf } from '../rubric/rubric.ts';
+import { itemsOf, type Grade } from '../score/grade.ts';
 import type { WorkerNote } from '../work/workforce.ts';
 import { isPending } from './points.ts';
 
@@ -39,23 +40,22 @@ const leastShare = 0.5;
  */
 export function remainingMs(grades: readonly Grade[], processes: number): number | undefined {
   // A submission that was given up early tells nothing about the others.
-  const tried = grades.filter(({ obstacle }) => obstacle === undefined).map(pointsOfWork);
-  const isKnown = tried.some(({ done, rest }) => done > 0 && done >= leastShare * (done + rest));
+  const work = grades.filter(({ obstacle }) => obstacle === undefined).map(pointsOfWork);
+  const isKnown = work.some(({ done, rest }) => done > 0 && done >= leastShare * (done + rest));
   if (processes === 0 || !isKnown) return undefined;
-  const msPerPoint = sum(tried.map(({ ms }) => ms)) / sum(tried.map(({ done }) => done));
-  const rests = tried.map(({ rest }) => rest * msPerPoint);
+  const msPerPoint = sum(work.map(({ ms }) => ms)) / sum(work.map(({ done }) => done));
+  const rests = work.map(({ rest }) => rest * msPerPoint);
   // The jobs of one submission are done one after another.
   return Math.max(...rests, sum(rests) / processes);
 }
 
 /** Items that take no run, since the submission leaves them out, are no work. */
-function pointsOfWork({ parts, ms }: Grade): { done: number; rest: number; ms: number } {
-  const items = parts
-    .flatMap((part) => part.items)
-    .filter(({ standing }) => standing.state !== 'not-attempted' && standing.state !== 'unsupported');
-  const points = (some: typeof items): number => sum(some.map((item) => item.points));
-  const rest = points(items.filter(isPending));
-  return { done: points(items) - rest, rest, ms };
+function pointsOfWork(grade: Grade): { done: number; rest: number; ms: number } {
+  const items = itemsOf(grade).filter(
+    ({ standing }) => standing.state !== 'not-attempted' && standing.state !== 'unsupported',
+  );
+  const rest = pointsOf(items.filter(isPending));
+  return { done: pointsOf(items) - rest, rest, ms: grade.ms };
 }
 
 /** `about 40 minutes`: no more exact than an estimate can be. */

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { Redis } from 'ioredis';
-import { Parcels } from './parcels.ts';
+import { parcelsIn, type Parcels } from './parcels.ts';
 import { redisAt } from './redis.ts';
 import { password, RedisServer } from './testdata/redis-server.ts';
 import { describeWithRedis } from './testdata/with-redis.ts';
@@ -18,7 +18,7 @@ describeWithRedis('a parcel', () => {
   beforeAll(async () => {
     server = await RedisServer.start();
     redis = new Redis(await redisAt(server.url, never, { RAFT_LAB_REDIS_PASSWORD: password }));
-    parcels = new Parcels(redis, never, () => undefined);
+    parcels = parcelsIn(redis, never, () => undefined);
     directory = await mkdtemp(join(tmpdir(), 'raft-lab-parcels-'));
     const from = join(directory, 'from');
     await mkdir(join(from, 'inner/.git'), { recursive: true });

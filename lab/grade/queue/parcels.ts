@@ -15,65 +15,59 @@ const tryAgainMs = 1_000;
 
 const keyOf = (name: string): string => `raft-lab:parcel:${name}`;
 
-export class Parcels {
-  readonly #redis: Redis;
-  readonly #over: AbortSignal;
-  readonly #onRefusal: (error: unknown) => void;
+export type Parcels = ReturnType<typeof parcelsIn>;
 
-  /** @param over once it is aborted, a parcel that Redis refuses is given up */
-  constructor(redis: Redis, over: AbortSignal, onRefusal: (error: unknown) => void) {
-    this.#redis = redis;
-    this.#over = over;
-    this.#onRefusal = onRefusal;
-  }
-
-  /**
-   * Resolves with the parcel's name. Redis refuses it while its memory is full: then this waits, since a build
-   * or a run must not be lost for that.
-   * @param leftOut names of files and folders that are not packed, at any depth
-   * @throws LabError `store` if the folder is too large
-   */
-  async send(folder: string, leftOut: readonly string[] = []): Promise<string> {
-    const exclude = leftOut.map((name) => `--exclude=${name}`);
-    const packed = await tar(`pack ${folder}`, ['-C', folder, ...exclude, '-czf', '-', '.']);
-    const name = hash('sha256', packed).slice(0, 32);
-    for (let attempt = 1; ; attempt += 1) {
-      try {
-        await this.#redis.set(keyOf(name), packed, 'EX', keptSeconds);
-        return name;
-      } catch (error) {
-        if (this.#over.aborted) throw error;
-        if (attempt === 1) this.#onRefusal(error);
-        await sleep(tryAgainMs);
+/** @param over once it is aborted, a parcel that Redis refuses is given up */
+export function parcelsIn(redis: Redis, over: AbortSignal, onRefusal: (error: unknown) => void) {
+  return {
+    /**
+     * Resolves with the parcel's name. Redis refuses it while its memory is full: then this waits, since a build
+     * or a run must not be lost for that.
+     * @param leftOut names of files and folders that are not packed, at any depth
+     * @throws LabError `store` if the folder is too large
+     */
+    async send(folder: string, leftOut: readonly string[] = []): Promise<string> {
+      const exclude = leftOut.map((name) => `--exclude=${name}`);
+      const packed = await tar(`pack ${folder}`, ['-C', folder, ...exclude, '-czf', '-', '.']);
+      const name = hash('sha256', packed).slice(0, 32);
+      for (let attempt = 1; ; attempt += 1) {
+        try {
+          await redis.set(keyOf(name), packed, 'EX', keptSeconds);
+          return name;
+        } catch (error) {
+          if (over.aborted) throw error;
+          if (attempt === 1) onRefusal(error);
+          await sleep(tryAgainMs);
+        }
       }
-    }
-  }
+    },
 
-  /** Whether the parcel is there, and will be for a while. */
-  async keep(name: string): Promise<boolean> {
-    return (await this.#redis.expire(keyOf(name), keptSeconds)) === 1;
-  }
+    /** Whether the parcel is there, and will be for a while. */
+    async keep(name: string): Promise<boolean> {
+      return (await redis.expire(keyOf(name), keptSeconds)) === 1;
+    },
 
-  /** Unpacks it into a folder, which is made. False if it is not there any more. */
-  async open(name: string, into: string): Promise<boolean> {
-    const packed = await this.#redis.getBuffer(keyOf(name));
-    if (packed === null) return false;
-    await mkdir(into, { recursive: true });
-    // Links are made last and never followed, so that nothing lands beside the folder.
-    await tar(`unpack a parcel into ${into}`, ['-C', into, '-xzof', '-'], packed);
-    return true;
-  }
+    /** Unpacks it into a folder, which is made. False if it is not there any more. */
+    async open(name: string, into: string): Promise<boolean> {
+      const packed = await redis.getBuffer(keyOf(name));
+      if (packed === null) return false;
+      await mkdir(into, { recursive: true });
+      // Links are made last and never followed, so that nothing lands beside the folder.
+      await tar(`unpack a parcel into ${into}`, ['-C', into, '-xzof', '-'], packed);
+      return true;
+    },
 
-  /** Unpacks a copy of a submission and puts it in its place, whole. False as above. */
-  async openCopy(name: string, to: string): Promise<boolean> {
-    if (!(await this.keep(name))) return false;
-    await layCopy(to, (half) => this.open(name, half));
-    return true;
-  }
+    /** Unpacks a copy of a submission and puts it in its place, whole. False as above. */
+    async openCopy(name: string, to: string): Promise<boolean> {
+      if (!(await this.keep(name))) return false;
+      await layCopy(to, (half) => this.open(name, half));
+      return true;
+    },
 
-  async drop(name: string): Promise<void> {
-    await this.#redis.del(keyOf(name));
-  }
+    async drop(name: string): Promise<void> {
+      await redis.del(keyOf(name));
+    },
+  };
 }
 
 /**

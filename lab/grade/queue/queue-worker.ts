@@ -14,7 +14,7 @@ import { clearOldCopies, keepsCopy, markCopy, unmarkCopy } from '../submission/k
 import { reachableWork } from '../submission/reachable-folder.ts';
 import { startMachine } from '../work/machine.ts';
 import type { Answer, Places, Task } from '../work/task.ts';
-import { Parcels } from './parcels.ts';
+import { parcelsIn, type Parcels } from './parcels.ts';
 import {
   queueName,
   workersKey,
@@ -43,16 +43,16 @@ export interface QueueWorkerOptions {
 
 /** @throws LabError if Redis cannot be reached, or the lab's own node fails on this machine */
 export async function workForQueue({ url, name, processes, signal, say }: QueueWorkerOptions): Promise<void> {
-  const closed = new AbortController();
-  const connection = await redisAt(url, closed.signal);
+  /** Aborted, with the reason, if this machine turns out to be unfit to grade. Then it takes no more tasks. */
+  const unfit = new AbortController();
+  const over = AbortSignal.any([signal, unfit.signal]);
+  const connection = await redisAt(url, over);
   await using cleanup = new AsyncDisposableStack();
   const folder = await mkdtemp(join(tmpdir(), 'raft-lab-worker-'));
   cleanup.defer(() => rm(folder, { recursive: true, force: true }));
   const redis = cleanup.adopt(new Redis(connection), (client) => client.disconnect());
-  const machine = cleanup.use(startMachine({ name, processes, folder, say }));
-  /** Aborted, with the reason, if this machine turns out to be unfit to grade. Then it takes no more tasks. */
-  const unfit = new AbortController();
-  const parcels = new Parcels(redis, closed.signal, (error) =>
+  const machine = cleanup.use(startMachine({ name, processes, folder, over, say }));
+  const parcels = parcelsIn(redis, over, (error) =>
     say(`Redis: ${messageOf(error)}. The task waits until it is back.`),
   );
   const copies = await copiesOf(say);
@@ -106,11 +106,8 @@ export async function workForQueue({ url, name, processes, signal, say }: QueueW
   const telling = setInterval(() => void tell().catch(() => undefined), workerTellsEveryMs);
   await tell();
   say(`${name} takes tasks, ${processes} at a time.`);
-  const over = AbortSignal.any([signal, unfit.signal]);
   if (!over.aborted) await once(over, 'abort');
   clearInterval(telling);
-  machine.stop();
-  closed.abort();
   await Promise.race([queue.close(), sleep(closeWithinMs, undefined, { ref: false })]);
   await redis.del(`${workersKey}${name}`).catch(() => undefined);
   unfit.signal.throwIfAborted();

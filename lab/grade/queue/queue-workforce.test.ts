@@ -30,9 +30,10 @@ describeWithRedis('a queue', () => {
     const redis = cleanup.adopt(new Redis(connection), (client) => client.disconnect());
     const queue = cleanup.adopt(new Queue(queueName, { connection }), (one) => one.close());
     const said: string[] = [];
-    const workforce = cleanup.use(await queueWorkforce(server.url, (line) => said.push(line)));
+    const stop = new AbortController();
+    const workforce = cleanup.use(await queueWorkforce(server.url, stop.signal, (line) => said.push(line)));
 
-    cleanup.defer(() => workforce.stop());
+    cleanup.defer(() => stop.abort());
 
     await redis.config('SET', 'maxmemory', '1');
     await mkdir(join(folder, 'source'));
@@ -51,7 +52,7 @@ describeWithRedis('a queue', () => {
 
     await redis.config('SET', 'maxmemory', '0');
     await eventually(async () => expect(await queue.getPrioritizedCount()).toBe(1));
-    workforce.stop();
+    stop.abort();
     expect(await done).toMatchObject({ answer: { kind: 'stopped' } });
   });
 });

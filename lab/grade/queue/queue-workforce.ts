@@ -3,6 +3,7 @@
  * the grader has it in the journal.
  */
 import { hash } from 'node:crypto';
+import { once } from 'node:events';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -12,8 +13,8 @@ import { labCommand } from '../../lab-command.ts';
 import { LabError, messageOf } from '../../lab-error.ts';
 import { leftOut } from '../submission/read-submission.ts';
 import type { Places, Task } from '../work/task.ts';
-import type { Done, Turn, WorkerNote, Workforce } from '../work/workforce.ts';
-import { Parcels } from './parcels.ts';
+import type { TaskResult, Turn, WorkerNote, Workforce } from '../work/workforce.ts';
+import { parcelsIn } from './parcels.ts';
 import { queueName, workersKey, type QueuedAnswer, type QueuedTask } from './queued-task.ts';
 import { redisAt } from './redis.ts';
 
@@ -28,8 +29,16 @@ const keptForADay = { removeOnComplete: { age: 24 * 3_600 }, removeOnFail: { age
 
 type QueuedJob = Job<QueuedTask, QueuedAnswer | null>;
 
-/** @throws LabError if Redis cannot be reached, or lets everybody in */
-export async function queueWorkforce(url: string, say: (line: string) => void): Promise<Workforce> {
+/**
+ * @param over ends the wait for tasks. Those under way go on: their outcomes are there when the same class is
+ * graded again
+ * @throws LabError if Redis cannot be reached, or lets everybody in
+ */
+export async function queueWorkforce(
+  url: string,
+  over: AbortSignal,
+  say: (line: string) => void,
+): Promise<Workforce> {
   const closed = new AbortController();
   const connection = await redisAt(url, closed.signal);
   const redis = new Redis(connection);
@@ -38,16 +47,14 @@ export async function queueWorkforce(url: string, say: (line: string) => void): 
     if (!isAway) say(`Redis: ${messageOf(error)}. The class goes on when it is back.`);
     isAway = true;
   };
-  const parcels = new Parcels(redis, closed.signal, tellAway);
+  const parcels = parcelsIn(redis, closed.signal, tellAway);
   const queue = new Queue<QueuedTask, QueuedAnswer | null>(queueName, { connection });
   // Both connect again by themselves.
   redis.on('error', () => undefined);
   queue.on('error', () => undefined);
-  const over = new AbortController();
-  const stopped = Promise.withResolvers<Done>();
-  let stopping: NodeJS.Timeout | undefined;
+  const outOfPatience = once(over, 'abort').then(() => sleep(stopWithinMs, givenUp, { ref: false }));
   /** Parcels by the folder that is in them. */
-  const sent = new Map<string, Promise<string>>();
+  const parcelOfFolder = new Map<string, Promise<string>>();
   let workers: readonly WorkerNote[] = [];
 
   const readWorkers = async (): Promise<void> => {
@@ -60,12 +67,12 @@ export async function queueWorkforce(url: string, say: (line: string) => void): 
 
   /** A folder is packed once, for as long as Redis keeps the parcel. */
   const send = async (folder: string, without: readonly string[]): Promise<string> => {
-    const before = await sent.get(folder);
+    const before = await parcelOfFolder.get(folder);
     if (before !== undefined && (await parcels.keep(before))) return before;
     const sending = parcels.send(folder, without);
-    sent.set(folder, sending);
+    parcelOfFolder.set(folder, sending);
     // Another attempt must not get this one's failure.
-    sending.catch(() => sent.delete(folder));
+    sending.catch(() => parcelOfFolder.delete(folder));
     return sending;
   };
 
@@ -73,26 +80,30 @@ export async function queueWorkforce(url: string, say: (line: string) => void): 
   const handIn = async (task: Task, { source, copy }: Places, { attempt, rank }: Turn): Promise<Job> => {
     // The same task always has the same name. So it is done once, even if several graders hand it in.
     const jobId = hash('sha256', JSON.stringify([task, attempt])).slice(0, 32);
-    const found = await queue.getJob(jobId);
-    if (found !== undefined) return found;
+    const earlier = await queue.getJob(jobId);
+    if (earlier !== undefined) return earlier;
     const parcel = task.kind === 'prepare' ? await send(source, leftOut) : await send(copy, []);
     return queue.add(task.kind, { task, parcel }, { jobId, priority: rank, ...keptForADay });
   };
 
   /** The job when it has ended, or when the grader was told to stop; undefined if Redis has lost it. */
-  const ended = async ({ id = '' }: Job): Promise<QueuedJob | undefined> => {
+  const untilEnded = async ({ id = '' }: Job): Promise<QueuedJob | undefined> => {
     for (;;) {
       const job: QueuedJob | undefined = await queue.getJob(id);
-      if (job?.finishedOn !== undefined || job === undefined || over.signal.aborted) return job;
+      if (job?.finishedOn !== undefined || job === undefined || over.aborted) return job;
       await sleep(lookEveryMs);
     }
   };
 
   /** Unpacks the files of an answer. False if they are not in Redis any more. */
-  const arrived = async ({ outputs, copy }: QueuedAnswer, task: Task, places: Places): Promise<boolean> => {
+  const receiveFiles = async (
+    { outputs, copy }: QueuedAnswer,
+    task: Task,
+    places: Places,
+  ): Promise<boolean> => {
     if (copy !== undefined) {
       if (!(await parcels.openCopy(copy, places.copy))) return false;
-      sent.set(places.copy, Promise.resolve(copy));
+      parcelOfFolder.set(places.copy, Promise.resolve(copy));
     }
     if (outputs === undefined) return true;
     if (task.kind === 'plan') await rm(join(places.outputs, task.run), { recursive: true, force: true });
@@ -102,29 +113,33 @@ export async function queueWorkforce(url: string, say: (line: string) => void): 
   };
 
   /** Undefined if the task has to be handed in again, since Redis or a worker has lost something. */
-  const tried = async (task: Task, places: Places, turn: Turn): Promise<Done | undefined> => {
-    const job = await ended(await handIn(task, places, turn));
+  const attemptOnce = async (task: Task, places: Places, turn: Turn): Promise<TaskResult | undefined> => {
+    const job = await untilEnded(await handIn(task, places, turn));
     isAway = false;
     if (job === undefined) return undefined;
     // A worker may be at work on it. Then it cannot be removed, and need not be.
     const forget = (): Promise<void> => job.remove().catch(() => undefined);
     const result = job.returnvalue;
-    if (result !== null && result.answer.kind !== 'lacks-parcel' && (await arrived(result, task, places)))
+    if (
+      result !== null &&
+      result.answer.kind !== 'lacks-parcel' &&
+      (await receiveFiles(result, task, places))
+    )
       return { answer: result.answer, ms: result.ms, by: result.by, forget };
     await forget();
     if (job.finishedOn === undefined) return givenUp;
     if (result === null) return failed(`the workers that had it were lost: ${job.failedReason}`);
-    sent.clear();
+    parcelOfFolder.clear();
     return undefined;
   };
 
-  const done: Workforce['do'] = async (task, places, turn) => {
+  const untilAnswered: Workforce['do'] = async (task, places, turn) => {
     for (;;) {
       try {
-        const answer = await tried(task, places, turn);
+        const answer = await attemptOnce(task, places, turn);
         if (answer !== undefined) return answer;
       } catch (error) {
-        if (over.signal.aborted) return givenUp;
+        if (over.aborted) return givenUp;
         if (error instanceof LabError) return failed(error.message);
         tellAway(error);
         await sleep(tryAgainMs);
@@ -137,26 +152,17 @@ export async function queueWorkforce(url: string, say: (line: string) => void): 
   if (workers.length === 0)
     say(`No worker is there yet. On each machine that is to help: ${labCommand} worker --queue ${url}`);
   return {
-    do: (task, places, turn) => Promise.race([done(task, places, turn), stopped.promise]),
-    /** Tasks under way go on: their outcomes are there when the same class is graded again. */
-    stop() {
-      over.abort();
-      clearTimeout(stopping);
-      stopping = setTimeout(() => stopped.resolve(givenUp), stopWithinMs);
-    },
+    do: (task, places, turn) => Promise.race([untilAnswered(task, places, turn), outOfPatience]),
     workers: () => workers,
     async [Symbol.asyncDispose]() {
       clearInterval(look);
-      clearTimeout(stopping);
       closed.abort();
-      await Promise.race([
-        queue.close().catch(() => undefined),
-        sleep(stopWithinMs, undefined, { ref: false }),
-      ]);
+      const closing = queue.close().catch(() => undefined);
+      await Promise.race([closing, sleep(stopWithinMs, undefined, { ref: false })]);
       redis.disconnect();
     },
   };
 }
 
-const givenUp: Done = { answer: { kind: 'stopped' }, ms: 0, by: { worker: 'nobody', widening: 1 } };
-const failed = (message: string): Done => ({ ...givenUp, answer: { kind: 'failed', message } });
+const givenUp: TaskResult = { answer: { kind: 'stopped' }, ms: 0, by: { worker: 'nobody', widening: 1 } };
+const failed = (message: string): TaskResult => ({ ...givenUp, answer: { kind: 'failed', message } });

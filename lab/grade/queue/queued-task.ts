@@ -1,7 +1,7 @@
 /** Tasks in the queue, and their answers. */
 import { labVersion } from '../../lab-version.ts';
 import type { Answer, Task } from '../work/task.ts';
-import type { Done } from '../work/workforce.ts';
+import type { TaskResult } from '../work/workforce.ts';
 
 /** Workers of another version would judge otherwise, and take none of its tasks. */
 export const queueName = `raft-lab-${labVersion()}`;
@@ -16,7 +16,7 @@ export interface QueuedTask {
   readonly parcel: string;
 }
 
-export interface QueuedAnswer extends Pick<Done, 'ms' | 'by'> {
+export interface QueuedAnswer extends Pick<TaskResult, 'ms' | 'by'> {
   readonly answer:
     | Exclude<Answer, { kind: 'calibration' | 'stopped' }>
     /** The task's parcel was gone. */

@@ -33,10 +33,10 @@ export async function readRubric(file: string): Promise<Rubric> {
   const parsed = new LocatedDocument(text, 'rubric').parse(rubricFileSchema);
   if ('problems' in parsed) throw new FileError(file, parsed.problems, advice);
   const { parts, title, buildSeconds } = parsed.data;
-  const named = parts.flatMap(({ items }) =>
+  const namedSections = parts.flatMap(({ items }) =>
     items.flatMap(({ contract }) => (Array.isArray(contract) ? contract : [])),
   );
-  const rest = contractSections.filter((section) => !named.includes(section));
+  const rest = contractSections.filter((section) => !namedSections.includes(section));
   const read: Part[] = [];
   for (const part of parts) {
     const items: Item[] = [];
@@ -49,7 +49,16 @@ export async function readRubric(file: string): Promise<Rubric> {
 }
 
 async function readItem(
-  { name, points, says, needs, plan, seeds, contract, rules }: RubricFile['parts'][number]['items'][number],
+  {
+    name,
+    points,
+    says,
+    needs,
+    plan,
+    seeds = [],
+    contract,
+    rules,
+  }: RubricFile['parts'][number]['items'][number],
   part: RubricFile['parts'][number],
   rest: readonly string[],
   directory: string,
@@ -57,21 +66,16 @@ async function readItem(
   if (contract !== undefined)
     return { kind: 'contract', name, points, says, sections: Array.isArray(contract) ? contract : rest };
   const about = { name, points, says, needs: [...new Set([...part.needs, ...needs])] };
-  const planned: PlanItem | undefined =
+  const planItem: PlanItem | undefined =
     plan === undefined
       ? undefined
-      : {
-          kind: 'plan',
-          ...about,
-          plan: await readPlanFile(resolve(directory, plan), planBase),
-          seeds: seeds ?? [],
-        };
-  if (planned !== undefined && rules === undefined) return planned;
+      : { kind: 'plan', ...about, plan: await readPlanFile(resolve(directory, plan), planBase), seeds };
+  if (planItem !== undefined && rules === undefined) return planItem;
   const questions = (rules ?? []).flatMap(chosenQuestions).filter(({ isAdvice }) => isAdvice !== true);
   return {
     kind: 'rules',
     ...about,
     questions: [...new Set(questions.map((question) => question.name))],
-    ...(planned === undefined ? {} : { otherwise: planned }),
+    ...(planItem === undefined ? {} : { otherwise: planItem }),
   };
 }

@@ -15,6 +15,8 @@ const name = z
     'a name is 1-40 characters of a-z 0-9 -, with a letter among them, and does not begin with -',
   );
 const needs = z.array(z.enum(features)).default([]);
+const seedMax = 2 ** 32 - 1;
+const seed = z.int().min(0).max(seedMax);
 const judgedNames = [...propertyNames, linearizableWrites];
 const property = z.string().refine((text) => judgedNames.includes(text), {
   error: `a property is one of ${judgedNames.join(', ')}`,
@@ -37,7 +39,7 @@ const rules = z
     }
   });
 
-const itemSchema = z
+const fileItemSchema = z
   .strictObject({
     name,
     points: z.number().positive().max(1_000),
@@ -47,16 +49,7 @@ const itemSchema = z
     needs,
     /** A plan file (docs/plan.md), relative to the rubric. Its run must pass with every seed. */
     plan: z.string().min(1).optional(),
-    seeds: z
-      .array(
-        z
-          .int()
-          .min(0)
-          .max(2 ** 32 - 1),
-      )
-      .min(1)
-      .max(100)
-      .optional(),
+    seeds: z.array(seed).min(1).max(100).optional(),
     /**
      * Sections of docs/contract.md in which the doctor must find nothing wrong; `rest` for those that no
      * other item names.
@@ -95,7 +88,7 @@ function requireDifferentNames(
   });
 }
 
-const partSchema = z.strictObject({
+const filePartSchema = z.strictObject({
   name,
   says: z.string().min(1),
   /** Features that a node must list for this part. */
@@ -105,7 +98,7 @@ const partSchema = z.strictObject({
     .array(property)
     .min(1)
     .default([...propertyNames]),
-  items: z.array(itemSchema).min(1).superRefine(requireDifferentNames),
+  items: z.array(fileItemSchema).min(1).superRefine(requireDifferentNames),
 });
 
 export const rubricFileSchema = z.strictObject({
@@ -113,7 +106,7 @@ export const rubricFileSchema = z.strictObject({
   title: z.string().min(1).max(200),
   /** How long a submission may take to build; an image may take twice as long. */
   buildSeconds: z.int().min(1).max(3_600).default(300),
-  parts: z.array(partSchema).min(1).superRefine(requireDifferentNames),
+  parts: z.array(filePartSchema).min(1).superRefine(requireDifferentNames),
 });
 export type RubricFile = z.infer<typeof rubricFileSchema>;
 
@@ -141,37 +134,30 @@ const rulesItemSchema = z.strictObject({
 });
 export type RulesItem = z.infer<typeof rulesItemSchema>;
 
+/** `sections` are those of docs/contract.md. */
+const contractItemSchema = z.strictObject({ kind: z.literal('contract'), ...aboutItem, sections: texts });
+const itemSchema = z.discriminatedUnion('kind', [contractItemSchema, planItemSchema, rulesItemSchema]);
+export type Item = z.infer<typeof itemSchema>;
+
+const partSchema = z.strictObject({
+  name: z.string(),
+  says: z.string(),
+  /** Features without which a node can show nothing in this part. */
+  needs: texts,
+  judgedBy: texts,
+  items: z.array(itemSchema).readonly(),
+});
+export type Part = z.infer<typeof partSchema>;
+
 /** A rubric as it was read, with its plans. A journal keeps it. */
 export const rubricSchema = z.strictObject({
   title: z.string(),
   buildSeconds: z.number(),
   /** A digest of the rubric and its plans: another rubric gives other grades. */
   digest: z.string(),
-  parts: z
-    .array(
-      z.strictObject({
-        name: z.string(),
-        says: z.string(),
-        /** Features without which a node can show nothing in this part. */
-        needs: texts,
-        judgedBy: texts,
-        items: z
-          .array(
-            z.discriminatedUnion('kind', [
-              /** `sections` are those of docs/contract.md. */
-              z.strictObject({ kind: z.literal('contract'), ...aboutItem, sections: texts }),
-              planItemSchema,
-              rulesItemSchema,
-            ]),
-          )
-          .readonly(),
-      }),
-    )
-    .readonly(),
+  parts: z.array(partSchema).readonly(),
 });
 export type Rubric = z.infer<typeof rubricSchema>;
-export type Part = Rubric['parts'][number];
-export type Item = Part['items'][number];
 
 /** All questions that a node is asked, by their names. */
 export function questionsOf({ parts }: Pick<Rubric, 'parts'>): readonly string[] {

@@ -2,8 +2,8 @@
  * Computes a submission's points from the outcomes of its jobs. Pure: the same journal gives the same grade.
  */
 import type { Progress } from '../work/job.ts';
-import { pointsOf, type Part, type Rubric } from '../rubric/rubric.ts';
-import { isAttempted, nameOf, type HandedIn } from '../submission/submission.ts';
+import { pointsOf, type Item, type Part, type Rubric } from '../rubric/rubric.ts';
+import { isAttempted, nameOf, type SubmissionRecord } from '../submission/submission.ts';
 import { itemStanding, type ItemStanding } from './item-standing.ts';
 import { obstacle, type Obstacle } from './obstacle.ts';
 
@@ -18,7 +18,7 @@ export type Grade = ReturnType<typeof gradeOf>;
 export type PartGrade = ReturnType<typeof partGrade>;
 export type ItemGrade = PartGrade['items'][number];
 
-export function gradeOf(rubric: Rubric, submission: HandedIn, progress: Progress) {
+export function gradeOf(rubric: Rubric, submission: SubmissionRecord, progress: Progress) {
   const barred = obstacle(submission, progress);
   const parts = rubric.parts.map((part) => partGrade(part, submission, progress, barred));
   const sum = (of: (part: PartGrade) => number): number =>
@@ -43,9 +43,26 @@ export function gradeOf(rubric: Rubric, submission: HandedIn, progress: Progress
   };
 }
 
-function partGrade(part: Part, submission: HandedIn, progress: Progress, barred: Obstacle | undefined) {
+function partGrade(
+  part: Part,
+  submission: SubmissionRecord,
+  progress: Progress,
+  barred: Obstacle | undefined,
+) {
+  const standingOf = (item: Item): Standing => {
+    if (!isAttempted(submission, part.name))
+      return {
+        state: 'not-attempted',
+        why: 'The submission does not list this part among those it attempts.',
+      };
+    if (barred?.cause === 'lab') return { state: 'not-graded', why: barred.why };
+    // Earlier findings of the doctor keep their points.
+    const isExamined = item.kind === 'contract' && progress.get('contract')?.outcome.verdict === 'examined';
+    if (barred !== undefined && !isExamined) return { state: 'out-of-reach', why: barred.why };
+    return itemStanding(part.name, item, progress);
+  };
   const items = part.items.map((item) => {
-    const standing = standingOf(part.name, item, submission, progress, barred);
+    const standing = standingOf(item);
     const { name, says, points } = item;
     return { name, says, points, earned: standing.state === 'earned' ? points : 0, standing };
   });
@@ -61,21 +78,9 @@ function partGrade(part: Part, submission: HandedIn, progress: Progress, barred:
   };
 }
 
-function standingOf(
-  part: string,
-  item: Part['items'][number],
-  { manifest }: HandedIn,
-  progress: Progress,
-  barred: Obstacle | undefined,
-): Standing {
-  if (!('problem' in manifest) && !isAttempted(manifest, part))
-    return { state: 'not-attempted', why: 'The submission does not list this part among those it attempts.' };
-  if (barred?.cause === 'lab') return { state: 'not-graded', why: barred.why };
-  // Earlier findings of the doctor keep their points.
-  const examined = progress.get('contract')?.outcome.verdict === 'examined';
-  if (barred !== undefined && !(examined && item.kind === 'contract'))
-    return { state: 'out-of-reach', why: barred.why };
-  return itemStanding(part, item, progress);
+/** The items of a part, or of all parts. */
+export function itemsOf(graded: Grade | PartGrade): readonly ItemGrade[] {
+  return 'parts' in graded ? graded.parts.flatMap((part) => part.items) : graded.items;
 }
 
 /**
@@ -83,8 +88,9 @@ function standingOf(
  * graded. Undefined if nothing is graded, be it that the lab failed before the first item.
  */
 export function scaledPoints(graded: Grade | PartGrade): number | undefined {
-  const items = 'parts' in graded ? graded.parts.flatMap((part) => part.items) : graded.items;
-  const isGraded = items.some(({ standing: { state } }) => state !== 'not-graded' && state !== 'pending');
+  const isGraded = itemsOf(graded).some(
+    ({ standing: { state } }) => state !== 'not-graded' && state !== 'pending',
+  );
   const { earned, maximum, points } = graded;
   return isGraded ? rounded((earned / maximum) * points) : undefined;
 }

@@ -1,9 +1,17 @@
 import { failureLines } from '../../doctor/doctor.ts';
-import { jobKey, type CheckResult, type Evidence, type Finding, type Job, type Tried } from '../work/job.ts';
+import {
+  finalOutcome,
+  jobKey,
+  type CheckResult,
+  type Evidence,
+  type Finding,
+  type Job,
+  type Progress,
+} from '../work/job.ts';
 import type { Item, PlanItem, RulesItem } from '../rubric/rubric.ts';
 
 /** The evidence of one run or examination about an item. */
-export interface Shown extends Evidence {
+export interface ItemEvidence extends Evidence {
   readonly seed?: number;
   /** The wrong behaviour of the node in the first question that it failed. */
   readonly seen?: string | undefined;
@@ -14,63 +22,54 @@ export interface Shown extends Evidence {
  * feature; `not-graded` through the lab's fault; or `pending`, with the job that comes next.
  */
 export type ItemStanding =
-  | { readonly state: 'earned'; readonly shown: readonly Shown[] }
-  | { readonly state: 'lost'; readonly why: string; readonly shown: readonly Shown[] }
+  | { readonly state: 'earned'; readonly shown: readonly ItemEvidence[] }
+  | { readonly state: 'lost'; readonly why: string; readonly shown: readonly ItemEvidence[] }
   | { readonly state: 'unsupported'; readonly why: string }
   | { readonly state: 'not-graded'; readonly why: string }
   | { readonly state: 'pending'; readonly next: Job | undefined };
 
-type Progress = ReadonlyMap<string, Pick<Tried, 'outcome' | 'settled' | 'attempts'>>;
-
 export function itemStanding(part: string, item: Item, progress: Progress): ItemStanding {
-  const contract = progress.get('contract');
-  if (contract?.settled !== true || contract.outcome.verdict !== 'examined')
-    return { state: 'pending', next: { kind: 'contract' } };
-  const { checks, features } = contract.outcome;
-  if (item.kind === 'contract')
-    return contractStanding(checks.filter(({ section }) => item.sections.includes(section)));
+  const contract = finalOutcome(progress, 'contract');
+  if (contract?.verdict !== 'examined') return { state: 'pending', next: { kind: 'contract' } };
+  const { checks, features } = contract;
+  if (item.kind === 'contract') {
+    const mine = checks.filter(({ section }) => item.sections.includes(section));
+    return checksStanding(mine, failedChecksInWords);
+  }
   // Nodes that cannot be asked run the item's plan, if it has one.
-  const tried = item.kind === 'rules' && !features.includes('rpc') ? item.otherwise : item;
-  const lacking = tried?.needs.filter((feature) => !features.includes(feature)) ?? ['rpc'];
-  if (tried === undefined || lacking.length > 0) return unsupported(lacking);
-  return tried.kind === 'rules' ? rulesStanding(tried, progress) : planStanding(part, tried, progress);
+  const test = item.kind === 'rules' && !features.includes('rpc') ? item.otherwise : item;
+  const lacking = test?.needs.filter((feature) => !features.includes(feature)) ?? ['rpc'];
+  if (test === undefined || lacking.length > 0) return unsupported(lacking);
+  return test.kind === 'rules' ? rulesStanding(test, progress) : planStanding(part, test, progress);
 }
 
 function rulesStanding(item: RulesItem, progress: Progress): ItemStanding {
-  const examination = progress.get('rules');
-  if (examination?.settled !== true) return { state: 'pending', next: { kind: 'rules' } };
-  if (examination.outcome.verdict !== 'examined')
-    return {
-      state: 'not-graded',
-      why: examination.outcome.findings[0]?.summary ?? 'The rules were not asked.',
-    };
-  const mine = examination.outcome.checks.filter(({ check }) => item.questions.includes(check));
-  const broken = mine.filter(({ outcome }) => outcome === 'fail');
-  if (broken.length === 0) return checksStanding(mine);
-  const rules = [...new Set(broken.map(({ section }) => section))];
-  return {
-    state: 'lost',
-    why: `The node breaks ${rules.length === 1 ? 'the rule' : 'the rules'} ${rules.join(', ')}.`,
-    shown: [{ findings: broken.map(findingOf), remarks: [], seen: broken[0]?.seen }],
-  };
+  const outcome = finalOutcome(progress, 'rules');
+  if (outcome === undefined) return { state: 'pending', next: { kind: 'rules' } };
+  if (outcome.verdict !== 'examined')
+    return { state: 'not-graded', why: outcome.findings[0]?.summary ?? 'The rules were not asked.' };
+  const mine = outcome.checks.filter(({ check }) => item.questions.includes(check));
+  return checksStanding(mine, brokenRulesInWords);
 }
 
-function contractStanding(mine: readonly CheckResult[]): ItemStanding {
-  const failed = mine.filter(({ outcome }) => outcome === 'fail');
-  if (failed.length === 0) return checksStanding(mine);
+function failedChecksInWords(failed: readonly CheckResult[]): string {
   const names = failed.map(({ check }) => check).join(', ');
-  return {
-    state: 'lost',
-    why:
-      failed.length === 1
-        ? `The doctor’s check ${names} fails.`
-        : `${failed.length} of the doctor’s checks fail: ${names}.`,
-    shown: [{ findings: failed.map(findingOf), remarks: [] }],
-  };
+  return failed.length === 1
+    ? `The doctor’s check ${names} fails.`
+    : `${failed.length} of the doctor’s checks fail: ${names}.`;
 }
 
-/** Of checks none of which failed. */
-function checksStanding(mine: readonly CheckResult[]): ItemStanding {
+function brokenRulesInWords(failed: readonly CheckResult[]): string {
+  const rules = [...new Set(failed.map(({ section }) => section))];
+  return `The node breaks ${rules.length === 1 ? 'the rule' : 'the rules'} ${rules.join(', ')}.`;
+}
+
+function checksStanding(mine: readonly CheckResult[], inWords: typeof failedChecksInWords): ItemStanding {
+  const failed = mine.filter(({ outcome }) => outcome === 'fail');
+  if (failed.length > 0) {
+    const evidence = { findings: failed.map(findingOf), remarks: [], seen: failed[0]?.seen };
+    return { state: 'lost', why: inWords(failed), shown: [evidence] };
+  }
   const untried = mine.filter(({ outcome }) => outcome === 'not-tried');
   const byLab = untried.find(({ cause }) => cause === 'lab');
   if (byLab !== undefined) return { state: 'not-graded', why: `The doctor could not try ${byLab.check}.` };
@@ -92,13 +91,13 @@ function findingOf({ check, says, text, failure }: CheckResult): Finding {
 }
 
 function planStanding(part: string, item: PlanItem, progress: Progress): ItemStanding {
-  const passed: Shown[] = [];
+  const passed: ItemEvidence[] = [];
   let doubt: string | undefined;
   for (const seed of item.seeds) {
-    const job: Job = { kind: 'plan', part, item: item.name, seed };
-    const tried = progress.get(jobKey(job));
-    if (tried?.settled !== true) return { state: 'pending', next: job };
-    const { outcome, attempts } = tried;
+    const job: Job = { kind: 'plan', part, item: item.name, plan: { ...item.plan, seed } };
+    const jobProgress = progress.get(jobKey(job));
+    if (jobProgress?.settled !== true) return { state: 'pending', next: job };
+    const { outcome, attempts } = jobProgress;
     if (outcome.verdict === 'examined') throw new TypeError(`${jobKey(job)} is no examination`);
     const { verdict: _, ...evidence } = outcome;
     const shown = { ...evidence, seed };

@@ -1,13 +1,13 @@
 /** Judges a run for one item: only the properties of its part cost points. Pure. */
-import type { Finding, Outcome } from '../work/job.ts';
+import type { Evidence, Finding, Outcome } from '../work/job.ts';
 import { isLacking } from '../../verdict/coverage.ts';
 import type { NotJudged, PropertyResult } from '../../verdict/property.ts';
 import { overall, type ExitCode, type Judgement } from '../../verdict/verdict.ts';
 import { linearizableWithoutReads, linearizableWrites } from './linearizable-writes.ts';
 
-type Evidence = Pick<Outcome & { verdict: 'pass' }, 'run' | 'replay'>;
+type RunPlace = Pick<Evidence, 'run' | 'replay'>;
 
-export function judgeItem(judgement: Judgement, judgedBy: readonly string[], evidence: Evidence): Outcome {
+export function judgeItem(judgement: Judgement, judgedBy: readonly string[], place: RunPlace): Outcome {
   const { properties } = judgement;
   const writes = linearizableWithoutReads(judgement.facts);
   const all = 'notJudged' in writes ? properties : [...properties, writes];
@@ -21,7 +21,7 @@ export function judgeItem(judgement: Judgement, judgedBy: readonly string[], evi
     // If the writes alone have no order, it is no news that writes and reads together have none.
     .filter(({ name }) => name !== 'linearizable' || !isBroken(writes))
     .map(findingOf);
-  const about = { remarks, ...evidence };
+  const about = { remarks, ...place };
 
   const unsafe = broken('safety');
   if (unsafe.length > 0) {
@@ -38,18 +38,10 @@ export function judgeItem(judgement: Judgement, judgedBy: readonly string[], evi
   const stuck = broken('liveness');
   if (stuck.length > 0)
     return { verdict: 'fail', findings: explained(stuck.map(findingOf), judgement), ...about };
-  const doubts = [...mine, ...properties.filter(({ name }) => name === 'coverage')].filter(
-    ({ verdict }) => verdict !== 'pass',
-  );
-  const distinct = [...new Set(doubts)];
-  if (distinct.length > 0)
-    return {
-      verdict: 'undecided',
-      cause: causeOf(judgement),
-      findings: distinct.map(findingOf),
-      ...about,
-    };
-  return { verdict: 'pass', findings: [], ...about };
+  const deciding = new Set([...mine, ...properties.filter(({ name }) => name === 'coverage')]);
+  const doubts = [...deciding].filter(({ verdict }) => verdict !== 'pass');
+  if (doubts.length === 0) return { verdict: 'pass', findings: [], ...about };
+  return { verdict: 'undecided', cause: causeOf(judgement), findings: doubts.map(findingOf), ...about };
 }
 
 /** The exit code of a run that is judged for one item, as docs/results.md words it. */

@@ -1,6 +1,6 @@
 import { failureLines } from '../../doctor/doctor.ts';
-import type { Progress, Tried } from '../work/job.ts';
-import type { HandedIn } from '../submission/submission.ts';
+import { finalOutcome, type Outcome, type Progress } from '../work/job.ts';
+import type { SubmissionRecord } from '../submission/submission.ts';
 
 /** The obstacle to everything that is not graded yet. */
 export interface Obstacle {
@@ -13,15 +13,13 @@ export interface Obstacle {
 /** Checks of the doctor without which no plan can earn anything: nobody comes up, or nobody leads. */
 const vital: readonly string[] = ['starts', 'one-leader'];
 
-export function obstacle({ manifest }: HandedIn, progress: Progress): Obstacle | undefined {
+export function obstacle({ manifest }: SubmissionRecord, progress: Progress): Obstacle | undefined {
   if ('problem' in manifest) return { cause: manifest.cause ?? 'node', why: manifest.problem, details: [] };
-  return inPreparing(progress.get('prepare')) ?? inContract(progress.get('contract'));
+  return inPreparing(finalOutcome(progress, 'prepare')) ?? inContract(finalOutcome(progress, 'contract'));
 }
 
-function inPreparing(tried: Tried | undefined): Obstacle | undefined {
-  if (tried?.settled !== true) return undefined;
-  const { outcome } = tried;
-  if (outcome.verdict === 'pass' || outcome.verdict === 'examined') return undefined;
+function inPreparing(outcome: Outcome | undefined): Obstacle | undefined {
+  if (outcome?.verdict !== 'fail' && outcome?.verdict !== 'undecided') return undefined;
   const [finding] = outcome.findings;
   return {
     cause: outcome.verdict === 'undecided' ? outcome.cause : 'node',
@@ -30,16 +28,13 @@ function inPreparing(tried: Tried | undefined): Obstacle | undefined {
   };
 }
 
-function inContract(tried: Tried | undefined): Obstacle | undefined {
-  if (tried?.settled !== true) return undefined;
-  const { outcome } = tried;
+function inContract(outcome: Outcome | undefined): Obstacle | undefined {
+  if (outcome === undefined) return undefined;
   if (outcome.verdict !== 'examined') {
     const [finding] = outcome.verdict === 'pass' ? [] : outcome.findings;
     return { cause: 'lab', why: finding?.summary ?? 'the doctor did not come to an end', details: [] };
   }
-  const broken = outcome.checks.find(
-    ({ check, outcome: found }) => found === 'fail' && vital.includes(check),
-  );
+  const broken = outcome.checks.find((one) => one.outcome === 'fail' && vital.includes(one.check));
   if (broken === undefined) return undefined;
   const { check, says, text, failure } = broken;
   const report = failure === undefined ? text : [`FAIL ${check}`, ...failureLines(failure, says)].join('\n');

@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { openOutput } from '../../make-folder.ts';
 import { shellWord } from '../../shell-word.ts';
 import type { GradedClass } from '../work/journal-lines.ts';
-import { gather, readPart, type Part } from '../merge/gather.ts';
+import { gather, readGradedFolder, type GradedFolder } from '../merge/gather.ts';
 import type { Grade } from '../score/grade.ts';
 import { shareOf } from '../submission/share.ts';
 import { cancelJobs, openJobs, submitJobs, type OpenJob } from './job-array.ts';
@@ -32,15 +32,8 @@ export interface SlurmOptions {
 }
 
 /** @throws LabError `environment` if Slurm is missing or does not take the jobs */
-export async function gradeWithSlurm({
-  gradedClass,
-  out,
-  jobs,
-  command,
-  options,
-  signal,
-  say,
-}: SlurmOptions): Promise<readonly Grade[]> {
+export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Grade[]> {
+  const { gradedClass, out, jobs, command, options, signal, say } = slurm;
   await openOutput(out);
   const realOut = await realpath(out);
   /** Holds a folder for each share, and the log of its job beside it. */
@@ -51,10 +44,10 @@ export async function gradeWithSlurm({
 
   const gatherShares = async (): Promise<readonly Grade[]> => {
     const names = await readdir(shares).catch(() => []);
-    const parts: Part[] = [];
+    const parts: GradedFolder[] = [];
     for (const name of names.filter((one) => !one.endsWith('.log')))
-      parts.push(await readPart(join(shares, name), say));
-    return gather({ gradedClass, parts, out, say });
+      parts.push(await readGradedFolder(join(shares, name), say));
+    return gather(gradedClass, parts, out, say);
   };
 
   /** Waits for all jobs, or cancels them when it is told to stop. Gathers whenever one of them has ended. */
@@ -84,11 +77,10 @@ export async function gradeWithSlurm({
 
   /** Shares may be divided otherwise than before. So each gets the known outcomes of its submissions. */
   const handOver = async (numbers: readonly number[]): Promise<void> => {
-    const part = await readPart(out, say);
+    const whole = await readGradedFolder(out, say);
     for (const number of numbers) {
       const submissions = shareOf(gradedClass.submissions, { number, of: jobs });
-      const share = { ...gradedClass, submissions };
-      await gather({ gradedClass: share, parts: [part], out: join(shares, String(number)), say });
+      await gather({ ...gradedClass, submissions }, [whole], join(shares, String(number)), say);
     }
   };
 

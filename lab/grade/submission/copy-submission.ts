@@ -12,7 +12,7 @@ import { isLeftOut } from './read-submission.ts';
 export async function copySubmission(
   from: string,
   to: string,
-  complete: (half: string) => Promise<void> = () => Promise.resolve(),
+  complete: (half: string) => Promise<void>,
 ): Promise<void> {
   await layCopy(to, async (half) => {
     await cp(from, half, {

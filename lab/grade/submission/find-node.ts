@@ -1,6 +1,6 @@
 /** Finds the node in what was handed in: students pack the folder instead of its content, or nothing but a `raft.go`. */
 import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import type { FolderEntry } from '../../read-folder.ts';
 import { isArchive } from './unpack.ts';
 
@@ -20,11 +20,11 @@ const passedOver = /(?:^|\/)(?:node_modules|vendor|__MACOSX|\.[^/]*)\//;
 /** Of several places, the one that is least deep counts. */
 export async function findNode(directory: string, entries: readonly FolderEntry[]): Promise<FoundNode> {
   const own = entries.filter(({ path }) => !passedOver.test(path));
-  const manifests = leastDeep(own.filter(({ path }) => nameIn(path) === manifestName));
+  const manifests = leastDeep(own.filter(({ path }) => basename(path) === manifestName));
   if (manifests.length > 0) return oneOf(manifests, 'manifest');
   const rafts = [];
   for (const entry of own)
-    if (nameIn(entry.path) === 'raft.go' && (await isForCourse(directory, entry))) rafts.push(entry);
+    if (basename(entry.path) === 'raft.go' && (await isForCourse(directory, entry))) rafts.push(entry);
   if (rafts.length > 0) return oneOf(leastDeep(rafts), 'course');
   const archives = leastDeep(own.filter(({ path, kind }) => kind !== 'link' && isArchive(path)));
   const [archive, ...more] = archives;
@@ -33,10 +33,10 @@ export async function findNode(directory: string, entries: readonly FolderEntry[
   return none(`there is no ${manifestName} in the folder`);
 }
 
-function oneOf(found: readonly FolderEntry[], kind: 'manifest' | 'course'): FoundNode {
-  const [only, ...more] = found;
-  if (only !== undefined && more.length === 0) return { kind, folder: folderOf(only.path) };
-  return none(`there are several nodes, ${listed(found)}. Hand in one`);
+function oneOf(entries: readonly FolderEntry[], kind: 'manifest' | 'course'): FoundNode {
+  const [only, ...more] = entries;
+  if (only !== undefined && more.length === 0) return { kind, folder: dirname(only.path) };
+  return none(`there are several nodes, ${listed(entries)}. Hand in one`);
 }
 
 function none(problem: string): FoundNode {
@@ -55,14 +55,6 @@ function leastDeep(entries: readonly FolderEntry[]): readonly FolderEntry[] {
   const depthOf = ({ path }: FolderEntry): number => path.split('/').length;
   const least = Math.min(...entries.map(depthOf));
   return entries.filter((entry) => depthOf(entry) === least);
-}
-
-function nameIn(path: string): string {
-  return path.slice(path.lastIndexOf('/') + 1);
-}
-
-function folderOf(path: string): string {
-  return path.includes('/') ? path.slice(0, path.lastIndexOf('/')) : '.';
 }
 
 const listedMax = 5;

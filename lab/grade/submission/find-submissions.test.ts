@@ -8,7 +8,7 @@ import { contentDigest } from './content-digest.ts';
 import { readFolder } from '../../read-folder.ts';
 import { findSubmissions } from './find-submissions.ts';
 import { isLeftOut } from './read-submission.ts';
-import { handedInMax, type Submission } from './submission.ts';
+import { submissionLimits, type Submission } from './submission.ts';
 
 let directory: string;
 beforeEach(async () => {
@@ -322,7 +322,8 @@ describe('a folder that nobody could have meant to hand in', () => {
 });
 
 describe('the digest of a folder', () => {
-  const digest = async () => contentDigest(directory, await readFolder(directory, handedInMax, isLeftOut));
+  const digest = async () =>
+    contentDigest(directory, await readFolder(directory, submissionLimits, isLeftOut));
 
   test('is the same for the same content, wherever it lies', async () => {
     await writeFile(join(directory, 'a'), '1');

@@ -29,14 +29,14 @@ export async function findSubmissions(
   share = whole,
 ): Promise<readonly Submission[]> {
   const all = await submissionsIn(directory, resolve(out));
-  const found = await inParallel(
+  const submissions = await inParallel(
     readAtOnceMax,
     shareOf(all, share).map((path) => () => readSubmission(path, join(resolve(out), 'unpacked'))),
   );
-  const around = found.find((one) => isWithin(resolve(out), one.directory));
+  const around = submissions.find((one) => isWithin(resolve(out), one.directory));
   if (around !== undefined)
     throw usage(`${out} lies in the submission ${around.id}; name another place for the grades with --out.`);
-  return found;
+  return submissions;
 }
 
 async function submissionsIn(directory: string, out: string): Promise<readonly Buffer[]> {
@@ -53,9 +53,9 @@ async function submissionsIn(directory: string, out: string): Promise<readonly B
   for (const name of names.toSorted((a, b) => Buffer.compare(a, b))) {
     const path = Buffer.concat([inside, name]);
     if (name.toString().startsWith('.') || path.equals(Buffer.from(out))) continue;
-    const found = await stat(path).catch(() => undefined);
-    if (found?.isDirectory() === true) folders.push(path);
-    else if (found?.isFile() === true && isArchive(name.toString())) archives.push(path);
+    const stats = await stat(path).catch(() => undefined);
+    if (stats?.isDirectory() === true) folders.push(path);
+    else if (stats?.isFile() === true && isArchive(name.toString())) archives.push(path);
   }
   // Somebody unpacked these already.
   const unpacked = (archive: Buffer): boolean =>

@@ -27,8 +27,8 @@ export async function limitedCommand(
   signal: AbortSignal,
 ): Promise<BuildEnd> {
   const user = await ownUserOf(directory);
-  const mark = `RAFT_LAB_BUILD=${randomBytes(16).toString('hex')}`;
-  const [name = '', value = ''] = mark.split('=');
+  const buildId = randomBytes(16).toString('hex');
+  const mark = `RAFT_LAB_BUILD=${buildId}`;
   await using watchdog = await Watchdog.start();
   watchdog.guard({ kind: 'environment', variable: mark });
   if (user !== undefined) watchdog.guard({ kind: 'user', uid: user.uid });
@@ -48,7 +48,7 @@ export async function limitedCommand(
   using watch = new BuildWatch(limits, signal, () => diskUseOf(directory));
   const child = spawn(shell, args, {
     cwd: directory,
-    env: { ...environment, [name]: value },
+    env: { ...environment, RAFT_LAB_BUILD: buildId },
     detached: true,
     stdio: ['ignore', 'pipe', 'pipe'],
     ...user,

@@ -35,11 +35,8 @@ export async function reachableWork(out: string, say: (line: string) => void): P
     say(
       `Submissions run as users of their own and do not find the programs in ${programs.join(', ')}, which are closed to others. Install for everybody what they need.`,
     );
-  return closed.includes(beside) ? workElsewhere(beside, say) : beside;
-}
-
-/** The same folder each time, so that a grading can go on with its builds, and its runs can be replayed. */
-async function workElsewhere(beside: string, say: (line: string) => void): Promise<string> {
+  if (!closed.includes(beside)) return beside;
+  // The same folder each time, so that a grading can go on with its builds, and its runs can be replayed.
   const work = await ownTemporaryFolder(`raft-lab-work-${hash('sha256', beside).slice(0, 16)}`);
   say(
     `Submissions run as users of their own. These cannot get into ${beside}, so their copies lie in ${work}.`,

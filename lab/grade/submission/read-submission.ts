@@ -12,9 +12,9 @@ import { printableName } from '../../printable-name.ts';
 import { FolderError, readFolder, type FolderEntry } from '../../read-folder.ts';
 import { contentDigest } from './content-digest.ts';
 import { findNode, manifestName } from './find-node.ts';
-import { handedInMax, manifestSchema, nameMax, type Problem, type Submission } from './submission.ts';
-import { messageOf } from '../../lab-error.ts';
-import { unpack, UnpackError, withoutEnding } from './unpack.ts';
+import { submissionLimits, manifestSchema, nameMax, type Problem, type Submission } from './submission.ts';
+import { LabError, messageOf } from '../../lab-error.ts';
+import { unpack, withoutEnding } from './unpack.ts';
 
 /** Two lines are usual. */
 const manifestBytesMax = 16 * 1_024;
@@ -51,35 +51,34 @@ export async function readSubmission(path: Buffer, unpacked: string): Promise<Su
     });
   /** @param archives those around this folder */
   const readIn = async (directory: string, archives: number): Promise<Submission> => {
-    const entries = await readFolder(directory, handedInMax, isLeftOut);
-    const found = await findNode(directory, entries);
-    if (found.kind === 'archive' && archives < archivesMax)
-      return readIn(await unpack(directory, found.archive, unpacked), archives + 1);
-    if (found.kind === 'manifest' && found.folder !== '.')
-      return readIn(join(directory, found.folder), archives);
+    const entries = await readFolder(directory, submissionLimits, isLeftOut);
+    const node = await findNode(directory, entries);
+    if (node.kind === 'archive' && archives < archivesMax)
+      return readIn(await unpack(directory, node.archive, unpacked), archives + 1);
+    if (node.kind === 'manifest' && node.folder !== '.')
+      return readIn(join(directory, node.folder), archives);
     const digest = await contentDigest(directory, entries);
     const about = { id, directory, digest };
-    switch (found.kind) {
+    switch (node.kind) {
       case 'manifest':
         return { ...about, manifest: await readManifest(directory, entries) };
       case 'course':
-        return { ...about, manifest: { name: withoutEnding(id).slice(0, nameMax), course: found.folder } };
+        return { ...about, manifest: { name: withoutEnding(id).slice(0, nameMax), course: node.folder } };
       case 'archive':
         return { ...about, manifest: { problem: 'there are only archives in its archives' } };
       case 'none':
-        return { ...about, manifest: { problem: found.problem } };
+        return { ...about, manifest: { problem: node.problem } };
     }
   };
   try {
     const directory = await realpath(path.toString());
-    const found = await lstat(directory);
-    if (found.isDirectory()) return await readIn(directory, 0);
-    const archive = { path: basename(directory), kind: 'file', bytes: found.size } as const;
+    const stats = await lstat(directory);
+    if (stats.isDirectory()) return await readIn(directory, 0);
+    const archive = { path: basename(directory), kind: 'file', bytes: stats.size } as const;
     return await readIn(await unpack(dirname(directory), archive, unpacked), 1);
   } catch (error) {
     if (error instanceof FolderError) return unread({ problem: error.message });
-    if (error instanceof UnpackError)
-      return unread({ problem: error.message, ...(error.isLabs ? { cause: 'lab' } : {}) });
+    if (error instanceof LabError) return unread({ problem: error.message, cause: 'lab' });
     return unread({ problem: `The folder cannot be read: ${messageOf(error)}`, cause: 'lab' });
   }
 }

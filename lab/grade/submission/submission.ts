@@ -5,7 +5,7 @@
 import * as z from 'zod';
 
 /** The limits of a submission. */
-export const handedInMax = { entriesMax: 50_000, bytesMax: 2 ** 30 };
+export const submissionLimits = { entriesMax: 50_000, bytesMax: 2 ** 30 };
 
 /** Of the name that the pages show. */
 export const nameMax = 100;
@@ -71,7 +71,7 @@ const problemSchema = z.strictObject({
 export type Problem = z.infer<typeof problemSchema>;
 
 /** A submission without its folder. */
-export const handedInSchema = z.strictObject({
+export const submissionRecordSchema = z.strictObject({
   /** The folder's printable name, unique in the class. It also names the folder among the outputs. */
   id: z.string(),
   /** A digest of everything in the folder: a changed submission is graded anew. */
@@ -79,16 +79,16 @@ export const handedInSchema = z.strictObject({
   /** The folder's manifest, or its problems, line by line. */
   manifest: z.union([manifestSchema, problemSchema]),
 });
-export type HandedIn = z.infer<typeof handedInSchema>;
+export type SubmissionRecord = z.infer<typeof submissionRecordSchema>;
 
-export interface Submission extends HandedIn {
+export interface Submission extends SubmissionRecord {
   readonly directory: string;
 }
 
-export function nameOf({ id, manifest }: HandedIn): string {
+export function nameOf({ id, manifest }: SubmissionRecord): string {
   return 'problem' in manifest ? id : manifest.name;
 }
 
-export function isAttempted(manifest: Manifest, part: string): boolean {
-  return manifest.parts?.includes(part) ?? true;
+export function isAttempted({ manifest }: SubmissionRecord, part: string): boolean {
+  return 'problem' in manifest || (manifest.parts?.includes(part) ?? true);
 }

@@ -8,10 +8,11 @@ import { mkdtemp, rename, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { buildLimits, BuildWatch } from '../../cluster/build-watch.ts';
 import { diskUseOf } from '../../cluster/process/disk-bytes.ts';
+import { LabError } from '../../lab-error.ts';
 import { makeFolder } from '../../make-folder.ts';
-import type { FolderEntry } from '../../read-folder.ts';
+import { FolderError, type FolderEntry } from '../../read-folder.ts';
 import { contentDigest } from './content-digest.ts';
-import { handedInMax } from './submission.ts';
+import { submissionLimits } from './submission.ts';
 
 type Command = readonly [program: string, ...parameters: string[]];
 interface Tool {
@@ -20,6 +21,9 @@ interface Tool {
   /** Its exit codes for an archive that is unpacked, perhaps with a warning. */
   readonly unpacked: readonly (number | null)[];
 }
+
+/** If root unpacks, tar would keep the archive's owners and modes. */
+const asGrader = ['--no-same-owner', '--no-same-permissions'];
 
 const tools: readonly Tool[] = [
   {
@@ -30,15 +34,7 @@ const tools: readonly Tool[] = [
   },
   {
     names: /\.(?:tar|tgz|tar\.(?:gz|bz2|xz|zst))$/i,
-    command: (archive, into) => [
-      'tar',
-      '--no-same-owner',
-      '--no-same-permissions',
-      '-xf',
-      archive,
-      '-C',
-      into,
-    ],
+    command: (archive, into) => ['tar', ...asGrader, '-xf', archive, '-C', into],
     unpacked: [0],
   },
 ];
@@ -49,8 +45,8 @@ const others = /\.(?:rar|7z|gz|xz|bz2)$/i;
 const limits = {
   ...buildLimits,
   timeMs: 60_000,
-  diskBytes: handedInMax.bytesMax,
-  files: handedInMax.entriesMax,
+  diskBytes: submissionLimits.bytesMax,
+  files: submissionLimits.entriesMax,
 };
 
 export function isArchive(name: string): boolean {
@@ -62,26 +58,16 @@ export function withoutEnding(name: string): string {
   return name.replace(/(?:\.tar)?\.\w+$/i, '');
 }
 
-/** The problem with an archive, for its author or, if the machine is the reason, for the grader. */
-export class UnpackError extends Error {
-  readonly isLabs: boolean;
-
-  constructor(message: string, isLabs = false) {
-    super(message);
-    this.isLabs = isLabs;
-  }
-}
-
 /**
  * Resolves with the folder of its content. An archive is unpacked once.
  * @param archive is in `directory`; @param folder the place for the folders of all archives
- * @throws UnpackError
+ * @throws FolderError if the archive is the reason, and LabError `environment` if this machine is
  */
 export async function unpack(directory: string, archive: FolderEntry, folder: string): Promise<string> {
   const name = basename(archive.path);
   const tool = tools.find(({ names }) => names.test(name));
   if (tool === undefined)
-    throw new UnpackError(`${name} cannot be unpacked here. Hand in a zip or a tar.gz.`);
+    throw new FolderError(`${name} cannot be unpacked here. Hand in a zip or a tar.gz.`);
   const to = join(folder, await contentDigest(directory, [archive]));
   if (existsSync(to)) return to;
   await makeFolder(folder);
@@ -106,7 +92,9 @@ async function run({ command, unpacked }: Tool, archive: string, into: string): 
   child.stderr.on('data', (chunk: Buffer) => watch.write(chunk));
   const ended = new Promise<string | undefined>((resolve, reject) => {
     child.once('error', () =>
-      reject(new UnpackError(`There is no ${program} on this machine to unpack ${name}. Install it.`, true)),
+      reject(
+        new LabError('environment', `There is no ${program} on this machine to unpack ${name}. Install it.`),
+      ),
     );
     child.once('close', (code) =>
       resolve(unpacked.includes(code) ? undefined : watch.output.trim() || `exit code ${code}`),
@@ -115,7 +103,7 @@ async function run({ command, unpacked }: Tool, archive: string, into: string): 
   try {
     const problem = await watch.until(ended);
     if (problem !== undefined)
-      throw new UnpackError(
+      throw new FolderError(
         `${name} cannot be unpacked: ${problem.split('\n')[0]}. Pack it anew, and hand it in again.`,
       );
   } finally {

@@ -1,6 +1,6 @@
 /** A rubric of three parts, and submissions whose outcomes a test chooses. */
 import { drawPlan } from '../../plan/draw-plan.ts';
-import { attemptsMax, noEvidence, type CheckResult, type Outcome, type Progress, type Tried } from '../work/job.ts';
+import { attemptsMax, noEvidence, type CheckResult, type Outcome, type Progress, type JobProgress } from '../work/job.ts';
 import type { Rubric } from '../rubric/rubric.ts';
 import { gradeOf, type Grade } from '../score/grade.ts';
 import type { Manifest, Submission } from '../submission/submission.ts';
@@ -82,9 +82,10 @@ export function examined(
     features: [...features],
     checks: checks.map(([check, section]): CheckResult => {
       const what = wrong[check];
-      const about = { check, section, says: `It must ${check}.`, text: `${check}\nexpected this\nseen that` };
+      const about = { check, section, says: `It must ${check}.`, text: check };
+      const failure = { link: `docs/contract.md#${section}`, expected: 'this', seen: 'that', calls: [], hint: 'Mend it.' };
       if (what === undefined) return { ...about, outcome: 'pass' };
-      return what === 'fail' ? { ...about, outcome: 'fail' } : { ...about, outcome: 'not-tried', cause: what };
+      return what === 'fail' ? { ...about, outcome: 'fail', failure } : { ...about, outcome: 'not-tried', cause: what };
     }),
   };
 }
@@ -92,7 +93,7 @@ export function examined(
 /** The progress after these outcomes, each job's in their order. */
 export function progress(outcomes: Readonly<Record<string, Outcome | readonly Outcome[]>>): Progress {
   return new Map(
-    Object.entries(outcomes).map(([job, some]): [string, Tried] => {
+    Object.entries(outcomes).map(([job, some]): [string, JobProgress] => {
       const all = Array.isArray(some) ? (some as readonly Outcome[]) : [some as Outcome];
       const outcome = all.at(-1) ?? pass;
       const settled = outcome.verdict !== 'undecided' || all.length >= attemptsMax;

@@ -20,20 +20,20 @@ export async function askRules(
   widening: Pick<Widening, 'factor'>,
   signal: AbortSignal,
 ): Promise<Outcome | undefined> {
-  const wanted = questions.filter(({ name }) => names.includes(name));
+  const chosen = questions.filter(({ name }) => names.includes(name));
   const { readyTimeoutMs } = gradedClusterOptions(widening);
   const checks: CheckResult[] = [];
   try {
-    for await (const answer of askNode(node, { questions: wanted, signal, readyTimeoutMs }))
+    for await (const answer of askNode(node, { questions: chosen, signal, readyTimeoutMs }))
       checks.push(resultOf(answer));
   } catch (error) {
     if (!(error instanceof NodeNotAskable)) throw error;
     const text = renderNotAskable(error);
-    const left = wanted.filter(({ name }) => !checks.some(({ check }) => check === name));
+    const left = chosen.filter(({ name }) => !checks.some(({ check }) => check === name));
     checks.push(...left.map((question) => notTried(question, 'earlier-failure', text)));
   }
   // In the order of the questions: a cause comes before its consequences.
-  const place = ({ check }: CheckResult): number => wanted.findIndex(({ name }) => name === check);
+  const place = ({ check }: CheckResult): number => chosen.findIndex(({ name }) => name === check);
   checks.sort((one, other) => place(one) - place(other));
   return signal.aborted ? undefined : { verdict: 'examined', checks, features: [] };
 }

@@ -13,7 +13,7 @@ import {
   renderFinding,
   type Finding,
 } from '../../doctor/doctor.ts';
-import { plainOutcome, type CheckResult, type Outcome } from './job.ts';
+import { labsFault, type CheckResult, type Outcome } from './job.ts';
 import { gradedClusterOptions, type NodeUnderTest } from './node-under-test.ts';
 import type { Widening } from './calibration.ts';
 
@@ -44,7 +44,7 @@ export async function examineContract(
   if (signal.aborted) return undefined;
   const untried = findings.find((finding) => finding.outcome === 'not-tried' && finding.cause === 'lab');
   if (exitCodeOf(findings) === 4 && untried?.outcome === 'not-tried')
-    return plainOutcome({ undecided: 'lab' }, untried.check, untried.reason);
+    return labsFault(untried.check, untried.reason);
   return { verdict: 'examined', checks: findings.map(resultOf), features: await listedFeatures(cluster) };
 }
 

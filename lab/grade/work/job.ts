@@ -1,6 +1,7 @@
 /** The smallest thing that is graded: done once, kept in the journal, never done again. */
 import * as z from 'zod';
 import { failureSchema } from '../../doctor/doctor.ts';
+import type { Plan } from '../../plan/plan.ts';
 import { smallTestInfo } from '../../report/run-info.ts';
 
 export type Job =
@@ -11,10 +12,10 @@ export type Job =
   /** Asks it the rules of Raft that the rubric names. */
   | { readonly kind: 'rules' }
   /** Runs a plan of the rubric with one seed. */
-  | { readonly kind: 'plan'; readonly part: string; readonly item: string; readonly seed: number };
+  | { readonly kind: 'plan'; readonly part: string; readonly item: string; readonly plan: Plan };
 
 export function jobKey(job: Job): string {
-  return job.kind === 'plan' ? `${job.part}/${job.item}/${job.seed}` : job.kind;
+  return job.kind === 'plan' ? `${job.part}/${job.item}/${job.plan.seed}` : job.kind;
 }
 
 /** A failure, in words that a student can act on. */
@@ -79,24 +80,21 @@ export type Evidence = Omit<Outcome & { verdict: 'pass' }, 'verdict'>;
 
 export const noEvidence = { findings: [], remarks: [] };
 
-/** An outcome without a run: of preparing, or of a failure of the lab before the run. */
-export function plainOutcome(
-  verdict: 'fail' | { readonly undecided: 'lab' | 'node' },
-  property: string,
-  summary: string,
-  details: readonly string[] = [],
-): Outcome {
-  const evidence = { findings: [{ property, summary, details: [...details] }], remarks: [] };
-  return verdict === 'fail'
-    ? { verdict, ...evidence }
-    : { verdict: 'undecided', cause: verdict.undecided, ...evidence };
+/** A failure without a run: the submission does not build or start. */
+export function failedOutcome(property: string, summary: string, details: string[] = []): Outcome {
+  return { verdict: 'fail', findings: [{ property, summary, details }], remarks: [] };
+}
+
+/** The lab or its machine kept a job from being done. */
+export function labsFault(property: string, summary: string): Outcome {
+  return { verdict: 'undecided', cause: 'lab', findings: [{ property, summary, details: [] }], remarks: [] };
 }
 
 /**
  * Of two outcomes of one job the one that counts. A failure counts more than a pass, and a pass more than no
  * decision. Of equals, the later one counts.
  */
-export function standing(earlier: Outcome, later: Outcome): Outcome {
+export function decisiveOutcome(earlier: Outcome, later: Outcome): Outcome {
   return weightOf(earlier) > weightOf(later) ? earlier : later;
 }
 
@@ -116,7 +114,7 @@ function weightOf(outcome: Outcome): number {
 /** How often a job is done at most: again only while it is undecided, since a failure stands. */
 export const attemptsMax = 3;
 
-export interface Tried {
+export interface JobProgress {
   readonly outcome: Outcome;
   /** Whether it is not tried again. */
   readonly settled: boolean;
@@ -128,4 +126,10 @@ export interface Tried {
 }
 
 /** The outcomes of a submission's jobs, by key. */
-export type Progress = ReadonlyMap<string, Tried>;
+export type Progress = ReadonlyMap<string, JobProgress>;
+
+/** The outcome of a job that is not tried again. */
+export function finalOutcome(progress: Progress, job: string): Outcome | undefined {
+  const { settled, outcome } = progress.get(job) ?? {};
+  return settled === true ? outcome : undefined;
+}

@@ -3,7 +3,7 @@ import * as z from 'zod';
 import type { Failure } from '../../doctor/doctor.ts';
 import { outcomeSchema } from './job.ts';
 import { rubricSchema } from '../rubric/rubric.ts';
-import { handedInSchema } from '../submission/submission.ts';
+import { submissionRecordSchema } from '../submission/submission.ts';
 
 export const jobLineSchema = z.strictObject({
   submission: z.string(),
@@ -23,19 +23,14 @@ export type JobLine = z.infer<typeof jobLineSchema>;
 const gradedClassSchema = z.strictObject({
   cluster: z.enum(['docker', 'process']),
   rubric: rubricSchema,
-  submissions: z.array(handedInSchema).readonly(),
+  submissions: z.array(submissionRecordSchema).readonly(),
 });
 export type GradedClass = z.infer<typeof gradedClassSchema>;
 
 export const classLineSchema = z.strictObject({ class: gradedClassSchema });
 
-export interface JournalContent {
-  /** As the last line about it has it. Undefined if an earlier version of the lab wrote the journal. */
-  readonly gradedClass: GradedClass | undefined;
-  readonly jobs: readonly JobLine[];
-}
-
-export function contentOf(lines: readonly string[]): JournalContent {
+/** The jobs, and the class as the last line about it has it: none if an earlier version wrote the journal. */
+export function contentOf(lines: readonly string[]) {
   const jobs: JobLine[] = [];
   let gradedClass: GradedClass | undefined;
   for (const line of lines) {

@@ -4,13 +4,26 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { hash } from 'node:crypto';
-import { notStored } from '../../lab-error.ts';
+import { realpath } from 'node:fs/promises';
+import { join } from 'node:path';
+import { LabError, notStored } from '../../lab-error.ts';
+import { lockName } from '../../lock-name.ts';
+import { openOutput } from '../../make-folder.ts';
+import { journalKey } from './journal-key.ts';
 import { contentOf, type GradedClass, type JobLine } from './journal-lines.ts';
-import type { HandedIn } from '../submission/submission.ts';
+import type { SubmissionRecord } from '../submission/submission.ts';
 import { openSignedLines, type SignedLines } from './signed-lines.ts';
-import { attemptsMax, standing, jobKey, type Outcome, type Progress, type Tried, type Job } from './job.ts';
+import {
+  attemptsMax,
+  decisiveOutcome,
+  jobKey,
+  type Outcome,
+  type Progress,
+  type JobProgress,
+  type Job,
+} from './job.ts';
 import { takeOverUnsigned } from './unsigned-journal.ts';
-import type { DoneBy } from './workforce.ts';
+import type { TaskResult } from './workforce.ts';
 import { formerDigest } from '../rubric/former-digest.ts';
 import { questionsOf, type Rubric } from '../rubric/rubric.ts';
 
@@ -43,7 +56,11 @@ export function jobContents({ parts, buildSeconds }: Rubric): ReadonlyMap<string
       const planned = item.kind === 'rules' ? item.otherwise : item;
       if (planned?.kind !== 'plan') continue;
       for (const seed of planned.seeds)
-        add({ kind: 'plan', part: name, item: item.name, seed }, [planned.plan, judgedBy, seed]);
+        add({ kind: 'plan', part: name, item: item.name, plan: { ...planned.plan, seed } }, [
+          planned.plan,
+          judgedBy,
+          seed,
+        ]);
     }
   return contents;
 }
@@ -51,6 +68,31 @@ export function jobContents({ parts, buildSeconds }: Rubric): ReadonlyMap<string
 /** The circumstances by which a journal tells which of its jobs count for a class. */
 export function circumstancesOf({ cluster, rubric }: Omit<GradedClass, 'submissions'>): Circumstances {
   return { cluster, jobs: jobContents(rubric), formerRubric: formerDigest(rubric) };
+}
+
+/**
+ * Makes the folder for grades, keeps a second grading out of it, and opens its journal for this class.
+ * @param cleanup closes the journal, and frees the folder
+ * @throws LabError `store` while another grading holds the folder
+ */
+export async function beginGrading(
+  cleanup: AsyncDisposableStack,
+  out: string,
+  gradedClass: GradedClass,
+  say: (line: string) => void,
+): Promise<Journal> {
+  await openOutput(out);
+  const lock = cleanup.use(await lockName(`grade-${hash('sha256', await realpath(out)).slice(0, 32)}`));
+  if (lock === undefined)
+    throw new LabError(
+      'store',
+      `another grading is at work in ${out}; wait for it, or name another place with --out.`,
+    );
+  const circumstances = circumstancesOf(gradedClass);
+  const path = join(out, journalName);
+  const journal = cleanup.use(await Journal.open({ path, key: await journalKey(), circumstances, say }));
+  await journal.begin(gradedClass);
+  return journal;
 }
 
 export interface JournalOptions {
@@ -62,20 +104,18 @@ export interface JournalOptions {
 }
 
 export class Journal implements AsyncDisposable {
-  readonly #lines: SignedLines;
+  readonly #file: SignedLines;
   readonly #path: string;
   readonly #say: (line: string) => void;
   readonly #circumstances: Circumstances;
-  /** By submission, and then by the submission's digest, the job's key, and the job's digest. */
-  readonly #tried = new Map<string, Map<string, Tried>>();
+  /** By the submission's id. */
+  readonly #jobs = new Map<string, JobLine[]>();
   #writing: Promise<void> = Promise.resolve();
-  readonly #jobs: JobLine[] = [];
   #gradedClass: GradedClass | undefined;
-  /** The user knows that somebody else writes into the journal. */
-  #wasTold = false;
+  #isUserWarned = false;
 
-  private constructor(lines: SignedLines, { path, circumstances, say }: JournalOptions) {
-    this.#lines = lines;
+  private constructor(file: SignedLines, { path, circumstances, say }: JournalOptions) {
+    this.#file = file;
     this.#path = path;
     this.#circumstances = circumstances;
     this.#say = say;
@@ -83,60 +123,61 @@ export class Journal implements AsyncDisposable {
 
   static async open(options: JournalOptions): Promise<Journal> {
     const { path, key, say, circumstances } = options;
-    await takeOverUnsigned({ path, key, say, rubric: circumstances.formerRubric });
-    const lines = await openSignedLines(path, key);
-    const journal = new Journal(lines, options);
-    const { gradedClass, jobs } = contentOf(lines.lines);
+    await takeOverUnsigned(path, key, circumstances.formerRubric, say);
+    const file = await openSignedLines(path, key);
+    const journal = new Journal(file, options);
+    const { gradedClass, jobs } = contentOf(file.lines);
     journal.#gradedClass = gradedClass;
     for (const line of jobs) journal.#take(line);
-    if (lines.foreign > 0)
+    if (file.foreign > 0)
       say(
-        `${lines.foreign} lines of ${path} do not count, and what they are about is graded again: this user's grader did not sign them. Another user or another machine wrote them, or a submission did.`,
+        `${file.foreign} lines of ${path} do not count, and what they are about is graded again: this user's grader did not sign them. Another user or another machine wrote them, or a submission did.`,
       );
     return journal;
   }
 
   /** Writes the class into the journal, unless it stands there already. */
   async begin({ cluster, rubric, submissions }: GradedClass): Promise<void> {
-    const handedIn = submissions.map(({ id, digest, manifest }) => ({ id, digest, manifest }));
-    const gradedClass = { cluster, rubric, submissions: handedIn };
+    const records = submissions.map(({ id, digest, manifest }) => ({ id, digest, manifest }));
+    const gradedClass = { cluster, rubric, submissions: records };
     if (isDeepStrictEqual(gradedClass, this.#gradedClass)) return;
     await this.#append({ class: gradedClass });
     this.#gradedClass = gradedClass;
   }
 
-  progressOf({ id, digest }: HandedIn): Progress {
-    const tried = this.#tried.get(id);
-    const progress = new Map<string, Tried>();
-    for (const [job, content] of this.#circumstances.jobs) {
-      const latest = tried?.get(`${digest} ${job} ${content}`);
-      if (latest !== undefined) progress.set(job, latest);
-    }
+  progressOf(submission: SubmissionRecord): Progress {
+    const progress = new Map<string, JobProgress>();
+    for (const line of this.jobsOf(submission.id))
+      if (this.counts(submission, line)) progress.set(line.job, withAttempt(progress.get(line.job), line));
     return progress;
   }
 
   /** Whether an earlier version of the submission was graded, or this one by another rubric. */
-  wasGradedBefore(submission: HandedIn): boolean {
-    return (this.#tried.get(submission.id)?.size ?? 0) > this.progressOf(submission).size;
+  wasGradedBefore(submission: SubmissionRecord): boolean {
+    const { cluster } = this.#circumstances;
+    return this.jobsOf(submission.id).some(
+      (line) => line.cluster === cluster && !this.counts(submission, line),
+    );
   }
 
-  /** All jobs that were done, for other rubrics and clusters too. */
-  get jobs(): readonly JobLine[] {
-    return this.#jobs;
+  /** All jobs that were done for a submission, in other versions, rubrics and clusters too. */
+  jobsOf(id: string): readonly JobLine[] {
+    return this.#jobs.get(id) ?? [];
   }
 
   /** Whether a line is about this version of the submission, and about a job as this rubric has it. */
-  counts({ id, digest }: HandedIn, line: JobLine): boolean {
-    const { cluster, jobs } = this.#circumstances;
-    const isAlike = line.cluster === cluster && this.#contentOf(line) === jobs.get(line.job);
-    return isAlike && line.submission === id && line.digest === digest;
+  counts({ id, digest }: SubmissionRecord, line: JobLine): boolean {
+    const { cluster, jobs, formerRubric } = this.#circumstances;
+    const isOfRubric =
+      line.content === formerRubric ? jobs.has(line.job) : line.content === jobs.get(line.job);
+    return isOfRubric && line.cluster === cluster && line.submission === id && line.digest === digest;
   }
 
   async done(
-    { id, digest }: HandedIn,
+    { id, digest }: SubmissionRecord,
     job: string,
     outcome: Outcome,
-    { ms, by: { worker, widening } }: { readonly ms: number; readonly by: DoneBy },
+    { ms, by: { worker, widening } }: Pick<TaskResult, 'ms' | 'by'>,
   ): Promise<void> {
     const { cluster, jobs } = this.#circumstances;
     const content = jobs.get(job);
@@ -153,39 +194,19 @@ export class Journal implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#writing.catch(() => undefined);
-    await this.#tellIfTouched().catch(() => undefined);
-    await this.#lines[Symbol.asyncDispose]();
+    await this.#warnIfTouched().catch(() => undefined);
+    await this.#file[Symbol.asyncDispose]();
   }
 
   #take(line: JobLine): void {
-    this.#jobs.push(line);
-    const { submission, digest, cluster, job, outcome, ms, widening } = line;
-    if (cluster !== this.#circumstances.cluster) return;
-    const tried = this.#tried.get(submission) ?? new Map<string, Tried>();
-    this.#tried.set(submission, tried);
-    const what = `${digest} ${job} ${this.#contentOf(line)}`;
-    const before = tried.get(what);
-    const attempts = (before?.attempts ?? 0) + 1;
-    const stands = before === undefined ? outcome : standing(before.outcome, outcome);
-    tried.set(what, {
-      outcome: stands,
-      settled: stands.verdict !== 'undecided' || attempts >= attemptsMax,
-      attempts,
-      ms: (before?.ms ?? 0) + ms,
-      widening: Math.max(before?.widening ?? 1, widening),
-    });
-  }
-
-  #contentOf({ job, content }: JobLine): string | undefined {
-    const { jobs, formerRubric } = this.#circumstances;
-    return content === formerRubric ? jobs.get(job) : content;
+    this.#jobs.set(line.submission, [...this.jobsOf(line.submission), line]);
   }
 
   #append(entry: JobLine | { readonly class: GradedClass }): Promise<void> {
     this.#writing = this.#writing.then(async () => {
       try {
-        await this.#tellIfTouched();
-        await this.#lines.append(JSON.stringify(entry));
+        await this.#warnIfTouched();
+        await this.#file.append(JSON.stringify(entry));
       } catch (cause) {
         throw notStored(`cannot write ${this.#path}`, cause, 'Make room; the same command then goes on.');
       }
@@ -193,11 +214,23 @@ export class Journal implements AsyncDisposable {
     return this.#writing;
   }
 
-  async #tellIfTouched(): Promise<void> {
-    if (!(await this.#lines.wasTouched()) || this.#wasTold) return;
-    this.#wasTold = true;
+  async #warnIfTouched(): Promise<void> {
+    if (!(await this.#file.wasTouched()) || this.#isUserWarned) return;
+    this.#isUserWarned = true;
     this.#say(
       `Somebody else wrote into ${this.#path} while grading was at work: a submission, as it seems. It does not count. Grade this class in containers (--cluster docker).`,
     );
   }
+}
+
+function withAttempt(before: JobProgress | undefined, line: JobLine): JobProgress {
+  const outcome = before === undefined ? line.outcome : decisiveOutcome(before.outcome, line.outcome);
+  const attempts = (before?.attempts ?? 0) + 1;
+  return {
+    outcome,
+    settled: outcome.verdict !== 'undecided' || attempts >= attemptsMax,
+    attempts,
+    ms: (before?.ms ?? 0) + line.ms,
+    widening: Math.max(before?.widening ?? 1, line.widening),
+  };
 }

@@ -5,10 +5,10 @@
 import { join } from 'node:path';
 import { LabError } from '../../lab-error.ts';
 import { moduleBeside } from '../../module-beside.ts';
-import { wideningFor, type Calibration, type Widening } from './calibration.ts';
+import { wideningFor, type Widening } from './calibration.ts';
 import type { ClusterWish, Places, Task } from './task.ts';
 import { WorkerProcess } from './worker-process.ts';
-import type { Done, Turn, Workforce, WorkerNote } from './workforce.ts';
+import type { TaskResult, Turn, Workforce, WorkerNote } from './workforce.ts';
 
 /** A machine has other work too, and may be slower in an hour. */
 const calibratedForMs = 3_600_000;
@@ -20,19 +20,20 @@ export interface MachineOptions {
   readonly processes: number;
   /** For the runs with which it calibrates itself. */
   readonly folder: string;
+  /** Gives up the tasks under way. They end soon, as `stopped`. */
+  readonly over: AbortSignal;
   readonly say: (line: string) => void;
 }
 
-export function startMachine({ name, processes: count, folder, say }: MachineOptions) {
+export function startMachine({ name, processes: count, folder, over, say }: MachineOptions) {
   const entry = moduleBeside(import.meta.url, './main');
   const processes = Array.from({ length: count }, () => new WorkerProcess(entry));
   const free = [...processes];
   /** Tasks that wait for a process, in the order of their arrival. */
   const waiting: ((worker: WorkerProcess) => void)[] = [];
-  const measured = new Map<ClusterWish, { readonly widening: Widening; readonly atMs: number }>();
+  const measurements = new Map<ClusterWish, { readonly widening: Widening; readonly atMs: number }>();
   let measuring: Promise<void> | undefined;
-  const over = new AbortController();
-  const isOver = (): boolean => over.signal.aborted;
+  const isOver = (): boolean => over.aborted;
 
   const take = async (): Promise<WorkerProcess> =>
     free.shift() ?? new Promise((resolve) => waiting.push(resolve));
@@ -42,14 +43,10 @@ export function startMachine({ name, processes: count, folder, say }: MachineOpt
     else next(worker);
   };
 
-  const calibrate = async (
-    worker: WorkerProcess,
-    cluster: ClusterWish,
-    at: number,
-  ): Promise<Calibration | undefined> => {
+  const calibrate = async (worker: WorkerProcess, cluster: ClusterWish, at: number) => {
     const runDirectory = join(folder, 'calibration', String(at));
     for (let attempt = 1; ; attempt += 1) {
-      const answer = await worker.do({ kind: 'calibrate', cluster, runDirectory });
+      const answer = await worker.do({ kind: 'calibrate', cluster, runDirectory }, over);
       if (answer.kind === 'calibration') return answer.calibration;
       if (isOver()) return undefined;
       if (answer.kind === 'failed' && attempt >= calibrationsMax)
@@ -68,7 +65,7 @@ export function startMachine({ name, processes: count, folder, say }: MachineOpt
       if (whole.length < all.length) return;
       const widening = wideningFor(whole);
       say(widening.says);
-      measured.set(cluster, { widening, atMs: performance.now() });
+      measurements.set(cluster, { widening, atMs: performance.now() });
     } finally {
       for (const worker of all) give(worker);
     }
@@ -77,7 +74,7 @@ export function startMachine({ name, processes: count, folder, say }: MachineOpt
   /** Undefined when it was told to stop meanwhile. */
   const wideningIn = async (cluster: ClusterWish): Promise<Widening | undefined> => {
     for (;;) {
-      const measurement = measured.get(cluster);
+      const measurement = measurements.get(cluster);
       if (measurement !== undefined && performance.now() - measurement.atMs < calibratedForMs)
         return measurement.widening;
       if (isOver()) return undefined;
@@ -91,33 +88,26 @@ export function startMachine({ name, processes: count, folder, say }: MachineOpt
     async do(
       task: Task,
       places: Places,
-      { signal }: Partial<Turn> & { readonly signal?: AbortSignal | undefined } = {},
-    ): Promise<Done> {
+      { signal = over }: Partial<Turn> & { readonly signal?: AbortSignal | undefined },
+    ): Promise<TaskResult> {
       const widening = await wideningIn(task.cluster);
       const by = { worker: name, widening: widening?.factor ?? 1 };
       const worker = await take();
-      const stop = (): void => worker.stop();
+      const stop = AbortSignal.any([over, signal]);
       try {
-        if (widening === undefined || isOver() || signal?.aborted === true)
-          return { answer: { kind: 'stopped' }, ms: 0, by };
-        signal?.addEventListener('abort', stop);
+        if (widening === undefined || stop.aborted) return { answer: { kind: 'stopped' }, ms: 0, by };
         const beganMs = performance.now();
-        const answer = await worker.do({ kind: 'task', task, places, widening });
+        const answer = await worker.do({ kind: 'task', task, places, widening }, stop);
         const ms = performance.now() - beganMs;
         if (answer.kind === 'calibration') throw new TypeError('a task ended as a calibration');
         // The signal that ends everything may have reached the worker or the submission first. That is no failure.
         return { answer: isOver() ? { kind: 'stopped' } : answer, ms, by };
       } finally {
-        signal?.removeEventListener('abort', stop);
         give(worker);
       }
     },
-    stop(): void {
-      over.abort();
-      for (const worker of processes) worker.stop();
-    },
     workers(): readonly WorkerNote[] {
-      const latest = [...measured.values()].at(-1)?.widening;
+      const latest = [...measurements.values()].at(-1)?.widening;
       return [{ name, processes: count, busy: count - free.length, measured: latest }];
     },
     async [Symbol.asyncDispose](): Promise<void> {

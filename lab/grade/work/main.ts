@@ -10,7 +10,7 @@ import { judge } from '../../verdict/verdict.ts';
 import { askRules } from './ask-rules.ts';
 import { examineContract } from './examine-contract.ts';
 import type { Outcome } from './job.ts';
-import { nodeUnderTest, gradedClusterOptions, referenceNode } from './node-under-test.ts';
+import { chosenNode, gradedClusterOptions, nodeUnderTest } from './node-under-test.ts';
 import { ownImage, prepare } from './prepare.ts';
 import { runPlan } from './run-plan.ts';
 import type { Answer, Order } from './task.ts';
@@ -75,10 +75,10 @@ const readyFactor = 4;
  * Runs the lab's own node. If that one breaks a promise on this machine, no submission can be graded here.
  */
 async function calibrate(
-  { cluster: wish, runDirectory }: Extract<Order, { kind: 'calibrate' }>,
+  { cluster, runDirectory }: Extract<Order, { kind: 'calibrate' }>,
   signal: AbortSignal,
 ): Promise<Calibration | undefined> {
-  const node = await referenceNode(wish);
+  const node = await chosenNode({ cluster });
   await rm(runDirectory, { recursive: true, force: true });
   await fillRunDirectory(runDirectory, calibrationPlan);
   const outcome = await runInto(runDirectory, node, {

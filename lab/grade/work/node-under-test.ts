@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { chooseCluster, type ChosenCluster, type NodeChoice } from '../../cluster/choose-cluster.ts';
 import { courseProgram } from '../../course/lay-course.ts';
-import type { HandedIn, Manifest } from '../submission/submission.ts';
+import type { SubmissionRecord, Manifest } from '../submission/submission.ts';
 import type { Widening } from './calibration.ts';
 import type { ClusterWish } from './task.ts';
 
@@ -24,7 +24,7 @@ export const imageOf = (digest: string): string => `raft-lab/submission:${digest
  * @param directory the copy in which the submission was built
  */
 export async function nodeUnderTest(
-  { manifest, digest }: HandedIn,
+  { manifest, digest }: SubmissionRecord,
   wish: ClusterWish,
   directory: string,
 ): Promise<NodeUnderTest> {
@@ -34,20 +34,16 @@ export async function nodeUnderTest(
   if (course !== undefined) {
     const cmd = [`./${courseProgram}`] as const;
     const image = cluster === 'docker' ? (manifest.buildImage ?? goImage) : undefined;
-    return choose({ cluster, cmd, image, directory }, 'course');
+    return chosenNode({ cluster, cmd, image, directory }, 'course');
   }
   if (cluster === 'process' && command !== undefined)
-    return choose({ cluster, cmd: command, directory }, [command].flat().join(' '));
+    return chosenNode({ cluster, cmd: command, directory }, [command].flat().join(' '));
   const image = dockerfile === undefined ? manifest.image : imageOf(digest);
-  return choose({ cluster, image, mutant }, image);
+  return chosenNode({ cluster, image, mutant }, image);
 }
 
-/** The lab's own node, to calibrate by. */
-export function referenceNode(cluster: ClusterWish): Promise<NodeUnderTest> {
-  return choose({ cluster });
-}
-
-async function choose(choice: NodeChoice, name?: string): Promise<NodeUnderTest> {
+/** Without a command or an image, the choice is the lab's own node. */
+export async function chosenNode(choice: NodeChoice, name?: string): Promise<NodeUnderTest> {
   const chosen = await chooseCluster(
     { ...choice, isStrangers: true },
     (line) => void process.stderr.write(`${line}\n`),

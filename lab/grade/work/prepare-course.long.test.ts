@@ -7,7 +7,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { courseProgram } from '../../course/lay-course.ts';
 import { readFolder } from '../../read-folder.ts';
 import { contentDigest } from '../submission/content-digest.ts';
-import { handedInMax } from '../submission/submission.ts';
+import { submissionLimits } from '../submission/submission.ts';
 import { prepare } from './prepare.ts';
 
 const hasGo = spawnSync('go', ['version']).status === 0;
@@ -42,7 +42,7 @@ testWithGo(
     const digest = async () =>
       contentDigest(
         folder,
-        await readFolder(join(folder, 'ada'), handedInMax).then((all) =>
+        await readFolder(join(folder, 'ada'), submissionLimits).then((all) =>
           all.map((one) => ({ ...one, path: `ada/${one.path}` })),
         ),
       );

@@ -6,13 +6,13 @@ import { layCourse } from '../../course/lay-course.ts';
 import { copySubmission, openFolders, removeLinks } from '../submission/copy-submission.ts';
 import { limitedCommand, whyNotStarted } from '../submission/limited-command.ts';
 import { programOnPath } from '../submission/reachable-folder.ts';
-import { noEvidence, plainOutcome, type Outcome } from './job.ts';
-import type { HandedIn } from '../submission/submission.ts';
+import { noEvidence, failedOutcome, labsFault, type Outcome } from './job.ts';
+import type { SubmissionRecord } from '../submission/submission.ts';
 import { LabError } from '../../lab-error.ts';
 import { clusterOf, goImage, imageOf, nodeUnderTest } from './node-under-test.ts';
 import type { ClusterWish, Places, Task } from './task.ts';
 
-const linesShown = 25;
+const outputLinesMax = 25;
 
 /**
  * Copies the submission, builds it, and tries its command. A failure comes with the end of the build's
@@ -25,20 +25,15 @@ export async function prepare(
 ): Promise<Outcome> {
   const { submission, cluster: wish, buildSeconds, log } = task;
   const { manifest } = submission;
-  if ('problem' in manifest) return plainOutcome('fail', 'raft-lab.json', manifest.problem);
+  if ('problem' in manifest) return failedOutcome('raft-lab.json', manifest.problem);
   const cluster = clusterOf(manifest, wish);
   if (cluster === undefined)
-    return plainOutcome(
-      { undecided: 'lab' },
+    return labsFault(
       'raft-lab.json',
       'It was to be graded in containers, and names neither an image nor a dockerfile.',
     );
   if (manifest.course !== undefined && cluster === 'process' && programOnPath('go') === undefined)
-    return plainOutcome(
-      { undecided: 'lab' },
-      'build',
-      'There is no "go" on this machine. Install it (https://go.dev/dl).',
-    );
+    return labsFault('build', 'There is no "go" on this machine. Install it (https://go.dev/dl).');
   const logFile = join(outputs, log);
   await makeFolder(dirname(logFile));
   const { buildImage, image, course } = manifest;
@@ -46,9 +41,7 @@ export async function prepare(
   /** Keeps the output. Resolves with undefined if the build succeeded. */
   const failureOf = async ({ problem, output }: BuildEnd, says: (problem: string) => string) => {
     await writeFile(logFile, output);
-    return problem === undefined
-      ? undefined
-      : plainOutcome('fail', 'build', says(problem), lastLines(output));
+    return problem === undefined ? undefined : failedOutcome('build', says(problem), lastLines(output));
   };
   let build = manifest.build;
   let end: BuildEnd | undefined;
@@ -62,7 +55,7 @@ export async function prepare(
     });
   } catch (error) {
     if (!(error instanceof LabError && error.code === 'usage')) throw error;
-    return plainOutcome('fail', 'build', error.message);
+    return failedOutcome('build', error.message);
   }
   if (build !== undefined) {
     if (cluster === 'docker') {
@@ -86,7 +79,7 @@ export async function prepare(
   const failure =
     built && (await failureOf(built, (problem) => `Its image does not build, without a network: ${problem}`));
   if (failure !== undefined) return failure;
-  return tried(submission, cluster, copy);
+  return tryCommand(submission, cluster, copy);
 }
 
 /**
@@ -112,34 +105,36 @@ export async function ownImage(
 }
 
 /** Whether there is a node to start. */
-async function tried(submission: HandedIn, cluster: ClusterWish, copy: string): Promise<Outcome> {
+async function tryCommand(
+  submission: SubmissionRecord,
+  cluster: ClusterWish,
+  copy: string,
+): Promise<Outcome> {
   let source;
   try {
     ({ source } = await nodeUnderTest(submission, cluster, copy));
   } catch (error) {
     if (!(error instanceof LabError && error.code === 'usage')) throw error;
-    return plainOutcome('fail', 'raft-lab.json', error.message);
+    return failedOutcome('raft-lab.json', error.message);
   }
   if (source.kind === 'image') return { verdict: 'pass', ...noEvidence };
   const problem = await whyNotStarted(source.argv, source.directory ?? copy);
   if (problem === undefined) return { verdict: 'pass', ...noEvidence };
-  const closed = programOnPath(source.argv[0]);
-  return closed === undefined
-    ? plainOutcome(
-        'fail',
-        'start',
-        `Its command cannot be started: ${problem}, running ${source.argv.join(' ')}`,
-      )
-    : plainOutcome(
-        { undecided: 'lab' },
-        'start',
-        `The submission's user cannot start ${closed} (${problem}): install it for everybody.`,
-      );
+  const program = programOnPath(source.argv[0]);
+  if (program !== undefined)
+    return labsFault(
+      'start',
+      `The submission's user cannot start ${program} (${problem}): install it for everybody.`,
+    );
+  return failedOutcome(
+    'start',
+    `Its command cannot be started: ${problem}, running ${source.argv.join(' ')}`,
+  );
 }
 
 function lastLines(output: string): string[] {
   return output
     .split('\n')
     .filter((line) => line.trim() !== '')
-    .slice(-linesShown);
+    .slice(-outputLinesMax);
 }

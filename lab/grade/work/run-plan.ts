@@ -4,13 +4,11 @@ import type { Plan } from '../../plan/plan.ts';
 import type { Outcome } from './job.ts';
 import { judgeItem } from '../score/judge-item.ts';
 import { labCommand } from '../../lab-command.ts';
-import type { RunInfo } from '../../report/run-info.ts';
 import { writeReports } from '../../report/write-reports.ts';
 import { smallTestOfRun } from '../../small-test/small-test-of-run.ts';
 import { nodeRecord } from '../../stored-run/node-record.ts';
 import { fillRunDirectory } from '../../stored-run/run-directory.ts';
 import { judgeAndReport, runInto } from '../../stored-run/stored-run.ts';
-import type { Judgement } from '../../verdict/verdict.ts';
 import { widenedPlan, type Widening } from './calibration.ts';
 import { gradedClusterOptions, type NodeUnderTest } from './node-under-test.ts';
 import { smallTestFile, type PlanTask } from './task.ts';
@@ -29,9 +27,9 @@ export async function runPlan(
   const record = nodeRecord({ ...node.choice, directory: replayedFrom }, node, node.env);
   await fillRunDirectory(runDirectory, plan, record);
   const itemRun = { plan, judgedBy, runDirectory, runName: run, replay, widening };
-  const judged = await runForItem(node, itemRun, signal);
-  if (judged === undefined) return undefined;
-  const { outcome, judgement, info } = judged;
+  const result = await runForItem(node, itemRun, signal);
+  if (result === undefined) return undefined;
+  const { outcome, judgement, info } = result;
   if (outcome.verdict === 'pass' && outcome.remarks.length === 0) await keepLittle(runDirectory);
   if (outcome.verdict !== 'fail' || again === undefined) return outcome;
   const file = join(runDirectory, smallTestFile);
@@ -52,18 +50,12 @@ interface ItemRun {
   readonly widening: Pick<Widening, 'factor'>;
 }
 
-interface JudgedForItem {
-  readonly judgement: Judgement;
-  readonly info: RunInfo;
-  readonly outcome: Outcome;
-}
-
 /** Runs a plan and judges it for its part. Resolves with undefined when it was told to stop. */
 export async function runForItem(
   node: NodeUnderTest,
   { plan, judgedBy, runDirectory, runName, replay, widening }: ItemRun,
   signal: AbortSignal,
-): Promise<JudgedForItem | undefined> {
+) {
   const { history, durationsMs, interrupted, removed } = await runInto(runDirectory, node, {
     plan,
     clusterOptions: { ...gradedClusterOptions(widening), env: node.env },

@@ -7,15 +7,8 @@ import { open, readFile } from 'node:fs/promises';
 
 const signed = /^(\{.*),"signature":"([0-9a-f]{64})"\}$/;
 
-interface Read {
-  /** The valid lines of the file, as they were written. */
-  readonly lines: readonly string[];
-  /** How many others were in it. */
-  readonly foreign: number;
-}
-
 /** Reads a file that another process may be writing. Rejects if there is none. */
-export async function readSignedLines(path: string, key: Buffer): Promise<Read> {
+export async function readSignedLines(path: string, key: Buffer) {
   return verified(wholeLines(await readFile(path)), key);
 }
 
@@ -27,8 +20,8 @@ export async function openSignedLines(path: string, key: Buffer) {
   const file = await open(path, 'a');
   const whole = wholeLines(content);
   if (whole.length < content.length) await file.truncate(whole.length);
-  const { lines, foreign, ...known } = verified(whole, key);
-  let { last } = known;
+  const { lines, foreign, last } = verified(whole, key);
+  const sign = signer(key, last);
   /** As long as the file is if nobody but us writes to it. */
   let bytes = whole.length;
   return {
@@ -36,10 +29,9 @@ export async function openSignedLines(path: string, key: Buffer) {
     foreign,
     /** Appends a line, an object in JSON, and resolves when it is on the disk. */
     async append(line: string): Promise<void> {
-      const { text, signature } = signedLine(line, last, key);
+      const text = sign(line);
       await file.appendFile(text);
       await file.datasync();
-      last = signature;
       bytes += Buffer.byteLength(text);
     },
     /**
@@ -58,19 +50,19 @@ export async function openSignedLines(path: string, key: Buffer) {
 
 /** The text of a whole file with these lines. */
 export function signLines(lines: readonly string[], key: Buffer): string {
-  let last = '';
-  return lines
-    .map((line) => {
-      const { text, signature } = signedLine(line, last, key);
-      last = signature;
-      return text;
-    })
-    .join('');
+  const sign = signer(key, '');
+  return lines.map(sign).join('');
 }
 
-function signedLine(line: string, last: string, key: Buffer): { text: string; signature: string } {
-  const signature = signatureOf(line, last, key);
-  return { text: `${line.slice(0, -1)},"signature":"${signature}"}\n`, signature };
+/**
+ * Returns a function that gives the signed text of one line after another.
+ * @param last the signature of the line before the first
+ */
+function signer(key: Buffer, last: string): (line: string) => string {
+  return (line) => {
+    last = signatureOf(line, last, key);
+    return `${line.slice(0, -1)},"signature":"${last}"}\n`;
+  };
 }
 
 /** The lines of a file before the first that anybody signed. */
@@ -85,8 +77,8 @@ function wholeLines(content: Buffer): Buffer {
   return content.subarray(0, content.lastIndexOf('\n') + 1);
 }
 
-/** Also gives the signature with which the next line is signed. */
-function verified(content: Buffer, key: Buffer): Read & { readonly last: string } {
+/** The valid `lines` as they were written, the number of `foreign` ones, and the `last` valid signature. */
+function verified(content: Buffer, key: Buffer) {
   const lines: string[] = [];
   let foreign = 0;
   let last = '';

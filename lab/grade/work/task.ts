@@ -2,14 +2,14 @@
 import { join } from 'node:path';
 import type { ClusterKind } from '../../cluster/cluster.ts';
 import type { Plan } from '../../plan/plan.ts';
-import type { HandedIn } from '../submission/submission.ts';
+import type { SubmissionRecord } from '../submission/submission.ts';
 import type { Calibration, Widening } from './calibration.ts';
 import type { Outcome } from './job.ts';
 
 export type ClusterWish = Exclude<ClusterKind, 'sim'>;
 
 interface OfSubmission {
-  readonly submission: HandedIn;
+  readonly submission: SubmissionRecord;
   readonly cluster: ClusterWish;
   /** For the build, also on another machine that has to repeat it. */
   readonly buildSeconds: number;

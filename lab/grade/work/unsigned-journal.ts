@@ -10,19 +10,13 @@ import { notStored, usage } from '../../lab-error.ts';
 import { parseJson } from '../../parse-json.ts';
 import { replaceFile } from '../../replace-file.ts';
 import { calibrationSchema, wideningFor } from './calibration.ts';
-import { outcomeSchema, type Outcome } from './job.ts';
-import { contentOf, type JobLine } from './journal-lines.ts';
+import type { Outcome } from './job.ts';
+import { contentOf, jobLineSchema, type JobLine } from './journal-lines.ts';
 import { linesBeforeSigned, readSignedLines, signLines } from './signed-lines.ts';
 
-const jobSchema = z.strictObject({
-  submission: z.string(),
-  digest: z.string(),
-  rubric: z.string(),
-  cluster: z.string(),
-  job: z.string(),
-  ms: z.number(),
-  outcome: outcomeSchema,
-});
+const jobSchema = jobLineSchema
+  .omit({ content: true, worker: true, widening: true })
+  .extend({ rubric: z.string() });
 const calibratedSchema = z.strictObject({
   cluster: z.string(),
   workers: z.number(),
@@ -30,42 +24,42 @@ const calibratedSchema = z.strictObject({
 });
 const lineSchema = z.union([jobSchema, calibratedSchema]);
 
-export interface UnsignedJournal {
-  readonly path: string;
-  readonly key: Buffer;
-  /** The digest that the first release gave to the rubric by which the class is graded. */
-  readonly rubric: string | undefined;
-  readonly say: (line: string) => void;
-}
-
-/** @throws LabError `usage` if others may have written the lines, or all are about another rubric */
-export async function takeOverUnsigned({ path, key, rubric, say }: UnsignedJournal): Promise<void> {
+/**
+ * @param rubric the digest that the first release gave to the rubric by which the class is graded
+ * @throws LabError `usage` if others may have written the lines, or all are about another rubric
+ */
+export async function takeOverUnsigned(
+  path: string,
+  key: Buffer,
+  rubric: string | undefined,
+  say: (line: string) => void,
+): Promise<void> {
   const text = await readFile(path, 'utf8').catch(() => '');
   const unsigned = unsignedJobs(linesBeforeSigned(text));
   if (unsigned.length === 0) return;
   const { lines } = await readSignedLines(path, key);
   // A later version may have graded some of it again. Then that counts.
   const again = new Set(contentOf(lines).jobs.map(aboutOf));
-  const taken = unsigned.filter((line) => !again.has(aboutOf(line)));
-  if (taken.length === 0) return;
+  const jobs = unsigned.filter((line) => !again.has(aboutOf(line)));
+  if (jobs.length === 0) return;
 
   const others = await othersMayWrite(path);
   if (others !== undefined)
     throw usage(
       `${path} has grades from an earlier version of the lab, which did not sign them, and ${others}: somebody else may have written them. Nothing was changed. If you trust them, copy the folder to a place that only you can write to, and grade there; else name a new folder with --out.`,
     );
-  if (!taken.some(({ content }) => content === rubric))
+  if (!jobs.some(({ content }) => content === rubric))
     throw usage(
       `${path} has grades from an earlier version of the lab, by another rubric than this one, so that all of it would be graded again. Nothing was changed. Give the rubric of then with --rubric (the lab's own was lab/grade/rubrics/default.yaml), or name a new folder with --out.`,
     );
 
-  const kept = `${path}.unsigned`;
-  await copyFile(path, kept).catch((cause: unknown) => {
-    throw notStored(`cannot write ${kept}`, cause, 'Make room; the same command then goes on.');
+  const original = `${path}.unsigned`;
+  await copyFile(path, original).catch((cause: unknown) => {
+    throw notStored(`cannot write ${original}`, cause, 'Make room; the same command then goes on.');
   });
-  await replaceFile(path, signLines([...taken.map((line) => JSON.stringify(line)), ...lines], key));
+  await replaceFile(path, signLines([...jobs.map((line) => JSON.stringify(line)), ...lines], key));
   say(
-    `${taken.length} finished jobs in ${path} are from an earlier version of the lab, which did not sign them. They count, and are signed now; ${kept} is the journal as it was.`,
+    `${jobs.length} finished jobs in ${path} are from an earlier version of the lab, which did not sign them. They count, and are signed now; ${original} is the journal as it was.`,
   );
 }
 

@@ -50,8 +50,9 @@ test('a worker is told to stop, and ends when it is not needed any more', async 
     await using worker = new WorkerProcess(entry);
     const said = await worker.do(answers);
     pid = said.kind === 'failed' ? Number(said.message.replace('pid ', '')) : 0;
-    const silent = worker.do(isSilent);
-    worker.stop();
+    const stop = new AbortController();
+    const silent = worker.do(isSilent, stop.signal);
+    stop.abort();
     expect(await silent).toEqual({ kind: 'stopped' });
     expect(() => process.kill(pid, 0)).not.toThrow();
   }

@@ -20,12 +20,16 @@ export class WorkerProcess implements AsyncDisposable {
     this.#entry = entry;
   }
 
-  /** Never rejects: a worker that breaks down has failed like any other part of the lab. */
-  async do(order: Order): Promise<Answer> {
+  /**
+   * Never rejects: a worker that breaks down has failed like any other part of the lab.
+   * @param stop tells the worker to give up the order
+   */
+  async do(order: Order, stop?: AbortSignal): Promise<Answer> {
     const child = this.#child ?? this.#start();
     const limitMs = limitOf(order);
     const over = new AbortController();
     const { signal } = over;
+    stop?.addEventListener('abort', () => child.send('stop', () => undefined), { signal });
     const ended = async (): Promise<never> => {
       const [code, by] = (await once(child, 'exit', { signal })) as [number | null, string | null];
       throw new Error(`the worker ended with ${by ?? `exit code ${code ?? 'unknown'}`}`);
@@ -37,20 +41,15 @@ export class WorkerProcess implements AsyncDisposable {
       throw new Error(`it did not end within ${Math.ceil(limitMs / 60_000)} minutes`);
     };
     try {
-      const answered = once(child, 'message', { signal }) as Promise<[Answer]>;
+      const message = once(child, 'message', { signal }) as Promise<[Answer]>;
       child.send(order);
-      const [answer] = await Promise.race([answered, ended(), late()]);
+      const [answer] = await Promise.race([message, ended(), late()]);
       return answer;
     } catch (error) {
       return { kind: 'failed', message: messageOf(error) };
     } finally {
       over.abort();
     }
-  }
-
-  /** The task under way is given up. */
-  stop(): void {
-    this.#child?.send('stop', () => undefined);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -3,13 +3,12 @@ import type { Answer, Places, Task } from './task.ts';
 
 export interface Workforce extends AsyncDisposable {
   /**
-   * Does a task, or sees to it that it is done. A worker that breaks down is an answer too.
+   * Does a task, or sees to it that it is done. A worker that breaks down is an answer too. Once the
+   * workforce's signal is aborted, tasks end soon, most of them `stopped`.
    * @param places the grader's folders: files are taken from there, and lie there when this resolves
    * @throws LabError if this machine can do no task at all
    */
-  do(task: Task, places: Places, turn: Turn): Promise<Done>;
-  /** Gives up the tasks under way. They end soon, most of them `stopped`. */
-  stop(): void;
+  do(task: Task, places: Places, turn: Turn): Promise<TaskResult>;
   /** The workers that are at work now. */
   workers(): readonly WorkerNote[];
 }
@@ -21,18 +20,13 @@ export interface Turn {
   readonly rank: number;
 }
 
-export interface Done {
+export interface TaskResult {
   readonly answer: Exclude<Answer, { kind: 'calibration' }>;
   readonly ms: number;
-  readonly by: DoneBy;
+  /** The worker, and by how much it widened its time limits, since its machine is slow. */
+  readonly by: { readonly worker: string; readonly widening: number };
   /** To be called when the outcome is kept: until then it can be had again. */
   readonly forget?: () => Promise<void>;
-}
-
-export interface DoneBy {
-  readonly worker: string;
-  /** By how much its time limits were widened, since the machine is slow. */
-  readonly widening: number;
 }
 
 export interface WorkerNote {

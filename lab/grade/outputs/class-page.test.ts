@@ -9,7 +9,7 @@ import {
   submission,
 } from '../testdata/small-class.ts';
 import { gradeOf, type Grade } from '../score/grade.ts';
-import { mostLost } from './most-lost.ts';
+import { mostLost } from './class-page.ts';
 
 const grade = (outcomes: Parameters<typeof progress>[0], id = 'ada'): Grade =>
   gradeOf(smallRubric, submission({}, id), progress(outcomes));
