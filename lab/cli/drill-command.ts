@@ -14,7 +14,7 @@ import type { Item, Part, Rubric } from '../grade/rubric/rubric.ts';
 import { flag, labCommand } from '../lab-command.ts';
 import { LabError, usage } from '../lab-error.ts';
 import { NodeNotAskable } from '../rules/learn-from.ts';
-import type { AskedNode } from '../rules/lone-nodes.ts';
+import type { LoneNode } from '../rules/lone-nodes.ts';
 import { shellWord } from '../shell-word.ts';
 import { playAgain } from '../small-test/play-again.ts';
 import { renderPlay, renderSteps } from '../small-test/render.ts';
@@ -112,7 +112,7 @@ async function drill(options: DrillOptions): Promise<number> {
 }
 
 /** A mistake of an earlier drill is played again, which takes a second. */
-async function isMended(mistake: FoundMistake, node: AskedNode, signal: AbortSignal): Promise<boolean> {
+async function isMended(mistake: FoundMistake, node: LoneNode, signal: AbortSignal): Promise<boolean> {
   const began = performance.now();
   const play = await playAgain(mistake.test, node, { signal }).catch(leaveToItems);
   if (play?.outcome === 'kept') await forgetMistake(mistake);

@@ -7,23 +7,23 @@ import { LabError, usage } from '../lab-error.ts';
 import { drawnSeed } from '../plan/draw-plan.ts';
 import { brokenAnswers, exitCodeOf } from '../rules/answers.ts';
 import { answersPage } from '../rules/answers-page.ts';
-import type { Asked } from '../rules/ask-question.ts';
+import type { RuleAnswer } from '../rules/ask-question.ts';
 import { NodeNotAskable } from '../rules/learn-from.ts';
-import { askedAtATime, askNode, clusterToAsk } from '../rules/ask-node.ts';
-import { LoneNodes, type AskedNode } from '../rules/lone-nodes.ts';
+import { nodesAtATime, askNode, clusterToAsk } from '../rules/ask-node.ts';
+import { LoneNodes, type LoneNode } from '../rules/lone-nodes.ts';
 import { chosenQuestions } from '../rules/questions/questions.ts';
 import {
   answersToJson,
   answersToJunit,
   renderAnswers,
-  renderAsked,
+  renderAnswerLine,
   renderDrawn,
   renderNotAskable,
   renderQuestions,
   questionToJson,
 } from '../rules/render-answers.ts';
 import { shellWord } from '../shell-word.ts';
-import { playDrawn, type Drawn, type DrawnOptions } from '../small-test/play-drawn.ts';
+import { playDrawn, type DrawnResult, type DrawnOptions } from '../small-test/play-drawn.ts';
 import { writeSmallTest } from '../small-test/small-test.ts';
 import { nodeRecord } from '../stored-run/node-record.ts';
 import { requireWire } from '../systems/systems.ts';
@@ -85,12 +85,12 @@ async function rules(options: RulesOptions): Promise<number> {
   const again = [labCommand, 'rules', ...sameNode(options, options.env)].join(' ');
   const began = performance.now();
   const node = { ...chosen, env: options.env };
-  const answers: Asked[] = [];
+  const answers: RuleAnswer[] = [];
   try {
     if (questions.length > 0)
       for await (const answer of askNode(node, { questions, signal: interrupt.signal })) {
         answers.push(answer);
-        tell(renderAsked(answer));
+        tell(renderAnswerLine(answer));
       }
   } catch (error) {
     if (!(error instanceof NodeNotAskable)) throw error;
@@ -130,15 +130,15 @@ async function rules(options: RulesOptions): Promise<number> {
 
 /** Until the time is over, the node shows a mistake, or the user has seen enough. */
 async function playFor(
-  node: AskedNode,
+  node: LoneNode,
   ms: number,
   options: Omit<DrawnOptions, 'atATime' | 'signal'>,
-): Promise<Drawn> {
+): Promise<DrawnResult> {
   say(`Drawn steps, from seed ${options.firstSeed} on, for ${ms / 1_000} s; Ctrl-C ends them.`);
   const signal = AbortSignal.any([options.interrupted, AbortSignal.timeout(ms)]);
   try {
     await using nodes = await LoneNodes.prepare(node);
-    return await playDrawn(nodes, { ...options, atATime: askedAtATime(node), signal });
+    return await playDrawn(nodes, { ...options, atATime: nodesAtATime(node), signal });
   } catch (error) {
     if (!(error instanceof NodeNotAskable)) throw error;
     return { plays: { held: 0, undecided: [error.message], failure: undefined }, found: undefined };

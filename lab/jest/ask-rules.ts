@@ -2,10 +2,10 @@
 import { chooseNode, requireReadable } from '../course/choose-node.ts';
 import { usage } from '../lab-error.ts';
 import { exitCodeOf } from '../rules/answers.ts';
-import type { Asked } from '../rules/ask-question.ts';
+import type { RuleAnswer } from '../rules/ask-question.ts';
 import { NodeNotAskable } from '../rules/learn-from.ts';
 import { askNode, clusterToAsk } from '../rules/ask-node.ts';
-import type { AskedNode } from '../rules/lone-nodes.ts';
+import type { LoneNode } from '../rules/lone-nodes.ts';
 import { chosenQuestions } from '../rules/questions/questions.ts';
 import { renderAnswers, renderNotAskable } from '../rules/render-answers.ts';
 import { choiceFrom, type NodeSettings } from './settings.ts';
@@ -21,11 +21,11 @@ export interface RulesSettings extends Pick<
 
 /** A node's answers, for `toAnswerEveryRule`. */
 export class RuleAnswers {
-  readonly #answers: readonly Asked[];
+  readonly #answers: readonly RuleAnswer[];
   readonly #again: string;
 
   /** @param again the command that asks this node again */
-  constructor(answers: readonly Asked[], again: string) {
+  constructor(answers: readonly RuleAnswer[], again: string) {
     this.#answers = answers;
     this.#again = again;
   }
@@ -42,7 +42,7 @@ export class RuleAnswers {
 /** Asks the node, which has to list the feature `rpc` (docs/rpc.md). Takes half a minute for all rules. */
 export async function askRules({ only, ...settings }: RulesSettings = {}): Promise<RuleAnswers> {
   const questions = chosenQuestions(only);
-  const answers: Asked[] = [];
+  const answers: RuleAnswer[] = [];
   await withLoneNode(settings, async (node, signal) => {
     for await (const answer of askNode(node, { questions, signal })) answers.push(answer);
   });
@@ -52,7 +52,7 @@ export async function askRules({ only, ...settings }: RulesSettings = {}): Promi
 /** Builds the node for `work`, in which the lab plays its peers. The signal ends it before Jest ends the test. */
 export async function withLoneNode<Result>(
   { env = {}, ...node }: Omit<RulesSettings, 'only'>,
-  work: (node: AskedNode, signal: AbortSignal) => Promise<Result>,
+  work: (node: LoneNode, signal: AbortSignal) => Promise<Result>,
 ): Promise<Result> {
   using time = outOfTime();
   const choice = choiceFrom({ ...node, cluster: clusterToAsk(node.image) });

@@ -3,13 +3,10 @@ import { diagramCss } from '../diagram/colours.ts';
 import { drawKey, keyCss } from '../diagram/key.ts';
 import { escaped } from '../escape.ts';
 import { htmlPage } from '../report/html-page.ts';
-import { ruleInWords } from '../verdict/rules/raft-rules.ts';
-import { brokenAnswers } from './answers.ts';
-import type { Asked } from './ask-question.ts';
+import { brokenAnswers, mistakeIn, mistakeInSteps, type DrawnPlays, type MistakeInWords } from './answers.ts';
+import type { RuleAnswer } from './ask-question.ts';
 import { drawConversation } from './draw-conversation.ts';
-import { inWords, type DrawnPlays } from './drawn-plays.ts';
-import { renderConversation, type ShownEvidence } from './render-answers.ts';
-import { reportsInWords, reportsOf } from './reports.ts';
+import { renderConversation } from './render-answers.ts';
 
 const css = [
   'main{max-width:60rem;margin:auto;padding:1rem}',
@@ -20,9 +17,10 @@ const css = [
   '.broken{color:var(--failed)}svg{max-width:100%;height:auto}',
 ].join('\n');
 
-export function answersPage(answers: readonly Asked[], node: string, drawn?: DrawnPlays): string {
+export function answersPage(answers: readonly RuleAnswer[], node: string, drawn?: DrawnPlays): string {
   const broken = brokenAnswers(answers);
   const failure = drawn?.failure;
+  const mistakes = [...broken.map(mistakeIn), ...(failure === undefined ? [] : [mistakeInSteps(failure)])];
   const kept = answers.filter(({ outcome }) => outcome === 'kept').length;
   return htmlPage(`Rules of Raft: ${node}`, [diagramCss, keyCss, css].join('\n'), [
     '<main>',
@@ -31,13 +29,8 @@ export function answersPage(answers: readonly Asked[], node: string, drawn?: Dra
     ...(drawn === undefined
       ? []
       : [`<p class="soft">Drawn steps showed no mistake ${drawn.held} times.</p>`]),
-    ...(broken.length === 0 && failure === undefined ? [] : [drawKey('en', ['messages'])]),
-    ...broken.map(({ question, rule, ...rest }) => {
-      const { name, says } = question;
-      const reports = reportsOf({ question, rule });
-      return section({ ...rest, name, says: ruleInWords(rule), asked: says, reports });
-    }),
-    ...(failure === undefined ? [] : [section({ ...failure, ...inWords(failure), name: 'drawn-steps' })]),
+    ...(mistakes.length === 0 ? [] : [drawKey('en', ['messages'])]),
+    ...mistakes.map(section),
     '<table>',
     ...answers.map(({ outcome, question }) => {
       const word = {
@@ -58,15 +51,10 @@ function headlineOf(broken: number, isWrongInSteps: boolean): string {
   return isWrongInSteps ? 'Drawn steps show a mistake' : 'Every rule that was asked is kept';
 }
 
-interface Section extends Omit<ShownEvidence, 'again'> {
-  readonly name: string;
-}
-
-function section({ name, says, asked, expected, seen, reports = [], conversation }: Section): string {
-  const reportsRow = reports.length > 0 ? `<dt>known</dt><dd>${escaped(reportsInWords(reports))}</dd>` : '';
+function section({ name, says, rows, conversation }: MistakeInWords): string {
   return [
     `<section id="${name}"><h2>${escaped(says)}</h2>`,
-    `<dl><dt>asked</dt><dd>${escaped(asked)}</dd><dt>expected</dt><dd>${escaped(expected)}</dd><dt>seen</dt><dd>${escaped(seen)}</dd>${reportsRow}</dl>`,
+    `<dl>${rows.map(([label, text]) => `<dt>${label}</dt><dd>${escaped(text)}</dd>`).join('')}</dl>`,
     drawConversation(conversation, 'broken'),
     `<pre>${escaped(renderConversation(conversation).join('\n'))}</pre></section>`,
   ].join('\n');

@@ -1,8 +1,8 @@
 /** Asks a node that runs for real: as a process, or in a container. */
 import { availableParallelism } from 'node:os';
-import type { Asked } from './ask-question.ts';
+import type { RuleAnswer } from './ask-question.ts';
 import { ask } from './ask.ts';
-import { LoneNodes, type AskedNode } from './lone-nodes.ts';
+import { LoneNodes, type LoneNode } from './lone-nodes.ts';
 import type { Question } from './question.ts';
 
 export interface AskNodeOptions {
@@ -16,7 +16,7 @@ export interface AskNodeOptions {
 const nodesPerCore = { process: 5, docker: 2 };
 
 /** The number of nodes that can be asked side by side on this machine. */
-export function askedAtATime({ kind }: Pick<AskedNode, 'kind'>): number {
+export function nodesAtATime({ kind }: Pick<LoneNode, 'kind'>): number {
   return nodesPerCore[kind] * availableParallelism();
 }
 
@@ -27,14 +27,14 @@ export function clusterToAsk(image: string | undefined): 'process' | 'docker' {
 
 /** Yields the answer to each question as it comes. Throws the errors of `ask`. */
 export async function* askNode(
-  node: AskedNode,
+  node: LoneNode,
   { readyTimeoutMs, ...options }: AskNodeOptions = {},
-): AsyncGenerator<Asked> {
+): AsyncGenerator<RuleAnswer> {
   await using nodes = await LoneNodes.prepare(node, readyTimeoutMs);
   yield* ask({
     ...options,
     standstills: () => nodes.standstills,
-    atATime: askedAtATime(node),
+    atATime: nodesAtATime(node),
     open: (settings) => nodes.open(settings),
   });
 }

@@ -1,19 +1,18 @@
 /** Asks a node one question, as often as the answer needs to be sure. */
 import type { RaftRuleName } from '../verdict/rules/raft-rules.ts';
 import { Untranslatable } from '../wires/wire.ts';
-import { askedNode } from './asked-cluster.ts';
 import { compareWithLog, mayContradictLog } from './compare-with-log.ts';
-import type { Said } from './conversation.ts';
-import { clearAway } from './idle-clusters.ts';
-import { Broken, isSilence, NotApplicable, NotSetUp, type Owed } from './outcome.ts';
+import type { Utterance } from './conversation.ts';
+import { Broken, isSilence, NotApplicable, NotSetUp, type OwedRule } from './outcome.ts';
 import type { Question } from './question.ts';
-import { Scene, type SceneParts } from './scene.ts';
+import { realNode } from './scene-settings.ts';
+import { Scene, type SceneOptions } from './scene.ts';
 
 /** The answer to a question, with the conversation that led to it. */
-export type Asked = {
+export type RuleAnswer = {
   readonly question: Question;
   readonly ms: number;
-  readonly conversation: readonly Said[];
+  readonly conversation: readonly Utterance[];
 } & (
   | { readonly outcome: 'kept' }
   | {
@@ -31,7 +30,7 @@ export type Asked = {
       /** Processes waited for a processor so long that the machine may be the reason, and not the node. */
       readonly wasBusy: boolean;
       /** The rule by which a right node had taken this step. */
-      readonly owed?: Owed;
+      readonly owed?: OwedRule;
     }
   | { readonly outcome: 'not-asked'; readonly why: string }
 );
@@ -45,133 +44,109 @@ export const labKeepsUp = 'the lab keeps up with the messages of n1';
 
 export async function askUntilSure(
   question: Question,
-  parts: SceneParts,
+  options: SceneOptions,
   standstills: () => number,
   isAlone: boolean,
-): Promise<Asked> {
-  const attempts: Asked[] = [];
+): Promise<RuleAnswer> {
+  const attempts: RuleAnswer[] = [];
   let doubts = 0;
   for (;;) {
     const before = standstills();
-    const answer = await askOnce(question, parts);
+    const answer = await askOnce(question, options);
     if (answer.outcome === 'kept' || answer.outcome === 'not-asked') return answer;
     const stoodStill = standstills() > before;
     if (answer.outcome === 'broken' && stoodStill) {
       doubts += 1;
       if (isAlone && doubts < standstillsMax) continue;
-      const why = `it stood still when ${answer.seen}`;
       const { ms, conversation } = answer;
-      return {
-        question,
-        ms,
-        conversation,
-        outcome: 'not-set-up',
-        step: labKeepsUp,
-        seen: why,
-        wasBusy: true,
-      };
+      const doubt = { step: labKeepsUp, seen: `it stood still when ${answer.seen}`, wasBusy: true };
+      return { question, ms, conversation, outcome: 'not-set-up', ...doubt };
     }
     attempts.push(stoodStill && answer.outcome === 'not-set-up' ? { ...answer, wasBusy: true } : answer);
     const alike = attempts.filter(({ outcome }) => outcome === answer.outcome);
     if (alike.length < triesThatCount && attempts.length < triesMax) continue;
     if (answer.outcome === 'not-set-up') return { ...answer, owed: owedEachTime(alike) };
-    const isHarmless = answer.rule === question.rule && !(await doesHarm(question, parts));
+    const isHarmless = answer.rule === question.rule && !(await doesHarm(question, options));
     return isHarmless ? { ...answer, question: { ...question, isAdvice: true } } : answer;
   }
 }
 
 /** Undefined unless the same step was owed in all tries, and nothing else may have been the reason. */
-function owedEachTime(tries: readonly Asked[]): Owed {
+function owedEachTime(tries: readonly RuleAnswer[]): OwedRule {
   const [owed, ...others] = new Set(
     tries.map((one) => (one.outcome === 'not-set-up' && !one.wasBusy ? one.owed : undefined)),
   );
   return others.length === 0 ? owed : undefined;
 }
 
-async function doesHarm(question: Question, parts: SceneParts): Promise<boolean> {
+async function doesHarm(question: Question, options: SceneOptions): Promise<boolean> {
   if (question.doesHarm === undefined) return true;
-  const scene = new Scene(parts);
+  await using scene = new Scene(options);
   try {
     await scene.begin();
     return await question.doesHarm(scene);
   } catch (error) {
     if (error instanceof Broken || error instanceof NotSetUp || isSilence(error)) return false;
     throw error;
-  } finally {
-    await clearAway(scene, parts.cluster);
   }
 }
 
-async function askOnce(question: Question, parts: SceneParts): Promise<Asked> {
-  const { cluster } = parts;
-  const scene = new Scene(parts);
-  const ended = (): Pick<Asked, 'question' | 'ms' | 'conversation'> => ({
+async function askOnce(question: Question, options: SceneOptions): Promise<RuleAnswer> {
+  await using scene = new Scene(options);
+  const ended = (): Pick<RuleAnswer, 'question' | 'ms' | 'conversation'> => ({
     question,
     ms: Math.round(scene.time.nowMs),
-    conversation: scene.conversation.lines,
+    conversation: scene.judge.conversation.lines,
   });
   let hasKept = false;
   try {
     await scene.begin();
     await question.ask(scene);
-    scene.throwBreach();
+    scene.judge.throwBreach();
     hasKept = true;
     await scene.judgePromises();
-    if (mayContradictLog(scene) && !scene.hasOtherVoters) await compareWithLog(scene);
+    if (mayContradictLog(scene) && !scene.judge.hasOtherVoters) await compareWithLog(scene);
     return { ...ended(), outcome: 'kept' };
   } catch (error) {
     // A node that lacks what it has acknowledged may not be elected, for example.
-    const explained: unknown =
-      error instanceof NotSetUp
-        ? await scene.judgePromises().then(
-            () => error,
-            (broken: unknown) => broken,
-          )
-        : error;
+    const explained =
+      error instanceof NotSetUp ? await scene.judgePromises().catch((broken: unknown) => broken) : undefined;
     // The first rule that was seen broken explains every later error.
-    const cause = scene.breach ?? explained;
+    const cause = scene.judge.breach ?? explained ?? error;
     if (cause instanceof Broken) {
       const { expected, seen, rule = question.rule } = cause;
-      return {
-        ...ended(),
-        outcome: 'broken',
-        rule,
-        expected,
-        seen,
-        isAside: hasKept && rule !== question.rule,
-      };
+      const isAside = hasKept && rule !== question.rule;
+      return { ...ended(), outcome: 'broken', rule, expected, seen, isAside };
     }
     if (isSilence(cause)) {
       const owed = (await standsStill(scene)) ? question.rule : undefined;
       const silence = { step: 'n1 runs and answers', seen: cause.message, owed };
-      return { ...ended(), outcome: 'not-set-up', ...silence, wasBusy: scene.wasBusy };
+      return { ...ended(), outcome: 'not-set-up', ...silence, wasBusy: scene.time.wasBusy };
     }
     if (cause instanceof NotSetUp) {
       const { step, seen, owed } = cause;
-      return { ...ended(), outcome: 'not-set-up', step, seen, owed, wasBusy: scene.wasBusy };
+      return { ...ended(), outcome: 'not-set-up', step, seen, owed, wasBusy: scene.time.wasBusy };
     }
     if (cause instanceof NotApplicable || cause instanceof Untranslatable)
       return { ...ended(), outcome: 'not-asked', why: cause.message };
     throw cause;
-  } finally {
-    await clearAway(scene, cluster);
   }
 }
 
 /** A step that a right node takes was open twice, and the node did not take it. A busy machine excuses it. */
-export function holdAgainstNode(asked: Asked): Asked {
-  if (asked.outcome !== 'not-set-up' || asked.owed === undefined || asked.wasBusy) return asked;
-  const { question, ms, conversation, step, owed } = asked;
-  const last = conversation.findLast(({ from, kind }) => from === askedNode && kind !== 'event');
+export function holdAgainstNode(answer: RuleAnswer): RuleAnswer {
+  if (answer.outcome !== 'not-set-up' || answer.owed === undefined || answer.wasBusy) return answer;
+  const { question, ms, conversation, step, owed } = answer;
+  const last = conversation.findLast(({ from, kind }) => from === realNode && kind !== 'event');
   const instead = last === undefined ? 'n1 said nothing' : `the last that n1 said was "${last.says}"`;
-  const evidence = { question, ms, conversation, expected: step, seen: `${asked.seen}; ${instead}` };
+  const evidence = { question, ms, conversation, expected: step, seen: `${answer.seen}; ${instead}` };
   return { ...evidence, outcome: 'broken', rule: owed, isAside: false };
 }
 
 /** Whether the node tells nothing about itself for long, as one that waits for itself. Its disk may be the reason. */
 async function standsStill(scene: Scene): Promise<boolean> {
   if (scene.mayEnd) return false;
-  await scene.cluster.resumeDisk(askedNode);
+  await scene.cluster.resumeDisk(realNode);
   const status = scene.time.repeated(() => scene.client.operate('GET', '/status').catch(() => undefined));
   // A rule that is seen broken meanwhile ends the scene, and shows again in the next one.
   return status.then(

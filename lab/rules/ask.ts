@@ -2,22 +2,19 @@
  * `raft-lab rules`: asks one real node every rule of Raft, several at a time, each on a disk of its own. The
  * caller runs the node as a process, in a container or in the simulator.
  */
-import type { Cluster, ClusterOptions } from '../cluster/cluster.ts';
+import type { Cluster } from '../cluster/cluster.ts';
 import type { Feature } from '../history/features.ts';
-import { askUntilSure, holdAgainstNode, labKeepsUp, type Asked } from './ask-question.ts';
-import { askedNode, heartbeatMs, type AskedCluster } from './asked-cluster.ts';
+import { askUntilSure, holdAgainstNode, labKeepsUp, type RuleAnswer } from './ask-question.ts';
 import type { Commands } from './commands.ts';
-import { IdleClusters } from './idle-clusters.ts';
-import { learnFrom, NodeNotAskable } from './learn-from.ts';
+import { IdleClusters, type OpenCluster } from './idle-clusters.ts';
+import { inSpiteOfLoad, learnFrom, NodeNotAskable } from './learn-from.ts';
 import { learnCommands } from './learn.ts';
 import type { Question } from './question.ts';
 import { questions } from './questions/questions.ts';
+import { usualSettings, type SceneSettings } from './scene-settings.ts';
 
 export interface AskOptions {
-  /** Makes a cluster of which only n1 will run. Its nodes are n1 to n6, and the first ones are voters. */
-  readonly open: (
-    settings: AskedCluster & Pick<ClusterOptions, 'nodes' | 'alone' | 'heartbeatMs'>,
-  ) => Promise<Cluster>;
+  readonly open: OpenCluster;
   /** The questions of the paper by default. */
   readonly questions?: readonly Question[];
   /** The number of nodes that run at a time. */
@@ -30,37 +27,32 @@ export interface AskOptions {
   readonly standstills?: () => number;
 }
 
-const nodes = [askedNode, 'n2', 'n3', 'n4', 'n5', 'n6'];
-const usual: AskedCluster = { voters: 5, electionMs: [300, 600], snapshotEntries: 100, powerCuts: false };
 /** So few entries that a snapshot is soon there. */
-const learning: AskedCluster = { ...usual, snapshotEntries: 8 };
+const learning: SceneSettings = { ...usualSettings, snapshotEntries: 8 };
 const knowsCommands = 'the lab knows the commands of n1';
-const learnsMax = 5;
 /** If no more questions than these could not be set up side by side, ask them again one at a time. */
 const askedAloneMax = 5;
 
 /** Yields the answer to each question as it comes. Throws a `LabError` if the node cannot be asked. */
-export async function* ask(options: AskOptions): AsyncGenerator<Asked> {
+export async function* ask(options: AskOptions): AsyncGenerator<RuleAnswer> {
   const all = options.questions ?? questions;
   const { atATime = 1, standstills = () => 0 } = options;
-  await using clusters = new IdleClusters((settings) =>
-    options.open({ ...settings, nodes, alone: askedNode, heartbeatMs }),
-  );
+  await using clusters = new IdleClusters(options.open);
+  const learnIn = (settings: SceneSettings, wantsSnapshot: boolean): ReturnType<typeof learn> =>
+    inSpiteOfLoad(
+      () => clusters.use(settings, (cluster) => learn(cluster, settings, wantsSnapshot)),
+      standstills,
+    );
   const wantsSnapshot = all.some(({ needs }) => needs?.includes('snapshot') === true);
-  const learned = wantsSnapshot
-    ? await inSpiteOfLoad(
-        () => clusters.use(learning, (cluster) => learn(cluster, learning, true)),
-        standstills,
-      ).catch(ifNotAskable)
-    : undefined;
+  const withSnapshot = wantsSnapshot ? await learnIn(learning, true).catch(ifNotAskable) : undefined;
   // If learning failed, try without a snapshot: a node with broken snapshots can be asked everything else.
   const lesson =
-    (learned?.commands.unlearned === undefined ? learned : undefined) ??
-    (await inSpiteOfLoad(() => clusters.use(usual, (cluster) => learn(cluster, usual)), standstills).catch(
-      ifItRuns,
-    ));
+    (withSnapshot?.commands.obstacle === undefined ? withSnapshot : undefined) ??
+    (await learnIn(usualSettings, false).catch(ifItRuns));
   const { features } = lesson;
-  const commands = lesson.commands.hasOwnEntries ? lesson.commands.withoutSnapshot() : lesson.commands;
+  const commands = lesson.commands.hasOwnEntries
+    ? { ...lesson.commands, snapshot: undefined }
+    : lesson.commands;
   const isAsked = ({ needs = [] }: Question): boolean => needs.every((feature) => features.includes(feature));
   for (const question of all.filter((each) => !isAsked(each))) {
     const missing = (question.needs ?? []).filter((feature) => !features.includes(feature));
@@ -77,11 +69,11 @@ export async function* ask(options: AskOptions): AsyncGenerator<Asked> {
     ...first,
     ...wanted.slice(1).toSorted((one, other) => shapeOf(one).localeCompare(shapeOf(other))),
   ];
-  const askNext = async (from: Question[], isAlone = atATime === 1): Promise<Asked | undefined> => {
+  const askNext = async (from: Question[], isAlone = atATime === 1): Promise<RuleAnswer | undefined> => {
     const question = options.signal?.aborted === true ? undefined : from.shift();
     if (question === undefined) return undefined;
     const isBound = commands.hasOwnEntries && question.needs?.includes('snapshot') === true;
-    const settings = { ...(isBound ? learning : usual), ...question.cluster };
+    const settings = { ...(isBound ? learning : usualSettings), ...question.cluster };
     return clusters.use(settings, async (cluster) => {
       const own = isBound ? await snapshotIn(cluster, settings) : commands;
       return askUntilSure(question, { cluster, settings, commands: own, features }, standstills, isAlone);
@@ -89,18 +81,17 @@ export async function* ask(options: AskOptions): AsyncGenerator<Asked> {
   };
   /** A service that has entries of its own may name its members in a snapshot, by numbers that only one cluster has. */
   const bound = new WeakMap<Cluster, Promise<Commands>>();
-  const snapshotIn = (cluster: Cluster, settings: AskedCluster): Promise<Commands> => {
+  const snapshotIn = (cluster: Cluster, settings: SceneSettings): Promise<Commands> => {
     const found =
       bound.get(cluster) ??
       inSpiteOfLoad(() => learn(cluster, settings, true), standstills)
-        .then((own) => own.commands)
         .catch(ifNotAskable)
-        .then((own) => own ?? commands);
+        .then((own) => own?.commands ?? commands);
     bound.set(cluster, found);
     return found;
   };
   const again: Question[] = [];
-  const notSetUp: Asked[] = [];
+  const notSetUp: RuleAnswer[] = [];
   for await (const answer of sideBySide(() => askNext(waiting), atATime))
     if (answer.outcome !== 'not-set-up' || atATime === 1) yield holdAgainstNode(answer);
     else if (answer.step === labKeepsUp) again.push(answer.question);
@@ -119,10 +110,8 @@ export async function* ask(options: AskOptions): AsyncGenerator<Asked> {
 async function* sideBySide<T>(next: () => Promise<T | undefined>, count: number): AsyncGenerator<T> {
   const going = new Map<number, Promise<{ readonly lane: number; readonly result: T | undefined }>>();
   const go = (lane: number): void => {
-    going.set(
-      lane,
-      next().then((result) => ({ lane, result })),
-    );
+    const call = next().then((result) => ({ lane, result }));
+    going.set(lane, call);
   };
   for (let lane = 0; lane < count; lane += 1) go(lane);
   try {
@@ -140,29 +129,13 @@ async function* sideBySide<T>(next: () => Promise<T | undefined>, count: number)
 
 async function learn(
   cluster: Cluster,
-  settings: AskedCluster,
-  wantsSnapshot = false,
+  settings: SceneSettings,
+  wantsSnapshot: boolean,
 ): Promise<{ readonly commands: Commands; readonly features: readonly Feature[] }> {
   return learnFrom(cluster, settings, async (scene) => {
     const { features } = scene;
     return { commands: await learnCommands(scene, wantsSnapshot && features.includes('snapshot')), features };
   });
-}
-
-/** A right node can lose its leadership on a busy machine, and then it is learned from once more. */
-export async function inSpiteOfLoad<Learned>(
-  learnOnce: () => Promise<Learned>,
-  standstills: () => number,
-): Promise<Learned> {
-  for (let tries = 1; ; tries += 1) {
-    const before = standstills();
-    try {
-      return await learnOnce();
-    } catch (error) {
-      if (!(error instanceof NodeNotAskable) || tries === learnsMax) throw error;
-      if (!error.wasBusy && standstills() === before) throw error;
-    }
-  }
 }
 
 function ifNotAskable(error: unknown): undefined {

@@ -20,70 +20,36 @@ export interface LearnedSnapshot {
   readonly holds: ReadonlyMap<string, string>;
 }
 
-/** An entry without its numbers. Many nodes number their commands, so that equal writes make different entries. */
-const contentOf = (entry: LogEntry): string =>
-  JSON.stringify(entry, (_, value: unknown) => (typeof value === 'number' ? 0 : value));
-
-export class Commands {
+export interface Commands {
   /** Entries that every new log of this kind of node begins with. */
   readonly first: readonly LogEntry[];
-  readonly snapshot: LearnedSnapshot | undefined;
+  readonly writes: readonly LearnedWrite[];
   /** The service has entries of its own in each log, and serves clients only when a leader has committed them. */
   readonly hasOwnEntries: boolean;
+  readonly snapshot?: LearnedSnapshot | undefined;
   /** Why the lab knows no further writes. */
-  readonly unlearned: NotSetUp | undefined;
-  readonly #writes: readonly LearnedWrite[];
-  /** By what their entries have in common. */
-  readonly #byContent: ReadonlyMap<string, readonly LearnedWrite[]>;
-
-  constructor(
-    first: readonly LogEntry[],
-    writes: readonly LearnedWrite[],
-    {
-      snapshot,
-      hasOwnEntries = false,
-      unlearned,
-    }: Partial<Pick<Commands, 'snapshot' | 'hasOwnEntries' | 'unlearned'>> = {},
-  ) {
-    this.first = first;
-    this.snapshot = snapshot;
-    this.hasOwnEntries = hasOwnEntries;
-    this.unlearned = unlearned;
-    this.#writes = writes;
-    this.#byContent = Map.groupBy(writes, ({ entry }) => contentOf(entry));
-  }
-
-  /** The same, if a log begins with other entries. */
-  after(first: readonly LogEntry[]): Commands {
-    return new Commands(first, this.#writes, this);
-  }
-
-  withoutSnapshot(): Commands {
-    const { first, hasOwnEntries, unlearned } = this;
-    return new Commands(first, this.#writes, { hasOwnEntries, unlearned });
-  }
-
-  /** The write that an entry makes; undefined if no such entry was learned, or several different ones look like it. */
-  writeIn(entry: LogEntry): LearnedWrite | undefined {
-    const [found, ...others] = this.#byContent.get(contentOf(entry)) ?? [];
-    return others.length === 0 ? found : undefined;
-  }
-
-  /** An entry of `term` that writes `value` into `key`. */
-  write(term: number, key: string, value: string, request?: string): LogEntry {
-    const found = this.#writes.find(
-      (write) => write.key === key && write.value === value && write.request === request,
-    );
-    if (found === undefined)
-      throw new NotSetUp(
-        `the lab knows the command of n1 that writes ${key} = ${value.slice(0, valueShown)}`,
-        this.unlearned?.why ?? 'it never learned it',
-      );
-    return { ...found.entry, term };
-  }
+  readonly obstacle?: NotSetUp;
 }
 
+export const noCommands: Commands = { first: [], writes: [], hasOwnEntries: false };
+
 const valueShown = 20;
+
+/** An entry of `term` that makes a write. Throws `NotSetUp` if the lab has not learned it. */
+export function entryFor(
+  { writes, obstacle }: Commands,
+  term: number,
+  { key, value, request }: Omit<LearnedWrite, 'entry'>,
+): LogEntry {
+  const found = writes.find(
+    (write) => write.key === key && write.value === value && write.request === request,
+  );
+  if (found !== undefined) return { ...found.entry, term };
+  throw new NotSetUp(
+    `the lab knows the command of n1 that writes ${key} = ${value.slice(0, valueShown)}`,
+    obstacle?.why ?? 'it never learned it',
+  );
+}
 
 /** A value as long as the contract allows it, nearly. */
 export const largeValue = 'x'.repeat(60_000);

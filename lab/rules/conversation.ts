@@ -1,8 +1,9 @@
 /** Everything that was said while a question was asked: the evidence. */
-import type { Answer, Call, LogEntry } from '../history/rpc.ts';
 import type { Topic } from '../diagram/moment.ts';
+import type { Answer, Call, LogEntry } from '../history/rpc.ts';
+import { isHeartbeat } from './calls.ts';
 
-export interface Said {
+export interface Utterance {
   readonly atMs: number;
   /** The name of a node, or "client". */
   readonly from: string;
@@ -19,42 +20,42 @@ export interface Said {
 const linesMax = 400;
 
 export class Conversation {
-  readonly #lines: Said[] = [];
+  readonly #lines: Utterance[] = [];
 
-  add(said: Said): void {
-    this.#lines.push(said);
+  add(line: Utterance): void {
+    this.#lines.push(line);
     if (this.#lines.length <= linesMax) return;
     const heartbeat = this.#lines.findIndex(({ topic }) => topic === 'heartbeat');
     this.#lines.splice(Math.max(0, heartbeat), 1);
   }
 
-  get lines(): readonly Said[] {
+  get lines(): readonly Utterance[] {
     // An election that follows them tells more.
-    const last = this.#lines.findLastIndex((said) => said.topic !== 'heartbeat' && !isPreVote(said));
-    return withLastHeartbeats(this.#lines.filter((said, at) => at > last || !isPreVote(said)));
+    const last = this.#lines.findLastIndex((line) => line.topic !== 'heartbeat' && !isPreVote(line));
+    return withLastHeartbeats(this.#lines.filter((line, at) => at > last || !isPreVote(line)));
   }
 }
 
 /** Heartbeats are many and alike. The last between two nodes tell what both knew in the end. */
-export function withLastHeartbeats(lines: readonly Said[]): readonly Said[] {
-  const wayOf = ({ from, to }: Said): string => `${from} ${to}`;
-  const last = new Map(lines.filter(({ topic }) => topic === 'heartbeat').map((said) => [wayOf(said), said]));
-  return lines.filter((said) => said.topic !== 'heartbeat' || last.get(wayOf(said)) === said);
+function withLastHeartbeats(lines: readonly Utterance[]): readonly Utterance[] {
+  const wayOf = ({ from, to }: Utterance): string => `${from} ${to}`;
+  const last = new Map(lines.filter(({ topic }) => topic === 'heartbeat').map((line) => [wayOf(line), line]));
+  return lines.filter((line) => line.topic !== 'heartbeat' || last.get(wayOf(line)) === line);
 }
 
 export function callInWords(call: Call): string {
   const { type, term } = call;
-  const said = `${type} term ${term}`;
+  const head = `${type} term ${term}`;
   switch (call.type) {
     case 'RequestVote':
-      return `${said}${call.preVote === true ? ' (pre-vote)' : ''}, log ends at ${call.lastLogIndex} (term ${call.lastLogTerm})`;
+      return `${head}${call.preVote === true ? ' (pre-vote)' : ''}, log ends at ${call.lastLogIndex} (term ${call.lastLogTerm})`;
     case 'AppendEntries':
-      return `${said}, after ${call.prevLogIndex} (term ${call.prevLogTerm}), ${entriesInWords(call.entries)}, commit ${call.leaderCommit}`;
+      return `${head}, after ${call.prevLogIndex} (term ${call.prevLogTerm}), ${entriesInWords(call.entries)}, commit ${call.leaderCommit}`;
     case 'InstallSnapshot':
-      return `${said}, up to ${call.lastIncludedIndex} (term ${call.lastIncludedTerm}), ${call.data.length} characters from ${call.offset} on${call.done ? ', the last' : ''}`;
+      return `${head}, up to ${call.lastIncludedIndex} (term ${call.lastIncludedTerm}), ${call.data.length} characters from ${call.offset} on${call.done ? ', the last' : ''}`;
     case 'TimeoutNow':
     case 'ReadIndex':
-      return said;
+      return head;
   }
 }
 
@@ -72,7 +73,7 @@ export function answerInWords(answer: Answer, call?: Call): string {
   return [`term ${term}`, ...says].join(', ');
 }
 
-const isPreVote = ({ kind, says }: Said): boolean => kind !== 'request' && /\bpre-vote\b/.test(says);
+const isPreVote = ({ kind, says }: Utterance): boolean => kind !== 'request' && /\bpre-vote\b/.test(says);
 
 function entriesInWords(entries: readonly LogEntry[]): string {
   if (entries.length === 0) return 'no entries';
@@ -81,7 +82,7 @@ function entriesInWords(entries: readonly LogEntry[]): string {
 }
 
 export function topicOf(call: Call, answer?: Answer): Topic {
-  if (call.type === 'AppendEntries' && call.entries.length === 0) return 'heartbeat';
+  if (isHeartbeat(call)) return 'heartbeat';
   if (answer?.voteGranted === false || answer?.success === false) return 'refusal';
   if (answer !== undefined && answer.voteGranted === undefined) return 'answer';
   if (call.type === 'InstallSnapshot') return 'snapshot';

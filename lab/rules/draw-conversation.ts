@@ -1,7 +1,7 @@
 /** The end of a conversation between the asked node and its peers, as a diagram of space and time. */
 import { drawSpaceTime } from '../diagram/space-time.ts';
-import type { Asked } from './ask-question.ts';
-import type { Said } from './conversation.ts';
+import type { RuleAnswer } from './ask-question.ts';
+import type { Utterance } from './conversation.ts';
 
 const nsPerMs = 1e6;
 /** The diagram shows the end of the conversation, when the rule is broken. */
@@ -10,7 +10,7 @@ const shownMs = 60;
 const drawnDelayMs = 0.6;
 
 /** Marks a broken rule at the end. */
-export function drawConversation(conversation: readonly Said[], outcome: Asked['outcome']): string {
+export function drawConversation(conversation: readonly Utterance[], outcome: RuleAnswer['outcome']): string {
   const endMs = (conversation.at(-1)?.atMs ?? 0) + drawnDelayMs;
   const messages = conversation.filter(({ kind, atMs }) => kind !== 'event' && atMs >= endMs - shownMs);
   const fromNs = ((messages[0]?.atMs ?? endMs) - drawnDelayMs) * nsPerMs;

@@ -4,24 +4,24 @@ import type { Feature } from '../history/features.ts';
 import { statusSchema } from '../history/history.ts';
 import { usage } from '../lab-error.ts';
 import { parseJson } from '../parse-json.ts';
-import type { AskedCluster } from './asked-cluster.ts';
-import { Commands } from './commands.ts';
-import type { Said } from './conversation.ts';
-import { clearAway } from './idle-clusters.ts';
+import { noCommands } from './commands.ts';
+import type { Utterance } from './conversation.ts';
+import { lostTo } from './fates.ts';
 import { Broken, isSilence, NotSetUp } from './outcome.ts';
+import type { SceneSettings } from './scene-settings.ts';
 import { Scene } from './scene.ts';
 
 /** Starts the node, and learns something from it. Throws `NodeNotAskable` if it does not lead and commit. */
 export async function learnFrom<T>(
   cluster: Cluster,
-  settings: AskedCluster,
+  settings: SceneSettings,
   learnIn: (scene: Scene) => Promise<T>,
 ): Promise<T> {
-  const scene = new Scene({ cluster, settings, commands: new Commands([], []), features: [] });
+  await using scene = new Scene({ cluster, settings, commands: noCommands, features: [] });
   // Each rule has its question. And a new log may begin with committed entries, which are learned only here.
-  scene.isLearning = true;
+  scene.judge.isLearning = true;
   // n5 has no entry until it needs a snapshot. The node may lead as soon as it runs.
-  scene.fate = (to) => (to === 'n5' ? 'lost' : 'answered');
+  scene.peers.fate = lostTo('n5');
   try {
     await scene.begin();
     const { body } = await scene.client.operate('GET', '/status');
@@ -34,12 +34,25 @@ export async function learnFrom<T>(
     scene.features = features;
     return await learnIn(scene);
   } catch (error) {
-    const cause = scene.breach ?? error;
+    const cause = scene.judge.breach ?? error;
     if (!(cause instanceof NotSetUp || cause instanceof Broken || isSilence(cause))) throw cause;
     const features = isSilence(cause) ? undefined : scene.features;
-    throw new NodeNotAskable(cause, scene.conversation.lines, scene.wasBusy, features);
-  } finally {
-    await clearAway(scene, cluster);
+    throw new NodeNotAskable(cause, scene.judge.conversation.lines, scene.time.wasBusy, features);
+  }
+}
+
+const learnsMax = 5;
+
+/** A right node can lose its leadership on a busy machine, and then it is learned from once more. */
+export async function inSpiteOfLoad<T>(learnOnce: () => Promise<T>, standstills: () => number): Promise<T> {
+  for (let tries = 1; ; tries += 1) {
+    const before = standstills();
+    try {
+      return await learnOnce();
+    } catch (error) {
+      if (!(error instanceof NodeNotAskable) || tries === learnsMax) throw error;
+      if (!error.wasBusy && standstills() === before) throw error;
+    }
   }
 }
 
@@ -47,16 +60,21 @@ export async function learnFrom<T>(
 export class NodeNotAskable extends Error {
   override readonly name = 'NodeNotAskable';
   readonly why: string;
-  readonly conversation: readonly Said[];
+  readonly conversation: readonly Utterance[];
   /** Processes waited for a processor so long that the machine may be the reason, and not the node. */
   readonly wasBusy: boolean;
-  readonly commands = new Commands([], []);
+  readonly commands = noCommands;
   /** A node that runs can be asked what needs no commands. */
   readonly isRunning: boolean;
   readonly features: readonly Feature[];
 
   /** @param features of a node that runs */
-  constructor(cause: Error, conversation: readonly Said[], wasBusy = false, features?: readonly Feature[]) {
+  constructor(
+    cause: Error,
+    conversation: readonly Utterance[],
+    wasBusy = false,
+    features?: readonly Feature[],
+  ) {
     const why =
       cause instanceof NodeStartError
         ? `${cause.message}\n${cause.output}`.trimEnd()

@@ -1,6 +1,7 @@
 /** Lets a node lead, and learns the commands and the snapshots of its kind from its messages. */
 import type { LogEntry } from '../history/rpc.ts';
-import { Commands, taughtWrites, type LearnedWrite } from './commands.ts';
+import { taughtWrites, type Commands, type LearnedWrite } from './commands.ts';
+import { allAnswered } from './fates.ts';
 import { NotSetUp } from './outcome.ts';
 import type { Scene } from './scene.ts';
 
@@ -16,10 +17,8 @@ export async function learnFirst(scene: Scene): Promise<readonly LogEntry[]> {
   const term = await scene.letLead();
   await scene.commit(firstWrite.key, firstWrite.value);
   await scene.time.until('n1 sends the write to its followers', () => writtenFrom(scene).length > 0);
-  return scene
-    .follower('n2')
-    .log.since(1)
-    .filter((entry) => entry.term < term);
+  const { log } = scene.peers.follower('n2');
+  return log.since(1).filter((entry) => entry.term < term);
 }
 
 /** Whether the node wrote more than the first write of a client. */
@@ -44,32 +43,32 @@ export async function learnWrite(scene: Scene, write: Omit<LearnedWrite, 'entry'
 }
 
 function writtenFrom(scene: Scene, index = 1): readonly LogEntry[] {
-  const entries = scene.follower('n2').log.since(index);
+  const entries = scene.peers.follower('n2').log.since(index);
   return entries.filter(({ command }) => command !== null && command !== undefined);
 }
 
 /** @param wantsSnapshot whether to wait for a snapshot as well */
 export async function learnCommands(scene: Scene, wantsSnapshot: boolean): Promise<Commands> {
   const first = await learnFirst(scene);
-  const hasOwnEntries = hasPrepared(scene);
-  const learned: LearnedWrite[] = [];
+  const learnedWrites: LearnedWrite[] = [];
+  const commands = { first, writes: learnedWrites, hasOwnEntries: hasPrepared(scene) };
   try {
     for (const write of taughtWrites) {
       if (write.request !== undefined && !scene.features.includes('idempotency')) continue;
-      learned.push(await learnWrite(scene, write));
+      learnedWrites.push(await learnWrite(scene, write));
     }
   } catch (error) {
     // The node can be asked whatever needs no other writes.
-    if (error instanceof NotSetUp) return new Commands(first, learned, { hasOwnEntries, unlearned: error });
+    if (error instanceof NotSetUp) return { ...commands, obstacle: error };
     throw error;
   }
-  if (!wantsSnapshot) return new Commands(first, learned, { hasOwnEntries });
-  const writes: Pick<LearnedWrite, 'key' | 'value'>[] = [firstWrite, ...learned];
-  const { log } = scene.follower('n2');
-  const { fate } = scene;
-  const slow = scene.follower('n5');
+  if (!wantsSnapshot) return commands;
+  const writes: Pick<LearnedWrite, 'key' | 'value'>[] = [firstWrite, ...learnedWrites];
+  const { log } = scene.peers.follower('n2');
+  const { fate } = scene.peers;
+  const slow = scene.peers.follower('n5');
   for (let time = 0; time < fallsBehindMax; time += 1) {
-    scene.fate = fate;
+    scene.peers.fate = fate;
     for (let more = 0; more < snapshotsWritten * scene.settings.snapshotEntries; more += 1) {
       const write = { key: 'x', value: more % 2 === 0 ? 'one' : 'two' };
       await scene.commit(write.key, write.value);
@@ -77,15 +76,16 @@ export async function learnCommands(scene: Scene, wantsSnapshot: boolean): Promi
     }
     await scene.client.operate('POST', '/snapshot');
     await scene.time.wait(time * cutsOffMs);
-    scene.fate = () => 'answered';
-    const hasAll = (): boolean => Math.min(slow.log.last.index, log.last.index) >= scene.latestLog.last.index;
+    scene.peers.fate = allAnswered;
+    const hasAll = (): boolean =>
+      Math.min(slow.log.last.index, log.last.index) >= scene.peers.latestLog.last.index;
     await scene.time.until('n5 has the whole log', hasAll);
     const { installed } = slow;
     if (installed === undefined) continue;
     // Each write made one entry, though a hasty node sends it after its answer.
     const held = writes.slice(0, writes.length - writtenFrom(scene, installed.lastIncludedIndex + 1).length);
     const state = new Map(held.map(({ key, value }) => [key, value]));
-    return new Commands(first, learned, { hasOwnEntries, snapshot: { call: installed, holds: state } });
+    return { ...commands, snapshot: { call: installed, holds: state } };
   }
-  return new Commands(first, learned, { hasOwnEntries });
+  return commands;
 }

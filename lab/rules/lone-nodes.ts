@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import type { ChosenCluster } from '../cluster/choose-cluster.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { watchLoopLag } from '../run/loop-lag.ts';
-import type { AskOptions } from './ask.ts';
+import type { OpenCluster } from './idle-clusters.ts';
 
-export interface AskedNode extends Pick<ChosenCluster, 'create' | 'source' | 'kind'> {
+export interface LoneNode extends Pick<ChosenCluster, 'create' | 'source' | 'kind'> {
   readonly env: Readonly<Record<string, string>>;
 }
 
@@ -16,14 +16,14 @@ const readyTimeoutMsDefault = 10_000;
 let made = 0;
 
 export class LoneNodes implements AsyncDisposable {
-  readonly #node: AskedNode;
+  readonly #node: LoneNode;
   readonly #readyTimeoutMs: number;
   readonly #logDirectory: string;
   readonly #stopWatching: () => void;
   /** How often the lab has stood still. It then hears many messages at once, and perhaps in another order. */
   standstills = 0;
 
-  private constructor(node: AskedNode, readyTimeoutMs: number, logDirectory: string) {
+  private constructor(node: LoneNode, readyTimeoutMs: number, logDirectory: string) {
     this.#node = node;
     this.#readyTimeoutMs = readyTimeoutMs;
     this.#logDirectory = logDirectory;
@@ -32,11 +32,11 @@ export class LoneNodes implements AsyncDisposable {
     });
   }
 
-  static async prepare(node: AskedNode, readyTimeoutMs = readyTimeoutMsDefault): Promise<LoneNodes> {
+  static async prepare(node: LoneNode, readyTimeoutMs = readyTimeoutMsDefault): Promise<LoneNodes> {
     return new LoneNodes(node, readyTimeoutMs, await mkdtemp(join(tmpdir(), 'raft-lab-lone-')));
   }
 
-  open({ voters, ...settings }: Parameters<AskOptions['open']>[0]): Promise<Cluster> {
+  open({ voters, ...settings }: Parameters<OpenCluster>[0]): Promise<Cluster> {
     const { create, source, env } = this.#node;
     made += 1;
     return create({

@@ -1,12 +1,14 @@
 /** Steps that several questions share. */
-import type { Answer, Call, RequestVote } from '../history/rpc.ts';
+import type { Answer, RequestVote } from '../history/rpc.ts';
 import type { NodeId } from '../links/links.ts';
 import type { Position } from '../verdict/rules/term-log.ts';
-import { askedNode } from './asked-cluster.ts';
+import { endOf, isAppend, isVoteRequest } from './calls.ts';
 import { answerInWords } from './conversation.ts';
+import { onlyVotesOf } from './fates.ts';
 import { Broken, NotSetUp } from './outcome.ts';
 import type { PlayedLeader } from './played-leader.ts';
-import type { Fate } from './scene-peers.ts';
+import type { PlayedLog } from './played-log.ts';
+import type { CallMatcher } from './scene-peers.ts';
 import type { Scene } from './scene.ts';
 
 /** @param last where the log of the candidate ends */
@@ -14,36 +16,9 @@ export function voteRequest(term: number, last: Position): RequestVote {
   return { type: 'RequestVote', term, lastLogIndex: last.index, lastLogTerm: last.term };
 }
 
-export const isVoteRequest = (call: Call): call is RequestVote =>
-  call.type === 'RequestVote' && call.preVote !== true;
-
-export const isPreVote = (call: Call): boolean => call.type === 'RequestVote' && call.preVote === true;
-
-/** Whether an append has entries; one without is a heartbeat. */
-export const carriesEntries = (call: Call): boolean =>
-  call.type === 'AppendEntries' && call.entries.length > 0;
-
-/** Only these peers answer requests for votes. All answer pre-votes, so that the node gets to ask. */
-export function onlyVotesOf(...voters: readonly NodeId[]): Scene['fate'] {
-  return (to, call) => (isVoteRequest(call) && !voters.includes(to) ? 'lost' : 'answered');
-}
-
-/** Each peer refuses its vote at once. */
-export const votesRefused: Scene['fate'] = (_, call) => (isVoteRequest(call) ? 'refused' : 'answered');
-
-/** Appends with entries reach these peers only. Heartbeats reach everyone. */
-export function onlyAppendsTo(...receivers: readonly NodeId[]): Scene['fate'] {
-  return (to, call) => (carriesEntries(call) && !receivers.includes(to) ? 'lost' : 'answered');
-}
-
-/** The first such call to each peer has this fate, and all later ones are answered. */
-export function once(fate: Fate, isMeant: (call: Call) => boolean): Scene['fate'] {
-  const struck = new Set<NodeId>();
-  return (to, call) => {
-    if (struck.has(to) || !isMeant(call)) return 'answered';
-    struck.add(to);
-    return fate;
-  };
+/** A node may ignore elections while it hears a leader, unless the request says that the leader wants them. */
+export function urgentVoteRequest({ features }: Scene, term: number, last: Position): RequestVote {
+  return { ...voteRequest(term, last), ...(features.includes('transfer') && { transfer: true }) };
 }
 
 /** A node that takes a moment to start is asked before it calls an election of its own. */
@@ -56,28 +31,29 @@ export const waitedMs = 150;
  * Waits for an answer that a right node does not give yet. Undefined if the node had its time for it: on a busy
  * machine it may not run for long, and so it has to answer something else first.
  */
-export async function hastyAnswer<T>(scene: Scene, asked: Promise<T>, ms = waitedMs): Promise<T | undefined> {
-  const inTime = await scene.time.within(asked, ms);
+export async function hastyAnswer<T>(
+  scene: Scene,
+  answer: Promise<T>,
+  ms = waitedMs,
+): Promise<T | undefined> {
+  const inTime = await scene.time.within(answer, ms);
   if (inTime !== undefined) return inTime;
-  const { settings, client } = scene;
+  const [, timeoutMs] = scene.settings.electionMs;
   // A node that waits for its disk may answer nothing at all.
-  const other = client
-    .operate('GET', '/status', undefined, {}, settings.electionMs[1])
-    .catch(() => undefined);
-  return Promise.race([asked, other.then(() => undefined)]);
+  const other = scene.client.operate('GET', '/status', { timeoutMs }).catch(() => undefined);
+  return Promise.race([answer, other.then(() => undefined)]);
 }
 
 /** Until the node has told n2 several times what is committed in a term that it leads. */
 export async function hearHeartbeats(scene: Scene, term: number): Promise<void> {
-  const since = scene.heard.length;
+  const since = scene.peers.heard.length;
   const count = (): number => {
     let [heartbeats, sent] = [0, 0];
-    for (const { to, call } of scene.heard.slice(since)) {
-      if (to !== 'n2' || call.type !== 'AppendEntries' || call.term !== term) continue;
-      const end = call.prevLogIndex + call.entries.length;
+    for (const { to, call } of scene.peers.heard.slice(since)) {
+      if (to !== 'n2' || !isAppend(call) || call.term !== term) continue;
       // Many appends with new entries may follow on each other at once.
-      if (end <= sent) heartbeats += 1;
-      sent = Math.max(sent, end);
+      if (endOf(call) <= sent) heartbeats += 1;
+      sent = Math.max(sent, endOf(call));
     }
     return heartbeats;
   };
@@ -94,16 +70,31 @@ export function follow(scene: Scene, ...values: readonly string[]): Promise<Play
 
 /** The node calls an election in a term after `earlier`. Its messages show it if it leads without winning. */
 export function callsElection(scene: Scene, earlier = 0): Promise<RequestVote> {
-  const since = scene.heard.length;
-  return scene.time.until(
-    'n1 calls an election',
-    () => {
-      const calls = scene.heard.slice(since).map(({ call }) => call);
-      return calls.filter(isVoteRequest).find(({ term }) => term > earlier);
-    },
-    undefined,
-    () => (scene.owedElection(since) === 'voters-campaign' ? 'voters-campaign' : undefined),
-  );
+  const since = scene.peers.heard.length;
+  const requests = (): RequestVote[] => scene.peers.callsSince(since).filter(isVoteRequest);
+  return scene.time.until('n1 calls an election', () => requests().find(({ term }) => term > earlier), {
+    owed: () => (scene.owedElection(since) === 'voters-campaign' ? 'voters-campaign' : undefined),
+  });
+}
+
+/** As `callsElection`. No peer leads any more, and only `voters` answer its requests for votes. */
+export function campaigns(scene: Scene, earlier = 0, voters: readonly NodeId[] = []): Promise<RequestVote> {
+  scene.leaveAlone();
+  scene.peers.fate = onlyVotesOf(...voters);
+  return callsElection(scene, earlier);
+}
+
+/** No peer leads any more, and the node is started again. */
+export function restartAlone(scene: Scene): Promise<void> {
+  scene.leaveAlone();
+  return scene.restart();
+}
+
+/** A peer loses all entries of the scene. */
+export function emptyLog(scene: Scene, peer: NodeId): PlayedLog {
+  const { log } = scene.peers.follower(peer);
+  log.clear(scene.commands.first);
+  return log;
 }
 
 /** A peer asks for the node's vote, once. Nobody else hears the node until it answers, so that it is not elected meanwhile. */
@@ -111,13 +102,12 @@ export async function askForVote(
   scene: Scene,
   candidate: NodeId,
   term: number,
-  last: Position = scene.follower(candidate).log.last,
+  last: Position = scene.peers.follower(candidate).log.last,
   withinMs?: number,
 ): Promise<Answer | undefined> {
-  const call = voteRequest(term, last);
-  const whole = scene.features.includes('transfer') ? { ...call, transfer: true } : call;
-  const answer = await scene.unheard(() => scene.call(candidate, whole, withinMs));
-  scene.throwBreach();
+  const call = urgentVoteRequest(scene, term, last);
+  const answer = await scene.peers.unheard(() => scene.peers.call(candidate, call, withinMs));
+  scene.judge.throwBreach();
   return answer;
 }
 
@@ -129,15 +119,15 @@ export async function askForVote(
 export async function getVote(
   scene: Scene,
   candidate: NodeId,
-  last: Position = scene.follower(candidate).log.last,
+  last: Position = scene.peers.follower(candidate).log.last,
 ): Promise<number> {
   scene.leaveAlone();
   const endMs = scene.time.nowMs + scene.time.patienceMs;
   // A leader need not heed candidates, so the node must not become one meanwhile.
-  return scene.unheard(async () => {
+  return scene.peers.unheard(async () => {
     let answer: Answer | undefined;
     while (scene.time.nowMs < endMs) {
-      const term = scene.newTerm();
+      const term = scene.peers.newTerm();
       answer = await askForVote(scene, candidate, term, last);
       if (answer?.voteGranted === true) return term;
       await scene.time.wait(scene.heartbeatMs);
@@ -175,7 +165,7 @@ export async function askForVoteIn(
       const answer = await askForVote(scene, candidate, term, last?.(term), waitedMs);
       const { term: current } = answer ?? (await answerToOldLeader(scene, candidate, term)) ?? {};
       if (current === term || answer?.voteGranted === true) answers.push(answer);
-      if (pauseMs > 0) await scene.unheard(() => scene.time.wait(pauseMs));
+      if (pauseMs > 0) await scene.peers.unheard(() => scene.time.wait(pauseMs));
     }
     if (answers.length > 0) return answers.at(-1);
   }
@@ -188,47 +178,23 @@ const laterTermsMax = 10;
  * A node may say nothing in place of a refusal. It answers a leader of an earlier term with its own one, and has
  * handled by then what the same peer had asked before.
  */
-function answerToOldLeader(scene: Scene, from: NodeId, term: number): Promise<Answer | undefined> {
+function answerToOldLeader({ peers }: Scene, from: NodeId, term: number): Promise<Answer | undefined> {
   const nothing = { prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 };
-  return scene.unheard(() => scene.call(from, { type: 'AppendEntries', term: term - 1, ...nothing }));
+  return peers.unheard(() => peers.call(from, { type: 'AppendEntries', term: term - 1, ...nothing }));
 }
 
 /** Until the node has not heard a leader for its longest election time-out. */
 export async function forgetLeader(scene: Scene): Promise<void> {
   scene.leaveAlone();
-  await scene.unheard(() => scene.time.wait(scene.settings.electionMs[1] + scene.heartbeatMs));
-}
-
-/** As `askForMembers`. From then on nobody but the node knows which configuration is in force. */
-export function changeMembers(
-  scene: Scene,
-  withinMs: number,
-  voters: readonly NodeId[],
-  learners?: readonly NodeId[],
-): Promise<number | undefined> {
-  scene.messages.votings = [];
-  return askForMembers(scene, withinMs, voters, learners);
-}
-
-/** Asks the leading node for a configuration. Resolves with the status, or with undefined if no answer comes in time. */
-export async function askForMembers(
-  { client }: Pick<Scene, 'client'>,
-  withinMs: number,
-  voters: readonly NodeId[],
-  learners: readonly NodeId[] = [],
-): Promise<number | undefined> {
-  const { headers } = await client.operate('GET', '/membership');
-  const ifMatch = { 'if-match': headers.etag ?? '"0"' };
-  const request = client.operate('PUT', '/membership', { voters, learners }, ifMatch, withinMs);
-  return (await request.catch(() => undefined))?.status;
+  await scene.peers.unheard(() => scene.time.wait(scene.settings.electionMs[1] + scene.heartbeatMs));
 }
 
 /** The node is asked to hand over to a peer, and tells it to lead. */
 export async function tellsToLead(scene: Scene, successor: NodeId): Promise<void> {
-  const since = scene.heard.length;
-  void scene.client.operate('POST', '/leader', { to: successor }).catch(() => undefined);
-  const isTold = (to: NodeId, call: Call): boolean => to === successor && call.type === 'TimeoutNow';
-  await scene.hear(`n1 tells ${successor} to lead`, isTold, { since });
+  const since = scene.peers.heard.length;
+  void scene.client.askToHandOver(successor);
+  const isTold: CallMatcher = (call, to) => to === successor && call.type === 'TimeoutNow';
+  await scene.peers.hear(`n1 tells ${successor} to lead`, isTold, { since });
 }
 
 /**
@@ -240,34 +206,8 @@ export async function handsOver(
   scene: Scene,
   to: NodeId,
   successor = to,
-  since = scene.heard.length,
+  since = scene.peers.heard.length,
 ): Promise<boolean> {
-  const request = scene.client.operate(
-    'POST',
-    '/leader',
-    { to: successor },
-    {},
-    scene.settings.electionMs[1],
-  );
-  await request.catch(() => undefined);
-  return scene.heard.slice(since).some((heard) => heard.to === to && heard.call.type === 'TimeoutNow');
+  await scene.client.askToHandOver(successor, scene.settings.electionMs[1]);
+  return scene.peers.heard.slice(since).some((heard) => heard.to === to && heard.call.type === 'TimeoutNow');
 }
-
-/** As `changeMembers`, for long. Throws `NotSetUp` unless the change is committed. */
-export async function commitChange(
-  scene: Scene,
-  step: string,
-  voters: readonly NodeId[],
-  learners?: readonly NodeId[],
-): Promise<void> {
-  const status = await scene.time.repeated(
-    () => changeMembers(scene, scene.time.patienceMs, voters, learners),
-    (answered) => answered === 200,
-  );
-  if (status === 200) return;
-  // It may do without such changes, or first look for a leader that takes its place.
-  const isFree = status === unsupported || !voters.includes(askedNode);
-  throw new NotSetUp(`n1 ${step}`, `it answers ${status ?? 'nothing'}`, isFree ? undefined : 'leader-serves');
-}
-
-const unsupported = 501;

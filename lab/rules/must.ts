@@ -8,21 +8,16 @@ import { membershipIn } from '../run/client/cluster-client.ts';
 import type { Outcome } from '../run/client/outcome.ts';
 import type { RaftRuleName } from '../verdict/rules/raft-rules.ts';
 import type { Position } from '../verdict/rules/term-log.ts';
-import { heartbeatMs } from './asked-cluster.ts';
+import { carriesEntries, isAppend, isCampaign } from './calls.ts';
 import { answerInWords } from './conversation.ts';
-import {
-  carriesEntries,
-  changeMembers,
-  getVote,
-  handsOver,
-  hastyAnswer,
-  hearHeartbeats,
-  onlyAppendsTo,
-} from './moves.ts';
-import { Broken, isSilence, NotApplicable, NotSetUp } from './outcome.ts';
+import { allAnswered, onlyAppendsTo } from './fates.ts';
+import { insistOnMembers } from './members.ts';
+import { getVote, handsOver, hastyAnswer, hearHeartbeats } from './moves.ts';
+import { Broken, comesAbout, isSilence, NotApplicable, NotSetUp } from './outcome.ts';
 import type { PlayedLeader } from './played-leader.ts';
-import { outcomeInWords } from './scene-client.ts';
-import type { ScenePeers } from './scene-peers.ts';
+import { outcomeInWords, valueIn } from './scene-client.ts';
+import type { CallMatcher } from './scene-peers.ts';
+import { heartbeatMs } from './scene-settings.ts';
 import type { Scene } from './scene.ts';
 
 /** Throws `Broken` if the node gave a vote that it must not give. */
@@ -62,14 +57,10 @@ export async function notAcknowledgeYet(
   value: string,
   why: string,
 ): Promise<void> {
-  const since = scene.heard.length;
+  const since = scene.peers.heard.length;
   const write = scene.client.write(key, value);
-  const sent = scene.hear('n1 sends the write to its followers', (_, call) => carriesEntries(call), {
-    since,
-  });
-  const gone = sent
-    .then(({ call }) => hearHeartbeats(scene, call.term))
-    .then(() => hastyAnswer(scene, write, 0));
+  const sent = scene.peers.hear('n1 sends the write to its followers', carriesEntries, { since });
+  const gone = sent.then(({ term }) => hearHeartbeats(scene, term)).then(() => hastyAnswer(scene, write, 0));
   // The write may be answered first, and then nobody waits for this.
   gone.catch(() => undefined);
   const answered = await Promise.race([write, gone]);
@@ -81,7 +72,7 @@ export async function notAcknowledgeYet(
 /** The node leads, and commits no write that only `holders` get. They answer heartbeats as all others do. */
 export async function waitForMajority(scene: Scene, holders: readonly NodeId[], why: string): Promise<void> {
   await scene.letLeadAndCommit();
-  scene.fate = onlyAppendsTo(...holders);
+  scene.peers.fate = onlyAppendsTo(...holders);
   await notAcknowledgeYet(scene, 'x', 'one', why);
 }
 
@@ -91,36 +82,29 @@ export async function waitForMajority(scene: Scene, holders: readonly NodeId[], 
  */
 export async function hold(scene: Scene, key: string, value: string | null, why: string): Promise<void> {
   const outcome = await scene.served(() => scene.client.read(key));
-  if (outcome.type !== 'ok' || outcome.answer.f !== 'read')
+  const valueRead = valueIn(outcome);
+  if (valueRead === undefined)
     throw new NotSetUp('n1 answers a read', `it answered ${outcomeInWords(outcome)}`, 'leader-serves');
-  const valueRead = outcome.answer.value;
   if (valueRead === value) return;
   throw new Broken(`${key} = ${JSON.stringify(value)}, ${why}`, `n1 answers ${JSON.stringify(valueRead)}`);
 }
 
 /** A heartbeat shows whether the node still has an entry: its leader refers to it. */
-export async function stillHave(
-  leader: PlayedLeader,
-  rule: 'log-remembered' | 'truncates-conflicts-only',
-  when: string,
-  index = leader.lastIndex,
-): Promise<void> {
+export async function stillHave(leader: PlayedLeader, when: string, index = leader.lastIndex): Promise<void> {
   const answer = await leader.ask(index, index);
   if (answer.success !== true)
     throw new Broken(
       `all ${index} entries that it has acknowledged`,
       `n1 lacks entry ${index} ${when}: it answers ${answerInWords(answer)}`,
-      rule,
     );
 }
 
-/** Waits for something that a right node does by itself. Only rules of liveness are broken by silence. */
-export async function comeAbout(waiting: Promise<unknown>, broken: () => Broken): Promise<void> {
-  try {
-    await waiting;
-  } catch (error) {
-    throw error instanceof NotSetUp ? broken() : error;
-  }
+/**
+ * Waits for something that a right node does by itself, and throws `Broken` if it does not. Only rules of liveness
+ * are broken by silence.
+ */
+export async function comeAbout(step: Promise<unknown>, expected: string, seen: string): Promise<void> {
+  if (!(await comesAbout(step))) throw new Broken(expected, seen);
 }
 
 /**
@@ -129,44 +113,43 @@ export async function comeAbout(waiting: Promise<unknown>, broken: () => Broken)
  */
 export function happen(
   scene: Scene,
-  call: string,
-  matches: (to: NodeId, call: Call) => boolean,
-  since = scene.heard.length,
+  expected: string,
+  matches: CallMatcher,
+  since = scene.peers.heard.length,
 ): Promise<void> {
-  return comeAbout(
-    scene.hear(call, matches, { since }),
-    () => new Broken(call, `n1 did nothing of the kind for ${scene.time.patienceMs} ms`),
-  );
+  const seen = `n1 did nothing of the kind for ${scene.time.patienceMs} ms`;
+  return comeAbout(scene.peers.hear(expected, matches, { since }), expected, seen);
+}
+
+/** No peer leads any more. Throws `Broken` if `disturb`, again and again, keeps the node from calling an election. */
+export async function campaignDespite(
+  scene: Scene,
+  expected: string,
+  seen: string,
+  disturb: () => unknown,
+): Promise<void> {
+  scene.leaveAlone();
+  const since = scene.peers.heard.length;
+  const hasCampaigned = async (): Promise<boolean> => {
+    await disturb();
+    return scene.peers.callsSince(since).some(isCampaign);
+  };
+  if (!(await scene.time.succeeds(hasCampaigned))) throw new Broken(expected, seen);
 }
 
 /**
  * Throws `Broken` if the log of a peer does not reach `index` for long.
- * @param told what was expected, and what was seen, if the log ends at `end`
+ * @param words what was expected, and what was seen, if the log ends at `end`
  */
 export async function bringUpToDate(
   scene: Scene,
   peer: NodeId,
   index: number,
-  told: (end: number) => readonly [expected: string, seen: string],
+  words: (end: number) => readonly [expected: string, seen: string],
 ): Promise<void> {
-  const { log } = scene.follower(peer);
-  await comeAbout(
-    scene.time.until(`${peer} has the log`, () => log.last.index >= index),
-    () => new Broken(...told(log.last.index)),
-  );
-}
-
-/** Tries until it succeeds. Throws `Broken` if it does not for long. */
-export async function succeed(
-  scene: Scene,
-  attempt: () => boolean | Promise<boolean>,
-  broken: () => Broken,
-): Promise<void> {
-  const isDone = await scene.time.repeated(
-    async () => attempt(),
-    (done) => done,
-  );
-  if (!isDone) throw broken();
+  const { log } = scene.peers.follower(peer);
+  const waiting = scene.time.until(`${peer} has the log`, () => log.last.index >= index);
+  if (!(await comesAbout(waiting))) throw new Broken(...words(log.last.index));
 }
 
 /**
@@ -174,31 +157,24 @@ export async function succeed(
  * @param request as in `SceneClient.write`: then it is the same request each time
  */
 export async function serve(scene: Scene, why: string, request?: string): Promise<void> {
-  let lastAnswer = '';
-  await succeed(
-    scene,
-    async () => {
-      const outcome = await scene.client.write('x', request === undefined ? 'one' : 'once', request);
-      lastAnswer = outcomeInWords(outcome);
-      return outcome.type === 'ok';
-    },
-    () => new Broken(`an answer of 200, ${why}`, `n1 answers ${lastAnswer} for ${scene.time.patienceMs} ms`),
+  const outcome = await scene.time.repeated(
+    () => scene.client.write('x', request === undefined ? 'one' : 'once', request),
+    ({ type }) => type === 'ok',
+  );
+  if (outcome.type === 'ok') return;
+  throw new Broken(
+    `an answer of 200, ${why}`,
+    `n1 answers ${outcomeInWords(outcome)} for ${scene.time.patienceMs} ms`,
   );
 }
 
 /** Throws `Broken` if the node goes on with heartbeats of a term. On a busy machine earlier ones are heard late. */
-export async function notLead(
-  scene: ScenePeers,
-  term: number,
-  why: string,
-  rule?: RaftRuleName,
-): Promise<void> {
+export async function notLead(scene: Scene, term: number, why: string, rule?: RaftRuleName): Promise<void> {
   const endMs = scene.time.nowMs + heardLateMs;
   while (scene.time.nowMs < endMs) {
-    const since = scene.heard.length;
+    const since = scene.peers.heard.length;
     await scene.time.wait(heartbeatsMissed * heartbeatMs);
-    if (!scene.heard.slice(since).some(({ call }) => call.type === 'AppendEntries' && call.term === term))
-      return;
+    if (!scene.peers.callsSince(since).some((call) => isAppend(call) && call.term === term)) return;
   }
   throw new Broken(`no heartbeat of term ${term}, ${why}`, 'n1 still sends them', rule);
 }
@@ -224,10 +200,8 @@ export async function knowVoters(
     [next, ...(old.length > 0 ? [old] : [])]
       .map((names) => names.toSorted().join(', '))
       .join(' beside the old ones ');
-  const [expected, found] = [
-    votersInWords(voters, outgoing),
-    votersInWords(membership.voters, membership.joint?.outgoing ?? []),
-  ];
+  const expected = votersInWords(voters, outgoing);
+  const found = votersInWords(membership.voters, membership.joint?.outgoing ?? []);
   if (expected !== found)
     throw new Broken(`the voters ${expected}, ${why}`, `n1 has the voters ${found} in force`);
 }
@@ -237,44 +211,27 @@ export async function knowVoters(
  * and follows. If an earlier trouble has done lasting damage, it shows here.
  */
 export async function work(scene: Scene, after: string): Promise<void> {
-  const { features } = scene;
-  scene.fate = () => 'answered';
-  await comeAbout(
-    scene.letLead(),
-    () => new Broken(`an election, ${after}`, `n1 leads nobody for ${scene.time.patienceMs} ms`),
-  );
+  const { features, voters, time, peers } = scene;
+  peers.fate = allAnswered;
+  await comeAbout(scene.letLead(), `an election, ${after}`, `n1 leads nobody for ${time.patienceMs} ms`);
   await serve(scene, after);
   if (features.includes('membership')) {
-    const voters = ['n1', ...scene.peers];
     await change(scene, voters.slice(0, -1), after);
     await change(scene, voters, after);
   }
   if (!features.includes('transfer')) return;
-  const since = scene.heard.length;
+  const since = peers.heard.length;
   // The node may refuse a transfer while something else is under way.
-  await succeed(
-    scene,
-    () => handsOver(scene, 'n3', 'n3', since),
-    () => new Broken(`a TimeoutNow to n3, which is to lead, ${after}`, 'n1 sends none'),
-  );
-  await comeAbout(
-    getVote(scene, 'n3'),
-    () => new Broken('a vote for n3, which it has told to lead', 'n1 gives none'),
-  );
+  if (!(await time.succeeds(() => handsOver(scene, 'n3', 'n3', since))))
+    throw new Broken(`a TimeoutNow to n3, which is to lead, ${after}`, 'n1 sends none');
+  await comeAbout(getVote(scene, 'n3'), 'a vote for n3, which it has told to lead', 'n1 gives none');
 }
 
 async function change(scene: Scene, voters: readonly NodeId[], after: string): Promise<void> {
-  let status: number | undefined;
-  await succeed(
-    scene,
-    async () => {
-      status = await changeMembers(scene, scene.time.patienceMs, voters);
-      return status === 200;
-    },
-    () =>
-      new Broken(
-        `an answer of 200 when it is to have the voters ${voters.join(', ')}, ${after}`,
-        `n1 answers ${status ?? 'nothing'}`,
-      ),
-  );
+  const status = await insistOnMembers(scene, voters);
+  if (status !== 200)
+    throw new Broken(
+      `an answer of 200 when it is to have the voters ${voters.join(', ')}, ${after}`,
+      `n1 answers ${status ?? 'nothing'}`,
+    );
 }

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { chooseCluster } from '../cluster/choose-cluster.ts';
-import type { Asked } from './ask-question.ts';
+import type { RuleAnswer } from './ask-question.ts';
 import { askNode } from './ask-node.ts';
 import type { Question } from './question.ts';
 import { renderAnswers } from './render-answers.ts';
@@ -20,8 +20,8 @@ if (!isThere)
   async (habit) => {
     const command = `python3 ${join(import.meta.dirname, 'testdata/other-design.py')} ${habit}`;
     const node = await chooseCluster({ cluster: 'process', cmd: command }, () => undefined);
-    const broken = async (questions?: readonly Question[]): Promise<Asked[]> => {
-      const found: Asked[] = [];
+    const broken = async (questions?: readonly Question[]): Promise<RuleAnswer[]> => {
+      const found: RuleAnswer[] = [];
       for await (const asked of askNode({ ...node, env: {} }, questions && { questions }))
         if (asked.outcome === 'broken' && asked.question.isAdvice !== true) found.push(asked);
       return found;

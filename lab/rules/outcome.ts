@@ -20,7 +20,7 @@ export class Broken extends Error {
 }
 
 /** The rule by which a right node takes a step. Undefined if it may have a reason not to. */
-export type Owed = RaftRuleName | undefined;
+export type OwedRule = RaftRuleName | undefined;
 
 /** The situation that the question is about did not come about. This says nothing about the rule of the question. */
 export class NotSetUp extends Error {
@@ -29,14 +29,14 @@ export class NotSetUp extends Error {
   readonly step: string;
   readonly seen: string;
   /** Given only if the lab has done all that the node needs for this step, and has waited for long. */
-  readonly owed: Owed;
+  readonly owed: OwedRule;
 
   /** Both, as a clause. */
   get why(): string {
     return `${this.step}; ${this.seen}`;
   }
 
-  constructor(step: string, seen: string, owed?: Owed) {
+  constructor(step: string, seen: string, owed?: OwedRule) {
     super(`could not be set up: ${step}; ${seen}`);
     this.step = step;
     this.seen = seen;
@@ -57,4 +57,20 @@ export class SceneOver extends Error {
 /** The node does not run, or does not answer. */
 export function isSilence(error: unknown): error is EndpointError | NodeStartError {
   return error instanceof EndpointError || error instanceof NodeStartError;
+}
+
+/** Whether a step comes about. Other errors than `NotSetUp` are passed on. */
+export async function comesAbout(step: Promise<unknown>): Promise<boolean> {
+  try {
+    await step;
+    return true;
+  } catch (error) {
+    if (error instanceof NotSetUp) return false;
+    throw error;
+  }
+}
+
+/** For work in the background: the scene meets a broken rule by itself, and its end ends that work. */
+export function leaveToScene(error: unknown): void {
+  if (!(error instanceof Broken || error instanceof SceneOver)) throw error;
 }

@@ -2,6 +2,7 @@
 import type { Answer, Call, InstallSnapshot } from '../history/rpc.ts';
 import type { NodeId } from '../links/links.ts';
 import { isUpToDate } from '../verdict/rules/term-log.ts';
+import { logEndIn } from './calls.ts';
 import type { PlayedLog } from './played-log.ts';
 
 export class PlayedFollower {
@@ -19,25 +20,25 @@ export class PlayedFollower {
     this.log = log;
   }
 
+  enter(term: number, vote: NodeId | null = null): void {
+    this.term = term;
+    this.vote = vote;
+  }
+
   answer(from: NodeId, call: Call): Answer {
     const isPreVote = call.type === 'RequestVote' && call.preVote === true;
-    if (call.term > this.term && !isPreVote) {
-      this.term = call.term;
-      this.vote = null;
-    }
+    if (call.term > this.term && !isPreVote) this.enter(call.term);
     const { term } = this;
     switch (call.type) {
       case 'RequestVote': {
         const isCurrent = isPreVote ? call.term >= term : call.term === term;
         const isFree = isPreVote || this.vote === null || this.vote === from;
-        const place = { index: call.lastLogIndex, term: call.lastLogTerm };
-        const voteGranted = isCurrent && isFree && isUpToDate(place, this.log.last);
+        const voteGranted = isCurrent && isFree && isUpToDate(logEndIn(call), this.log.last);
         if (voteGranted && !isPreVote) this.vote = from;
         return { term, voteGranted };
       }
       case 'AppendEntries': {
-        const agrees = this.log.termAt(call.prevLogIndex) === call.prevLogTerm;
-        const success = call.term === term && agrees;
+        const success = call.term === term && this.log.precedes(call);
         if (success) this.log.put(call.prevLogIndex, call.entries);
         return { term, success };
       }

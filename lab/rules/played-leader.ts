@@ -1,11 +1,14 @@
 /** A peer that leads: it keeps the node quiet by heartbeats, and sends the entries that a question wants. */
-import type { Answer, Call, LogEntry } from '../history/rpc.ts';
+import type { Answer, LogEntry } from '../history/rpc.ts';
 import type { NodeId } from '../links/links.ts';
-import { heartbeatMs } from './asked-cluster.ts';
+import { entryFor } from './commands.ts';
 import { answerInWords } from './conversation.ts';
-import { Broken, NotSetUp, SceneOver } from './outcome.ts';
+import { Broken, leaveToScene, NotSetUp } from './outcome.ts';
 import type { PlayedLog } from './played-log.ts';
-import type { ScenePeers } from './scene-peers.ts';
+import type { SceneBasics, ScenePeers } from './scene-peers.ts';
+import { heartbeatMs } from './scene-settings.ts';
+
+type Surroundings = SceneBasics & { readonly peers: ScenePeers };
 
 /** In one append, unless a single entry is longer. */
 const partBytesMax = 2 ** 18;
@@ -14,7 +17,7 @@ export class PlayedLeader {
   readonly name: NodeId;
   readonly term: number;
   readonly log: PlayedLog;
-  readonly #scene: ScenePeers;
+  readonly #scene: Surroundings;
   /** Up to here the node has this log, as far as it said. */
   #matched = 0;
   #commit = 0;
@@ -22,12 +25,12 @@ export class PlayedLeader {
   /** When it sent heartbeats. */
   readonly #beatsMs: number[] = [];
 
-  constructor(scene: ScenePeers, name: NodeId, term: number, log: PlayedLog) {
+  constructor(scene: Surroundings, name: NodeId, term: number, log: PlayedLog) {
     this.#scene = scene;
     this.name = name;
     this.term = term;
     this.log = log;
-    void this.#beat();
+    this.#beat().catch(leaveToScene);
   }
 
   get lastIndex(): number {
@@ -49,25 +52,33 @@ export class PlayedLeader {
   /** Appends entries to its log and to those of the other peers, and sends the node nothing yet. */
   append(...entries: readonly LogEntry[]): this {
     const { lastIndex } = this;
-    for (const peer of this.#scene.peers) this.#scene.follower(peer).log.put(lastIndex, entries);
+    const { peers } = this.#scene;
+    for (const peer of peers.voters) peers.follower(peer).log.put(lastIndex, entries);
     this.log.put(lastIndex, entries);
     return this;
   }
 
   /** Appends writes of `values` to one register, in the same way. */
   write(key: string, ...values: readonly string[]): this {
-    return this.append(...values.map((value) => this.#scene.commands.write(this.term, key, value)));
+    return this.append(...values.map((value) => entryFor(this.#scene.commands, this.term, { key, value })));
   }
 
   /** Appends the write of x = once that a client has sent as its request c1/1. */
   writeOnce(): this {
-    return this.append(this.#scene.commands.write(this.term, 'x', 'once', 'c1/1'));
+    return this.append(
+      entryFor(this.#scene.commands, this.term, { key: 'x', value: 'once', request: 'c1/1' }),
+    );
   }
 
-  /** The node gets the whole log, and hears twice that all of it is committed: first with the entries. */
-  async commit(): Promise<this> {
-    await this.replicate(this.lastIndex);
+  /** The node gets the whole log, and hears with its entries that all of them are committed. */
+  replicateCommitted(): Promise<this> {
     return this.replicate(this.lastIndex);
+  }
+
+  /** As `replicateCommitted`. The node hears it a second time, without the entries. */
+  async commit(): Promise<this> {
+    await this.replicateCommitted();
+    return this.replicateCommitted();
   }
 
   /**
@@ -134,7 +145,7 @@ export class PlayedLeader {
    */
   async ask(previous: number, upTo = this.lastIndex): Promise<Answer> {
     const answer = await this.#scene.time.repeated(() => this.send(previous, upTo));
-    this.#scene.throwBreach();
+    this.#scene.judge.throwBreach();
     if (answer?.term === this.term) return answer;
     const step = `n1 answers its leader ${this.name}`;
     if (answer !== undefined) throw new NotSetUp(step, `it answered ${answerInWords(answer)}`);
@@ -148,32 +159,16 @@ export class PlayedLeader {
     commit = this.#commit,
     isHeartbeat = false,
   ): Promise<Answer | undefined> {
-    const call: Call = {
-      type: 'AppendEntries',
-      term: this.term,
-      prevLogIndex: previous,
-      prevLogTerm: this.log.termAt(previous) ?? 0,
-      entries: [...this.log.since(previous + 1).slice(0, upTo - previous)],
-      leaderCommit: commit,
-    };
-    return this.#scene.call(this.name, call, undefined, isHeartbeat);
+    const call = this.log.appendOf(this.term, previous, upTo - previous, commit);
+    return this.#scene.peers.call(this.name, call, undefined, isHeartbeat);
   }
 
   async #beat(): Promise<void> {
-    try {
-      while (!this.#isOver) {
-        this.#beatsMs.push(this.#scene.time.nowMs);
-        const matchIndex = this.#matched;
-        this.send(matchIndex, matchIndex, Math.min(this.#commit, matchIndex), true).catch(leaveToQuestion);
-        await this.#scene.time.wait(heartbeatMs);
-      }
-    } catch (error) {
-      leaveToQuestion(error);
+    while (!this.#isOver) {
+      this.#beatsMs.push(this.#scene.time.nowMs);
+      const matchIndex = this.#matched;
+      this.send(matchIndex, matchIndex, Math.min(this.#commit, matchIndex), true).catch(leaveToScene);
+      await this.#scene.time.wait(heartbeatMs);
     }
   }
-}
-
-/** The question meets a broken rule by itself, and the end of the scene ends the heartbeats. */
-function leaveToQuestion(error: unknown): void {
-  if (!(error instanceof Broken || error instanceof SceneOver)) throw error;
 }

@@ -1,5 +1,5 @@
 /** The log of a node that the lab plays: entries behind a snapshot, or from the first one on. */
-import type { LogEntry } from '../history/rpc.ts';
+import type { AppendEntries, LogEntry } from '../history/rpc.ts';
 import type { Position } from '../verdict/rules/term-log.ts';
 
 export class PlayedLog {
@@ -35,6 +35,18 @@ export class PlayedLog {
   /** The entries from `from` on. */
   since(from: number): readonly LogEntry[] {
     return this.#entries.slice(Math.max(0, from - this.#base.index - 1));
+  }
+
+  /** Whether it has the entry that those of an append follow on. */
+  precedes({ prevLogIndex, prevLogTerm }: AppendEntries): boolean {
+    return this.termAt(prevLogIndex) === prevLogTerm;
+  }
+
+  /** The append in which a leader of `term` sends `count` of the entries behind `previous`. */
+  appendOf(term: number, previous: number, count: number, leaderCommit: number): AppendEntries {
+    const place = { prevLogIndex: previous, prevLogTerm: this.termAt(previous) ?? 0 };
+    const entries = this.since(previous + 1).slice(0, count);
+    return { type: 'AppendEntries', term, ...place, entries, leaderCommit };
   }
 
   /** Has these entries, and no others. */

@@ -1,7 +1,7 @@
 /** One rule of Raft, and how to find out whether a node keeps it. */
 import type { Feature } from '../history/features.ts';
 import type { RaftRuleName } from '../verdict/rules/raft-rules.ts';
-import type { AskedCluster } from './asked-cluster.ts';
+import type { SceneSettings } from './scene-settings.ts';
 import type { Scene } from './scene.ts';
 
 export interface Question {
@@ -21,7 +21,7 @@ export interface Question {
   readonly isAdvice?: true;
   /** Also asked of a node that elects leaders, and commits nothing yet. */
   readonly withoutWrites?: true;
-  readonly cluster?: Partial<AskedCluster>;
+  readonly cluster?: Partial<SceneSettings>;
   /** Throws `Broken` if the node breaks the rule, and `NotSetUp` if that cannot be told. */
   readonly ask: (scene: Scene) => Promise<void>;
   /**

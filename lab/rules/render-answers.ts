@@ -1,15 +1,21 @@
 /** Answers as text for a terminal, as JSON, and as JUnit. Pure. */
 import { junitXml, type TestCase } from '../report/junit-xml.ts';
 import { ruleInWords } from '../verdict/rules/raft-rules.ts';
-import { brokenAnswers, exitCodeOf } from './answers.ts';
-import type { Asked } from './ask-question.ts';
+import {
+  brokenAnswers,
+  exitCodeOf,
+  mistakeIn,
+  mistakeInSteps,
+  type DrawnPlays,
+  type MistakeInWords,
+} from './answers.ts';
+import type { RuleAnswer } from './ask-question.ts';
+import type { Utterance } from './conversation.ts';
 import type { NodeNotAskable } from './learn-from.ts';
-import type { Said } from './conversation.ts';
-import { inWords, type DrawnPlays } from './drawn-plays.ts';
 import type { Question } from './question.ts';
-import { reportsInWords, reportsOf } from './reports.ts';
+import { reportsInWords } from './reports.ts';
 
-const saidMax = 14;
+const linesShown = 14;
 const msPerSecond = 1_000;
 
 /** The list of all questions, which needs no node. */
@@ -23,7 +29,7 @@ export function renderQuestions(questions: readonly Question[]): string {
 }
 
 /** One line for each question, as it is answered. */
-export function renderAsked({ outcome, question }: Asked): string {
+export function renderAnswerLine({ outcome, question }: RuleAnswer): string {
   const isAdvised = outcome === 'broken' && question.isAdvice === true;
   const mark = isAdvised ? 'hint' : marks[outcome];
   return `${mark}  ${question.source.padEnd(sourceWidth)}  ${question.says}`;
@@ -36,56 +42,38 @@ const sourceWidth = 24;
  * The end: each broken rule once, the first with the conversation that shows it.
  * @param command asks the same node again, as in "raft-lab rules --cmd './my-node'"
  */
-export function renderAnswers(answers: readonly Asked[], command: string): string {
+export function renderAnswers(answers: readonly RuleAnswer[], command: string): string {
   const broken = brokenAnswers(answers);
-  const count = (outcome: Asked['outcome']): number =>
-    answers.filter((asked) => asked.outcome === outcome).length;
+  const count = (outcome: RuleAnswer['outcome']): number =>
+    answers.filter((answer) => answer.outcome === outcome).length;
   const firstOfEachRule = broken.filter(
     ({ rule }, at) => broken.findIndex((other) => other.rule === rule) === at,
   );
-  const blocks = firstOfEachRule.map(({ question, rule, conversation, ...rest }, at) =>
-    renderEvidence({
-      ...{ says: ruleInWords(rule), asked: question.says, reports: reportsOf({ question, rule }), ...rest },
-      conversation: at === 0 ? conversation : [],
-      again: `${command} --only ${question.name}`,
-    }),
-  );
-  const advice = answers.filter(
-    ({ outcome, question }) => outcome === 'broken' && question.isAdvice === true,
-  );
-  const unclear = answers.filter((asked) => asked.outcome === 'not-set-up');
+  const blocks = firstOfEachRule.map((answer, at) => {
+    const mistake = mistakeIn(at === 0 ? answer : { ...answer, conversation: [] });
+    return renderMistake(mistake, `${command} --only ${mistake.name}`);
+  });
+  const advice = answers
+    .filter((answer) => answer.outcome === 'broken')
+    .filter(({ question }) => question.isAdvice === true);
+  const unclear = answers.filter((answer) => answer.outcome === 'not-set-up');
   return [
     ...blocks,
     ...[...Map.groupBy(unclear, ({ step, seen }) => `could not be set up: ${step}; ${seen}`)].map(
-      ([why, asked]) => `?     ${asked.map(({ question }) => question.name).join(', ')}: ${why}`,
+      ([why, alike]) => `?     ${alike.map(({ question }) => question.name).join(', ')}: ${why}`,
     ),
-    ...advice.flatMap((asked) =>
-      asked.outcome === 'broken' ? [`hint  ${asked.question.says} ${asked.seen}.`] : [],
-    ),
+    ...advice.map(({ question, seen }) => `hint  ${question.says} ${seen}.`),
     `${count('kept')} rules kept, ${broken.length} broken, ${unclear.length} not set up, ${count('not-asked')} not asked`,
   ].join('\n\n');
 }
 
-export interface ShownEvidence {
-  readonly says: string;
-  readonly asked: string;
-  readonly expected: string;
-  readonly seen: string;
-  /** Public issues of others that made this mistake. */
-  readonly reports?: readonly string[];
-  readonly conversation: readonly Said[];
-  /** The command that shows it again. */
-  readonly again: string;
-}
+const labelWidth = 10;
 
-function renderEvidence(evidence: ShownEvidence): string {
-  const { says, asked, expected, seen, reports = [], conversation, again } = evidence;
+/** @param again the command that shows it again */
+function renderMistake({ says, rows, conversation }: MistakeInWords, again: string): string {
   return [
     `FAIL  ${says}`,
-    `      asked     ${asked}`,
-    `      expected  ${expected}`,
-    `      seen      ${seen}`,
-    ...(reports.length > 0 ? [`      known     ${reportsInWords(reports)}`] : []),
+    ...rows.map(([label, text]) => `      ${label.padEnd(labelWidth)}${text}`),
     ...renderConversation(conversation).map((line) => `      ${line}`),
     `      again     ${again}`,
   ].join('\n');
@@ -98,12 +86,10 @@ export function renderDrawn({ held, undecided, failure }: DrawnPlays, again: str
   const doubts = undecided.slice(0, undecidedShown).map((why) => `?     ${why}`);
   const count = `drawn steps: ${held} ${held === 1 ? 'play' : 'plays'} without a mistake, ${undecided.length} undecided`;
   if (failure === undefined) return [...doubts, count].join('\n');
-  const shown = renderEvidence({ ...failure, ...inWords(failure), again });
-  return `${shown}\n\n${count}, and one that shows a mistake`;
+  return `${renderMistake(mistakeInSteps(failure), again)}\n\n${count}, and one that shows a mistake`;
 }
 
-interface Line {
-  readonly said: Said;
+interface Line extends Omit<Utterance, 'from' | 'to'> {
   readonly from: Set<string>;
   readonly to: Set<string>;
 }
@@ -112,27 +98,26 @@ interface Line {
 const togetherMs = 2;
 
 /** The last things that were said, a line each. */
-export function renderConversation(conversation: readonly Said[]): readonly string[] {
+export function renderConversation(conversation: readonly Utterance[]): readonly string[] {
   const lines: Line[] = [];
-  for (const said of conversation) {
+  for (const utterance of conversation) {
+    const { from, to, kind, says, atMs } = utterance;
     // An answer stays behind its request.
-    const since = lines.findLastIndex(({ from }) => from.has(said.to)) + 1;
-    const alike = lines
-      .slice(since)
-      .findLast((line) => line.said.says === said.says && line.said.kind === said.kind);
-    const isTogether = alike !== undefined && said.atMs - alike.said.atMs < togetherMs;
-    if (isTogether && (alike.from.has(said.from) || alike.to.has(said.to))) {
-      alike.from.add(said.from);
-      alike.to.add(said.to);
-    } else lines.push({ said, from: new Set([said.from]), to: new Set([said.to]) });
+    const since = lines.findLastIndex((line) => line.from.has(to)) + 1;
+    const alike = lines.slice(since).findLast((line) => line.says === says && line.kind === kind);
+    const isTogether = alike !== undefined && atMs - alike.atMs < togetherMs;
+    if (isTogether && (alike.from.has(from) || alike.to.has(to))) {
+      alike.from.add(from);
+      alike.to.add(to);
+    } else lines.push({ ...utterance, from: new Set([from]), to: new Set([to]) });
   }
-  const before = lines.length - saidMax;
+  const before = lines.length - linesShown;
   return [
     ...(before > 0 ? [`${''.padEnd(timeWidth)}  … ${before} lines before`] : []),
-    ...lines.slice(-saidMax).map(({ said, from, to }) => {
-      const time = `${(said.atMs / msPerSecond).toFixed(3)} s`.padStart(timeWidth);
-      if (said.kind === 'event') return `${time}  ${said.says}`;
-      return `${time}  ${[...from].join(', ')} → ${[...to].join(', ')}  ${said.says}${said.isLost === true ? ' (lost)' : ''}`;
+    ...lines.slice(-linesShown).map(({ from, to, kind, says, atMs, isLost }) => {
+      const time = `${(atMs / msPerSecond).toFixed(3)} s`.padStart(timeWidth);
+      if (kind === 'event') return `${time}  ${says}`;
+      return `${time}  ${[...from].join(', ')} → ${[...to].join(', ')}  ${says}${isLost === true ? ' (lost)' : ''}`;
     }),
   ];
 }
@@ -149,33 +134,28 @@ export function questionToJson(question: Question): object {
   return { name, rule, source, says, reports, isAdvice };
 }
 
-export function answersToJson(answers: readonly Asked[], conversations?: DrawnPlays): string {
-  const shown = answers.map(({ question, ...asked }) => ({ ...questionToJson(question), ...asked }));
+export function answersToJson(answers: readonly RuleAnswer[], conversations?: DrawnPlays): string {
+  const shown = answers.map(({ question, ...answer }) => ({ ...questionToJson(question), ...answer }));
   const exitCode = exitCodeOf(answers, conversations);
   return `${JSON.stringify({ exitCode, answers: shown, conversations }, undefined, 2)}\n`;
 }
 
-export function answersToJunit(answers: readonly Asked[], ms: number, drawn?: DrawnPlays): string {
-  const cases = answers.map((asked): TestCase => {
-    const { name, isAdvice } = asked.question;
-    switch (asked.outcome) {
+export function answersToJunit(answers: readonly RuleAnswer[], ms: number, drawn?: DrawnPlays): string {
+  const cases = answers.map((answer): TestCase => {
+    const { name, isAdvice } = answer.question;
+    switch (answer.outcome) {
       case 'kept':
         return { name, outcome: 'passed' };
       case 'broken': {
-        const message = `${ruleInWords(asked.rule)} Expected ${asked.expected}; ${asked.seen}`;
+        const message = `${ruleInWords(answer.rule)} Expected ${answer.expected}; ${answer.seen}`;
         if (isAdvice === true) return { name, outcome: 'skipped', message };
-        return {
-          name,
-          outcome: 'failure',
-          type: asked.rule,
-          message,
-          text: renderConversation(asked.conversation).join('\n'),
-        };
+        const text = renderConversation(answer.conversation).join('\n');
+        return { name, outcome: 'failure', type: answer.rule, message, text };
       }
       case 'not-set-up':
-        return { name, outcome: 'error', type: 'not-set-up', message: `${asked.step}; ${asked.seen}` };
+        return { name, outcome: 'error', type: 'not-set-up', message: `${answer.step}; ${answer.seen}` };
       case 'not-asked':
-        return { name, outcome: 'skipped', message: asked.why };
+        return { name, outcome: 'skipped', message: answer.why };
     }
   });
   if (drawn !== undefined) cases.push(caseOf(drawn));
@@ -186,13 +166,9 @@ function caseOf({ held, undecided, failure }: DrawnPlays): TestCase {
   const name = 'drawn-steps';
   if (failure !== undefined) {
     const { rule, expected, seen, conversation } = failure;
-    return {
-      name,
-      outcome: 'failure',
-      type: rule ?? name,
-      message: `${inWords(failure).says} Expected: ${expected} Seen: ${seen}`,
-      text: renderConversation(conversation).join('\n'),
-    };
+    const message = `${mistakeInSteps(failure).says} Expected: ${expected} Seen: ${seen}`;
+    const text = renderConversation(conversation).join('\n');
+    return { name, outcome: 'failure', type: rule ?? name, message, text };
   }
   if (held > 0) return { name, outcome: 'passed' };
   return { name, outcome: 'error', type: 'undecided', message: undecided[0] ?? 'none came to its end' };

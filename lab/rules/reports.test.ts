@@ -18,9 +18,9 @@ test('a mistake is told with the projects that made it', () => {
 test('another rule that was broken by the way has its own reports', () => {
   const [question] = chosenQuestions('one-vote');
   if (question === undefined) throw new Error('no such question');
-  expect(reportsOf({ question, rule: question.rule })).toEqual(question.reports);
-  expect(reportsOf({ question, rule: 'clients-answered' })).toEqual(raftRules['clients-answered'].reports);
-  expect(reportsOf({ question, rule: 'equal-applied-hash' })).toEqual([]);
+  expect(reportsOf(question, question.rule)).toEqual(question.reports);
+  expect(reportsOf(question, 'clients-answered')).toEqual(raftRules['clients-answered'].reports);
+  expect(reportsOf(question, 'equal-applied-hash')).toEqual([]);
 });
 
 test('a rule has the reports of its questions, one of each project', () => {

@@ -4,7 +4,7 @@ import type { Question } from './question.ts';
 import { questions } from './questions/questions.ts';
 
 /** Those of the rule that was broken, which need not be the one that the question is about. */
-export function reportsOf({ question, rule }: Broken): readonly string[] {
+export function reportsOf(question: Question, rule: RaftRuleName): readonly string[] {
   return rule === question.rule ? (question.reports ?? []) : reportsOfRule(rule);
 }
 
@@ -16,11 +16,6 @@ export function reportsOfRule(rule: RaftRuleName): readonly string[] {
   const reports = own ?? questions.filter((one) => one.rule === rule).flatMap((one) => one.reports ?? []);
   const ofProjects = new Map(reports.toReversed().map((report) => [partsOf(report).project, report]));
   return [...ofProjects.values()].toReversed().slice(0, reportsMax);
-}
-
-interface Broken {
-  readonly question: Question;
-  readonly rule: RaftRuleName;
 }
 
 /** As in "etcd had this in 2022 (etcd-io/etcd#13951), hashicorp/raft in 2016 (hashicorp/raft#94)". */
@@ -43,11 +38,7 @@ export function reportsInMarkdown(reports: readonly string[]): string {
     .join(', ');
 }
 
-function partsOf(report: string): {
-  readonly issue: string;
-  readonly project: string;
-  readonly year: string;
-} {
+function partsOf(report: string): Record<'issue' | 'project' | 'year', string> {
   const [issue = '', year = ''] = report.split(', ');
   const [repository = ''] = issue.split('#');
   const [, name = ''] = repository.split('/');

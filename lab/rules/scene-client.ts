@@ -1,31 +1,33 @@
-/** A client of the node that is asked, with every request and answer in the conversation. */
+/** A client and an operator of the node, with every request and answer in the conversation. */
 import type { RegisterRequest } from '@raft-lab/workloads';
-import * as z from 'zod';
-import type { EndpointAnswer } from '../systems/endpoint.ts';
+import type { NodeId } from '../links/links.ts';
 import type { Outcome } from '../run/client/outcome.ts';
 import { registerClient, type RegisterClient } from '../run/client/register-client.ts';
-import { askedNode } from './asked-cluster.ts';
-import type { ScenePeers } from './scene-peers.ts';
+import type { EndpointAnswer } from '../systems/endpoint.ts';
+import type { SceneBasics } from './scene-peers.ts';
+import { realNode } from './scene-settings.ts';
 
 const limitMs = 2_000;
 const bodyShown = 200;
 
-/** Requests of an operator that an answer of 200 grants, by their paths. */
-const granted = {
-  '/leader': z.object({ to: z.string() }).transform(({ to }) => ({ successor: to })),
-  '/membership': z.object({ voters: z.array(z.string()) }),
-} as const;
+interface OperatorRequest {
+  readonly body?: unknown;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly timeoutMs?: number;
+  /** An answer of 200 promises that this is done. */
+  readonly wish?: { readonly successor: NodeId } | { readonly voters: readonly NodeId[] };
+}
 
 export class SceneClient {
   hasSwapped = false;
-  readonly #scene: ScenePeers;
+  readonly #scene: SceneBasics;
   readonly #registers: RegisterClient;
 
-  constructor(scene: ScenePeers) {
+  constructor(scene: SceneBasics) {
     const { cluster } = scene;
     this.#scene = scene;
     this.#registers = registerClient({
-      endpoint: () => cluster.endpoint(askedNode, 'observer'),
+      endpoint: () => cluster.endpoint(realNode, 'observer'),
       timeNs: () => cluster.clock.nowNs(),
     });
   }
@@ -38,7 +40,7 @@ export class SceneClient {
   /** Writes `to` if the register holds `from`. */
   swap(key: string, from: string | null, to: string, id?: string): Promise<Outcome> {
     this.hasSwapped = true;
-    if (from !== null) this.#scene.promises.compared.add(from);
+    if (from !== null) this.#scene.judge.promises.comparedValues.add(from);
     return this.#perform(`CAS ${key} from ${from} to ${to}`, { f: 'cas', key, from, to }, id);
   }
 
@@ -46,64 +48,80 @@ export class SceneClient {
     return this.#perform(`GET ${key}`, { f: 'read', key });
   }
 
+  /** Asks the leading node to hand over. Resolves with undefined if no answer comes in time. */
+  askToHandOver(to: NodeId, timeoutMs = limitMs): Promise<EndpointAnswer | undefined> {
+    const request = { body: { to }, timeoutMs, wish: { successor: to } };
+    return this.operate('POST', '/leader', request).catch(() => undefined);
+  }
+
+  /** Asks the leading node for a configuration. Resolves with the status, or with undefined if no answer comes in time. */
+  async askForMembers(
+    timeoutMs: number,
+    voters: readonly NodeId[],
+    learners: readonly NodeId[] = [],
+  ): Promise<number | undefined> {
+    const { etag = '"0"' } = (await this.operate('GET', '/membership')).headers;
+    const request = {
+      body: { voters, learners },
+      headers: { 'if-match': etag },
+      timeoutMs,
+      wish: { voters },
+    };
+    return (await this.operate('PUT', '/membership', request).catch(() => undefined))?.status;
+  }
+
   /** A call of the contract that is none of the registers'. */
   async operate(
     method: 'GET' | 'PUT' | 'POST',
     path: string,
-    body?: unknown,
-    headers: Readonly<Record<string, string>> = {},
-    timeoutMs = limitMs,
+    { body, headers, timeoutMs = limitMs, wish }: OperatorRequest = {},
   ): Promise<EndpointAnswer> {
+    const { cluster, time, judge } = this.#scene;
     const text = body === undefined ? undefined : JSON.stringify(body);
     const request = [method, path, text].filter((part) => part !== undefined).join(' ');
-    this.#scene.say('client', askedNode, 'request', request);
-    const { cluster } = this.#scene;
-    const askedNs = this.#scene.time.nowMs * 1e6;
-    const answer = await cluster.endpoint(askedNode, 'observer').send({
+    judge.say('client', realNode, 'request', request);
+    const askedNs = time.nowNs;
+    const answer = await cluster.endpoint(realNode, 'observer').send({
       method,
       path,
       timeoutMs,
-      headers: {
-        'content-type': 'application/json',
-        authorization: `Bearer ${cluster.token}`,
-        ...headers,
-      },
+      headers: { 'content-type': 'application/json', authorization: `Bearer ${cluster.token}`, ...headers },
       ...(text === undefined ? {} : { body: text }),
     });
-    this.#scene.say(askedNode, 'client', 'answer', `${answer.status} ${answer.body.slice(0, bodyShown)}`);
-    if (answer.status === 200 && (path === '/leader' || path === '/membership')) {
-      const { data } = granted[path].safeParse(body);
-      const timeNs = this.#scene.time.nowMs * 1e6;
-      if (data !== undefined)
-        this.#scene.promises.granted.push({ node: askedNode, askedNs, timeNs, ...data });
-    }
+    judge.say(realNode, 'client', 'answer', `${answer.status} ${answer.body.slice(0, bodyShown)}`);
+    if (answer.status === 200 && wish !== undefined)
+      judge.promises.toOperator.push({ node: realNode, askedNs, timeNs: time.nowNs, ...wish });
     return answer;
   }
 
   /** An answer that comes too late for the scene is still held against the messages. */
   async #perform(says: string, request: RegisterRequest, id?: string): Promise<Outcome> {
-    const scene = this.#scene;
-    scene.say('client', askedNode, 'request', id === undefined ? says : `${says}, request ${id}`);
-    const approach = { first: askedNode, next: () => undefined, idempotencyKey: id };
+    const { time, judge } = this.#scene;
+    judge.say('client', realNode, 'request', id === undefined ? says : `${says}, request ${id}`);
+    const approach = { first: realNode, next: () => undefined, idempotencyKey: id };
     if (request.f === 'read') {
       const { outcome } = await this.#registers.perform(request, { ...approach, timeoutMs: limitMs });
-      scene.say(askedNode, 'client', 'answer', outcomeInWords(outcome));
+      judge.say(realNode, 'client', 'answer', outcomeInWords(outcome));
       return outcome;
     }
     const value = request.f === 'write' ? request.value : request.to;
-    const openWrite = { node: askedNode, value, askedNs: scene.time.nowMs * 1e6, request: id };
-    scene.promises.unanswered.add(openWrite);
-    const timeoutMs = limitMs + scene.time.patienceMs;
+    const write = { node: realNode, value, askedNs: time.nowNs, request: id };
+    judge.promises.openWrites.add(write);
+    const timeoutMs = limitMs + time.patienceMs;
     const answering = this.#registers.perform(request, { ...approach, timeoutMs }).then(({ outcome }) => {
       const isDone = outcome.type !== 'ok' || outcome.answer.f !== 'cas' || outcome.answer.value.swapped;
-      if (isDone)
-        scene.promises.told.push({ ...openWrite, outcome: outcome.type, timeNs: scene.time.nowMs * 1e6 });
-      scene.promises.unanswered.delete(openWrite);
-      scene.say(askedNode, 'client', 'answer', outcomeInWords(outcome));
+      if (isDone) judge.promises.toClients.push({ ...write, outcome: outcome.type, timeNs: time.nowNs });
+      judge.promises.openWrites.delete(write);
+      judge.say(realNode, 'client', 'answer', outcomeInWords(outcome));
       return outcome;
     });
-    return (await scene.time.within(answering, limitMs)) ?? { type: 'info', error: 'timeout' };
+    return (await time.within(answering, limitMs)) ?? { type: 'info', error: 'timeout' };
   }
+}
+
+/** The value that a read was answered with; undefined if it was not. */
+export function valueIn(outcome: Outcome | undefined): string | null | undefined {
+  return outcome?.type === 'ok' && outcome.answer.f === 'read' ? outcome.answer.value : undefined;
 }
 
 export function outcomeInWords(outcome: Outcome): string {

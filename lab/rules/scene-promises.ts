@@ -13,42 +13,54 @@ import { HeardVotings } from '../verdict/rules/heard-votings.ts';
 import type { Voting } from '../verdict/rules/quorums.ts';
 import { ruleInWords } from '../verdict/rules/raft-rules.ts';
 import { Broken } from './outcome.ts';
+import type { SceneTime } from './scene-time.ts';
 
 export class ScenePromises {
-  /** The answers to writes of clients. */
-  readonly told: ToldClient[] = [];
-  /** The answers of 200 to an operator. */
-  readonly granted: ToldOperator[] = [];
+  /** The answers to writes. */
+  readonly toClients: ToldClient[] = [];
+  /** The answers of 200. */
+  readonly toOperator: ToldOperator[] = [];
   /** Writes that still wait for an answer. */
-  readonly unanswered = new Set<AskedToWrite>();
+  readonly openWrites = new Set<AskedToWrite>();
   /** Values that a compare-and-set expected: they stand in the log for other reasons than a write, too. */
-  readonly compared = new Set<string>();
-  readonly #passed: Passed[] = [];
+  readonly comparedValues = new Set<string>();
+  readonly #messages: Passed[] = [];
+  readonly #time: SceneTime;
 
-  /** @returns the number of the call */
-  pass(from: NodeId, to: NodeId, call: Call, time: number): number {
-    const id = this.#passed.length;
-    this.#passed.push({ time, from, to, id, call });
-    return id;
+  constructor(time: SceneTime) {
+    this.#time = time;
   }
 
-  answer(re: number, answer: Answer, time: number): void {
-    this.#passed.push({ time, re, answer });
+  /** @returns takes the answer to the call */
+  pass(from: NodeId, to: NodeId, call: Call): (answer: Answer) => void {
+    const id = this.#messages.length;
+    this.#messages.push({ time: this.#time.nowNs, from, to, id, call });
+    return (answer) => this.#messages.push({ time: this.#time.nowNs, re: id, answer });
   }
 
   /** @param first the configuration at the beginning */
   broken(first: Voting): Broken | undefined {
-    const votings = new HeardVotings(first, this.#passed);
-    for (const at of this.#passed.keys()) votings.goOn(at);
-    const promises = [...this.told.filter(this.#isWritten), ...this.granted];
-    const [broken] = brokenPromises(this.#passed, promises, () => votings.possible);
+    const votings = new HeardVotings(first, this.#messages);
+    for (const at of this.#messages.keys()) votings.goOn(at);
+    const promises = [...this.toClients.filter(this.#isWritten), ...this.toOperator];
+    const [broken] = brokenPromises(this.#messages, promises, () => votings.possible);
     return broken && new Broken(ruleInWords(broken.rule), broken.seen, broken.rule);
   }
 
-  /** The node knows what has become of these writes. */
-  owed(): readonly AskedToWrite[] {
-    return owedAnswers(this.#passed, [...this.unanswered].filter(this.#isWritten));
+  /** Throws `Broken` if the node is silent for long about a write whose end it knows. */
+  async requireAnswers(pauseMs: number): Promise<void> {
+    const time = this.#time;
+    const writes = owedAnswers(this.#messages, [...this.openWrites].filter(this.#isWritten));
+    const isSilent = (): boolean => writes.some((write) => this.openWrites.has(write));
+    const endMs = time.nowMs + time.patienceMs;
+    while (isSilent() && time.nowMs < endMs) await time.wait(pauseMs);
+    if (isSilent())
+      throw new Broken(
+        'an answer to every client, “maybe” if nothing else is known',
+        `n1 left a client without an answer for ${time.patienceMs} ms, although it knew what had become of the write`,
+        'clients-answered',
+      );
   }
 
-  readonly #isWritten = ({ value }: AskedToWrite): boolean => !this.compared.has(value);
+  readonly #isWritten = ({ value }: AskedToWrite): boolean => !this.comparedValues.has(value);
 }

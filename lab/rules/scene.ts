@@ -1,30 +1,36 @@
-/** One real node among peers that the lab plays. Questions act and look through it. */
+/** One real node among peers that the lab plays. Questions and small tests act and look through its parts. */
 import type { Cluster, NodeExit } from '../cluster/cluster.ts';
 import type { Feature } from '../history/features.ts';
 import type { NodeId } from '../links/links.ts';
 import type { Outcome } from '../run/client/outcome.ts';
 import { isUpToDate } from '../verdict/rules/term-log.ts';
-import { askedNode, heartbeatMs, type AskedCluster } from './asked-cluster.ts';
+import { isCampaign, isPreVote, logEndIn, showsLeader } from './calls.ts';
 import type { Commands } from './commands.ts';
-import { Broken, NotSetUp, type Owed } from './outcome.ts';
+import { allAnswered } from './fates.ts';
+import { Broken, NotSetUp, type OwedRule } from './outcome.ts';
 import { PlayedLeader } from './played-leader.ts';
 import { PlayedLog } from './played-log.ts';
-import { untilQuiet, untilServed } from './own-entries.ts';
 import { SceneClient } from './scene-client.ts';
+import { SceneJudge } from './scene-judge.ts';
 import { ScenePeers } from './scene-peers.ts';
+import { heartbeatMs, realNode, type SceneSettings } from './scene-settings.ts';
+import { SceneTime } from './scene-time.ts';
 
-export interface SceneParts {
+export type SceneOptions = Pick<Scene, 'cluster' | 'settings' | 'commands' | 'features'>;
+
+export const outputLines = 3;
+/** A service that has written nothing for so long has written all that it writes by itself. */
+const quietMs = 250;
+
+export class Scene implements AsyncDisposable {
   readonly cluster: Cluster;
-  readonly settings: AskedCluster;
-  readonly commands: Commands;
-  readonly features: readonly Feature[];
-}
-
-const outputLines = 3;
-
-export class Scene extends ScenePeers {
+  readonly settings: SceneSettings;
   readonly heartbeatMs = heartbeatMs;
-  readonly client = new SceneClient(this);
+  readonly time: SceneTime;
+  readonly judge: SceneJudge;
+  readonly peers: ScenePeers;
+  readonly client: SceneClient;
+  commands: Commands;
   /** The features that the node lists in its status. */
   features: readonly Feature[];
   /** Whether the node may end, since its disk refuses every write. */
@@ -33,47 +39,73 @@ export class Scene extends ScenePeers {
   /** Whether a service that writes entries of its own when it starts has committed them. */
   #serves = false;
 
-  constructor({ cluster, settings, commands, features }: SceneParts) {
-    super(cluster, settings, commands);
+  constructor({ cluster, settings, commands, features }: SceneOptions) {
+    this.cluster = cluster;
+    this.settings = settings;
+    this.commands = commands;
     this.features = features;
+    this.time = new SceneTime(cluster, settings.electionMs[1], () => this.judge.throwBreach());
+    this.judge = new SceneJudge(this.time, cluster.nodes.slice(0, settings.voters), commands.first.length);
+    this.peers = new ScenePeers(this);
+    this.client = new SceneClient(this);
+  }
+
+  /** The node and the voters beside it, at the beginning. */
+  get voters(): NodeId[] {
+    return [realNode, ...this.peers.voters];
   }
 
   /** Starts the node. */
   async begin(): Promise<void> {
-    this.cluster.onExit((exit) => this.#exited(exit));
-    await this.play();
+    this.cluster.onExit((exit) => this.#onExit(exit));
+    await this.peers.play();
     await this.#start();
     // A snapshot would contradict what the node has committed.
     const { hasOwnEntries, snapshot } = this.commands;
-    if (hasOwnEntries && snapshot === undefined && this.peers.length > 0) await this.#prepare();
+    if (hasOwnEntries && snapshot === undefined && this.peers.voters.length > 0) await this.#prepare();
   }
 
   /** The node leads until it has written its own entries. Then n2 leads, and all logs begin with these. */
   async #prepare(): Promise<void> {
-    this.isLearning = true;
-    for (const node of this.cluster.nodes) this.follower(node).log.clear([]);
-    await this.letLead();
-    await this.commit('z', 'one');
-    await untilQuiet(this);
+    this.judge.isLearning = true;
+    for (const node of this.cluster.nodes) this.peers.follower(node).log.clear([]);
+    await this.letLeadAndCommit('z', 'one');
+    await this.untilQuiet();
     // The entry of n2 ends everything that the node begins from now on.
-    const leader = await this.unheard(async () => {
-      const next = this.lead('n2', this.latestLog.copy());
+    const leader = await this.peers.unheard(async () => {
+      const next = this.lead('n2', this.peers.latestLog.copy());
       return next.append({ term: next.term, command: null }).commit();
     });
-    this.commands = this.commands.after(leader.log.since(1));
+    this.commands = { ...this.commands, first: leader.log.since(1) };
     this.leaveAlone();
-    this.isLearning = false;
+    this.judge.isLearning = false;
+  }
+
+  /**
+   * For a leading node that has entries of its own. Until it serves clients it may hold their requests, and it
+   * tries its own entries again if it has lost its leadership.
+   */
+  async untilServed(): Promise<void> {
+    await this.time.succeeds(async () => (await this.client.read('z')).type === 'ok');
+  }
+
+  /** Until the node writes no more entries of its own. */
+  async untilQuiet(): Promise<void> {
+    for (let end = 0; end < this.peers.latestLog.last.index;) {
+      end = this.peers.latestLog.last.index;
+      await this.time.wait(quietMs);
+    }
   }
 
   /** The power of the node's machine fails, and the node is started again from its disk. */
   async restart(): Promise<void> {
-    this.event('n1 loses its power, and is started again');
-    this.hasRestored = true;
-    await this.cluster.cutPower(askedNode);
-    this.messages.restarted();
+    this.judge.event('n1 loses its power, and is started again');
+    this.judge.hasRestored = true;
+    await this.cluster.cutPower(realNode);
+    this.judge.messages.restarted();
     this.#serves = false;
     await this.#start();
-    this.throwBreach();
+    this.judge.throwBreach();
   }
 
   /**
@@ -81,9 +113,9 @@ export class Scene extends ScenePeers {
    * leads, or the node.
    * @param log in place of the entries that every log begins with
    */
-  lead(peer: NodeId, log = new PlayedLog(this.commands.first), term = this.newTerm()): PlayedLeader {
+  lead(peer: NodeId, log = new PlayedLog(this.commands.first), term = this.peers.newTerm()): PlayedLeader {
     this.#leader?.stop();
-    this.elect(peer, term, log);
+    this.peers.elect(peer, term, log);
     this.#leader = new PlayedLeader(this, peer, term, log.copy());
     return this.#leader;
   }
@@ -101,15 +133,15 @@ export class Scene extends ScenePeers {
   async letLead(): Promise<number> {
     const leader = this.#leader;
     this.leaveAlone();
-    const since = this.heard.length;
+    const since = this.peers.heard.length;
     if (leader !== undefined && this.features.includes('transfer'))
-      void this.call(leader.name, { type: 'TimeoutNow', term: leader.term });
-    const { call } = await this.hear(
-      'n1 calls an election, gets all votes, and leads',
-      (_, { type }) => type === 'AppendEntries' || type === 'InstallSnapshot',
-      { since, owed: () => this.owedElection(since) },
-    );
-    return call.term;
+      void this.peers.call(leader.name, { type: 'TimeoutNow', term: leader.term });
+    const step = 'n1 calls an election, gets all votes, and leads';
+    const { term } = await this.peers.hear(step, showsLeader, {
+      since,
+      owed: () => this.owedElection(since),
+    });
+    return term;
   }
 
   /** The node leads, and an entry of its term is committed: this write. */
@@ -121,7 +153,7 @@ export class Scene extends ScenePeers {
 
   /** A client writes, once. Throws `NotSetUp` unless the write is acknowledged. */
   async commit(key: string, value: string, request?: string): Promise<void> {
-    if (this.commands.hasOwnEntries && !this.#serves) await untilServed(this);
+    if (this.commands.hasOwnEntries && !this.#serves) await this.untilServed();
     this.#serves = true;
     const outcome = await this.time.repeated(
       () => this.client.write(key, value, request),
@@ -137,19 +169,32 @@ export class Scene extends ScenePeers {
 
   /** All peers answer, and the request is repeated for long, until it is served. */
   served(request: () => Promise<Outcome>): Promise<Outcome> {
-    this.fate = () => 'answered';
+    this.peers.fate = allAnswered;
     return this.time.repeated(request, ({ type }) => type === 'ok');
   }
 
   /** The rule by which the node had to lead by now. It need not if the logs of the others are newer than its own. */
-  owedElection(since: number): Owed {
-    const requests = this.heard.slice(since).flatMap(({ call }) => (call.type === 'RequestVote' ? call : []));
+  owedElection(since: number): OwedRule {
+    const { peers } = this;
+    const requests = peers.callsSince(since).filter(isCampaign);
     const last = requests.at(-1);
     if (last === undefined) return 'voters-campaign';
-    const end = { index: last.lastLogIndex, term: last.lastLogTerm };
-    const electors = this.peers.filter((peer) => isUpToDate(end, this.follower(peer).log.last));
-    if (this.hasOtherVoters || 2 * (electors.length + 1) <= this.settings.voters) return undefined;
-    return requests.every(({ preVote }) => preVote === true) ? 'voters-campaign' : 'elected-by-quorum';
+    const electors = peers.voters.filter((peer) => isUpToDate(logEndIn(last), peers.follower(peer).log.last));
+    if (this.judge.hasOtherVoters || 2 * (electors.length + 1) <= this.settings.voters) return undefined;
+    return requests.every(isPreVote) ? 'voters-campaign' : 'elected-by-quorum';
+  }
+
+  /** Holds what the node told its peers, its clients and an operator against the messages. */
+  judgePromises(): Promise<void> {
+    return this.judge.judgePromises(this.voters, this.settings.electionMs[0]);
+  }
+
+  /** The next scene in this cluster finds an empty disk. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.time.end();
+    await this.peers[Symbol.asyncDispose]();
+    await this.cluster.kill(realNode);
+    await this.cluster.wipe(realNode);
   }
 
   /**
@@ -157,13 +202,13 @@ export class Scene extends ScenePeers {
    * and commit entries that the next leader of the scene lacks.
    */
   #start(): Promise<void> {
-    return this.unheard(() => this.cluster.start(askedNode));
+    return this.peers.unheard(() => this.cluster.start(realNode));
   }
 
-  #exited({ node, code, signal, output }: NodeExit): void {
-    if (node !== askedNode || this.mayEnd || this.time.isOver) return;
+  #onExit({ node, code, signal, output }: NodeExit): void {
+    if (node !== realNode || this.mayEnd || this.time.isOver) return;
     const how = signal === null ? `with exit code ${code}` : `by ${signal}`;
-    this.breach ??= new Broken(
+    this.judge.breach ??= new Broken(
       'a node that runs on',
       `n1 ended ${how}: ${output.split('\n').slice(-outputLines).join(' ')}`,
     );

@@ -8,7 +8,7 @@ import type { PlayedLeader } from './played-leader.ts';
 import { PlayedLog } from './played-log.ts';
 import type { Scene } from './scene.ts';
 
-export function learned({ commands }: Scene): LearnedSnapshot {
+export function learnedSnapshot({ commands }: Scene): LearnedSnapshot {
   if (commands.snapshot === undefined)
     throw new NotSetUp('a node of this kind sends a snapshot', 'none ever did');
   return commands.snapshot;
@@ -18,10 +18,10 @@ export function learned({ commands }: Scene): LearnedSnapshot {
 export function leadBehindSnapshot(
   scene: Scene,
   name = 'n2',
-  term = learned(scene).call.lastIncludedTerm,
+  term = learnedSnapshot(scene).call.lastIncludedTerm,
 ): PlayedLeader {
   const log = new PlayedLog();
-  log.install({ index: learned(scene).call.lastIncludedIndex, term });
+  log.install({ index: learnedSnapshot(scene).call.lastIncludedIndex, term });
   return scene.lead(name, log);
 }
 
@@ -32,7 +32,7 @@ export function sendPiece(
   piece: Partial<InstallSnapshot> = {},
 ): Promise<Answer | undefined> {
   const whole = { type: 'InstallSnapshot', term, offset: 0, done: true } as const;
-  return scene.call(name, { ...learned(scene).call, ...whole, ...piece });
+  return scene.peers.call(name, { ...learnedSnapshot(scene).call, ...whole, ...piece });
 }
 
 /** The snapshot comes in two pieces, of which `pieces` are sent. */
@@ -41,13 +41,13 @@ export async function sendSnapshot(
   leader: PlayedLeader,
   pieces = 2,
 ): Promise<Answer | undefined> {
-  const { data } = learned(scene).call;
+  const { data } = learnedSnapshot(scene).call;
   const first = await sendPiece(scene, leader, { data: data.slice(0, halfOf(data)), done: false });
   return pieces === 1 ? first : sendSecondPiece(scene, leader);
 }
 
 export function sendSecondPiece(scene: Scene, leader: PlayedLeader): Promise<Answer | undefined> {
-  const { data } = learned(scene).call;
+  const { data } = learnedSnapshot(scene).call;
   return sendPiece(scene, leader, { data: data.slice(halfOf(data)), offset: halfOf(data) });
 }
 
@@ -76,20 +76,16 @@ export async function installAfter(scene: Scene, old: PlayedLeader): Promise<Pla
 /** The node leads, and its registers hold the values of the snapshot. */
 export async function mustHoldSnapshot(scene: Scene): Promise<void> {
   await scene.letLeadAndCommit('z', 'one');
-  for (const [key, value] of learned(scene).holds) await must.hold(scene, key, value, 'as in the snapshot');
+  for (const [key, value] of learnedSnapshot(scene).holds)
+    await must.hold(scene, key, value, 'as in the snapshot');
 }
 
 /** Throws `Broken` if the node refuses the next entry of its leader's log. */
-export async function mustGoOn(
-  scene: Scene,
-  leader: PlayedLeader,
-  when: string,
-  rule?: 'snapshot-remembered' | 'earlier-terms-ignored',
-): Promise<void> {
+export async function mustGoOn(leader: PlayedLeader, when: string): Promise<void> {
   const before = leader.lastIndex;
   leader.write('x', 'three');
   const answer = await leader.ask(before);
   if (answer.success !== true)
-    throw new Broken(`"success" for the entry after ${before}`, `n1 refuses it ${when}`, rule);
+    throw new Broken(`"success" for the entry after ${before}`, `n1 refuses it ${when}`);
   leader.knows(leader.lastIndex);
 }

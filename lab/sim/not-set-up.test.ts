@@ -5,7 +5,7 @@ import type { Mutation } from '@raft-lab/node/mutants/mutant.ts';
 import { hears, says } from '@raft-lab/node/mutants/wrong-core.ts';
 import { exitCodeOf } from '../rules/answers.ts';
 import { ask } from '../rules/ask.ts';
-import type { Asked } from '../rules/ask-question.ts';
+import type { RuleAnswer } from '../rules/ask-question.ts';
 import { questions } from '../rules/questions/questions.ts';
 import { loneSimulatedNode } from './rules.ts';
 
@@ -22,9 +22,9 @@ function isLarge(message: Message): boolean {
   return message.entries.some(({ payload }) => payload.kind === 'command' && payload.command.length > 10_000);
 }
 
-async function askAbout(mutation: Mutation, names: readonly string[], isBusy = false): Promise<Asked[]> {
+async function askAbout(mutation: Mutation, names: readonly string[], isBusy = false): Promise<RuleAnswer[]> {
   const open = loneSimulatedNode({ seed: 1, mutant: { name: 'wrong', ...mutation } });
-  const asked: Asked[] = [];
+  const asked: RuleAnswer[] = [];
   const asking = ask({
     questions: questions.filter(({ name }) => names.includes(name)),
     async open(settings) {
@@ -38,7 +38,7 @@ async function askAbout(mutation: Mutation, names: readonly string[], isBusy = f
   return asked;
 }
 
-const shortly = (asked: Asked): unknown => [
+const shortly = (asked: RuleAnswer): unknown => [
   asked.question.name,
   asked.outcome === 'broken' ? asked.rule : asked.outcome,
 ];

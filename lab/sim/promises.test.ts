@@ -7,7 +7,8 @@ import type { RaftStatus } from '@raft-lab/node/core/status.ts';
 import type { ChangeParts, Mutant } from '@raft-lab/node/mutants/mutant.ts';
 import { withCore } from '@raft-lab/node/mutants/wrong-core.ts';
 import { mutantNamed } from '../mutants.ts';
-import { carriesEntries, changeMembers } from '../rules/moves.ts';
+import { carriesEntries } from '../rules/calls.ts';
+import { changeMembers } from '../rules/members.ts';
 import { chosenQuestions } from '../rules/questions/questions.ts';
 import type { Scene } from '../rules/scene.ts';
 import { askInVirtualTime } from './rules.ts';
@@ -24,10 +25,10 @@ const wrong = (parts: ChangeParts): Mutant => ({ name: 'wrong', parts });
 test('a write that was refused never appears, and one that was acknowledged is committed', async () => {
   const ask = async (scene: Scene): Promise<void> => {
     await scene.letLead();
-    scene.fate = (_, call) => (carriesEntries(call) ? 'lost' : 'answered');
+    scene.peers.fate = (_, call) => (carriesEntries(call) ? 'lost' : 'answered');
     await scene.client.write('y', 'promised');
     await scene.time.wait(100);
-    scene.fate = () => 'answered';
+    scene.peers.fate = () => 'answered';
     await scene.time.wait(scene.time.patienceMs);
   };
   expect(await ruleBroken(ask)).toBe('kept');
@@ -49,11 +50,11 @@ test('a request that is sent again takes effect once', async () => {
 test('a client is answered although its leader leads no more', async () => {
   const ask = async (scene: Scene): Promise<void> => {
     await scene.letLeadAndCommit();
-    const { index } = scene.latestLog.last;
-    scene.fate = (_, call) => (carriesEntries(call) ? 'lost' : 'answered');
+    const { index } = scene.peers.latestLog.last;
+    scene.peers.fate = (_, call) => (carriesEntries(call) ? 'lost' : 'answered');
     void scene.client.write('x', 'one');
-    await scene.hear('n1 sends the write', (_, call) => carriesEntries(call));
-    await scene.lead('n3', scene.latestLog.copy(index)).write('x', 'two', 'three').commit();
+    await scene.peers.hear('n1 sends the write', carriesEntries);
+    await scene.lead('n3', scene.peers.latestLog.copy(index)).write('x', 'two', 'three').commit();
   };
   expect(await ruleBroken(ask)).toBe('kept');
   expect(
@@ -101,13 +102,13 @@ class AnswersAppendedChanges extends Raft {
 test('an operator is told that something is done when it is', async () => {
   const handOver = async (scene: Scene): Promise<void> => {
     await scene.letLeadAndCommit();
-    await scene.client.operate('POST', '/leader', { to: 'n3' });
+    await scene.client.askToHandOver('n3');
   };
   expect(await ruleBroken(handOver)).toBe('kept');
   expect(await ruleBroken(handOver, wrong(withCore(TrustsSuccessor)))).toBe('done-when-said');
   const change = async (scene: Scene): Promise<void> => {
     await scene.letLeadAndCommit();
-    scene.fate = (_, call) => (carriesEntries(call) ? 'lost' : 'answered');
+    scene.peers.fate = (_, call) => (carriesEntries(call) ? 'lost' : 'answered');
     await changeMembers(scene, scene.settings.electionMs[0], ['n1', 'n2', 'n3', 'n4']);
   };
   expect(await ruleBroken(change)).toBe('kept');

@@ -42,8 +42,8 @@ test('a right node may take one entry of an append at a time, and say so', async
   const takesOne = questions.map((question) => ({
     ...question,
     ask(scene: Scene) {
-      const send = scene.call.bind(scene);
-      scene.call = async (from, call, withinMs) => {
+      const send = scene.peers.call.bind(scene.peers);
+      scene.peers.call = async (from, call, withinMs) => {
         if (call.type !== 'AppendEntries' || call.entries.length < 2) return send(from, call, withinMs);
         const answer = await send(from, { ...call, entries: call.entries.slice(0, 1) }, withinMs);
         return answer?.success === true ? { ...answer, matchIndex: call.prevLogIndex + 1 } : answer;
@@ -59,8 +59,8 @@ test('a right node gives its vote also if the request comes late', async () => {
   const questions = chosenQuestions('votes-for-newer-logs').map((question) => ({
     ...question,
     ask(scene: Scene) {
-      const call = scene.call.bind(scene);
-      scene.call = async (...asked) => {
+      const call = scene.peers.call.bind(scene.peers);
+      scene.peers.call = async (...asked) => {
         // On a busy machine the node calls elections of its own meanwhile.
         if (asked[1].type === 'RequestVote') await scene.time.wait(2 * scene.settings.electionMs[1]);
         return call(...asked);
@@ -154,9 +154,9 @@ test.each([
   const questions = chosenQuestions(asked).map((question) => ({
     ...question,
     ask(scene: Scene) {
-      const call = scene.call.bind(scene);
+      const call = scene.peers.call.bind(scene.peers);
       let isLate = true;
-      scene.call = (...said) => {
+      scene.peers.call = (...said) => {
         const [from, { type, term }] = said;
         if (!isLate || type !== 'RequestVote' || from !== candidate) return call(...said);
         isLate = false;

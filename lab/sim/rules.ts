@@ -1,6 +1,6 @@
 /** Asks the reference node, or a wrong one, the rules of Raft in virtual time: the whole list takes seconds. */
 import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
-import type { Asked } from '../rules/ask-question.ts';
+import type { RuleAnswer } from '../rules/ask-question.ts';
 import { ask, type AskOptions } from '../rules/ask.ts';
 import { realConditions } from './world/conditions.ts';
 import { SimCluster } from './world/sim-cluster.ts';
@@ -25,8 +25,8 @@ export async function askInVirtualTime({
   seed,
   mutant,
   ...options
-}: SimRulesOptions): Promise<readonly Asked[]> {
-  const answers: Asked[] = [];
+}: SimRulesOptions): Promise<readonly RuleAnswer[]> {
+  const answers: RuleAnswer[] = [];
   for await (const answer of ask({ ...options, open: loneSimulatedNode({ seed, mutant }) }))
     answers.push(answer);
   return answers;

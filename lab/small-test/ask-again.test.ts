@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals';
-import type { Asked } from '../rules/ask-question.ts';
+import type { RuleAnswer } from '../rules/ask-question.ts';
 import type { Question } from '../rules/question.ts';
 import { failedQuestion } from './ask-again.ts';
 
 /** A node that fails each of these questions so many times, and then keeps it. */
 function failing(times: Record<string, number>) {
-  return async function* (questions: readonly Question[]): AsyncGenerator<Asked> {
+  return async function* (questions: readonly Question[]): AsyncGenerator<RuleAnswer> {
     for (const question of questions) {
       const left = times[question.name] ?? 0;
       times[question.name] = left - 1;
@@ -27,5 +27,5 @@ test.each([
   { what: 'none, if the node keeps all', times: {}, name: undefined },
 ])('the small test is $what', async ({ times, name }) => {
   const found = await failedQuestion('elected-by-quorum', failing(times), new AbortController().signal);
-  expect(found?.name).toBe(name);
+  expect(found?.question.name).toBe(name);
 });

@@ -1,15 +1,13 @@
 /** A rule of Raft, asked as `raft-lab rules` does it: a failed question is a small test already. */
 import { usage } from '../lab-error.ts';
-import type { Asked } from '../rules/ask-question.ts';
+import type { BrokenAnswer } from '../rules/answers.ts';
 import { askNode } from '../rules/ask-node.ts';
-import type { AskedNode } from '../rules/lone-nodes.ts';
+import type { RuleAnswer } from '../rules/ask-question.ts';
+import type { LoneNode } from '../rules/lone-nodes.ts';
 import type { Question } from '../rules/question.ts';
 import { questions } from '../rules/questions/questions.ts';
 import type { RaftRuleName } from '../verdict/rules/raft-rules.ts';
-import type { Broken } from './shrink.ts';
 import type { Play } from './stage.ts';
-
-type BrokenAnswer = Extract<Asked, { outcome: 'broken' }>;
 
 export function questionNamed(name: string): Question {
   const found = questions.find((question) => question.name === name);
@@ -18,15 +16,17 @@ export function questionNamed(name: string): Question {
 }
 
 /** @throws LabError `usage` if the node has no feature for the question */
-export async function askAgain(name: string, node: AskedNode, signal?: AbortSignal): Promise<Play> {
+export async function askAgain(name: string, node: LoneNode, signal?: AbortSignal): Promise<Play> {
   const asking = askNode(node, { questions: [questionNamed(name)], ...(signal && { signal }) });
   for await (const answer of asking) {
     const { ms, conversation } = answer;
     switch (answer.outcome) {
       case 'kept':
         return { ms, conversation, outcome: 'kept' };
-      case 'broken':
-        return playOf(answer);
+      case 'broken': {
+        const { rule: mistake, seen } = answer;
+        return { ms, conversation, outcome: 'broken', mistake, seen, steps: 1, isProved: true };
+      }
       case 'not-set-up':
         return { ms, conversation, outcome: 'undecided', why: `${answer.step}; ${answer.seen}` };
       case 'not-asked':
@@ -44,9 +44,9 @@ const timesToBeSure = 4;
  */
 export async function failedQuestion(
   rule: RaftRuleName | undefined,
-  ask: (questions: readonly Question[]) => AsyncIterable<Asked>,
+  ask: (questions: readonly Question[]) => AsyncIterable<RuleAnswer>,
   signal: AbortSignal,
-): Promise<{ readonly name: string; readonly play: Broken } | undefined> {
+): Promise<BrokenAnswer | undefined> {
   async function* failuresIn(some: readonly Question[]): AsyncGenerator<BrokenAnswer> {
     if (some.length === 0 || signal.aborted) return;
     for await (const answer of ask(some))
@@ -60,11 +60,7 @@ export async function failedQuestion(
       const again: BrokenAnswer[] = [];
       for await (const answer of failuresIn(Array.from({ length: timesToBeSure }, () => failed.question)))
         again.push(answer);
-      if (again.length === timesToBeSure) return { name: failed.question.name, play: playOf(failed) };
+      if (again.length === timesToBeSure) return failed;
     }
-  return unsure && { name: unsure.question.name, play: playOf(unsure) };
-}
-
-function playOf({ ms, conversation, rule: mistake, seen }: BrokenAnswer): Broken {
-  return { ms, conversation, outcome: 'broken', mistake, seen, steps: 1, isProved: true };
+  return unsure;
 }

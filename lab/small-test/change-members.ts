@@ -1,17 +1,16 @@
 /** Changes of the configuration in a small test: by a peer that leads, or by the node. */
-import type { Configuration } from '../history/rpc.ts';
-import { askedNode, heartbeatMs } from '../rules/asked-cluster.ts';
-import { askForMembers } from '../rules/moves.ts';
+import type { Call, Configuration } from '../history/rpc.ts';
+import { isAppend, ownConfigurationsIn } from '../rules/calls.ts';
 import * as must from '../rules/must.ts';
+import { heartbeatMs, realNode } from '../rules/scene-settings.ts';
+import type { Scene } from '../rules/scene.ts';
 import { membershipIn } from '../run/client/cluster-client.ts';
 import { judgeNewVoters } from '../verdict/rules/judge-changes.ts';
 import { toldOf, type Voting } from '../verdict/rules/quorums.ts';
-import { changesTo, isVoter, votingIn, type Members } from './member-changes.ts';
+import { changesTo, votingIn, type Members } from './configurations.ts';
 import { ProvedMistake } from './proved-mistake.ts';
 import type { RightPeers } from './right-peers.ts';
-import type { StepOf } from './steps.ts';
-
-type Receivers = StepOf<'append'>['peers'];
+import type { Receivers } from './steps.ts';
 
 /** A right node applies at once what is committed, if the machine has time for it. */
 const appliedMs = 2_000;
@@ -38,21 +37,20 @@ export async function changeByPeer(
   const isReady = (): boolean =>
     peers.leader !== undefined && peers.leader.commit >= peers.leader.log.last.index;
   if (!isReady()) await peers.append(['y'], 'all');
-  const { leader, messages, lesson } = peers;
+  const { leader, scene } = peers;
   if (leader === undefined || !isReady()) return;
-  const changes = changesTo(peers.configurationOf(leader.name), to, lesson.features.includes('joint'));
+  const changes = changesTo(peers.configurationOf(leader.name), to, scene.features.includes('joint'));
   for (const configuration of isHalf || receivers !== 'all' ? changes.slice(0, 1) : changes) {
     const voting = votingIn(configuration);
-    peers.configured.push(voting);
-    messages.votings = [...messages.votings, voting];
+    peers.addVotings(voting);
     await peers.append([], receivers, configuration);
     const { leader: present = leader } = peers;
     const isTold = present.hasCommittedAll && peers.isConnected(present.name);
-    if (isTold && (await goesBy(peers, voting, appliedMs))) messages.votings = [voting];
+    if (isTold && (await goesBy(scene, voting, appliedMs))) scene.judge.messages.votings = [voting];
   }
   // A leader that was removed leads no more.
   const { name } = peers.leader ?? leader;
-  if (!isVoter(peers.configurationOf(name), name)) peers.retire();
+  if (!peers.isVoter(name)) peers.retire();
 }
 
 /**
@@ -60,84 +58,77 @@ export async function changeByPeer(
  * @returns whether it leads on
  */
 export async function changeByNode(peers: RightPeers, to: Members, hasMajority: boolean): Promise<boolean> {
-  const [before, ...others] = peers.messages.votings;
-  const since = peers.heard.length;
+  const { scene } = peers;
+  const [before, ...others] = scene.judge.messages.votings;
+  const since = scene.peers.heard.length;
   const withinMs = hasMajority ? changedMs : peers.lesson.paceMs;
-  const endMs = peers.time.nowMs + withinMs;
+  const endMs = scene.time.nowMs + withinMs;
   let status: number | undefined = notYet;
-  while (status === notYet && peers.time.nowMs < endMs) {
-    status = await askForMembers(peers, withinMs, to.voters, to.learners);
-    if (status === notYet) await peers.time.wait(heartbeatMs);
+  while (status === notYet && scene.time.nowMs < endMs) {
+    status = await scene.client.askForMembers(withinMs, to.voters, to.learners);
+    if (status === notYet) await scene.time.wait(heartbeatMs);
   }
-  judgeChanges(peers, others.length === 0 ? before : undefined, since);
+  judgeChanges(scene.peers.callsSince(since), others.length === 0 ? before : undefined);
   if (status !== 200) return true;
   const voting = { voters: to.voters, outgoing: [] };
-  peers.configured.push(voting);
-  peers.messages.votings = [voting];
-  if (to.voters.includes(askedNode)) return true;
-  const { term = 0 } = peers.heard.findLast(({ call }) => call.type === 'AppendEntries')?.call ?? {};
-  await peers.time.wait(leavingMs);
+  peers.votings.push(voting);
+  scene.judge.messages.votings = [voting];
+  if (to.voters.includes(realNode)) return true;
+  const { term = 0 } = scene.peers.callsSince(0).findLast(isAppend) ?? {};
+  await scene.time.wait(leavingMs);
   const why = `since its removal was answered ${leavingMs} ms ago`;
-  await must.notLead(peers, term, why, 'removed-leader-leaves');
+  await must.notLead(scene, term, why, 'removed-leader-leaves');
   return false;
 }
 
 /** Two configurations that follow each other have no majorities apart. */
-function judgeChanges(peers: RightPeers, first: Voting | undefined, since: number): void {
+function judgeChanges(calls: readonly Call[], first: Voting | undefined): void {
   let before = first;
   let last = 0;
-  for (const { call } of peers.heard.slice(since)) {
-    if (call.type !== 'AppendEntries') continue;
-    for (const [at, { term, configuration }] of call.entries.entries()) {
-      const index = call.prevLogIndex + 1 + at;
-      if (configuration === undefined || term !== call.term || index <= last) continue;
-      last = index;
-      const next = votingIn(configuration);
-      const broken = before && judgeNewVoters(before, next);
-      if (broken !== undefined)
-        throw new ProvedMistake(broken.rule, 'majorities that meet', `n1 ${broken.says}`);
-      before = next;
-    }
+  for (const [index, configuration] of calls.flatMap(ownConfigurationsIn)) {
+    if (index <= last) continue;
+    last = index;
+    const next = votingIn(configuration);
+    const broken = before && judgeNewVoters(before, next);
+    if (broken !== undefined)
+      throw new ProvedMistake(broken.rule, 'majorities that meet', `n1 ${broken.says}`);
+    before = next;
   }
 }
 
 /** The node has the log of its leader, and knows that all of it is committed. */
-export async function mustGoBy(peers: RightPeers, configuration: Configuration): Promise<void> {
+export async function mustGoBy(scene: Scene, configuration: Configuration): Promise<void> {
   const voting = votingIn(configuration);
-  if (await goesBy(peers, voting, configuredMs)) return;
+  if (await goesBy(scene, voting, configuredMs)) return;
   const expected = `the voters ${toldOf(voting)}, as its log has them`;
   throw new ProvedMistake('log-matching', expected, `n1 does not go by the last configuration in its log`);
 }
 
 /** The node leads, and has committed an entry of its term. */
-export async function mustLeaveJoint(peers: RightPeers, { voters }: Configuration): Promise<void> {
-  if (await goesBy(peers, { voters, outgoing: [] }, configuredMs)) return;
-  throw new ProvedMistake(
-    'joint-ends',
-    `the voters ${voters.join(', ')} alone`,
-    'n1 stays in a joint configuration',
-  );
+export async function mustLeaveJoint(scene: Scene, { voters }: Configuration): Promise<void> {
+  if (await goesBy(scene, { voters, outgoing: [] }, configuredMs)) return;
+  const expected = `the voters ${voters.join(', ')} alone`;
+  throw new ProvedMistake('joint-ends', expected, 'n1 stays in a joint configuration');
 }
 
 /** After a restart the node may go by an earlier configuration, until it hears that the last one is committed. */
-export async function lookAtVoters(peers: RightPeers): Promise<void> {
-  const { configured, messages } = peers;
-  const last = configured.at(-1);
-  const isKnown = last !== undefined && (configured.length === 1 || (await goesBy(peers, last, 0)));
-  messages.votings = isKnown ? [last] : [...configured];
+export async function lookAtVoters({ scene, votings }: RightPeers): Promise<void> {
+  const last = votings.at(-1);
+  const isKnown = last !== undefined && (votings.length === 1 || (await goesBy(scene, last, 0)));
+  scene.judge.messages.votings = isKnown ? [last] : [...votings];
 }
 
-async function goesBy(peers: RightPeers, wanted: Voting, withinMs: number): Promise<boolean> {
+async function goesBy(scene: Scene, wanted: Voting, withinMs: number): Promise<boolean> {
   const nameOf = ({ voters, outgoing }: Voting): string =>
     JSON.stringify([voters.toSorted(), outgoing.toSorted()]);
-  const endMs = peers.time.nowMs + withinMs;
+  const endMs = scene.time.nowMs + withinMs;
   // Ever longer, since each question stands in the evidence.
   let pauseMs = heartbeatMs;
   do {
-    const membership = membershipIn(await peers.client.operate('GET', '/membership'));
+    const membership = membershipIn(await scene.client.operate('GET', '/membership'));
     if (membership !== undefined && nameOf(votingIn(membership)) === nameOf(wanted)) return true;
-    if (withinMs > 0) await peers.time.wait(pauseMs);
+    if (withinMs > 0) await scene.time.wait(pauseMs);
     pauseMs *= 2;
-  } while (peers.time.nowMs < endMs);
+  } while (scene.time.nowMs < endMs);
   return false;
 }

@@ -4,7 +4,7 @@
  */
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 import type { Feature } from '../history/features.ts';
-import { featureFor, needsPowerCuts, type Step, type StepOf } from './steps.ts';
+import { missingFeature, needsPowerCuts, type Receivers, type Step, type StepOf } from './steps.ts';
 
 const peers = ['n2', 'n3', 'n4', 'n5'];
 const moves = 12;
@@ -12,20 +12,20 @@ const manyWrites = 9;
 
 type Move = (random: Random) => readonly Step[];
 
-const elected: Move = (random) => [{ do: 'elect', by: some(random, [2, 2, 3, 4]) }];
-const followed: Move = (random) => [
+const election: Move = (random) => [{ do: 'elect', by: some(random, [2, 2, 3, 4]) }];
+const append: Move = (random) => [
   { do: 'append', writes: random.pick([1, 1, 2, 3, manyWrites]), peers: holders(random) },
 ];
-const reconnected: Move = (random) => [{ do: 'connect', to: peers, ...maybe(random, { open: true }) }];
+const healing: Move = (random) => [{ do: 'connect', to: peers, ...maybe(random, { open: true }) }];
 /** The others go on without the node. */
-const overtaken: Move = (random) => [
+const cutOff: Move = (random) => [
   { do: 'connect', to: some(random, [0, 0, 1]), ...maybe(random, { beats: some(random, [1, 2]) }) },
   { do: 'lead', peer: random.pick(peers) },
   { do: 'append', writes: random.int(1, 3), peers: random.pick(['all', 'most']) },
 ];
-const restarted: Move = (random) => [{ do: 'restart', ...maybe(random, { power: true }) }];
+const restart: Move = (random) => [{ do: 'restart', ...maybe(random, { power: true }) }];
 const voteRequest: Move = (random) => [{ do: 'ask', peer: random.pick(peers) }];
-const written: Move = (random) => [
+const write: Move = (random) => [
   {
     ...{ do: 'write', key: random.pick(['x', 'y']), ...maybe(random, { open: true }) },
     ...(random.chance(1 / 5) && { large: true }),
@@ -34,7 +34,7 @@ const written: Move = (random) => [
 const read: Move = (random) => [
   { do: random.pick(['read', 'read', 'swap']), key: 'x', ...maybe(random, { open: true }) },
 ];
-const slept: Move = (random) => [
+const sleep: Move = (random) => [
   { do: 'sleep' },
   { do: 'lead', peer: random.pick(peers) },
   { do: 'append', writes: 1, peers: 'all' },
@@ -43,8 +43,8 @@ const slept: Move = (random) => [
 
 /** While the node leads. Those that stand here several times are drawn more often. */
 const asLeader: readonly Move[] = [
-  ...[written, written, written, written, read, read, reconnected, reconnected, overtaken, overtaken],
-  ...[restarted, voteRequest, slept],
+  ...[write, write, write, write, read, read, healing, healing, cutOff, cutOff],
+  ...[restart, voteRequest, sleep],
   (random) => [
     {
       ...{ do: 'connect', to: some(random, [1, 1, 2, 2, 3]), ...maybe(random, { open: true }) },
@@ -68,7 +68,7 @@ const asLeader: readonly Move[] = [
   ],
   (random) => [
     { do: 'transfer', peer: random.pick(peers), open: true, ...maybe(random, { fails: true }) },
-    ...random.pick([written, read])(random),
+    ...random.pick([write, read])(random),
   ],
   (random) => [{ do: 'retry', back: random.pick([0, 1]) }, ...read(random)],
   // A leader that nobody hears is asked to write when it has heard the next one.
@@ -80,13 +80,13 @@ const asLeader: readonly Move[] = [
   () => [{ do: 'snapshot' }],
   (random) => [members(random)],
   // As many as a majority needs, or one less.
-  (random) => [{ do: 'connect', to: some(random, [1, 2, 2, 3]) }, members(random), ...written(random)],
+  (random) => [{ do: 'connect', to: some(random, [1, 2, 2, 3]) }, members(random), ...write(random)],
 ];
 
 /** While a peer leads, or nobody. */
 const asFollower: readonly Move[] = [
-  ...[elected, elected, elected, elected, elected, elected, followed, followed, followed, followed],
-  ...[overtaken, overtaken, reconnected, reconnected, restarted, voteRequest, read],
+  ...[election, election, election, election, election, election, append, append, append, append],
+  ...[cutOff, cutOff, healing, healing, restart, voteRequest, read],
   (random) => [
     { do: 'elect', by: some(random, [0, 1]), against: some(random, [0, 1]), late: some(random, [0, 2]) },
   ],
@@ -105,7 +105,7 @@ const asFollower: readonly Move[] = [
   ],
   (random) => [
     { do: 'lead', peer: random.pick(peers), ...maybe(random, { term: 'same' }) },
-    ...followed(random),
+    ...append(random),
   ],
   (random) => [
     { do: 'stall' },
@@ -116,7 +116,7 @@ const asFollower: readonly Move[] = [
   () => [{ do: 'late' }],
   (random) => [
     { do: 'lead', peer: random.pick(peers) },
-    ...random.pick([elected, voteRequest, restarted])(random),
+    ...random.pick([election, voteRequest, restart])(random),
   ],
   (random) => [{ do: 'repeat', back: random.int(0, 4), count: random.int(0, 3) }],
   () => [{ do: 'wait' }],
@@ -129,10 +129,8 @@ const asFollower: readonly Move[] = [
 /** @param hasPower whether the disk of the node can stall, and lose what was not flushed */
 export function drawSteps(seed: number, features: readonly Feature[], hasPower = true): readonly Step[] {
   const random = seededRandom(forkSeed(seed, 'steps'));
-  const isAble = (step: Step): boolean => {
-    const feature = featureFor(step);
-    return (feature === undefined || features.includes(feature)) && (hasPower || !needsPowerCuts([step]));
-  };
+  const isAble = (step: Step): boolean =>
+    missingFeature(step, features) === undefined && (hasPower || !needsPowerCuts([step]));
   const steps: Step[] = random.chance(1 / 5) ? [{ do: 'behind' }] : [];
   if (random.chance(1 / 2)) steps.push({ do: 'echo' });
   for (let move = 0; move < moves; move += 1)
@@ -155,7 +153,7 @@ function maybe<const T extends object>(random: Random, fields: T): Partial<T> {
   return random.chance(1 / 3) ? fields : {};
 }
 
-function holders(random: Random): StepOf<'append'>['peers'] {
+function holders(random: Random): Receivers {
   return random.pick(['all', 'all', 'most', 'one', 'none']);
 }
 

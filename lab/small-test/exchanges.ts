@@ -11,7 +11,7 @@ export interface Exchange {
   /** Whether it arrived. */
   readonly isHeard: boolean;
   /** The first answer that arrived. */
-  readonly answered: { readonly atNs: number; readonly answer: Answer } | undefined;
+  readonly reply: { readonly atNs: number; readonly answer: Answer } | undefined;
 }
 
 export type Append = Exchange & { readonly call: AppendEntries };
@@ -23,18 +23,13 @@ export function exchangesOf(messages: readonly Passed[]): readonly Exchange[] {
     if ('unheard' in passed) break;
     if ('call' in passed) {
       const { id, time: atNs, from, to, call, lost } = passed;
-      calls.set(id, { atNs, from, to, call, isHeard: lost !== true, answered: undefined });
+      calls.set(id, { atNs, from, to, call, isHeard: lost !== true, reply: undefined });
     } else if ('answer' in passed && passed.lost !== true) {
       const request = calls.get(passed.re);
-      if (request !== undefined) request.answered ??= { atNs: passed.time, answer: passed.answer };
+      if (request !== undefined) request.reply ??= { atNs: passed.time, answer: passed.answer };
     }
   }
   return [...calls.values()];
 }
 
-export const isAppend = (exchange: Exchange): exchange is Append => exchange.call.type === 'AppendEntries';
-
-/** The last entry of the leader's log that a call has, or follows on. */
-export function endOf({ prevLogIndex, entries }: AppendEntries): number {
-  return prevLogIndex + entries.length;
-}
+export const isAppending = (exchange: Exchange): exchange is Append => exchange.call.type === 'AppendEntries';

@@ -1,7 +1,22 @@
 /** The part of a judged run from which a small test can be made. */
+import type { NodeId } from '../links/links.ts';
+import type { Facts } from '../verdict/facts/facts.ts';
+import type { RaftRuleName } from '../verdict/rules/raft-rules.ts';
 import type { Judgement } from '../verdict/verdict.ts';
-import { exchangesOf } from './exchanges.ts';
-import type { FailedRun } from './steps-of-run.ts';
+import { exchangesOf, type Exchange } from './exchanges.ts';
+
+export interface FailedRun {
+  readonly facts: Facts;
+  readonly exchanges: readonly Exchange[];
+  /** The rule that was broken, if the evidence names one. */
+  readonly rule: RaftRuleName | undefined;
+  /** When the mistake showed. */
+  readonly untilNs: number;
+  /** The operations that prove it, by the index of their invocation. */
+  readonly proof: ReadonlySet<number>;
+  /** The nodes that the evidence names, the most suspicious first. */
+  readonly suspects: readonly NodeId[];
+}
 
 /** @returns the run, or why no small test can be made of it */
 export function failedRun({ properties, facts }: Judgement): FailedRun | string {

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { Exchange } from './exchanges.ts';
 import { candidatesOf } from './find-small-test.ts';
-import type { FailedRun } from './steps-of-run.ts';
+import type { FailedRun } from './failed-run.ts';
 
 const voters = ['n1', 'n2', 'n3'];
 
@@ -35,7 +35,7 @@ test('a change of members is also tried without its second half', () => {
     { voters: ['n1', 'n2'], learners: [], joint: null },
   ];
   const changes = configurations.map((configuration, at): Exchange => ({
-    ...{ from: 'n2', to: 'n1', atNs: at, isHeard: true, answered: undefined },
+    ...{ from: 'n2', to: 'n1', atNs: at, isHeard: true, reply: undefined },
     call: {
       ...{ type: 'AppendEntries', term: 1, prevLogIndex: at, prevLogTerm: 1, leaderCommit: 0 },
       entries: [{ term: 1, configuration }],
@@ -57,7 +57,7 @@ function runOf(exchanges: readonly Exchange[]): FailedRun {
 }
 
 function voteFor(from: string, to: string, term: number): Exchange {
-  const answered = { atNs: term, answer: { term, voteGranted: true } };
+  const reply = { atNs: term, answer: { term, voteGranted: true } };
   const call = { type: 'RequestVote', term, lastLogIndex: 0, lastLogTerm: 0 } as const;
-  return { from, to, atNs: term, isHeard: true, answered, call };
+  return { from, to, atNs: term, isHeard: true, reply, call };
 }

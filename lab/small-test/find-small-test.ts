@@ -1,22 +1,20 @@
 /** From a failed run to a small test: what each node went through is tried, the end of it first. */
-import type { Play } from './stage.ts';
-import { shrink, type Shown } from './shrink.ts';
+import type { FailedRun } from './failed-run.ts';
+import { shrink, type FailingSteps, type ShrinkOptions } from './shrink.ts';
 import type { PlayedTest } from './small-test.ts';
-import { stepsOfRun, type FailedRun } from './steps-of-run.ts';
-import { featureFor, type Step } from './steps.ts';
+import type { Play } from './stage.ts';
+import { stepsOfRun } from './steps-of-run.ts';
+import { missingFeature, type Step } from './steps.ts';
 
 interface Candidate extends PlayedTest {
   /** The number of steps that the node went through in the whole run. */
   readonly whole: number;
 }
 
-export interface Found extends Shown, Omit<Candidate, 'steps'> {}
+export interface FailingCandidate extends FailingSteps, Omit<Candidate, 'steps'> {}
 
-export interface FindOptions {
+interface FindOptions extends Omit<ShrinkOptions, 'play'> {
   readonly play: (test: PlayedTest) => Promise<Play>;
-  readonly atATime: number;
-  /** Given when the time is over: what is found until then has to do. */
-  readonly enough?: AbortSignal;
 }
 
 /** Parts of a run with so many steps are tried, the last ones first. Some mistakes need an even number of voters. */
@@ -36,8 +34,10 @@ const votersMin = 3;
 export function* candidatesOf(run: FailedRun): Iterable<Candidate> {
   const { voters } = run.facts.plan;
   const nodes = [...new Set([...run.suspects.filter((node) => voters.includes(node)), ...voters])];
-  const thin = nodes.map((node) => stepsOfRun(node, run, true).filter(isAble(run)));
-  const thick = nodes.map((node) => stepsOfRun(node, run).filter(isAble(run)));
+  // Steps for which the nodes lacked a feature cannot have mattered.
+  const isAble = (step: Step): boolean => missingFeature(step, run.facts.features) === undefined;
+  const thin = nodes.map((node) => stepsOfRun(node, run, true).filter(isAble));
+  const thick = nodes.map((node) => stepsOfRun(node, run).filter(isAble));
   const earlierParts = new Set<string>();
   for (const { length, without = 0, isThin = false } of rounds) {
     if (voters.length - without < votersMin) continue;
@@ -81,22 +81,16 @@ function stillInForce(steps: readonly Step[]): readonly Step[] {
   return [...last('members'), ...leads, ...last('connect')];
 }
 
-/** Steps for which the nodes lacked a feature cannot have mattered. */
-const isAble =
-  ({ facts }: FailedRun) =>
-  (step: Step): boolean => {
-    const feature = featureFor(step);
-    return feature === undefined || facts.features.has(feature);
-  };
 const isNotBehind = (step: Step): boolean => step.do !== 'behind';
 
 /** The first candidate that shows a mistake, with no more steps than it needs. */
 export async function findSmallTest(
   candidates: Iterable<Candidate>,
-  { play, atATime, enough }: FindOptions,
-): Promise<Found | undefined> {
+  options: FindOptions,
+): Promise<FailingCandidate | undefined> {
+  const { play, atATime, enough } = options;
   const waiting = [...candidates];
-  let found: Found | undefined;
+  let found: FailingCandidate | undefined;
   const lane = async (): Promise<void> => {
     while (found === undefined && enough?.aborted !== true) {
       const candidate = waiting.shift();
@@ -108,11 +102,7 @@ export async function findSmallTest(
   };
   await Promise.all(Array.from({ length: atATime }, lane));
   if (found === undefined) return undefined;
-  const of = found;
-  const shrunk = await shrink(found, {
-    play: (steps) => play({ ...of, steps }),
-    atATime,
-    ...(enough && { enough }),
-  });
-  return shrunk && { ...of, ...shrunk };
+  const first = found;
+  const shortest = await shrink(first, { ...options, play: (steps) => play({ ...first, steps }) });
+  return shortest && { ...first, ...shortest };
 }

@@ -12,7 +12,7 @@ function stepsAfter(counts: number[]) {
     leaderCommit: 0,
   } as const;
   const exchanges = counts.map((count, atNs): Exchange => ({
-    ...{ from: 'n2', to: 'n1', atNs, isHeard: true, answered: undefined },
+    ...{ from: 'n2', to: 'n1', atNs, isHeard: true, reply: undefined },
     call: { ...before, entries: Array.from({ length: count }, () => ({ term: 1, command: 'x' })) },
   }));
   const cast: Cast = {
@@ -39,7 +39,7 @@ test('the answer to a pre-vote that the node no longer needs arrives in its elec
   const asks = (to: string, preVote: boolean, atNs: number): Exchange => ({
     ...{ from: 'n1', to, atNs, isHeard: true },
     call: { type: 'RequestVote', term: preVote ? 1 : 2, lastLogIndex: 0, lastLogTerm: 0, preVote },
-    answered: { atNs: atNs + 1, answer: { term: 1, voteGranted: true } },
+    reply: { atNs: atNs + 1, answer: { term: 1, voteGranted: true } },
   });
   const peers = ['n2', 'n3', 'n4', 'n5'];
   const preVotes = peers.map((peer, at) => asks(peer, true, at));

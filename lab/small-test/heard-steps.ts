@@ -1,9 +1,9 @@
 /** What a node went through in a run, as its messages tell it. */
 import type { Answer } from '../history/rpc.ts';
 import type { NodeId } from '../links/links.ts';
-import { isPreVote, isVoteRequest } from '../rules/moves.ts';
-import { endOf, isAppend, type Append, type Exchange } from './exchanges.ts';
-import type { Step, StepOf } from './steps.ts';
+import { endOf, isPreVote, isVoteRequest } from '../rules/calls.ts';
+import { isAppending, type Append, type Exchange } from './exchanges.ts';
+import type { Receivers, Step } from './steps.ts';
 
 /** Steps that belong together, and when they began. */
 export interface Moment {
@@ -21,6 +21,10 @@ export interface Cast {
 
 const writesMax = 4;
 const repeatedMax = 5;
+export const twoWrites: readonly Step[] = [
+  { do: 'write', key: 'y' },
+  { do: 'write', key: 'x' },
+];
 
 export function* heardSteps(exchanges: readonly Exchange[], cast: Cast): Iterable<Moment> {
   yield* elections(exchanges, cast);
@@ -38,45 +42,41 @@ function* elections(exchanges: readonly Exchange[], { node, peers, nameOf }: Cas
   const starts = [...byTerm].flatMap(([term, ofTerm]) => {
     const voteRequests = ofTerm.filter(({ call }) => isVoteRequest(call));
     const [first] = voteRequests;
-    return first === undefined ? [] : [{ term, ofTerm, asked: voteRequests, first }];
+    return first === undefined ? [] : [{ term, ofTerm, voteRequests, first }];
   });
-  for (const [at, { term, ofTerm, asked, first }] of starts.entries()) {
-    const ledNs = ofTerm.find(isAppend)?.atNs ?? Infinity;
+  for (const [at, { term, ofTerm, voteRequests, first }] of starts.entries()) {
+    const ledNs = ofTerm.find(isAppending)?.atNs ?? Infinity;
     const namesOf = (some: readonly Exchange[]): string[] =>
       [...new Set(some.flatMap(({ to }) => nameOf(to) ?? []))].toSorted();
     const answering = (wants: (answer: Answer) => boolean): string[] =>
-      namesOf(asked.filter(({ answered }) => answered && answered.atNs <= ledNs && wants(answered.answer)));
+      namesOf(voteRequests.filter(({ reply }) => reply && reply.atNs <= ledNs && wants(reply.answer)));
     const by = answering(({ voteGranted }) => voteGranted === true);
     const against = answering((answer) => answer.voteGranted === false && answer.term === term);
     // Answers that a wrong node may take for votes in an election that has begun since.
     const nextNs = starts[at + 1]?.first.atNs ?? Infinity;
-    const lateVotes = asked.filter(({ answered }) => isGranted(answered) && answered.atNs > nextNs);
+    const lateVotes = voteRequests.filter(({ reply }) => isGranted(reply) && reply.atNs > nextNs);
     const preVotes = (byTerm.get(term - 1) ?? []).filter(({ call }) => isPreVote(call));
     const late = namesOf([...beyondMajority(preVotes, peers.length), ...lateVotes]);
     const isElected = ledNs < Infinity;
-    yield {
-      atNs: first.atNs,
-      steps: [
-        {
-          do: 'elect',
-          by,
-          ...(against.length > 0 && { against }),
-          // A node that was elected by enough needed no others.
-          ...(late.length > 0 && !(isElected && by.length * 2 >= peers.length) && { late }),
-        },
-      ],
+    const step: Step = {
+      do: 'elect',
+      by,
+      ...(against.length > 0 && { against }),
+      // A node that was elected by enough needed no others.
+      ...(late.length > 0 && !(isElected && by.length * 2 >= peers.length) && { late }),
     };
+    yield { atNs: first.atNs, steps: [step] };
   }
 }
 
-const isGranted = (answered: Exchange['answered']): answered is NonNullable<Exchange['answered']> =>
-  answered?.answer.voteGranted === true;
+const isGranted = (reply: Exchange['reply']): reply is NonNullable<Exchange['reply']> =>
+  reply?.answer.voteGranted === true;
 
 /** The node calls its election when a majority would vote for it. Later answers to pre-votes arrive in the election. */
 function beyondMajority(preVotes: readonly Exchange[], peers: number): readonly Exchange[] {
-  const granted = preVotes.filter(({ answered }) => isGranted(answered));
+  const granted = preVotes.filter(({ reply }) => isGranted(reply));
   return granted
-    .toSorted((one, other) => (one.answered?.atNs ?? 0) - (other.answered?.atNs ?? 0))
+    .toSorted((one, other) => (one.reply?.atNs ?? 0) - (other.reply?.atNs ?? 0))
     .slice(Math.ceil(peers / 2));
 }
 
@@ -85,30 +85,21 @@ function* changes(exchanges: readonly Exchange[], { node, nameOf }: Cast): Itera
   const earlierChanges = new Set<string>();
   const named = (nodes: readonly NodeId[]): string[] =>
     nodes.flatMap((one) => (one === node ? 'n1' : (nameOf(one) ?? []))).toSorted();
-  for (const { call, atNs } of exchanges.filter(isAppend))
+  for (const { call, atNs } of exchanges.filter(isAppending))
     for (const [at, { term, configuration }] of call.entries.entries()) {
       const place = `${call.prevLogIndex + 1 + at} ${term}`;
       if (configuration === undefined || earlierChanges.has(place)) continue;
       earlierChanges.add(place);
       const learners = named(configuration.learners);
       const isJoint = (configuration.joint ?? null) !== null;
-      yield {
-        atNs,
-        steps: [
-          {
-            do: 'members',
-            voters: named(configuration.voters),
-            ...(learners.length > 0 && { learners }),
-            ...(isJoint && { half: true }),
-          },
-        ],
-      };
+      const extras = { ...(learners.length > 0 && { learners }), ...(isJoint && { half: true as const }) };
+      yield { atNs, steps: [{ do: 'members', voters: named(configuration.voters), ...extras }] };
     }
 }
 
 /** The node called an entry committed that only a minority had acknowledged: then nobody else hears of it. */
 function* unfoundedCommits(exchanges: readonly Exchange[], { node, peers, nameOf }: Cast): Iterable<Moment> {
-  const appends = exchanges.filter(isAppend);
+  const appends = exchanges.filter(isAppending);
   /** One in each term tells enough. */
   const termsWithStep = new Set<number>();
   let committed = 0;
@@ -121,21 +112,14 @@ function* unfoundedCommits(exchanges: readonly Exchange[], { node, peers, nameOf
         one.from === node &&
         one.call.term === call.term &&
         endOf(one.call) >= committed &&
-        (one.answered?.atNs ?? Infinity) <= atNs &&
-        one.answered?.answer.success === true,
+        (one.reply?.atNs ?? Infinity) <= atNs &&
+        one.reply?.answer.success === true,
     );
     const to = [...new Set(holders.flatMap((one) => nameOf(one.to) ?? []))].toSorted();
     if ((to.length + 1) * 2 > peers.length + 1) continue;
     termsWithStep.add(call.term);
     const beats = peers.filter((peer) => !to.includes(peer));
-    yield {
-      atNs,
-      steps: [
-        { do: 'connect', to, beats },
-        { do: 'write', key: 'y' },
-        { do: 'write', key: 'x' },
-      ],
-    };
+    yield { atNs, steps: [{ do: 'connect', to, beats }, ...twoWrites] };
   }
 }
 
@@ -167,7 +151,7 @@ function* callsOfPeers(exchanges: readonly Exchange[], cast: Cast): Iterable<Mom
     }
     if (isHeard && call.type === 'InstallSnapshot' && call.done)
       yield { atNs, steps: [{ do: call.lastIncludedIndex <= heard ? 'install' : 'behind' }] };
-    if (!isAppend(exchange)) continue;
+    if (!isAppending(exchange)) continue;
     if (call.term < term) {
       if (isHeard) yield { atNs, steps: [{ do: 'late' }] };
       continue;
@@ -205,16 +189,16 @@ class Holders {
 
   constructor(exchanges: readonly Exchange[], { node, peers }: Cast) {
     this.#peers = peers.length;
-    for (const { from, to, call, answered } of exchanges.filter(isAppend)) {
+    for (const { from, to, call, reply } of exchanges.filter(isAppending)) {
       const name = `${from} ${call.term}`;
       this.#committed.set(name, Math.max(this.#committed.get(name) ?? 0, call.leaderCommit));
-      if (to === node || answered?.answer.success !== true) continue;
+      if (to === node || reply?.answer.success !== true) continue;
       const ofLeader = this.#upTo.get(name) ?? new Map<NodeId, number>();
       this.#upTo.set(name, ofLeader.set(to, Math.max(ofLeader.get(to) ?? 0, endOf(call))));
     }
   }
 
-  of({ from, call }: Append): StepOf<'append'>['peers'] {
+  of({ from, call }: Append): Receivers {
     const name = `${from} ${call.term}`;
     const end = endOf(call);
     const having = [...(this.#upTo.get(name)?.values() ?? [])].filter((upTo) => upTo >= end).length;

@@ -1,19 +1,14 @@
 /** Lets the node lead once, and keeps what its peers need to play their part: its entries and its snapshot. */
-import type { Feature } from '../history/features.ts';
-import type { LogEntry } from '../history/rpc.ts';
 import type { Cluster } from '../cluster/cluster.ts';
+import type { Feature } from '../history/features.ts';
+import type { Commands, LearnedWrite } from '../rules/commands.ts';
 import { learnFrom } from '../rules/learn-from.ts';
-import type { AskedCluster } from '../rules/asked-cluster.ts';
-import type { LearnedSnapshot, LearnedWrite } from '../rules/commands.ts';
 import { hasPrepared, learnCommands, learnFirst, learnWrite } from '../rules/learn.ts';
+import type { SceneSettings } from '../rules/scene-settings.ts';
 import type { Step } from './steps.ts';
 
-export interface Lesson {
-  readonly first: readonly LogEntry[];
+export interface Lesson extends Commands {
   readonly features: readonly Feature[];
-  readonly snapshot: LearnedSnapshot | undefined;
-  /** As in `Commands`. */
-  readonly hasOwnEntries: boolean;
   /**
    * Each entry is used once, and in this order, since a node may number its commands. The last ones write `z`,
    * which no step reads.
@@ -54,7 +49,7 @@ export function supplyFor(steps: readonly Step[]): Supply {
 /** @throws NodeNotAskable if the node does not lead and commit among right peers */
 export function teach(
   cluster: Cluster,
-  settings: AskedCluster,
+  settings: SceneSettings,
   { pairs, requests }: Supply,
   wantsSnapshot: boolean,
 ): Promise<Lesson> {
@@ -67,10 +62,8 @@ export function teach(
     // A node may number its commands. In the test it must not take one of a peer for its own.
     for (let skipped = 0; skipped < requests; skipped += skippedAtATime)
       await Promise.all(Array.from({ length: skippedAtATime }, () => scene.commit('z', 'skipped')));
-    await scene.time.until(
-      'all is sent to the followers',
-      () => scene.follower('n2').log.last.index >= scene.latestLog.last.index,
-    );
+    const hasAll = (): boolean => scene.peers.has('n2', scene.peers.latestLog.last.index);
+    await scene.time.until('all is sent to the followers', hasAll);
     const writes: LearnedWrite[] = [];
     const roundsMs: number[] = [];
     for (let at = 0; at < 2 * pairs + lastWrites; at += 1) {

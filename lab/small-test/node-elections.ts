@@ -1,14 +1,22 @@
 /** The elections of the node, and its messages as leader: the peers that they reach, and their votes. */
-import type { AppendEntries, Call } from '../history/rpc.ts';
+import type { Call } from '../history/rpc.ts';
 import type { NodeId } from '../links/links.ts';
-import { askedNode } from '../rules/asked-cluster.ts';
-import { isPreVote, isVoteRequest } from '../rules/moves.ts';
-import { NotSetUp } from '../rules/outcome.ts';
-import type { Fate } from '../rules/scene-peers.ts';
+import {
+  isCampaign,
+  isHeartbeat,
+  isPreVote,
+  isVoteRequest,
+  logEndIn,
+  ownConfigurationsIn,
+  showsLeader,
+} from '../rules/calls.ts';
+import type { Fate } from '../rules/fates.ts';
+import { comesAbout, leaveToScene } from '../rules/outcome.ts';
+import { realNode } from '../rules/scene-settings.ts';
+import type { Scene } from '../rules/scene.ts';
 import { isQuorum, type Voting } from '../verdict/rules/quorums.ts';
 import { isUpToDate } from '../verdict/rules/term-log.ts';
-import { votingIn } from './member-changes.ts';
-import { leaveToSteps } from './right-leader.ts';
+import { isVoterIn, votingIn } from './configurations.ts';
 import type { RightPeers } from './right-peers.ts';
 import type { StepOf } from './steps.ts';
 
@@ -16,23 +24,13 @@ import type { StepOf } from './steps.ts';
 const leadsWithinMs = 3_000;
 const bringsUpToDateMs = 500;
 
-/** The steps go on without an event that does not come about. */
-function unlessLate(error: unknown): void {
-  if (!(error instanceof NotSetUp)) throw error;
-}
-
-interface Electors {
-  readonly by: readonly NodeId[];
-  readonly against?: readonly NodeId[] | undefined;
-  readonly late?: readonly NodeId[] | undefined;
-}
-
 export class NodeElections {
   /** As far as the peers know. */
   isLeading = false;
   /** Everybody votes for the node whenever it asks. */
   isFree = false;
   readonly #peers: RightPeers;
+  readonly #scene: Scene;
   /** The peers that hear the node. */
   #reached: ReadonlySet<NodeId>;
   /** Peers that answer the heartbeats of the node, and lose its entries. */
@@ -47,6 +45,7 @@ export class NodeElections {
 
   constructor(peers: RightPeers) {
     this.#peers = peers;
+    this.#scene = peers.scene;
     this.#reached = peers.connected;
   }
 
@@ -63,52 +62,43 @@ export class NodeElections {
   }
 
   #fateOf(to: NodeId, call: Call): Fate {
-    if (this.isFree) {
-      if (call.type === 'AppendEntries') this.#changes(call);
-      return 'answered';
-    }
+    this.#noteChanges(call);
+    if (this.isFree) return 'answered';
     const isLate = this.#late.has(to);
     // All say whether they would vote for the node, so that it gets to ask.
     if (isPreVote(call)) return this.#electors === undefined ? 'lost' : isLate ? 'held' : 'answered';
     if (isVoteRequest(call)) {
-      if (call.term > this.#askedTerm) this.#peers.release();
+      if (call.term > this.#askedTerm) this.#scene.peers.release();
       this.#askedTerm = Math.max(this.#askedTerm, call.term);
       const fate = this.#electors?.get(to) ?? 'lost';
       if (fate === 'answered' && isLate) return 'held';
       // A peer of a later term answers with that.
-      return fate === 'refused' && this.#peers.follower(to).term >= call.term ? 'answered' : fate;
+      return fate === 'refused' && this.#scene.peers.follower(to).term >= call.term ? 'answered' : fate;
     }
-    if (call.type === 'AppendEntries') this.#changes(call);
-    const isHeartbeat = call.type === 'AppendEntries' && call.entries.length === 0;
-    if (!this.#reached.has(to)) return isHeartbeat && this.#beating.has(to) ? 'answered' : 'lost';
-    return this.#slow.has(to) && !isHeartbeat ? 'held' : 'answered';
+    if (!this.#reached.has(to)) return isHeartbeat(call) && this.#beating.has(to) ? 'answered' : 'lost';
+    return this.#slow.has(to) && !isHeartbeat(call) ? 'held' : 'answered';
   }
 
   /** If the node leads, these get what they lack, which may be a snapshot. */
-  async connect({
-    to,
-    beats = [],
-    hears = [],
-    late = [],
-    open,
-  }: Omit<StepOf<'connect'>, 'do'>): Promise<void> {
-    const peers = this.#peers;
-    peers.connected = new Set([...to, ...hears]);
+  async connect(step: Omit<StepOf<'connect'>, 'do'>): Promise<void> {
+    const { to, beats = [], hears = [], late = [], open } = step;
+    const { peers, time } = this.#scene;
+    this.#peers.connected = new Set([...to, ...hears]);
     this.#reached = new Set(to);
     this.#beating = new Set(beats);
     this.#slow = new Set(late);
     peers.release();
     if (!this.isLeading || open === true) return;
     const { index } = peers.latestLog.last;
-    const members = peers.peers.filter((peer) => to.includes(peer));
-    const haveAll = (): boolean => members.every((peer) => peers.follower(peer).log.last.index >= index);
-    await peers.time.until('n1 sends its log', haveAll, bringsUpToDateMs).catch(unlessLate);
+    const haveAll = (): boolean => peers.voters.every((peer) => !to.includes(peer) || peers.has(peer, index));
+    // The steps go on also if they do not.
+    await comesAbout(time.until('n1 sends its log', haveAll, { withinMs: bringsUpToDateMs }));
   }
 
-  async call({ by, against = [], late = [] }: Electors): Promise<void> {
+  async call({ by, against = [], late = [] }: Omit<StepOf<'elect'>, 'do'>): Promise<void> {
     const peers = this.#peers;
-    const since = peers.heard.length;
-    const { leader } = peers;
+    const since = this.#scene.peers.heard.length;
+    const leader = peers.connectedLeader;
     peers.retire();
     this.#electors = new Map([
       ...against.map((peer) => [peer, 'refused'] as const),
@@ -116,68 +106,61 @@ export class NodeElections {
     ]);
     // Without the others the node would not get to ask for votes.
     this.#late = new Set(this.#isMajority((peer) => !late.includes(peer)) ? late : []);
-    const { isVoter } = this;
+    const isVoter = isVoterIn(this.#voting, realNode);
     // A leader hands over only to a voter that has its whole log.
-    const hasAll = leader !== undefined && leader.matched >= leader.log.last.index;
-    if (hasAll && isVoter && peers.lesson.features.includes('transfer') && peers.isConnected(leader.name))
-      peers.call(leader.name, { type: 'TimeoutNow', term: leader.term }).catch(leaveToSteps);
-    const heard = (isMeant: (call: Call) => boolean): Call | undefined =>
-      peers.heard.slice(since).find(({ call }) => isMeant(call))?.call;
+    if (leader?.hasSentAll === true && isVoter && peers.lesson.features.includes('transfer'))
+      peers.call(leader.name, { type: 'TimeoutNow', term: leader.term }).catch(leaveToScene);
     try {
-      const request = await peers.time.until(
-        'n1 calls an election',
-        () => heard(isVoteRequest) ?? heard((call) => isPreVote(call) && !this.canWin(call, peers.others)),
-        isVoter ? leadsWithinMs : peers.settings.electionMs[1],
-      );
-      // A wrong node may lead without having won.
-      const inTime = by.filter((peer) => !this.#late.has(peer));
-      const withinMs = this.canWin(request, inTime) ? leadsWithinMs : 2 * peers.lesson.paceMs;
-      const leads = ({ type, term }: Call): boolean =>
-        (type === 'AppendEntries' || type === 'InstallSnapshot') && term >= request.term;
-      await peers.time.until('n1 leads', () => heard(leads), withinMs);
-      this.isLeading = true;
-    } catch (error) {
-      unlessLate(error);
+      // The steps go on also if it does not lead.
+      if (await comesAbout(this.#untilLeading(since, by, isVoter))) this.isLeading = true;
     } finally {
       this.#electors = undefined;
       this.#late = new Set();
     }
   }
 
+  async #untilLeading(since: number, by: readonly NodeId[], isVoter: boolean): Promise<void> {
+    const { peers, time, settings } = this.#scene;
+    const { others, lesson } = this.#peers;
+    const isHopeless = (call: Call): boolean => isPreVote(call) && !this.#canWin(call, others);
+    const request = await time.until(
+      'n1 calls an election',
+      () => peers.callsSince(since).find(isVoteRequest) ?? peers.callsSince(since).find(isHopeless),
+      { withinMs: isVoter ? leadsWithinMs : settings.electionMs[1] },
+    );
+    // A wrong node may lead without having won.
+    const inTime = by.filter((peer) => !this.#late.has(peer));
+    const withinMs = this.#canWin(request, inTime) ? leadsWithinMs : 2 * lesson.paceMs;
+    await peers.hear('n1 leads', (call) => showsLeader(call) && call.term >= request.term, {
+      since,
+      withinMs,
+    });
+  }
+
   /** The configuration by which the node goes, as far as is known. */
-  get voting(): Voting {
-    const { messages, peers } = this.#peers;
-    return messages.votings.at(-1) ?? { voters: [askedNode, ...peers], outgoing: [] };
+  get #voting(): Voting {
+    return this.#scene.judge.messages.votings.at(-1) ?? { voters: this.#scene.voters, outgoing: [] };
   }
 
   #isMajority(isIn: (peer: NodeId) => boolean): boolean {
-    return isQuorum(this.voting, (voter) => voter === askedNode || isIn(voter));
-  }
-
-  get isVoter(): boolean {
-    const { voters, outgoing } = this.voting;
-    return voters.includes(askedNode) || outgoing.includes(askedNode);
+    return isQuorum(this.#voting, (voter) => voter === realNode || isIn(voter));
   }
 
   /** Whether these peers are enough, and vote for a log such as that of the node. */
-  canWin(asked: Call, by: readonly NodeId[]): boolean {
-    if (asked.type !== 'RequestVote') return false;
-    const log = { index: asked.lastLogIndex, term: asked.lastLogTerm };
-    return this.#isMajority(
-      (peer) => by.includes(peer) && isUpToDate(log, this.#peers.follower(peer).log.last),
-    );
+  #canWin(request: Call, by: readonly NodeId[]): boolean {
+    if (!isCampaign(request)) return false;
+    const { peers } = this.#scene;
+    const end = logEndIn(request);
+    return this.#isMajority((peer) => by.includes(peer) && isUpToDate(end, peers.follower(peer).log.last));
   }
 
   /** The node leads, and may go by a configuration from the moment on at which it has appended it. */
-  #changes({ term, entries }: AppendEntries): void {
-    const { messages } = this.#peers;
-    const own = entries.flatMap((entry) =>
-      entry.term === term && entry.configuration !== undefined ? [votingIn(entry.configuration)] : [],
+  #noteChanges(call: Call): void {
+    const own = ownConfigurationsIn(call).map(([, configuration]) => votingIn(configuration));
+    if (own.length === 0) return;
+    const earlierVotings = new Set(
+      this.#scene.judge.messages.votings.map((voting) => JSON.stringify(voting)),
     );
-    const earlierVotings = new Set(messages.votings.map((voting) => JSON.stringify(voting)));
-    const isNew = own.filter((voting) => !earlierVotings.has(JSON.stringify(voting)));
-    if (isNew.length === 0) return;
-    this.#peers.configured.push(...isNew);
-    messages.votings = [...messages.votings, ...isNew];
+    this.#peers.addVotings(...own.filter((voting) => !earlierVotings.has(JSON.stringify(voting))));
   }
 }

@@ -1,5 +1,5 @@
 /** Plays a small test to a real node again, a few times side by side, up to the first failure. */
-import { LoneNodes, type AskedNode } from '../rules/lone-nodes.ts';
+import { LoneNodes, type LoneNode } from '../rules/lone-nodes.ts';
 import { askAgain } from './ask-again.ts';
 import type { PlayedTest } from './small-test.ts';
 import { Stage, type Play } from './stage.ts';
@@ -19,7 +19,7 @@ export const timesUsual = 5;
  */
 export async function playAgain(
   test: PlayedTest,
-  node: AskedNode,
+  node: LoneNode,
   { times = timesUsual, signal }: AgainOptions = {},
 ): Promise<Play> {
   const [first] = test.steps;

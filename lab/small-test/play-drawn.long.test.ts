@@ -1,19 +1,19 @@
 /** Drawn steps with real processes: a right node is never accused, and a wrong one is found. */
 import { expect, test } from '@jest/globals';
 import { chooseCluster } from '../cluster/choose-cluster.ts';
-import { askedAtATime } from '../rules/ask-node.ts';
+import { nodesAtATime } from '../rules/ask-node.ts';
 import { LoneNodes } from '../rules/lone-nodes.ts';
 import { renderDrawn } from '../rules/render-answers.ts';
-import { playDrawn, type Drawn } from './play-drawn.ts';
+import { playDrawn, type DrawnResult } from './play-drawn.ts';
 
 const limitMs = 600_000;
 
-async function search(ms: number, mutant?: string): Promise<Drawn> {
+async function search(ms: number, mutant?: string): Promise<DrawnResult> {
   const chosen = await chooseCluster({ cluster: 'process', mutant }, () => undefined);
   const interrupted = new AbortController().signal;
   const node = { ...chosen, env: {} };
   await using nodes = await LoneNodes.prepare(node);
-  const options = { firstSeed: 1, atATime: askedAtATime(node), record: undefined, interrupted };
+  const options = { firstSeed: 1, atATime: nodesAtATime(node), record: undefined, interrupted };
   return await playDrawn(nodes, { ...options, signal: AbortSignal.timeout(ms) });
 }
 

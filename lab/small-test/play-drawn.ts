@@ -1,10 +1,9 @@
 /** Drawn steps, played to one real node: several tests at a time, until the time is over or one shows a mistake. */
-import type { DrawnPlays } from '../rules/drawn-plays.ts';
+import type { DrawnPlays } from '../rules/answers.ts';
 import type { NodeRecord } from '../stored-run/node-record.ts';
-import { raftRules, type RaftRuleName } from '../verdict/rules/raft-rules.ts';
 import { drawSteps } from './draw-steps.ts';
-import { shrink, type Shown } from './shrink.ts';
-import { smallTest, type PlayedTest, type SmallTest } from './small-test.ts';
+import { shrink, type FailingSteps } from './shrink.ts';
+import { ruleOf, smallTest, type PlayedTest, type SmallTest } from './small-test.ts';
 import { sendsNoSnapshot, Stage, type Opener, type Play } from './stage.ts';
 import { tellSteps } from './tell-steps.ts';
 
@@ -21,15 +20,15 @@ export interface DrawnOptions {
   readonly interrupted: AbortSignal;
 }
 
-export interface Drawn {
+export interface DrawnResult {
   readonly plays: DrawnPlays;
   /** The mistake as a small test. */
   readonly found: SmallTest | undefined;
 }
 
-interface Searched extends Pick<DrawnPlays, 'held' | 'undecided'> {
+interface Search extends Pick<DrawnPlays, 'held' | 'undecided'> {
   /** The first steps that showed a mistake. */
-  readonly first: (PlayedTest & Shown & { readonly seed: number }) | undefined;
+  readonly first: (PlayedTest & FailingSteps & { readonly seed: number }) | undefined;
 }
 
 /** More than drawn steps use up. */
@@ -41,7 +40,7 @@ const shrinkMs = 60_000;
 const seeds = 2 ** 32;
 
 /** @throws NodeNotAskable if the node does not lead and commit among right peers */
-export async function playDrawn(nodes: Opener, options: DrawnOptions): Promise<Drawn> {
+export async function playDrawn(nodes: Opener, options: DrawnOptions): Promise<DrawnResult> {
   const { atATime, record, interrupted } = options;
   await using stage = new Stage(nodes, supply);
   const { held, undecided, first } = await searchOn(stage, options);
@@ -51,28 +50,24 @@ export async function playDrawn(nodes: Opener, options: DrawnOptions): Promise<D
   const playSteps = (steps: PlayedTest['steps']): Promise<Play> =>
     stage.play({ voters, snapshotEntries, steps }, interrupted);
   // A mistake that shows now and then is one all the same.
-  const shown = (await shrink(first, { play: playSteps, atATime, enough })) ?? first;
-  const { mistake, seen, conversation } = shown.play;
+  const shortest = (await shrink(first, { play: playSteps, atATime, enough })) ?? first;
+  const { mistake, seen, conversation } = shortest.play;
   const expected = 'what a right node does in these steps';
-  const steps = tellSteps(shown.steps);
+  const steps = tellSteps(shortest.steps);
+  const rule = ruleOf(first.play.mistake);
   return {
-    plays: { held, undecided, failure: { seed, rule: ruleOf(first), expected, seen, steps, conversation } },
-    found: smallTest({ mistake, seen, voters, snapshotEntries, steps: shown.steps, node: record }),
+    plays: { held, undecided, failure: { seed, rule, expected, seen, steps, conversation } },
+    found: smallTest({ mistake, seen, voters, snapshotEntries, steps: shortest.steps, node: record }),
   };
 }
 
-/** Undefined if only the answers to clients contradict each other, or the node has ended. */
-function ruleOf({ play: { mistake } }: Shown): RaftRuleName | undefined {
-  return mistake in raftRules ? (mistake as RaftRuleName) : undefined;
-}
-
-async function searchOn(stage: Stage, { firstSeed, atATime, signal }: DrawnOptions): Promise<Searched> {
+async function searchOn(stage: Stage, { firstSeed, atATime, signal }: DrawnOptions): Promise<Search> {
   const features = await stage.features();
   const found = new AbortController();
   const over = AbortSignal.any([signal, found.signal]);
   const undecided: string[] = [];
   let [held, begun] = [0, 0];
-  let first: Searched['first'];
+  let first: Search['first'];
   const isOver = (): boolean => over.aborted;
   const lane = async (): Promise<void> => {
     while (!isOver()) {

@@ -1,91 +1,91 @@
 /** Takes the steps of a small test: one real node, its clients, and peers that are right. */
-import { NodeStartError, type Cluster, type NodeExit } from '../cluster/cluster.ts';
-import { askedNode, heartbeatMs, type AskedCluster } from '../rules/asked-cluster.ts';
-import { untilQuiet, untilServed } from '../rules/own-entries.ts';
+import { NodeStartError, type NodeExit } from '../cluster/cluster.ts';
+import { heartbeatMs, realNode } from '../rules/scene-settings.ts';
+import { outputLines, type Scene } from '../rules/scene.ts';
 import { changeByNode, changeByPeer, lookAtVoters } from './change-members.ts';
+import type { Lesson } from './lesson.ts';
 import { NodeClients } from './node-clients.ts';
 import { NodeElections } from './node-elections.ts';
 import { ProvedMistake } from './proved-mistake.ts';
 import { RightPeers } from './right-peers.ts';
 import type { Step, StepOf } from './steps.ts';
-import type { Lesson } from './lesson.ts';
 
 const keys = ['x', 'y'] as const;
-const outputLines = 3;
 /** The node may stand still meanwhile. */
 const inSleep: readonly Step['do'][] = ['lead', 'append', 'write', 'retry', 'read', 'swap'];
 
-export class Player extends RightPeers {
-  readonly elections = new NodeElections(this);
-  readonly clients = new NodeClients(this, () => this.elections.isLeading && this.elections.hasMajority);
+export class Player {
+  readonly scene: Scene;
+  readonly peers: RightPeers;
+  readonly elections: NodeElections;
+  readonly clients: NodeClients;
   /** When the mistake was there. Later messages prove nothing. */
   provedMs = Infinity;
   /** Whether a step has changed the configuration. */
   hasChanged = false;
   #isBehind = false;
 
-  constructor(cluster: Cluster, settings: AskedCluster, lesson: Lesson) {
-    super(cluster, settings, lesson);
-    this.fate = (to, call) => this.elections.fateOf(to, call);
+  constructor(scene: Scene, lesson: Lesson) {
+    this.scene = scene;
+    this.peers = new RightPeers(scene, lesson);
+    this.elections = new NodeElections(this.peers);
+    this.clients = new NodeClients(this.peers, () => this.elections.isLeading && this.elections.hasMajority);
+    scene.peers.fate = (to, call) => this.elections.fateOf(to, call);
   }
 
   async begin(): Promise<void> {
-    this.cluster.onExit((exit) => this.#exited(exit));
-    await this.play();
-    await this.cluster.start(askedNode);
-    if (this.lesson.hasOwnEntries) await this.#prepare();
+    this.scene.cluster.onExit((exit) => this.#onExit(exit));
+    await this.scene.peers.play();
+    await this.scene.cluster.start(realNode);
+    if (this.peers.lesson.hasOwnEntries) await this.#prepare();
   }
 
   /** The number of the step, from 1 on, is in the evidence. */
   async take(step: Step, number: number): Promise<void> {
-    this.answers.step = `step ${number}`;
+    this.peers.answers.step = `step ${number}`;
     if (!inSleep.includes(step.do)) await this.goOn();
     await this.#take(step);
-    this.throwBreach();
+    this.scene.judge.throwBreach();
     this.throwContradiction();
   }
 
   /** Wrong answers need no further steps. */
   throwContradiction(): void {
-    const contradiction = this.answers.contradiction();
+    const contradiction = this.peers.answers.contradiction();
     if (contradiction === undefined) return;
     this.provedMs = contradiction.atMs;
     throw new ProvedMistake('answers', 'answers of one register a key', contradiction.says);
   }
 
-  /** Whatever still waits ends at once. */
-  breakOff(): void {
-    this.time.end();
-  }
-
   /** Nothing keeps the node from its work any more. */
   async goOn(): Promise<void> {
-    if (!this.isAsleep) return;
-    this.event('n1 goes on');
-    await this.cluster.resume(askedNode);
-    this.isAsleep = false;
+    if (!this.peers.isAsleep) return;
+    this.scene.judge.event('n1 goes on');
+    await this.scene.cluster.resume(realNode);
+    this.peers.isAsleep = false;
   }
 
   /** The disk of the node takes everything again. */
   async mendDisk(): Promise<void> {
-    const { isStalled } = this.disk;
-    this.disk.works();
-    if (isStalled) await this.cluster.resumeDisk(askedNode);
+    const { isStalled } = this.peers.disk;
+    this.peers.disk.works();
+    if (isStalled) await this.scene.cluster.resumeDisk(realNode);
   }
 
   /** The node leads until it has written its own entries. Then the others lead, with its log. */
   async #prepare(): Promise<void> {
-    this.isLearning = true;
-    for (const node of this.cluster.nodes) this.follower(node).log.clear([]);
-    await this.elections.call({ by: [...this.others] });
-    await untilServed(this);
-    await untilQuiet(this);
-    this.elections.isLeading = false;
-    await this.letLead();
-    this.leader?.append({ term: this.leader.term, command: null });
-    await this.append([], 'all');
-    this.retire();
-    this.isLearning = false;
+    const { scene, peers, elections } = this;
+    scene.judge.isLearning = true;
+    for (const node of scene.cluster.nodes) scene.peers.follower(node).log.clear([]);
+    await elections.call({ by: [...peers.others] });
+    await scene.untilServed();
+    await scene.untilQuiet();
+    elections.isLeading = false;
+    await peers.letLead();
+    peers.leader?.append({ term: peers.leader.term, command: null });
+    await peers.append([], 'all');
+    peers.retire();
+    scene.judge.isLearning = false;
   }
 
   #take(step: Step): Promise<unknown> | undefined {
@@ -94,33 +94,31 @@ export class Player extends RightPeers {
         this.#beginBehind();
         return undefined;
       case 'ask':
-        this.elections.isLeading &&= !this.isConnected(step.peer);
-        return this.askForVote(step);
+        this.elections.isLeading &&= !this.peers.isConnected(step.peer);
+        return this.peers.askForVote(step);
       case 'lead':
         return this.#lead(step);
       case 'append': {
         // Only what nobody writes again shows whether the snapshot was installed.
-        const written = Array.from(
-          { length: step.writes },
-          (_, at) => keys[this.#isBehind ? 0 : at % 2] ?? 'x',
-        );
-        return this.append(written, step.peers);
+        const keyAt = (_: unknown, at: number): string => (this.#isBehind || at % 2 === 0 ? 'x' : 'y');
+        return this.peers.append(Array.from({ length: step.writes }, keyAt), step.peers);
       }
       case 'repeat':
         return this.#repeat(step);
       case 'echo':
-        this.echoes = true;
+        this.peers.echoes = true;
         return undefined;
       case 'late':
         return this.#late();
       case 'install':
-        return this.#install();
+        // A leader may send its snapshot at any time.
+        return this.peers.connectedLeader?.install();
       case 'elect':
         return this.elections.call(step);
       case 'members':
         return this.#changeMembers(step);
       case 'connect':
-        this.event(linksInWords(step));
+        this.scene.judge.event(linksInWords(step));
         return this.elections.connect(step);
       case 'write':
         return this.clients.write(step);
@@ -133,8 +131,8 @@ export class Player extends RightPeers {
       case 'transfer':
         return this.#handOver(step);
       case 'wait':
-        this.retire();
-        return this.time.wait(this.settings.electionMs[1] + 2 * heartbeatMs);
+        this.peers.retire();
+        return this.scene.time.wait(this.scene.settings.electionMs[1] + 2 * heartbeatMs);
       case 'restart':
         return this.#restart(step.power === true);
       case 'stall':
@@ -152,125 +150,120 @@ export class Player extends RightPeers {
 
   /** The peers have a snapshot that the node does not have, and nothing else yet. */
   #beginBehind(): void {
-    const { snapshot } = this.lesson;
+    const { snapshot } = this.peers.lesson;
     if (snapshot === undefined) return;
     this.#isBehind = true;
     const { call, holds } = snapshot;
     const place = { index: call.lastIncludedIndex, term: call.lastIncludedTerm };
     const installed = { type: 'InstallSnapshot' as const, ...call, term: place.term, offset: 0, done: true };
-    for (const peer of this.peers) {
-      const follower = this.follower(peer);
+    for (const peer of this.scene.peers.voters) {
+      const follower = this.scene.peers.follower(peer);
       follower.log.install(place);
       Object.assign(follower, { term: place.term, installed });
     }
     for (const key of keys) {
       const value = holds.get(key);
-      if (value !== undefined) this.answers.begin('n2', { f: 'write', key, value })({ type: 'ok' });
+      if (value !== undefined) this.peers.answers.begin('n2', { f: 'write', key, value })({ type: 'ok' });
     }
   }
 
   /** The next step finds that the node has heard its new leader. */
   async #lead({ peer, term }: StepOf<'lead'>): Promise<void> {
     this.elections.isLeading = false;
-    await this.letLead(peer, term === 'same');
-    const { leader } = this;
-    if (leader !== undefined && this.isConnected(leader.name))
-      await this.time.within(leader.show(), this.lesson.paceMs);
+    await this.peers.letLead(peer, term === 'same');
+    const leader = this.peers.connectedLeader;
+    if (leader !== undefined) await this.scene.time.within(leader.show(), this.peers.lesson.paceMs);
   }
 
   /** Sends an append again whose entries the node has all acknowledged. */
   async #repeat({ back, count }: StepOf<'repeat'>): Promise<void> {
-    const { leader } = this;
-    if (leader === undefined || !this.isConnected(leader.name)) return;
+    const leader = this.peers.connectedLeader;
+    if (leader === undefined) return;
     const previous = Math.max(leader.log.base.index, leader.matched - back);
     if (previous <= leader.matched) await leader.repeat(previous, Math.min(count, leader.matched - previous));
   }
 
   /** The leader before got one more write, of which it had told nobody. */
   async #late(): Promise<void> {
-    const { former } = this;
-    if (former === undefined || !this.isConnected(former.name)) return;
-    this.appendWrite(former, 'x');
-    const own = this.follower(former.name);
+    const { former } = this.peers;
+    if (former === undefined || !this.peers.isConnected(former.name)) return;
+    this.peers.appendWrite(former, 'x');
+    const own = this.scene.peers.follower(former.name);
     if (own.term === former.term) own.log = former.log.copy();
     await former.repeat(former.log.last.index - 1, 1);
   }
 
-  /** A leader may send its snapshot at any time. */
-  async #install(): Promise<void> {
-    const { leader } = this;
-    if (leader !== undefined && this.isConnected(leader.name)) await leader.install();
-  }
-
   async #changeMembers({ voters, learners = [], half, peers }: StepOf<'members'>): Promise<void> {
     this.hasChanged = true;
-    const elections = this.elections;
+    const { elections } = this;
     const to = { voters, learners };
     if (elections.isLeading && half !== true)
-      elections.isLeading = await changeByNode(this, to, elections.hasMajority);
+      elections.isLeading = await changeByNode(this.peers, to, elections.hasMajority);
     else {
       elections.isLeading = false;
-      await changeByPeer(this, to, half === true, peers);
+      await changeByPeer(this.peers, to, half === true, peers);
     }
   }
 
   /** The successor takes over as soon as the node tells it to. */
   async #handOver({ peer, fails, open }: StepOf<'transfer'>): Promise<void> {
-    const { paceMs } = this.lesson;
-    const [, withinMs] = this.settings.electionMs;
-    const transfer = this.client
-      .operate('POST', '/leader', { to: peer }, {}, withinMs)
-      .catch(() => undefined);
-    if (!this.elections.isLeading) {
-      await this.time.within(transfer, paceMs);
+    const { scene, peers, elections } = this;
+    const [, withinMs] = scene.settings.electionMs;
+    const transfer = scene.client.askToHandOver(peer, withinMs);
+    if (!elections.isLeading) {
+      await scene.time.within(transfer, peers.lesson.paceMs);
       return;
     }
-    this.successor = undefined;
-    const isTold = (): boolean => this.successor === peer;
-    const timeoutNow = this.time.until('n1 tells its successor', isTold, withinMs).catch(() => undefined);
-    await this.time.within(Promise.race([transfer, timeoutNow]), withinMs);
+    peers.successor = undefined;
+    const isTold = (): boolean => peers.successor === peer;
+    const timeoutNow = scene.time
+      .until('n1 tells its successor', isTold, { withinMs })
+      .catch(() => undefined);
+    await scene.time.within(Promise.race([transfer, timeoutNow]), withinMs);
     if (isTold() && fails !== true) {
-      this.elections.isLeading = false;
-      await this.letLead(peer);
+      elections.isLeading = false;
+      await peers.letLead(peer);
     }
     if (open !== true) await transfer;
   }
 
   async #restart(power: boolean): Promise<void> {
-    this.event(power ? 'n1 loses its power, and is started again' : 'n1 is killed, and started again');
+    const { cluster, judge } = this.scene;
+    judge.event(power ? 'n1 loses its power, and is started again' : 'n1 is killed, and started again');
     this.elections.isLeading = false;
     // A process that waits for its disk may go on for a moment before it ends.
-    this.disk.works();
-    await (power ? this.cluster.cutPower(askedNode) : this.cluster.kill(askedNode));
-    this.messages.restarted();
-    if (this.leader !== undefined) this.leader.hasRestarted = true;
+    this.peers.disk.works();
+    await (power ? cluster.cutPower(realNode) : cluster.kill(realNode));
+    judge.messages.restarted();
+    if (this.peers.leader !== undefined) this.peers.leader.hasRestarted = true;
     try {
-      await this.cluster.start(askedNode);
-      if (this.hasChanged) await lookAtVoters(this);
+      await cluster.start(realNode);
+      if (this.hasChanged) await lookAtVoters(this.peers);
     } catch (error) {
       // On a busy machine a right node may take long.
       if (!(error instanceof NodeStartError) || error.reason !== 'exited') throw error;
-      throw ended(error.message, error.output);
+      throw endOfNode(error.message, error.output);
     }
   }
 
   async #stall(): Promise<void> {
     // Some machines have no disks that can stall, and one that stalls already does not begin anew.
-    if (this.cluster.steadyPower !== undefined || this.disk.isStalled) return;
-    this.event('the disk of n1 takes nothing any more');
-    await this.cluster.stallDisk(askedNode);
-    this.disk.stall();
+    if (this.scene.cluster.steadyPower !== undefined || this.peers.disk.isStalled) return;
+    this.scene.judge.event('the disk of n1 takes nothing any more');
+    await this.scene.cluster.stallDisk(realNode);
+    this.peers.disk.stall();
   }
 
   async #sleep(): Promise<void> {
-    this.event('the process of n1 stands still');
-    await this.cluster.pause(askedNode);
-    this.isAsleep = true;
+    this.scene.judge.event('the process of n1 stands still');
+    await this.scene.cluster.pause(realNode);
+    this.peers.isAsleep = true;
   }
 
-  #exited({ node, code, signal, output }: NodeExit): void {
-    if (node !== askedNode || this.time.isOver) return;
-    this.breach ??= ended(`n1 ended ${signal === null ? `with exit code ${code}` : `by ${signal}`}`, output);
+  #onExit({ node, code, signal, output }: NodeExit): void {
+    if (node !== realNode || this.scene.time.isOver) return;
+    const how = signal === null ? `with exit code ${code}` : `by ${signal}`;
+    this.scene.judge.breach ??= endOfNode(`n1 ended ${how}`, output);
   }
 }
 
@@ -279,7 +272,7 @@ function linksInWords({ to, hears = [] }: StepOf<'connect'>): string {
   return hears.length === 0 ? links : `${links}, and hears ${hears.join(', ')}`;
 }
 
-function ended(how: string, output: string): ProvedMistake {
+function endOfNode(how: string, output: string): ProvedMistake {
   const last = output.trimEnd().split('\n').slice(-outputLines).join(' ');
   return new ProvedMistake('runs-on', 'a node that runs on', last === '' ? how : `${how}: ${last}`);
 }

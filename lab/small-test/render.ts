@@ -1,17 +1,12 @@
 /** A small test and its result as text for a terminal, and as JUnit. Pure. */
 import { junitXml, type TestCase } from '../report/junit-xml.ts';
 import { renderConversation } from '../rules/render-answers.ts';
-import { raftRules, ruleInWords } from '../verdict/rules/raft-rules.ts';
-import type { Mistake, PlayedTest } from './small-test.ts';
+import { ruleInWords } from '../verdict/rules/raft-rules.ts';
+import { ruleOf, type PlayedTest } from './small-test.ts';
 import type { Play } from './stage.ts';
 import { tellSteps } from './tell-steps.ts';
 
 const msPerSecond = 1_000;
-
-/** A mistake that no rule of Raft names needs no more words than the evidence has. */
-function ruleOf(mistake: Mistake): string[] {
-  return mistake in raftRules ? [ruleInWords(mistake as keyof typeof raftRules)] : [];
-}
 
 export function renderSteps({ steps }: Pick<PlayedTest, 'steps'>): string {
   return tellSteps(steps)
@@ -25,12 +20,14 @@ export function renderPlay(play: Play, ms: number): string {
   switch (play.outcome) {
     case 'kept':
       return `ok    n1 did what a right node does ${took}`;
-    case 'broken':
+    case 'broken': {
+      const rule = ruleOf(play.mistake);
       return [
         `FAIL  ${play.seen} ${took}`,
-        ...ruleOf(play.mistake).map((rule) => `      ${rule}`),
+        ...(rule === undefined ? [] : [`      ${ruleInWords(rule)}`]),
         ...renderConversation(play.conversation).map((line) => `      ${line}`),
       ].join('\n');
+    }
     case 'undecided':
       return `?     it could not be played to its end: ${play.why} ${took}`;
   }

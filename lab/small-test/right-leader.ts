@@ -1,26 +1,30 @@
 /** A peer that leads as the paper says: it finds the last entry that the node shares with it, and sends the rest. */
 import type { Answer, AppendEntries, LogEntry } from '../history/rpc.ts';
 import type { NodeId } from '../links/links.ts';
-import { heartbeatMs } from '../rules/asked-cluster.ts';
-import { Broken, SceneOver } from '../rules/outcome.ts';
+import { endOf } from '../rules/calls.ts';
+import { leaveToScene } from '../rules/outcome.ts';
 import type { PlayedLog } from '../rules/played-log.ts';
 import type { ScenePeers } from '../rules/scene-peers.ts';
+import { heartbeatMs } from '../rules/scene-settings.ts';
+import type { Scene } from '../rules/scene.ts';
 import { ProvedMistake } from './proved-mistake.ts';
+import type { StalledDisk } from './stalled-disk.ts';
 
 const answerMs = 1_000;
 /** More than the halvings of a log that a test can make. */
 const triesMax = 20;
 
 /** The other peers, as far as a leader needs them. */
-interface Electorate extends ScenePeers {
+interface Electorate {
+  readonly scene: Scene;
+  readonly disk: StalledDisk;
+  readonly call: ScenePeers['call'];
   /** Whether a leader sends entries that the node has, and an append arrives once more after the next one. */
   readonly echoes: boolean;
   /** Whether messages of a peer arrive at the node. */
   isConnected(peer: NodeId): boolean;
   /** The node is in a later term, so that this peer leads no more. */
   deposed(leader: RightLeader, term: number): void;
-  /** The node has acknowledged the log of its leader up to `upTo`. */
-  acknowledged(leader: RightLeader, upTo: number): void;
 }
 
 export class RightLeader {
@@ -36,22 +40,27 @@ export class RightLeader {
   readonly #peers: Electorate;
   #next: number;
   #installing: Promise<Answer | undefined> | undefined;
-  #before: AppendEntries | undefined;
+  #lastAppend: AppendEntries | undefined;
 
   constructor(peers: Electorate, name: NodeId, term: number) {
     this.#peers = peers;
     this.name = name;
     this.term = term;
-    this.log = peers.follower(name).log.copy();
+    this.log = peers.scene.peers.follower(name).log.copy();
     // A leader may begin at any place: the refusals of the node lead it back.
     const { base, last } = this.log;
     this.#next = peers.echoes ? Math.max(base.index, Math.ceil(last.index / 2)) + 1 : last.index + 1;
-    void this.#beat();
+    this.#beat().catch(leaveToScene);
+  }
+
+  /** Whether the node has all of its log. */
+  get hasSentAll(): boolean {
+    return this.matched >= this.log.last.index;
   }
 
   /** Whether all of its log is committed, and the node has it. */
   get hasCommittedAll(): boolean {
-    return Math.min(this.matched, this.commit) >= this.log.last.index;
+    return this.hasSentAll && this.commit >= this.log.last.index;
   }
 
   /** @returns the index of the entry */
@@ -64,8 +73,7 @@ export class RightLeader {
   /** Sends until the node has the whole log, or does not answer. */
   async bringUpToDate(): Promise<void> {
     for (let tries = 0; tries < triesMax && !this.isOver; tries += 1) {
-      if (this.matched >= this.log.last.index) return;
-      if ((await this.#send()) === undefined) return;
+      if (this.hasSentAll || (await this.#send()) === undefined) return;
     }
   }
 
@@ -92,14 +100,15 @@ export class RightLeader {
     const isKnown = previous <= this.matched;
     const answer = await this.#peers.call(this.name, call, answerMs);
     const { echoes } = this.#peers;
-    if (echoes && this.#before !== undefined) await this.#peers.call(this.name, this.#before, answerMs);
-    this.#before = call;
+    if (echoes && this.#lastAppend !== undefined)
+      await this.#peers.call(this.name, this.#lastAppend, answerMs);
+    this.#lastAppend = call;
     if (answer === undefined) return undefined;
     if (answer.term > this.term) this.#peers.deposed(this, answer.term);
     if (answer.term !== this.term) return answer;
     if (answer.success === true) {
-      const upTo = Math.min(answer.matchIndex ?? previous + call.entries.length, this.log.last.index);
-      this.#peers.acknowledged(this, upTo);
+      const upTo = Math.min(answer.matchIndex ?? endOf(call), this.log.last.index);
+      this.#peers.disk.acknowledges(this.log, upTo);
       this.matched = Math.max(this.matched, upTo);
       this.#next = Math.max(this.#next, this.matched + 1);
     } else if (answer.success === false && isKnown) this.#refusesAfter(previous);
@@ -115,11 +124,8 @@ export class RightLeader {
         ? 'n1 refuses the entries of its leader from the first one on'
         : `n1 refuses what follows entry ${index}, which it has acknowledged ${when}`;
     const rule = isForgotten ? 'log-remembered' : 'log-matching';
-    this.#peers.breach ??= new ProvedMistake(
-      rule,
-      'the entries of its leader behind those that it has',
-      seen,
-    );
+    const expected = 'the entries of its leader behind those that it has';
+    this.#peers.scene.judge.breach ??= new ProvedMistake(rule, expected, seen);
   }
 
   /** Tries a place halfway, and the one behind a snapshot before the snapshot itself. */
@@ -131,7 +137,7 @@ export class RightLeader {
 
   /** The snapshot of the leader, for a node that lacks entries which the peers have discarded. */
   async install(): Promise<Answer | undefined> {
-    const { installed } = this.#peers.follower(this.name);
+    const { installed } = this.#peers.scene.peers.follower(this.name);
     if (installed === undefined) return undefined;
     this.#installing ??= this.#peers.call(this.name, { ...installed, term: this.term }, answerMs);
     const answer = await this.#installing;
@@ -143,29 +149,13 @@ export class RightLeader {
   }
 
   #appendOf(previous: number, count: number): AppendEntries {
-    return {
-      type: 'AppendEntries',
-      term: this.term,
-      prevLogIndex: previous,
-      prevLogTerm: this.log.termAt(previous) ?? 0,
-      entries: [...this.log.since(previous + 1).slice(0, count)],
-      leaderCommit: this.commit,
-    };
+    return this.log.appendOf(this.term, previous, count, this.commit);
   }
 
   async #beat(): Promise<void> {
-    try {
-      while (!this.isOver) {
-        if (this.#peers.isConnected(this.name)) this.show().catch(leaveToSteps);
-        await this.#peers.time.wait(heartbeatMs);
-      }
-    } catch (error) {
-      leaveToSteps(error);
+    while (!this.isOver) {
+      if (this.#peers.isConnected(this.name)) this.show().catch(leaveToScene);
+      await this.#peers.scene.time.wait(heartbeatMs);
     }
   }
-}
-
-/** The next step meets a broken rule by itself, and the end of the test ends the heartbeats. */
-export function leaveToSteps(error: unknown): void {
-  if (!(error instanceof Broken || error instanceof SceneOver)) throw error;
 }

@@ -1,15 +1,15 @@
 /** Makes a small test of a failed run, with the node that was tested in it. */
+import { askNode, nodesAtATime } from '../rules/ask-node.ts';
+import { LoneNodes, type LoneNode } from '../rules/lone-nodes.ts';
+import { usualSettings } from '../rules/scene-settings.ts';
 import type { NodeRecord } from '../stored-run/node-record.ts';
-import { askedAtATime, askNode } from '../rules/ask-node.ts';
-import { LoneNodes, type AskedNode } from '../rules/lone-nodes.ts';
 import type { Judgement } from '../verdict/verdict.ts';
 import { failedQuestion, questionNamed } from './ask-again.ts';
-import { failedRun } from './failed-run.ts';
-import { candidatesOf, findSmallTest, type Found } from './find-small-test.ts';
-import type { FailedRun } from './steps-of-run.ts';
+import { failedRun, type FailedRun } from './failed-run.ts';
+import { candidatesOf, findSmallTest, type FailingCandidate } from './find-small-test.ts';
+import { supplyFor } from './lesson.ts';
 import { smallTest, type SmallTest } from './small-test.ts';
 import { Stage } from './stage.ts';
-import { supplyFor } from './lesson.ts';
 
 export type ShrunkRun =
   | {
@@ -38,12 +38,10 @@ export function isShrinkable(judgement: Judgement): boolean {
   return typeof failedRun(judgement) !== 'string';
 }
 
-/**
- * @throws NodeNotAskable if the node does not lead and commit among right peers
- */
+/** @throws NodeNotAskable if the node does not lead and commit among right peers */
 export async function shrinkRun(
   judgement: Judgement,
-  node: AskedNode,
+  node: LoneNode,
   { record, signal, searchMs }: ShrinkRunOptions,
 ): Promise<ShrunkRun> {
   const run = failedRun(judgement);
@@ -51,7 +49,7 @@ export async function shrinkRun(
   const over = AbortSignal.any([signal, AbortSignal.timeout(searchMs)]);
   // The rest of the time is for questions, of which each takes seconds.
   const enough = AbortSignal.any([signal, AbortSignal.timeout(stepsShare * searchMs)]);
-  const found = await fewestSteps(run, node, { signal, enough });
+  const found = await fewestSteps(run, node, signal, enough);
   if (found !== undefined) {
     const { whole, play, ...rest } = found;
     return { test: smallTest({ ...rest, mistake: play.mistake, seen: play.seen, node: record }), whole };
@@ -64,14 +62,15 @@ export async function shrinkRun(
   if (signal.aborted) return { whyNot: 'the search was interrupted' };
   if (failed === undefined)
     return { whyNot: over.aborted ? 'the time was over' : 'no node shows the mistake alone' };
-  return { test: questionTest(failed.name, failed.play.seen, record), whole: 0 };
+  return { test: questionTest(failed.question.name, failed.seen, record), whole: 0 };
 }
 
 async function fewestSteps(
   run: FailedRun,
-  node: AskedNode,
-  { signal, enough }: { readonly signal: AbortSignal; readonly enough: AbortSignal },
-): Promise<Found | undefined> {
+  node: LoneNode,
+  signal: AbortSignal,
+  enough: AbortSignal,
+): Promise<FailingCandidate | undefined> {
   const candidates = [...candidatesOf(run)];
   const supplies = candidates.map(({ steps }) => supplyFor(steps));
   await using nodes = await LoneNodes.prepare(node);
@@ -81,7 +80,7 @@ async function fewestSteps(
   });
   return await findSmallTest(candidates, {
     play: (test) => stage.play(test, signal),
-    atATime: askedAtATime(node),
+    atATime: nodesAtATime(node),
     enough,
   });
 }
@@ -89,6 +88,6 @@ async function fewestSteps(
 /** A failed question as a small test. */
 export function questionTest(name: string, seen: string, node: NodeRecord | undefined): SmallTest {
   const { rule: mistake, cluster } = questionNamed(name);
-  const { voters = 5, snapshotEntries = 100 } = cluster ?? {};
+  const { voters, snapshotEntries } = { ...usualSettings, ...cluster };
   return smallTest({ mistake, seen, voters, snapshotEntries, steps: [{ do: 'question', name }], node });
 }

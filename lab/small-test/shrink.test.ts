@@ -5,7 +5,7 @@ import { loneSimulatedNode } from '../sim/rules.ts';
 import { simulate } from '../sim/sim-run.ts';
 import { failedRun } from './failed-run.ts';
 import { candidatesOf, findSmallTest } from './find-small-test.ts';
-import { shrink, type Broken } from './shrink.ts';
+import { shrink, type BrokenPlay } from './shrink.ts';
 import { Stage, type Play } from './stage.ts';
 import type { Step } from './steps.ts';
 
@@ -34,7 +34,7 @@ test('a run that passed has nothing to shrink', async () => {
   expect(failedRun(judgement)).toBe('the run did not fail');
 });
 
-const broken = (steps: number): Broken => ({
+const broken = (steps: number): BrokenPlay => ({
   ...{
     ms: 1,
     conversation: [],

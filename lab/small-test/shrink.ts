@@ -1,13 +1,13 @@
 /** From many steps that show a mistake to the few that it needs. */
 import type { Play } from './stage.ts';
-import type { Step } from './steps.ts';
+import type { Step, StepOf } from './steps.ts';
 
-export type Broken = Extract<Play, { outcome: 'broken' }>;
+export type BrokenPlay = Extract<Play, { outcome: 'broken' }>;
 
 /** Steps with the mistake that they showed when they were last played. */
-export interface Shown {
+export interface FailingSteps {
   readonly steps: readonly Step[];
-  readonly play: Broken;
+  readonly play: BrokenPlay;
 }
 
 export interface ShrinkOptions {
@@ -27,7 +27,7 @@ const lateTries = 2;
 const endings = [2, 4, 8, 16, 32];
 
 /** @returns steps that showed the mistake five times of five; undefined if no steps did */
-export async function shrink(first: Shown, options: ShrinkOptions): Promise<Shown | undefined> {
+export async function shrink(first: FailingSteps, options: ShrinkOptions): Promise<FailingSteps | undefined> {
   const shrinking = new Shrinking(first, options);
   await shrinking.keepEnding();
   await shrinking.leaveOut();
@@ -38,10 +38,10 @@ export async function shrink(first: Shown, options: ShrinkOptions): Promise<Show
 class Shrinking {
   readonly #options: ShrinkOptions;
   /** The last one is the shortest. */
-  readonly #found: Shown[];
-  #shortest: Shown;
+  readonly #found: FailingSteps[];
+  #shortest: FailingSteps;
 
-  constructor(first: Shown, options: ShrinkOptions) {
+  constructor(first: FailingSteps, options: ShrinkOptions) {
     this.#options = options;
     this.#shortest = first;
     this.#found = [first];
@@ -85,13 +85,13 @@ class Shrinking {
   }
 
   /** One that does not fail each time gives way to a longer one. */
-  async surest(): Promise<Shown | undefined> {
-    for (const shown of this.#found.toReversed().slice(0, this.#isOver() ? lateTries : Infinity)) {
-      const times = Array.from({ length: timesAtTheEnd }, () => this.#once(shown.steps));
+  async surest(): Promise<FailingSteps | undefined> {
+    for (const failing of this.#found.toReversed().slice(0, this.#isOver() ? lateTries : Infinity)) {
+      const times = Array.from({ length: timesAtTheEnd }, () => this.#once(failing.steps));
       const plays = await Promise.all(times);
       const [last] = plays;
       if (last !== undefined && plays.every((play) => play !== undefined))
-        return { ...last, steps: shown.steps };
+        return { ...last, steps: failing.steps };
     }
     return undefined;
   }
@@ -108,23 +108,23 @@ class Shrinking {
   /** @returns the place of the first one that shows the mistake as well */
   async #keepOneOf(candidates: readonly (readonly Step[])[]): Promise<number | undefined> {
     if (this.#isOver()) return undefined;
-    const shown = await Promise.all(candidates.map((steps) => this.#inARow(steps)));
-    const at = shown.findIndex((one) => one !== undefined);
-    const found = shown[at];
+    const failing = await Promise.all(candidates.map((steps) => this.#inARow(steps)));
+    const at = failing.findIndex((one) => one !== undefined);
+    const found = failing[at];
     if (found === undefined) return undefined;
     this.#shortest = found;
     this.#found.push(found);
     return at;
   }
 
-  async #inARow(steps: readonly Step[]): Promise<Shown | undefined> {
-    let shown: Shown | undefined = { steps, play: this.#shortest.play };
-    for (let time = 0; time < timesInARow && shown !== undefined; time += 1)
-      shown = await this.#once(shown.steps);
-    return shown;
+  async #inARow(steps: readonly Step[]): Promise<FailingSteps | undefined> {
+    let failing: FailingSteps | undefined = { steps, play: this.#shortest.play };
+    for (let time = 0; time < timesInARow && failing !== undefined; time += 1)
+      failing = await this.#once(failing.steps);
+    return failing;
   }
 
-  async #once(steps: readonly Step[]): Promise<Shown | undefined> {
+  async #once(steps: readonly Step[]): Promise<FailingSteps | undefined> {
     const play = await this.#options.play(steps);
     const { mistake } = this.#shortest.play;
     // A broken rule explains a wrong answer, and not the other way round.
@@ -133,7 +133,24 @@ class Shrinking {
   }
 }
 
+/** The fields that a step can do without, each by itself. */
+const extras: { readonly [Name in Step['do']]?: readonly (keyof StepOf<Name>)[] } = {
+  ask: ['term'],
+  lead: ['term'],
+  restart: ['power'],
+  connect: ['beats', 'hears', 'late', 'open'],
+  elect: ['late', 'against'],
+  members: ['half', 'peers'],
+  retry: ['open'],
+  read: ['open'],
+  swap: ['open'],
+  transfer: ['open'],
+};
+
 function simplerThan(step: Step): readonly Step[] {
+  const fields: Readonly<Record<string, unknown>> = step;
+  const present = (extras[step.do] ?? []).filter((field) => fields[field] !== undefined);
+  const plainer = present.map((field) => ({ ...step, [field]: undefined }));
   switch (step.do) {
     case 'append':
       return [
@@ -142,37 +159,11 @@ function simplerThan(step: Step): readonly Step[] {
       ];
     case 'repeat':
       return step.back > 2 ? [{ do: 'repeat', back: 2, count: 1 }] : [];
-    case 'ask':
-      return step.term === undefined ? [] : [{ do: 'ask', peer: step.peer }];
-    case 'restart':
-      return step.power === undefined ? [] : [{ do: 'restart' }];
     case 'connect':
-      return [
-        ...(['beats', 'hears', 'late', 'open'] as const)
-          .filter((field) => step[field] !== undefined)
-          .map((field) => ({ ...step, [field]: undefined })),
-        ...(step.to.length === 0 ? [] : [{ ...step, to: [], beats: undefined }]),
-      ];
-    case 'elect':
-      return [
-        ...(step.late === undefined ? [] : [{ ...step, late: undefined }]),
-        ...(step.against === undefined ? [] : [{ ...step, against: undefined }]),
-      ];
-    case 'members':
-      return [
-        ...(step.half === undefined ? [] : [{ ...step, half: undefined }]),
-        ...(step.peers === undefined ? [] : [{ ...step, peers: undefined }]),
-      ];
-    case 'lead':
-      return step.term === undefined ? [] : [{ do: 'lead', peer: step.peer }];
+      return step.to.length === 0 ? plainer : [...plainer, { ...step, to: [], beats: undefined }];
     case 'write':
       return (step.client ?? step.large ?? step.open) ? [{ do: 'write', key: step.key }] : [];
-    case 'retry':
-    case 'read':
-    case 'swap':
-    case 'transfer':
-      return step.open === undefined ? [] : [{ ...step, open: undefined }];
     default:
-      return [];
+      return plainer;
   }
 }

@@ -3,7 +3,7 @@ import { againCommand } from '../lab-command.ts';
 import { messageOf } from '../lab-error.ts';
 import { headline } from '../report/headline.ts';
 import type { SmallTestInfo } from '../report/run-info.ts';
-import type { AskedNode } from '../rules/lone-nodes.ts';
+import type { LoneNode } from '../rules/lone-nodes.ts';
 import { isShrinkable, shrinkRun } from './shrink-run.ts';
 import { writeSmallTest } from './small-test.ts';
 import { tellSteps } from './tell-steps.ts';
@@ -27,7 +27,7 @@ export interface SmallTestWish {
 /** @returns undefined if there is none; the verdict does not depend on it */
 export async function smallTestOfRun(
   judgement: Judgement,
-  node: AskedNode,
+  node: LoneNode,
   { file, again = againCommand(file), record, signal, say }: SmallTestWish,
 ): Promise<SmallTestInfo | undefined> {
   if (signal.aborted || !isShrinkable(judgement)) return undefined;

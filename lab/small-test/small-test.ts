@@ -16,6 +16,10 @@ const otherMistakes = ['answers', 'runs-on', 'messages'] as const;
 export type Mistake = RaftRuleName | (typeof otherMistakes)[number];
 const mistakes: readonly string[] = [...otherMistakes, ...raftRuleNames];
 
+/** Undefined for a mistake that no rule of Raft names. */
+export const ruleOf = (mistake: Mistake): RaftRuleName | undefined =>
+  raftRuleNames.find((rule) => rule === mistake);
+
 const smallTestSchema = z.strictObject({
   format: z.literal(format),
   version: z.literal(version),
@@ -85,8 +89,6 @@ export function writeSmallTest(path: string, test: SmallTest): Promise<void> {
   const text = `${JSON.stringify(test, undefined, 2)}\n`;
   // A step is easier to read, and to change, in one line.
   const steps = test.steps.map((step) => `    ${JSON.stringify(step)}`).join(',\n');
-  return replaceFile(
-    path,
-    text.replace(/"steps": \[\n.*?\n {2}\]/s, () => `"steps": [\n${steps}\n  ]`),
-  );
+  const compact = text.replace(/"steps": \[\n.*?\n {2}\]/s, () => `"steps": [\n${steps}\n  ]`);
+  return replaceFile(path, compact);
 }

@@ -1,22 +1,20 @@
 /** Plays small tests, each to a fresh node with an empty disk. */
-import { EndpointError } from '../systems/endpoint.ts';
-import { NodeStartError } from '../cluster/cluster.ts';
 import type { Feature } from '../history/features.ts';
 import { usage } from '../lab-error.ts';
-import { inSpiteOfLoad, type AskOptions } from '../rules/ask.ts';
-import { askedNode, heartbeatMs, type AskedCluster } from '../rules/asked-cluster.ts';
-import type { Said } from '../rules/conversation.ts';
-import { clearAway, IdleClusters } from '../rules/idle-clusters.ts';
-import { NodeNotAskable } from '../rules/learn-from.ts';
-import { Broken, NotSetUp } from '../rules/outcome.ts';
+import type { Utterance } from '../rules/conversation.ts';
+import { IdleClusters, type OpenCluster } from '../rules/idle-clusters.ts';
+import { inSpiteOfLoad, NodeNotAskable } from '../rules/learn-from.ts';
+import { Broken, isSilence, NotSetUp } from '../rules/outcome.ts';
+import { usualSettings, type SceneSettings } from '../rules/scene-settings.ts';
+import { Scene } from '../rules/scene.ts';
 import { conclude } from './conclusion.ts';
+import { teach, type Lesson, type Supply } from './lesson.ts';
 import { Player } from './player.ts';
 import { ProvedMistake } from './proved-mistake.ts';
 import type { Mistake, PlayedTest } from './small-test.ts';
-import { featureFor, needsPowerCuts, type Step } from './steps.ts';
-import { teach, type Supply, type Lesson } from './lesson.ts';
+import { missingFeature, needsPowerCuts, type Step } from './steps.ts';
 
-export type Play = { readonly ms: number; readonly conversation: readonly Said[] } & (
+export type Play = { readonly ms: number; readonly conversation: readonly Utterance[] } & (
   | { readonly outcome: 'kept' }
   | {
       readonly outcome: 'broken';
@@ -30,12 +28,10 @@ export type Play = { readonly ms: number; readonly conversation: readonly Said[]
   | { readonly outcome: 'undecided'; readonly why: string }
 );
 
-const nodes = [askedNode, 'n2', 'n3', 'n4', 'n5', 'n6'];
 /** Leaders without a majority may lead on until the longest of them, and their leases end with the shortest. */
 const electionMs = [300, 600] as const;
 /** So few that a snapshot is soon there, and so many that there is none: it may be at fault. */
 const learningEntries = { withSnapshot: 8, without: 10_000 };
-const votersUsual = 5;
 
 /** A node may be too broken to commit many writes in a row, and show its mistake all the same. */
 const fewWrites: Supply = { pairs: 3, requests: 10 };
@@ -48,7 +44,7 @@ interface LessonSoFar {
 
 /** Opens clusters of which one node runs: `LoneNodes`, or the simulator. */
 export interface Opener {
-  readonly open: AskOptions['open'];
+  readonly open: OpenCluster;
   /** How often the lab has stood still. */
   readonly standstills?: number;
 }
@@ -70,9 +66,7 @@ export class Stage implements AsyncDisposable {
   /** @param supply enough for the longest test */
   constructor(opener: Opener, supply: Supply) {
     this.#opener = opener;
-    this.#clusters = new IdleClusters((settings) =>
-      opener.open({ ...settings, nodes, alone: askedNode, heartbeatMs }),
-    );
+    this.#clusters = new IdleClusters((settings) => opener.open(settings));
     this.#supply = supply;
   }
 
@@ -83,7 +77,7 @@ export class Stage implements AsyncDisposable {
    */
   async play({ voters, snapshotEntries, steps }: PlayedTest, signal?: AbortSignal): Promise<Play> {
     const powerCuts = needsPowerCuts(steps);
-    const settings: AskedCluster = { voters, electionMs, snapshotEntries, powerCuts };
+    const settings: SceneSettings = { voters, electionMs, snapshotEntries, powerCuts };
     const wantsSnapshot = steps[0]?.do === 'behind';
     const { lesson, isWhole } = await this.#teach(voters, wantsSnapshot);
     requireFeatures(steps, lesson);
@@ -93,7 +87,7 @@ export class Stage implements AsyncDisposable {
       const before = this.#opener.standstills;
       const play = await this.#clusters.use(settings, (cluster) => {
         if (powerCuts) this.steadyPower = cluster.steadyPower;
-        return playOnce(new Player(cluster, settings, lesson), steps, signal);
+        return playOnce({ cluster, settings }, lesson, steps, signal);
       });
       if (play.outcome === 'kept' && !isWhole)
         return { ...play, outcome: 'undecided', why: 'n1 commits too few writes in a row to play its peers' };
@@ -114,7 +108,7 @@ export class Stage implements AsyncDisposable {
 
   /** The features that the node lists in its status. */
   async features(): Promise<readonly Feature[]> {
-    return (await this.#teach(votersUsual, false)).lesson.features;
+    return (await this.#teach(usualSettings.voters, false)).lesson.features;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -122,7 +116,7 @@ export class Stage implements AsyncDisposable {
   }
 
   #teach(voters: number, wantsSnapshot: boolean): Promise<LessonSoFar> {
-    const settings: AskedCluster = {
+    const settings: SceneSettings = {
       ...{ voters, electionMs, powerCuts: false },
       snapshotEntries: wantsSnapshot ? learningEntries.withSnapshot : learningEntries.without,
     };
@@ -149,22 +143,28 @@ export class Stage implements AsyncDisposable {
 
 function requireFeatures(steps: readonly Step[], { features }: Lesson): void {
   for (const [at, step] of steps.entries()) {
-    const feature = featureFor(step);
-    if (feature !== undefined && !features.includes(feature))
+    const feature = missingFeature(step, features);
+    if (feature !== undefined)
       throw usage(
         `step ${at + 1} ("${step.do}") needs the feature "${feature}", which the node does not list in /status.`,
       );
   }
 }
 
-async function playOnce(player: Player, steps: readonly Step[], signal?: AbortSignal): Promise<Play> {
-  const { cluster, settings } = player;
-  const breakOff = (): void => player.breakOff();
+async function playOnce(
+  { cluster, settings }: Pick<Scene, 'cluster' | 'settings'>,
+  lesson: Lesson,
+  steps: readonly Step[],
+  signal?: AbortSignal,
+): Promise<Play> {
+  await using scene = new Scene({ cluster, settings, commands: lesson, features: lesson.features });
+  const player = new Player(scene, lesson);
+  const breakOff = (): void => scene.time.end();
   signal?.addEventListener('abort', breakOff, { once: true });
   let taken = 0;
   const ended = (): Pick<Play, 'ms' | 'conversation'> => ({
-    ms: Math.round(player.time.nowMs),
-    conversation: player.conversation.lines.filter(({ atMs }) => atMs <= player.provedMs),
+    ms: Math.round(scene.time.nowMs),
+    conversation: scene.judge.conversation.lines.filter(({ atMs }) => atMs <= player.provedMs),
   });
   try {
     signal?.throwIfAborted();
@@ -175,32 +175,24 @@ async function playOnce(player: Player, steps: readonly Step[], signal?: AbortSi
     }
     taken += 1;
     await conclude(player);
-    player.throwBreach();
+    scene.judge.throwBreach();
     // Without a disk that loses data the steps were not really tried, so this is no pass.
     if (settings.powerCuts && cluster.steadyPower !== undefined)
       return { ...ended(), outcome: 'undecided', why: `the disk cannot stall here: ${cluster.steadyPower}` };
     return { ...ended(), outcome: 'kept' };
   } catch (error) {
-    const cause = player.breach ?? error;
+    const cause = scene.judge.breach ?? error;
     if (cause instanceof Broken) {
-      const { seen, rule } = cause;
+      const isProved = cause instanceof ProvedMistake;
       // A line that is none of docs/rpc.md breaks no rule of Raft.
-      const mistake = cause instanceof ProvedMistake ? cause.mistake : (rule ?? 'messages');
-      return {
-        ...ended(),
-        outcome: 'broken',
-        mistake,
-        seen,
-        steps: taken,
-        isProved: cause instanceof ProvedMistake,
-      };
+      const mistake = isProved ? cause.mistake : (cause.rule ?? 'messages');
+      return { ...ended(), outcome: 'broken', mistake, seen: cause.seen, steps: taken, isProved };
     }
     if (signal?.aborted === true) return { ...ended(), outcome: 'undecided', why: 'it was broken off' };
-    if (cause instanceof NotSetUp || cause instanceof EndpointError || cause instanceof NodeStartError)
+    if (cause instanceof NotSetUp || isSilence(cause))
       return { ...ended(), outcome: 'undecided', why: cause.message };
     throw cause;
   } finally {
     signal?.removeEventListener('abort', breakOff);
-    await clearAway(player, cluster);
   }
 }

@@ -2,18 +2,18 @@
 import type { NodeId } from '../links/links.ts';
 import { stallMsMax } from '../plan/plan.ts';
 import type { PlayedLog } from '../rules/played-log.ts';
-import type { ScenePeers } from '../rules/scene-peers.ts';
+import type { Scene } from '../rules/scene.ts';
 import type { Position } from '../verdict/rules/term-log.ts';
 import { ProvedMistake } from './proved-mistake.ts';
 
 export class StalledDisk {
-  readonly #scene: ScenePeers;
+  readonly #scene: Scene;
   /** When it stalled, and a term that is later than all before. */
   #since: { readonly atMs: number; readonly term: number } | undefined;
   /** Entries that were made since. */
   #unsaved: Position[] = [];
 
-  constructor(scene: ScenePeers) {
+  constructor(scene: Scene) {
     this.#scene = scene;
   }
 
@@ -22,7 +22,7 @@ export class StalledDisk {
   }
 
   stall(): void {
-    this.#since = { atMs: this.#scene.time.nowMs, term: this.#scene.newTerm() };
+    this.#since = { atMs: this.#scene.time.nowMs, term: this.#scene.peers.newTerm() };
   }
 
   /** From now on it takes everything again. */
@@ -49,10 +49,7 @@ export class StalledDisk {
     // Later it may take everything again.
     if (this.#since === undefined || this.#scene.time.nowMs - this.#since.atMs > stallMsMax) return;
     const seen = `n1 ${says} while its disk takes nothing`;
-    this.#scene.breach ??= new ProvedMistake(
-      'durable-before-said',
-      'nothing said before it is on disk',
-      seen,
-    );
+    const expected = 'nothing said before it is on disk';
+    this.#scene.judge.breach ??= new ProvedMistake('durable-before-said', expected, seen);
   }
 }

@@ -2,24 +2,10 @@
 import type { HistoryEvent } from '../history/history.ts';
 import type { Operation } from '../history/operations.ts';
 import type { NodeId } from '../links/links.ts';
-import type { Facts } from '../verdict/facts/facts.ts';
-import type { RaftRuleName } from '../verdict/rules/raft-rules.ts';
-import type { Exchange } from './exchanges.ts';
-import { heardSteps, type Cast, type Moment } from './heard-steps.ts';
+import { sceneNodes } from '../rules/scene-settings.ts';
+import type { FailedRun } from './failed-run.ts';
+import { heardSteps, twoWrites, type Cast, type Moment } from './heard-steps.ts';
 import type { Step } from './steps.ts';
-
-export interface FailedRun {
-  readonly facts: Facts;
-  readonly exchanges: readonly Exchange[];
-  /** The rule that was broken, if the evidence names one. */
-  readonly rule: RaftRuleName | undefined;
-  /** When the mistake showed. */
-  readonly untilNs: number;
-  /** The operations that prove it, by the index of their invocation. */
-  readonly proof: ReadonlySet<number>;
-  /** The nodes that the evidence names, the most suspicious first. */
-  readonly suspects: readonly NodeId[];
-}
 
 /** The mistake may show a moment before its consequence is noted. */
 const slackNs = 5e7;
@@ -27,7 +13,7 @@ const slackNs = 5e7;
 const requestsMax = 2;
 const appendedMax = 8;
 /** The others in a small test. */
-const names = ['n2', 'n3', 'n4', 'n5', 'n6'];
+const names = sceneNodes.slice(1);
 const severing = new Set(['close', 'black-hole', 'hold']);
 
 /** @param isThin leaves out requests that prove nothing; each leadership of the node then has one write */
@@ -126,11 +112,7 @@ const powerCut: readonly Step[] = [
 ];
 
 /** Of these nobody can have acknowledged anything. */
-const unheardWrites: readonly Step[] = [
-  { do: 'connect', to: [] },
-  { do: 'write', key: 'y' },
-  { do: 'write', key: 'x' },
-];
+const unheardWrites: readonly Step[] = [{ do: 'connect', to: [] }, ...twoWrites];
 
 /** In a run the newest write may miss the node by a moment, and here by as long as it takes. */
 const overtaken = (key: 'x' | 'y'): readonly Step[] => [
@@ -140,27 +122,17 @@ const overtaken = (key: 'x' | 'y'): readonly Step[] => [
 ];
 
 function* requestSteps({ facts, proof }: FailedRun, node: NodeId, isThin: boolean): Iterable<Moment> {
-  for (const event of facts.history)
-    if (
-      event.process === 'operator' &&
-      event.f === 'take-snapshot' &&
-      event.type === 'invoke' &&
-      event.node === node
-    )
+  for (const event of facts.history.filter((line) => line.process === 'operator'))
+    if (event.f === 'take-snapshot' && event.type === 'invoke' && event.node === node)
       yield { atNs: event.time, steps: [{ do: 'snapshot' }] };
   const isProof = ({ invoke }: Operation): boolean => proof.has(invoke.index);
   const keys = new Set(facts.operations.filter(isProof).map(({ key }) => key));
   for (const operation of facts.operations) {
-    const { f, key: asked, completion, outcome, invoke, startNs: atNs } = operation;
+    const { f, completion, outcome, invoke, startNs: atNs } = operation;
     if (outcome === 'fail' || (isThin && !isProof(operation))) continue;
     const attempts = completion?.attempts ?? [];
-    if (
-      ![invoke, ...attempts, ...(completion === undefined ? [] : [completion])].some(
-        (one) => one.node === node,
-      )
-    )
-      continue;
-    const key = keys.size === 0 || keys.has(asked) ? 'x' : 'y';
+    if (![invoke, ...attempts, completion].some((one) => one?.node === node)) continue;
+    const key = keys.size === 0 || keys.has(operation.key) ? 'x' : 'y';
     if (f === 'read') yield { atNs, steps: isThin ? overtaken(key) : [{ do: 'read', key }] };
     else yield { atNs, steps: attempts.length > 1 ? sentAgain(key) : [{ do: 'write', key }] };
   }

@@ -101,6 +101,8 @@ export const stepSchema = z.discriminatedUnion('do', [
 
 export type Step = z.infer<typeof stepSchema>;
 export type StepOf<Name extends Step['do']> = Extract<Step, { do: Name }>;
+/** How many of the other peers get the entries of a leader. */
+export type Receivers = z.infer<typeof holders>;
 
 const needs: Partial<Record<Step['do'], Feature>> = {
   behind: 'snapshot',
@@ -111,9 +113,10 @@ const needs: Partial<Record<Step['do'], Feature>> = {
   transfer: 'transfer',
 };
 
-/** The feature without which a node cannot take this step. */
-export function featureFor(step: Step): Feature | undefined {
-  return step.do === 'members' && step.half === true ? 'joint' : needs[step.do];
+/** The feature that a node needs for this step, if it is none of `features`. */
+export function missingFeature(step: Step, features: Iterable<string>): Feature | undefined {
+  const feature = step.do === 'members' && step.half === true ? 'joint' : needs[step.do];
+  return feature === undefined || [...features].includes(feature) ? undefined : feature;
 }
 
 /** Whether the disk of the node has to stall, or to lose what was not flushed. */

@@ -45,7 +45,7 @@ function sentence(step: Step, { leader = 'the leader', connected, candidate }: S
         ? `The others elect ${step.peer} in the term of the last election, if they can.`
         : `The others elect ${step.peer}.`;
     case 'append':
-      return connected?.includes(leader) === false ? appendUnheard(step, leader) : append(step, leader);
+      return append(step, leader, connected?.includes(leader) !== false);
     case 'repeat':
       return step.count === 0
         ? `A heartbeat of ${leader} arrives late: it refers to the entry ${step.back} before the last.`
@@ -94,28 +94,13 @@ function sentence(step: Step, { leader = 'the leader', connected, candidate }: S
 const meanwhile = ({ open }: { readonly open?: true | undefined }): string =>
   open === true ? '; the next step begins before the answer' : '';
 
-const written = (writes: number): string =>
-  writes === 0 ? 'a heartbeat' : writes === 1 ? 'a write' : `${writes} writes`;
+const receivers = { all: 'all others', most: 'all others but one', one: 'one of the others', none: 'nobody' };
 
-function append({ writes, peers }: StepOf<'append'>, leader: NodeId): string {
-  const others = {
-    all: 'and to all others',
-    most: 'and to all others but one',
-    one: 'and to one of the others',
-    none: 'and to nobody else',
-  };
-  return `${leader} sends ${written(writes)} to n1, ${others[peers]}.`;
-}
-
-/** The node is cut off from the leader. */
-function appendUnheard({ writes, peers }: StepOf<'append'>, leader: NodeId): string {
-  const others = {
-    all: 'all others',
-    most: 'all others but one',
-    one: 'one of the others',
-    none: 'nobody',
-  };
-  return `${leader} sends ${written(writes)} to ${others[peers]}; n1 hears nothing of it.`;
+/** @param isHeard false if the node is cut off from the leader */
+function append({ writes, peers }: StepOf<'append'>, leader: NodeId, isHeard: boolean): string {
+  const what = writes === 0 ? 'a heartbeat' : writes === 1 ? 'a write' : `${writes} writes`;
+  if (!isHeard) return `${leader} sends ${what} to ${receivers[peers]}; n1 hears nothing of it.`;
+  return `${leader} sends ${what} to n1, and to ${receivers[peers]}${peers === 'none' ? ' else' : ''}.`;
 }
 
 function change({ voters, learners = [], half, peers = 'all' }: StepOf<'members'>): string {

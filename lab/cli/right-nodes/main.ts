@@ -8,7 +8,7 @@ import { parseArgs } from 'node:util';
 import { chooseNode } from '../../course/choose-node.ts';
 import { replaceFile } from '../../replace-file.ts';
 import { brokenAnswers } from '../../rules/answers.ts';
-import type { Asked } from '../../rules/ask-question.ts';
+import type { RuleAnswer } from '../../rules/ask-question.ts';
 import { askNode } from '../../rules/ask-node.ts';
 import { renderAnswers } from '../../rules/render-answers.ts';
 import { interruptSignal } from '../interrupt.ts';
@@ -80,7 +80,7 @@ async function ask({ name, ...choice }: RightNode, round: number): Promise<Round
     spawn(process.execPath, ['-e', busyLoop]),
   );
   const began = performance.now();
-  const answers: Asked[] = [];
+  const answers: RuleAnswer[] = [];
   try {
     for await (const answer of askNode({ ...node, env: {} }, { signal: interrupt.signal }))
       answers.push(answer);

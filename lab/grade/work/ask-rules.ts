@@ -1,5 +1,5 @@
 /** Asks a submission the rules of Raft, each of which is a check like the doctor's. */
-import type { Asked } from '../../rules/ask-question.ts';
+import type { RuleAnswer } from '../../rules/ask-question.ts';
 import { NodeNotAskable } from '../../rules/learn-from.ts';
 import { askNode } from '../../rules/ask-node.ts';
 import { questions } from '../../rules/questions/questions.ts';
@@ -38,7 +38,7 @@ export async function askRules(
   return signal.aborted ? undefined : { verdict: 'examined', checks, features: [] };
 }
 
-function resultOf(answer: Asked): CheckResult {
+function resultOf(answer: RuleAnswer): CheckResult {
   const { question, outcome } = answer;
   switch (outcome) {
     case 'kept':

@@ -1,14 +1,17 @@
 /** How a follower treats the entries that it is sent (Raft §5.3, figure 2). */
+import { endOf, isAppend } from '../calls.ts';
 import { largeValue } from '../commands.ts';
-import { callsElection, follow, getVote, hastyAnswer, onlyVotesOf } from '../moves.ts';
+import { allAnswered, lostTo } from '../fates.ts';
+import { campaigns, emptyLog, follow, getVote, hastyAnswer, restartAlone } from '../moves.ts';
 import * as must from '../must.ts';
 import { Broken } from '../outcome.ts';
 import type { PlayedLeader } from '../played-leader.ts';
+import type { PlayedLog } from '../played-log.ts';
 import type { WrittenQuestions } from '../question.ts';
 import type { Scene } from '../scene.ts';
 
-/** The log before the first entry of the scene. */
-const beginning = (scene: Scene): number => scene.commands.first.length;
+/** The last of the entries that every log begins with. */
+const commonEnd = (scene: Scene): number => scene.commands.first.length;
 
 export const appends: WrittenQuestions = {
   'old-leader-refused': {
@@ -93,8 +96,7 @@ export const appends: WrittenQuestions = {
       const shared = old.lastIndex - 1;
       const next = scene.lead('n3', old.log.copy(shared));
       next.knows(shared);
-      next.write('y', 'one');
-      await next.replicate();
+      await next.write('y', 'one').replicate();
     },
   },
   'late-append-deletes-nothing': {
@@ -103,13 +105,9 @@ export const appends: WrittenQuestions = {
     reports: ['hashicorp/raft#113, 2016', 'willemt/raft#37, 2017', 'vesoft-inc/nebula#5905, 2024'],
     async ask(scene) {
       const leader = await follow(scene, 'one', 'two', 'three');
-      const first = beginning(scene);
+      const first = commonEnd(scene);
       await leader.agree(first, first + 1);
-      await must.stillHave(
-        leader,
-        'truncates-conflicts-only',
-        'after an append of its first entry was repeated',
-      );
+      await must.stillHave(leader, 'after an append of its first entry was repeated');
     },
   },
   'repeated-entries-appended-once': {
@@ -119,8 +117,8 @@ export const appends: WrittenQuestions = {
     reports: ['mgodave/barge#74, 2014'],
     async ask(scene) {
       const leader = await follow(scene, 'one', 'two');
-      await leader.send(beginning(scene));
-      await leader.send(beginning(scene));
+      await leader.send(commonEnd(scene));
+      await leader.send(commonEnd(scene));
       await mustHaveLog(scene, leader, 'after the same entries came three times');
     },
   },
@@ -132,17 +130,13 @@ export const appends: WrittenQuestions = {
       await follow(scene, 'one', 'two');
       const next = scene.lead('n3').write('y', 'one', 'two');
       // A majority has the entries of n3, and the node does not yet.
-      await next.send(beginning(scene), beginning(scene), next.lastIndex);
-      await must.succeed(
-        scene,
-        async () => (await next.send(beginning(scene)))?.success === true,
-        () =>
-          new Broken(
-            'the entries of n3 in the place of its own, which were never committed',
-            `n1 does not take them since it heard that entries up to ${next.lastIndex} are committed`,
-          ),
-      );
-      await next.replicate(next.lastIndex);
+      await next.send(commonEnd(scene), commonEnd(scene), next.lastIndex);
+      if (!(await scene.time.succeeds(async () => (await next.send(commonEnd(scene)))?.success === true)))
+        throw new Broken(
+          'the entries of n3 in the place of its own, which were never committed',
+          `n1 does not take them since it heard that entries up to ${next.lastIndex} are committed`,
+        );
+      await next.replicateCommitted();
       await scene.letLeadAndCommit();
       await must.hold(scene, 'x', null, 'since no write to x was ever committed');
     },
@@ -168,13 +162,11 @@ export const appends: WrittenQuestions = {
     cluster: { powerCuts: true },
     async ask(scene) {
       const leader = await follow(scene, 'one', 'two');
-      await leader.replicate(leader.lastIndex);
+      await leader.replicateCommitted();
       // Some nodes write their commit index only together with an entry.
-      leader.write('y', 'one');
-      await leader.replicate(leader.lastIndex);
+      await leader.write('y', 'one').replicateCommitted();
       await scene.time.wait(2 * scene.heartbeatMs);
-      scene.leaveAlone();
-      await scene.restart();
+      await restartAlone(scene);
       await scene.letLeadAndCommit();
       await must.hold(scene, 'x', 'two', 'which was committed before the node was started again');
     },
@@ -186,10 +178,9 @@ export const appends: WrittenQuestions = {
     cluster: { powerCuts: true },
     async ask(scene) {
       const leader = await follow(scene, 'one', 'two', 'three');
-      scene.leaveAlone();
-      await scene.restart();
+      await restartAlone(scene);
       const next = scene.lead('n2', leader.log);
-      await must.stillHave(next, 'log-remembered', 'after it was started again');
+      await must.stillHave(next, 'after it was started again');
     },
   },
   'long-log-survives-restart': {
@@ -201,12 +192,9 @@ export const appends: WrittenQuestions = {
     async ask(scene) {
       // The last indices have one digit more than those before, and the first three have one.
       const values = Array.from({ length: 123 }, (_, at) => ['one', 'two', 'three', 'four'][at % 4] ?? '');
-      await scene
-        .lead('n2')
-        .write('x', largeValue, ...values)
-        .commit();
-      scene.leaveAlone();
-      await scene.restart();
+      const leader = scene.lead('n2').write('x', largeValue, ...values);
+      await leader.commit();
+      await restartAlone(scene);
       await scene.letLeadAndCommit();
       await must.hold(scene, 'x', values.at(-1) ?? null, 'the last of 124 committed writes');
     },
@@ -219,8 +207,7 @@ export const appends: WrittenQuestions = {
     async ask(scene) {
       await follow(scene, 'one', 'two', 'three');
       const next = await scene.lead('n3').write('y', 'one').replicate();
-      scene.leaveAlone();
-      await scene.restart();
+      await restartAlone(scene);
       await mustHaveLog(scene, next, 'after it was started again');
     },
   },
@@ -231,7 +218,7 @@ export const appends: WrittenQuestions = {
     async ask(scene) {
       await follow(scene, 'one', 'two', 'three');
       const next = scene.lead('n3');
-      const { matchIndex = 0 } = await next.agree(beginning(scene));
+      const { matchIndex = 0 } = await next.agree(commonEnd(scene));
       if (matchIndex > next.lastIndex)
         throw new Broken(
           `an acknowledgement up to ${next.lastIndex}, where the log of n3 ends`,
@@ -245,9 +232,7 @@ export const appends: WrittenQuestions = {
     async ask(scene) {
       const leader = await follow(scene, 'one');
       await scene.time.within(scene.client.write('x', 'two'), 3 * scene.heartbeatMs);
-      scene.leaveAlone();
-      scene.fate = onlyVotesOf();
-      const { lastLogIndex } = await callsElection(scene, leader.term);
+      const { lastLogIndex } = await campaigns(scene, leader.term);
       if (lastLogIndex !== leader.lastIndex)
         throw new Broken(
           `a log that ends at ${leader.lastIndex}, as its leader has sent it`,
@@ -263,9 +248,7 @@ export const appends: WrittenQuestions = {
       // The node first gets a longer log, which the next leader cuts.
       await follow(scene, 'one', 'two', 'three');
       const leader = await scene.lead('n3').write('y', 'one').replicate();
-      scene.leaveAlone();
-      scene.fate = onlyVotesOf();
-      must.tellLog(await callsElection(scene, leader.term), leader.log.last, 'as n3 has sent it');
+      must.tellLog(await campaigns(scene, leader.term), leader.log.last, 'as n3 has sent it');
     },
   },
   'follower-log-decides-vote': {
@@ -290,34 +273,27 @@ const writesAtOnce = 8;
  */
 async function namesCommitsAhead(scene: Scene): Promise<boolean> {
   await scene.letLeadAndCommit();
-  scene.fate = (to) => (to === 'n5' ? 'lost' : 'answered');
+  scene.peers.fate = lostTo('n5');
   const values = Array.from({ length: entriesMissed }, (_, at) => (at < largeOnes ? largeValue : 'one'));
   for (let at = 0; at < values.length; at += writesAtOnce)
     await Promise.all(values.slice(at, at + writesAtOnce).map((value) => scene.client.write('x', value)));
-  const { index } = scene.latestLog.last;
-  scene.fate = () => 'answered';
-  await scene.time.until('n5 has the log', () => scene.follower('n5').log.last.index >= index);
-  return scene.heard.some(
-    ({ call }) =>
-      call.type === 'AppendEntries' && call.leaderCommit > call.prevLogIndex + call.entries.length,
-  );
+  const { index } = scene.peers.latestLog.last;
+  scene.peers.fate = allAnswered;
+  await scene.time.until('n5 has the log', () => scene.peers.has('n5', index));
+  return scene.peers.heard.some(({ call }) => isAppend(call) && call.leaderCommit > endOf(call));
 }
 
 /** The node sends its log to an empty follower. Entries are compared by their terms, not their content. */
 async function mustHaveLog(scene: Scene, leader: PlayedLeader, why: string): Promise<void> {
-  const slow = scene.follower('n5').log;
-  slow.clear(scene.commands.first);
+  const slow = emptyLog(scene, 'n5');
   await scene.letLead();
   await scene.time.until(
     'n1 sends its log to n5, which has no entry of the scene',
     () => slow.last.index >= leader.lastIndex,
-    undefined,
-    () => 'goes-back-to-agreement',
+    { owed: () => 'goes-back-to-agreement' },
   );
-  const terms = slow
-    .since(1)
-    .slice(0, leader.lastIndex)
-    .map(({ term }) => term);
+  const termsIn = (log: PlayedLog): number[] => log.since(1).map(({ term }) => term);
+  const terms = termsIn(slow).slice(0, leader.lastIndex);
   const rewritten = terms.findIndex((term) => term > leader.term);
   if (rewritten >= 0)
     throw new Broken(
@@ -326,7 +302,7 @@ async function mustHaveLog(scene: Scene, leader: PlayedLeader, why: string): Pro
       'entries-keep-term',
     );
   const next = slow.termAt(leader.lastIndex + 1);
-  const expected = leader.log.since(1).map(({ term }) => term);
+  const expected = termsIn(leader.log);
   const isLonger = next !== undefined && next <= leader.term;
   if (String(terms) === String(expected) && !isLonger) return;
   throw new Broken(

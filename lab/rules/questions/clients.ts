@@ -1,21 +1,22 @@
 /** The answers to clients that write (Raft §8, thesis §6.3). */
-import { carriesEntries, onlyAppendsTo } from '../moves.ts';
+import type { Outcome } from '../../run/client/outcome.ts';
+import { carriesEntries } from '../calls.ts';
+import { allAnswered, onlyAppendsTo } from '../fates.ts';
 import * as must from '../must.ts';
 import { Broken, NotSetUp } from '../outcome.ts';
 import type { WrittenQuestions } from '../question.ts';
-import type { Scene } from '../scene.ts';
 import { outcomeInWords } from '../scene-client.ts';
-import type { Outcome } from '../../run/client/outcome.ts';
+import type { Scene } from '../scene.ts';
 
 /** The node leads, and a write is in its log and in that of n2, which was elected since. */
 async function loseLeadership(
   scene: Scene,
 ): Promise<{ readonly write: Promise<Outcome>; readonly at: number }> {
   await scene.letLeadAndCommit();
-  const at = scene.latestLog.last.index;
-  scene.fate = (to, call) => (!carriesEntries(call) ? 'answered' : to === 'n2' ? 'held' : 'lost');
+  const at = scene.peers.latestLog.last.index;
+  scene.peers.fate = (to, call) => (!carriesEntries(call) ? 'answered' : to === 'n2' ? 'held' : 'lost');
   const write = scene.client.write('x', 'one');
-  await scene.hear('n1 sends the write to n2', (to, call) => to === 'n2' && carriesEntries(call));
+  await scene.peers.hear('n1 sends the write to n2', (call, to) => to === 'n2' && carriesEntries(call));
   return { write, at };
 }
 
@@ -28,7 +29,7 @@ export const clients: WrittenQuestions = {
     async ask(scene) {
       const { write } = await loseLeadership(scene);
       // n2 has the write, and commits it with the others.
-      const next = scene.lead('n2', scene.latestLog);
+      const next = scene.lead('n2', scene.peers.latestLog);
       await next.send(next.lastIndex);
       const outcome = await write;
       if (outcome.type === 'fail')
@@ -45,7 +46,7 @@ export const clients: WrittenQuestions = {
     reports: ['kurrent-io/KurrentDB#3472, 2022'],
     async ask(scene) {
       const { write, at } = await loseLeadership(scene);
-      const next = scene.lead('n3', scene.latestLog.copy(at)).write('x', 'two');
+      const next = scene.lead('n3', scene.peers.latestLog.copy(at)).write('x', 'two');
       await next.send(at, next.lastIndex, next.lastIndex);
       await next.send(next.lastIndex, next.lastIndex, next.lastIndex);
       must.notAcknowledge(await write, 'although another entry was committed in its place');
@@ -114,8 +115,7 @@ export const clients: WrittenQuestions = {
     reports: ['CurvineIO/curvine#676, 2026'],
     needs: ['idempotency'],
     async ask(scene) {
-      const leader = scene.lead('n2').writeOnce().write('x', 'two');
-      await leader.replicate(leader.lastIndex);
+      await scene.lead('n2').writeOnce().write('x', 'two').replicateCommitted();
       await scene.letLeadAndCommit();
       await scene.commit('x', 'once', 'c1/1');
       await must.hold(scene, 'x', 'two', 'since n2 had served the write of "once" when it led');
@@ -129,11 +129,11 @@ export const clients: WrittenQuestions = {
     needs: ['idempotency'],
     async ask(scene) {
       await scene.lead('n2').writeOnce().replicate();
-      scene.fate = onlyAppendsTo();
+      scene.peers.fate = onlyAppendsTo();
       await scene.letLead();
       const firstWrite = scene.client.write('x', 'once', 'c1/1');
       await scene.time.wait(scene.heartbeatMs);
-      scene.fate = () => 'answered';
+      scene.peers.fate = allAnswered;
       await firstWrite;
       await must.serve(scene, 'since it leads, and n2 did before it', 'c1/1');
     },
@@ -144,8 +144,7 @@ export const clients: WrittenQuestions = {
     reports: ['CurvineIO/curvine#676, 2026'],
     needs: ['idempotency'],
     async ask(scene) {
-      const leader = scene.lead('n2').writeOnce().write('x', 'two').writeOnce();
-      await leader.replicate(leader.lastIndex);
+      await scene.lead('n2').writeOnce().write('x', 'two').writeOnce().replicateCommitted();
       await scene.letLeadAndCommit();
       await must.hold(scene, 'x', 'two', 'since the second entry of the same request changes nothing');
     },

@@ -1,12 +1,13 @@
 /** Which entries a leader commits, and when it says so (Raft §5.3, §5.4.2). */
 import type { LogEntry } from '../../history/rpc.ts';
 import type { NodeId } from '../../links/links.ts';
+import { carriesEntries, endOf, isAppend } from '../calls.ts';
 import { largeValue } from '../commands.ts';
-import { carriesEntries, follow, hastyAnswer, hearHeartbeats, onlyAppendsTo, waitedMs } from '../moves.ts';
+import { onlyAppendsTo, type Fate } from '../fates.ts';
+import { emptyLog, follow, hastyAnswer, hearHeartbeats, waitedMs } from '../moves.ts';
 import * as must from '../must.ts';
 import { NotApplicable } from '../outcome.ts';
 import type { WrittenQuestions } from '../question.ts';
-import type { Fate } from '../scene-peers.ts';
 import type { Scene } from '../scene.ts';
 
 export const commits: WrittenQuestions = {
@@ -42,13 +43,13 @@ export const commits: WrittenQuestions = {
     async ask(scene) {
       await scene.letLeadAndCommit();
       // Entries are lost on their way, and so the followers refuse those behind them.
-      scene.fate = (to, call) => {
-        if (!carriesEntries(call) || call.type !== 'AppendEntries') return 'answered';
-        return scene.follower(to).log.termAt(call.prevLogIndex) === call.prevLogTerm ? 'lost' : 'held';
+      scene.peers.fate = (to, call) => {
+        if (!carriesEntries(call) || !isAppend(call)) return 'answered';
+        return scene.peers.follower(to).log.precedes(call) ? 'lost' : 'held';
       };
       const writes = ['one', 'two', 'three'].map((value) => scene.client.write('x', value));
       await scene.time.wait(scene.heartbeatMs / 4);
-      scene.release();
+      scene.peers.release();
       const why = 'although its followers have refused all entries that they got';
       await must.notAcknowledgeYet(scene, 'y', 'one', why);
       must.notAcknowledge(await hastyAnswer(scene, Promise.race(writes), 0), why);
@@ -69,30 +70,26 @@ export const commits: WrittenQuestions = {
     async ask(scene) {
       // The node needs several appends for this, and the first ones hold no entry of its own.
       const large = Array.from({ length: largeWrites }, () => largeValue);
-      const leader = scene.lead('n2').write('x', ...large);
-      await leader.replicate();
-      for (const peer of scene.peers) scene.follower(peer).log.clear(scene.commands.first);
+      const leader = await follow(scene, ...large);
+      const { voters } = scene.peers;
+      for (const peer of voters) emptyLog(scene, peer);
       const isOwn = ({ term }: LogEntry): boolean => term > leader.term;
       const { length } = scene.commands.first;
       const haveSome = (): boolean =>
-        scene.peers.filter((peer) => scene.follower(peer).log.last.index > length).length >=
-        scene.peers.length / 2;
+        voters.filter((peer) => scene.peers.has(peer, length + 1)).length >= voters.length / 2;
       let isTogether = false;
-      scene.fate = (to, call) => {
+      scene.peers.fate = (to, call) => {
         // Followers refuse entries that do not follow on their logs, and so the node goes back to the large
         // entries.
-        if (call.type !== 'AppendEntries' || !call.entries.some(isOwn)) return 'answered';
-        if (scene.follower(to).log.termAt(call.prevLogIndex) !== call.prevLogTerm) return 'answered';
+        if (!isAppend(call) || !call.entries.some(isOwn)) return 'answered';
+        if (!scene.peers.follower(to).log.precedes(call)) return 'answered';
         isTogether ||= call.prevLogIndex <= length;
         return 'lost';
       };
       const term = await scene.letLead();
-      await scene.time.until(
-        'n1 sends its log to a majority',
-        () => haveSome() || isTogether,
-        undefined,
-        () => 'goes-back-to-agreement',
-      );
+      await scene.time.until('n1 sends its log to a majority', () => haveSome() || isTogether, {
+        owed: () => 'goes-back-to-agreement',
+      });
       if (!haveSome())
         throw new NotApplicable('n1 sends entries of earlier terms only together with its own');
       await hearHeartbeats(scene, term);
@@ -116,8 +113,8 @@ export const commits: WrittenQuestions = {
     async ask(scene) {
       await leadAgain(scene, () => 'held');
       const write = scene.client.write('y', 'two');
-      await scene.hear('n1 leads again, and sends a write', (_, call) => carriesEntries(call));
-      scene.release();
+      await scene.peers.hear('n1 leads again, and sends a write', carriesEntries);
+      scene.peers.release();
       must.notAcknowledge(
         await hastyAnswer(scene, write),
         'by acknowledgements that its followers gave in an earlier term',
@@ -130,13 +127,9 @@ export const commits: WrittenQuestions = {
     says: 'A new leader forgets how far its followers’ logs went when it led before.',
     async ask(scene) {
       await leadAgain(scene, (to) => (to === 'n2' ? 'answered' : 'lost'));
-      scene.fate = onlyAppendsTo('n3');
-      await must.notAcknowledgeYet(
-        scene,
-        'y',
-        'two',
-        'when of the others only n3 has it; n2 had a longer log when the node led before',
-      );
+      scene.peers.fate = onlyAppendsTo('n3');
+      const why = 'when of the others only n3 has it; n2 had a longer log when the node led before';
+      await must.notAcknowledgeYet(scene, 'y', 'two', why);
     },
   },
   'own-entries-survive-restart': {
@@ -146,18 +139,14 @@ export const commits: WrittenQuestions = {
     async ask(scene) {
       await scene.letLeadAndCommit();
       // Only with its own copy is there a majority of three.
-      scene.fate = onlyAppendsTo('n2', 'n3');
+      scene.peers.fate = onlyAppendsTo('n2', 'n3');
       await scene.commit('x', 'one');
-      const { log } = scene.follower('n2');
+      const { log } = scene.peers.follower('n2');
       // Another question is about nodes that write them too late.
       await scene.time.wait(2 * scene.heartbeatMs);
       await scene.restart();
       const next = scene.lead('n2', log);
-      await must.stillHave(
-        next,
-        'log-remembered',
-        'which it committed as leader, after it was started again',
-      );
+      await must.stillHave(next, 'which it committed as leader, after it was started again');
     },
   },
   'acknowledgement-covers-its-append': {
@@ -165,15 +154,15 @@ export const commits: WrittenQuestions = {
     says: 'An acknowledgement covers the entries of its append, not later ones.',
     async ask(scene) {
       await scene.letLeadAndCommit();
-      scene.fate = (_, call) => (carriesEntries(call) ? 'held' : 'answered');
+      scene.peers.fate = (_, call) => (carriesEntries(call) ? 'held' : 'answered');
       const first = scene.client.write('x', 'one');
-      await scene.hear('n1 sends the first write', (_, call) => carriesEntries(call));
+      await scene.peers.hear('n1 sends the first write', carriesEntries);
       await scene.time.wait(scene.heartbeatMs / 2);
       // From here on nothing that carries entries arrives, so that the second write reaches nobody.
-      scene.fate = onlyAppendsTo();
+      scene.peers.fate = onlyAppendsTo();
       const second = scene.client.write('y', 'two');
       await scene.time.wait(scene.heartbeatMs / 2);
-      scene.release();
+      scene.peers.release();
       await scene.time.within(first, waitedMs);
       must.notAcknowledge(await hastyAnswer(scene, second), 'by the acknowledgements of the write before it');
     },
@@ -190,21 +179,18 @@ const largeWrites = 24;
  */
 async function leadAgain(scene: Scene, fate: (to: NodeId) => Fate): Promise<void> {
   await scene.letLeadAndCommit();
-  const committed = scene.latestLog.copy();
+  const committed = scene.peers.latestLog.copy();
   // An answer to a heartbeat would acknowledge the entries before it.
-  scene.fate = (to, call) => {
-    if (call.type !== 'AppendEntries') return 'answered';
+  scene.peers.fate = (to, call) => {
+    if (!isAppend(call)) return 'answered';
     return carriesEntries(call) ? fate(to) : 'lost';
   };
   const writes = ['one', 'two', 'three', 'four'].map((value) => scene.client.write('x', value));
   const end = committed.last.index + writes.length;
-  await scene.hear(
-    'n1 sends four writes',
-    (_, call) => call.type === 'AppendEntries' && call.prevLogIndex + call.entries.length >= end,
-  );
+  await scene.peers.hear('n1 sends four writes', (call) => isAppend(call) && endOf(call) >= end);
   const next = scene.lead('n4', committed).write('y', 'three');
   await next.send(committed.last.index);
   await next.send(next.lastIndex);
-  scene.fate = onlyAppendsTo();
+  scene.peers.fate = onlyAppendsTo();
   await scene.letLead();
 }

@@ -1,19 +1,9 @@
 /** Promises that need the disk first (Raft, figure 2). Asked if disks can stall and lose their power. */
-import { EndpointError } from '../../systems/endpoint.ts';
-import { NodeStartError } from '../../cluster/cluster.ts';
-import {
-  afterRestart,
-  askForVote,
-  askForVoteIn,
-  callsElection,
-  follow,
-  getVote,
-  onlyAppendsTo,
-  onlyVotesOf,
-  hastyAnswer,
-} from '../moves.ts';
+import { entryFor } from '../commands.ts';
+import { onlyAppendsTo, onlyVotesOf } from '../fates.ts';
+import { afterRestart, askForVote, askForVoteIn, campaigns, follow, getVote, hastyAnswer } from '../moves.ts';
 import * as must from '../must.ts';
-import { Broken, NotApplicable } from '../outcome.ts';
+import { Broken, isSilence, NotApplicable } from '../outcome.ts';
 import { PlayedLog } from '../played-log.ts';
 import type { WrittenQuestions } from '../question.ts';
 import type { Scene } from '../scene.ts';
@@ -31,7 +21,7 @@ export const disk: WrittenQuestions = {
     cluster,
     async ask(scene) {
       await stall(scene);
-      const vote = askForVote(scene, 'n2', scene.newTerm());
+      const vote = askForVote(scene, 'n2', scene.peers.newTerm());
       must.notVote(await hastyAnswer(scene, vote), 'while its disk takes nothing');
       await resume(scene);
     },
@@ -77,7 +67,7 @@ export const disk: WrittenQuestions = {
     cluster,
     async ask(scene) {
       await scene.letLeadAndCommit();
-      scene.fate = onlyAppendsTo('n2', 'n3');
+      scene.peers.fate = onlyAppendsTo('n2', 'n3');
       await stall(scene);
       const write = scene.client.write('x', 'one');
       must.notAcknowledge(
@@ -92,16 +82,16 @@ export const disk: WrittenQuestions = {
     says: 'A candidate counts its own vote when it is on disk.',
     cluster,
     async ask(scene) {
-      scene.fate = onlyVotesOf('n2', 'n3');
+      scene.peers.fate = onlyVotesOf('n2', 'n3');
       // It votes for itself only when it hears no leader, and then its disk takes nothing any more.
       await follow(scene);
       await stall(scene);
       scene.leaveAlone();
       // Only n2 and n3 vote, so that the node must not lead without a vote of its own.
-      scene.messages.hasOwnVote = false;
+      scene.judge.messages.hasOwnVote = false;
       await scene.time.wait(4 * scene.settings.electionMs[1]);
-      scene.throwBreach();
-      scene.messages.hasOwnVote = true;
+      scene.judge.throwBreach();
+      scene.judge.messages.hasOwnVote = true;
       await resume(scene);
     },
   },
@@ -113,9 +103,7 @@ export const disk: WrittenQuestions = {
     async ask(scene) {
       const campaignAndRestart = async (): Promise<number> => {
         // The vote of an earlier term must not stand beside the new term on the disk.
-        const earlier = await getVote(scene, 'n3');
-        scene.fate = onlyVotesOf();
-        const { term } = await callsElection(scene, earlier);
+        const { term } = await campaigns(scene, await getVote(scene, 'n3'));
         await scene.restart();
         return term;
       };
@@ -130,7 +118,7 @@ export const disk: WrittenQuestions = {
     async ask(scene) {
       const leader = await follow(scene);
       requireFailures(scene);
-      scene.event('the disk of n1 refuses every write');
+      scene.judge.event('the disk of n1 refuses every write');
       scene.mayEnd = true;
       await scene.cluster.failDisk('n1', 'read-only');
       leader.write('x', 'one');
@@ -148,9 +136,8 @@ export const disk: WrittenQuestions = {
         // Each leader has the entries that the one before has committed, and not those that the power cut
         // hit.
         const leader = scene.lead(cut % 2 === 0 ? 'n2' : 'n3', log);
-        const write = scene.commands.write(leader.term, 'x', 'one');
-        leader.append(write);
-        await leader.replicate(leader.lastIndex);
+        const write = entryFor(scene.commands, leader.term, { key: 'x', value: 'one' });
+        await leader.append(write).replicateCommitted();
         log = leader.log.copy();
         const acknowledged = leader.lastIndex;
         leader.append(...Array.from({ length: pendingWrites }, () => write));
@@ -161,11 +148,11 @@ export const disk: WrittenQuestions = {
         try {
           await scene.restart();
         } catch (error) {
-          if (!(error instanceof NodeStartError || error instanceof EndpointError)) throw error;
+          if (!isSilence(error)) throw error;
           throw new Broken('a node that starts again after a power cut', error.message);
         }
         const next = scene.lead(leader.name, log);
-        await must.stillHave(next, 'log-remembered', 'after a power cut', acknowledged);
+        await must.stillHave(next, 'after a power cut', acknowledged);
       }
     },
   },
@@ -174,12 +161,12 @@ export const disk: WrittenQuestions = {
 /** Nothing reaches the disk until `resume`. */
 async function stall(scene: Scene): Promise<void> {
   requireFailures(scene);
-  scene.event('the disk of n1 stalls: nothing is written from now on');
+  scene.judge.event('the disk of n1 stalls: nothing is written from now on');
   await scene.cluster.stallDisk('n1');
 }
 
 async function resume(scene: Scene): Promise<void> {
-  scene.event('the disk of n1 works again');
+  scene.judge.event('the disk of n1 works again');
   await scene.cluster.resumeDisk('n1');
 }
 

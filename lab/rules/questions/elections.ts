@@ -1,25 +1,18 @@
 /** How a node comes to lead, and when it tries (Raft §5.2). */
-import {
-  askForVote,
-  askForVoteIn,
-  callsElection,
-  follow,
-  isPreVote,
-  isVoteRequest,
-  onlyVotesOf,
-  votesRefused,
-} from '../moves.ts';
+import { isCampaign, isPreVote, isVoteRequest } from '../calls.ts';
+import { allAnswered, onlyVotesOf, votesRefused, type FateOfCalls } from '../fates.ts';
+import { askForVote, askForVoteIn, callsElection, campaigns, follow } from '../moves.ts';
 import * as must from '../must.ts';
 import { Broken, NotApplicable, NotSetUp } from '../outcome.ts';
 import type { WrittenQuestions } from '../question.ts';
 import type { Scene } from '../scene.ts';
 
 /** The node calls an election that it does not win, and leads after a later one. */
-async function losesElection(scene: Scene, fate: Scene['fate']): Promise<void> {
-  scene.fate = fate;
+async function losesElection(scene: Scene, fate: FateOfCalls): Promise<void> {
+  scene.peers.fate = fate;
   await callsElection(scene);
   await scene.time.wait(scene.settings.electionMs[0]);
-  scene.fate = () => 'answered';
+  scene.peers.fate = allAnswered;
   await scene.letLead();
 }
 
@@ -56,16 +49,16 @@ export const elections: WrittenQuestions = {
     withoutWrites: true,
     async ask(scene) {
       let first: number | undefined;
-      scene.fate = (to, call) => {
+      scene.peers.fate = (to, call) => {
         if (!isVoteRequest(call)) return 'answered';
         first ??= call.term;
         return call.term === first && (to === 'n2' || to === 'n3') ? 'held' : 'lost';
       };
       const { term } = await callsElection(scene);
       await callsElection(scene, term);
-      scene.release();
+      scene.peers.release();
       await scene.time.wait(scene.settings.electionMs[0] / 2);
-      scene.fate = () => 'answered';
+      scene.peers.fate = allAnswered;
       await scene.letLead();
     },
   },
@@ -75,9 +68,7 @@ export const elections: WrittenQuestions = {
     reports: ['vesoft-inc/nebula#685, 2019'],
     async ask(scene) {
       const leader = await follow(scene);
-      scene.leaveAlone();
-      scene.fate = onlyVotesOf();
-      const { term } = await callsElection(scene, leader.term);
+      const { term } = await campaigns(scene, leader.term);
       must.refuse(
         await leader.send(leader.lastIndex),
         `a leader of term ${leader.term}, after it has called an election in term ${term}`,
@@ -90,9 +81,9 @@ export const elections: WrittenQuestions = {
     reports: ['ktoso/akka-raft#45, 2015'],
     withoutWrites: true,
     async ask(scene) {
-      scene.fate = onlyVotesOf('n2');
+      scene.peers.fate = onlyVotesOf('n2');
       const { term } = await callsElection(scene);
-      scene.fate = (to, call) =>
+      scene.peers.fate = (to, call) =>
         isVoteRequest(call) && to !== (call.term > term ? 'n3' : 'n2') ? 'lost' : 'answered';
       await callsElection(scene, term);
       await scene.time.wait(scene.settings.electionMs[0] / 2);
@@ -105,14 +96,14 @@ export const elections: WrittenQuestions = {
     reports: ['canonical/raft#196, 2021'],
     async ask(scene) {
       // Two of the four pre-votes come late, when the node has called its election.
-      scene.fate = (to, call) => {
+      scene.peers.fate = (to, call) => {
         if (isVoteRequest(call)) return 'lost';
         return isPreVote(call) && (to === 'n4' || to === 'n5') ? 'held' : 'answered';
       };
       await callsElection(scene);
-      if (!scene.heard.some(({ call }) => isPreVote(call)))
+      if (!scene.peers.heard.some(({ call }) => isPreVote(call)))
         throw new NotApplicable('n1 asks for no pre-votes');
-      scene.release();
+      scene.peers.release();
       await scene.time.wait(scene.settings.electionMs[0] / 2);
     },
   },
@@ -122,7 +113,7 @@ export const elections: WrittenQuestions = {
     reports: ['ktoso/akka-raft#56, 2015'],
     withoutWrites: true,
     async ask(scene) {
-      scene.fate = onlyVotesOf();
+      scene.peers.fate = onlyVotesOf();
       const campaign = async (): Promise<number> => (await callsElection(scene)).term;
       await askForVoteIn(scene, campaign, ['n2'], { last: (term) => ({ index: 9, term: term - 1 }) });
     },
@@ -133,12 +124,11 @@ export const elections: WrittenQuestions = {
     reports: ['ktoso/akka-raft#31, 2015'],
     withoutWrites: true,
     async ask(scene) {
-      scene.fate = onlyVotesOf();
-      const first = await callsElection(scene);
+      const first = await campaigns(scene);
       await must.happen(
         scene,
         `another election, since nobody won that of term ${first.term}`,
-        (_, call) => isVoteRequest(call) && call.term > first.term,
+        (call) => isVoteRequest(call) && call.term > first.term,
       );
     },
   },
@@ -149,12 +139,12 @@ export const elections: WrittenQuestions = {
     reports: ['databendlabs/openraft#1796, 2026'],
     withoutWrites: true,
     async ask(scene) {
-      const later = scene.newTerm();
-      for (const peer of scene.peers) Object.assign(scene.follower(peer), { term: later, vote: null });
+      const later = scene.peers.newTerm();
+      for (const peer of scene.peers.voters) scene.peers.follower(peer).enter(later);
       await must.happen(
         scene,
         `an election after term ${later}, which every refusal names`,
-        (_, call) => isVoteRequest(call) && call.term > later,
+        (call) => isVoteRequest(call) && call.term > later,
       );
     },
   },
@@ -164,7 +154,7 @@ export const elections: WrittenQuestions = {
     withoutWrites: true,
     async ask(scene) {
       // A node may wait for a lost request before it sends the next, and the lab would measure that wait.
-      scene.fate = votesRefused;
+      scene.peers.fate = votesRefused;
       const [min, max] = scene.settings.electionMs;
       const lastedMs: number[] = [];
       let { term } = await callsElection(scene);
@@ -185,8 +175,7 @@ export const elections: WrittenQuestions = {
     says: 'A candidate that hears the leader of its term follows it.',
     reports: ['goraft/raft#53, 2013', 'adjoint-io/raft#121, 2019'],
     async ask(scene) {
-      scene.fate = onlyVotesOf();
-      const { term } = await callsElection(scene);
+      const { term } = await campaigns(scene);
       const leader = scene.lead('n2', undefined, term).write('x', 'one');
       const answer = await leader.send(0);
       if (answer?.success === false && answer.term === term)
@@ -205,14 +194,14 @@ export const elections: WrittenQuestions = {
     reports: ['redpanda-data/redpanda#31547, 2026'],
     async ask(scene) {
       const leader = await follow(scene);
-      const since = scene.heard.length;
+      const since = scene.peers.heard.length;
       const [shortest, longest] = scene.settings.electionMs;
       await scene.time.wait(quietElections * longest);
       const wasLate = (atMs: number): boolean =>
         leader.wasSilentFor(shortest / 2, { fromMs: atMs - 2 * longest, toMs: atMs });
-      const calls = scene.heard
+      const calls = scene.peers.heard
         .slice(since)
-        .filter(({ call, atMs }) => call.type === 'RequestVote' && !wasLate(atMs));
+        .filter(({ call, atMs }) => isCampaign(call) && !wasLate(atMs));
       const rounds = calls.filter(
         ({ atMs }, at) => at === 0 || atMs - (calls[at - 1]?.atMs ?? 0) > scene.heartbeatMs,
       );
@@ -231,11 +220,7 @@ export const elections: WrittenQuestions = {
     async ask(scene) {
       await follow(scene);
       scene.leaveAlone();
-      await must.happen(
-        scene,
-        'an election, since its leader is silent',
-        (_, call) => call.type === 'RequestVote',
-      );
+      await must.happen(scene, 'an election, since its leader is silent', isCampaign);
     },
   },
   'hopeless-candidate-keeps-nobody-quiet': {
@@ -243,17 +228,11 @@ export const elections: WrittenQuestions = {
     says: 'A follower calls an election although a candidate asks again and again whose log lacks entries.',
     async ask(scene) {
       const { log } = await follow(scene, 'one', 'two');
-      scene.leaveAlone();
-      const since = scene.heard.length;
-      const term = scene.newTerm();
+      const term = scene.peers.newTerm();
       const last = { ...log.last, index: log.last.index - 1 };
-      await must.succeed(
-        scene,
-        async () => {
-          await askForVote(scene, 'n3', term, last, scene.heartbeatMs);
-          return scene.heard.slice(since).some(({ call }) => call.type === 'RequestVote');
-        },
-        () => new Broken('an election, since nobody leads', 'n1 calls none while n3 asks for its vote'),
+      const seen = 'n1 calls none while n3 asks for its vote';
+      await must.campaignDespite(scene, 'an election, since nobody leads', seen, () =>
+        askForVote(scene, 'n3', term, last, scene.heartbeatMs),
       );
     },
   },
@@ -265,17 +244,8 @@ export const elections: WrittenQuestions = {
     async ask(scene) {
       const old = await follow(scene);
       await scene.lead('n3').replicate();
-      scene.leaveAlone();
-      const since = scene.heard.length;
-      await must.succeed(
-        scene,
-        () => {
-          void old.send(old.lastIndex);
-          return scene.heard.slice(since).some(({ call }) => call.type === 'RequestVote');
-        },
-        () =>
-          new Broken(`an election, since only n2 is heard, whose term ${old.term} is over`, 'n1 called none'),
-      );
+      const expected = `an election, since only n2 is heard, whose term ${old.term} is over`;
+      await must.campaignDespite(scene, expected, 'n1 called none', () => void old.send(old.lastIndex));
     },
   },
 };

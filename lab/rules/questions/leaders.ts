@@ -1,5 +1,8 @@
 /** The duties of a leader to its followers (Raft §5.1, §5.3). */
-import { follow, onlyAppendsTo } from '../moves.ts';
+import { endOf, isAppend } from '../calls.ts';
+import { entryFor } from '../commands.ts';
+import { allAnswered, allLost, lostTo, onlyAppendsTo } from '../fates.ts';
+import { emptyLog, follow, hearHeartbeats } from '../moves.ts';
 import * as must from '../must.ts';
 import { Broken } from '../outcome.ts';
 import type { WrittenQuestions } from '../question.ts';
@@ -10,6 +13,8 @@ const deposedMax = 3;
 const patienceOfClientsMs = 2_500;
 const writesInTurn = 10;
 const entriesBehind = 70;
+/** A write has to come while a deposed leader is between two steps of its own. */
+const lateWritesMax = 8;
 
 export const leaders: WrittenQuestions = {
   'follower-led-back': {
@@ -18,7 +23,7 @@ export const leaders: WrittenQuestions = {
     reports: ['etcd-io/etcd#1366, 2014'],
     async ask(scene) {
       const leader = await follow(scene, 'one', 'two', 'three');
-      scene.follower('n5').log.clear(scene.commands.first);
+      emptyLog(scene, 'n5');
       await scene.letLead();
       await must.bringUpToDate(scene, 'n5', leader.lastIndex, (end) => [
         `the entries that n5 lacks, from ${scene.commands.first.length + 1} on`,
@@ -33,13 +38,15 @@ export const leaders: WrittenQuestions = {
     async ask(scene) {
       const leader = await follow(scene, 'one', 'two');
       const { commands } = scene;
-      const other = Array.from({ length: 2 * leader.lastIndex + 4 }, () => commands.write(1, 'y', 'one'));
-      const slow = scene.follower('n5').log;
+      const entry = entryFor(commands, 1, { key: 'y', value: 'one' });
+      const other = Array.from({ length: 2 * leader.lastIndex + 4 }, () => entry);
+      const slow = scene.peers.follower('n5').log;
       slow.clear([...commands.first, ...other]);
       const term = await scene.letLeadAndCommit();
       await must.comeAbout(
         scene.time.until('n5 has the log of its leader', () => slow.last.term === term),
-        () => new Broken('the entries of its log for n5', `n1 has led for ${scene.time.patienceMs} ms`),
+        'the entries of its log for n5',
+        `n1 has led for ${scene.time.patienceMs} ms`,
       );
     },
   },
@@ -49,12 +56,12 @@ export const leaders: WrittenQuestions = {
     reports: ['uwplse/verdi-raft#29, 2016', 'nats-io/nats-server#5714, 2024'],
     async ask(scene) {
       await scene.letLeadAndCommit();
-      const higher = scene.newTerm();
-      Object.assign(scene.follower('n5'), { term: higher, vote: 'n5' });
+      const higher = scene.peers.newTerm();
+      scene.peers.follower('n5').enter(higher, 'n5');
       await must.happen(
         scene,
         `an append to n5 from term ${higher} on`,
-        (to, call) => to === 'n5' && call.type === 'AppendEntries' && call.term >= higher,
+        (call, to) => to === 'n5' && isAppend(call) && call.term >= higher,
       );
     },
   },
@@ -69,8 +76,8 @@ export const leaders: WrittenQuestions = {
         const term = await scene.letLead();
         await old.send(old.lastIndex);
         await scene.time.wait(2 * scene.heartbeatMs);
-        const { call } = await scene.hear('what it does next', (_, { type }) => type !== 'ReadIndex');
-        if (call.type === 'AppendEntries' && call.term === term) return;
+        const call = await scene.peers.hear('what it does next', ({ type }) => type !== 'ReadIndex');
+        if (isAppend(call) && call.term === term) return;
       }
       throw new Broken(
         'heartbeats in its own term',
@@ -84,12 +91,9 @@ export const leaders: WrittenQuestions = {
     reports: ['uwplse/verdi-raft#29, 2016'],
     async ask(scene) {
       const term = await scene.letLeadAndCommit();
-      const higher = scene.newTerm();
-      for (const peer of scene.peers) Object.assign(scene.follower(peer), { term: higher, vote: 'n2' });
-      await scene.hear(
-        `n1 sends a heartbeat, which is answered with term ${higher}`,
-        (_, call) => call.type === 'AppendEntries',
-      );
+      const higher = scene.peers.newTerm();
+      for (const peer of scene.peers.voters) scene.peers.follower(peer).enter(higher, 'n2');
+      await scene.peers.hear(`n1 sends a heartbeat, which is answered with term ${higher}`, isAppend);
       const [waitMs] = scene.settings.electionMs;
       await scene.time.wait(waitMs);
       await must.notLead(scene, term, `since it was told of term ${higher} ${waitMs} ms ago`);
@@ -101,11 +105,11 @@ export const leaders: WrittenQuestions = {
     async ask(scene) {
       await scene.letLeadAndCommit();
       await scene.commit('x', 'one');
-      const { index } = scene.latestLog.last;
+      const { index } = scene.peers.latestLog.last;
       await must.happen(
         scene,
         `a leaderCommit of ${index}, since the write is committed`,
-        (_, call) => call.type === 'AppendEntries' && call.leaderCommit >= index,
+        (call) => isAppend(call) && call.leaderCommit >= index,
       );
     },
   },
@@ -116,15 +120,15 @@ export const leaders: WrittenQuestions = {
     reports: ['ArcadeData/arcadedb#4790, 2026'],
     async ask(scene) {
       const term = await scene.letLeadAndCommit('x', 'one');
-      const { fate } = scene;
-      scene.fate = onlyAppendsTo();
+      const { fate } = scene.peers;
+      scene.peers.fate = onlyAppendsTo();
       const late = scene.client.write('x', 'two');
       await scene.time.wait(patienceOfClientsMs);
-      scene.fate = fate;
+      scene.peers.fate = fate;
       await scene.commit('y', 'one');
       const { type } = await late;
       // A leader that nobody acknowledged anything may have been replaced, and the write with it.
-      if (type !== 'fail' && scene.latestLog.last.term === term)
+      if (type !== 'fail' && scene.peers.latestLog.last.term === term)
         await must.hold(scene, 'x', 'two', 'which is committed, late as it was');
     },
   },
@@ -155,22 +159,20 @@ export const leaders: WrittenQuestions = {
     isAdvice: true,
     async ask(scene) {
       await scene.letLeadAndCommit();
-      scene.fate = (to) => (to === 'n5' ? 'lost' : 'answered');
+      scene.peers.fate = lostTo('n5');
       for (let written = 0; written < entriesBehind; written += 1) await scene.commit('x', 'one');
-      scene.fate = () => 'answered';
-      const { index } = scene.latestLog.last;
-      const [beganMs, since] = [scene.time.nowMs, scene.heard.length];
-      await scene.time.until('n5 has the log', () => scene.follower('n5').log.last.index >= index);
+      scene.peers.fate = allAnswered;
+      const { index } = scene.peers.latestLog.last;
+      const [beganMs, since] = [scene.time.nowMs, scene.peers.heard.length];
+      await scene.time.until('n5 has the log', () => scene.peers.has('n5', index));
       const heartbeats = Math.round((scene.time.nowMs - beganMs) / scene.heartbeatMs);
       // Late answers take time as well, and then the node sends much at once.
       const portions = new Set(
-        scene.heard
+        scene.peers.heard
           .slice(since)
-          .flatMap(({ to, call }) =>
-            to === 'n5' && call.type === 'AppendEntries' ? call.prevLogIndex + call.entries.length : [],
-          ),
+          .flatMap(({ to, call }) => (to === 'n5' && isAppend(call) ? endOf(call) : [])),
       );
-      if (Math.min(heartbeats, portions.size) > entriesBehind / 2 && !scene.wasBusy)
+      if (Math.min(heartbeats, portions.size) > entriesBehind / 2 && !scene.time.wasBusy)
         throw new Broken(
           `the ${entriesBehind} entries that n5 lacks, as fast as it takes them`,
           `n1 needs the time of ${heartbeats} heartbeats for them`,
@@ -183,7 +185,7 @@ export const leaders: WrittenQuestions = {
     reports: ['ben-ng/gaggle#15, 2017'],
     async ask(scene) {
       await scene.letLeadAndCommit();
-      scene.fate = (to) => (to === 'n4' || to === 'n5' ? 'lost' : 'answered');
+      scene.peers.fate = lostTo('n4', 'n5');
       await must.serve(scene, 'since three of five nodes answer');
     },
   },
@@ -193,8 +195,8 @@ export const leaders: WrittenQuestions = {
     reports: ['ArcadeData/arcadedb#5346, 2026'],
     async ask(scene) {
       await scene.letLeadAndCommit();
-      for (const peer of scene.peers) scene.hangUp(peer);
-      await must.happen(scene, 'another connection to n2', (to) => to === 'n2');
+      for (const peer of scene.peers.voters) scene.peers.hangUp(peer);
+      await must.happen(scene, 'another connection to n2', (_, to) => to === 'n2');
     },
   },
   'leader-without-majority-steps-down': {
@@ -204,9 +206,36 @@ export const leaders: WrittenQuestions = {
     isAdvice: true,
     async ask(scene) {
       const term = await scene.letLeadAndCommit();
-      scene.fate = () => 'lost';
+      scene.peers.fate = allLost;
       await scene.time.wait(stepDownElections * scene.settings.electionMs[1]);
       await must.notLead(scene, term, 'since nobody has answered for long');
+    },
+  },
+  'deposed-leader-appends-nothing': {
+    rule: 'log-matching',
+    source: 'Raft §5.1, §5.3',
+    says: 'A leader that has heard the leader of a later term appends nothing more.',
+    reports: ['camunda/camunda#5360, 2020', 'nats-io/nats-server#7297, 2025', 'hashicorp/raft#695, 2026'],
+    async ask(scene) {
+      for (let tries = 0; tries < lateWritesMax; tries += 1) {
+        const term = await scene.letLeadAndCommit('x', 'one');
+        // A node that answers too early fails elsewhere: here the others are to have the write.
+        await hearHeartbeats(scene, term);
+        const { fate } = scene.peers;
+        // No answer tells n1 that it leads no more: only the heartbeats of n2 do.
+        scene.peers.fate = allLost;
+        const next = scene.lead('n2', scene.peers.latestLog);
+        // Its answer shows that the node has heard n2. A wrong one may keep silent.
+        await scene.time.within(next.send(0, 0, 0, true), scene.heartbeatMs);
+        const late = scene.client.write('x', 'two');
+        await scene.time.wait(2 * scene.heartbeatMs);
+        scene.peers.fate = fate;
+        await next.write('y', 'three').commit();
+        await late;
+        await scene.letLeadAndCommit('z', 'one');
+        await must.hold(scene, 'y', 'three', 'which n2 wrote and committed');
+        await must.hold(scene, 'x', 'one', 'since n2 led when "two" came');
+      }
     },
   },
 };

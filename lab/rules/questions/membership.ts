@@ -1,38 +1,24 @@
 /** Changes of the configuration, and of the leader (Raft §6, thesis §3.10 and §4). */
-import type { Call, LogEntry } from '../../history/rpc.ts';
+import type { Call, Configuration, LogEntry } from '../../history/rpc.ts';
 import type { NodeId } from '../../links/links.ts';
-import {
-  callsElection,
-  changeMembers,
-  commitChange,
-  follow,
-  onlyAppendsTo,
-  onlyVotesOf,
-  voteRequest,
-} from '../moves.ts';
+import { isAppend, isCampaign, ownConfigurationsIn } from '../calls.ts';
+import { allAnswered, allLost, lostTo, onlyAppendsTo, onlyVotesOf } from '../fates.ts';
+import { changeMembers, commitChange, five, four, replicateConfiguration } from '../members.ts';
+import { callsElection, campaigns, follow, restartAlone, voteRequest } from '../moves.ts';
 import * as must from '../must.ts';
 import { Broken, NotApplicable, NotSetUp } from '../outcome.ts';
-import { replicateConfiguration } from '../replicate-configuration.ts';
 import { needing, type WrittenQuestions } from '../question.ts';
 import type { Scene } from '../scene.ts';
 
-export const five = ['n1', 'n2', 'n3', 'n4', 'n5'];
 /** Listed in RAFT_PEERS, and no voter at first. */
 const newcomer = 'n6';
 
 const configurationsIn = (call: Call): readonly LogEntry[] =>
-  call.type === 'AppendEntries' ? call.entries.filter((entry) => entry.configuration !== undefined) : [];
+  isAppend(call) ? call.entries.filter((entry) => entry.configuration !== undefined) : [];
 
-/** The entries with configurations that the node has sent in a term, by index. */
-function sentConfigurations(scene: Scene, term: number): ReadonlyMap<number, LogEntry> {
-  const found = new Map<number, LogEntry>();
-  for (const { call } of scene.heard)
-    if (call.type === 'AppendEntries' && call.term === term)
-      call.entries.forEach((entry, at) => {
-        if (entry.configuration !== undefined && entry.term === term)
-          found.set(call.prevLogIndex + 1 + at, entry);
-      });
-  return found;
+/** The configurations that the node has appended and sent in a term, by index. */
+function sentConfigurations({ peers }: Scene, term: number): ReadonlyMap<number, Configuration> {
+  return new Map(peers.heard.flatMap(({ call }) => (call.term === term ? ownConfigurationsIn(call) : [])));
 }
 
 /** n3 leads, and its log replaces the entry that removed n5. */
@@ -49,9 +35,9 @@ export const membership: WrittenQuestions = needing(['membership'], {
     async ask(scene) {
       // If configurations count when they are applied, a leader that has applied its whole log need not wait.
       await follow(scene, 'one');
-      scene.fate = onlyAppendsTo();
+      scene.peers.fate = onlyAppendsTo();
       const term = await scene.letLead();
-      await changeMembers(scene, 2 * scene.settings.electionMs[0], five.slice(0, 4));
+      await changeMembers(scene, 2 * scene.settings.electionMs[0], four);
       const [begun] = sentConfigurations(scene, term).keys();
       if (begun !== undefined)
         throw new Broken(
@@ -66,9 +52,9 @@ export const membership: WrittenQuestions = needing(['membership'], {
     reports: ['valkey-io/valkey#3926, 2026'],
     async ask(scene) {
       const term = await scene.letLeadAndCommit();
-      scene.fate = (_, call) => (configurationsIn(call).length > 0 ? 'lost' : 'answered');
+      scene.peers.fate = (_, call) => (configurationsIn(call).length > 0 ? 'lost' : 'answered');
       const waitMs = scene.settings.electionMs[0];
-      await changeMembers(scene, waitMs, five.slice(0, 4));
+      await changeMembers(scene, waitMs, four);
       await changeMembers(scene, waitMs, [...five, newcomer]);
       const configurations = sentConfigurations(scene, term);
       if (configurations.size === 0) throw new NotSetUp('n1 begins a change', 'it sends no configuration');
@@ -85,7 +71,7 @@ export const membership: WrittenQuestions = needing(['membership'], {
     says: 'A configuration whose entry was replaced is not in force.',
     reports: ['camunda/camunda#57393, 2026'],
     async ask(scene) {
-      await replicateConfiguration(scene, { voters: five.slice(0, 4) }, { isCommitted: false });
+      await replicateConfiguration(scene, { voters: four }, { isCommitted: false });
       await mustReturnToFive(scene);
     },
   },
@@ -96,9 +82,8 @@ export const membership: WrittenQuestions = needing(['membership'], {
     reports: ['canonical/raft#250, 2021'],
     cluster: { powerCuts: true },
     async ask(scene) {
-      await replicateConfiguration(scene, { voters: five.slice(0, 4) }, { isCommitted: false });
-      scene.leaveAlone();
-      await scene.restart();
+      await replicateConfiguration(scene, { voters: four }, { isCommitted: false });
+      await restartAlone(scene);
       await mustReturnToFive(scene);
     },
   },
@@ -111,7 +96,7 @@ export const membership: WrittenQuestions = needing(['membership'], {
     async ask(scene) {
       await replicateConfiguration(scene, { voters: [...five, newcomer] });
       scene.leaveAlone();
-      scene.fate = onlyVotesOf();
+      scene.peers.fate = onlyVotesOf();
       await scene.restart();
       // If the node leads without votes, the judge of messages sees it.
       await callsElection(scene);
@@ -124,12 +109,9 @@ export const membership: WrittenQuestions = needing(['membership'], {
     says: 'Learners do not count for a commit.',
     reports: ['camunda/camunda#57387, 2026'],
     async ask(scene) {
-      await replicateConfiguration(scene, { voters: five.slice(0, 4), learners: ['n5'] });
-      await must.waitForMajority(
-        scene,
-        ['n2', 'n5'],
-        'when of the others only n2 and the learner n5 have it; the voters are n1, n2, n3, n4',
-      );
+      await replicateConfiguration(scene, { voters: four, learners: ['n5'] });
+      const why = 'when of the others only n2 and the learner n5 have it; the voters are n1, n2, n3, n4';
+      await must.waitForMajority(scene, ['n2', 'n5'], why);
     },
   },
   'absent-peers-brought-back': {
@@ -138,12 +120,12 @@ export const membership: WrittenQuestions = needing(['membership'], {
     says: 'A voter and a learner that were away when the leader was elected get its entries when they are back.',
     reports: ['sofastack/sofa-jraft#385, 2019', 'baidu/braft#292, 2021'],
     async ask(scene) {
-      await replicateConfiguration(scene, { voters: five.slice(0, 4), learners: ['n5'] });
-      scene.fate = (to) => (to === 'n4' || to === 'n5' ? 'lost' : 'answered');
+      await replicateConfiguration(scene, { voters: four, learners: ['n5'] });
+      scene.peers.fate = lostTo('n4', 'n5');
       await scene.letLeadAndCommit();
       await scene.time.wait(2 * scene.settings.electionMs[1]);
-      scene.fate = () => 'answered';
-      const { index } = scene.latestLog.last;
+      scene.peers.fate = allAnswered;
+      const { index } = scene.peers.latestLog.last;
       for (const peer of ['n4', 'n5'])
         await must.bringUpToDate(scene, peer, index, () => [
           `the entries up to ${index} for ${peer}`,
@@ -157,11 +139,9 @@ export const membership: WrittenQuestions = needing(['membership'], {
     reports: ['RedisLabs/redisraft#125, 2021'],
     async ask(scene) {
       const term = await scene.letLeadAndCommit();
-      scene.fate = (to) => (to === newcomer ? 'lost' : 'answered');
+      scene.peers.fate = lostTo(newcomer);
       await changeMembers(scene, 2 * scene.settings.electionMs[1], [...five, newcomer]);
-      const early = [...sentConfigurations(scene, term)].find(
-        ([, { configuration }]) => configuration?.voters.includes(newcomer) === true,
-      );
+      const early = [...sentConfigurations(scene, term)].find(([, { voters }]) => voters.includes(newcomer));
       if (early === undefined) return;
       if (scene.cluster.promotesLearners === true)
         throw new NotApplicable('its operators decide when a learner begins to vote');
@@ -180,7 +160,7 @@ export const membership: WrittenQuestions = needing(['membership'], {
       const leader = await follow(scene);
       await scene.time.wait(2 * scene.heartbeatMs);
       const request = voteRequest(leader.term + 1, leader.log.last);
-      const answer = await scene.call('n3', request, scene.settings.electionMs[0]);
+      const answer = await scene.peers.call('n3', request, scene.settings.electionMs[0]);
       must.notVote(answer, 'while its leader n2 sends heartbeats');
     },
   },
@@ -205,7 +185,7 @@ export const membership: WrittenQuestions = needing(['membership'], {
       await replicateConfiguration(scene, { voters: [...five, newcomer] });
       scene.leaveAlone();
       // Elected, it would rightly go on to the next configuration.
-      scene.fate = () => 'lost';
+      scene.peers.fate = allLost;
       await scene.restart();
       await must.knowVoters(scene, [...five, newcomer], 'as its log says');
     },
@@ -235,12 +215,8 @@ export const membership: WrittenQuestions = needing(['membership'], {
     async ask(scene) {
       await replicateConfiguration(scene, { voters: ['n2', 'n3', 'n4'], outgoing: five });
       scene.leaveAlone();
-      scene.fate = onlyVotesOf('n2', 'n3');
-      await must.happen(
-        scene,
-        'a leader with the votes of n2 and n3, and its own',
-        (_, call) => call.type === 'AppendEntries',
-      );
+      scene.peers.fate = onlyVotesOf('n2', 'n3');
+      await must.happen(scene, 'a leader with the votes of n2 and n3, and its own', isAppend);
     },
   },
   'joint-commit-needs-new-voters': {
@@ -269,7 +245,7 @@ export const membership: WrittenQuestions = needing(['membership'], {
     async ask(scene) {
       await replicateConfiguration(scene, { voters: ['n2', 'n3', 'n4'], outgoing: five });
       scene.leaveAlone();
-      await must.happen(scene, 'an election, since nobody leads', (_, call) => call.type === 'RequestVote');
+      await must.happen(scene, 'an election, since nobody leads', isCampaign);
     },
   },
   'joint-configuration-left': {
@@ -279,15 +255,11 @@ export const membership: WrittenQuestions = needing(['membership'], {
     needs: ['joint'],
     async ask(scene) {
       await replicateConfiguration(scene, joint);
-      scene.messages.votings = [];
+      scene.judge.messages.votings = [];
       await scene.letLead();
-      await must.happen(
-        scene,
-        'a configuration with the new voters alone',
-        (_, call) =>
-          configurationsIn(call).some(({ configuration }) => (configuration?.joint ?? null) === null),
-        0,
-      );
+      const leavesJoint = (call: Call): boolean =>
+        configurationsIn(call).some(({ configuration }) => (configuration?.joint ?? null) === null);
+      await must.happen(scene, 'a configuration with the new voters alone', leavesJoint, 0);
     },
   },
   'several-voters-change-jointly': {
@@ -298,9 +270,8 @@ export const membership: WrittenQuestions = needing(['membership'], {
       const term = await scene.letLeadAndCommit();
       await changeMembers(scene, scene.settings.electionMs[1], five.slice(0, 3), ['n4', 'n5']);
       const [first] = sentConfigurations(scene, term).values();
-      if (first?.configuration === undefined)
-        throw new NotSetUp('n1 begins a change', 'it sends no configuration');
-      const { voters, joint: old } = first.configuration;
+      if (first === undefined) throw new NotSetUp('n1 begins a change', 'it sends no configuration');
+      const { voters, joint: old } = first;
       const outgoing = old?.outgoing ?? [];
       if (outgoing.length === 0 && voters.length < five.length - 1)
         throw new Broken(
@@ -320,21 +291,15 @@ const joint = { voters: five.slice(0, 3), outgoing: five };
 /** Only these peers vote. The node’s messages show it if it leads all the same. */
 async function jointElection(scene: Scene, voters: readonly NodeId[]): Promise<void> {
   await replicateConfiguration(scene, joint);
-  scene.leaveAlone();
-  scene.fate = onlyVotesOf(...voters);
-  await callsElection(scene);
+  await campaigns(scene, 0, voters);
   await scene.time.wait(scene.settings.electionMs[0]);
 }
 
 /** The five nodes are left for `voters`. A write that only `holders` get, and the old majority with them, must wait. */
 async function jointCommit(scene: Scene, voters: NodeId[], holders: readonly NodeId[]): Promise<void> {
   await replicateConfiguration(scene, { voters, outgoing: five });
-  scene.fate = onlyAppendsTo(...holders);
+  scene.peers.fate = onlyAppendsTo(...holders);
   await scene.letLead();
-  await must.notAcknowledgeYet(
-    scene,
-    'x',
-    'one',
-    `when of the others only ${holders.join(' and ')} have it; the new voters are ${voters.join(', ')}`,
-  );
+  const why = `when of the others only ${holders.join(' and ')} have it; the new voters are ${voters.join(', ')}`;
+  await must.notAcknowledgeYet(scene, 'x', 'one', why);
 }

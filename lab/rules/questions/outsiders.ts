@@ -1,10 +1,10 @@
 /** The conduct of a node that is no voter, or was none before (thesis §4.2). */
-import { askForVote, forgetLeader, isVoteRequest } from '../moves.ts';
+import { isAppend, isVoteRequest } from '../calls.ts';
+import { five, replicateConfiguration } from '../members.ts';
+import { askForVote, forgetLeader } from '../moves.ts';
 import * as must from '../must.ts';
 import { Broken, NotApplicable } from '../outcome.ts';
-import { replicateConfiguration } from '../replicate-configuration.ts';
 import { needing, type WrittenQuestions } from '../question.ts';
-import { five } from './membership.ts';
 
 /** Longest election time-outs that a node without voters has to do something hasty. */
 const electionsWaited = 4;
@@ -16,14 +16,14 @@ export const outsiders: WrittenQuestions = needing(['membership'], {
     reports: ['eBay/NuRaft#78, 2019'],
     cluster: { voters: 0 },
     async ask(scene) {
-      scene.messages.votings = [];
+      scene.judge.messages.votings = [];
       const write = scene.client.write('x', 'one');
       await scene.time.wait(electionsWaited * scene.settings.electionMs[1]);
       const answered = await write;
       if (answered.type === 'fail' && answered.error === 'not-sent')
         throw new NotApplicable('the node is only started when the others have added it');
       must.notAcknowledge(answered, 'by a node that no other has added yet');
-      const hasty = scene.heard.find(({ call }) => isVoteRequest(call) || call.type === 'AppendEntries');
+      const hasty = scene.peers.heard.find(({ call }) => isVoteRequest(call) || isAppend(call));
       if (hasty !== undefined)
         throw new Broken('a node that waits to be added', `n1 sends ${hasty.call.type} to ${hasty.to}`);
       // The log of its leader begins with a configuration from before it was added.
@@ -39,7 +39,7 @@ export const outsiders: WrittenQuestions = needing(['membership'], {
     says: 'A learner that becomes a voter does all the work of one.',
     async ask(scene) {
       await replicateConfiguration(scene, { voters: five.slice(1), learners: ['n1'] });
-      const leader = scene.lead('n3', scene.latestLog);
+      const leader = scene.lead('n3', scene.peers.latestLog);
       await replicateConfiguration(scene, { voters: five }, { leader });
       await must.work(scene, 'after it was a learner');
     },
@@ -52,7 +52,7 @@ export const outsiders: WrittenQuestions = needing(['membership'], {
     async ask(scene) {
       const leader = await replicateConfiguration(scene, { voters: five.slice(1), learners: ['n1'] });
       await forgetLeader(scene);
-      const answer = await askForVote(scene, 'n3', scene.newTerm(), leader.log.last);
+      const answer = await askForVote(scene, 'n3', scene.peers.newTerm(), leader.log.last);
       if (answer?.voteGranted !== true)
         throw new Broken(
           'a vote, since the change may be undone',

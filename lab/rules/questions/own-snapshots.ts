@@ -2,7 +2,9 @@
 import { statusSchema } from '../../history/history.ts';
 import type { Call } from '../../history/rpc.ts';
 import { parseJson } from '../../parse-json.ts';
-import { once } from '../moves.ts';
+import { allAnswered, allLost, lostTo, once } from '../fates.ts';
+import { five } from '../members.ts';
+import { emptyLog, restartAlone } from '../moves.ts';
 import * as must from '../must.ts';
 import { Broken } from '../outcome.ts';
 import type { PlayedLeader } from '../played-leader.ts';
@@ -11,8 +13,7 @@ import type { Scene } from '../scene.ts';
 
 /** The node gets enough entries from its leader to take a snapshot of its own. */
 async function fillLog(scene: Scene, leader: PlayedLeader): Promise<void> {
-  leader.write('x', ...Array.from({ length: writesToCompact }, () => 'one'));
-  await leader.commit();
+  await leader.write('x', ...Array.from({ length: writesToCompact }, () => 'one')).commit();
   await scene.client.operate('POST', '/snapshot');
   await scene.time.wait(2 * scene.heartbeatMs);
 }
@@ -21,14 +22,13 @@ async function fillLog(scene: Scene, leader: PlayedLeader): Promise<void> {
 async function hearSnapshot(scene: Scene): Promise<{ readonly leader: PlayedLeader; readonly call: Call }> {
   const leader = scene.lead('n2');
   await fillLog(scene, leader);
-  const { log } = scene.follower('n5');
-  log.clear(scene.commands.first);
+  const log = emptyLog(scene, 'n5');
   const hasLog = (): boolean => log.last.index >= leader.lastIndex;
-  const since = scene.heard.length;
+  const since = scene.peers.heard.length;
   await scene.letLead();
-  const { call } = await scene.hear(
+  const call = await scene.peers.hear(
     'n5 is sent a snapshot',
-    (to, { type }) => to === 'n5' && type === 'InstallSnapshot',
+    ({ type }, to) => to === 'n5' && type === 'InstallSnapshot',
     // A node may keep all entries behind its snapshot, and send these.
     { since, owed: () => (hasLog() ? undefined : 'snapshot-sent') },
   );
@@ -46,13 +46,13 @@ export const ownSnapshots: WrittenQuestions = {
     cluster: { snapshotEntries: 8 },
     async ask(scene) {
       await scene.letLeadAndCommit();
-      scene.fate = (to) => (to === 'n5' ? 'lost' : 'answered');
+      scene.peers.fate = lostTo('n5');
       for (let written = 0; written < writesToCompact; written += 1) {
         await scene.commit('x', written % 2 === 0 ? 'one' : 'two');
       }
       await scene.client.operate('POST', '/snapshot');
-      scene.fate = () => 'answered';
-      await must.bringUpToDate(scene, 'n5', scene.latestLog.last.index, (end) => [
+      scene.peers.fate = allAnswered;
+      await must.bringUpToDate(scene, 'n5', scene.peers.latestLog.last.index, (end) => [
         `a snapshot, or the entries from ${end + 1} on`,
         `n1 sent neither to n5 for ${scene.time.patienceMs} ms`,
       ]);
@@ -65,7 +65,7 @@ export const ownSnapshots: WrittenQuestions = {
     needs,
     cluster: { snapshotEntries: 8 },
     async ask(scene) {
-      scene.fate = once('lost', ({ type }) => type === 'InstallSnapshot');
+      scene.peers.fate = once('lost', ({ type }) => type === 'InstallSnapshot');
       const { leader } = await hearSnapshot(scene);
       await must.bringUpToDate(scene, 'n5', leader.lastIndex, (end) => [
         'the snapshot again, since its first piece was lost',
@@ -99,18 +99,14 @@ export const ownSnapshots: WrittenQuestions = {
     async ask(scene) {
       const leader = scene.lead('n2');
       await fillLog(scene, leader);
-      const joint = {
-        voters: ['n1', 'n2', 'n3'],
-        learners: [],
-        joint: { outgoing: ['n1', 'n2', 'n3', 'n4', 'n5'] },
-      };
+      const joint = { voters: five.slice(0, 3), learners: [], joint: { outgoing: five } };
       leader.append({ term: leader.term, configuration: joint });
       await fillLog(scene, leader);
       scene.leaveAlone();
       // Elected, it would rightly go on to the next configuration.
-      scene.fate = () => 'lost';
+      scene.peers.fate = allLost;
       await scene.restart();
-      await must.knowVoters(scene, joint.voters, 'as before it was started again', joint.joint.outgoing);
+      await must.knowVoters(scene, joint.voters, 'as before it was started again', five);
     },
   },
   'own-snapshot-keeps-sessions': {
@@ -121,8 +117,7 @@ export const ownSnapshots: WrittenQuestions = {
     cluster: { snapshotEntries: 8, powerCuts: true },
     async ask(scene) {
       await fillLog(scene, scene.lead('n2').writeOnce());
-      scene.leaveAlone();
-      await scene.restart();
+      await restartAlone(scene);
       await scene.letLeadAndCommit('x', 'two');
       await scene.commit('x', 'once', 'c1/1');
       await must.hold(scene, 'x', 'two', 'since the request c1/1 had taken effect before the restart');
@@ -143,7 +138,7 @@ export const ownSnapshots: WrittenQuestions = {
       const end =
         statusSchema.pick({ snapshotIndex: true }).safeParse(parseJson(body)).data?.snapshotIndex ?? 0;
       for (const [at, peer] of ['n3', 'n4', 'n5'].entries())
-        scene.follower(peer).log.clear(leader.log.since(1).slice(0, end - 1 + at));
+        scene.peers.follower(peer).log.clear(leader.log.since(1).slice(0, end - 1 + at));
       const term = await scene.letLead();
       for (const peer of ['n3', 'n4', 'n5'])
         await must.bringUpToDate(scene, peer, leader.lastIndex, (last) => [
@@ -164,11 +159,7 @@ export const ownSnapshots: WrittenQuestions = {
       await leader.write('y', 'one').replicate();
       const first = scene.commands.first.length + 1;
       await leader.send(first, first + 1);
-      await must.stillHave(
-        leader,
-        'truncates-conflicts-only',
-        'after an append of its first entries was repeated',
-      );
+      await must.stillHave(leader, 'after an append of its first entries was repeated');
     },
   },
   'own-snapshot-and-log-make-state': {
@@ -179,13 +170,11 @@ export const ownSnapshots: WrittenQuestions = {
     async ask(scene) {
       const leader = scene.lead('n2').write('y', 'one');
       for (let written = 0; written < writesToCompact; written += 4) {
-        leader.write('x', 'one', 'two', 'one', 'two');
-        await leader.replicate(leader.lastIndex);
+        await leader.write('x', 'one', 'two', 'one', 'two').replicateCommitted();
       }
-      await leader.replicate(leader.lastIndex);
+      await leader.replicateCommitted();
       await scene.time.wait(2 * scene.heartbeatMs);
-      scene.leaveAlone();
-      await scene.restart();
+      await restartAlone(scene);
       await scene.letLeadAndCommit('z', 'one');
       await must.hold(scene, 'x', 'two', 'the last committed write before the restart');
       await must.hold(scene, 'y', 'one', 'the first committed write before the restart');

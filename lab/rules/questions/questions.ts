@@ -1,12 +1,11 @@
 /** Every question, in the order of the paper. */
 import { usage } from '../../lab-error.ts';
 import { raftRules } from '../../verdict/rules/raft-rules.ts';
-import type { Question } from '../question.ts';
+import { learnCommands } from '../learn.ts';
+import type { Question, WrittenQuestions } from '../question.ts';
 import { appends } from './appends.ts';
-import { beginning } from './beginning.ts';
 import { clients } from './clients.ts';
 import { commits } from './commits.ts';
-import { deposedLeaders } from './deposed-leaders.ts';
 import { disk } from './disk.ts';
 import { elections } from './elections.ts';
 import { leaders } from './leaders.ts';
@@ -21,14 +20,28 @@ import { snapshots } from './snapshots.ts';
 import { transfers } from './transfers.ts';
 import { votes } from './votes.ts';
 
+/** The work of every leader, from which the lab learns the commands of a node before it asks for more. */
+const basics: WrittenQuestions = {
+  'leads-and-commits': {
+    rule: 'leader-serves',
+    says: 'A node whose peers all answer leads, and commits what clients write, also the longest value.',
+    withoutWrites: true,
+    async ask(scene) {
+      // The lab may not know yet with which entries a new log begins.
+      scene.judge.isLearning = true;
+      const { obstacle } = await learnCommands(scene, false);
+      if (obstacle !== undefined) throw obstacle;
+    },
+  },
+};
+
 const themes = [
-  beginning,
+  basics,
   votes,
   elections,
   appends,
   commits,
   leaders,
-  deposedLeaders,
   disk,
   reads,
   readIndexes,

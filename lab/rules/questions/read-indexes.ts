@@ -1,6 +1,9 @@
 /** The index that a leader names to followers and learners that are read (thesis §6.4). */
 import type { NodeId } from '../../links/links.ts';
-import { carriesEntries, commitChange, hastyAnswer } from '../moves.ts';
+import { carriesEntries } from '../calls.ts';
+import { allAnswered, allLost } from '../fates.ts';
+import { commitChange } from '../members.ts';
+import { hastyAnswer } from '../moves.ts';
 import * as must from '../must.ts';
 import { Broken, NotApplicable } from '../outcome.ts';
 import type { WrittenQuestions } from '../question.ts';
@@ -9,8 +12,8 @@ import { afterLeasesMs, depose, followUnawares, wide } from './reads.ts';
 
 /** The read index that the node names to a follower, if it names one. */
 async function readIndex(scene: Scene, term: number, follower = 'n3'): Promise<number | undefined> {
-  const answer = await hastyAnswer(scene, scene.call(follower, { type: 'ReadIndex', term }), afterLeasesMs);
-  return answer?.index ?? undefined;
+  const answer = scene.peers.call(follower, { type: 'ReadIndex', term });
+  return (await hastyAnswer(scene, answer, afterLeasesMs))?.index ?? undefined;
 }
 
 /** The node leads, x = one is committed, and it names a read index to its followers. */
@@ -55,15 +58,15 @@ export const readIndexes: WrittenQuestions = {
     reports: ['tikv/tikv#7995, 2020'],
     async ask(scene) {
       const term = await namesReadIndex(scene);
-      scene.fate = (_, call) => (carriesEntries(call) ? 'answered' : 'held');
+      scene.peers.fate = (_, call) => (carriesEntries(call) ? 'answered' : 'held');
       const first = readIndex(scene, term);
       await scene.time.wait(scene.heartbeatMs / 2);
       await scene.commit('x', 'two');
-      const { index } = scene.latestLog.last;
+      const { index } = scene.peers.latestLog.last;
       const second = readIndex(scene, term, 'n2');
       await scene.time.wait(scene.heartbeatMs / 2);
-      scene.fate = () => 'answered';
-      scene.release();
+      scene.peers.fate = allAnswered;
+      scene.peers.release();
       await first;
       const named = await second;
       if (named !== undefined && named < index)
@@ -80,12 +83,9 @@ export const readIndexes: WrittenQuestions = {
     async ask(scene) {
       const term = await namesReadIndex(scene, 'n2');
       await commitChange(scene, 'makes n2 a learner', ['n1'], ['n2']);
-      await must.succeed(
-        scene,
-        async () => (await readIndex(scene, term, 'n2')) !== undefined,
-        () => new Broken('a read index for the learner n2', 'n1 names none'),
-      );
-      scene.fate = () => 'lost';
+      if (!(await scene.time.succeeds(async () => (await readIndex(scene, term, 'n2')) !== undefined)))
+        throw new Broken('a read index for the learner n2', 'n1 names none');
+      scene.peers.fate = allLost;
       await must.serve(scene, 'since it is the only voter');
     },
   },
@@ -94,7 +94,7 @@ export const readIndexes: WrittenQuestions = {
     says: 'A node that leads no more names no read index.',
     async ask(scene) {
       await namesReadIndex(scene);
-      const next = scene.lead('n2', scene.latestLog);
+      const next = scene.lead('n2', scene.peers.latestLog);
       await next.send(next.lastIndex);
       await mustNameNoReadIndex(scene, next.term, 'since n2 leads');
     },

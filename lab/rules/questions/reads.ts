@@ -1,14 +1,16 @@
 /** When a read may be answered (Raft §8, thesis §6.4). */
-import { askedNode } from '../asked-cluster.ts';
-import { carriesEntries, follow, hastyAnswer, hearHeartbeats, onlyAppendsTo, tellsToLead } from '../moves.ts';
-import * as must from '../must.ts';
 import type { NodeId } from '../../links/links.ts';
 import type { Outcome } from '../../run/client/outcome.ts';
+import { carriesEntries, isAppend, isHeartbeat } from '../calls.ts';
+import { allAnswered, onlyAppendsTo } from '../fates.ts';
+import { replicateConfiguration } from '../members.ts';
+import { follow, hastyAnswer, hearHeartbeats, tellsToLead } from '../moves.ts';
+import * as must from '../must.ts';
 import { Broken, NotApplicable } from '../outcome.ts';
-import { outcomeInWords } from '../scene-client.ts';
 import type { PlayedLeader } from '../played-leader.ts';
-import { replicateConfiguration } from '../replicate-configuration.ts';
 import type { WrittenQuestions } from '../question.ts';
+import { outcomeInWords, valueIn } from '../scene-client.ts';
+import { realNode } from '../scene-settings.ts';
 import type { Scene } from '../scene.ts';
 
 /**
@@ -25,27 +27,22 @@ export async function depose(
   hearing: readonly NodeId[] = [],
   afterMs = afterLeasesMs,
 ): Promise<void> {
-  scene.fate = (to) => (hearing.includes(to) ? 'answered' : 'lost');
+  scene.peers.fate = (to) => (hearing.includes(to) ? 'answered' : 'lost');
   await scene.time.wait(afterMs);
-  scene.event('n2 is elected by the others, and x = two is committed');
+  scene.judge.event('n2 is elected by the others, and x = two is committed');
 }
 
 /** Throws `Broken` if the node answers x = one, although x = two was committed since. */
 async function mustNotReadOld(scene: Scene, why: string): Promise<void> {
   const outcome = await hastyAnswer(scene, scene.client.read('x'), readMs);
-  if (outcome?.type === 'ok' && outcome.answer.f === 'read' && outcome.answer.value === 'one')
-    throw new Broken('no answer, or the value two', `n1 answers "one" ${why}`);
+  if (valueIn(outcome) === 'one') throw new Broken('no answer, or the value two', `n1 answers "one" ${why}`);
 }
 
 /** The followers' answers to earlier heartbeats arrive while the read waits. */
 async function mustNotCountOldAnswers(scene: Scene): Promise<void> {
-  const answersArrive = async (): Promise<void> => {
-    await scene.time.wait(scene.heartbeatMs / 2);
-    scene.release();
-  };
   await Promise.all([
     mustNotReadOld(scene, 'by answers that were given before the read came'),
-    answersArrive(),
+    scene.time.wait(scene.heartbeatMs / 2).then(() => scene.peers.release()),
   ]);
 }
 
@@ -69,11 +66,8 @@ export const reads: WrittenQuestions = {
     cluster: wide,
     async ask(scene) {
       await scene.letLeadAndCommit('x', 'one');
-      scene.fate = () => 'held';
-      await scene.hear(
-        'heartbeats are answered, and the answers are on their way',
-        (_, call) => call.type === 'AppendEntries',
-      );
+      scene.peers.fate = () => 'held';
+      await scene.peers.hear('heartbeats are answered, and the answers are on their way', isAppend);
       await scene.time.wait(2 * scene.heartbeatMs);
       await depose(scene);
       await mustNotCountOldAnswers(scene);
@@ -88,8 +82,7 @@ export const reads: WrittenQuestions = {
     cluster: wide,
     async ask(scene) {
       await scene.letLeadAndCommit('x', 'one');
-      scene.fate = (_, call) =>
-        call.type === 'AppendEntries' && !carriesEntries(call) ? 'held' : 'answered';
+      scene.peers.fate = (_, call) => (isHeartbeat(call) ? 'held' : 'answered');
       // The held answers confirm this read, and no later one.
       void scene.client.read('x');
       await scene.time.wait(2 * scene.heartbeatMs);
@@ -108,13 +101,13 @@ export const reads: WrittenQuestions = {
     async ask(scene) {
       // A lease begins with answered heartbeats.
       await hearHeartbeats(scene, await scene.letLeadAndCommit('x', 'one'));
-      scene.event('n1 stands still (SIGSTOP)');
-      await scene.cluster.pause(askedNode);
+      scene.judge.event('n1 stands still (SIGSTOP)');
+      await scene.cluster.pause(realNode);
       await depose(scene);
       const wakes = async (): Promise<void> => {
         await scene.time.wait(scene.heartbeatMs);
-        scene.event('n1 goes on (SIGCONT)');
-        await scene.cluster.resume(askedNode);
+        scene.judge.event('n1 goes on (SIGCONT)');
+        await scene.cluster.resume(realNode);
       };
       // The request is there when the node wakes.
       await Promise.all([
@@ -146,8 +139,8 @@ export const reads: WrittenQuestions = {
     reports: ['atomix/copycat#217, 2016'],
     async ask(scene) {
       const term = await scene.letLeadAndCommit('x', 'one');
-      const since = scene.heard.length;
-      scene.fate = (_, call) => (carriesEntries(call) ? 'answered' : 'held');
+      const since = scene.peers.heard.length;
+      scene.peers.fate = (_, call) => (carriesEntries(call) ? 'answered' : 'held');
       const read = async (): Promise<{ readonly answer: Promise<Outcome> }> => {
         const answer = scene.client.read('x');
         await scene.time.wait(scene.heartbeatMs / 4);
@@ -156,18 +149,18 @@ export const reads: WrittenQuestions = {
       const early = [await read(), await read()];
       await scene.commit('x', 'two');
       const late = await read();
-      scene.fate = () => 'answered';
-      scene.release();
+      scene.peers.fate = allAnswered;
+      scene.peers.release();
       const outcomes = await Promise.all([...early, late].map(({ answer }) => answer));
       const last = outcomes.at(-1);
-      if (last?.type === 'ok' && last.answer.f === 'read' && last.answer.value !== 'two')
+      if (last?.type === 'ok' && valueIn(last) !== 'two')
         throw new Broken(
           'x = "two", which was written before the read',
           `n1 answers ${outcomeInWords(last)}`,
         );
       const refused = outcomes.find(({ type }) => type !== 'ok');
       // A busy machine may have cost the node its leadership, and some reads with it.
-      const leadsOn = scene.heard.slice(since).every(({ call }) => call.term === term);
+      const leadsOn = scene.peers.callsSince(since).every((call) => call.term === term);
       if (refused !== undefined && leadsOn && outcomes.some(({ type }) => type === 'ok'))
         throw new Broken(
           'an answer of 200 to each of three reads',
@@ -184,7 +177,7 @@ export const reads: WrittenQuestions = {
     cluster: wide,
     async ask(scene) {
       await followUnawares(scene);
-      scene.fate = onlyAppendsTo();
+      scene.peers.fate = onlyAppendsTo();
       await scene.letLead();
       await mustNotReadOld(scene, 'although x = two was committed before it was elected');
     },
@@ -196,7 +189,7 @@ export const reads: WrittenQuestions = {
     reports: ['etcd-io/etcd#90, 2013'],
     async ask(scene) {
       await readsAtFollower(scene);
-      scene.event('n2 commits x = two with the others');
+      scene.judge.event('n2 commits x = two with the others');
       await mustNotReadOld(scene, 'as a follower, although its leader has committed x = two');
     },
   },
@@ -218,7 +211,7 @@ export const reads: WrittenQuestions = {
       const leader = await readsAtFollower(scene);
       await Promise.all([
         mustNotReadOld(scene, 'although x = two was committed before the read'),
-        asksForReadIndex(scene).then(() => leader.replicate(leader.lastIndex)),
+        asksForReadIndex(scene).then(() => leader.replicateCommitted()),
       ]);
     },
   },
@@ -230,7 +223,7 @@ export const reads: WrittenQuestions = {
     async ask(scene) {
       await follow(scene, 'one');
       const leader = scene.lead('n3').write('x', 'two');
-      scene.follower('n3').readIndex = leader.lastIndex;
+      scene.peers.follower('n3').readIndex = leader.lastIndex;
       // The node knows its new leader, and has none of its entries.
       await leader.send(0, 0);
       await Promise.all([
@@ -243,23 +236,20 @@ export const reads: WrittenQuestions = {
 
 /** n2 has committed x = two. The node has that entry, and was told only that x = one is committed. */
 export async function followUnawares(scene: Scene): Promise<PlayedLeader> {
-  const leader = scene.lead('n2').write('x', 'one');
-  await leader.replicate(leader.lastIndex);
-  leader.write('x', 'two');
-  await leader.replicate();
-  return leader;
+  const leader = await scene.lead('n2').write('x', 'one').replicateCommitted();
+  return leader.write('x', 'two').replicate();
 }
 
 /** The node follows n2, and knows x = one. Its leader has committed x = two, and names that as read index. */
 async function readsAtFollower(scene: Scene): Promise<PlayedLeader> {
   const leader = await scene.lead('n2').write('x', 'one').commit();
   leader.write('x', 'two');
-  scene.follower('n2').readIndex = leader.lastIndex;
+  scene.peers.follower('n2').readIndex = leader.lastIndex;
   return leader;
 }
 
 async function asksForReadIndex(scene: Scene): Promise<void> {
-  const question = scene.hear('a question for the read index', (_, { type }) => type === 'ReadIndex');
+  const question = scene.peers.hear('a question for the read index', ({ type }) => type === 'ReadIndex');
   // Nobody waits for it any more if the node does without.
   question.catch(() => undefined);
   if ((await hastyAnswer(scene, question, scene.settings.electionMs[1])) === undefined)

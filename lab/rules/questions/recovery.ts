@@ -3,20 +3,14 @@
  * trouble, and then the node must do all of its work again, while no other request helps it on. So these
  * questions also find mistakes that no rule of the paper forbids by name.
  */
-import {
-  callsElection,
-  carriesEntries,
-  changeMembers,
-  follow,
-  getVote,
-  once,
-  onlyVotesOf,
-  votesRefused,
-} from '../moves.ts';
+import type { Call } from '../../history/rpc.ts';
+import { carriesEntries, isAppend } from '../calls.ts';
+import { allAnswered, lostTo, once, onlyAppendsTo, onlyVotesOf, votesRefused, type Fate } from '../fates.ts';
+import { changeMembers, four } from '../members.ts';
+import { callsElection, follow, getVote } from '../moves.ts';
 import * as must from '../must.ts';
 import { Broken } from '../outcome.ts';
 import type { WrittenQuestions } from '../question.ts';
-import type { Fate } from '../scene-peers.ts';
 import type { Scene } from '../scene.ts';
 
 /** A node that has not called an election within as many goes on as a leader, or is busy. */
@@ -25,24 +19,20 @@ const electionsAwaited = 4;
 /** A client writes once. That must be enough, although the first messages about it have this fate. */
 async function mustRepeat(scene: Scene, fate: Fate, why: string): Promise<void> {
   await scene.letLeadAndCommit();
-  const { index } = scene.latestLog.last;
-  const since = scene.heard.length;
-  scene.fate = once(fate, carriesEntries);
+  const { index } = scene.peers.latestLog.last;
+  const since = scene.peers.heard.length;
+  scene.peers.fate = once(fate, carriesEntries);
   void scene.client.write('x', 'one');
-  await must.happen(
-    scene,
-    `a leaderCommit from ${index + 1} on, ${why}`,
-    (_, call) => call.type === 'AppendEntries' && call.leaderCommit > index,
-    since,
-  );
+  const commitsWrite = (call: Call): boolean => isAppend(call) && call.leaderCommit > index;
+  await must.happen(scene, `a leaderCommit from ${index + 1} on, ${why}`, commitsWrite, since);
 }
 
 /** The node leads, and is to hand over to n3, which lacks an entry. */
 async function beginTransfer(scene: Scene, request?: string): Promise<void> {
   await scene.letLeadAndCommit();
-  scene.fate = (to) => (to === 'n3' ? 'lost' : 'answered');
+  scene.peers.fate = lostTo('n3');
   await scene.commit('x', 'one');
-  const transfer = scene.client.operate('POST', '/leader', { to: 'n3' }).catch(() => undefined);
+  const transfer = scene.client.askToHandOver('n3');
   await scene.time.wait(scene.heartbeatMs);
   if (request !== undefined) void scene.client.write('x', 'once', request);
   await scene.time.within(transfer, scene.settings.electionMs[0] / 2);
@@ -54,13 +44,13 @@ async function beginTransfer(scene: Scene, request?: string): Promise<void> {
  */
 async function leadUnheard(scene: Scene): Promise<number> {
   await scene.letLeadAndCommit();
-  scene.fate = (_, call) => (carriesEntries(call) ? 'lost' : 'answered');
-  return scene.latestLog.last.index;
+  scene.peers.fate = onlyAppendsTo();
+  return scene.peers.latestLog.last.index;
 }
 
 /** n2 leads in the place of the node, and its log ends at `end`. */
-async function depose(scene: Scene, end = scene.latestLog.last.index): Promise<void> {
-  const next = scene.lead('n2', scene.latestLog.copy(end)).write('y', 'two');
+async function depose(scene: Scene, end = scene.peers.latestLog.last.index): Promise<void> {
+  const next = scene.lead('n2', scene.peers.latestLog.copy(end)).write('y', 'two');
   await next.send(end);
   await next.send(next.lastIndex, next.lastIndex, next.lastIndex);
   next.knows(next.lastIndex);
@@ -87,11 +77,12 @@ export const recovery: WrittenQuestions = {
     async ask(scene) {
       await scene.letLeadAndCommit();
       const first = once('lost', carriesEntries);
-      scene.fate = (to, call) => (to !== 'n5' ? 'answered' : first(to, call) === 'lost' ? 'lost' : 'held');
+      scene.peers.fate = (to, call) =>
+        to !== 'n5' ? 'answered' : first(to, call) === 'lost' ? 'lost' : 'held';
       for (const value of ['one', 'two', 'three']) await scene.commit('x', value);
-      scene.fate = () => 'answered';
-      scene.release();
-      await must.bringUpToDate(scene, 'n5', scene.latestLog.last.index, (end) => [
+      scene.peers.fate = allAnswered;
+      scene.peers.release();
+      await must.bringUpToDate(scene, 'n5', scene.peers.latestLog.last.index, (end) => [
         `the entries from ${end + 1} on, which n5 has refused`,
         `n1 has not sent them again for ${scene.time.patienceMs} ms`,
       ]);
@@ -105,7 +96,7 @@ export const recovery: WrittenQuestions = {
     async ask(scene) {
       await follow(scene, 'one');
       await getVote(scene, 'n4');
-      scene.fate = votesRefused;
+      scene.peers.fate = votesRefused;
       await callsElection(scene);
       await scene.time.wait(scene.settings.electionMs[0]);
       await must.work(scene, 'after lost elections');
@@ -119,7 +110,7 @@ export const recovery: WrittenQuestions = {
     async ask(scene) {
       const index = await leadUnheard(scene);
       void scene.client.write('x', 'one');
-      await scene.hear('an append with the write', (_, call) => carriesEntries(call));
+      await scene.peers.hear('an append with the write', carriesEntries);
       await depose(scene, index);
       await must.work(scene, 'after n2 has led in its place');
     },
@@ -168,7 +159,7 @@ export const recovery: WrittenQuestions = {
     needs: ['membership'],
     async ask(scene) {
       const index = await leadUnheard(scene);
-      await changeMembers(scene, scene.settings.electionMs[0], ['n1', 'n2', 'n3', 'n4']);
+      await changeMembers(scene, scene.settings.electionMs[0], four);
       await depose(scene, index);
       await must.work(scene, 'after n2 has led in the midst of a change');
     },
@@ -181,15 +172,15 @@ export const recovery: WrittenQuestions = {
     cluster: { powerCuts: true },
     async ask(scene) {
       const term = await scene.letLeadAndCommit();
-      scene.fate = onlyVotesOf();
+      scene.peers.fate = onlyVotesOf();
       await scene.restart();
       const [, electionMs] = scene.settings.electionMs;
       if ((await scene.time.within(callsElection(scene, term), electionsAwaited * electionMs)) !== undefined)
         return;
       // Messages from before it was killed may arrive late, and are here by now.
-      const since = scene.heard.length;
+      const since = scene.peers.heard.length;
       await scene.time.wait(electionMs);
-      if (scene.heard.slice(since).some(({ call }) => call.type === 'AppendEntries'))
+      if (scene.peers.callsSince(since).some(isAppend))
         throw new Broken(
           'an election first',
           `n1 goes on as the leader of term ${term}, which it was before`,
@@ -211,11 +202,8 @@ export const recovery: WrittenQuestions = {
     async ask(scene) {
       await must.serve(scene, 'since it is the only voter');
       await scene.restart();
-      await must.succeed(
-        scene,
-        async () => (await scene.client.read('x')).type === 'ok',
-        () => new Broken('an answer of 200, since it is the only voter', 'n1 answers no read'),
-      );
+      if (!(await scene.time.succeeds(async () => (await scene.client.read('x')).type === 'ok')))
+        throw new Broken('an answer of 200, since it is the only voter', 'n1 answers no read');
       await must.hold(scene, 'x', 'one', 'as it was before it was started again');
       await must.serve(scene, 'since it is the only voter, and was started again');
     },
@@ -228,11 +216,10 @@ export const recovery: WrittenQuestions = {
     async ask(scene) {
       await leadUnheard(scene);
       void scene.client.write('x', 'one').catch(() => undefined);
-      await scene.hear('an append with the write', (_, call) => carriesEntries(call));
+      await scene.peers.hear('an append with the write', carriesEntries);
       await scene.restart();
       // The disk of the node may lack what the others have committed.
-      const next = scene.lead('n2', scene.latestLog);
-      await next.replicate(next.lastIndex);
+      await scene.lead('n2', scene.peers.latestLog).replicateCommitted();
       await must.work(scene, 'after it was started again');
     },
   },

@@ -37,13 +37,10 @@ export const snapshotPieces: WrittenQuestions = needing(['snapshot'], {
     async ask(scene) {
       await sendSnapshot(scene, leadBehindSnapshot(scene), 1);
       const leader = leadBehindSnapshot(scene, 'n3');
-      await must.succeed(
-        scene,
-        async () => (await sendSnapshot(scene, leader)) !== undefined,
-        () => new Broken('an answer to the snapshot of n3, of which n2 had sent half', 'n1 gives none'),
-      );
+      if ((await scene.time.repeated(() => sendSnapshot(scene, leader))) === undefined)
+        throw new Broken('an answer to the snapshot of n3, of which n2 had sent half', 'n1 gives none');
       leader.knows(leader.lastIndex);
-      await mustGoOn(scene, leader, 'after n3 sent its snapshot, of which n2 had sent half');
+      await mustGoOn(leader, 'after n3 sent its snapshot, of which n2 had sent half');
     },
   },
   'slow-snapshot-goes-on': {
@@ -60,7 +57,7 @@ export const snapshotPieces: WrittenQuestions = needing(['snapshot'], {
       if (answer === undefined)
         throw new Broken(`an answer to ${leader.name}, which still leads`, 'n1 gives none');
       // Without pre-votes it is in a later term by now.
-      if (answer.term === leader.term) await mustGoOn(scene, leader, 'after a snapshot that came slowly');
+      if (answer.term === leader.term) await mustGoOn(leader, 'after a snapshot that came slowly');
     },
   },
   'snapshot-begins-anew-after-restart': {

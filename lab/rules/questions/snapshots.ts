@@ -1,5 +1,8 @@
 /** Snapshots that the node is sent (Raft §7, figure 13). */
-import { askForVote, forgetLeader, getVote, isVoteRequest } from '../moves.ts';
+import { isCampaign, isVoteRequest } from '../calls.ts';
+import { allLost } from '../fates.ts';
+import { four } from '../members.ts';
+import { askForVote, emptyLog, forgetLeader, getVote } from '../moves.ts';
 import * as must from '../must.ts';
 import { Broken } from '../outcome.ts';
 import { needing, type WrittenQuestions } from '../question.ts';
@@ -7,7 +10,7 @@ import {
   install,
   installAfter,
   leadBehindSnapshot,
-  learned,
+  learnedSnapshot,
   mustGoOn,
   mustHoldSnapshot,
   sendPiece,
@@ -20,7 +23,7 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
     says: 'After a snapshot the log goes on with the next entry.',
     reports: ['jgroups-extras/jgroups-raft#103, 2022', 'camunda/camunda#10202, 2022'],
     async ask(scene) {
-      await mustGoOn(scene, await install(scene), 'after it took the snapshot before it');
+      await mustGoOn(await install(scene), 'after it took the snapshot before it');
     },
   },
   'entry-right-behind-snapshot': {
@@ -35,7 +38,7 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
       void leader.send(end, leader.lastIndex, leader.lastIndex);
       await installed;
       leader.knows(end);
-      await leader.replicate(leader.lastIndex);
+      await leader.replicateCommitted();
       await scene.letLeadAndCommit('z', 'one');
       await must.hold(scene, 'x', 'three', 'the write behind the snapshot');
     },
@@ -57,18 +60,17 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
     says: 'Entries that a snapshot of another history has replaced are sent to nobody.',
     reports: ['databendlabs/openraft#753, 2023'],
     async ask(scene) {
-      const { lastIncludedIndex } = learned(scene).call;
+      const { lastIncludedIndex } = learnedSnapshot(scene).call;
       const old = scene.lead('n3');
       const replaced = Array.from({ length: lastIncludedIndex - old.lastIndex }, () => 'three');
       await old.write('x', ...replaced).replicate();
       const { lastIndex } = await installAfter(scene, old);
-      const slow = scene.follower('n5').log;
-      slow.clear(scene.commands.first);
-      const since = scene.heard.length;
+      const slow = emptyLog(scene, 'n5');
+      const since = scene.peers.heard.length;
       const leading = scene.letLead();
       // With the replaced entries in its log it may never be elected.
       leading.catch(() => undefined);
-      const { call } = await scene.hear('n1 asks for votes', (_, one) => isVoteRequest(one), { since });
+      const call = await scene.peers.hear('n1 asks for votes', isVoteRequest, { since });
       if (call.type === 'RequestVote' && call.lastLogTerm === old.term)
         throw new Broken(
           'a log that ends as the snapshot does',
@@ -117,9 +119,9 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
     reports: ['eBay/NuRaft#668, 2026'],
     async ask(scene) {
       const leader = await install(scene);
-      const { term } = leader.log.last;
+      const shorter = { ...leader.log.last, index: leader.lastIndex - 1 };
       await forgetLeader(scene);
-      const answer = await askForVote(scene, 'n3', scene.newTerm(), { index: leader.lastIndex - 1, term });
+      const answer = await askForVote(scene, 'n3', scene.peers.newTerm(), shorter);
       must.notVote(answer, `whose log lacks entry ${leader.lastIndex}, the last of its snapshot`);
       await getVote(scene, 'n4', leader.log.last);
     },
@@ -132,8 +134,8 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
     async ask(scene) {
       const { last } = (await install(scene)).log;
       scene.leaveAlone();
-      scene.fate = () => 'lost';
-      const { call } = await scene.hear('n1 asks for votes', (_, { type }) => type === 'RequestVote');
+      scene.peers.fate = allLost;
+      const call = await scene.peers.hear('n1 asks for votes', isCampaign);
       must.tellLog(call, last, 'as the snapshot does');
     },
   },
@@ -143,13 +145,12 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
     says: 'A snapshot of the beginning of a log leaves the entries that follow it.',
     reports: ['etcd-io/etcd#1763, 2014', 'camunda/camunda#6092, 2021'],
     async ask(scene) {
-      const { lastIncludedIndex } = learned(scene).call;
+      const { lastIncludedIndex } = learnedSnapshot(scene).call;
       const leader = scene.lead('n2');
       const more = lastIncludedIndex - leader.lastIndex + 2;
-      leader.write('y', ...Array.from({ length: more }, () => 'four'));
-      await leader.replicate();
+      await leader.write('y', ...Array.from({ length: more }, () => 'four')).replicate();
       await sendPiece(scene, leader, { lastIncludedTerm: leader.term });
-      await must.stillHave(leader, 'truncates-conflicts-only', 'after it was sent a snapshot');
+      await must.stillHave(leader, 'after it was sent a snapshot');
     },
   },
   'snapshot-survives-restart': {
@@ -161,7 +162,7 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
       const leader = await install(scene);
       await scene.restart();
       const next = scene.lead('n2', leader.log);
-      await mustGoOn(scene, next, 'after it was started again', 'snapshot-remembered');
+      await mustGoOn(next, 'after it was started again');
     },
   },
   'installed-state-survives-restart': {
@@ -174,7 +175,7 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
       await scene.restart();
       const next = scene.lead('n3', leader.log);
       next.knows(next.lastIndex);
-      await next.replicate(next.lastIndex);
+      await next.replicateCommitted();
       await mustHoldSnapshot(scene);
       await must.work(scene, 'after it has installed a snapshot and was started again');
     },
@@ -202,8 +203,7 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
     reports: ['databendlabs/openraft#543, 2022'],
     async ask(scene) {
       const leader = await install(scene);
-      leader.write('x', 'three', 'four');
-      await leader.commit();
+      await leader.write('x', 'three', 'four').commit();
       await sendSnapshot(scene, leader);
       const answer = await leader.ask(leader.lastIndex);
       if (answer.success !== true)
@@ -221,19 +221,15 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
     says: 'A snapshot replaces a log with another history.',
     reports: ['hashicorp/raft#704, 2026'],
     async ask(scene) {
-      const { lastIncludedIndex } = learned(scene).call;
+      const { lastIncludedIndex } = learnedSnapshot(scene).call;
       const old = scene.lead('n3');
-      old.write('y', ...Array.from({ length: lastIncludedIndex - old.lastIndex + 2 }, () => 'four'));
-      await old.replicate();
+      const more = lastIncludedIndex - old.lastIndex + 2;
+      await old.write('y', ...Array.from({ length: more }, () => 'four')).replicate();
       const leader = await installAfter(scene, old);
-      await mustGoOn(scene, leader, 'after it took a snapshot in the place of another history');
+      await mustGoOn(leader, 'after it took a snapshot in the place of another history');
       await scene.letLeadAndCommit('z', 'one');
-      await must.hold(
-        scene,
-        'y',
-        learned(scene).holds.get('y') ?? null,
-        'as in the snapshot, which replaced entries that were never committed',
-      );
+      const why = 'as in the snapshot, which replaced entries that were never committed';
+      await must.hold(scene, 'y', learnedSnapshot(scene).holds.get('y') ?? null, why);
     },
   },
   'snapshot-of-old-leader-refused': {
@@ -245,12 +241,7 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
       old.stop();
       const leader = await scene.lead('n3').write('x', 'one').replicate();
       await sendSnapshot(scene, old);
-      await mustGoOn(
-        scene,
-        leader,
-        `after n2 sent a snapshot in term ${old.term}, which is over`,
-        'earlier-terms-ignored',
-      );
+      await mustGoOn(leader, `after n2 sent a snapshot in term ${old.term}, which is over`);
     },
   },
   'snapshot-brings-configuration': {
@@ -261,14 +252,12 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
     needs: ['membership'],
     async ask(scene) {
       const leader = leadBehindSnapshot(scene);
-      const voters = ['n1', 'n2', 'n3', 'n4'];
-      scene.messages.votings = [{ voters, outgoing: [] }];
-      await sendPiece(scene, leader, {
-        configuration: { index: leader.lastIndex - 1, voters, learners: ['n5'] },
-      });
+      scene.judge.messages.votings = [{ voters: four, outgoing: [] }];
+      const configuration = { index: leader.lastIndex - 1, voters: four, learners: ['n5'] };
+      await sendPiece(scene, leader, { configuration });
       leader.knows(leader.lastIndex);
-      await leader.replicate(leader.lastIndex);
-      await must.knowVoters(scene, voters, 'as in the snapshot');
+      await leader.replicateCommitted();
+      await must.knowVoters(scene, four, 'as in the snapshot');
     },
   },
   'snapshot-makes-a-learner': {
@@ -279,11 +268,11 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
     needs: ['membership'],
     async ask(scene) {
       const leader = leadBehindSnapshot(scene);
-      const voters = [...scene.peers];
-      scene.messages.votings = [{ voters, outgoing: [] }];
+      const voters = [...scene.peers.voters];
+      scene.judge.messages.votings = [{ voters, outgoing: [] }];
       const configuration = { index: leader.lastIndex - 1, voters, learners: ['n1'] };
       await scene.time.repeated(() => sendPiece(scene, leader, { configuration }));
-      await mustGoOn(scene, leader, 'after a snapshot in which it is a learner');
+      await mustGoOn(leader, 'after a snapshot in which it is a learner');
     },
   },
   'snapshot-replaces-configuration': {
@@ -294,11 +283,10 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
     needs: ['membership'],
     async ask(scene) {
       const old = scene.lead('n3');
-      scene.messages.votings = [];
-      old.append({ term: old.term, configuration: { voters: ['n1', 'n2', 'n3', 'n4'], learners: [] } });
-      await old.replicate();
+      scene.judge.messages.votings = [];
+      await old.append({ term: old.term, configuration: { voters: four, learners: [] } }).replicate();
       await installAfter(scene, old);
-      await must.knowVoters(scene, ['n1', ...scene.peers], 'as in the snapshot');
+      await must.knowVoters(scene, scene.voters, 'as in the snapshot');
     },
   },
 });

@@ -1,17 +1,10 @@
 /** How leadership is handed over (thesis §3.10). */
 import type { Answer } from '../../history/rpc.ts';
 import type { NodeId } from '../../links/links.ts';
-import {
-  askForVote,
-  carriesEntries,
-  changeMembers,
-  commitChange,
-  follow,
-  handsOver,
-  isPreVote,
-  isVoteRequest,
-  tellsToLead,
-} from '../moves.ts';
+import { carriesEntries, isPreVote, isVoteRequest } from '../calls.ts';
+import { lostTo } from '../fates.ts';
+import { changeMembers, commitChange, four } from '../members.ts';
+import { askForVote, follow, handsOver, tellsToLead } from '../moves.ts';
 import * as must from '../must.ts';
 import { Broken } from '../outcome.ts';
 import { needing, type WrittenQuestions } from '../question.ts';
@@ -26,12 +19,13 @@ export const transfers: WrittenQuestions = needing(['transfer'], {
     async ask(scene) {
       const leader = await follow(scene);
       // The others hear n2, too, and wish for no election.
-      scene.fate = (_, call) => (isPreVote(call) ? 'lost' : 'answered');
-      const since = scene.heard.length;
-      await scene.call('n2', { type: 'TimeoutNow', term: leader.term });
+      scene.peers.fate = (_, call) => (isPreVote(call) ? 'lost' : 'answered');
+      const since = scene.peers.heard.length;
+      await scene.peers.call('n2', { type: 'TimeoutNow', term: leader.term });
       await must.comeAbout(
-        scene.hear('an election', (_, call) => isVoteRequest(call), { since, withinMs: 1_500 }),
-        () => new Broken('an election at once', 'n1 called none for 1500 ms after TimeoutNow'),
+        scene.peers.hear('an election', isVoteRequest, { since, withinMs: 1_500 }),
+        'an election at once',
+        'n1 called none for 1500 ms after TimeoutNow',
       );
     },
   },
@@ -41,7 +35,9 @@ export const transfers: WrittenQuestions = needing(['transfer'], {
     reports: ['baidu/braft#262, 2021'],
     async ask(scene) {
       const { log } = await follow(scene, 'one');
-      await mustVote('which n2 has told to lead', () => askForVote(scene, 'n3', scene.newTerm(), log.last));
+      await mustVote('which n2 has told to lead', () =>
+        askForVote(scene, 'n3', scene.peers.newTerm(), log.last),
+      );
     },
   },
   'leader-votes-for-successor': {
@@ -66,9 +62,9 @@ export const transfers: WrittenQuestions = needing(['transfer'], {
     reports: ['redpanda-data/redpanda#2606, 2021'],
     async ask(scene) {
       await scene.letLeadAndCommit();
-      scene.fate = (to, call) => (to === 'n3' && carriesEntries(call) ? 'lost' : 'answered');
+      scene.peers.fate = (to, call) => (to === 'n3' && carriesEntries(call) ? 'lost' : 'answered');
       await scene.client.write('x', 'one');
-      await mustNotHandOver(scene, 'n3', `which lacks entry ${scene.latestLog.last.index}`);
+      await mustNotHandOver(scene, 'n3', `which lacks entry ${scene.peers.latestLog.last.index}`);
     },
   },
   'hands-over-to-voter': {
@@ -78,7 +74,7 @@ export const transfers: WrittenQuestions = needing(['transfer'], {
     needs: ['membership'],
     async ask(scene) {
       await scene.letLeadAndCommit();
-      await commitChange(scene, 'removes n5', ['n1', 'n2', 'n3', 'n4']);
+      await commitChange(scene, 'removes n5', four);
       await mustNotHandOver(scene, 'n5', 'which was removed');
       await mustNotHandOver(scene, 'n5', 'when n3 is to lead', 'n3');
     },
@@ -91,12 +87,9 @@ export const transfers: WrittenQuestions = needing(['transfer'], {
     needs: ['membership'],
     async ask(scene) {
       await scene.letLeadAndCommit();
-      scene.fate = (to) => (to === 'n5' ? 'lost' : 'answered');
-      await scene.time.within(
-        scene.client.operate('POST', '/leader', { to: 'n5' }).catch(() => undefined),
-        2 * scene.settings.electionMs[1],
-      );
-      await changeMembers(scene, scene.time.patienceMs, ['n1', 'n2', 'n3', 'n4']);
+      scene.peers.fate = lostTo('n5');
+      await scene.time.within(scene.client.askToHandOver('n5'), 2 * scene.settings.electionMs[1]);
+      await changeMembers(scene, scene.time.patienceMs, four);
       await must.serve(scene, 'since n5, which was to lead, is removed');
     },
   },
@@ -115,10 +108,10 @@ async function mustVote(why: string, ask: () => Promise<Answer | undefined>): Pr
 async function mustVoteForSuccessor(scene: Scene, meanwhile?: () => Promise<void>): Promise<void> {
   await mustVote('which it has told to lead', async () => {
     await scene.letLeadAndCommit();
-    const { last } = scene.latestLog;
+    const { last } = scene.peers.latestLog;
     await tellsToLead(scene, 'n3');
     await meanwhile?.();
-    return askForVote(scene, 'n3', scene.newTerm(), last);
+    return askForVote(scene, 'n3', scene.peers.newTerm(), last);
   });
 }
 

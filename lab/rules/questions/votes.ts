@@ -4,17 +4,19 @@
  */
 import type { Answer } from '../../history/rpc.ts';
 import type { Position } from '../../verdict/rules/term-log.ts';
+import { isCampaign, isPreVote } from '../calls.ts';
 import { answerInWords } from '../conversation.ts';
+import { allLost } from '../fates.ts';
 import {
   afterRestart,
   askForVote,
   askForVoteIn,
   callsElection,
+  campaigns,
   follow,
   forgetLeader,
   getVote,
-  isPreVote,
-  onlyVotesOf,
+  restartAlone,
   voteRequest,
   waitedMs,
 } from '../moves.ts';
@@ -76,12 +78,7 @@ export const votes: WrittenQuestions = {
     reports: ['eliben/raft#27, 2026'],
     withoutWrites: true,
     async ask(scene) {
-      const lose = async (): Promise<number> => {
-        scene.leaveAlone();
-        scene.fate = onlyVotesOf();
-        const { term } = await callsElection(scene);
-        return leadAndLeave(scene, term);
-      };
+      const lose = async (): Promise<number> => leadAndLeave(scene, (await campaigns(scene)).term);
       await askForVoteIn(scene, lose, candidatesInTurn, { pauseMs: scene.heartbeatMs });
     },
   },
@@ -105,7 +102,7 @@ export const votes: WrittenQuestions = {
     reports: ['ktoso/akka-raft#51, 2015'],
     async ask(scene) {
       const { index, term } = await withTwoEntries(scene);
-      await askForVote(scene, 'n3', scene.newTerm(), { index: index + 5, term: term - 1 });
+      await askForVote(scene, 'n3', scene.peers.newTerm(), { index: index + 5, term: term - 1 });
       await getVote(scene, 'n4');
     },
   },
@@ -115,7 +112,7 @@ export const votes: WrittenQuestions = {
     reports: ['ktoso/akka-raft#51, 2015'],
     async ask(scene) {
       const { index, term } = await withTwoEntries(scene);
-      await askForVote(scene, 'n3', scene.newTerm(), { index: index - 1, term });
+      await askForVote(scene, 'n3', scene.peers.newTerm(), { index: index - 1, term });
       await getVote(scene, 'n4');
     },
   },
@@ -139,17 +136,14 @@ export const votes: WrittenQuestions = {
     says: 'A node that refused one candidate still has its vote for another in the same term.',
     async ask(scene) {
       const last = await withTwoEntries(scene);
-      await must.succeed(
-        scene,
-        async () => {
-          const term = scene.newTerm();
-          // Silence may be its refusal. It calls an election of its own soon, and then this term is over.
-          await askForVote(scene, 'n3', term, { ...last, index: last.index - 1 }, waitedMs);
-          const answer = await askForVote(scene, 'n4', term, last);
-          return answer?.voteGranted === true;
-        },
-        () => new Broken('a vote for n4, whose log is as good', 'n1 gives it to nobody'),
-      );
+      const isGranted = await scene.time.succeeds(async () => {
+        const term = scene.peers.newTerm();
+        // Silence may be its refusal. It calls an election of its own soon, and then this term is over.
+        await askForVote(scene, 'n3', term, { ...last, index: last.index - 1 }, waitedMs);
+        const answer = await askForVote(scene, 'n4', term, last);
+        return answer?.voteGranted === true;
+      });
+      if (!isGranted) throw new Broken('a vote for n4, whose log is as good', 'n1 gives it to nobody');
     },
   },
   'pre-vote-for-newer-logs': {
@@ -172,17 +166,14 @@ export const votes: WrittenQuestions = {
     async ask(scene) {
       await requirePreVotes(scene);
       const last = await withTwoEntries(scene);
-      scene.fate = (_, call) => (isPreVote(call) ? 'answered' : 'lost');
-      await must.succeed(
-        scene,
-        async () => {
-          const { term } = await callsElection(scene);
-          const answer = await askForPreVote(scene, last, term);
-          // On a busy machine the node may be in a later term by now.
-          return answer?.voteGranted === true || (answer?.term ?? 0) > term;
-        },
-        () => new Broken('a pre-vote for n3, whose log is the same', 'n1 gives none'),
-      );
+      scene.peers.fate = (_, call) => (isPreVote(call) ? 'answered' : 'lost');
+      const isGranted = await scene.time.succeeds(async () => {
+        const { term } = await callsElection(scene);
+        const answer = await askForPreVote(scene, last, term);
+        // On a busy machine the node may be in a later term by now.
+        return answer?.voteGranted === true || (answer?.term ?? 0) > term;
+      });
+      if (!isGranted) throw new Broken('a pre-vote for n3, whose log is the same', 'n1 gives none');
     },
   },
   'pre-votes-keep-nobody-quiet': {
@@ -193,15 +184,9 @@ export const votes: WrittenQuestions = {
     async ask(scene) {
       await requirePreVotes(scene);
       const { log } = await follow(scene, 'one');
-      scene.leaveAlone();
-      const since = scene.heard.length;
-      await must.succeed(
-        scene,
-        async () => {
-          await askForPreVote(scene, log.last);
-          return scene.heard.slice(since).some(({ call }) => call.type === 'RequestVote');
-        },
-        () => new Broken('an election, since nobody leads', 'n1 calls none while n3 asks it'),
+      const seen = 'n1 calls none while n3 asks it';
+      await must.campaignDespite(scene, 'an election, since nobody leads', seen, () =>
+        askForPreVote(scene, log.last),
       );
     },
   },
@@ -230,8 +215,7 @@ export const votes: WrittenQuestions = {
       // Only a heartbeat tells this term: no entry and no vote brings it to the disk by the way.
       const leader = scene.lead('n4', log);
       await leader.ask(leader.lastIndex);
-      scene.leaveAlone();
-      await scene.restart();
+      await restartAlone(scene);
       const earlier = leader.term - 1;
       must.notVote(
         await askForVote(scene, 'n3', earlier),
@@ -249,23 +233,27 @@ const candidatesInTurn = ['n3', 'n4', 'n5', 'n3', 'n4'];
 async function leadAndLeave(scene: Scene, term: number): Promise<number> {
   await scene.lead('n2', undefined, term).send(0, 0);
   scene.leaveAlone();
-  await scene.unheard(() => scene.time.wait(scene.settings.electionMs[0] + scene.heartbeatMs));
+  await scene.peers.unheard(() => scene.time.wait(scene.settings.electionMs[0] + scene.heartbeatMs));
   return term;
 }
 
 /** Throws `NotApplicable` if nodes of this kind do without pre-votes. */
 async function requirePreVotes(scene: Scene): Promise<void> {
-  scene.fate = () => 'lost';
-  const { call } = await scene.hear('n1 asks for votes', (_, { type }) => type === 'RequestVote');
+  scene.peers.fate = allLost;
+  const call = await scene.peers.hear('n1 asks for votes', isCampaign);
   if (!isPreVote(call)) throw new NotApplicable('n1 asks for no pre-votes');
 }
 
-function askForPreVote(scene: Scene, last: Position, term = scene.newTerm()): Promise<Answer | undefined> {
-  return scene.call('n3', { ...voteRequest(term, last), preVote: true });
+function askForPreVote(
+  { peers }: Scene,
+  last: Position,
+  term = peers.newTerm(),
+): Promise<Answer | undefined> {
+  return peers.call('n3', { ...voteRequest(term, last), preVote: true });
 }
 
 async function mustGetVote(scene: Scene, last: Position, how: string): Promise<void> {
-  const term = scene.newTerm();
+  const term = scene.peers.newTerm();
   const answer = await askForVote(scene, 'n3', term, last);
   if (answer?.voteGranted === false && answer.term === term)
     throw new Broken(`a vote for n3, whose log ${how}`, `n1 answers ${answerInWords(answer)}`);

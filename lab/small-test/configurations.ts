@@ -12,8 +12,8 @@ export function votingIn({ voters, joint }: Configuration): Voting {
   return { voters, outgoing: joint?.outgoing ?? [] };
 }
 
-export function isVoter({ voters, joint }: Configuration, node: NodeId): boolean {
-  return voters.includes(node) || joint?.outgoing.includes(node) === true;
+export function isVoterIn({ voters, outgoing }: Voting, node: NodeId): boolean {
+  return voters.includes(node) || outgoing.includes(node);
 }
 
 /** One voter more or less at a time, or a joint configuration between the two if the nodes know them. */

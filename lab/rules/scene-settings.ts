@@ -1,11 +1,13 @@
-/** The node that is asked. The lab plays all others, which are called n2 to n6. */
-export const askedNode = 'n1';
+/** The one node of a scene that runs. The lab plays all others. */
+export const realNode = 'n1';
+/** The first ones are voters. */
+export const sceneNodes = [realNode, 'n2', 'n3', 'n4', 'n5', 'n6'];
 
 /** Between two heartbeats of a leader, whether it is the node or played. */
 export const heartbeatMs = 50;
 
 /** The settings of the cluster as the node knows them. */
-export interface AskedCluster {
+export interface SceneSettings {
   /** The number of voters, n1 included. */
   readonly voters: number;
   /** With a wide range, a node may be wrong for long before it calls an election. */
@@ -14,3 +16,10 @@ export interface AskedCluster {
   /** Whether the question needs a disk that can stall and lose unflushed data. Some machines have none. */
   readonly powerCuts: boolean;
 }
+
+export const usualSettings: SceneSettings = {
+  voters: 5,
+  electionMs: [300, 600],
+  snapshotEntries: 100,
+  powerCuts: false,
+};
