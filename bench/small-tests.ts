@@ -16,7 +16,7 @@ import { LabError } from '../lab/lab-error.ts';
 import { LoneNodes } from '../lab/rules/lone-nodes.ts';
 import { askAgain } from '../lab/small-test/ask-again.ts';
 import { readSmallTest, type SmallTest } from '../lab/small-test/small-test.ts';
-import { Stage, type Play } from '../lab/small-test/stage.ts';
+import { SmallTestRunner, type Play } from '../lab/small-test/runner.ts';
 import { supplyFor } from '../lab/small-test/lesson.ts';
 import { home, median, writeResults } from './session.ts';
 
@@ -68,10 +68,10 @@ async function playTimes(test: SmallTest, of: Choice): Promise<readonly Play[]> 
   const chosen = await chooseNode({ cluster: 'process', ...of }, () => undefined);
   const node = { ...chosen, env: {} };
   await using nodes = await LoneNodes.prepare(node);
-  await using stage = new Stage(nodes, supplyFor(test.steps));
+  await using runner = new SmallTestRunner(nodes, supplyFor(test.steps));
   const [first] = test.steps;
   const play = (): Promise<Play> =>
-    first?.do === 'question' ? askAgain(first.name, node) : stage.play(test);
+    first?.do === 'question' ? askAgain(first.name, node) : runner.play(test);
   const plays: Play[] = [];
   while (plays.length < times) {
     const busy = isRight && plays.length > 0 ? new Worker('for (;;);', { eval: true }) : undefined;

@@ -112,6 +112,6 @@ function whereBroken(model: Model, operations: readonly Operation[]): number | u
 }
 
 function once<Result>(make: () => Result): () => Result {
-  let made: { readonly result: Result } | undefined;
-  return () => (made ??= { result: make() }).result;
+  let memo: { readonly result: Result } | undefined;
+  return () => (memo ??= { result: make() }).result;
 }

@@ -39,7 +39,7 @@ test.each([
   ['whether it was right', () => true],
   ['both', (state: number) => [true, state]],
 ])('a step that gives %s is refused', (_, step) => {
-  const model: Model<number, string, unknown> = { name: 'counter', init: () => 0, step: step as never };
+  const model: Model<number, string> = { name: 'counter', init: () => 0, step: step as never };
   expect(() => checkOperations(model, [one('get', 0)])).toThrow(/counter gave .*expected the state/);
 });
 
@@ -51,7 +51,7 @@ function count(before: number, _: unknown, output: unknown): number | undefined 
 test('a value that contains itself is refused', () => {
   const circle: unknown[] = [];
   circle.push(circle);
-  const model: Model<number, unknown, unknown> = { name: 'counter', init: () => 0, step: count };
+  const model: Model<number> = { name: 'counter', init: () => 0, step: count };
   const unknown = { ...one(circle, undefined), outcome: 'info' } as const;
   // Only operations of unknown outcome are compared: any may stand for an equal one.
   expect(() => checkOperations(model, [unknown, one('get', 1, 1)])).toThrow(/contains itself/);

@@ -109,7 +109,7 @@ test('every model knows its own operations, and a model of the user any', () => 
   expect(() => check(kv(), { f: 'read', key })).toThrow(
     'the model kv knows "get", "put", "append", "delete".',
   );
-  const counter: Model<number, unknown, unknown> = {
+  const counter: Model<number> = {
     name: 'counter',
     init: () => 0,
     step: (count) => count + 1,

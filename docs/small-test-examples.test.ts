@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { mutantNamed } from '../lab/mutants.ts';
 import { loneSimulatedNode } from '../lab/sim/rules.ts';
 import { readSmallTest } from '../lab/small-test/small-test.ts';
-import { Stage } from '../lab/small-test/stage.ts';
+import { SmallTestRunner } from '../lab/small-test/runner.ts';
 import { supplyFor } from '../lab/small-test/lesson.ts';
 
 let folder: string;
@@ -25,8 +25,8 @@ test('the small tests in the examples of issues', async () => {
     const small = await readSmallTest(file);
     for (const mutant of ['always-truncates', 'stale-reads', 'never-truncates', undefined]) {
       const node = { seed: 1, mutant: mutant === undefined ? undefined : mutantNamed(mutant) };
-      await using stage = new Stage({ open: loneSimulatedNode(node) }, supplyFor(small.steps));
-      const play = await stage.play(small);
+      await using runner = new SmallTestRunner({ open: loneSimulatedNode(node) }, supplyFor(small.steps));
+      const play = await runner.play(small);
       if (play.outcome !== 'kept')
         found.push(`${mutant}: ${'mistake' in play ? play.mistake : play.outcome}`);
     }

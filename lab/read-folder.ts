@@ -39,13 +39,13 @@ export async function readFolder(
   const open = [Buffer.alloc(0)];
   let [seen, bytes] = [0, 0];
   for (let parent = open.pop(); parent !== undefined; parent = open.pop()) {
-    for (const name of await tried(parent, readdir(within(folder, parent), { encoding: 'buffer' }))) {
+    for (const name of await orFolderError(parent, readdir(within(folder, parent), { encoding: 'buffer' }))) {
       if (isLeftOut(name.toString())) continue;
       const path = parent.length === 0 ? name : Buffer.concat([parent, separator, name]);
-      const shown = printableName(path);
+      const label = printableName(path);
       if (!isUtf8(name))
-        throw new FolderError(`The name of ${shown} is not UTF-8 text. Rename it, and hand it in again.`);
-      const stat = await tried(path, lstat(within(folder, path)));
+        throw new FolderError(`The name of ${label} is not UTF-8 text. Rename it, and hand it in again.`);
+      const stat = await orFolderError(path, lstat(within(folder, path)));
       seen += 1;
       if (seen > entriesMax)
         throw new FolderError(
@@ -59,11 +59,11 @@ export async function readFolder(
         entries.push({ path: path.toString(), kind, bytes: stat.size });
       } else
         throw new FolderError(
-          `${shown} is a pipe, a socket or a device, and only files, folders and links can be handed in. Remove it, and hand it in again.`,
+          `${label} is a pipe, a socket or a device, and only files, folders and links can be handed in. Remove it, and hand it in again.`,
         );
       if (bytes > bytesMax)
         throw new FolderError(
-          `Its files hold more than ${bytesMax / mebibyte} MiB, of which ${shown} has ${Math.ceil(stat.size / mebibyte)}. Leave out what a build makes or downloads, and hand it in again.`,
+          `Its files hold more than ${bytesMax / mebibyte} MiB, of which ${label} has ${Math.ceil(stat.size / mebibyte)}. Leave out what a build makes or downloads, and hand it in again.`,
         );
     }
   }
@@ -74,13 +74,13 @@ function within(folder: string, path: Buffer): Buffer {
   return Buffer.concat([Buffer.from(folder), separator, path]);
 }
 
-async function tried<Result>(path: Buffer, reading: Promise<Result>): Promise<Result> {
+async function orFolderError<Result>(path: Buffer, reading: Promise<Result>): Promise<Result> {
   try {
     return await reading;
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    const shown = path.length === 0 ? 'The folder' : printableName(path);
-    const message = `${shown.slice(0, shownMax)} cannot be read (${code}). Mend it, and hand it in again.`;
+    const label = path.length === 0 ? 'The folder' : printableName(path);
+    const message = `${label.slice(0, shownMax)} cannot be read (${code}). Mend it, and hand it in again.`;
     throw new FolderError(message, { cause: error });
   }
 }

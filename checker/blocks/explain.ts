@@ -112,11 +112,11 @@ function describeAnomaly(actions: RecordedActions, { detail, core }: Core, key: 
           : at(actions.sees, proof) === at(actions.sees, stale)
             ? `replaced it by ${newer}`
             : `replaced ${valueReadBy(proof)} by the newer value ${newer}`;
-      const told = `${who(stale)} ${saw}${on} (${began(stale)}), although ${who(proof)} had already ${renewed} (${ended(proof)}).`;
-      if (!isUnseen || !isRead(stale)) return told;
+      const staleness = `${who(stale)} ${saw}${on} (${began(stale)}), although ${who(proof)} had already ${renewed} (${ended(proof)}).`;
+      if (!isUnseen || !isRead(stale)) return staleness;
       return missedBy === none
-        ? `${told} No other answer shows whether only this one was stale, or ${newer} was lost.`
-        : `${told} ${sentence(who(missedBy))} did not see ${newer} either (${began(missedBy)}), and nobody ever did: the update is lost.`;
+        ? `${staleness} No other answer shows whether only this one was stale, or ${newer} was lost.`
+        : `${staleness} ${sentence(who(missedBy))} did not see ${newer} either (${began(missedBy)}), and nobody ever did: the update is lost.`;
     }
   }
 }

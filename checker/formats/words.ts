@@ -12,18 +12,18 @@ import { keyText, type RecordedCall } from './event.ts';
 export type Scalar = string | number | bigint | boolean;
 
 /** @throws HistoryError if the model cannot have the value. */
-export type Read<Result> = (value: unknown, call: RecordedCall) => Result;
+export type ValueReader<Result> = (value: unknown, call: RecordedCall) => Result;
 
 /** One operation of a model as histories record it. */
 export interface Word {
   /** The fields of the input besides `f` and `key`. */
-  readonly input?: Read<object>;
+  readonly input?: ValueReader<object>;
   /** The output. By default the answer only says that the operation was done. */
-  readonly output?: Read<object>;
+  readonly output?: ValueReader<object>;
 }
 
 /** An operation that has one argument. */
-export function takes(read: Read<unknown>): Word {
+export function takes(read: ValueReader<unknown>): Word {
   return {
     input: (value, call) => {
       if (value === undefined) throw bad('bad-input', `${anOperation(call)} has no value`);
@@ -33,7 +33,7 @@ export function takes(read: Read<unknown>): Word {
 }
 
 /** An operation that is answered with a value. */
-export function gives(read: Read<unknown>): Word {
+export function gives(read: ValueReader<unknown>): Word {
   return {
     output: (value, call) => {
       if (value === undefined) throw bad('bad-output', `${anOperation(call)} was answered without a value`);
@@ -108,7 +108,7 @@ export function text(value: unknown, call: RecordedCall): string {
   return String(element(value, call));
 }
 
-export function orNull<Result>(read: Read<Result>): Read<Result | null> {
+export function orNull<Result>(read: ValueReader<Result>): ValueReader<Result | null> {
   return (value, call) => (value === null ? null : read(value, call));
 }
 

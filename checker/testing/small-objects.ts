@@ -31,7 +31,7 @@ interface Random<Input, Output> {
 }
 
 export interface Compared {
-  readonly history: readonly Operation<unknown, unknown>[];
+  readonly history: readonly Operation[];
   readonly verdict: Verdict;
   /** In words, if there is one. */
   readonly disagreement: string | undefined;

@@ -18,7 +18,7 @@ interface Link {
 }
 
 /** Files and folders that are no pages, and that pages lead to. */
-const shown = new Set<string>();
+const linkedPaths = new Set<string>();
 
 interface ParsedPage {
   readonly tokens: ReturnType<MarkdownRenderer['parse']>;
@@ -49,7 +49,7 @@ function linkOnSite(href: string, page: string): Link {
     return { href: `${path.replace(/\/$/, '')}/index.md${hash}` };
   if (path.endsWith('.md')) return { href: href.replace('README.md', 'index.md') };
   if (!existsSync(join(root, target))) throw new Error(`${page}: ${href} leads nowhere`);
-  shown.add(target);
+  linkedPaths.add(target);
   return { href: `${path.replace(/\/$/, '')}.html`, target: '_self' };
 }
 
@@ -57,7 +57,7 @@ const css = 'body{padding:1rem 2rem}pre{white-space:pre-wrap;overflow-wrap:anywh
 
 /** Writes the pages that show those files and folders. */
 export async function showFiles({ outDir }: SiteConfig): Promise<void> {
-  for (const path of shown) {
+  for (const path of linkedPaths) {
     const file = join(outDir, `${path}.html`);
     const isFolder = statSync(join(root, path)).isDirectory();
     const text = isFolder ? namesIn(path) : escaped(readFileSync(join(root, path), 'utf8'));

@@ -13,7 +13,7 @@ import {
   type PlayedFile,
 } from '../small-test/render.ts';
 import { readSmallTest, type SmallTest } from '../small-test/small-test.ts';
-import type { Play } from '../small-test/stage.ts';
+import type { Play } from '../small-test/runner.ts';
 import { chosenNode } from './chosen-node.ts';
 import { interruptSignal } from './interrupt.ts';
 import { numberOption } from './option-values.ts';

@@ -3,7 +3,7 @@ import { usage } from '../lab-error.ts';
 import { choiceOf, type NodeRecord } from '../stored-run/node-record.ts';
 import type { NodeOptions } from './run-options.ts';
 
-interface Named extends NodeOptions {
+interface NodeFlags extends NodeOptions {
   readonly cluster?: NodeChoice['cluster'];
 }
 
@@ -14,7 +14,7 @@ interface Named extends NodeOptions {
 export function chosenNode(
   from: string,
   record: NodeRecord | undefined,
-  { cluster, cmd, course, hint, image, mutant, speaks, env }: Named,
+  { cluster, cmd, course, hint, image, mutant, speaks, env }: NodeFlags,
 ): { readonly choice: NodeChoice; readonly env: Readonly<Record<string, string>> } {
   if ((cmd ?? course ?? image ?? mutant) !== undefined)
     return { choice: { cluster: cluster ?? 'auto', cmd, course, hint, image, mutant, speaks }, env };

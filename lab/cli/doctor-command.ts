@@ -8,7 +8,7 @@ import {
   renderSummary,
   renderTogether,
   groupFindings,
-  type Finding,
+  type CheckFinding,
 } from '../doctor/doctor.ts';
 import { chooseNode } from '../course/choose-node.ts';
 import { suiting } from '../systems/systems.ts';
@@ -49,7 +49,7 @@ async function doctor(options: DoctorOptions): Promise<number> {
   });
   tell(`Examining ${nodeInWords(options, chosen.kind)}\n`);
   const checks = options.speaks === undefined ? undefined : checksOfSystems;
-  const findings: Finding[] = [];
+  const findings: CheckFinding[] = [];
   for await (const group of groupFindings(examine(cluster, { checks, signal: interrupt.signal }))) {
     findings.push(...group);
     if (!options.json) tell(renderTogether(group));

@@ -13,8 +13,10 @@ export async function bundle(
   sources: string,
   folder: string,
 ): Promise<void> {
-  const made = Object.keys(programs).map((name) => changedMs(join(folder, `${name}.cjs`)).catch(() => 0));
-  if ((await newestMs(sources)) > Math.min(...(await Promise.all(made)))) await make(programs, folder);
+  const bundleTimes = Object.keys(programs).map((name) =>
+    changedMs(join(folder, `${name}.cjs`)).catch(() => 0),
+  );
+  if ((await newestMs(sources)) > Math.min(...(await Promise.all(bundleTimes)))) await make(programs, folder);
 }
 
 /** When a source, or the list of its packages, was last changed. */

@@ -10,7 +10,7 @@ const lookEveryMs = 1_000;
 /** After a look the watch rests this many times as long as the look took. Many files take long to add up. */
 const restsPerLook = 9;
 
-export interface WatchedNode {
+export interface LimitedNode {
   /** Bytes that the node keeps now; undefined if unknown. */
   diskBytes(): Promise<number | undefined>;
   /** Ends the node, if it runs, for breaking this limit. Its cluster reports an exit. */
@@ -18,10 +18,10 @@ export interface WatchedNode {
 }
 
 /** Looks at the disks of all nodes together, again and again, until it is disposed of. */
-export function watchDisks(nodes: readonly WatchedNode[], bytesMax = diskBytesMax): Disposable {
+export function watchDisks(nodes: readonly LimitedNode[], bytesMax = diskBytesMax): Disposable {
   const over = new AbortController();
   const limit = `it kept more than ${bytesMax / mebibyte} MiB in RAFT_DATA`;
-  const look = async (node: WatchedNode): Promise<void> => {
+  const look = async (node: LimitedNode): Promise<void> => {
     if (((await node.diskBytes()) ?? 0) >= bytesMax && !over.signal.aborted) await node.endForLimit(limit);
   };
   const watch = async (): Promise<void> => {

@@ -4,10 +4,10 @@ import { launchByContract } from '../systems/contract.ts';
 import type { ClusterOptions } from './cluster.ts';
 
 /** A node's own addresses and directory, and its address for each peer. */
-export type Place = Pick<Seat, 'peers' | 'listenPeer' | 'listenClient' | 'data'>;
+export type NodePlace = Pick<Seat, 'peers' | 'listenPeer' | 'listenClient' | 'data'>;
 
 /** The part of a seat that is not in the cluster's options. */
-type OwnPart = Place & Pick<Seat, 'names' | 'members' | 'joins'>;
+type OwnPart = NodePlace & Pick<Seat, 'names' | 'members' | 'joins'>;
 
 /** Variables of the lab's own process that no node gets: options for Node, and those of test runners. */
 const notPassedOn = /^(NODE_OPTIONS|NODE_CHANNEL_.*|NODE_TEST_CONTEXT|JEST_WORKER_ID|RAFT_.*)$/;

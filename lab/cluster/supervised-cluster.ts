@@ -2,14 +2,14 @@ import type { LabError } from '../lab-error.ts';
 import type { Links, NodeId } from '../links/links.ts';
 import type { Launch, Seat } from '../systems/adapter.ts';
 import type { Endpoint } from '../systems/endpoint.ts';
-import { hasHeardLeader, Joins, type NodeControl } from '../systems/joins.ts';
+import { hasHeardLeader, Joins, type ProcessControl } from '../systems/joins.ts';
 import { SpokenEndpoint } from '../systems/spoken-endpoint.ts';
 import type { DiskFailure } from '../plan/plan.ts';
 import type { Cluster, ClusterKind, ClusterOptions, Entrance, NodeExit } from './cluster.ts';
 import { watchDisks } from './disk-limit.ts';
 import { HttpEndpoint } from './http-endpoint.ts';
 import { MonotonicClock } from './monotonic-clock.ts';
-import { hostsOf, launchOf, namesIn, runningNodes, type Place } from './launch.ts';
+import { hostsOf, launchOf, namesIn, runningNodes, type NodePlace } from './launch.ts';
 import type { LoopDisk, NodeDisks } from './loop-disk.ts';
 import type { NodeHost } from './node-host.ts';
 import { NodeLog } from './node-log.ts';
@@ -23,7 +23,7 @@ export interface SupervisedClusterOptions {
   readonly token: string;
   readonly disks: NodeDisks;
   readonly links: Links & LinkGate;
-  readonly placeOf: (node: NodeId) => Place;
+  readonly placeOf: (node: NodeId) => NodePlace;
   /** The part of the lab's own environment that a node needs to be found and to run. */
   readonly inherited: NodeJS.ProcessEnv;
   readonly hostOf: (guest: Guest) => NodeHost;
@@ -206,7 +206,7 @@ export class SupervisedCluster implements Cluster {
   }
 
   /** @param alone the only node that runs: the others come and go without a process */
-  #controlWith(names: NodeControl['names'], alone?: NodeId): NodeControl {
+  #controlWith(names: ProcessControl['names'], alone?: NodeId): ProcessControl {
     const runs = (node: NodeId): boolean => alone === undefined || node === alone;
     return {
       names,

@@ -131,14 +131,14 @@ async function nameByModule(overlay: Overlay, course: CourseFolder): Promise<voi
   const places = new Set([...overlay.keys()].map((path) => dirname(path)));
   for (const folder of new Set([course.folder, ...folders]))
     for (const { path, text } of await sourcesIn(folder)) {
-      const shown = overlay.has(path) ? overlay.get(path) : text;
-      if (shown === null || shown === undefined) continue;
-      const renamed = withImports(shown, (name) => {
+      const content = overlay.has(path) ? overlay.get(path) : text;
+      if (content === null || content === undefined) continue;
+      const renamed = withImports(content, (name) => {
         // Of a folder that was handed in alone, the packages beside it lie within.
         const named = name.startsWith('.') ? [resolve(folder, name), join(source, basename(name))] : [];
         const meant = [...named, join(source, name)].find((one) => folders.includes(one) || places.has(one));
         return meant === undefined ? undefined : importPath(course, meant);
       });
-      if (renamed !== shown) overlay.set(path, renamed);
+      if (renamed !== content) overlay.set(path, renamed);
     }
 }

@@ -56,8 +56,8 @@ export function drawKey(
   language: Language = 'en',
   of: readonly (keyof typeof meanings)[] = ['nodes', 'messages', 'logs'],
 ): string {
-  const shown = of.flatMap((kind) => meanings[kind]);
-  const items = shown.map(
+  const entries = of.flatMap((kind) => meanings[kind]);
+  const items = entries.map(
     ([drawing, en, zh]) =>
       `<li><svg class="diagram" viewBox="0 0 18 18" aria-hidden="true">${drawing}</svg> ${language === 'en' ? en : zh}</li>`,
   );

@@ -22,14 +22,14 @@ export function drawLog(node: NodeMoment, fromIndex: number, count: number): str
   const { entries, snapshotIndex, commitIndex, flushedIndex } = node;
   const x = (index: number): number => (index - fromIndex) * entryWidth + 1;
   const covered = Math.min(snapshotIndex - fromIndex + 1, count);
-  const shown = entries.filter(({ index }) => index >= fromIndex && index < fromIndex + count);
+  const visibleEntries = entries.filter(({ index }) => index >= fromIndex && index < fromIndex + count);
   return [
     `<svg class="diagram log" viewBox="0 0 ${count * entryWidth + 2} ${entryHeight + 2}" role="img" aria-label="the log of ${escaped(node.id)}: up to entry ${node.lastIndex}, committed up to ${commitIndex}">`,
     `<rect x="1" y="1" width="${count * entryWidth - 2}" height="${entryHeight - 2}" rx="3" fill="var(--surface)"/>`,
     covered > 0
       ? `<rect x="1" y="6" width="${covered * entryWidth - 2}" height="12" rx="6" fill="var(--line)"><title>in the snapshot up to ${snapshotIndex}</title></rect>`
       : '',
-    ...shown.map(({ index, term, says }) => {
+    ...visibleEntries.map(({ index, term, says }) => {
       const isCommitted = index <= commitIndex;
       const edge = index <= flushedIndex ? '' : ' stroke-dasharray="2 2"';
       return [

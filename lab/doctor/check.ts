@@ -33,14 +33,14 @@ export function inSection(
 }
 
 /** A request to the leader, and the expected answer. */
-export type Call = readonly [ask: Ask, expected: Expectation];
+export type Probe = readonly [ask: Ask, expected: Expectation];
 
 /**
  * Asks the leader one thing after the other. With an answer that is wrong, the exchange before it is shown.
  * @param calls is given a key that no check has used; keys that begin with it are as new
  */
 export const inTurn =
-  (calls: (key: string) => readonly Call[]): Check['run'] =>
+  (calls: (key: string) => readonly Probe[]): Check['run'] =>
   async (nodes) => {
     let earlier: readonly Exchange[] = [];
     for (const [ask, expected] of calls(nodes.freshKey()))

@@ -5,7 +5,7 @@ export { defaultLimits } from './limits.ts';
 export { clusterToExamine, examine } from './examine.ts';
 export { exchange, featuresIn, jsonObjectOf } from './exchange.ts';
 export { failureLines, failureOf, failureSchema, type Failure } from './failure.ts';
-export { exitCodeOf, type Finding } from './finding.ts';
+export { exitCodeOf, type CheckFinding } from './finding.ts';
 export {
   findingsToJson,
   groupFindings,

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, test as inTurn } from '@jest/glo
 import { createProcessCluster } from '../cluster/process/process-cluster.ts';
 import { catalogue } from './catalogue.ts';
 import { examine, examinedEnvironment } from './examine.ts';
-import type { Failed, Finding } from './finding.ts';
+import type { FailedCheck, CheckFinding } from './finding.ts';
 import type { DoctorLimits } from './limits.ts';
 
 /** Examinations mostly wait: they go side by side, each of a cluster of its own. */
@@ -27,7 +27,7 @@ async function findingsOf(
   argv: readonly string[],
   readyTimeoutMs: number,
   limits: Partial<DoctorLimits> = {},
-): Promise<Finding[]> {
+): Promise<CheckFinding[]> {
   runs += 1;
   await using cluster = await createProcessCluster({
     runId: `doctor-test-${process.pid}-${runs}`,
@@ -41,14 +41,14 @@ async function findingsOf(
     snapshotEntries: 100,
     readyTimeoutMs,
   });
-  const findings: Finding[] = [];
+  const findings: CheckFinding[] = [];
   for await (const finding of examine(cluster, { limits })) findings.push(finding);
   expect(findings.map(({ check }) => check)).toEqual(catalogue.map(({ name }) => name));
   return findings;
 }
 
-const failuresIn = (findings: readonly Finding[]): Failed[] =>
-  findings.filter((finding): finding is Failed => finding.outcome === 'fail');
+const failuresIn = (findings: readonly CheckFinding[]): FailedCheck[] =>
+  findings.filter((finding): finding is FailedCheck => finding.outcome === 'fail');
 
 describe('a program', () => {
   test('that is the reference node keeps the contract', async () => {

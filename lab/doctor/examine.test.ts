@@ -5,19 +5,19 @@ import { describe, expect, test } from '@jest/globals';
 import { catalogue } from './catalogue.ts';
 import { connectionChecks } from './checks/connections.ts';
 import { examine, type ExamineOptions } from './examine.ts';
-import { exitCodeOf, type Finding } from './finding.ts';
+import { exitCodeOf, type CheckFinding } from './finding.ts';
 import { plantedFaults } from './testdata/faults.ts';
 import { FaultyCluster } from './testdata/faulty-cluster.ts';
 import { liberties } from './testdata/liberties.ts';
 
-async function findingsOf(cluster: FaultyCluster, options?: ExamineOptions): Promise<Finding[]> {
-  const findings: Finding[] = [];
+async function findingsOf(cluster: FaultyCluster, options?: ExamineOptions): Promise<CheckFinding[]> {
+  const findings: CheckFinding[] = [];
   for await (const finding of examine(cluster, options)) findings.push(finding);
   return findings;
 }
 
 /** Without a network. */
-const isTried = ({ check }: Finding): boolean => !connectionChecks.some(({ name }) => name === check);
+const isTried = ({ check }: CheckFinding): boolean => !connectionChecks.some(({ name }) => name === check);
 
 describe('finds nothing wrong with a node that', () => {
   test.each(Object.entries({ 'is the reference node': {}, ...liberties }))('%s', async (_name, liberty) => {
@@ -135,7 +135,7 @@ describe('an examination', () => {
   test('can be interrupted', async () => {
     await using cluster = new FaultyCluster();
     const interrupt = new AbortController();
-    const findings: Finding[] = [];
+    const findings: CheckFinding[] = [];
     for await (const finding of examine(cluster, { signal: interrupt.signal })) {
       findings.push(finding);
       if (findings.length === 3) interrupt.abort();

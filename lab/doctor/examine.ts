@@ -10,7 +10,7 @@ import type { ChosenCluster } from '../cluster/choose-cluster.ts';
 import type { Cluster, ClusterOptions } from '../cluster/cluster.ts';
 import { catalogue } from './catalogue.ts';
 import type { Check } from './check.ts';
-import type { Finding } from './finding.ts';
+import type { CheckFinding } from './finding.ts';
 import { judge, notTried } from './judge.ts';
 import { defaultLimits, type DoctorLimits } from './limits.ts';
 import { Mismatch, NotTriedError } from './mismatch.ts';
@@ -61,7 +61,7 @@ export interface ExamineOptions {
  * the cluster. Throws if the lab cannot start the nodes at all, as with a command that is no program. From
  * then on it never throws: a failure of the lab becomes findings that were not tried.
  */
-export async function* examine(cluster: Cluster, options: ExamineOptions = {}): AsyncGenerator<Finding> {
+export async function* examine(cluster: Cluster, options: ExamineOptions = {}): AsyncGenerator<CheckFinding> {
   const nodes = new ExaminedNodes(cluster, { ...defaultLimits, ...options.limits });
   let obstacle = await admit(nodes);
   for (const check of options.checks ?? catalogue) {

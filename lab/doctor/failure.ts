@@ -1,7 +1,7 @@
 /** A failed check as reports show it and journals keep it: long texts are cut, and the token is left out. */
 import * as z from 'zod';
 import { describeOutcome, excerpt, type Exchange } from './exchange.ts';
-import type { Failed } from './finding.ts';
+import type { FailedCheck } from './finding.ts';
 
 export const failureSchema = z.strictObject({
   link: z.string(),
@@ -18,7 +18,7 @@ const outputLinesMax = 8;
 const outputLineLengthMax = 300;
 const labelWidth = 10;
 
-export function failureOf({ link, expected, seen, exchanges, hint, output }: Failed): Failure {
+export function failureOf({ link, expected, seen, exchanges, hint, output }: FailedCheck): Failure {
   const calls = exchanges.map((one) => ({ request: describeRequest(one), outcome: describeOutcome(one) }));
   return { link, expected, seen, calls, hint, output: output === undefined ? undefined : lastLines(output) };
 }

@@ -10,11 +10,11 @@ interface Point {
   readonly link: string;
 }
 
-export interface Passed extends Point {
+export interface PassedCheck extends Point {
   readonly outcome: 'pass';
 }
 
-export interface Failed extends Point {
+export interface FailedCheck extends Point {
   readonly outcome: 'fail';
   readonly expected: string;
   readonly seen: string;
@@ -33,16 +33,16 @@ export interface Failed extends Point {
  */
 export type NotTriedCause = 'feature' | 'unreported' | 'earlier-failure' | 'impossible' | 'lab';
 
-export interface NotTried extends Point {
+export interface UntriedCheck extends Point {
   readonly outcome: 'not-tried';
   readonly cause: NotTriedCause;
   readonly reason: string;
 }
 
-export type Finding = Passed | Failed | NotTried;
+export type CheckFinding = PassedCheck | FailedCheck | UntriedCheck;
 
 /** 0: nothing fails. 1: something does. 4: nothing does, but the lab could not try everything. */
-export function exitCodeOf(findings: readonly Finding[]): 0 | 1 | 4 {
+export function exitCodeOf(findings: readonly CheckFinding[]): 0 | 1 | 4 {
   if (findings.some(({ outcome }) => outcome === 'fail')) return 1;
   return findings.some((finding) => finding.outcome === 'not-tried' && finding.cause === 'lab') ? 4 : 0;
 }

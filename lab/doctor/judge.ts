@@ -2,7 +2,7 @@
 import type { Check } from './check.ts';
 import { featuresIn } from './exchange.ts';
 import { problemTypeOf } from './expectations.ts';
-import type { Failed, Finding, NotTried } from './finding.ts';
+import type { FailedCheck, CheckFinding, UntriedCheck } from './finding.ts';
 import { Mismatch, NotTriedError } from './mismatch.ts';
 import type { ExaminedNodes } from './examined-nodes.ts';
 
@@ -10,7 +10,7 @@ import type { ExaminedNodes } from './examined-nodes.ts';
 const exitNoticeMs = 1_000;
 
 /** A node that ends or falls silent during a check fails it, even if the check itself found nothing. */
-export async function judge(nodes: ExaminedNodes, check: Check): Promise<Finding> {
+export async function judge(nodes: ExaminedNodes, check: Check): Promise<CheckFinding> {
   const exitsBefore = nodes.records.exits.length;
   const finding = await judgeAlone(nodes, check);
   if (finding.outcome === 'not-tried' && finding.cause === 'lab') return finding;
@@ -28,14 +28,14 @@ export async function judge(nodes: ExaminedNodes, check: Check): Promise<Finding
   return blame(check, finding, nodes, `${silent} no longer answers GET /status`, output);
 }
 
-export function notTried(check: Check, { why, message }: NotTriedError): NotTried {
+export function notTried(check: Check, { why, message }: NotTriedError): UntriedCheck {
   return { ...point(check), outcome: 'not-tried', cause: why, reason: message };
 }
 
 /** How often a check is tried while a node answers `maybe`: a busy machine is reason enough for that. */
 const triesMax = 3;
 
-async function judgeAlone(nodes: ExaminedNodes, check: Check, tries = 1): Promise<Finding> {
+async function judgeAlone(nodes: ExaminedNodes, check: Check, tries = 1): Promise<CheckFinding> {
   const { feature } = check;
   nodes.records.beginCheck();
   try {
@@ -70,7 +70,13 @@ async function withinLimit(nodes: ExaminedNodes, check: Check): Promise<void> {
 }
 
 /** A finding for a node that ended or fell silent. It keeps what the check itself found, if that failed too. */
-function blame(check: Check, finding: Finding, nodes: ExaminedNodes, event: string, output: string): Failed {
+function blame(
+  check: Check,
+  finding: CheckFinding,
+  nodes: ExaminedNodes,
+  event: string,
+  output: string,
+): FailedCheck {
   const hint = 'No request and no peer may end or block a node. Its last output is below.';
   const seen = `${event} during this check`;
   if (finding.outcome === 'fail') return { ...finding, seen: `${seen}; and ${finding.seen}`, hint, output };
@@ -78,7 +84,7 @@ function blame(check: Check, finding: Finding, nodes: ExaminedNodes, event: stri
   return failed(check, new Mismatch(expected, seen, nodes.records.latestOfCheck, { hint, output }));
 }
 
-function failed(check: Check, { expected, seen, exchanges, more }: Mismatch): Failed {
+function failed(check: Check, { expected, seen, exchanges, more }: Mismatch): FailedCheck {
   return { ...point(check), outcome: 'fail', expected, seen, exchanges, hint: check.hint, ...more };
 }
 

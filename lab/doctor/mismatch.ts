@@ -1,6 +1,6 @@
 import type { Exchange } from './exchange.ts';
 import { messageOf } from '../lab-error.ts';
-import type { Failed, NotTriedCause } from './finding.ts';
+import type { FailedCheck, NotTriedCause } from './finding.ts';
 
 /** Thrown by a check: the node does not keep the contract. */
 export class Mismatch extends Error {
@@ -9,7 +9,7 @@ export class Mismatch extends Error {
   readonly seen: string;
   readonly exchanges: readonly Exchange[];
   /** The output of a node that is to blame by not running, and a better hint than the check's own. */
-  readonly more: Partial<Pick<Failed, 'hint' | 'output'>>;
+  readonly more: Partial<Pick<FailedCheck, 'hint' | 'output'>>;
 
   constructor(
     expected: string,

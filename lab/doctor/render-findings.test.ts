@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Exchange } from './exchange.ts';
-import type { Finding } from './finding.ts';
+import type { CheckFinding } from './finding.ts';
 import {
   findingsToJson,
   groupFindings,
@@ -21,16 +21,16 @@ const exchange: Exchange = {
   },
   outcome: { kind: 'none', code: 'timeout', message: 'no whole answer' },
 };
-const passed: Finding = { ...point, check: 'one', outcome: 'pass' };
-const untried: Finding = {
+const passed: CheckFinding = { ...point, check: 'one', outcome: 'pass' };
+const untried: CheckFinding = {
   ...point,
   check: 'two',
   outcome: 'not-tried',
   cause: 'feature',
   reason: 'not listed',
 };
-const labFailed: Finding = { ...untried, cause: 'lab', reason: 'the lab failed: no disk' };
-const failed: Finding = {
+const labFailed: CheckFinding = { ...untried, cause: 'lab', reason: 'the lab failed: no disk' };
+const failed: CheckFinding = {
   ...point,
   check: 'three',
   outcome: 'fail',
@@ -79,8 +79,8 @@ test('findings as JSON keep all fields and say the exit code', () => {
   expect(JSON.parse(findingsToJson([passed, untried]))).toMatchObject({ exitCode: 0 });
 });
 
-const passOf = (check: string): Finding => ({ ...point, check, outcome: 'pass' });
-const untriedFor = (check: string, reason: string): Finding => ({
+const passOf = (check: string): CheckFinding => ({ ...point, check, outcome: 'pass' });
+const untriedFor = (check: string, reason: string): CheckFinding => ({
   ...point,
   check,
   outcome: 'not-tried',
@@ -89,7 +89,7 @@ const untriedFor = (check: string, reason: string): Finding => ({
 });
 
 // eslint-disable-next-line @typescript-eslint/require-await -- findings come as they are found
-async function* asTheyCome(findings: readonly Finding[]): AsyncGenerator<Finding> {
+async function* asTheyCome(findings: readonly CheckFinding[]): AsyncGenerator<CheckFinding> {
   yield* findings;
 }
 
@@ -104,7 +104,7 @@ test('checks that were not tried for one reason make one line', async () => {
     untriedFor('m', 'not listed'),
   ];
   const lines: string[] = [];
-  const all: Finding[] = [];
+  const all: CheckFinding[] = [];
   for await (const group of groupFindings(asTheyCome(findings))) {
     lines.push(renderTogether(group));
     all.push(...group);

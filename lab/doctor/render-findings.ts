@@ -1,11 +1,11 @@
 /** Findings as text for a terminal, and as JSON for programs. Pure. */
 import { failureLines, failureOf } from './failure.ts';
-import { exitCodeOf, type Finding, type NotTried } from './finding.ts';
+import { exitCodeOf, type CheckFinding, type UntriedCheck } from './finding.ts';
 
 const mark = { pass: 'ok  ', fail: 'FAIL', 'not-tried': '-   ' } as const;
 
 /** One finding: a line, and for a failure the expected answer, the actual one, and advice. */
-export function renderFinding(finding: Finding): string {
+export function renderFinding(finding: CheckFinding): string {
   const { outcome, check } = finding;
   const line = `${mark[outcome]} ${check}`;
   switch (finding.outcome) {
@@ -23,9 +23,9 @@ export function renderFinding(finding: Finding): string {
  * together.
  */
 export async function* groupFindings(
-  findings: AsyncIterable<Finding>,
-): AsyncGenerator<readonly [Finding, ...Finding[]]> {
-  let untried: [NotTried, ...NotTried[]] | undefined;
+  findings: AsyncIterable<CheckFinding>,
+): AsyncGenerator<readonly [CheckFinding, ...CheckFinding[]]> {
+  let untried: [UntriedCheck, ...UntriedCheck[]] | undefined;
   for await (const finding of findings) {
     if (finding.outcome === 'not-tried' && finding.reason === untried?.[0].reason) {
       untried.push(finding);
@@ -41,7 +41,7 @@ export async function* groupFindings(
 const namesMax = 5;
 
 /** A group of findings as one. */
-export function renderTogether(findings: readonly [Finding, ...Finding[]]): string {
+export function renderTogether(findings: readonly [CheckFinding, ...CheckFinding[]]): string {
   const names = findings.map(({ check }) => check);
   const more = names.length - namesMax;
   const check = more > 0 ? `${names.slice(0, namesMax).join(', ')} and ${more} more` : names.join(', ');
@@ -52,8 +52,8 @@ export function renderTogether(findings: readonly [Finding, ...Finding[]]): stri
  * The last lines: the counts, and the next step.
  * @param test the command that tests the same node under faults
  */
-export function renderSummary(findings: readonly Finding[], test = 'raft-lab test'): string {
-  const count = (outcome: Finding['outcome']): number =>
+export function renderSummary(findings: readonly CheckFinding[], test = 'raft-lab test'): string {
+  const count = (outcome: CheckFinding['outcome']): number =>
     findings.filter((finding) => finding.outcome === outcome).length;
   const counts = `${count('pass')} ok, ${count('fail')} failed, ${count('not-tried')} not tried`;
   const [first] = findings.filter(({ outcome }) => outcome === 'fail');
@@ -68,6 +68,6 @@ export function renderSummary(findings: readonly Finding[], test = 'raft-lab tes
 }
 
 /** All findings as JSON: `{exitCode, findings}`, with the findings' own fields. */
-export function findingsToJson(findings: readonly Finding[]): string {
+export function findingsToJson(findings: readonly CheckFinding[]): string {
   return `${JSON.stringify({ exitCode: exitCodeOf(findings), findings }, undefined, 2)}\n`;
 }

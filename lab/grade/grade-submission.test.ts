@@ -6,7 +6,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { gradeSubmission } from './grade-submission.ts';
 import { examined, fail, pass, smallRubric, submission } from './testdata/small-class.ts';
 import { circumstancesOf, Journal } from './work/journal.ts';
-import type { Outcome } from './work/job.ts';
+import type { JobOutcome } from './work/job.ts';
 import type { Workforce } from './work/workforce.ts';
 
 let out: string;
@@ -22,7 +22,7 @@ const by = { worker: 'here', widening: 1 };
  * @param builds their outcomes, one after another; an interrupted one leaves half a copy
  * @param plansMax interrupted before the next one
  */
-async function grade(builds: (Outcome | 'interrupted')[], plansMax = 4) {
+async function grade(builds: (JobOutcome | 'interrupted')[], plansMax = 4) {
   const done: string[] = [];
   const interrupt = new AbortController();
   const workforce: Pick<Workforce, 'do'> = {

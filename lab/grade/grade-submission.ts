@@ -5,9 +5,16 @@ import { questionsOf, type Rubric } from './rubric/rubric.ts';
 import { gradeOf } from './score/grade.ts';
 import { keepsCopy, markCopy, unmarkCopy } from './submission/kept-copies.ts';
 import { nameOf, isAttempted, type Submission, type SubmissionRecord } from './submission/submission.ts';
-import { attemptsMax, jobKey, labsFault, type Job, type Outcome, type Progress } from './work/job.ts';
+import {
+  attemptsMax,
+  jobKey,
+  labsFault,
+  type Job,
+  type JobOutcome,
+  type SubmissionProgress,
+} from './work/job.ts';
 import type { Journal } from './work/journal.ts';
-import { buildLogOf, smallTestFile, type ClusterWish, type Places, type Task } from './work/task.ts';
+import { buildLogOf, smallTestFile, type ClusterWish, type TaskFolders, type Task } from './work/task.ts';
 import type { TaskResult, Workforce } from './work/workforce.ts';
 import { itemStanding } from './score/item-standing.ts';
 import { obstacle } from './score/obstacle.ts';
@@ -32,7 +39,7 @@ export async function gradeSubmission(grading: Grading, submission: Submission, 
   const { id, digest, directory } = submission;
   const copy = join(grading.copies, `${id}-${digest}`);
   const interrupted = (): boolean => signal.aborted;
-  const places: Places = { source: directory, copy, outputs: grading.out };
+  const places: TaskFolders = { source: directory, copy, outputs: grading.out };
 
   const perform = async (job: Job, attempt: number): Promise<TaskResult> => {
     const task = taskOf(grading, submission, job, copy);
@@ -89,7 +96,11 @@ export async function gradeSubmission(grading: Grading, submission: Submission, 
  * The next job of a submission, or undefined when it is graded. Jobs that cannot earn points any more are
  * left out. Pure.
  */
-export function nextJob(rubric: Rubric, submission: SubmissionRecord, progress: Progress): Job | undefined {
+export function nextJob(
+  rubric: Rubric,
+  submission: SubmissionRecord,
+  progress: SubmissionProgress,
+): Job | undefined {
   if (obstacle(submission, progress) !== undefined) return undefined;
   for (const kind of ['prepare', 'contract'] as const)
     if (progress.get(kind)?.settled !== true) return { kind };
@@ -140,7 +151,7 @@ function taskOf(
 }
 
 /** Undefined if the task was given up. */
-function outcomeOf({ answer }: TaskResult): Outcome | undefined {
+function outcomeOf({ answer }: TaskResult): JobOutcome | undefined {
   switch (answer.kind) {
     case 'outcome':
       return answer.outcome;
@@ -151,7 +162,7 @@ function outcomeOf({ answer }: TaskResult): Outcome | undefined {
   }
 }
 
-function inWords(outcome: Outcome): string {
+function inWords(outcome: JobOutcome): string {
   switch (outcome.verdict) {
     case 'pass':
       return 'pass';

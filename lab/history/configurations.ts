@@ -6,7 +6,7 @@
 import type { ChangeEvent, HistoryEvent, Membership, NodeId, Status } from './history.ts';
 
 /** A request that may have taken effect, or may yet. */
-interface Pending {
+interface PendingChange {
   readonly to: Membership;
   readonly onTopOf: number;
   /** Whether one voter more or less is all that it changes. */
@@ -17,7 +17,7 @@ interface Pending {
 /** A fold over the history, from its first line. */
 export class Configurations {
   #base: Membership;
-  readonly #pending = new Map<number, Pending>();
+  readonly #pending = new Map<number, PendingChange>();
   #possible: readonly Membership[];
 
   /** @param voters the first configuration */
@@ -73,9 +73,9 @@ export class Configurations {
   #isSettledBy({ voters, learners, configIndex, commitIndex }: Status): boolean {
     if (voters === undefined || configIndex === undefined || commitIndex === undefined) return false;
     if (commitIndex < configIndex) return false;
-    const said = nameOf(sorted({ voters, learners: learners ?? [] }));
+    const reportedName = nameOf(sorted({ voters, learners: learners ?? [] }));
     for (const { to, onTopOf, isSingle, state } of this.#pending.values()) {
-      if (state !== 'unknown' || !isSingle || configIndex <= onTopOf || nameOf(to) !== said) continue;
+      if (state !== 'unknown' || !isSingle || configIndex <= onTopOf || nameOf(to) !== reportedName) continue;
       this.#settle(to);
       return true;
     }

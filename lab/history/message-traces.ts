@@ -3,13 +3,13 @@
  * votes and entries, but not complete.
  */
 import type { NodeId } from './history.ts';
-import type { Passed, PassedCall } from './messages.ts';
+import type { MessageLine, CallLine } from './messages.ts';
 import type { AppendEntries, LogEntry } from './rpc.ts';
-import type { Traces, Told, TraceLine } from './trace.ts';
+import type { Traces, TraceEvent, TraceLine } from './trace.ts';
 
 interface Sources {
   readonly traces?: Traces | undefined;
-  readonly messages?: readonly Passed[] | undefined;
+  readonly messages?: readonly MessageLine[] | undefined;
 }
 
 /** The traces that nodes printed or, without them, those that their messages tell. */
@@ -17,14 +17,14 @@ export function tracesIn({ traces, messages = [] }: Sources): Traces {
   return traces?.size ? traces : tracesOfMessages(messages);
 }
 
-export function tracesOfMessages(messages: readonly Passed[]): Traces {
+export function tracesOfMessages(messages: readonly MessageLine[]): Traces {
   const nodes = new Map<NodeId, HeardNode>();
   const nodeOf = (name: NodeId): HeardNode => {
     const node = nodes.get(name) ?? new HeardNode(name);
     nodes.set(name, node);
     return node;
   };
-  const calls = new Map<number, PassedCall>();
+  const calls = new Map<number, CallLine>();
   for (const passed of messages) {
     if ('call' in passed) {
       const { id, from, call, time } = passed;
@@ -45,11 +45,11 @@ export function tracesOfMessages(messages: readonly Passed[]): Traces {
         node.installs(call.lastIncludedIndex, call.lastIncludedTerm);
     }
   }
-  return new Map([...nodes].map(([name, { told }]) => [name, told]));
+  return new Map([...nodes].map(([name, { event }]) => [name, event]));
 }
 
 class HeardNode {
-  readonly told: Told[] = [];
+  readonly event: TraceEvent[] = [];
   readonly #name: NodeId;
   /** The terms of the entries, from the first on. */
   readonly #log: number[] = [];
@@ -109,6 +109,6 @@ class HeardNode {
   }
 
   #tell(line: TraceLine): void {
-    this.told.push({ line, at: this.told.length + 1, timeNs: this.#timeNs });
+    this.event.push({ line, at: this.event.length + 1, timeNs: this.#timeNs });
   }
 }

@@ -29,8 +29,8 @@ const passed = z.union([
   /** From here on messages are missing, so that the rest of the record proves nothing. */
   z.object({ time, unheard: z.string() }),
 ]);
-export type PassedCall = z.infer<typeof passedCall>;
-export type Passed = z.infer<typeof passed>;
+export type CallLine = z.infer<typeof passedCall>;
+export type MessageLine = z.infer<typeof passed>;
 
 /** Of a command and of a snapshot, a run keeps no more than this: enough for the value that a client writes. */
 const shownMax = 200;
@@ -77,11 +77,11 @@ export const messagesFile = 'messages.jsonl';
  * cut short.
  */
 export function readMessages(text: string): {
-  readonly passed: readonly Passed[];
+  readonly passed: readonly MessageLine[];
   readonly problem?: string;
 } {
   const lines = text.split('\n');
-  const read: Passed[] = [];
+  const read: MessageLine[] = [];
   // The text after the last line end is empty, or was being written when the lab ended.
   for (const [at, line] of lines.slice(0, -1).entries()) {
     const { data } = passed.safeParse(parseJson(line));

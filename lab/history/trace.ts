@@ -34,7 +34,7 @@ export type TraceLine =
   | { readonly raft: 'install'; readonly index: number; readonly term: number; readonly last: number }
   | ({ readonly raft: 'config'; readonly index: number } & Voters);
 
-export interface Told {
+export interface TraceEvent {
   readonly line: TraceLine;
   /** The number of the line in the log of its node, counted from 1. */
   readonly at: number;
@@ -43,7 +43,7 @@ export interface Told {
 }
 
 /** The lines of each node, over all its incarnations. */
-export type Traces = ReadonlyMap<NodeId, readonly Told[]>;
+export type Traces = ReadonlyMap<NodeId, readonly TraceEvent[]>;
 
 type Fields = Readonly<Record<string, keyof typeof described>>;
 const fields: Readonly<Record<TraceLine['raft'], Fields>> = {
@@ -106,8 +106,8 @@ export const incarnationMark = '--- life ';
  * cut short by the node's end is none.
  * @param onProblem told of lines that are not as `docs/trace.md` words them
  */
-export function readTrace(log: string, onProblem?: (at: number, problem: string) => void): Told[] {
-  const traceLines: Told[] = [];
+export function readTrace(log: string, onProblem?: (at: number, problem: string) => void): TraceEvent[] {
+  const traceLines: TraceEvent[] = [];
   let at = 0;
   let timeNs = 0;
   let stamp = '';

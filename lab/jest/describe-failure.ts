@@ -31,10 +31,10 @@ export function describeFailure(run: RunHistory, properties: readonly PropertyRe
 }
 
 function evidenceLines({ evidence }: PropertyResult): string[] {
-  const shown = evidence.slice(0, evidenceMax);
-  const hidden = evidence.length - shown.length;
+  const firstEvidence = evidence.slice(0, evidenceMax);
+  const hidden = evidence.length - firstEvidence.length;
   return [
-    ...shown.flatMap(({ summary, details = [], events }) => [
+    ...firstEvidence.flatMap(({ summary, details = [], events }) => [
       summary,
       ...(details.length > linesMax ? [`    … ${details.length - linesMax} lines before these`] : []),
       ...details.slice(-linesMax).map((line) => `    ${line}`),

@@ -2,7 +2,7 @@
 import { playAgain } from '../small-test/play-again.ts';
 import { renderPlay, renderSteps } from '../small-test/render.ts';
 import { readSmallTest, type SmallTest } from '../small-test/small-test.ts';
-import type { Play } from '../small-test/stage.ts';
+import type { Play } from '../small-test/runner.ts';
 import { withLoneNode, type RulesSettings } from './ask-rules.ts';
 
 /** The result of a small test, for `toPassSmallTest`. */

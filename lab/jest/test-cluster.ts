@@ -167,13 +167,13 @@ export class TestCluster implements AsyncDisposable {
 
   #roles(): string {
     const { observer } = this.#conductor.stage;
-    const said = this.nodes.map((node) => {
+    const roles = this.nodes.map((node) => {
       const status = observer.status(node);
       return status === undefined
         ? `${node} does not answer`
         : `${node}: ${status.role} in term ${status.term}`;
     });
-    return `${said.join(', ')}.`;
+    return `${roles.join(', ')}.`;
   }
 }
 

@@ -3,12 +3,12 @@
  */
 import type { Membership, NodeId } from '../history/history.ts';
 
-export type Place = 'voter' | 'learner' | 'outside';
-export type Edit = ReadonlyMap<NodeId, Place>;
+export type Role = 'voter' | 'learner' | 'outside';
+export type Edit = ReadonlyMap<NodeId, Role>;
 
 export function edited({ voters, learners }: Membership, edit: Edit): Membership {
   const others = (nodes: readonly NodeId[]): NodeId[] => nodes.filter((node) => !edit.has(node));
-  const placed = (wanted: Place): NodeId[] =>
+  const placed = (wanted: Role): NodeId[] =>
     [...edit].filter(([, place]) => place === wanted).map(([node]) => node);
   return {
     voters: [...others(voters), ...placed('voter')].toSorted(),
@@ -16,6 +16,6 @@ export function edited({ voters, learners }: Membership, edit: Edit): Membership
   };
 }
 
-export function editOf(nodes: readonly NodeId[], place: Place): Edit {
+export function editOf(nodes: readonly NodeId[], place: Role): Edit {
   return new Map(nodes.map((node) => [node, place]));
 }

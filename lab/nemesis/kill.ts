@@ -1,6 +1,6 @@
 import type { Fault } from '../plan/plan.ts';
 import type { Nemesis } from './nemesis.ts';
-import { nodeFault, type Act } from './node-fault.ts';
+import { nodeFault, type NodeAction } from './node-fault.ts';
 
 /** Restarts of several nodes begin this far apart, at most. */
 const staggerMsMax = 250;
@@ -8,7 +8,7 @@ const staggerMsMax = 250;
 type Kill = Extract<Fault, { kind: 'kill' | 'power-cut' }>;
 
 /** All nodes end at the same moment. At the end of the step they come back on their own disks, in random order. */
-export function endedBy(strike: Act<Kill>): Nemesis<Kill> {
+export function endedBy(strike: NodeAction<Kill>): Nemesis<Kill> {
   return {
     ...nodeFault(strike),
     async end({ nodes }, { control, random, sleep }) {

@@ -1,15 +1,11 @@
 import type { Random } from '@raft-lab/workloads';
 import type { Flow, LinkEffect, NodeId } from '../links/links.ts';
 import type { Fault } from '../plan/plan.ts';
-import type { Nemesis, Skipped, View } from './nemesis.ts';
+import type { Nemesis, Skip, View } from './nemesis.ts';
 
 interface LinkFaultRules<F extends Fault> {
   /** The nodes and flows concerned, or why there are none. */
-  resolve(
-    fault: F,
-    view: View,
-    random: Random,
-  ): { nodes: readonly NodeId[]; flows: readonly Flow[] } | Skipped;
+  resolve(fault: F, view: View, random: Random): { nodes: readonly NodeId[]; flows: readonly Flow[] } | Skip;
   effect(fault: F): LinkEffect;
 }
 

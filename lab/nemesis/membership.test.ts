@@ -4,7 +4,7 @@ import type { Membership, Status } from '../history/history.ts';
 import type { Fault } from '../plan/plan.ts';
 import { edited } from './edit.ts';
 import { membership } from './membership.ts';
-import type { Context, Resolved, View } from './nemesis.ts';
+import type { Context, AimedFault, View } from './nemesis.ts';
 import { viewOf } from './testdata/view.ts';
 
 type Change = Extract<Fault, { kind: 'membership' }>;
@@ -133,7 +133,7 @@ function granting(leaders: readonly string[] = ['n1'], refusals = 0) {
   return { asked, started, context, now: () => now };
 }
 
-const resolved = (fault: Change, nodes: readonly string[]): Resolved<Change> => ({
+const resolved = (fault: Change, nodes: readonly string[]): AimedFault<Change> => ({
   step: 's',
   fault,
   nodes,

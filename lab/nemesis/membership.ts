@@ -1,7 +1,14 @@
 import type { NodeId } from '../links/links.ts';
 import type { Fault } from '../plan/plan.ts';
 import { editOf, type Edit } from './edit.ts';
-import { skipped, type Asked, type Context, type Nemesis, type Resolution, type View } from './nemesis.ts';
+import {
+  skipped,
+  type RequestOutcome,
+  type Context,
+  type Nemesis,
+  type Resolution,
+  type View,
+} from './nemesis.ts';
 import { missingFeature, resolveTarget } from './targets.ts';
 
 type Change = Extract<Fault, { kind: 'membership' }>;
@@ -40,7 +47,7 @@ export const membership: Nemesis<Change> = {
     await Promise.all(coming.map((node) => bringUp(node, context)));
     let chosen = leaving;
     let askedLast: NodeId | undefined;
-    const ask = (): Promise<Asked> =>
+    const ask = (): Promise<RequestOutcome> =>
       context.operator.change(step, (leader, isFree) => {
         // The target is the node that leads when it is asked, not when the step began.
         if (fault.target === 'leader' && isFree) chosen = [leader];
@@ -80,12 +87,12 @@ function withoutGuests(view: View): View {
   return { ...view, voters: view.voters.filter((node) => !view.guests.includes(node)) };
 }
 
-interface Parted {
+interface Movers {
   readonly leaving: readonly NodeId[];
   readonly coming: readonly NodeId[];
 }
 
-function parted({ change }: Change, nodes: readonly NodeId[]): Parted {
+function parted({ change }: Change, nodes: readonly NodeId[]): Movers {
   switch (change) {
     case 'add':
       return { leaving: [], coming: nodes };
@@ -107,9 +114,9 @@ async function bringUp(node: NodeId, { control, view, snapshotEntries, sleep }: 
   if (view().nodes.includes(node)) return;
   const hasDropped = (): boolean => {
     const now = view();
-    const said = now.leader === null ? undefined : now.status(now.leader);
-    if (said === undefined) return false;
-    return said.snapshotIndex === undefined || said.snapshotIndex > snapshotEntries;
+    const status = now.leader === null ? undefined : now.status(now.leader);
+    if (status === undefined) return false;
+    return status.snapshotIndex === undefined || status.snapshotIndex > snapshotEntries;
   };
   for (let waitedMs = 0; waitedMs < compactedWithinMs && !hasDropped(); waitedMs += lookEveryMs)
     await sleep(lookEveryMs);

@@ -49,7 +49,8 @@ export interface NodeControl {
 }
 
 /** The outcome of a request to the leader: done, or given up for a reason. */
-export type Asked = { readonly kind: 'done' } | { readonly kind: 'given-up'; readonly reason: string };
+export type RequestOutcome =
+  { readonly kind: 'done' } | { readonly kind: 'given-up'; readonly reason: string };
 
 /** The lab as the operator of the cluster, with every request on record; the runner implements it. */
 export interface ClusterOperator {
@@ -58,9 +59,9 @@ export interface ClusterOperator {
    * @param choose the change, given the leader. It may choose anew as long as `isFree`: all earlier choices
    * were refused.
    */
-  change(step: string, choose: (leader: NodeId, isFree: boolean) => Edit): Promise<Asked>;
+  change(step: string, choose: (leader: NodeId, isFree: boolean) => Edit): Promise<RequestOutcome>;
   takeSnapshot(step: string, node: NodeId): Promise<void>;
-  transferLeadership(step: string, to: NodeId): Promise<Asked>;
+  transferLeadership(step: string, to: NodeId): Promise<RequestOutcome>;
 }
 
 /** The clients of the cluster; the runner implements it. */
@@ -89,20 +90,20 @@ export interface Context {
 }
 
 /** Why a fault has no target. If `isFinal`, waiting does not help. */
-export interface Skipped {
+export interface Skip {
   readonly kind: 'skipped';
   readonly reason: string;
   readonly isFinal?: true;
 }
 
-export const skipped = (reason: string): Skipped => ({ kind: 'skipped', reason });
+export const skipped = (reason: string): Skip => ({ kind: 'skipped', reason });
 
 /** The nodes and rules of a fault. */
 export type Resolution =
   | { readonly kind: 'resolved'; readonly nodes: readonly NodeId[]; readonly rules: readonly LinkRule[] }
-  | Skipped;
+  | Skip;
 
-export interface Resolved<F extends Fault = Fault> {
+export interface AimedFault<F extends Fault = Fault> {
   readonly step: string;
   readonly fault: F;
   readonly nodes: readonly NodeId[];
@@ -113,7 +114,7 @@ export interface Resolved<F extends Fault = Fault> {
  * The outcome of a fault that the cluster has to grant: its nodes in the end, and why it is not in force, if
  * it is not.
  */
-export interface Begun {
+export interface Onset {
   readonly nodes: readonly NodeId[];
   readonly givenUp?: string;
   /** How the fault differs from the planned one. */
@@ -122,8 +123,8 @@ export interface Begun {
 
 export interface Nemesis<F extends Fault = Fault> {
   resolve(fault: F, view: View, random: Random): Resolution;
-  begin(resolved: Resolved<F>, context: Context): Promise<Begun | undefined>;
+  begin(resolved: AimedFault<F>, context: Context): Promise<Onset | undefined>;
   /** Whether the fault has had its effect, and can end before its time is up. */
-  isDone?(resolved: Resolved<F>, context: Context): boolean;
-  end(resolved: Resolved<F>, context: Context): Promise<void>;
+  isDone?(resolved: AimedFault<F>, context: Context): boolean;
+  end(resolved: AimedFault<F>, context: Context): Promise<void>;
 }

@@ -1,14 +1,21 @@
 import type { NodeId } from '../links/links.ts';
 import type { Fault } from '../plan/plan.ts';
-import type { Context, Nemesis, Resolved } from './nemesis.ts';
+import type { Context, Nemesis, AimedFault } from './nemesis.ts';
 import { resolveNodes } from './targets.ts';
 
 /** Done to one node. The promise that it may return is waited for. */
-export type Act<F extends Fault> = (node: NodeId, context: Context, resolved: Resolved<F>) => unknown;
+export type NodeAction<F extends Fault> = (
+  node: NodeId,
+  context: Context,
+  resolved: AimedFault<F>,
+) => unknown;
 
 /** A fault that concerns nodes and no links: each node is struck, and let go, at the same moment as the others. */
-export function nodeFault<F extends Fault>(strike: Act<F>, letGo: Act<F> = () => undefined): Nemesis<F> {
-  const toEach = (act: Act<F>) => async (resolved: Resolved<F>, context: Context) => {
+export function nodeFault<F extends Fault>(
+  strike: NodeAction<F>,
+  letGo: NodeAction<F> = () => undefined,
+): Nemesis<F> {
+  const toEach = (act: NodeAction<F>) => async (resolved: AimedFault<F>, context: Context) => {
     await Promise.all(resolved.nodes.map((node) => act(node, context, resolved)));
     return undefined;
   };

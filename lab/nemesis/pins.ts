@@ -3,7 +3,7 @@
  */
 import type { HistoryEvent } from '../history/history.ts';
 import type { Fault } from '../plan/plan.ts';
-import { skipped, type Resolution, type Resolved, type View } from './nemesis.ts';
+import { skipped, type Resolution, type AimedFault, type View } from './nemesis.ts';
 
 /**
  * The recorded target of each step, by the step's name. Steps that the recorded run did not reach are
@@ -56,7 +56,7 @@ export function pinnedFault(fault: Fault, pin: Resolution): Fault {
 }
 
 /** A remark for the reader when a pinned step begins: a recorded leader need not lead now. */
-export function pinnedRemark(fault: Fault, { nodes }: Resolved, { leader }: View): string | undefined {
+export function pinnedRemark(fault: Fault, { nodes }: AimedFault, { leader }: View): string | undefined {
   if (fault.target !== 'leader' || leader === nodes[0]) return undefined;
   return `${nodes.join()} led in the recorded run; now ${leader ?? 'nobody'} leads`;
 }

@@ -2,13 +2,13 @@ import type { Random } from '@raft-lab/workloads';
 import type { Feature } from '../history/features.ts';
 import type { NodeId } from '../links/links.ts';
 import { stepNamed, type Fault, type Target } from '../plan/plan.ts';
-import { skipped, type Resolution, type Skipped, type View } from './nemesis.ts';
+import { skipped, type Resolution, type Skip, type View } from './nemesis.ts';
 
 /**
  * The present nodes of a target, or why it has none. Only running nodes are drawn: a dead node cannot be
  * harmed again.
  */
-export function resolveTarget(target: Target, view: View, random: Random): readonly NodeId[] | Skipped {
+export function resolveTarget(target: Target, view: View, random: Random): readonly NodeId[] | Skip {
   const { running, leader } = view;
   const voting = running.filter((node) => view.voters.includes(node));
   const size = view.voters.length;
@@ -75,7 +75,7 @@ export function resolveEnds(
   fault: { readonly target: Target; readonly others?: Target | undefined },
   view: View,
   random: Random,
-): Readonly<Record<'nodes' | 'others', readonly NodeId[]>> | Skipped {
+): Readonly<Record<'nodes' | 'others', readonly NodeId[]>> | Skip {
   const nodes = resolveTarget(fault.target, view, random);
   if ('reason' in nodes) return nodes;
   const others = fault.others === undefined ? view.nodes : resolveTarget(fault.others, view, random);
@@ -89,7 +89,7 @@ export function resolveNodes({ target }: Pick<Fault, 'target'>, view: View, rand
 }
 
 /** Why a fault that needs a feature of the nodes is left out, or undefined if each of them lists it. */
-export function missingFeature(view: View, nodes: readonly NodeId[], feature: Feature): Skipped | undefined {
+export function missingFeature(view: View, nodes: readonly NodeId[], feature: Feature): Skip | undefined {
   const unheard = nodes.filter((node) => view.status(node) === undefined);
   const without = nodes.filter((node) => view.status(node)?.features.includes(feature) === false);
   if (without.length > 0)

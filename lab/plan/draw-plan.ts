@@ -133,7 +133,7 @@ function slowedBy(factor: number): (card: Card) => Card {
   });
 }
 
-interface Dealt {
+interface DealtCard {
   readonly card: Card;
   /** With their times in the plan. */
   readonly moves: readonly Move[];
@@ -141,11 +141,11 @@ interface Dealt {
   readonly toMs: number;
 }
 
-function dealtAt(atMs: number, card: Card, random: Random, moves = card.deal(random)): Dealt {
+function dealtAt(atMs: number, card: Card, random: Random, moves = card.deal(random)): DealtCard {
   return { card, moves: movedTo(atMs, moves), fromMs: atMs, toMs: atMs + lengthOf(card, moves) };
 }
 
-function dealtUntil(untilMs: number, card: Card, random: Random): Dealt {
+function dealtUntil(untilMs: number, card: Card, random: Random): DealtCard {
   const moves = card.deal(random);
   return dealtAt(untilMs - lengthOf(card, moves), card, random, moves);
 }
@@ -165,10 +165,10 @@ function lane(
   gapMs: readonly [number, number],
   untilMs: number,
   random: Random,
-  taken: readonly Dealt[] = [],
-): Dealt[] {
+  taken: readonly DealtCard[] = [],
+): DealtCard[] {
   const deck = playable.filter((card) => card.lane === name);
-  const dealt: Dealt[] = [];
+  const dealt: DealtCard[] = [];
   let atMs = quietMs;
   for (;;) {
     let leftMs = untilMs - atMs - takenBetween(atMs, untilMs, taken);
@@ -195,13 +195,13 @@ function lane(
   }
 }
 
-function takenBetween(fromMs: number, untilMs: number, taken: readonly Dealt[]): number {
+function takenBetween(fromMs: number, untilMs: number, taken: readonly DealtCard[]): number {
   const lengths = taken.map((span) => Math.min(untilMs, span.toMs) - Math.max(fromMs, span.fromMs));
   return lengths.reduce((sum, ms) => sum + Math.max(0, ms), 0);
 }
 
 /** The first time from `atMs` on that begins a free stretch of `lengthMs`. */
-function freeFrom(atMs: number, lengthMs: number, taken: readonly Dealt[]): number {
+function freeFrom(atMs: number, lengthMs: number, taken: readonly DealtCard[]): number {
   return taken.reduce(
     (fromMs, span) => (fromMs < span.toMs && fromMs + lengthMs > span.fromMs ? span.toMs : fromMs),
     atMs,
@@ -222,7 +222,7 @@ const operationsPerSecondMin = 5;
 
 function coverageNeeds(
   schedule: readonly Step[],
-  dealt: readonly Dealt[],
+  dealt: readonly DealtCard[],
   durationMs: number,
 ): CoverageNeed[] {
   const deposed = dealt.filter(({ card }) => card.deposes).length;

@@ -26,8 +26,8 @@ const charactersShown = 400;
 
 export function problemLines(file: string, problems: readonly Problem[]): string {
   const lines = problems.slice(0, problemsShown).map(({ line, message }) => {
-    const shown = message.length > charactersShown ? `${message.slice(0, charactersShown)}…` : message;
-    return `${file}${line === undefined ? '' : `:${line}`}: ${shown}`;
+    const excerpt = message.length > charactersShown ? `${message.slice(0, charactersShown)}…` : message;
+    return `${file}${line === undefined ? '' : `:${line}`}: ${excerpt}`;
   });
   const more = problems.length - lines.length;
   return [...lines, ...(more > 0 ? [`${file}: ${more} more mistakes`] : [])].join('\n');

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
-import { linkedIn, linkTo, type Linked } from './link.ts';
+import { linkedIn, linkTo, type LinkTarget } from './link.ts';
 import { defaultSetup } from './open-scene.ts';
 
-test.each<Linked>([
+test.each<LinkTarget>([
   { scene: 'figure-8' },
   { scene: 'figure-8', atMs: 1_200 },
   { mutant: 'votes-twice', seed: 12 },

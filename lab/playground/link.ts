@@ -8,10 +8,10 @@ const linkedSchema = z.union([
   z.strictObject({ mutant: z.string().optional(), seed: z.int().min(0) }),
   z.strictObject({ setup: setupSchema, acts: z.array(timedActSchema).max(2_000), atMs: z.number().min(0) }),
 ]);
-export type Linked = z.infer<typeof linkedSchema>;
+export type LinkTarget = z.infer<typeof linkedSchema>;
 
 /** Short names for scenes and seeds, and JSON for other experiments. */
-export function linkTo(linked: Linked): string {
+export function linkTo(linked: LinkTarget): string {
   if ('scene' in linked)
     return `#scene=${linked.scene}${linked.atMs === undefined ? '' : `&at=${Math.round(linked.atMs)}`}`;
   if ('seed' in linked)
@@ -20,7 +20,7 @@ export function linkTo(linked: Linked): string {
 }
 
 /** @returns undefined if it is no link of this page, or a damaged one */
-export function linkedIn(hash: string): Linked | undefined {
+export function linkedIn(hash: string): LinkTarget | undefined {
   const { made, scene, at, mutant, seed } = Object.fromEntries(new URLSearchParams(hash.replace(/^#/, '')));
   if (made !== undefined) return linkedSchema.safeParse(parseJson(made)).data;
   return linkedSchema.safeParse(

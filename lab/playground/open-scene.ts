@@ -1,12 +1,12 @@
 import type { Setup } from './acts.ts';
 import { Experiment, nodeNames } from './experiment.ts';
-import { Hand, type PlaygroundScene, type Step } from './scene.ts';
+import { Hand, type PlaygroundScene, type SceneStep } from './scene.ts';
 
 export const defaultSetup: Setup = { seed: 1, rate: 0, voters: [...nodeNames] };
 
 export interface PlayedScene {
   readonly experiment: Experiment;
-  readonly steps: readonly Step[];
+  readonly steps: readonly SceneStep[];
 }
 
 /** A scene may need a certain election; one of this number of seeds nearly always has it. */

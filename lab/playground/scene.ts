@@ -35,7 +35,7 @@ export const labs = {
 } as const;
 
 /** A sentence, and the moment of the run that it belongs to. */
-export interface Step {
+export interface SceneStep {
   readonly atNs: number;
   readonly says: Text;
 }
@@ -46,7 +46,7 @@ const patienceMs = 30_000;
 /** Acts when the experiment has reached a state, so that a scene does not depend on single milliseconds. */
 export class Hand {
   readonly experiment: Experiment;
-  readonly steps: Step[] = [];
+  readonly steps: SceneStep[] = [];
 
   constructor(experiment: Experiment) {
     this.experiment = experiment;

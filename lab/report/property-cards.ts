@@ -52,8 +52,8 @@ export function propertyCards({ facts, properties, notJudged }: Judgement, hasLo
 }
 
 function quiet({ name, verdict, evidence }: PropertyResult): string {
-  const said = evidence.map(({ summary }) => `<p class="small">${escaped(summary)}</p>`).join('\n');
-  return section(verdict, name, words[verdict], promiseOf(name), said);
+  const summaries = evidence.map(({ summary }) => `<p class="small">${escaped(summary)}</p>`).join('\n');
+  return section(verdict, name, words[verdict], promiseOf(name), summaries);
 }
 
 function line(kind: string, summary: string, cards: readonly string[]): string {

@@ -4,7 +4,7 @@ import { drawSpaceTime } from '../diagram/space-time.ts';
 import { escaped } from '../escape.ts';
 import { stretchesBefore } from '../story/passages.ts';
 import { playedIn } from '../story/playground-scenes.ts';
-import { markSigns, type Step, type Story } from '../story/story.ts';
+import { markSigns, type StoryStep, type Story } from '../story/story.ts';
 import { sidesOf } from '../story/story-lines.ts';
 import { timeOf, type Text } from '../story/text.ts';
 import type { Facts } from '../verdict/facts/facts.ts';
@@ -116,7 +116,7 @@ function playedRight({ rule }: Story): string[] {
   return [`<p>${bilingual('span', texts.right)} <code>docs/playground.html#scene=${scene}</code></p>`];
 }
 
-function picture(story: Story, step: Step, at: number, isCurrent: boolean): string {
+function picture(story: Story, step: StoryStep, at: number, isCurrent: boolean): string {
   return [
     `<div data-picture="${at}"${isCurrent ? '' : ' hidden'}>`,
     bilingual('small', texts.step(at + 1, story.steps.length, timeOf(step.atNs))),
@@ -128,20 +128,20 @@ function picture(story: Story, step: Step, at: number, isCurrent: boolean): stri
 }
 
 /** The node's own words, such as those of `DPrintf` in MIT's course. */
-function printedLines({ printed }: Step): string[] {
+function printedLines({ printed }: StoryStep): string[] {
   if (printed === undefined) return [];
   return [
     `<pre class="printed">${printed.lines.map((line) => `${escaped(printed.node)}: ${escaped(line)}`).join('\n')}</pre>`,
   ];
 }
 
-function stepButton({ atNs, title, mark }: Step, at: number, isCurrent: boolean): string {
+function stepButton({ atNs, title, mark }: StoryStep, at: number, isCurrent: boolean): string {
   const sign = mark === undefined ? '' : ` ${markSigns[mark]}`;
   return `<li><button data-to="${at}"${mark === undefined ? '' : ` class="${mark}"`}${isCurrent ? ' aria-current="step"' : ''}><b>${at + 1} · ${timeOf(atNs)}${sign}</b>${bilingual('span', title)}</button></li>`;
 }
 
 /** The nodes at a step, as a table: their logs below each other, and the value of the key. */
-function storyLogs({ steps, key, marked }: Story, { moment, part, mark, node: speaker }: Step): string {
+function storyLogs({ steps, key, marked }: Story, { moment, part, mark, node: speaker }: StoryStep): string {
   // A column stays from the first step to the last.
   const occurs = (of: (node: NodeMoment) => boolean): boolean =>
     steps.some((step) => step.moment.nodes.some(of));

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { Browser, Page } from 'playwright-core';
-import type { Step, Story } from '../story/story.ts';
+import type { StoryStep, Story } from '../story/story.ts';
 import { tellStory } from '../story/tell-story.ts';
 import { recorded } from '../story/testdata/recorded.ts';
 import { barriersOn, describeInBrowser, launchBrowser } from './testdata/browser.ts';
@@ -52,7 +52,7 @@ describe.each([
         .evaluateAll((nodes) => nodes.map((node) => (node as { dataset: { node: string } }).dataset.node)),
       values: await page.locator(`${inSight} .value`).allInnerTexts(),
     });
-    const expected = ({ says, moment }: Step) => ({
+    const expected = ({ says, moment }: StoryStep) => ({
       says: says[language],
       leaders: moment.nodes
         .filter(({ role, state }) => role === 'leader' && state === 'up')

@@ -59,8 +59,8 @@ export function renderSummary(
   const failed = having('fail');
   const undecided = having('undecided');
   const story = tellStory(judgement);
-  const toldLines = (told: Story): string[] => {
-    const { headline: first, steps, beside } = storyLines(told, language);
+  const toldLines = (sentence: Story): string[] => {
+    const { headline: first, steps, beside } = storyLines(sentence, language);
     const paragraph = (text: string, indent: number): string[] => wrapped('  ', text, columns, indent);
     return [
       ...wrapped(`${paint(badge.style, word)} `, first, columns, word.length + 1),
@@ -159,16 +159,16 @@ function propertyLines(
 
 /** Shows the last details, since a node says most at its end, and counts the others. */
 function detailLines(details: readonly string[], columns: number): string[] {
-  const shown: string[] = [];
+  const rows: string[] = [];
   let left = details.length;
   for (const detail of details.toReversed()) {
     const lines = wrapped('      ', detail, columns, 8);
-    if (shown.length > 0 && shown.length + lines.length > detailLinesMax) break;
-    shown.unshift(...lines.slice(0, detailLinesMax));
-    if (lines.length > detailLinesMax) shown.push('      …');
+    if (rows.length > 0 && rows.length + lines.length > detailLinesMax) break;
+    rows.unshift(...lines.slice(0, detailLinesMax));
+    if (lines.length > detailLinesMax) rows.push('      …');
     left -= 1;
   }
-  return left === 0 ? shown : [...shown, `      … and ${left} more in report.html`];
+  return left === 0 ? rows : [...rows, `      … and ${left} more in report.html`];
 }
 
 function operationsLine({ operations: { ok, fail, info }, okPerSecond }: Results): string {

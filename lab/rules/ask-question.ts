@@ -3,7 +3,7 @@ import type { RaftRuleName } from '../verdict/rules/raft-rules.ts';
 import { Untranslatable } from '../wires/wire.ts';
 import { compareWithLog, mayContradictLog } from './compare-with-log.ts';
 import type { Utterance } from './conversation.ts';
-import { Broken, isSilence, NotApplicable, NotSetUp, type OwedRule } from './outcome.ts';
+import { RuleBreach, isSilence, NotApplicable, NotSetUp, type OwedRule } from './outcome.ts';
 import type { Question } from './question.ts';
 import { realNode } from './scene-settings.ts';
 import { Scene, type SceneOptions } from './scene.ts';
@@ -86,7 +86,7 @@ async function doesHarm(question: Question, options: SceneOptions): Promise<bool
     await scene.begin();
     return await question.doesHarm(scene);
   } catch (error) {
-    if (error instanceof Broken || error instanceof NotSetUp || isSilence(error)) return false;
+    if (error instanceof RuleBreach || error instanceof NotSetUp || isSilence(error)) return false;
     throw error;
   }
 }
@@ -113,7 +113,7 @@ async function askOnce(question: Question, options: SceneOptions): Promise<RuleA
       error instanceof NotSetUp ? await scene.judgePromises().catch((broken: unknown) => broken) : undefined;
     // The first rule that was seen broken explains every later error.
     const cause = scene.judge.breach ?? explained ?? error;
-    if (cause instanceof Broken) {
+    if (cause instanceof RuleBreach) {
       const { expected, seen, rule = question.rule } = cause;
       const isAside = hasKept && rule !== question.rule;
       return { ...ended(), outcome: 'broken', rule, expected, seen, isAside };

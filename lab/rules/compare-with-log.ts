@@ -5,7 +5,7 @@
 import type { LogEntry } from '../history/rpc.ts';
 import type { LearnedWrite } from './commands.ts';
 import { allAnswered } from './fates.ts';
-import { Broken, comesAbout } from './outcome.ts';
+import { RuleBreach, comesAbout } from './outcome.ts';
 import { outcomeInWords, valueIn } from './scene-client.ts';
 import type { Scene } from './scene.ts';
 
@@ -23,7 +23,7 @@ export function mayContradictLog({ judge }: Scene): boolean {
   return judge.hasRestored || new Set(requests).size < requests.length;
 }
 
-/** Throws `Broken` if the node contradicts its log. A node that does not lead, or whose log is not known, is let go. */
+/** Throws `RuleBreach` if the node contradicts its log. A node that does not lead, or whose log is not known, is let go. */
 export async function compareWithLog(scene: Scene): Promise<void> {
   // Commands of compare-and-sets are not learned.
   if (scene.client.hasSwapped || !(await leads(scene))) return;
@@ -40,7 +40,7 @@ export async function compareWithLog(scene: Scene): Promise<void> {
     if (scene.peers.latestLog.last.index !== index) return;
     const value = expected.get(key) ?? null;
     if (valueRead !== value)
-      throw new Broken(
+      throw new RuleBreach(
         `${key} = ${JSON.stringify(value)}, as its committed log has it`,
         `n1 answers ${outcomeInWords(outcome)}`,
         valueRead === repeated.get(key) ? 'retries-once' : 'applied-in-order',
@@ -85,7 +85,7 @@ function registersAfter(log: readonly LoggedWrite[]): ReadonlyMap<string, string
   return new Map(log.map(({ key, value }) => [key, value]));
 }
 
-/** Throws `Broken` if a write is gone that a client was told is done. */
+/** Throws `RuleBreach` if a write is gone that a client was told is done. */
 function mustHaveAcknowledged(scene: Scene, log: readonly LoggedWrite[]): void {
   const acknowledged = scene.judge.promises.toClients.filter(({ outcome }) => outcome === 'ok');
   for (const value of new Set(acknowledged.map((answer) => answer.value))) {
@@ -94,7 +94,7 @@ function mustHaveAcknowledged(scene: Scene, log: readonly LoggedWrite[]): void {
     if (entries.some(({ request }) => request !== undefined)) continue;
     if (entries.length >= acknowledged.filter((answer) => answer.value === value).length) continue;
     const write = JSON.stringify(value.slice(0, 20));
-    throw new Broken(
+    throw new RuleBreach(
       'every write that was answered 200 in the committed log',
       `the log of n1 lacks a write of ${write}, which it had acknowledged`,
       'committed-never-changes',

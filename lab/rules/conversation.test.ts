@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { Answer, Call } from '../history/rpc.ts';
-import { answerInWords, callInWords, Conversation, topicOf, type Utterance } from './conversation.ts';
+import { Conversation, utteranceOf, type Utterance } from './conversation.ts';
 
 test('of the heartbeats, the last between two nodes are shown', () => {
   const conversation = new Conversation();
@@ -16,10 +16,7 @@ test('of the heartbeats, the last between two nodes are shown', () => {
 test('pre-votes are shown only if nothing else follows them', () => {
   const conversation = new Conversation();
   const say = (atMs: number, call: Call, answer?: Answer): void =>
-    conversation.add({
-      ...{ atMs, from: 'n1', to: 'n2', kind: 'call', topic: topicOf(call, answer) },
-      says: answer === undefined ? callInWords(call) : answerInWords(answer, call),
-    });
+    conversation.add({ atMs, ...utteranceOf('n1', 'n2', call, answer) });
   const vote = { type: 'RequestVote', term: 2, lastLogIndex: 0, lastLogTerm: 0 } as const;
   say(1, { ...vote, preVote: true });
   say(2, { ...vote, preVote: true }, { term: 2, voteGranted: true });

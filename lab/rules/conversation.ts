@@ -12,6 +12,8 @@ export interface Utterance {
   readonly says: string;
   readonly kind: 'call' | 'answer' | 'request' | 'event';
   readonly topic: Topic;
+  /** A pre-vote, or the answer to one. */
+  readonly isPreVote?: true;
   /** The receiver did not answer, as if the message had been lost. */
   readonly isLost?: true;
 }
@@ -31,8 +33,8 @@ export class Conversation {
 
   get lines(): readonly Utterance[] {
     // An election that follows them tells more.
-    const last = this.#lines.findLastIndex((line) => line.topic !== 'heartbeat' && !isPreVote(line));
-    return withLastHeartbeats(this.#lines.filter((line, at) => at > last || !isPreVote(line)));
+    const last = this.#lines.findLastIndex((line) => line.topic !== 'heartbeat' && line.isPreVote !== true);
+    return withLastHeartbeats(this.#lines.filter((line, at) => at > last || line.isPreVote !== true));
   }
 }
 
@@ -43,7 +45,21 @@ function withLastHeartbeats(lines: readonly Utterance[]): readonly Utterance[] {
   return lines.filter((line) => line.topic !== 'heartbeat' || last.get(wayOf(line)) === line);
 }
 
-export function callInWords(call: Call): string {
+/** A call, or the answer to it, as a part of the conversation. */
+export function utteranceOf(from: string, to: string, call: Call, answer?: Answer): Omit<Utterance, 'atMs'> {
+  const about = {
+    from,
+    to,
+    topic: topicOf(call, answer),
+    ...(isPreVote(call) && { isPreVote: true as const }),
+  };
+  if (answer === undefined) return { ...about, kind: 'call', says: callInWords(call) };
+  return { ...about, kind: 'answer', says: answerInWords(answer, call) };
+}
+
+const isPreVote = (call: Call): boolean => call.type === 'RequestVote' && call.preVote === true;
+
+function callInWords(call: Call): string {
   const { type, term } = call;
   const head = `${type} term ${term}`;
   switch (call.type) {
@@ -62,7 +78,7 @@ export function callInWords(call: Call): string {
 /** @param call the one that is answered, if it is known */
 export function answerInWords(answer: Answer, call?: Call): string {
   const { term, voteGranted, success, matchIndex, nextOffset, index } = answer;
-  const vote = call?.type === 'RequestVote' && call.preVote === true ? 'pre-vote' : 'vote';
+  const vote = call !== undefined && isPreVote(call) ? 'pre-vote' : 'vote';
   const says = [
     voteGranted === undefined ? undefined : voteGranted ? `${vote} granted` : `no ${vote}`,
     success === undefined ? undefined : success ? 'success' : 'refused',
@@ -73,15 +89,13 @@ export function answerInWords(answer: Answer, call?: Call): string {
   return [`term ${term}`, ...says].join(', ');
 }
 
-const isPreVote = ({ kind, says }: Utterance): boolean => kind !== 'request' && /\bpre-vote\b/.test(says);
-
 function entriesInWords(entries: readonly LogEntry[]): string {
   if (entries.length === 0) return 'no entries';
   const terms = [...new Set(entries.map(({ term }) => term))];
   return `${entries.length} ${entries.length === 1 ? 'entry' : 'entries'} of term ${terms.join(', ')}`;
 }
 
-export function topicOf(call: Call, answer?: Answer): Topic {
+function topicOf(call: Call, answer?: Answer): Topic {
   if (isHeartbeat(call)) return 'heartbeat';
   if (answer?.voteGranted === false || answer?.success === false) return 'refusal';
   if (answer !== undefined && answer.voteGranted === undefined) return 'answer';

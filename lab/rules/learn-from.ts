@@ -7,7 +7,7 @@ import { parseJson } from '../parse-json.ts';
 import { noCommands } from './commands.ts';
 import type { Utterance } from './conversation.ts';
 import { lostTo } from './fates.ts';
-import { Broken, isSilence, NotSetUp } from './outcome.ts';
+import { RuleBreach, isSilence, NotSetUp } from './outcome.ts';
 import type { SceneSettings } from './scene-settings.ts';
 import { Scene } from './scene.ts';
 
@@ -35,7 +35,7 @@ export async function learnFrom<T>(
     return await learnIn(scene);
   } catch (error) {
     const cause = scene.judge.breach ?? error;
-    if (!(cause instanceof NotSetUp || cause instanceof Broken || isSilence(cause))) throw cause;
+    if (!(cause instanceof NotSetUp || cause instanceof RuleBreach || isSilence(cause))) throw cause;
     const features = isSilence(cause) ? undefined : scene.features;
     throw new NodeNotAskable(cause, scene.judge.conversation.lines, scene.time.wasBusy, features);
   }

@@ -13,7 +13,7 @@ export interface LoneNode extends Pick<ChosenCluster, 'create' | 'source' | 'kin
 
 const readyTimeoutMsDefault = 10_000;
 /** In this process: each cluster needs a name of its own. */
-let made = 0;
+let clusterCount = 0;
 
 export class LoneNodes implements AsyncDisposable {
   readonly #node: LoneNode;
@@ -38,10 +38,10 @@ export class LoneNodes implements AsyncDisposable {
 
   open({ voters, ...settings }: Parameters<OpenCluster>[0]): Promise<Cluster> {
     const { create, source, env } = this.#node;
-    made += 1;
+    clusterCount += 1;
     return create({
       ...settings,
-      runId: `lone-${process.pid}-${Date.now().toString(36)}-${made}`,
+      runId: `lone-${process.pid}-${Date.now().toString(36)}-${clusterCount}`,
       source,
       voters: settings.nodes.slice(0, voters),
       logDirectory: this.#logDirectory,

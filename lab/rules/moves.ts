@@ -5,7 +5,7 @@ import type { Position } from '../verdict/rules/term-log.ts';
 import { endOf, isAppend, isVoteRequest } from './calls.ts';
 import { answerInWords } from './conversation.ts';
 import { onlyVotesOf } from './fates.ts';
-import { Broken, NotSetUp } from './outcome.ts';
+import { RuleBreach, NotSetUp } from './outcome.ts';
 import type { PlayedLeader } from './played-leader.ts';
 import type { PlayedLog } from './played-log.ts';
 import type { CallMatcher } from './scene-peers.ts';
@@ -138,7 +138,7 @@ export async function getVote(
         'it did not answer',
         'votes-for-newer-logs',
       );
-    throw new Broken(
+    throw new RuleBreach(
       `a vote for ${candidate} in one of many terms, since no leader is heard`,
       `n1 answers ${answerInWords(answer)}`,
       'votes-for-newer-logs',

@@ -1,5 +1,5 @@
 /**
- * Checks that several questions share, called by the name of this file: `must.hold`. Each throws `Broken` if the
+ * Checks that several questions share, called by the name of this file: `must.hold`. Each throws `RuleBreach` if the
  * node does otherwise.
  */
 import type { Answer, Call } from '../history/rpc.ts';
@@ -13,42 +13,42 @@ import { answerInWords } from './conversation.ts';
 import { allAnswered, onlyAppendsTo } from './fates.ts';
 import { insistOnMembers } from './members.ts';
 import { getVote, handsOver, hastyAnswer, hearHeartbeats } from './moves.ts';
-import { Broken, comesAbout, isSilence, NotApplicable, NotSetUp } from './outcome.ts';
+import { RuleBreach, comesAbout, isSilence, NotApplicable, NotSetUp } from './outcome.ts';
 import type { PlayedLeader } from './played-leader.ts';
 import { outcomeInWords, valueIn } from './scene-client.ts';
 import type { CallMatcher } from './scene-peers.ts';
 import { heartbeatMs } from './scene-settings.ts';
 import type { Scene } from './scene.ts';
 
-/** Throws `Broken` if the node gave a vote that it must not give. */
+/** Throws `RuleBreach` if the node gave a vote that it must not give. */
 export function notVote(answer: Answer | undefined, why: string): void {
-  if (answer?.voteGranted === true) throw new Broken('no vote', `n1 votes for a candidate ${why}`);
+  if (answer?.voteGranted === true) throw new RuleBreach('no vote', `n1 votes for a candidate ${why}`);
 }
 
-/** Throws `Broken` if the node asks for votes with another log than the one that ends at `last`. */
+/** Throws `RuleBreach` if the node asks for votes with another log than the one that ends at `last`. */
 export function tellLog(call: Call, last: Position, why: string): void {
   if (call.type !== 'RequestVote') return;
   const { lastLogIndex, lastLogTerm } = call;
   if (lastLogIndex !== last.index || lastLogTerm !== last.term)
-    throw new Broken(
+    throw new RuleBreach(
       `a log that ends at ${last.index} (term ${last.term}), ${why}`,
       `n1 says that its log ends at ${lastLogIndex} (term ${lastLogTerm})`,
     );
 }
 
-/** Throws `Broken` if the node acknowledged entries that it must refuse. */
+/** Throws `RuleBreach` if the node acknowledged entries that it must refuse. */
 export function refuse(answer: Answer | undefined, why: string): void {
-  if (answer?.success === true) throw new Broken('a refusal', `n1 answers "success" to ${why}`);
+  if (answer?.success === true) throw new RuleBreach('a refusal', `n1 answers "success" to ${why}`);
 }
 
-/** Throws `Broken` if a client was told that its write has taken effect. */
+/** Throws `RuleBreach` if a client was told that its write has taken effect. */
 export function notAcknowledge(outcome: Outcome | undefined, why: string, rule?: RaftRuleName): void {
   if (outcome?.type === 'ok')
-    throw new Broken('no answer of 200 yet', `the write was answered 200 ${why}`, rule);
+    throw new RuleBreach('no answer of 200 yet', `the write was answered 200 ${why}`, rule);
 }
 
 /**
- * Throws `Broken` if the node, which leads, tells a client that its write has taken effect. It has sent the entry, and
+ * Throws `RuleBreach` if the node, which leads, tells a client that its write has taken effect. It has sent the entry, and
  * gone on, before it counts as right.
  */
 export async function notAcknowledgeYet(
@@ -77,7 +77,7 @@ export async function waitForMajority(scene: Scene, holders: readonly NodeId[], 
 }
 
 /**
- * Throws `Broken` if a register holds another value.
+ * Throws `RuleBreach` if a register holds another value.
  * @param why as in "since entry 3 was replaced"
  */
 export async function hold(scene: Scene, key: string, value: string | null, why: string): Promise<void> {
@@ -86,29 +86,32 @@ export async function hold(scene: Scene, key: string, value: string | null, why:
   if (valueRead === undefined)
     throw new NotSetUp('n1 answers a read', `it answered ${outcomeInWords(outcome)}`, 'leader-serves');
   if (valueRead === value) return;
-  throw new Broken(`${key} = ${JSON.stringify(value)}, ${why}`, `n1 answers ${JSON.stringify(valueRead)}`);
+  throw new RuleBreach(
+    `${key} = ${JSON.stringify(value)}, ${why}`,
+    `n1 answers ${JSON.stringify(valueRead)}`,
+  );
 }
 
 /** A heartbeat shows whether the node still has an entry: its leader refers to it. */
 export async function stillHave(leader: PlayedLeader, when: string, index = leader.lastIndex): Promise<void> {
   const answer = await leader.ask(index, index);
   if (answer.success !== true)
-    throw new Broken(
+    throw new RuleBreach(
       `all ${index} entries that it has acknowledged`,
       `n1 lacks entry ${index} ${when}: it answers ${answerInWords(answer)}`,
     );
 }
 
 /**
- * Waits for something that a right node does by itself, and throws `Broken` if it does not. Only rules of liveness
+ * Waits for something that a right node does by itself, and throws `RuleBreach` if it does not. Only rules of liveness
  * are broken by silence.
  */
 export async function comeAbout(step: Promise<unknown>, expected: string, seen: string): Promise<void> {
-  if (!(await comesAbout(step))) throw new Broken(expected, seen);
+  if (!(await comesAbout(step))) throw new RuleBreach(expected, seen);
 }
 
 /**
- * Throws `Broken` if the node makes no such call for long.
+ * Throws `RuleBreach` if the node makes no such call for long.
  * @param since the number of the first call that counts; by default the next one
  */
 export function happen(
@@ -121,7 +124,7 @@ export function happen(
   return comeAbout(scene.peers.hear(expected, matches, { since }), expected, seen);
 }
 
-/** No peer leads any more. Throws `Broken` if `disturb`, again and again, keeps the node from calling an election. */
+/** No peer leads any more. Throws `RuleBreach` if `disturb`, again and again, keeps the node from calling an election. */
 export async function campaignDespite(
   scene: Scene,
   expected: string,
@@ -134,11 +137,11 @@ export async function campaignDespite(
     await disturb();
     return scene.peers.callsSince(since).some(isCampaign);
   };
-  if (!(await scene.time.succeeds(hasCampaigned))) throw new Broken(expected, seen);
+  if (!(await scene.time.succeeds(hasCampaigned))) throw new RuleBreach(expected, seen);
 }
 
 /**
- * Throws `Broken` if the log of a peer does not reach `index` for long.
+ * Throws `RuleBreach` if the log of a peer does not reach `index` for long.
  * @param words what was expected, and what was seen, if the log ends at `end`
  */
 export async function bringUpToDate(
@@ -149,11 +152,11 @@ export async function bringUpToDate(
 ): Promise<void> {
   const { log } = scene.peers.follower(peer);
   const waiting = scene.time.until(`${peer} has the log`, () => log.last.index >= index);
-  if (!(await comesAbout(waiting))) throw new Broken(...words(log.last.index));
+  if (!(await comesAbout(waiting))) throw new RuleBreach(...words(log.last.index));
 }
 
 /**
- * Throws `Broken` if the node acknowledges no write for long.
+ * Throws `RuleBreach` if the node acknowledges no write for long.
  * @param request as in `SceneClient.write`: then it is the same request each time
  */
 export async function serve(scene: Scene, why: string, request?: string): Promise<void> {
@@ -162,13 +165,13 @@ export async function serve(scene: Scene, why: string, request?: string): Promis
     ({ type }) => type === 'ok',
   );
   if (outcome.type === 'ok') return;
-  throw new Broken(
+  throw new RuleBreach(
     `an answer of 200, ${why}`,
     `n1 answers ${outcomeInWords(outcome)} for ${scene.time.patienceMs} ms`,
   );
 }
 
-/** Throws `Broken` if the node goes on with heartbeats of a term. On a busy machine earlier ones are heard late. */
+/** Throws `RuleBreach` if the node goes on with heartbeats of a term. On a busy machine earlier ones are heard late. */
 export async function notLead(scene: Scene, term: number, why: string, rule?: RaftRuleName): Promise<void> {
   const endMs = scene.time.nowMs + heardLateMs;
   while (scene.time.nowMs < endMs) {
@@ -176,13 +179,13 @@ export async function notLead(scene: Scene, term: number, why: string, rule?: Ra
     await scene.time.wait(heartbeatsMissed * heartbeatMs);
     if (!scene.peers.callsSince(since).some((call) => isAppend(call) && call.term === term)) return;
   }
-  throw new Broken(`no heartbeat of term ${term}, ${why}`, 'n1 still sends them', rule);
+  throw new RuleBreach(`no heartbeat of term ${term}, ${why}`, 'n1 still sends them', rule);
 }
 
 const heartbeatsMissed = 4;
 const heardLateMs = 2_000;
 
-/** Throws `Broken` if the node has another configuration in force. */
+/** Throws `RuleBreach` if the node has another configuration in force. */
 export async function knowVoters(
   scene: Scene,
   voters: readonly NodeId[],
@@ -203,7 +206,7 @@ export async function knowVoters(
   const expected = votersInWords(voters, outgoing);
   const found = votersInWords(membership.voters, membership.joint?.outgoing ?? []);
   if (expected !== found)
-    throw new Broken(`the voters ${expected}, ${why}`, `n1 has the voters ${found} in force`);
+    throw new RuleBreach(`the voters ${expected}, ${why}`, `n1 has the voters ${found} in force`);
 }
 
 /**
@@ -223,14 +226,14 @@ export async function work(scene: Scene, after: string): Promise<void> {
   const since = peers.heard.length;
   // The node may refuse a transfer while something else is under way.
   if (!(await time.succeeds(() => handsOver(scene, 'n3', 'n3', since))))
-    throw new Broken(`a TimeoutNow to n3, which is to lead, ${after}`, 'n1 sends none');
+    throw new RuleBreach(`a TimeoutNow to n3, which is to lead, ${after}`, 'n1 sends none');
   await comeAbout(getVote(scene, 'n3'), 'a vote for n3, which it has told to lead', 'n1 gives none');
 }
 
 async function change(scene: Scene, voters: readonly NodeId[], after: string): Promise<void> {
   const status = await insistOnMembers(scene, voters);
   if (status !== 200)
-    throw new Broken(
+    throw new RuleBreach(
       `an answer of 200 when it is to have the voters ${voters.join(', ')}, ${after}`,
       `n1 answers ${status ?? 'nothing'}`,
     );

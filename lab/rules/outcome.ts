@@ -4,8 +4,8 @@ import { EndpointError } from '../systems/endpoint.ts';
 import type { RaftRuleName } from '../verdict/rules/raft-rules.ts';
 
 /** The node broke a rule: a message or an answer of its own shows it. */
-export class Broken extends Error {
-  override readonly name = 'Broken';
+export class RuleBreach extends Error {
+  override readonly name = 'RuleBreach';
   readonly expected: string;
   readonly seen: string;
   /** The rule that was broken, if it is another than the one that was asked. */
@@ -72,5 +72,5 @@ export async function comesAbout(step: Promise<unknown>): Promise<boolean> {
 
 /** For work in the background: the scene meets a broken rule by itself, and its end ends that work. */
 export function leaveToScene(error: unknown): void {
-  if (!(error instanceof Broken || error instanceof SceneOver)) throw error;
+  if (!(error instanceof RuleBreach || error instanceof SceneOver)) throw error;
 }

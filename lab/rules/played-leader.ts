@@ -3,7 +3,7 @@ import type { Answer, LogEntry } from '../history/rpc.ts';
 import type { NodeId } from '../links/links.ts';
 import { entryFor } from './commands.ts';
 import { answerInWords } from './conversation.ts';
-import { Broken, leaveToScene, NotSetUp } from './outcome.ts';
+import { RuleBreach, leaveToScene, NotSetUp } from './outcome.ts';
 import type { PlayedLog } from './played-log.ts';
 import type { SceneBasics, ScenePeers } from './scene-peers.ts';
 import { heartbeatMs } from './scene-settings.ts';
@@ -127,7 +127,7 @@ export class PlayedLeader {
     if (answer.success === true) return answer;
     const place =
       previous === 0 ? 'from the first one on' : `after entry ${previous}, which it has acknowledged`;
-    throw new Broken(
+    throw new RuleBreach(
       `the entries of its leader ${this.name}, ${place}`,
       `n1 refuses them: it answers ${answerInWords(answer)}`,
       'log-matching',

@@ -22,7 +22,7 @@ export interface Question {
   /** Also asked of a node that elects leaders, and commits nothing yet. */
   readonly withoutWrites?: true;
   readonly cluster?: Partial<SceneSettings>;
-  /** Throws `Broken` if the node breaks the rule, and `NotSetUp` if that cannot be told. */
+  /** Throws `RuleBreach` if the node breaks the rule, and `NotSetUp` if that cannot be told. */
   readonly ask: (scene: Scene) => Promise<void>;
   /**
    * Whether nodes that all break the rule like this one can harm each other. Played on an empty disk when the rule

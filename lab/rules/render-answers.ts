@@ -135,9 +135,9 @@ export function questionToJson(question: Question): object {
 }
 
 export function answersToJson(answers: readonly RuleAnswer[], conversations?: DrawnPlays): string {
-  const shown = answers.map(({ question, ...answer }) => ({ ...questionToJson(question), ...answer }));
+  const records = answers.map(({ question, ...answer }) => ({ ...questionToJson(question), ...answer }));
   const exitCode = exitCodeOf(answers, conversations);
-  return `${JSON.stringify({ exitCode, answers: shown, conversations }, undefined, 2)}\n`;
+  return `${JSON.stringify({ exitCode, answers: records, conversations }, undefined, 2)}\n`;
 }
 
 export function answersToJunit(answers: readonly RuleAnswer[], ms: number, drawn?: DrawnPlays): string {

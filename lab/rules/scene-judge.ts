@@ -4,9 +4,9 @@ import type { NodeId } from '../links/links.ts';
 import { NodeMessages } from '../verdict/rules/node-messages.ts';
 import type { Voting } from '../verdict/rules/quorums.ts';
 import type { RaftRuleName } from '../verdict/rules/raft-rules.ts';
-import { answerInWords, callInWords, Conversation, topicOf, type Utterance } from './conversation.ts';
+import { Conversation, utteranceOf, type Utterance } from './conversation.ts';
 import { HeardLog } from './heard-log.ts';
-import { Broken } from './outcome.ts';
+import { RuleBreach } from './outcome.ts';
 import { ScenePromises } from './scene-promises.ts';
 import { realNode } from './scene-settings.ts';
 import type { SceneTime } from './scene-time.ts';
@@ -16,7 +16,7 @@ const rulesOfLogs: readonly RaftRuleName[] = ['log-remembered', 'truncates-confl
 
 export class SceneJudge {
   /** The first rule that was seen broken. */
-  breach: Broken | undefined;
+  breach: RuleBreach | undefined;
   /** While the node is only learned from, nothing is held against its messages. */
   isLearning = false;
   /** Whether the node had to make its state anew, from its disk or from a snapshot. */
@@ -29,7 +29,7 @@ export class SceneJudge {
   readonly #time: SceneTime;
   readonly #firstVotings: readonly Voting[];
   /** The node lacks an entry that it had acknowledged. Its question goes on, since most are about something else. */
-  #lostEntry: Broken | undefined;
+  #lostEntry: RuleBreach | undefined;
 
   /** @param upTo the number of entries that every log begins with */
   constructor(time: SceneTime, voters: readonly NodeId[], upTo: number) {
@@ -38,7 +38,7 @@ export class SceneJudge {
     this.#firstVotings = [{ voters, outgoing: [] }];
     this.messages = new NodeMessages(realNode, this.#firstVotings, { upTo }, (rule, expected, seen) => {
       if (this.isLearning) return;
-      const broken = new Broken(expected, seen, rule);
+      const broken = new RuleBreach(expected, seen, rule);
       if (rulesOfLogs.includes(rule)) this.#lostEntry ??= broken;
       else this.breach ??= broken;
     });
@@ -57,14 +57,14 @@ export class SceneJudge {
 
   /** @returns hears the answer of the node */
   peerCalls(from: NodeId, call: Call): (answer: Answer) => void {
-    this.say(from, realNode, 'call', callInWords(call), { topic: topicOf(call) });
+    this.#add(utteranceOf(from, realNode, call));
     this.messages.called(call);
     const passAnswer = this.promises.pass(from, realNode, call);
     this.log.hear(call, false);
     if (call.type === 'InstallSnapshot') this.hasRestored = true;
     const { known } = this.messages;
     return (answer) => {
-      this.say(realNode, from, 'answer', answerInWords(answer, call), { topic: topicOf(call, answer) });
+      this.#add(utteranceOf(realNode, from, call, answer));
       this.messages.answered(from, call, answer, known);
       passAnswer(answer);
     };
@@ -72,12 +72,12 @@ export class SceneJudge {
 
   /** @returns hears the answer of the peer */
   nodeCalls(to: NodeId, call: Call, isLost: boolean): (answer: Answer) => void {
-    this.say(realNode, to, 'call', callInWords(call), { topic: topicOf(call), ...(isLost && { isLost }) });
+    this.#add({ ...utteranceOf(realNode, to, call), ...(isLost && { isLost }) });
     this.messages.calls(call);
     const passAnswer = this.promises.pass(realNode, to, call);
     const place = this.log.hear(call, true);
     if (place !== undefined && !this.isLearning)
-      this.breach ??= new Broken(
+      this.breach ??= new RuleBreach(
         'the entry that stood there before, since its place and its term name it',
         `n1 sends another command as entry ${place.index} of term ${place.term}`,
         'log-matching',
@@ -85,14 +85,18 @@ export class SceneJudge {
     return (answer) => {
       this.messages.answers(to, call, answer);
       passAnswer(answer);
-      this.say(to, realNode, 'answer', answerInWords(answer, call), { topic: topicOf(call, answer) });
+      this.#add(utteranceOf(to, realNode, call, answer));
     };
   }
 
   say(from: string, to: string, kind: Utterance['kind'], says: string, more: Partial<Utterance> = {}): void {
+    this.#add({ from, to, kind, says, topic: 'entries', ...more });
+  }
+
+  #add(utterance: Omit<Utterance, 'atMs'>): void {
     // The message that broke a rule is the last one that is shown.
     if (this.#time.isOver || this.breach !== undefined) return;
-    this.conversation.add({ atMs: this.#time.nowMs, from, to, kind, says, topic: 'entries', ...more });
+    this.conversation.add({ atMs: this.#time.nowMs, ...utterance });
   }
 
   /** Something that happens beside the messages. */
@@ -100,7 +104,7 @@ export class SceneJudge {
     this.say(realNode, realNode, 'event', says);
   }
 
-  /** At the end of a scene: throws `Broken` if the node has lost an entry, broken a promise, or owes an answer. */
+  /** At the end of a scene: throws `RuleBreach` if the node has lost an entry, broken a promise, or owes an answer. */
   async judgePromises(voters: readonly NodeId[], pauseMs: number): Promise<void> {
     this.breach ??= this.#lostEntry;
     if (this.isLearning) return;

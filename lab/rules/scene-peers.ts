@@ -7,7 +7,7 @@ import type { NodeId } from '../links/links.ts';
 import { isUpToDate } from '../verdict/rules/term-log.ts';
 import type { Commands } from './commands.ts';
 import { allAnswered, allLost } from './fates.ts';
-import { Broken } from './outcome.ts';
+import { RuleBreach } from './outcome.ts';
 import { PlayedFollower } from './played-follower.ts';
 import { PlayedLog } from './played-log.ts';
 import type { SceneJudge } from './scene-judge.ts';
@@ -61,7 +61,7 @@ export class ScenePeers {
     this.#connections = await cluster.playPeers(realNode, {
       onCall: (to, call, answer, lose) => this.#onCall(to, call, answer, lose),
       onBadLine: (to, problem) => {
-        judge.breach ??= new Broken(
+        judge.breach ??= new RuleBreach(
           'messages as docs/rpc.md, or the protocol that its adapter names, has them',
           `n1 sends to ${to}: ${problem}`,
         );

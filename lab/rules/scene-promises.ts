@@ -1,30 +1,30 @@
 /** The answers of the node to its clients and to an operator, held against the messages of the scene. */
-import type { Passed } from '../history/messages.ts';
+import type { MessageLine } from '../history/messages.ts';
 import type { Answer, Call } from '../history/rpc.ts';
 import type { NodeId } from '../links/links.ts';
 import {
   brokenPromises,
   owedAnswers,
-  type AskedToWrite,
-  type ToldClient,
-  type ToldOperator,
+  type WriteRequest,
+  type ClientPromise,
+  type OperatorPromise,
 } from '../verdict/promises.ts';
 import { HeardVotings } from '../verdict/rules/heard-votings.ts';
 import type { Voting } from '../verdict/rules/quorums.ts';
 import { ruleInWords } from '../verdict/rules/raft-rules.ts';
-import { Broken } from './outcome.ts';
+import { RuleBreach } from './outcome.ts';
 import type { SceneTime } from './scene-time.ts';
 
 export class ScenePromises {
   /** The answers to writes. */
-  readonly toClients: ToldClient[] = [];
+  readonly toClients: ClientPromise[] = [];
   /** The answers of 200. */
-  readonly toOperator: ToldOperator[] = [];
+  readonly toOperator: OperatorPromise[] = [];
   /** Writes that still wait for an answer. */
-  readonly openWrites = new Set<AskedToWrite>();
+  readonly openWrites = new Set<WriteRequest>();
   /** Values that a compare-and-set expected: they stand in the log for other reasons than a write, too. */
   readonly comparedValues = new Set<string>();
-  readonly #messages: Passed[] = [];
+  readonly #messages: MessageLine[] = [];
   readonly #time: SceneTime;
 
   constructor(time: SceneTime) {
@@ -39,15 +39,15 @@ export class ScenePromises {
   }
 
   /** @param first the configuration at the beginning */
-  broken(first: Voting): Broken | undefined {
+  broken(first: Voting): RuleBreach | undefined {
     const votings = new HeardVotings(first, this.#messages);
     for (const at of this.#messages.keys()) votings.goOn(at);
     const promises = [...this.toClients.filter(this.#isWritten), ...this.toOperator];
     const [broken] = brokenPromises(this.#messages, promises, () => votings.possible);
-    return broken && new Broken(ruleInWords(broken.rule), broken.seen, broken.rule);
+    return broken && new RuleBreach(ruleInWords(broken.rule), broken.seen, broken.rule);
   }
 
-  /** Throws `Broken` if the node is silent for long about a write whose end it knows. */
+  /** Throws `RuleBreach` if the node is silent for long about a write whose end it knows. */
   async requireAnswers(pauseMs: number): Promise<void> {
     const time = this.#time;
     const writes = owedAnswers(this.#messages, [...this.openWrites].filter(this.#isWritten));
@@ -55,12 +55,12 @@ export class ScenePromises {
     const endMs = time.nowMs + time.patienceMs;
     while (isSilent() && time.nowMs < endMs) await time.wait(pauseMs);
     if (isSilent())
-      throw new Broken(
+      throw new RuleBreach(
         'an answer to every client, “maybe” if nothing else is known',
         `n1 left a client without an answer for ${time.patienceMs} ms, although it knew what had become of the write`,
         'clients-answered',
       );
   }
 
-  readonly #isWritten = ({ value }: AskedToWrite): boolean => !this.comparedValues.has(value);
+  readonly #isWritten = ({ value }: WriteRequest): boolean => !this.comparedValues.has(value);
 }

@@ -7,7 +7,7 @@ import { isUpToDate } from '../verdict/rules/term-log.ts';
 import { isCampaign, isPreVote, logEndIn, showsLeader } from './calls.ts';
 import type { Commands } from './commands.ts';
 import { allAnswered } from './fates.ts';
-import { Broken, NotSetUp, type OwedRule } from './outcome.ts';
+import { RuleBreach, NotSetUp, type OwedRule } from './outcome.ts';
 import { PlayedLeader } from './played-leader.ts';
 import { PlayedLog } from './played-log.ts';
 import { SceneClient } from './scene-client.ts';
@@ -208,7 +208,7 @@ export class Scene implements AsyncDisposable {
   #onExit({ node, code, signal, output }: NodeExit): void {
     if (node !== realNode || this.mayEnd || this.time.isOver) return;
     const how = signal === null ? `with exit code ${code}` : `by ${signal}`;
-    this.judge.breach ??= new Broken(
+    this.judge.breach ??= new RuleBreach(
       'a node that runs on',
       `n1 ended ${how}: ${output.split('\n').slice(-outputLines).join(' ')}`,
     );

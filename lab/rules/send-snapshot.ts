@@ -3,7 +3,7 @@ import type { Answer, InstallSnapshot } from '../history/rpc.ts';
 import type { LearnedSnapshot } from './commands.ts';
 import { answerInWords } from './conversation.ts';
 import * as must from './must.ts';
-import { Broken, NotSetUp } from './outcome.ts';
+import { RuleBreach, NotSetUp } from './outcome.ts';
 import type { PlayedLeader } from './played-leader.ts';
 import { PlayedLog } from './played-log.ts';
 import type { Scene } from './scene.ts';
@@ -80,12 +80,12 @@ export async function mustHoldSnapshot(scene: Scene): Promise<void> {
     await must.hold(scene, key, value, 'as in the snapshot');
 }
 
-/** Throws `Broken` if the node refuses the next entry of its leader's log. */
+/** Throws `RuleBreach` if the node refuses the next entry of its leader's log. */
 export async function mustGoOn(leader: PlayedLeader, when: string): Promise<void> {
   const before = leader.lastIndex;
   leader.write('x', 'three');
   const answer = await leader.ask(before);
   if (answer.success !== true)
-    throw new Broken(`"success" for the entry after ${before}`, `n1 refuses it ${when}`);
+    throw new RuleBreach(`"success" for the entry after ${before}`, `n1 refuses it ${when}`);
   leader.knows(leader.lastIndex);
 }

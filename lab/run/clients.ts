@@ -10,11 +10,11 @@ import {
   type RegisterRequest,
   type Route,
 } from '@raft-lab/workloads';
-import type { Answered } from './client/outcome.ts';
+import type { RegisterAnswer } from './client/outcome.ts';
 import {
   registerClient,
   type Approach,
-  type Performed,
+  type OperationResult,
   type RegisterClient,
 } from './client/register-client.ts';
 import type { NodeId } from '../links/links.ts';
@@ -105,7 +105,7 @@ export class Clients implements Users {
    * One client for operations beside the workload, such as the final reads. It has a process number of its
    * own.
    */
-  visitor(): (request: RegisterRequest, node: NodeId) => Promise<Performed> {
+  visitor(): (request: RegisterRequest, node: NodeId) => Promise<OperationResult> {
     let process = this.#newProcess();
     return async (request, node) => {
       const performed = await this.#perform(process, request, this.#once(node));
@@ -192,7 +192,7 @@ export class Clients implements Users {
     return keeper.nodes.includes(node) && keeper.isThere(node);
   }
 
-  async #perform(process: number, request: RegisterRequest, approach: Approach): Promise<Performed> {
+  async #perform(process: number, request: RegisterRequest, approach: Approach): Promise<OperationResult> {
     const { key } = request;
     const { recorder } = this.#stage;
     const invoked = invocation(request);
@@ -217,7 +217,7 @@ export class Clients implements Users {
 }
 
 /** Whether a loyal client asks the same node again: of lost answers, after some. */
-function staysWith(outcome: Performed['outcome']['type'], random: Random): boolean {
+function staysWith(outcome: OperationResult['outcome']['type'], random: Random): boolean {
   return outcome === 'ok' || (outcome === 'info' && random.chance(loyaltyAfterLoss));
 }
 
@@ -234,7 +234,7 @@ function invocation(request: RegisterRequest) {
 }
 
 /** The value of the register after an operation that was answered. */
-function heldAfter(request: RegisterRequest, { f, value }: Answered): string | null {
+function heldAfter(request: RegisterRequest, { f, value }: RegisterAnswer): string | null {
   if (f !== 'cas') return value;
   return request.f === 'cas' && value.swapped ? request.to : (value.value ?? null);
 }

@@ -12,7 +12,7 @@ import { RunOver } from './run-over.ts';
 /** A step by hand lasts until it is lifted: a day is as good as for ever. */
 const forMsMax = 86_400_000;
 
-interface Driven {
+interface HandStep {
   readonly id: string;
   readonly fault: Fault;
   readonly nodes: readonly NodeId[];
@@ -22,7 +22,7 @@ interface Driven {
 }
 
 /** A fault in force. */
-export type InForce = Pick<Driven, 'id' | 'fault' | 'nodes' | 'lift'>;
+export type InForce = Pick<HandStep, 'id' | 'fault' | 'nodes' | 'lift'>;
 
 export class HandConductor implements Conductor {
   readonly #plan: Plan;
@@ -30,7 +30,7 @@ export class HandConductor implements Conductor {
   readonly #wanted = Promise.withResolvers<undefined>();
   readonly #working = Promise.withResolvers<undefined>();
   readonly #finished = Promise.withResolvers<undefined>();
-  readonly #driven: Driven[] = [];
+  readonly #driven: HandStep[] = [];
   /** Every step that was begun, those included that wait for somebody to strike. */
   readonly #steps: { readonly ending: AbortController; readonly over: Promise<void> }[] = [];
   #nemesis: NemesisRunner | undefined;
@@ -128,7 +128,7 @@ export class HandConductor implements Conductor {
       (error: unknown) => inForce.reject(error),
     );
     const nodes = await inForce.promise;
-    const driven: Driven = {
+    const driven: HandStep = {
       id: step.id,
       fault: step.fault,
       nodes,

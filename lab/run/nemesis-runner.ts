@@ -3,7 +3,7 @@ import { possibleVoters } from '../history/configurations.ts';
 import type { NemesisEvent, NodeId } from '../history/history.ts';
 import { LabError, messageOf } from '../lab-error.ts';
 import { nemesisFor } from '../nemesis/nemeses.ts';
-import type { Context, Resolution, Resolved, View } from '../nemesis/nemesis.ts';
+import type { Context, Resolution, AimedFault, View } from '../nemesis/nemesis.ts';
 import { pinnedFault, pinnedRemark, resolvePinned, turnOf, type Pins } from '../nemesis/pins.ts';
 import { needsOfFault } from '../plan/needs-of-fault.ts';
 import { disturbs, type Fault, type Step } from '../plan/plan.ts';
@@ -116,11 +116,11 @@ export class NemesisRunner {
       this.#say('skipped', { step: step.id, fault, nodes: [], rules: [] }, resolution.reason);
       return;
     }
-    const found: Resolved = { step: step.id, fault, nodes: resolution.nodes, rules: resolution.rules };
+    const found: AimedFault = { step: step.id, fault, nodes: resolution.nodes, rules: resolution.rules };
     this.#say('begins', found, pin === undefined ? undefined : pinnedRemark(step.fault, found, this.#view()));
     this.#struck.set(step.id, found.nodes);
     const begun = await this.#orFail(found, nemesis.begin(found, context));
-    const resolved: Resolved = { ...found, nodes: begun?.nodes ?? found.nodes };
+    const resolved: AimedFault = { ...found, nodes: begun?.nodes ?? found.nodes };
     this.#struck.set(step.id, resolved.nodes);
     if (begun?.givenUp !== undefined) {
       this.#say('skipped', resolved, begun.givenUp);
@@ -161,7 +161,7 @@ export class NemesisRunner {
   async #whileShifting(
     { id, fault, forMs }: Step,
     everyMs: number,
-    first: Resolved,
+    first: AimedFault,
     random: Random,
     signal: AbortSignal,
   ): Promise<void> {
@@ -218,7 +218,7 @@ export class NemesisRunner {
   }
 
   /** A fault that the lab cannot bring about or take back is the lab's failure. */
-  async #orFail<T>(resolved: Resolved, done: Promise<T>): Promise<T> {
+  async #orFail<T>(resolved: AimedFault, done: Promise<T>): Promise<T> {
     // A fault on a message waits for the nodes, not for the links.
     const concernsLinks = resolved.rules.length > 0 && resolved.fault.kind !== 'message';
     try {
@@ -258,7 +258,7 @@ export class NemesisRunner {
 
   #say(
     stage: NemesisEvent['value']['stage'],
-    { step, fault, nodes, rules }: Resolved,
+    { step, fault, nodes, rules }: AimedFault,
     reason?: string,
   ): void {
     this.stage.recorder.record({

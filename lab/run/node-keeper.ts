@@ -11,7 +11,7 @@ import type { DiskFailure } from '../plan/plan.ts';
  */
 type State = 'down' | 'starting' | 'up' | 'paused' | 'lost';
 
-interface Keeping {
+interface KeptNode {
   state: State;
   /** How often the lab has started the node in this run. */
   life: number;
@@ -26,7 +26,7 @@ interface Keeping {
 export class NodeKeeper implements NodeControl {
   readonly #cluster: Cluster;
   readonly #recorder: Recorder;
-  readonly #nodes: ReadonlyMap<NodeId, Keeping>;
+  readonly #nodes: ReadonlyMap<NodeId, KeptNode>;
   /** Called when a node is at fault for not running: it ended by itself, or did not start. */
   readonly #onLost: (node: NodeId) => void;
   readonly #signal: AbortSignal;
@@ -155,7 +155,7 @@ export class NodeKeeper implements NodeControl {
     keeping.state = 'up';
   }
 
-  #of(node: NodeId): Keeping {
+  #of(node: NodeId): KeptNode {
     const keeping = this.#nodes.get(node);
     if (keeping === undefined) throw new RangeError(`${node} is not a node of this run`);
     return keeping;

@@ -2,12 +2,12 @@ import {
   clusterClient,
   type ClusterClient,
   type ClusterOutcome,
-  type Configured,
+  type TaggedMembership,
 } from './client/cluster-client.ts';
 import { isSameMembership } from '../history/configurations.ts';
 import type { Membership, NodeId } from '../history/history.ts';
 import { edited, type Edit } from '../nemesis/edit.ts';
-import type { Asked, ClusterOperator } from '../nemesis/nemesis.ts';
+import type { RequestOutcome, ClusterOperator } from '../nemesis/nemesis.ts';
 import type { RecordedEvent, Without } from './recorder.ts';
 import type { Stage } from './stage.ts';
 
@@ -23,7 +23,7 @@ const requestTimeoutMs = 5_000;
 export const settling = 'settle';
 
 /** A request, and the node that it is sent to. */
-type Asking = Without<Extract<RecordedEvent, { process: 'operator' }>, 'process' | 'type' | 'error'>;
+type OperatorRequest = Without<Extract<RecordedEvent, { process: 'operator' }>, 'process' | 'type' | 'error'>;
 
 /**
  * The lab as the cluster's operator. It asks through an entrance that no fault touches, and everything it
@@ -44,7 +44,7 @@ export class Operator implements ClusterOperator {
     this.#wanted = { voters: stage.plan.voters, learners: [] };
   }
 
-  change(step: string, choose: (leader: NodeId, isFree: boolean) => Edit): Promise<Asked> {
+  change(step: string, choose: (leader: NodeId, isFree: boolean) => Edit): Promise<RequestOutcome> {
     return this.#inTurn(() => this.#pursue(step, patienceMs, choose));
   }
 
@@ -73,7 +73,7 @@ export class Operator implements ClusterOperator {
     );
   }
 
-  async transferLeadership(step: string, to: NodeId): Promise<Asked> {
+  async transferLeadership(step: string, to: NodeId): Promise<RequestOutcome> {
     const goal = this.#newGoal();
     return this.#until(transferPatienceMs, async (leader) => {
       const value = { ...this.#requestFor(step, goal), to };
@@ -91,7 +91,7 @@ export class Operator implements ClusterOperator {
     forMs: number,
     choose: (leader: NodeId, isFree: boolean) => Edit,
     isOwed?: () => boolean,
-  ): Promise<Asked> {
+  ): Promise<RequestOutcome> {
     const goal = this.#newGoal();
     let edit: Edit = new Map();
     let isFree = true;
@@ -117,7 +117,7 @@ export class Operator implements ClusterOperator {
     step: string,
     goal: number,
     node: NodeId,
-    now: Configured,
+    now: TaggedMembership,
     to: Membership,
   ): Promise<ClusterOutcome> {
     if (to.voters.length === 0) return { type: 'fail', error: 'no voter would be left' };
@@ -137,7 +137,7 @@ export class Operator implements ClusterOperator {
     forMs: number,
     attempt: (leader: NodeId) => Promise<ClusterOutcome>,
     isOwed: () => boolean = () => false,
-  ): Promise<Asked> {
+  ): Promise<RequestOutcome> {
     const { clock, observer, signal } = this.#stage;
     const untilNs = clock.nowNs() + forMs * 1e6;
     let reason = 'no node led';
@@ -154,7 +154,7 @@ export class Operator implements ClusterOperator {
     return { kind: 'given-up', reason: `it was given up after ${forMs / 1_000} s; at last: ${reason}` };
   }
 
-  async #recorded(asked: Asking, send: () => Promise<ClusterOutcome>): Promise<ClusterOutcome> {
+  async #recorded(asked: OperatorRequest, send: () => Promise<ClusterOutcome>): Promise<ClusterOutcome> {
     const { recorder } = this.#stage;
     recorder.record({ process: 'operator', type: 'invoke', ...asked });
     const outcome = await send();
@@ -168,7 +168,7 @@ export class Operator implements ClusterOperator {
   }
 
   /** One change after another; the next one begins also if the one before has failed. */
-  #inTurn(work: () => Promise<Asked>): Promise<Asked> {
+  #inTurn(work: () => Promise<RequestOutcome>): Promise<RequestOutcome> {
     const turn = this.#changes.then(work, work);
     this.#changes = turn.catch(() => undefined);
     return turn;

@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
 import { faultSchema } from '../plan/plan.ts';
-import { actSchema, begunBy, isEndedBy, type Act } from './acts.ts';
+import { actSchema, begunBy, isEndedBy, type ButtonAct } from './acts.ts';
 
 /** Every act that begins something lasting, and the one that takes it back. */
-const pairs: readonly (readonly [Act['do'], Act['do']])[] = [
+const pairs: readonly (readonly [ButtonAct['do'], ButtonAct['do']])[] = [
   ['kill', 'start'],
   ['cut-power', 'start'],
   ['pause', 'resume'],
@@ -13,7 +13,7 @@ const pairs: readonly (readonly [Act['do'], Act['do']])[] = [
   ['cut', 'heal'],
   ['slow', 'heal'],
 ];
-const about = (name: Act['do'], one: string, other: string) =>
+const about = (name: ButtonAct['do'], one: string, other: string) =>
   actSchema.parse(
     ['cut', 'slow', 'heal'].includes(name) ? { do: name, link: [one, other] } : { do: name, node: one },
   );

@@ -4,7 +4,7 @@ import type { NodeId } from '../history/history.ts';
 import type { Fault } from '../plan/plan.ts';
 
 /** A fault in force, and the nodes that it struck. */
-export interface Struck {
+export interface ActiveFault {
   readonly fault: Fault;
   readonly nodes: readonly NodeId[];
 }
@@ -45,16 +45,16 @@ export const actSchema = z.union([
   z.strictObject({ do: z.enum(namesOf(onLink)), link }),
   z.strictObject({ do: z.literal('heal'), link }),
 ]);
-export type Act = z.infer<typeof actSchema>;
+export type ButtonAct = z.infer<typeof actSchema>;
 
 /** The fault that an act begins; undefined if it ends one. */
-export function begunBy(act: Act): Fault | undefined {
+export function begunBy(act: ButtonAct): Fault | undefined {
   if ('link' in act) return act.do === 'heal' ? undefined : onLink[act.do](...act.link);
   return act.do in begins ? begins[act.do as keyof typeof begins](act.node) : undefined;
 }
 
 /** Whether an act ends this fault. */
-export function isEndedBy(act: Act, { fault, nodes }: Struck): boolean {
+export function isEndedBy(act: ButtonAct, { fault, nodes }: ActiveFault): boolean {
   if ('link' in act) {
     const ends = 'others' in fault ? [fault.target, fault.others] : [];
     return act.do === 'heal' && act.link.every((end) => ends.includes(end));

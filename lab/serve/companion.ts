@@ -6,7 +6,7 @@ import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { messageOf } from '../lab-error.ts';
 import { moduleBeside } from '../module-beside.ts';
-import type { Act } from './acts.ts';
+import type { ButtonAct } from './acts.ts';
 
 /** A busy machine takes its time to start a process. */
 const startTimeoutMs = 30_000;
@@ -19,10 +19,11 @@ export interface CompanionTask {
 }
 
 /** From the companion: it is there, or a button was pressed. */
-export type Call = { readonly link: string } | { readonly number: number; readonly act: Act };
+export type CompanionMessage =
+  { readonly link: string } | { readonly number: number; readonly act: ButtonAct };
 
 /** Back to it; without a problem, all went well. */
-export interface Reply {
+export interface CompanionReply {
   readonly number: number;
   readonly problem?: string;
 }
@@ -35,7 +36,7 @@ export interface Reply {
 export async function startCompanion(
   store: string,
   run: string,
-  drive?: (act: Act) => Promise<void>,
+  drive?: (act: ButtonAct) => Promise<void>,
 ): Promise<string> {
   const { NODE_OPTIONS: _, ...env } = process.env;
   // In a session of its own it hears no Ctrl-C that is meant for the run.
@@ -46,11 +47,14 @@ export async function startCompanion(
     const ended = once(child, 'exit', { signal: limit }).then(() => {
       throw new Error('its process ended');
     });
-    const [call] = (await Promise.race([once(child, 'message', { signal: limit }), ended])) as [Call];
+    const [call] = (await Promise.race([once(child, 'message', { signal: limit }), ended])) as [
+      CompanionMessage,
+    ];
     if (!('link' in call)) throw new Error('it was not ready');
     child.unref();
     child.channel?.unref();
-    if (drive !== undefined) child.on('message', (pressed: Call) => void answer(child, pressed, drive));
+    if (drive !== undefined)
+      child.on('message', (pressed: CompanionMessage) => void answer(child, pressed, drive));
     return call.link;
   } catch (error) {
     child.kill('SIGKILL');
@@ -58,11 +62,15 @@ export async function startCompanion(
   }
 }
 
-async function answer(child: ChildProcess, call: Call, drive: (act: Act) => Promise<void>): Promise<void> {
+async function answer(
+  child: ChildProcess,
+  call: CompanionMessage,
+  drive: (act: ButtonAct) => Promise<void>,
+): Promise<void> {
   if (!('act' in call)) return;
   const { number, act } = call;
   const problem = await drive(act).then(() => undefined, messageOf);
-  const reply: Reply = { number, ...(problem === undefined ? {} : { problem }) };
+  const reply: CompanionReply = { number, ...(problem === undefined ? {} : { problem }) };
   // A companion that is gone has nobody to tell.
   child.send(reply, () => undefined);
 }

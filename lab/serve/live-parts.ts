@@ -68,7 +68,7 @@ function numbers({ progress, nowNs }: LiveRun): string {
 function card({ id, state, role, term, commitIndex, lastIndex }: NodeMoment, { members }: LiveRun): string {
   const isMember = members.voters.includes(id) || members.learners.includes(id);
   // A spare has not said anything before it is added.
-  const said = term === 0 ? [] : [`term ${term}`, `committed ${commitIndex} of ${lastIndex}`];
-  const rest = [...said, ...(isMember ? [] : ['no voter'])].join(', ');
+  const figures = term === 0 ? [] : [`term ${term}`, `committed ${commitIndex} of ${lastIndex}`];
+  const rest = [...figures, ...(isMember ? [] : ['no voter'])].join(', ');
   return `<i style="--term:${termColour(term)}"></i><b>${escaped(id)}</b> ${standingWord({ state, role })} <span class="soft">${rest}</span>`;
 }

@@ -2,8 +2,8 @@
 import { existsSync } from 'node:fs';
 import { setPriority } from 'node:os';
 import { join } from 'node:path';
-import type { Act } from './acts.ts';
-import type { Call, Reply, CompanionTask } from './companion.ts';
+import type { ButtonAct } from './acts.ts';
+import type { CompanionMessage, CompanionReply, CompanionTask } from './companion.ts';
 import { startServer } from './server.ts';
 
 /** The run comes first. */
@@ -12,7 +12,7 @@ const lookEveryMs = 1_000;
 /** Its reader may be at the report, which needs no server, and come back. */
 const quietMsMax = 300_000;
 
-const waiting = new Map<number, (reply: Reply) => void>();
+const waiting = new Map<number, (reply: CompanionReply) => void>();
 let calls = 0;
 
 process.once('message', (run) => void show(run as CompanionTask));
@@ -20,7 +20,7 @@ process.once('message', (run) => void show(run as CompanionTask));
 async function show({ store, run, isDriven }: CompanionTask): Promise<void> {
   setPriority(lowPriority);
   const server = await startServer({ store, port: 0, ...(isDriven ? { driven: { run, act: ask } } : {}) });
-  process.on('message', (reply: Reply) => waiting.get(reply.number)?.(reply));
+  process.on('message', (reply: CompanionReply) => waiting.get(reply.number)?.(reply));
   process.once('disconnect', () => {
     for (const [number, hear] of waiting) hear({ number, problem: 'The run is over.' });
   });
@@ -33,11 +33,11 @@ async function show({ store, run, isDriven }: CompanionTask): Promise<void> {
 }
 
 /** Has the run's process do it. */
-async function ask(act: Act): Promise<void> {
+async function ask(act: ButtonAct): Promise<void> {
   if (!process.connected) throw new Error('The run is over.');
   calls += 1;
   const number = calls;
-  const { promise, resolve } = Promise.withResolvers<Reply>();
+  const { promise, resolve } = Promise.withResolvers<CompanionReply>();
   waiting.set(number, resolve);
   call({ number, act });
   const { problem } = await promise;
@@ -45,6 +45,6 @@ async function ask(act: Act): Promise<void> {
   if (problem !== undefined) throw new Error(problem);
 }
 
-function call(what: Call): void {
+function call(what: CompanionMessage): void {
   process.send?.(what, () => undefined);
 }

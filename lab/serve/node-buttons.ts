@@ -4,10 +4,10 @@
 import type { NodeMoment } from '../diagram/moment.ts';
 import type { NodeId } from '../history/history.ts';
 import { escaped } from '../escape.ts';
-import { isEndedBy, type Act } from './acts.ts';
+import { isEndedBy, type ButtonAct } from './acts.ts';
 import type { LiveRun } from './live-run.ts';
 
-const labels: Readonly<Record<Act['do'], string>> = {
+const labels: Readonly<Record<ButtonAct['do'], string>> = {
   write: 'write x0',
   read: 'read x0',
   lead: 'make it lead',
@@ -30,7 +30,7 @@ const labels: Readonly<Record<Act['do'], string>> = {
 
 export function nodeButtons(run: LiveRun, node: NodeMoment): string {
   const { id } = node;
-  const isStruck = (act: Act): boolean => run.inForce.some((one) => isEndedBy(act, one));
+  const isStruck = (act: ButtonAct): boolean => run.inForce.some((one) => isEndedBy(act, one));
   const others = run.moment.nodes.filter((one) => one.id !== id && one.state === 'up');
   return [
     `<h2>${escaped(id)}</h2><div class="row buttons">`,
@@ -49,8 +49,8 @@ export function nodeButtons(run: LiveRun, node: NodeMoment): string {
 function actsOn(
   { plan, members }: LiveRun,
   { id, state, role }: NodeMoment,
-  isStruck: (act: Act) => boolean,
-): Exclude<Act, { readonly link: unknown }>['do'][] {
+  isStruck: (act: ButtonAct) => boolean,
+): Exclude<ButtonAct, { readonly link: unknown }>['do'][] {
   const isMember = members.voters.includes(id);
   const isSpare = !plan.voters.includes(id);
   const change = isSpare ? (isMember ? 'dismiss' : 'add') : isMember ? 'remove' : 'return';
@@ -64,20 +64,20 @@ function actsOn(
   ];
 }
 
-function linkButtons(link: [NodeId, NodeId], isStruck: (act: Act) => boolean): string {
+function linkButtons(link: [NodeId, NodeId], isStruck: (act: ButtonAct) => boolean): string {
   const acts = isStruck({ do: 'heal', link }) ? (['heal'] as const) : (['cut', 'slow'] as const);
   return `<span><b>${escaped(link[1])}</b> ${acts.map((act) => button({ do: act, link })).join(' ')}</span>`;
 }
 
 /** By its id, the page finds the focused button again when its neighbours have changed. */
-function button(act: Act): string {
+function button(act: ButtonAct): string {
   const about = 'link' in act ? act.link : [act.node];
   const label = 'link' in act ? ` aria-label="${escaped(`${labels[act.do]} ${about.join(' – ')}`)}"` : '';
   return `<button id="${escaped([places[act.do] ?? act.do, ...about].join('-'))}" data-act="${escaped(JSON.stringify(act))}"${label}>${labels[act.do]}</button>`;
 }
 
 /** A button that undoes another takes its place, and the focus. */
-const places: Readonly<Partial<Record<Act['do'], Act['do']>>> = {
+const places: Readonly<Partial<Record<ButtonAct['do'], ButtonAct['do']>>> = {
   start: 'kill',
   resume: 'pause',
   rejoin: 'isolate',

@@ -5,7 +5,7 @@ import express, { type ErrorRequestHandler, type Express, type Response } from '
 import { messageOf } from '../lab-error.ts';
 import { readStoredPlan } from '../plan/read-plan-file.ts';
 import { readNodeRecord, testedNode } from '../stored-run/node-record.ts';
-import { actSchema, type Act } from './acts.ts';
+import { actSchema, type ButtonAct } from './acts.ts';
 import { comparePage, type JudgedRun } from './compare-page.ts';
 import { onlyLocalNames, onlyWith } from './guard.ts';
 import { livePage } from './live-page.ts';
@@ -18,7 +18,7 @@ import { watchRun, type Watch } from './watch.ts';
 export interface DrivenRun {
   readonly run: string;
   /** Rejects with a message for the reader. */
-  readonly act: (act: Act) => Promise<void>;
+  readonly act: (act: ButtonAct) => Promise<void>;
 }
 
 export function pagesOf(store: string, token: string, driven: DrivenRun | undefined): Express {

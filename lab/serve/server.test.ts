@@ -5,14 +5,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { smallRun } from '../report/testdata/small-run.ts';
-import type { Act } from './acts.ts';
+import type { ButtonAct } from './acts.ts';
 import { startServer, type PageServer } from './server.ts';
 import { requireStore } from './stored-runs.ts';
 import { keepJudgedRun, keepRun } from './testdata/small-store.ts';
 
 let store: string;
 let server: PageServer;
-const acts: Act[] = [];
+const acts: ButtonAct[] = [];
 
 beforeAll(async () => {
   store = await mkdtemp(join(tmpdir(), 'raft-lab-store-'));
@@ -24,7 +24,7 @@ beforeAll(async () => {
   await mkdir(join(store, 'grades'));
   await symlink('2-stale', join(store, 'latest'));
   await writeFile(join(store, 'secret'), 'secret');
-  const act = (wanted: Act): Promise<void> => {
+  const act = (wanted: ButtonAct): Promise<void> => {
     acts.push(wanted);
     return wanted.do === 'kill' ? Promise.reject(new Error('n1 is not running')) : Promise.resolve();
   };

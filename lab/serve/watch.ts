@@ -20,14 +20,16 @@ export function watchRun(store: string, id: string, plan: Plan, isDriven: boolea
   const run = new LiveRun(plan);
   const catchUp = followHistory(join(store, id, 'history.jsonl'), (event) => run.see(event));
   const viewers = new Set<Viewer>();
-  let shown: Parts = {};
+  let lastParts: Parts = {};
   /** The second of the run at which the steady parts were drawn. */
   let atSecond = -1;
   let isFollowing = false;
 
   const show = (parts: Parts): void => {
-    const changed = Object.fromEntries(Object.entries(parts).filter(([part, html]) => shown[part] !== html));
-    shown = { ...shown, ...parts };
+    const changed = Object.fromEntries(
+      Object.entries(parts).filter(([part, html]) => lastParts[part] !== html),
+    );
+    lastParts = { ...lastParts, ...parts };
     if (Object.keys(changed).length > 0) for (const viewer of viewers) viewer(changed);
   };
 
@@ -54,7 +56,7 @@ export function watchRun(store: string, id: string, plan: Plan, isDriven: boolea
   };
 
   return (viewer) => {
-    viewer(shown);
+    viewer(lastParts);
     viewers.add(viewer);
     if (!isFollowing) void follow();
     return () => void viewers.delete(viewer);

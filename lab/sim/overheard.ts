@@ -4,7 +4,7 @@ import { RpcCodec } from '@raft-lab/node/transport/rpc/codec.ts';
 import { MalformedLine } from '@raft-lab/node/transport/rpc/fields.ts';
 import type { RpcLine } from '@raft-lab/node/transport/rpc/lines.ts';
 import type { NodeId } from '../history/history.ts';
-import { shortAnswer, shortCall, type Passed } from '../history/messages.ts';
+import { shortAnswer, shortCall, type MessageLine } from '../history/messages.ts';
 import { isCall, type Call } from '../history/rpc.ts';
 import type { WorldEvent } from './world/world-event.ts';
 
@@ -27,7 +27,7 @@ interface Heartbeat {
 const nothing: UnderWay = { from: '', to: '', lines: [] };
 
 export class Overheard {
-  readonly passed: Passed[] = [];
+  readonly passed: MessageLine[] = [];
   /** The codec of each node for each of its peers. */
   readonly #codecs = new Map<string, RpcCodec>();
   readonly #pairs = new Map<string, number>();

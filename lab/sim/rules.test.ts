@@ -10,7 +10,7 @@ import type { ChangeParts } from '@raft-lab/node/mutants/mutant.ts';
 import { says } from '@raft-lab/node/mutants/wrong-core.ts';
 import { mutantNamed } from '../mutants.ts';
 import { brokenAnswers, exitCodeOf } from '../rules/answers.ts';
-import { Broken } from '../rules/outcome.ts';
+import { RuleBreach } from '../rules/outcome.ts';
 import type { Question } from '../rules/question.ts';
 import { chosenQuestions, questions } from '../rules/questions/questions.ts';
 import { renderAnswers } from '../rules/render-answers.ts';
@@ -83,7 +83,9 @@ test.each([
     ask() {
       const next = tries.shift();
       if (next === 'late') standstills += 1;
-      return next === 'kept' ? Promise.resolve() : Promise.reject(new Broken('one vote', 'n1 votes twice'));
+      return next === 'kept'
+        ? Promise.resolve()
+        : Promise.reject(new RuleBreach('one vote', 'n1 votes twice'));
     },
   }));
   const options = { seed: 1, questions: asked, atATime: 2, standstills: () => standstills };

@@ -1,7 +1,7 @@
 /** One run in virtual time, from a seed to a verdict, with the runner and the properties of every cluster. */
 import { LabError } from '../lab-error.ts';
 import type { HistoryEvent, NodeId } from '../history/history.ts';
-import type { Told, TraceLine } from '../history/trace.ts';
+import type { TraceEvent, TraceLine } from '../history/trace.ts';
 import type { Plan } from '../plan/plan.ts';
 import { isClientEvent } from '../history/operations.ts';
 import { run } from '../run/run.ts';
@@ -15,7 +15,7 @@ import { RunDigest } from './run-digest.ts';
 import { drawSimRun, type SimRunOptions } from './sim-plan.ts';
 
 /** The property or law that failed first, or was not decided. */
-export interface Finding {
+export interface FirstFinding {
   readonly property: string;
   readonly message: string;
   /** The virtual time when the law was broken; the end of the run, if its history proves the violation. */
@@ -29,7 +29,7 @@ export interface SimOutcome {
   /** The law that was broken, and after it the history's findings. */
   readonly judgement: Judgement;
   /** Undefined if everything passed. */
-  readonly finding: Finding | undefined;
+  readonly finding: FirstFinding | undefined;
   readonly counts: Counts;
   readonly virtualSeconds: number;
   /** Equal in every run of the same seed. */
@@ -59,7 +59,7 @@ export async function simulate(
   const { counts } = cluster;
   const digest = new RunDigest();
   cluster.onEvent((event, atNs) => digest.event(event, atNs));
-  const traces = new Map<NodeId, Told[]>();
+  const traces = new Map<NodeId, TraceEvent[]>();
   cluster.onEvent((event, timeNs) => {
     if (event.kind !== 'told') return;
     const trace = traces.get(event.node) ?? [];
@@ -131,7 +131,7 @@ function findingOf(
   properties: readonly PropertyResult[],
   verdict: OverallVerdict,
   atSeconds: number,
-): Finding | undefined {
+): FirstFinding | undefined {
   if (verdict === 'pass') return undefined;
   if (verdict === 'error')
     throw new LabError('environment', 'A run in virtual time has no environment that could fail.');

@@ -10,7 +10,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { assertions } from '@raft-lab/node/core/assert.ts';
 import { mutantNamed } from '../mutants.ts';
 import type { Judgement } from '../verdict/verdict.ts';
-import { markSigns, type Step, type Story } from '../story/story.ts';
+import { markSigns, type StoryStep, type Story } from '../story/story.ts';
 import { storyLines } from '../story/story-lines.ts';
 import { tellStory } from '../story/tell-story.ts';
 import { recorded } from '../story/testdata/recorded.ts';
@@ -33,7 +33,7 @@ async function simulated(
 }
 
 /** Each node as the picture has it: role, term, value of the key, and how far its log is committed and goes. */
-function nodesAt({ moment }: Step): string {
+function nodesAt({ moment }: StoryStep): string {
   return moment.nodes
     .map(({ id, state, role, term, registers, commitIndex, lastIndex }) => {
       const value = [...registers.values()].map((text) => ` ${text}`).join('');

@@ -7,10 +7,10 @@ import type { RaftStatus } from '@raft-lab/node/core/status.ts';
 import type { NodeId } from '../links/links.ts';
 import { ShadowLog } from './laws/shadow-log.ts';
 import { simulate } from './sim-run.ts';
-import type { LossReason, NodeState, WorldEvent } from './world/world-event.ts';
+import type { LossReason, ProcessState, WorldEvent } from './world/world-event.ts';
 
 interface Seen {
-  state: NodeState;
+  state: ProcessState;
   log: ShadowLog;
   status: RaftStatus | null;
   written: number;

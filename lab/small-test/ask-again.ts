@@ -7,7 +7,7 @@ import type { LoneNode } from '../rules/lone-nodes.ts';
 import type { Question } from '../rules/question.ts';
 import { questions } from '../rules/questions/questions.ts';
 import type { RaftRuleName } from '../verdict/rules/raft-rules.ts';
-import type { Play } from './stage.ts';
+import type { Play } from './runner.ts';
 
 export function questionNamed(name: string): Question {
   const found = questions.find((question) => question.name === name);

@@ -7,7 +7,7 @@ import type { Scene } from '../rules/scene.ts';
 import { membershipIn } from '../run/client/cluster-client.ts';
 import { judgeNewVoters } from '../verdict/rules/judge-changes.ts';
 import { toldOf, type Voting } from '../verdict/rules/quorums.ts';
-import { changesTo, votingIn, type Members } from './configurations.ts';
+import { changesTo, votingIn, type MemberLists } from './configurations.ts';
 import { ProvedMistake } from './proved-mistake.ts';
 import type { RightPeers } from './right-peers.ts';
 import type { Receivers } from './steps.ts';
@@ -28,7 +28,7 @@ const leavingMs = 1_200;
  */
 export async function changeByPeer(
   peers: RightPeers,
-  to: Members,
+  to: MemberLists,
   isHalf: boolean,
   receivers: Receivers = 'all',
 ): Promise<void> {
@@ -57,7 +57,11 @@ export async function changeByPeer(
  * The node leads, and is asked to change the configuration.
  * @returns whether it leads on
  */
-export async function changeByNode(peers: RightPeers, to: Members, hasMajority: boolean): Promise<boolean> {
+export async function changeByNode(
+  peers: RightPeers,
+  to: MemberLists,
+  hasMajority: boolean,
+): Promise<boolean> {
   const { scene } = peers;
   const [before, ...others] = scene.judge.messages.votings;
   const since = scene.peers.heard.length;

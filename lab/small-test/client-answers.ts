@@ -70,13 +70,13 @@ export class ClientAnswers {
       if (one !== undefined) named.add(one);
       return one;
     };
-    const said = found?.violation?.explain({
+    const explanation = found?.violation?.explain({
       who: (id) => `a client of ${operation(id)?.node}`,
       began: (id) => operation(id)?.beganAt ?? '',
       ended: (id) => operation(id)?.endedAt ?? '',
     });
-    if (said === undefined) return undefined;
-    const says = `${found?.violation?.anomaly} on key ${found?.key}: ${said}`;
+    if (explanation === undefined) return undefined;
+    const says = `${found?.violation?.anomaly} on key ${found?.key}: ${explanation}`;
     return { says, atMs: Math.max(...[...named].map(({ endedMs }) => endedMs)) };
   }
 

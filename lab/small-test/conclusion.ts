@@ -5,7 +5,7 @@
 import type { Configuration } from '../history/rpc.ts';
 import type { NodeId } from '../links/links.ts';
 import { isAppend, isCampaign, logEndIn } from '../rules/calls.ts';
-import { Broken, NotSetUp } from '../rules/outcome.ts';
+import { RuleBreach, NotSetUp } from '../rules/outcome.ts';
 import { heartbeatMs, realNode } from '../rules/scene-settings.ts';
 import type { Scene } from '../rules/scene.ts';
 import { membershipIn } from '../run/client/cluster-client.ts';
@@ -146,7 +146,7 @@ async function must(
   const seen = `it did not come for ${time.patienceMs} ms, although all are connected`;
   throw time.wasBusy
     ? new NotSetUp(expected, seen)
-    : new Broken(expected, `n1 owed ${expected}; ${seen}`, rule);
+    : new RuleBreach(expected, `n1 owed ${expected}; ${seen}`, rule);
 }
 
 /** The node leads, and sends all voters what they lack. */

@@ -3,7 +3,7 @@ import type { Configuration } from '../history/rpc.ts';
 import type { NodeId } from '../links/links.ts';
 import type { Voting } from '../verdict/rules/quorums.ts';
 
-export interface Members {
+export interface MemberLists {
   readonly voters: readonly NodeId[];
   readonly learners: readonly NodeId[];
 }
@@ -19,7 +19,7 @@ export function isVoterIn({ voters, outgoing }: Voting, node: NodeId): boolean {
 /** One voter more or less at a time, or a joint configuration between the two if the nodes know them. */
 export function changesTo(
   { voters, joint, learners: others }: Configuration,
-  to: Members,
+  to: MemberLists,
   knowsJoint: boolean,
 ): readonly Configuration[] {
   // A change that another leader began is ended first.

@@ -3,11 +3,11 @@ import type { NodeId } from '../links/links.ts';
 import type { Facts } from '../verdict/facts/facts.ts';
 import type { RaftRuleName } from '../verdict/rules/raft-rules.ts';
 import type { Judgement } from '../verdict/verdict.ts';
-import { exchangesOf, type Exchange } from './exchanges.ts';
+import { exchangesOf, type HeardCall } from './heard-calls.ts';
 
 export interface FailedRun {
   readonly facts: Facts;
-  readonly exchanges: readonly Exchange[];
+  readonly exchanges: readonly HeardCall[];
   /** The rule that was broken, if the evidence names one. */
   readonly rule: RaftRuleName | undefined;
   /** When the mistake showed. */

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Exchange } from './exchanges.ts';
+import type { HeardCall } from './heard-calls.ts';
 import { candidatesOf } from './find-small-test.ts';
 import type { FailedRun } from './failed-run.ts';
 
@@ -34,7 +34,7 @@ test('a change of members is also tried without its second half', () => {
     { voters: ['n1', 'n2'], learners: [], joint: { outgoing: voters } },
     { voters: ['n1', 'n2'], learners: [], joint: null },
   ];
-  const changes = configurations.map((configuration, at): Exchange => ({
+  const changes = configurations.map((configuration, at): HeardCall => ({
     ...{ from: 'n2', to: 'n1', atNs: at, isHeard: true, reply: undefined },
     call: {
       ...{ type: 'AppendEntries', term: 1, prevLogIndex: at, prevLogTerm: 1, leaderCommit: 0 },
@@ -48,7 +48,7 @@ test('a change of members is also tried without its second half', () => {
   expect(tried).toContainEqual([true]);
 });
 
-function runOf(exchanges: readonly Exchange[]): FailedRun {
+function runOf(exchanges: readonly HeardCall[]): FailedRun {
   return {
     facts: { plan: { voters }, history: [], operations: [], features: new Set(['membership', 'joint']) },
     exchanges,
@@ -56,7 +56,7 @@ function runOf(exchanges: readonly Exchange[]): FailedRun {
   } as unknown as FailedRun;
 }
 
-function voteFor(from: string, to: string, term: number): Exchange {
+function voteFor(from: string, to: string, term: number): HeardCall {
   const reply = { atNs: term, answer: { term, voteGranted: true } };
   const call = { type: 'RequestVote', term, lastLogIndex: 0, lastLogTerm: 0 } as const;
   return { from, to, atNs: term, isHeard: true, reply, call };

@@ -2,7 +2,7 @@
 import type { FailedRun } from './failed-run.ts';
 import { shrink, type FailingSteps, type ShrinkOptions } from './shrink.ts';
 import type { PlayedTest } from './small-test.ts';
-import type { Play } from './stage.ts';
+import type { Play } from './runner.ts';
 import { stepsOfRun } from './steps-of-run.ts';
 import { missingFeature, type Step } from './steps.ts';
 

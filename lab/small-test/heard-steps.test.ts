@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Exchange } from './exchanges.ts';
+import type { HeardCall } from './heard-calls.ts';
 import { heardSteps, type Cast } from './heard-steps.ts';
 
 /** A leader that sends n1 the entries after the 20th, one append after another. */
@@ -11,7 +11,7 @@ function stepsAfter(counts: number[]) {
     prevLogTerm: 1,
     leaderCommit: 0,
   } as const;
-  const exchanges = counts.map((count, atNs): Exchange => ({
+  const exchanges = counts.map((count, atNs): HeardCall => ({
     ...{ from: 'n2', to: 'n1', atNs, isHeard: true, reply: undefined },
     call: { ...before, entries: Array.from({ length: count }, () => ({ term: 1, command: 'x' })) },
   }));
@@ -36,7 +36,7 @@ test('an append that arrives twice repeats everything to the end', () => {
 });
 
 test('the answer to a pre-vote that the node no longer needs arrives in its election', () => {
-  const asks = (to: string, preVote: boolean, atNs: number): Exchange => ({
+  const asks = (to: string, preVote: boolean, atNs: number): HeardCall => ({
     ...{ from: 'n1', to, atNs, isHeard: true },
     call: { type: 'RequestVote', term: preVote ? 1 : 2, lastLogIndex: 0, lastLogTerm: 0, preVote },
     reply: { atNs: atNs + 1, answer: { term: 1, voteGranted: true } },

@@ -2,11 +2,11 @@
 import type { Answer } from '../history/rpc.ts';
 import type { NodeId } from '../links/links.ts';
 import { endOf, isPreVote, isVoteRequest } from '../rules/calls.ts';
-import { isAppending, type Append, type Exchange } from './exchanges.ts';
+import { isAppending, type Append, type HeardCall } from './heard-calls.ts';
 import type { Receivers, Step } from './steps.ts';
 
 /** Steps that belong together, and when they began. */
-export interface Moment {
+export interface StepGroup {
   readonly atNs: number;
   readonly steps: readonly Step[];
 }
@@ -26,7 +26,7 @@ export const twoWrites: readonly Step[] = [
   { do: 'write', key: 'x' },
 ];
 
-export function* heardSteps(exchanges: readonly Exchange[], cast: Cast): Iterable<Moment> {
+export function* heardSteps(exchanges: readonly HeardCall[], cast: Cast): Iterable<StepGroup> {
   yield* elections(exchanges, cast);
   yield* changes(exchanges, cast);
   yield* unfoundedCommits(exchanges, cast);
@@ -34,7 +34,7 @@ export function* heardSteps(exchanges: readonly Exchange[], cast: Cast): Iterabl
 }
 
 /** The node called an election: by whom it was elected, or refused, before it led. */
-function* elections(exchanges: readonly Exchange[], { node, peers, nameOf }: Cast): Iterable<Moment> {
+function* elections(exchanges: readonly HeardCall[], { node, peers, nameOf }: Cast): Iterable<StepGroup> {
   const byTerm = Map.groupBy(
     exchanges.filter(({ from }) => from === node),
     ({ call }) => call.term,
@@ -46,7 +46,7 @@ function* elections(exchanges: readonly Exchange[], { node, peers, nameOf }: Cas
   });
   for (const [at, { term, ofTerm, voteRequests, first }] of starts.entries()) {
     const ledNs = ofTerm.find(isAppending)?.atNs ?? Infinity;
-    const namesOf = (some: readonly Exchange[]): string[] =>
+    const namesOf = (some: readonly HeardCall[]): string[] =>
       [...new Set(some.flatMap(({ to }) => nameOf(to) ?? []))].toSorted();
     const answering = (wants: (answer: Answer) => boolean): string[] =>
       namesOf(voteRequests.filter(({ reply }) => reply && reply.atNs <= ledNs && wants(reply.answer)));
@@ -69,11 +69,11 @@ function* elections(exchanges: readonly Exchange[], { node, peers, nameOf }: Cas
   }
 }
 
-const isGranted = (reply: Exchange['reply']): reply is NonNullable<Exchange['reply']> =>
+const isGranted = (reply: HeardCall['reply']): reply is NonNullable<HeardCall['reply']> =>
   reply?.answer.voteGranted === true;
 
 /** The node calls its election when a majority would vote for it. Later answers to pre-votes arrive in the election. */
-function beyondMajority(preVotes: readonly Exchange[], peers: number): readonly Exchange[] {
+function beyondMajority(preVotes: readonly HeardCall[], peers: number): readonly HeardCall[] {
   const granted = preVotes.filter(({ reply }) => isGranted(reply));
   return granted
     .toSorted((one, other) => (one.reply?.atNs ?? 0) - (other.reply?.atNs ?? 0))
@@ -81,7 +81,7 @@ function beyondMajority(preVotes: readonly Exchange[], peers: number): readonly 
 }
 
 /** The configurations that leaders sent, in the order of the log. */
-function* changes(exchanges: readonly Exchange[], { node, nameOf }: Cast): Iterable<Moment> {
+function* changes(exchanges: readonly HeardCall[], { node, nameOf }: Cast): Iterable<StepGroup> {
   const earlierChanges = new Set<string>();
   const named = (nodes: readonly NodeId[]): string[] =>
     nodes.flatMap((one) => (one === node ? 'n1' : (nameOf(one) ?? []))).toSorted();
@@ -98,7 +98,10 @@ function* changes(exchanges: readonly Exchange[], { node, nameOf }: Cast): Itera
 }
 
 /** The node called an entry committed that only a minority had acknowledged: then nobody else hears of it. */
-function* unfoundedCommits(exchanges: readonly Exchange[], { node, peers, nameOf }: Cast): Iterable<Moment> {
+function* unfoundedCommits(
+  exchanges: readonly HeardCall[],
+  { node, peers, nameOf }: Cast,
+): Iterable<StepGroup> {
   const appends = exchanges.filter(isAppending);
   /** One in each term tells enough. */
   const termsWithStep = new Set<number>();
@@ -124,7 +127,7 @@ function* unfoundedCommits(exchanges: readonly Exchange[], { node, peers, nameOf
 }
 
 /** Candidates that asked for the node's vote, and leaders with their entries. */
-function* callsOfPeers(exchanges: readonly Exchange[], cast: Cast): Iterable<Moment> {
+function* callsOfPeers(exchanges: readonly HeardCall[], cast: Cast): Iterable<StepGroup> {
   const { node, nameOf } = cast;
   const holders = new Holders(exchanges, cast);
   let term = 0;
@@ -187,7 +190,7 @@ class Holders {
   readonly #upTo = new Map<string, Map<NodeId, number>>();
   readonly #committed = new Map<string, number>();
 
-  constructor(exchanges: readonly Exchange[], { node, peers }: Cast) {
+  constructor(exchanges: readonly HeardCall[], { node, peers }: Cast) {
     this.#peers = peers.length;
     for (const { from, to, call, reply } of exchanges.filter(isAppending)) {
       const name = `${from} ${call.term}`;

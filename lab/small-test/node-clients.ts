@@ -24,7 +24,7 @@ interface ClientWrite {
 
 /** The end writes to a register that no step uses. */
 type WriteStep = Omit<StepOf<'write'>, 'do' | 'key'> & { readonly key: string };
-type Open = Pick<StepOf<'write'>, 'open'>;
+type OpenFlag = Pick<StepOf<'write'>, 'open'>;
 
 /** Limits for what a right node does at once if the machine has time for it. */
 const answersWithinMs = 2_000;
@@ -94,7 +94,7 @@ export class NodeClients {
     await this.#peers.scene.time.within(Promise.all(this.#requests), lateAnswersMs);
   }
 
-  #send(write: ClientWrite, how: Open): Promise<Outcome['type'] | undefined> {
+  #send(write: ClientWrite, how: OpenFlag): Promise<Outcome['type'] | undefined> {
     const { lesson, answers, scene } = this.#peers;
     const { key, value } = write;
     if (write.isRefused) write.end = answers.begin(realNode, { f: 'write', key, value });
@@ -115,7 +115,7 @@ export class NodeClients {
   }
 
   /** A request that has to wait does not hold up the next steps. Its answer counts when it comes. */
-  async #awaitAnswer<T>(request: Promise<T>, { open }: Open = {}): Promise<T | undefined> {
+  async #awaitAnswer<T>(request: Promise<T>, { open }: OpenFlag = {}): Promise<T | undefined> {
     const { scene, lesson } = this.#peers;
     const answer = request.catch(() => undefined);
     this.#requests.push(answer);

@@ -2,7 +2,7 @@
 import { LoneNodes, type LoneNode } from '../rules/lone-nodes.ts';
 import { askAgain } from './ask-again.ts';
 import type { PlayedTest } from './small-test.ts';
-import { Stage, type Play } from './stage.ts';
+import { SmallTestRunner, type Play } from './runner.ts';
 import { supplyFor } from './lesson.ts';
 
 export interface AgainOptions {
@@ -15,7 +15,7 @@ export const timesUsual = 5;
 
 /**
  * @returns the first play that failed, else one that is undecided, else any
- * @throws the errors of `Stage.play`
+ * @throws the errors of `SmallTestRunner.play`
  */
 export async function playAgain(
   test: PlayedTest,
@@ -25,12 +25,12 @@ export async function playAgain(
   const [first] = test.steps;
   if (first?.do === 'question') return askAgain(first.name, node, signal);
   await using nodes = await LoneNodes.prepare(node);
-  await using stage = new Stage(nodes, supplyFor(test.steps));
+  await using runner = new SmallTestRunner(nodes, supplyFor(test.steps));
   const failed = new AbortController();
   const over = AbortSignal.any([failed.signal, ...(signal === undefined ? [] : [signal])]);
   const plays = await Promise.all(
     Array.from({ length: times }, async () => {
-      const play = await stage.play(test, over);
+      const play = await runner.play(test, over);
       if (play.outcome === 'broken') failed.abort();
       return play;
     }),

@@ -4,7 +4,7 @@ import type { NodeRecord } from '../stored-run/node-record.ts';
 import { drawSteps } from './draw-steps.ts';
 import { shrink, type FailingSteps } from './shrink.ts';
 import { ruleOf, smallTest, type PlayedTest, type SmallTest } from './small-test.ts';
-import { sendsNoSnapshot, Stage, type Opener, type Play } from './stage.ts';
+import { sendsNoSnapshot, SmallTestRunner, type Opener, type Play } from './runner.ts';
 import { tellSteps } from './tell-steps.ts';
 
 export interface DrawnOptions {
@@ -42,13 +42,13 @@ const seeds = 2 ** 32;
 /** @throws NodeNotAskable if the node does not lead and commit among right peers */
 export async function playDrawn(nodes: Opener, options: DrawnOptions): Promise<DrawnResult> {
   const { atATime, record, interrupted } = options;
-  await using stage = new Stage(nodes, supply);
-  const { held, undecided, first } = await searchOn(stage, options);
+  await using runner = new SmallTestRunner(nodes, supply);
+  const { held, undecided, first } = await searchOn(runner, options);
   if (first === undefined) return { plays: { held, undecided, failure: undefined }, found: undefined };
   const { seed, voters } = first;
   const enough = AbortSignal.any([interrupted, AbortSignal.timeout(shrinkMs)]);
   const playSteps = (steps: PlayedTest['steps']): Promise<Play> =>
-    stage.play({ voters, snapshotEntries, steps }, interrupted);
+    runner.play({ voters, snapshotEntries, steps }, interrupted);
   // A mistake that shows now and then is one all the same.
   const shortest = (await shrink(first, { play: playSteps, atATime, enough })) ?? first;
   const { mistake, seen, conversation } = shortest.play;
@@ -61,8 +61,11 @@ export async function playDrawn(nodes: Opener, options: DrawnOptions): Promise<D
   };
 }
 
-async function searchOn(stage: Stage, { firstSeed, atATime, signal }: DrawnOptions): Promise<Search> {
-  const features = await stage.features();
+async function searchOn(
+  runner: SmallTestRunner,
+  { firstSeed, atATime, signal }: DrawnOptions,
+): Promise<Search> {
+  const features = await runner.features();
   const found = new AbortController();
   const over = AbortSignal.any([signal, found.signal]);
   const undecided: string[] = [];
@@ -73,13 +76,13 @@ async function searchOn(stage: Stage, { firstSeed, atATime, signal }: DrawnOptio
     while (!isOver()) {
       const seed = (firstSeed + begun) % seeds;
       begun += 1;
-      const steps = drawSteps(seed, features, stage.steadyPower === undefined);
+      const steps = drawSteps(seed, features, runner.steadyPower === undefined);
       // The lab learns a snapshot among five voters.
       const isEven = seed % evenIn === 0 && steps[0]?.do !== 'behind';
       const test = { voters: isEven ? 4 : 5, snapshotEntries, steps };
-      const whole = await stage.playSurely(test, over);
+      const whole = await runner.playSurely(test, over);
       const sendsNone = whole.outcome === 'undecided' && whole.why === sendsNoSnapshot;
-      const play = sendsNone ? await stage.playSurely({ ...test, steps: steps.slice(1) }, over) : whole;
+      const play = sendsNone ? await runner.playSurely({ ...test, steps: steps.slice(1) }, over) : whole;
       if (play.outcome === 'kept') held += 1;
       if (play.outcome === 'undecided' && !isOver()) undecided.push(`seed ${seed}: ${play.why}`);
       if (play.outcome !== 'broken' || first !== undefined) continue;

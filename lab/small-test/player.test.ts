@@ -7,7 +7,7 @@ import { loneSimulatedNode } from '../sim/rules.ts';
 import { bugReports } from '../sim/testdata/bug-reports/bug-reports.ts';
 import { drawSteps } from './draw-steps.ts';
 import type { Mistake } from './small-test.ts';
-import { Stage, type Play } from './stage.ts';
+import { SmallTestRunner, type Play } from './runner.ts';
 import type { Step } from './steps.ts';
 import { supplyFor } from './lesson.ts';
 
@@ -164,8 +164,8 @@ const mistakes: readonly [mutant: string, mistake: Mistake, steps: readonly Step
 async function play(steps: readonly Step[], mutant?: string): Promise<Play> {
   const parts = mutant === undefined ? {} : (bugReports[mutant] ?? mutantNamed(mutant));
   const node = { seed: 1, mutant: mutant === undefined ? undefined : { ...parts, name: mutant } };
-  await using stage = new Stage({ open: loneSimulatedNode(node) }, supplyFor(steps));
-  return await stage.play({ voters: 5, snapshotEntries: 8, steps });
+  await using runner = new SmallTestRunner({ open: loneSimulatedNode(node) }, supplyFor(steps));
+  return await runner.play({ voters: 5, snapshotEntries: 8, steps });
 }
 
 test.each(mistakes)('%s shows that it breaks %s', async (mutant, mistake, steps) => {
@@ -191,10 +191,10 @@ const seedsMax = 100;
 
 test('drawn steps find a leader that answers reads from memory', async () => {
   const open = loneSimulatedNode({ seed: 1, mutant: mutantNamed('stale-reads') });
-  await using stage = new Stage({ open }, { pairs: 40, requests: 40 });
+  await using runner = new SmallTestRunner({ open }, { pairs: 40, requests: 40 });
   let found: Play | undefined;
   for (let seed = 1; seed <= seedsMax && found?.outcome !== 'broken'; seed += 1)
-    found = await stage.play({ voters: 5, snapshotEntries: 8, steps: drawSteps(seed, features) });
+    found = await runner.play({ voters: 5, snapshotEntries: 8, steps: drawSteps(seed, features) });
   expect(found).toMatchObject({ outcome: 'broken', mistake: 'answers' });
 });
 
@@ -204,11 +204,11 @@ test('a step for which the node has no feature is refused', async () => {
     { do: 'write', key: 'x' },
     { do: 'retry', back: 0 },
   ];
-  await using stage = new Stage(
+  await using runner = new SmallTestRunner(
     { open: async (settings) => withoutIdempotency(await open(settings)) },
     supplyFor(steps),
   );
-  await expect(stage.play({ voters: 3, snapshotEntries: 8, steps })).rejects.toMatchObject({
+  await expect(runner.play({ voters: 3, snapshotEntries: 8, steps })).rejects.toMatchObject({
     code: 'usage',
     message: expect.stringContaining('step 2 ("retry") needs the feature "idempotency"'),
   });

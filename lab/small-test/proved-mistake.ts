@@ -1,8 +1,8 @@
-import { Broken } from '../rules/outcome.ts';
+import { RuleBreach } from '../rules/outcome.ts';
 import type { Mistake } from './small-test.ts';
 
 /** A mistake that shows in whichever order the lab hears the messages of the node: on a busy machine, too. */
-export class ProvedMistake extends Broken {
+export class ProvedMistake extends RuleBreach {
   readonly mistake: Mistake;
 
   constructor(mistake: Mistake, expected: string, seen: string) {

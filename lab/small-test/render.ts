@@ -3,7 +3,7 @@ import { junitXml, type TestCase } from '../report/junit-xml.ts';
 import { renderConversation } from '../rules/render-answers.ts';
 import { ruleInWords } from '../verdict/rules/raft-rules.ts';
 import { ruleOf, type PlayedTest } from './small-test.ts';
-import type { Play } from './stage.ts';
+import type { Play } from './runner.ts';
 import { tellSteps } from './tell-steps.ts';
 
 const msPerSecond = 1_000;

@@ -9,7 +9,7 @@ import { failedRun, type FailedRun } from './failed-run.ts';
 import { candidatesOf, findSmallTest, type FailingCandidate } from './find-small-test.ts';
 import { supplyFor } from './lesson.ts';
 import { smallTest, type SmallTest } from './small-test.ts';
-import { Stage } from './stage.ts';
+import { SmallTestRunner } from './runner.ts';
 
 export type ShrunkRun =
   | {
@@ -74,12 +74,12 @@ async function fewestSteps(
   const candidates = [...candidatesOf(run)];
   const supplies = candidates.map(({ steps }) => supplyFor(steps));
   await using nodes = await LoneNodes.prepare(node);
-  await using stage = new Stage(nodes, {
+  await using runner = new SmallTestRunner(nodes, {
     pairs: Math.min(pairsMax, Math.max(...supplies.map(({ pairs }) => pairs))),
     requests: Math.max(...supplies.map(({ requests }) => requests)),
   });
   return await findSmallTest(candidates, {
-    play: (test) => stage.play(test, signal),
+    play: (test) => runner.play(test, signal),
     atATime: nodesAtATime(node),
     enough,
   });

@@ -6,7 +6,7 @@ import { simulate } from '../sim/sim-run.ts';
 import { failedRun } from './failed-run.ts';
 import { candidatesOf, findSmallTest } from './find-small-test.ts';
 import { shrink, type BrokenPlay } from './shrink.ts';
-import { Stage, type Play } from './stage.ts';
+import { SmallTestRunner, type Play } from './runner.ts';
 import type { Step } from './steps.ts';
 
 const run = { seed: 1, nodes: 5, durationMs: 20_000, rate: 100, blackBox: true, overheard: true };
@@ -19,11 +19,11 @@ test.each([
   const { judgement } = await simulate(run, mutant);
   const failed = failedRun(judgement);
   if (typeof failed === 'string') throw new Error(failed);
-  await using stage = new Stage(
+  await using runner = new SmallTestRunner(
     { open: loneSimulatedNode({ seed: 2, mutant }) },
     { pairs: 40, requests: 60 },
   );
-  const found = await findSmallTest(candidatesOf(failed), { play: (test) => stage.play(test), atATime: 1 });
+  const found = await findSmallTest(candidatesOf(failed), { play: (test) => runner.play(test), atATime: 1 });
   expect(found?.play.mistake).toBe(mistake);
   expect(found?.whole).toBeGreaterThan(20);
   expect(found?.steps.length).toBeLessThanOrEqual(stepsMax);

@@ -1,5 +1,5 @@
 /** From many steps that show a mistake to the few that it needs. */
-import type { Play } from './stage.ts';
+import type { Play } from './runner.ts';
 import type { Step, StepOf } from './steps.ts';
 
 export type BrokenPlay = Extract<Play, { outcome: 'broken' }>;

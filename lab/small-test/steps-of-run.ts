@@ -4,7 +4,7 @@ import type { Operation } from '../history/operations.ts';
 import type { NodeId } from '../links/links.ts';
 import { sceneNodes } from '../rules/scene-settings.ts';
 import type { FailedRun } from './failed-run.ts';
-import { heardSteps, twoWrites, type Cast, type Moment } from './heard-steps.ts';
+import { heardSteps, twoWrites, type Cast, type StepGroup } from './heard-steps.ts';
 import type { Step } from './steps.ts';
 
 /** The mistake may show a moment before its consequence is noted. */
@@ -74,7 +74,7 @@ function* faultSteps(
   history: readonly HistoryEvent[],
   { node, nameOf }: Cast,
   others: readonly NodeId[],
-): Iterable<Moment> {
+): Iterable<StepGroup> {
   /** By step of the plan, the peers that cannot be reached. */
   const lost = new Map<string, readonly NodeId[]>();
   let losesPower = false;
@@ -121,7 +121,7 @@ const overtaken = (key: 'x' | 'y'): readonly Step[] => [
   { do: 'read', key },
 ];
 
-function* requestSteps({ facts, proof }: FailedRun, node: NodeId, isThin: boolean): Iterable<Moment> {
+function* requestSteps({ facts, proof }: FailedRun, node: NodeId, isThin: boolean): Iterable<StepGroup> {
   for (const event of facts.history.filter((line) => line.process === 'operator'))
     if (event.f === 'take-snapshot' && event.type === 'invoke' && event.node === node)
       yield { atNs: event.time, steps: [{ do: 'snapshot' }] };

@@ -125,8 +125,8 @@ function connect({ to, beats = [], hears = [], late = [] }: StepOf<'connect'>): 
   const cutOff = hears.length === 0 ? 'n1 is cut off from all others' : 'Nobody hears n1 any more';
   const entries = to.length === 0 ? cutOff : `Only ${listed(to)} can be reached by n1`;
   const heartbeats = beats.length === 0 ? '' : `, but its heartbeats still reach ${listed(beats)}`;
-  const heard = hears.length === 0 ? '' : `, and n1 still hears ${listed(hears)}`;
+  const exception = hears.length === 0 ? '' : `, and n1 still hears ${listed(hears)}`;
   const delayed =
     late.length === 0 ? '' : ` The answers of ${listed(late)} to its entries arrive when that changes.`;
-  return `${entries}${heartbeats}${heard}.${delayed}`;
+  return `${entries}${heartbeats}${exception}.${delayed}`;
 }

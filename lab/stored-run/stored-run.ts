@@ -11,9 +11,9 @@ import { unseenNeeds } from '../verdict/coverage.ts';
 import { factsOf, type Run } from '../verdict/facts/facts.ts';
 import { judge, type Judgement } from '../verdict/verdict.ts';
 import type { HistoryEvent, NodeId } from '../history/history.ts';
-import { messagesFile, readMessages, type Passed } from '../history/messages.ts';
+import { messagesFile, readMessages, type MessageLine } from '../history/messages.ts';
 import { hasOwnLines } from '../history/own-lines.ts';
-import { readTrace, type Told } from '../history/trace.ts';
+import { readTrace, type TraceEvent } from '../history/trace.ts';
 import { messageOf } from '../lab-error.ts';
 import { brokenLawIn, readStoredResults } from './stored-results.ts';
 
@@ -92,7 +92,7 @@ async function readRecords(directory: string, history: readonly HistoryEvent[]) 
   const files = (await within('nodes', readdir(folder))) ?? [];
   const textOf = (file: string): Promise<string | undefined> =>
     within(`nodes/${file}`, readFile(join(folder, file), 'utf8'));
-  const traces = new Map<NodeId, readonly Told[]>();
+  const traces = new Map<NodeId, readonly TraceEvent[]>();
   const logs = new Map<NodeId, string>();
   for (const file of files.filter((name) => name.endsWith(suffix)).toSorted()) {
     const log = (await textOf(file)) ?? '';
@@ -101,7 +101,7 @@ async function readRecords(directory: string, history: readonly HistoryEvent[]) 
     if (trace.length > 0) traces.set(node, trace);
     if (hasOwnLines(log)) logs.set(node, log);
   }
-  let messages: readonly Passed[] | undefined;
+  let messages: readonly MessageLine[] | undefined;
   if (files.includes(messagesFile)) {
     const { passed, problem } = readMessages((await textOf(messagesFile)) ?? '');
     messages = passed;

@@ -6,15 +6,15 @@ import type { Facts } from '../verdict/facts/facts.ts';
 import type { Period } from '../verdict/facts/periods.ts';
 import { groups } from '../verdict/facts/majorities.ts';
 import * as wording from './step-words.ts';
-import type { Mark, Printed } from './story.ts';
+import type { StepMark, Printout } from './story.ts';
 import { cutsIn } from './watched-cluster.ts';
 
 export interface Happening {
   readonly atNs: number;
   readonly words: (moment: Moment) => wording.StepWords;
-  readonly mark?: Mark;
+  readonly mark?: StepMark;
   /** In the place of the lines that its node printed at this time. */
-  readonly printed?: Printed;
+  readonly printed?: Printout;
   /** The lab waited for it in vain until the end. */
   readonly isLast?: boolean;
 }
@@ -29,7 +29,7 @@ export function electionsIn({ polls }: Facts, traces: Traces): readonly Election
   const lines = [...traces].flatMap(([node, trace]) =>
     trace
       .filter(({ line }) => line.raft === 'vote' || line.raft === 'leader')
-      .map((told) => ({ node, ...told })),
+      .map((event) => ({ node, ...event })),
   );
   const votes = Map.groupBy(
     lines.filter(({ line }) => line.raft === 'vote'),
@@ -62,7 +62,7 @@ function stillLeading({ nodes }: Moment, term: number): readonly NodeId[] {
 }
 
 export interface Disruption extends Happening {
-  readonly change: wording.Change | 'cut' | 'healed';
+  readonly change: wording.LifeChange | 'cut' | 'healed';
   readonly nodes: readonly NodeId[];
 }
 
@@ -73,7 +73,7 @@ const togetherNs = 3e8;
 export function disruptionsIn({ periods, history }: Facts): readonly Disruption[] {
   const ended = new Set(history.flatMap((event) => (event.f === 'exit' ? [event.index] : [])));
   const found: Disruption[] = [];
-  const nodesChange = (change: wording.Change, nodes: ReadonlySet<NodeId>, atNs: number): void => {
+  const nodesChange = (change: wording.LifeChange, nodes: ReadonlySet<NodeId>, atNs: number): void => {
     if (nodes.size === 0) return;
     const last = found.at(-1);
     const isSame = last?.change === change && atNs - last.atNs < togetherNs;

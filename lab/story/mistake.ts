@@ -9,7 +9,7 @@ import type { RaftRuleName } from '../verdict/rules/raft-rules.ts';
 import { didWrong } from './deeds/deeds.ts';
 import type { Text } from './text.ts';
 
-export interface Mistake {
+export interface NodeMistake {
   readonly rule: RaftRuleName;
   readonly node: NodeId | undefined;
   /** In one sentence; in English with its terms and entries, if they are known. */
@@ -26,7 +26,7 @@ export function mistakeIn(
   core: readonly Operation[],
   facts: Facts,
   properties: readonly PropertyResult[],
-): Mistake | undefined {
+): NodeMistake | undefined {
   if (cause === undefined) return undefined;
   const { rule, deed } = cause;
   const witness = deed === undefined ? witnessOf(rule, core, facts, properties) : undefined;

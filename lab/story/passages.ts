@@ -3,7 +3,7 @@ import type { Passage, Stretch } from '../diagram/moment.ts';
 import { Standings } from '../diagram/standings.ts';
 import type { NodeId } from '../history/history.ts';
 import { tracesIn } from '../history/message-traces.ts';
-import type { Told, Traces } from '../history/trace.ts';
+import type { TraceEvent, Traces } from '../history/trace.ts';
 import type { Facts } from '../verdict/facts/facts.ts';
 import { watchedCluster } from './watched-cluster.ts';
 
@@ -41,7 +41,7 @@ export function stretchesBefore(timesNs: readonly number[], facts: Facts): Stret
 export function passagesIn(traces: Traces): (fromNs: number, toNs: number) => Passage[] {
   const leaders = new Map<number, NodeId>();
   /** By node, kind of line and term, such as `n1 commit 3`. */
-  const lineGroups = new Map<string, Told[]>();
+  const lineGroups = new Map<string, TraceEvent[]>();
   for (const [node, trace] of traces) {
     for (const { line } of trace) if (line.raft === 'leader') leaders.set(line.term, node);
     const groups = Map.groupBy(trace, ({ line }) => ('term' in line ? `${line.raft} ${line.term}` : ''));
@@ -58,14 +58,14 @@ export function passagesIn(traces: Traces): (fromNs: number, toNs: number) => Pa
 }
 
 /** A line in which a follower shows its end of a message. */
-interface Sign extends Omit<Told, 'at'> {
+interface Sign extends Omit<TraceEvent, 'at'> {
   readonly node: NodeId;
   /** The candidate of a vote, or else the leader. */
   readonly peer: NodeId;
   readonly term: number;
 }
 
-function signsIn(node: NodeId, trace: readonly Told[], leaders: ReadonlyMap<number, NodeId>): Sign[] {
+function signsIn(node: NodeId, trace: readonly TraceEvent[], leaders: ReadonlyMap<number, NodeId>): Sign[] {
   let term = 0;
   /** A node that starts prints the entries from its disk, up to here. */
   let lastOnDisk = 0;
@@ -94,10 +94,10 @@ function signsIn(node: NodeId, trace: readonly Told[], leaders: ReadonlyMap<numb
  */
 function arrowOf(
   { node, peer, term, line, timeNs }: Sign,
-  lineGroups: ReadonlyMap<string, readonly Told[]>,
+  lineGroups: ReadonlyMap<string, readonly TraceEvent[]>,
 ): Omit<Passage, 'id' | 'fate'> {
   const index = 'index' in line ? line.index : 0;
-  const timeOf = (raft: Told['line']['raft']): number | undefined =>
+  const timeOf = (raft: TraceEvent['line']['raft']): number | undefined =>
     lineGroups
       .get(`${peer} ${raft} ${term}`)
       ?.find(({ line: one }) => !('index' in one) || one.index >= index)?.timeNs;

@@ -102,9 +102,9 @@ export function linkChange(
   );
 }
 
-export type Change = 'killed' | 'ended' | 'started' | 'paused' | 'resumed';
+export type LifeChange = 'killed' | 'ended' | 'started' | 'paused' | 'resumed';
 const changes: Readonly<
-  Record<Change, readonly [title: string, says: string, titleZh: string, saysZh: string]>
+  Record<LifeChange, readonly [title: string, says: string, titleZh: string, saysZh: string]>
 > = {
   killed: [
     '{} down',
@@ -133,7 +133,7 @@ const changes: Readonly<
   ],
 };
 
-export function nodeChange(change: Change, nodes: readonly NodeId[]): StepWords {
+export function nodeChange(change: LifeChange, nodes: readonly NodeId[]): StepWords {
   const who = names(nodes);
   const [title, says, titleZh, saysZh] = changes[change];
   return words(

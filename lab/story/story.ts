@@ -7,32 +7,32 @@ import type { Text } from './text.ts';
 import type { LogPart } from './watched-cluster.ts';
 
 /** The mistake itself, or its harm: a wrong answer, often by an innocent node. */
-export type Mark = 'mistake' | 'harm';
+export type StepMark = 'mistake' | 'harm';
 
 /** Marks a step also without colours. */
-export const markSigns: Readonly<Record<Mark, string>> = { mistake: '✗', harm: '!' };
+export const markSigns: Readonly<Record<StepMark, string>> = { mistake: '✗', harm: '!' };
 
-export interface Printed {
+export interface Printout {
   readonly node: NodeId;
   readonly lines: readonly string[];
 }
 
-export interface Step extends StepWords {
+export interface StoryStep extends StepWords {
   readonly atNs: number;
-  readonly mark: Mark | undefined;
+  readonly mark: StepMark | undefined;
   /** The nodes at this time, as far as they are known. */
   readonly moment: Moment;
   /** The part of the logs that is shown, the same for all nodes. */
   readonly part: LogPart;
   /** Lines that the node of this step printed about it, in its own words. */
-  readonly printed: Printed | undefined;
+  readonly printed: Printout | undefined;
 }
 
 export interface Story {
   readonly headline: Text;
   /** The rule that was broken, if it is known. */
   readonly rule: RaftRuleName | undefined;
-  readonly steps: readonly Step[];
+  readonly steps: readonly StoryStep[];
   /** The node that broke it, if it is known. */
   readonly node: NodeId | undefined;
   /** The node's mistake, in English with the terms and entries concerned. */

@@ -11,9 +11,9 @@ import { lastWord } from '../verdict/rules/places.ts';
 import type { Judgement } from '../verdict/verdict.ts';
 import { didWrong, doneRight } from './deeds/deeds.ts';
 import { disruptionsIn, electionsIn, type Disruption, type Election, type Happening } from './happenings.ts';
-import { mistakeIn, type Mistake } from './mistake.ts';
+import { mistakeIn, type NodeMistake } from './mistake.ts';
 import * as wording from './step-words.ts';
-import type { Printed, Step, Story } from './story.ts';
+import type { Printout, StoryStep, Story } from './story.ts';
 import { watchedCluster } from './watched-cluster.ts';
 
 /** More steps than these are no longer a story. */
@@ -39,19 +39,19 @@ export function tellStory({ facts, verdict, properties, cause }: Judgement): Sto
   return {
     headline: mistake ? didWrong(mistake.rule, mistake.node) : wording.headline(failed.name, key),
     rule: cause?.rule,
-    steps: happenings.map((happening): Step => {
+    steps: happenings.map((happening): StoryStep => {
       const { atNs, words, mark } = happening;
       const { moment, part } = clusterAt(atNs);
-      const said = words(moment);
+      const stepWords = words(moment);
       const own = mark === 'mistake' ? mistake?.node : undefined;
-      const node = said.node ?? ('node' in happening ? (happening as Election).node : own);
+      const node = stepWords.node ?? ('node' in happening ? (happening as Election).node : own);
       return {
         atNs,
         mark,
         moment,
         part,
         printed: happening.printed ?? printedBy(node, atNs, facts),
-        ...said,
+        ...stepWords,
       };
     }),
     node: mistake?.node,
@@ -63,7 +63,7 @@ export function tellStory({ facts, verdict, properties, cause }: Judgement): Sto
   };
 }
 
-function printedBy(node: NodeId | undefined, atNs: number, { logs }: Facts): Printed | undefined {
+function printedBy(node: NodeId | undefined, atNs: number, { logs }: Facts): Printout | undefined {
   const lines = node === undefined || logs === undefined ? [] : printedAt(logs, node, atNs);
   return node === undefined || lines.length === 0 ? undefined : { node, lines };
 }
@@ -77,7 +77,7 @@ function essentials(
   { name, concern }: PropertyResult,
   { events }: Evidence,
   core: readonly Operation[],
-  mistake: Mistake | undefined,
+  mistake: NodeMistake | undefined,
   facts: Facts,
 ): readonly Happening[] {
   const last = events.at(-1);
@@ -116,7 +116,7 @@ function essentials(
 }
 
 /** The mistake, unless it was an answer, and the vote that it contradicts. */
-function ownHappenings(mistake: Mistake | undefined): readonly Happening[] {
+function ownHappenings(mistake: NodeMistake | undefined): readonly Happening[] {
   if (mistake?.atNs === undefined || mistake.operation !== undefined) return [];
   const { atNs, says, deed } = mistake;
   const { line, vote } = deed ?? {};
@@ -130,7 +130,7 @@ function ownHappenings(mistake: Mistake | undefined): readonly Happening[] {
 }
 
 /** Evidence that is no client's. */
-function happeningOf(event: HistoryEvent | undefined, mistake: Mistake | undefined): Happening[] {
+function happeningOf(event: HistoryEvent | undefined, mistake: NodeMistake | undefined): Happening[] {
   if (event?.f !== 'status' && event?.f !== 'exit') return [];
   // The simulator ends a node at its mistake.
   if (event.node === mistake?.node && event.time === mistake.atNs) return [];
@@ -160,7 +160,7 @@ function fewest(core: readonly Operation[], wrong: Operation | undefined): reado
 /** Adds, if there is room, the elections and the faults that ended the leadership before. */
 function chosen(
   needed: readonly Happening[],
-  mistake: Mistake | undefined,
+  mistake: NodeMistake | undefined,
   facts: Facts,
   traces: Traces,
 ): readonly Happening[] {
@@ -238,7 +238,7 @@ function isRepair({ change }: Disruption): boolean {
 /** The log entries of the writes in the evidence, and that of the mistake. */
 function entriesOf(
   core: readonly Operation[],
-  mistake: Mistake | undefined,
+  mistake: NodeMistake | undefined,
   traces: Traces,
 ): readonly number[] {
   const wrong = mistake?.operation === undefined ? [] : [mistake.operation];

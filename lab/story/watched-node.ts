@@ -1,6 +1,6 @@
 /** One node at a moment, by its trace: its log with the commands in it, and the value of one key. */
 import type { NodeId } from '../history/history.ts';
-import type { Told } from '../history/trace.ts';
+import type { TraceEvent } from '../history/trace.ts';
 import type { LoggedEntry } from '../diagram/moment.ts';
 import { TracedNode } from '../verdict/rules/traced-node.ts';
 import type { Voting } from '../verdict/rules/quorums.ts';
@@ -13,12 +13,12 @@ export class WatchedNode {
   changedNs = 0;
   /** Whether it has acknowledged entries of a leader of its term. */
   isFollowing = false;
-  readonly #trace: readonly Told[];
+  readonly #trace: readonly TraceEvent[];
   readonly #key: string | undefined;
   readonly #commands = new Map<number, string>();
   #next = 0;
 
-  constructor(node: NodeId, first: Voting, trace: readonly Told[], key: string | undefined) {
+  constructor(node: NodeId, first: Voting, trace: readonly TraceEvent[], key: string | undefined) {
     this.traced = new TracedNode(node, first);
     this.#trace = trace;
     this.#key = key;
@@ -42,7 +42,7 @@ export class WatchedNode {
     });
   }
 
-  #take({ line, timeNs }: Told): void {
+  #take({ line, timeNs }: TraceEvent): void {
     switch (line.raft) {
       case 'start':
         // Traces do not show the values of a snapshot.

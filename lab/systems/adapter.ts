@@ -98,7 +98,7 @@ export interface Members {
 /** A node's own status. Without a term its last one counts. */
 export type OwnStatus = Omit<Status, 'id' | 'features' | 'term'> & Partial<Pick<Status, 'term'>>;
 
-export interface Found {
+export interface Mismatch {
   readonly found: string | null;
 }
 
@@ -115,7 +115,7 @@ export interface Adapter {
   read(node: AskedNode, key: string): Promise<string | null>;
   write(node: AskedNode, key: string, value: string): Promise<void>;
   /** Writes `to` if the value is `from`. Otherwise returns the value, or `false` if it is unknown. */
-  compareAndSet(node: AskedNode, key: string, from: string | null, to: string): Promise<boolean | Found>;
+  compareAndSet(node: AskedNode, key: string, from: string | null, to: string): Promise<boolean | Mismatch>;
   /** Its role and term, from local state: a node without a leader answers too. */
   status(node: AskedNode): Promise<OwnStatus>;
   /** Makes another node the leader. */

@@ -13,7 +13,7 @@ import type { Endpoint } from './endpoint.ts';
 import { Refusal } from './refusal.ts';
 
 /** The cluster's control over processes and disks. */
-export interface NodeControl {
+export interface ProcessControl {
   /** By node, the address at which the others reach it. */
   readonly names: ReadonlyMap<NodeId, string>;
   start(node: NodeId): Promise<void>;
@@ -31,7 +31,7 @@ const startsForMs = 5_000;
 
 export class Joins {
   readonly #members: Members;
-  readonly #control: NodeControl;
+  readonly #control: ProcessControl;
   /** Every configuration that was asked for, in turn. The place of one is its index for the lab. */
   readonly #configurations: Membership[];
   /** How far each node has come in these. */
@@ -48,7 +48,7 @@ export class Joins {
   readonly #unstarted = new Set<NodeId>();
   #isChanging = false;
 
-  constructor(members: Members, first: readonly NodeId[], control: NodeControl) {
+  constructor(members: Members, first: readonly NodeId[], control: ProcessControl) {
     this.#members = members;
     this.#control = control;
     this.#configurations = [{ voters: first.toSorted(), learners: [] }];

@@ -65,23 +65,23 @@ export class SpokenEndpoint implements Endpoint {
     const adapter = this.#adapter;
     const { joins } = this.#node;
     const [, room, key = '', action] = path.split('/');
-    const given = (): Record<string, string> => JSON.parse(body) as Record<string, string>;
+    const fields = (): Record<string, string> => JSON.parse(body) as Record<string, string>;
     switch (`${method} ${room}${action === undefined ? '' : `/${action}`}`) {
       case 'GET status':
         return this.#status(asked);
       case 'GET registers':
         return { value: await adapter.read(asked, decodeURIComponent(key)) };
       case 'PUT registers':
-        await adapter.write(asked, decodeURIComponent(key), given().value ?? '');
+        await adapter.write(asked, decodeURIComponent(key), fields().value ?? '');
         return {};
       case 'POST registers/cas': {
-        const { from = null, to = '' } = given();
+        const { from = null, to = '' } = fields();
         const done = await adapter.compareAndSet(asked, decodeURIComponent(key), from, to);
         return typeof done === 'boolean' ? { swapped: done } : { swapped: false, value: done.found };
       }
       case 'POST leader':
         if (adapter.transfer === undefined) break;
-        await adapter.transfer(asked, given().to ?? '');
+        await adapter.transfer(asked, fields().to ?? '');
         return {};
       case 'POST snapshot':
         if (adapter.snapshot === undefined) break;

@@ -126,13 +126,13 @@ function evidenceOf(
   { fromNs, toNs }: Span,
   graceNs: number,
 ): Evidence {
-  const tried = operations.filter(({ startNs }) => startNs >= fromNs && startNs <= toNs);
+  const attempts = operations.filter(({ startNs }) => startNs >= fromNs && startNs <= toNs);
   const nodes = listed(stretch.nodes);
   return {
     summary:
       `Expected ${nodes}, a majority that was connected, running and undisturbed from ${seconds(stretch.fromNs)} to ${seconds(stretch.toNs)}, ` +
       `to serve within ${seconds(graceNs)}, but no ${kind} was served by ${nodes} from ${seconds(fromNs)} to ${seconds(toNs)}.`,
-    events: tried.slice(-3).map(lastLineOf),
-    details: counted(tried.map((operation) => `${operation.invoke.node}: ${answerOf(operation)}`)),
+    events: attempts.slice(-3).map(lastLineOf),
+    details: counted(attempts.map((operation) => `${operation.invoke.node}: ${answerOf(operation)}`)),
   };
 }

@@ -2,20 +2,20 @@
 import type { HistoryEvent } from '../history/history.ts';
 import type { Cause } from './cause/cause.ts';
 import type { BrokenLaw } from './law.ts';
-import type { NotJudged, PropertyResult } from './property.ts';
+import type { UnjudgedProperty, PropertyResult } from './property.ts';
 import { ruleInWords } from './rules/raft-rules.ts';
 import { seconds } from './words.ts';
 
 /** Puts the broken law first, and leaves out the failures that follow from the end of its node. */
 export function withLaw(
   { law, node, message, atNs }: BrokenLaw,
-  results: readonly (PropertyResult | NotJudged)[],
+  results: readonly (PropertyResult | UnjudgedProperty)[],
   history: readonly HistoryEvent[],
-): readonly (PropertyResult | NotJudged)[] {
+): readonly (PropertyResult | UnjudgedProperty)[] {
   const end = history.find((event) => event.f === 'exit' && event.node === node);
   const summary = `At ${seconds(atNs)}: ${message}`;
   const evidence = [{ summary, events: end === undefined ? [] : [end.index] }];
-  const isConsequence = (result: PropertyResult | NotJudged): boolean =>
+  const isConsequence = (result: PropertyResult | UnjudgedProperty): boolean =>
     'verdict' in result &&
     (result.name === 'alive' || (result.verdict === 'fail' && result.concern === 'liveness'));
   return [

@@ -3,7 +3,7 @@
  * entry is found by the value that it writes, as the messages name it, or by the voters of its configuration.
  */
 import type { NodeId } from '../history/history.ts';
-import type { Passed, PassedCall } from '../history/messages.ts';
+import type { MessageLine, CallLine } from '../history/messages.ts';
 import type { Call, LogEntry } from '../history/rpc.ts';
 import { parseJson } from '../parse-json.ts';
 import { agreedUpTo } from './rules/node-messages.ts';
@@ -28,7 +28,7 @@ interface Leadership {
   readonly acknowledged: Map<NodeId, Progress>;
 }
 
-export type Configurations = readonly { readonly voters: readonly NodeId[] }[];
+export type VoterSets = readonly { readonly voters: readonly NodeId[] }[];
 
 export class HeardEntries {
   readonly #entries = new Map<string, SentEntry[]>();
@@ -41,10 +41,10 @@ export class HeardEntries {
   readonly untilNs: number;
 
   /** @param values those of clients, by which entries are found */
-  constructor(messages: readonly Passed[], values: ReadonlySet<string>) {
+  constructor(messages: readonly MessageLine[], values: ReadonlySet<string>) {
     const end = messages.findIndex((passed) => 'unheard' in passed);
     this.untilNs = messages[end]?.time ?? Infinity;
-    const calls = new Map<number, PassedCall>();
+    const calls = new Map<number, CallLine>();
     for (const passed of end < 0 ? messages : messages.slice(0, end)) {
       if ('call' in passed) {
         calls.set(passed.id, passed);
@@ -74,7 +74,7 @@ export class HeardEntries {
   }
 
   /** Whether a leader had called the entry committed by then, or a majority had acknowledged it. */
-  isCommitted({ index, term }: SentEntry, byNs: number, configurations: Configurations): boolean {
+  isCommitted({ index, term }: SentEntry, byNs: number, configurations: VoterSets): boolean {
     return [...this.#leaderships].some(([leading, { leader, committed, acknowledged }]) => {
       if (leading < term) return false;
       if (reachedNs(committed, index) <= byNs) return true;
@@ -113,7 +113,7 @@ export class HeardEntries {
     );
   }
 
-  #hearCall({ from, time: timeNs, call }: PassedCall, values: ReadonlySet<string>): void {
+  #hearCall({ from, time: timeNs, call }: CallLine, values: ReadonlySet<string>): void {
     const isLeader = call.type === 'AppendEntries' || call.type === 'InstallSnapshot';
     if (isLeader || (call.type === 'RequestVote' && call.preVote !== true))
       goOn(this.#terms, from, call.term, timeNs);

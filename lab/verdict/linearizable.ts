@@ -53,14 +53,14 @@ function violationEvidence(
   if (found === undefined) return [];
   const core = found.core.flatMap((id) => operations.get(id) ?? []);
   const timeText = operationTimes(core);
-  const said = `${capital(found.anomaly)} on key ${key}: ${found.explain(wordingOf(operations, timeText))}`;
+  const explanation = `${capital(found.anomaly)} on key ${key}: ${found.explain(wordingOf(operations, timeText))}`;
   // An operation that took effect against its answer has mostly been sent more than once.
   const isAborted = found.anomaly === 'aborted read';
   const sent = isAborted ? core.flatMap(sentAgain) : [];
   const rule = ruleOfAnswers(facts, core, isAborted);
   return [
     {
-      summary: [said, ...sent].join(' '),
+      summary: [explanation, ...sent].join(' '),
       ...(rule === undefined ? {} : { rule }),
       events: core
         .flatMap(({ invoke, completion }) =>

@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals';
-import type { Passed } from '../history/messages.ts';
+import type { MessageLine } from '../history/messages.ts';
 import { factsOf } from './facts/facts.ts';
 import { messages } from './messages.ts';
 import { RunBuilder } from './testdata/run-builder.ts';
 
 /** n2 votes for two candidates in one term. */
-const twice: readonly Passed[] = ['n1', 'n3'].flatMap((candidate, at): Passed[] => {
+const twice: readonly MessageLine[] = ['n1', 'n3'].flatMap((candidate, at): MessageLine[] => {
   const call = { type: 'RequestVote', term: 1, lastLogIndex: 0, lastLogTerm: 0 } as const;
   return [
     { time: 2 * at, id: at, from: candidate, to: 'n2', call },

@@ -7,7 +7,7 @@ import { hasWritten, valueToWrite } from '../history/operations.ts';
 import { nodeOf } from './describe-operation.ts';
 import { configurationsBetween, type Facts } from './facts/facts.ts';
 import { successivePolls } from './facts/polls.ts';
-import { brokenPromises, type ToldClient, type ToldOperator } from './promises.ts';
+import { brokenPromises, type ClientPromise, type OperatorPromise } from './promises.ts';
 import { property, violation } from './property.ts';
 import { brokenByMessages, type Sighting } from './rules/heard-rules.ts';
 import { isPlain } from './rules/places.ts';
@@ -37,12 +37,12 @@ export const messages = property('messages', 'safety', (facts) => {
 });
 
 /** The answers to writes whose values are found in commands. */
-function toldClients({ operations }: Facts): readonly ToldClient[] {
+function toldClients({ operations }: Facts): readonly ClientPromise[] {
   const comparedNs = new Map<string, number>();
   for (const { invoke, startNs } of operations)
     if (invoke.type === 'invoke' && invoke.f === 'cas' && invoke.value.from !== null)
       comparedNs.set(invoke.value.from, Math.min(startNs, comparedNs.get(invoke.value.from) ?? Infinity));
-  return operations.flatMap((operation): ToldClient[] => {
+  return operations.flatMap((operation): ClientPromise[] => {
     const { outcome, startNs, endNs, completion } = operation;
     const value = valueToWrite(operation);
     if (!isPlain(value) || (outcome === 'ok' ? !hasWritten(completion) : comparedNs.has(value))) return [];
@@ -52,9 +52,9 @@ function toldClients({ operations }: Facts): readonly ToldClient[] {
 }
 
 /** The changes and transfers that were answered 200. */
-function toldOperator({ history }: Facts): readonly ToldOperator[] {
+function toldOperator({ history }: Facts): readonly OperatorPromise[] {
   const askedNs = new Map<number, number>();
-  return history.flatMap((event): ToldOperator[] => {
+  return history.flatMap((event): OperatorPromise[] => {
     if (event.f !== 'change-membership' && event.f !== 'transfer-leadership') return [];
     const { f, node, time: timeNs, type, value } = event;
     if (type === 'invoke') askedNs.set(value.request, timeNs);

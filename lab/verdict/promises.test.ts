@@ -1,13 +1,17 @@
 import { expect, test } from '@jest/globals';
-import type { Passed } from '../history/messages.ts';
+import type { MessageLine } from '../history/messages.ts';
 import type { Call } from '../history/rpc.ts';
-import { brokenPromises, owedAnswers, type ToldClient, type ToldOperator } from './promises.ts';
+import { brokenPromises, owedAnswers, type ClientPromise, type OperatorPromise } from './promises.ts';
 
 const voters = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const ms = 1e6;
 
 /** n1 leads term 2, and sends entry 4 with this value; the others take it at these times. */
-function replicated(value: string, takenMs: Readonly<Record<string, number>>, committedMs = 90): Passed[] {
+function replicated(
+  value: string,
+  takenMs: Readonly<Record<string, number>>,
+  committedMs = 90,
+): MessageLine[] {
   const call = { type: 'AppendEntries', term: 2, prevLogIndex: 3, prevLogTerm: 1, leaderCommit: 3 } as const;
   const entries = [{ term: 2, command: JSON.stringify({ put: 'x', value }) }];
   const peers = voters.slice(1);
@@ -25,8 +29,8 @@ function replicated(value: string, takenMs: Readonly<Record<string, number>>, co
   ].toSorted((one, other) => one.time - other.time);
 }
 
-function rulesBroken(messages: readonly Passed[], told: Partial<ToldClient>): readonly string[] {
-  const answer: ToldClient = {
+function rulesBroken(messages: readonly MessageLine[], told: Partial<ClientPromise>): readonly string[] {
+  const answer: ClientPromise = {
     node: 'n1',
     value: 'c1-1',
     outcome: 'ok',
@@ -73,7 +77,7 @@ test('nothing is held against a node whose entries or messages are unknown', () 
     [],
   );
   // The record kept the beginning of the command: its last word may be c1-10.
-  const cut = JSON.parse(JSON.stringify(messages).replaceAll('c1-1\\"}', 'c1-1')) as Passed[];
+  const cut = JSON.parse(JSON.stringify(messages).replaceAll('c1-1\\"}', 'c1-1')) as MessageLine[];
   expect(rulesBroken(cut, {})).toEqual([]);
 });
 
@@ -95,7 +99,7 @@ test('an entry from before is not that of a new write, and is that of a request 
 });
 
 /** The same messages about the next entry. */
-function shifted(passed: Passed, ids: number): Passed {
+function shifted(passed: MessageLine, ids: number): MessageLine {
   if ('re' in passed) return { ...passed, re: passed.re + ids };
   if (!('call' in passed) || passed.call.type !== 'AppendEntries') return passed;
   const { call, id } = passed;
@@ -105,7 +109,7 @@ function shifted(passed: Passed, ids: number): Passed {
 test('an operator is told that the voters are others when that is committed, and not before', () => {
   const four = voters.slice(0, 4);
   const configuration = { voters: four, learners: [] };
-  const messages = replicated('', { n2: 20, n3: 30 }).map((one): Passed => {
+  const messages = replicated('', { n2: 20, n3: 30 }).map((one): MessageLine => {
     if (!('call' in one) || one.call.type !== 'AppendEntries' || one.call.entries.length === 0) return one;
     return { ...one, call: { ...one.call, entries: [{ term: 2, configuration }] } };
   });
@@ -119,7 +123,7 @@ test('an operator is told that the voters are others when that is committed, and
 test('an operator is told that another node leads when it has called an election', () => {
   const messages = replicated('c1-1', { n2: 20, n3: 30 }, 35);
   const call = { type: 'RequestVote', term: 3, lastLogIndex: 4, lastLogTerm: 2 } as const;
-  const election = (from: string, atMs: number): Passed => ({
+  const election = (from: string, atMs: number): MessageLine => ({
     ...{ time: atMs * ms, from, to: 'n1', id: atMs },
     call,
   });
@@ -134,7 +138,7 @@ test('an operator is told that another node leads when it has called an election
   ]);
 });
 
-function operatorMisled(messages: readonly Passed[], told: ToldOperator): readonly string[] {
+function operatorMisled(messages: readonly MessageLine[], told: OperatorPromise): readonly string[] {
   return brokenPromises(messages, [told], () => [{ voters }]).map(({ rule }) => rule);
 }
 
@@ -146,7 +150,7 @@ test('a node owes an answer when it knows what stands in the place of a write', 
   // n2 leads now, and has committed something else there.
   const place = { term: 3, prevLogIndex: 3, prevLogTerm: 1, leaderCommit: 4 };
   const next: Call = { type: 'AppendEntries', ...place, entries: [{ term: 3, command: 'another' }] };
-  const replaced: Passed[] = [
+  const replaced: MessageLine[] = [
     ...messages.slice(0, -1),
     { time: 70 * ms, from: 'n2', to: 'n1', id: 10, call: next },
   ];

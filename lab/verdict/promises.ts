@@ -3,11 +3,11 @@
  * It needs no lines of the nodes. A node whose commands name no values is not judged by its answers to clients.
  */
 import type { NodeId } from '../history/history.ts';
-import type { Passed } from '../history/messages.ts';
-import { HeardEntries, type Configurations, type SentEntry } from './heard-entries.ts';
+import type { MessageLine } from '../history/messages.ts';
+import { HeardEntries, type VoterSets, type SentEntry } from './heard-entries.ts';
 import type { HeardBreach } from './rules/breach.ts';
 
-export interface AskedToWrite {
+export interface WriteRequest {
   readonly node: NodeId;
   readonly value: string;
   readonly askedNs: number;
@@ -15,49 +15,49 @@ export interface AskedToWrite {
   readonly request?: string | undefined;
 }
 
-interface Exchange {
+interface RequestTimes {
   readonly node: NodeId;
   readonly askedNs: number;
   readonly timeNs: number;
 }
 
 /** The answer to a write: done, refused for certain, or unknown. */
-export interface ToldClient extends AskedToWrite, Exchange {
+export interface ClientPromise extends WriteRequest, RequestTimes {
   readonly outcome: 'ok' | 'fail' | 'info';
   /** From then on, other commands may name the value, too: they compare with it. */
   readonly comparedNs?: number;
 }
 
 /** An operator who asked for another leader was answered 200. */
-interface ToldSuccessor extends Exchange {
+interface TransferPromise extends RequestTimes {
   readonly successor: NodeId;
 }
 
 /** An operator who asked for other voters was answered 200. */
-interface ToldVoters extends Exchange {
+interface VotersPromise extends RequestTimes {
   readonly voters: readonly NodeId[];
 }
 
-export type ToldOperator = ToldSuccessor | ToldVoters;
+export type OperatorPromise = TransferPromise | VotersPromise;
 
 /** Clocks of two processes differ by less. */
 const sameMomentNs = 1e6;
 
 /**
  * @param messages all that passed between the nodes, in order
- * @param told the answers, in any order
+ * @param promised the answers, in any order
  * @param configurationsBetween every configuration that may have been in force at some time between two. A leader may
  *   have counted by the one that it was about to leave.
  */
 export function brokenPromises(
-  messages: readonly Passed[],
-  told: readonly (ToldClient | ToldOperator)[],
-  configurationsBetween: (fromNs: number, toNs: number) => Configurations,
+  messages: readonly MessageLine[],
+  promised: readonly (ClientPromise | OperatorPromise)[],
+  configurationsBetween: (fromNs: number, toNs: number) => VoterSets,
 ): readonly HeardBreach[] {
-  const values = told.flatMap((one) => ('value' in one ? [one.value] : []));
+  const values = promised.flatMap((one) => ('value' in one ? [one.value] : []));
   const heard = new HeardEntries(messages, new Set(values));
   const times = Map.groupBy(values, (value) => value);
-  const judge = (one: ToldClient | ToldOperator): HeardBreach | undefined => {
+  const judge = (one: ClientPromise | OperatorPromise): HeardBreach | undefined => {
     if (one.timeNs > heard.untilNs) return undefined;
     if ('successor' in one) return judgeTransfer(heard, one);
     const configurations = configurationsBetween(one.askedNs, one.timeNs + sameMomentNs);
@@ -69,7 +69,7 @@ export function brokenPromises(
       ? judgeRefusal(heard, one)
       : undefined;
   };
-  return told.flatMap((one) => judge(one) ?? []);
+  return promised.flatMap((one) => judge(one) ?? []);
 }
 
 /**
@@ -77,9 +77,9 @@ export function brokenPromises(
  * log is committed.
  */
 export function owedAnswers(
-  messages: readonly Passed[],
-  open: readonly AskedToWrite[],
-): readonly AskedToWrite[] {
+  messages: readonly MessageLine[],
+  open: readonly WriteRequest[],
+): readonly WriteRequest[] {
   const heard = new HeardEntries(messages, new Set(open.map(({ value }) => value)));
   return open.filter((asked) => {
     const entries = entriesOf(heard, asked).filter(
@@ -90,7 +90,7 @@ export function owedAnswers(
 }
 
 /** Without the entries from before, which other requests have made. */
-function entriesOf(heard: HeardEntries, { value, askedNs, request }: AskedToWrite): readonly SentEntry[] {
+function entriesOf(heard: HeardEntries, { value, askedNs, request }: WriteRequest): readonly SentEntry[] {
   const entries = heard.writing(value);
   return request === undefined ? entries.filter(since(askedNs)) : entries;
 }
@@ -102,11 +102,11 @@ const since =
 
 function judgeWrite(
   heard: HeardEntries,
-  told: ToldClient,
-  configurations: Configurations,
+  promised: ClientPromise,
+  configurations: VoterSets,
 ): HeardBreach | undefined {
-  const { node, value, timeNs, comparedNs = Infinity } = told;
-  const entries = entriesOf(heard, told);
+  const { node, value, timeNs, comparedNs = Infinity } = promised;
+  const entries = entriesOf(heard, promised);
   const [first] = entries;
   if (first === undefined || first.timeNs >= comparedNs) return undefined;
   if (isAnyCommitted(heard, entries, timeNs, configurations)) return undefined;
@@ -114,20 +114,20 @@ function judgeWrite(
   return { rule: 'answered-when-committed', node, timeNs, seen };
 }
 
-function judgeRefusal(heard: HeardEntries, told: ToldClient): HeardBreach | undefined {
-  const { node, value, askedNs } = told;
+function judgeRefusal(heard: HeardEntries, promised: ClientPromise): HeardBreach | undefined {
+  const { node, value, askedNs } = promised;
   const entries = heard.writing(value);
   if (!entries.every(since(askedNs))) return undefined;
   const committedNs = Math.min(...entries.map((entry) => heard.committedNs(entry)));
   if (committedNs === Infinity) return undefined;
   const seen = `${node} refused to write ${value}, and it was committed with ${inWords(entries)}`;
-  return { rule: 'no-means-never', node, timeNs: Math.max(told.timeNs, committedNs), seen };
+  return { rule: 'no-means-never', node, timeNs: Math.max(promised.timeNs, committedNs), seen };
 }
 
 function judgeChange(
   heard: HeardEntries,
-  { node, voters, askedNs, timeNs }: ToldVoters,
-  configurations: Configurations,
+  { node, voters, askedNs, timeNs }: VotersPromise,
+  configurations: VoterSets,
 ): HeardBreach | undefined {
   const entries = heard.changingTo(voters);
   // A configuration that somebody asked for before may be in force already.
@@ -140,7 +140,7 @@ function judgeChange(
 /** The successor has to call an election, and that is heard before the old leader can know of it. */
 function judgeTransfer(
   heard: HeardEntries,
-  { node, successor, timeNs }: ToldSuccessor,
+  { node, successor, timeNs }: TransferPromise,
 ): HeardBreach | undefined {
   const term = heard.ledBy(node, timeNs);
   if (term === undefined || successor === node) return undefined;
@@ -155,7 +155,7 @@ function isAnyCommitted(
   heard: HeardEntries,
   entries: readonly SentEntry[],
   timeNs: number,
-  configurations: Configurations,
+  configurations: VoterSets,
 ): boolean {
   return entries.some((entry) => heard.isCommitted(entry, timeNs + sameMomentNs, configurations));
 }

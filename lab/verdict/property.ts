@@ -49,7 +49,7 @@ export interface PropertyResult {
 }
 
 /** The run gave no occasion to judge by this property: neither a pass nor a doubt, and the report says so. */
-export interface NotJudged {
+export interface UnjudgedProperty {
   readonly name: string;
   readonly notJudged: string;
 }
@@ -62,20 +62,29 @@ export interface Finding {
 }
 
 /** A property's answer: findings, of which the worst decide, or a sentence if the property holds. */
-export type Answer = readonly Finding[] | { readonly holds: string; readonly events?: readonly number[] };
+export type PropertyAnswer =
+  readonly Finding[] | { readonly holds: string; readonly events?: readonly number[] };
 /** Why the run gave no occasion to judge by it. */
-type NoAnswer = Pick<NotJudged, 'notJudged'>;
+type NoAnswer = Pick<UnjudgedProperty, 'notJudged'>;
 
-export type Property = (facts: Facts) => PropertyResult | NotJudged;
+export type Property = (facts: Facts) => PropertyResult | UnjudgedProperty;
 
 /** @param concern of the property when it holds */
 export function property(
   name: string,
   concern: Concern,
-  ask: (facts: Facts) => Answer,
+  ask: (facts: Facts) => PropertyAnswer,
 ): (facts: Facts) => PropertyResult;
-export function property(name: string, concern: Concern, ask: (facts: Facts) => Answer | NoAnswer): Property;
-export function property(name: string, concern: Concern, ask: (facts: Facts) => Answer | NoAnswer): Property {
+export function property(
+  name: string,
+  concern: Concern,
+  ask: (facts: Facts) => PropertyAnswer | NoAnswer,
+): Property;
+export function property(
+  name: string,
+  concern: Concern,
+  ask: (facts: Facts) => PropertyAnswer | NoAnswer,
+): Property {
   return (facts) => {
     const answer = ask(facts);
     if ('notJudged' in answer) return { name, notJudged: answer.notJudged };

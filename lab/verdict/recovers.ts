@@ -3,7 +3,7 @@ import { hasWritten } from '../history/operations.ts';
 import { disturbs } from '../plan/plan.ts';
 import { answerOf, lastLineOf } from './describe-operation.ts';
 import { votersAt, type Facts } from './facts/facts.ts';
-import { doubt, late, property, type Answer } from './property.ts';
+import { doubt, late, property, type PropertyAnswer } from './property.ts';
 import { counted, listed, nsPerMs, seconds } from './words.ts';
 
 export const recovers = property('recovers', 'liveness', (facts) => {
@@ -19,7 +19,12 @@ export const recovers = property('recovers', 'liveness', (facts) => {
 });
 
 /** @param healedNs the time, and `healed` the history line, at which nothing was wrong any more */
-export function recoversFrom(facts: Facts, healedNs: number, healed: number, withinMs: number): Answer {
+export function recoversFrom(
+  facts: Facts,
+  healedNs: number,
+  healed: number,
+  withinMs: number,
+): PropertyAnswer {
   const withinNs = withinMs * nsPerMs;
   const limitNs = healedNs + withinNs;
   const writes = facts.operations.filter(({ f, endNs }) => f !== 'read' && endNs >= healedNs);
@@ -35,12 +40,12 @@ export function recoversFrom(facts: Facts, healedNs: number, healed: number, wit
     };
     return [late(facts, { fromNs: healedNs, toNs: accepted.endNs }, withinNs, evidence)];
   }
-  const tried = writes.filter(({ startNs }) => startNs <= limitNs);
-  if (tried.length === 0 || facts.endNs < limitNs)
+  const attempts = writes.filter(({ startNs }) => startNs <= limitNs);
+  if (attempts.length === 0 || facts.endNs < limitNs)
     return [
       doubt(
         'liveness',
-        `No write was accepted after ${beginning(facts)}, but the run ${tried.length === 0 ? 'tried none' : 'ended'} within the ${seconds(withinNs)} that a cluster has. A whole run would decide it.`,
+        `No write was accepted after ${beginning(facts)}, but the run ${attempts.length === 0 ? 'tried none' : 'ended'} within the ${seconds(withinNs)} that a cluster has. A whole run would decide it.`,
         [healed],
       ),
     ];
@@ -66,7 +71,7 @@ function beginning({ steps }: Facts): string {
 }
 
 /** A write was accepted in time; some node ought to say that it leads. */
-function leaderSaid(facts: Facts, write: number, acceptedNs: number, healedNs: number): Answer {
+function leaderSaid(facts: Facts, write: number, acceptedNs: number, healedNs: number): PropertyAnswer {
   const later = facts.polls.filter(({ answeredNs }) => answeredNs >= healedNs);
   const took = `A write was accepted ${seconds(acceptedNs - healedNs)} after ${beginning(facts)}`;
   if (later.some(({ status }) => status.role === 'leader')) return { holds: `${took}.`, events: [write] };

@@ -13,7 +13,7 @@ import { linearizable } from './linearizable.ts';
 import { messages } from './messages.ts';
 import { membership } from './membership/membership.ts';
 import { factsOf, type Facts, type Run } from './facts/facts.ts';
-import type { NotJudged, Property, PropertyResult } from './property.ts';
+import type { UnjudgedProperty, Property, PropertyResult } from './property.ts';
 import { quorum } from './quorum.ts';
 import { recovers } from './recovers.ts';
 import { statusPromises } from './status/status-promises.ts';
@@ -31,7 +31,7 @@ export interface Judgement {
   /** In the order in which a reader wants them. */
   readonly properties: readonly PropertyResult[];
   /** Properties for which the run gave no occasion, and why. */
-  readonly notJudged: readonly NotJudged[];
+  readonly notJudged: readonly UnjudgedProperty[];
   readonly coverage: readonly CoverageCount[];
   /** Why, as far as that can be said. Also of a run that passed: then a rule was broken, and no harm was seen. */
   readonly cause: Cause | undefined;

@@ -28,8 +28,8 @@ export interface Ends {
  * that names what is wrong with the others.
  */
 export interface WireConnection {
-  readCalls(bytes: Buffer): readonly CallRead[];
-  readAnswers(bytes: Buffer): readonly AnswerRead[];
+  readCalls(bytes: Buffer): readonly WireCall[];
+  readAnswers(bytes: Buffer): readonly WireAnswer[];
   /**
    * Returns undefined for a call that the protocol does not have.
    * @param isHeartbeat whether the leader only shows that it is there, which some libraries say in another way
@@ -38,14 +38,14 @@ export interface WireConnection {
   writeAnswer(re: number, answer: Answer): Buffer;
 }
 
-export interface CallRead {
+export interface WireCall {
   readonly id: number;
   /** As it came. */
   readonly bytes: Buffer;
   readonly call: Call;
 }
 
-export interface AnswerRead {
+export interface WireAnswer {
   /** The `id` of the call. */
   readonly re: number;
   readonly answer: Answer;

@@ -4,7 +4,7 @@ import type { Entry, Payload, Position } from './entry.ts';
 import type { LogIndex, Term } from './ids.ts';
 import { entryBytes } from './entry.ts';
 
-export interface Unsaved {
+export interface UnsavedChanges {
   readonly truncateFrom: LogIndex | null;
   readonly entries: readonly Entry[];
 }
@@ -136,7 +136,7 @@ export class Log {
   }
 
   /** The entries that the disk has not been given yet; they count as given from now on. */
-  takeUnsaved(): Unsaved {
+  takeUnsaved(): UnsavedChanges {
     const entries = this.#entries.slice(this.#handed - this.#base.index);
     const truncateFrom = this.#truncateFrom;
     this.#handed = this.lastIndex;

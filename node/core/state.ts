@@ -20,7 +20,7 @@ export interface Timing {
 }
 
 /** The disk's content, from which a node starts. */
-export interface Recovered {
+export interface RecoveredState {
   readonly hardState: HardState;
   /** The place that `entries` follow on: the snapshot's, or 0 and 0. */
   readonly base: Position;
@@ -47,7 +47,7 @@ export interface RaftOptions {
   /** Drawn anew at each start of each node, so that answers to an earlier incarnation are recognised. */
   readonly incarnation: number;
   readonly timing: Timing;
-  readonly recovered: Recovered;
+  readonly recovered: RecoveredState;
   /** Entries kept in memory behind a snapshot: a follower that is a little behind needs no snapshot. */
   readonly keptEntries: number;
   /** Bytes of a snapshot in one message, 128 KiB by default: tests make it small, to see many. */

@@ -3,7 +3,7 @@ import type { Effects } from '../core/effects.ts';
 import type { Entry } from '../core/entry.ts';
 import { Raft } from '../core/raft.ts';
 import { decodeCommand, encodeCommand } from '../registers/command.ts';
-import type { Applied } from '../registers/registers.ts';
+import type { AppliedCommand } from '../registers/registers.ts';
 import { Registers } from '../registers/registers.ts';
 import type { Mutations } from './mutant.ts';
 import { withCore } from './wrong-core.ts';
@@ -17,7 +17,7 @@ export function withoutSession(entry: Entry): Entry {
 }
 
 class RegistersWithoutSessions extends Registers {
-  override apply(entry: Entry): Applied | null {
+  override apply(entry: Entry): AppliedCommand | null {
     return super.apply(withoutSession(entry));
   }
 }

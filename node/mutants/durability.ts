@@ -2,7 +2,7 @@
  * Wrong nodes that promise state before their disk has it, or lose state that it must keep (Raft, figure 2).
  */
 import type { Message } from '../core/messages.ts';
-import type { Recovered } from '../core/state.ts';
+import type { RecoveredState } from '../core/state.ts';
 import type { RoleName } from '../core/status.ts';
 import type { StorageOptions } from '../storage/storage.ts';
 import type { ChangeParts, Mutations } from './mutant.ts';
@@ -29,7 +29,7 @@ const countsEarly = (role: RoleName): ChangeParts =>
 
 /** Begins with something else than its disk holds. */
 export const begins =
-  (change: (recovered: Recovered, options: StorageOptions) => Recovered): ChangeParts =>
+  (change: (recovered: RecoveredState, options: StorageOptions) => RecoveredState): ChangeParts =>
   ({ openStorage }) => ({
     openStorage: async (options) => {
       const { log, recovered } = await openStorage(options);

@@ -7,7 +7,7 @@ import type { Vote } from '../core/messages.ts';
 import { countVotes, quorumValue } from '../core/quorum.ts';
 import { Raft } from '../core/raft.ts';
 import { ByteReader, ByteWriter } from '../encoding/bytes.ts';
-import type { Applied } from '../registers/registers.ts';
+import type { AppliedCommand } from '../registers/registers.ts';
 import { Registers } from '../registers/registers.ts';
 import { withoutSession } from './clients.ts';
 import { begins } from './durability.ts';
@@ -83,7 +83,7 @@ class SnapshotsWithoutSessions extends Registers {
 
 /** Knows a client's latest request again, and takes each other one for new. */
 class KnowsLatestOnly extends Registers {
-  override apply(entry: Entry): Applied | null {
+  override apply(entry: Entry): AppliedCommand | null {
     const applied = super.apply(entry);
     return applied?.answer.kind === 'superseded' ? super.apply(withoutSession(entry)) : applied;
   }

@@ -10,7 +10,7 @@ import { quorumValue } from '../core/quorum.ts';
 import { Raft } from '../core/raft.ts';
 import type { RaftOptions } from '../core/state.ts';
 import { decodeCommand } from '../registers/command.ts';
-import type { Applied } from '../registers/registers.ts';
+import type { AppliedCommand } from '../registers/registers.ts';
 import { Registers } from '../registers/registers.ts';
 import { begins } from './durability.ts';
 import type { Mutations } from './mutant.ts';
@@ -111,7 +111,7 @@ class CountsAnswers extends Raft {
 
 /** Remembers that a compare-and-set took effect, and not that this was its answer. */
 class AnswersAnew extends Registers {
-  override apply(entry: Entry): Applied | null {
+  override apply(entry: Entry): AppliedCommand | null {
     if (entry.payload.kind !== 'command') return super.apply(entry);
     const { operation } = decodeCommand(entry.payload.command);
     const value = this.read(operation.key);

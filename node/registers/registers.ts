@@ -16,7 +16,7 @@ import { Sessions } from './sessions.ts';
  * A command that was applied. `superseded`: it had no effect now, and whether it had one earlier is
  * forgotten.
  */
-export interface Applied {
+export interface AppliedCommand {
   readonly command: Command;
   readonly answer: Answer | { readonly kind: 'superseded' };
 }
@@ -53,7 +53,7 @@ export class Registers {
    * Applies the next entry; the answer is for the client that asked for it. Entries without a command have
    * none.
    */
-  apply(entry: Entry): Applied | null {
+  apply(entry: Entry): AppliedCommand | null {
     this.#hash = crc32c(encode(entryFormat, entry), this.#hash);
     this.#appliedIndex = entry.index;
     if (entry.payload.kind !== 'command') return null;

@@ -8,7 +8,7 @@ const changeLimitMs = 30_000;
 /** A transfer takes an election: a node that does not lead after this was not able to. */
 const transferLimitMs = 1_500;
 
-interface Waiting {
+interface WaitingChange {
   readonly since: number;
   readonly resolve: (outcome: ChangeOutcome) => void;
 }
@@ -22,8 +22,8 @@ export interface ClusterRequestsOptions {
 
 export class ClusterRequests {
   readonly #options: ClusterRequestsOptions;
-  readonly #changes = new Map<number, Waiting>();
-  #transfers: (Waiting & { readonly to: string })[] = [];
+  readonly #changes = new Map<number, WaitingChange>();
+  #transfers: (WaitingChange & { readonly to: string })[] = [];
   #lastNumber = 0;
 
   constructor(options: ClusterRequestsOptions) {

@@ -5,7 +5,7 @@
 import type { RefusalReason } from '../core/messages.ts';
 import type { Operation, SessionKey } from '../registers/command.ts';
 import { encodeCommand } from '../registers/command.ts';
-import type { Applied } from '../registers/registers.ts';
+import type { AppliedCommand } from '../registers/registers.ts';
 import type { Answer } from '../registers/sessions.ts';
 
 export type WriteResult =
@@ -33,19 +33,19 @@ export type AcknowledgeAt = 'applied' | 'appended';
 /** The answer to a write that is in a log when time runs out: that nothing is known of it. Mutants use the others. */
 export type AtDeadline = 'maybe' | 'refused' | 'silent';
 
-interface Waiting {
+interface WaitingRequest {
   readonly request: number;
   readonly since: number;
   /** The attempt that is out, or null while there is nobody to ask. */
   attempt: number | null;
 }
-interface WaitingWrite extends Waiting {
+interface WaitingWrite extends WaitingRequest {
   readonly kind: 'write';
   readonly command: Uint8Array;
   readonly operation: Operation;
   readonly resolve: (result: WriteResult) => void;
 }
-interface WaitingRead extends Waiting {
+interface WaitingRead extends WaitingRequest {
   readonly kind: 'read';
   readonly key: string;
   readonly resolve: (result: ReadResult) => void;
@@ -93,7 +93,7 @@ export class Requests {
    * An entry was applied: if a client asked for it here, it gets its answer, whichever node led when it was
    * committed.
    */
-  applied({ command, answer }: Applied): void {
+  applied({ command, answer }: AppliedCommand): void {
     if (command.incarnation !== this.#options.incarnation) return;
     const waiting = this.#waiting.get(command.request);
     if (waiting?.kind !== 'write') return;

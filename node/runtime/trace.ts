@@ -7,7 +7,7 @@ import type { AppendEffect, Effects } from '../core/effects.ts';
 import type { Entry, Position } from '../core/entry.ts';
 import type { LogIndex, NodeId, Term } from '../core/ids.ts';
 import type { Outgoing } from '../core/messages.ts';
-import type { Recovered } from '../core/state.ts';
+import type { RecoveredState } from '../core/state.ts';
 import { crc32c } from '../encoding/crc32c.ts';
 import { decodeCommand } from '../registers/command.ts';
 import type { Composition } from './composition.ts';
@@ -67,7 +67,7 @@ export function traced(parts: Composition, tell: (lines: readonly TraceLine[]) =
 }
 
 /** A write on its way to the disk, which is told when it is there. */
-interface Pending {
+interface PendingWrite {
   readonly write: AppendEffect;
   /** The leader's snapshot takes the log's place; the log ends here then. */
   readonly installedUpTo: LogIndex | null;
@@ -75,7 +75,7 @@ interface Pending {
 
 class Trace {
   readonly #tell: (lines: readonly TraceLine[]) => void;
-  readonly #pending: Pending[] = [];
+  readonly #pending: PendingWrite[] = [];
   /** Of the entries that are not committed yet, and of the last one that is. */
   readonly #terms = new Map<LogIndex, Term>();
   #term: Term = 0;
@@ -91,7 +91,7 @@ class Trace {
     this.#tell = tell;
   }
 
-  begins({ hardState: { term, votedFor }, base, entries }: Recovered): void {
+  begins({ hardState: { term, votedFor }, base, entries }: RecoveredState): void {
     this.#term = term;
     this.#nextTerm = term;
     this.#votedFor = votedFor;

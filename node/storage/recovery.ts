@@ -2,7 +2,7 @@
 import type { LogBase } from '../core/effects.ts';
 import type { Entry, HardState } from '../core/entry.ts';
 import type { NodeId } from '../core/ids.ts';
-import type { Recovered } from '../core/state.ts';
+import type { RecoveredState } from '../core/state.ts';
 import { formatVersion, type LogRecord } from './records.ts';
 import { StorageError } from './storage.ts';
 
@@ -58,7 +58,7 @@ export class Recovery {
     }
   }
 
-  result(directory: string): Omit<Recovered, 'snapshot'> {
+  result(directory: string): Omit<RecoveredState, 'snapshot'> {
     const index = this.#base?.position.index ?? 0;
     const entries = this.#entries.filter((entry) => entry.index > index);
     const first = entries[0]?.index ?? index + 1;

@@ -3,7 +3,7 @@ import type { Configuration } from '../core/configuration.ts';
 import type { LogWrite } from '../core/effects.ts';
 import type { Snapshot } from '../core/entry.ts';
 import type { NodeId } from '../core/ids.ts';
-import type { Recovered } from '../core/state.ts';
+import type { RecoveredState } from '../core/state.ts';
 import type { Disk } from './disk.ts';
 
 export interface LogStorage extends AsyncDisposable {
@@ -35,7 +35,7 @@ export interface StorageOptions {
 
 export interface OpenedStorage {
   readonly log: LogStorage;
-  readonly recovered: Recovered;
+  readonly recovered: RecoveredState;
 }
 
 /** @throws StorageError if this node cannot go on from the content of the directory. */

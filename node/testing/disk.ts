@@ -2,7 +2,7 @@
 import type { Configuration } from '../core/configuration.ts';
 import type { AppendEffect } from '../core/effects.ts';
 import type { Entry, HardState, Snapshot } from '../core/entry.ts';
-import type { Recovered } from '../core/state.ts';
+import type { RecoveredState } from '../core/state.ts';
 
 export class TestDisk {
   #hardState: HardState = { term: 0, votedFor: null, commit: 0 };
@@ -35,7 +35,7 @@ export class TestDisk {
   }
 
   /** The state from which a node begins, on an empty disk with this configuration. */
-  recover(firstConfiguration: Configuration): Recovered {
+  recover(firstConfiguration: Configuration): RecoveredState {
     this.#saved = [];
     const snapshot = this.#snapshot;
     return {

@@ -1,7 +1,7 @@
 /** Finds engines that accept the lab's limits and do not enforce them. */
 import type Docker from 'dockerode';
 import { LabError } from '../../lab-error.ts';
-import type { Progress } from './images/pull-image.ts';
+import type { ShowLine } from './images/pull-image.ts';
 import { VolumeSizes } from './volume-sizes.ts';
 
 /**
@@ -9,7 +9,7 @@ import { VolumeSizes } from './volume-sizes.ts';
  * @param isStrangers whether the user did not write the node. Then this rejects with `LabError('engine')`
  * instead.
  */
-export async function requireIsolation(engine: Docker, isStrangers: boolean, say: Progress): Promise<void> {
+export async function requireIsolation(engine: Docker, isStrangers: boolean, say: ShowLine): Promise<void> {
   const gap = (await whyNotAlone(engine)) ?? (isStrangers ? await whyNotLimited(engine) : undefined);
   if (gap === undefined) return;
   if (isStrangers)

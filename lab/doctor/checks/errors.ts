@@ -1,6 +1,6 @@
 /** Requests that make no sense: a node refuses them. A refused write must not have happened. */
 import { read, write, type Ask } from '../asks.ts';
-import { inTurn, type Call, type Check } from '../check.ts';
+import { inTurn, type Probe, type Check } from '../check.ts';
 import { answerOf, describeOutcome, type Exchange } from '../exchange.ts';
 import { holds, refused, written } from '../expectations.ts';
 import { Mismatch } from '../mismatch.ts';
@@ -12,7 +12,7 @@ const json = { 'content-type': 'application/json' };
 const refuses = (type: ProblemType, asks: (key: string) => readonly Ask[]): Check['run'] =>
   inTurn((key) => [
     [write(key, 'before'), written],
-    ...asks(key).flatMap((ask): readonly Call[] => [
+    ...asks(key).flatMap((ask): readonly Probe[] => [
       [ask, refused(type)],
       [read(key), holds('before')],
     ]),
@@ -125,7 +125,7 @@ export const errorChecks: readonly Check[] = [
         { method: 'GET', path: `/registers/${key}/cas` },
         { method: 'PUT', path: '/status', json: {} },
       ];
-      return [...asks.map((ask): Call => [ask, refused('method-not-allowed')]), [read(key), holds(null)]];
+      return [...asks.map((ask): Probe => [ask, refused('method-not-allowed')]), [read(key), holds(null)]];
     }),
   },
 ];

@@ -1,6 +1,6 @@
 /** Exactly once: the same key takes effect at most once, and gets the first answer again. */
 import { cas, read, write, type Ask } from '../asks.ts';
-import { inSection, inTurn, type Call } from '../check.ts';
+import { inSection, inTurn, type Probe } from '../check.ts';
 import type { ExaminedNodes } from '../examined-nodes.ts';
 import type { Exchange } from '../exchange.ts';
 import { holds, notSwapped, refused, swapped, written, type Expectation } from '../expectations.ts';
@@ -77,7 +77,7 @@ export const idempotencyChecks = inSection({ section: 'exactly-once', feature: '
     run: inTurn((key) => {
       const [mine, other] = [client(`${key}-mine`), client(`${key}-other`)];
       const requests = { a: mine(1), b: mine(7), c: other(1), d: mine(100_000) };
-      return Object.entries(requests).flatMap(([value, headers]): readonly Call[] => [
+      return Object.entries(requests).flatMap(([value, headers]): readonly Probe[] => [
         [write(key, value, headers), written],
         [read(key), holds(value)],
       ]);

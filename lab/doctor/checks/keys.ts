@@ -1,6 +1,6 @@
 /** Which keys there are, and how they are written in a path. */
 import { read, write } from '../asks.ts';
-import { inSection, inTurn, type Call } from '../check.ts';
+import { inSection, inTurn, type Probe } from '../check.ts';
 import { answeredWith, holds, refused, written } from '../expectations.ts';
 
 /** As they stand in the path: one character too many, and characters that are not allowed. */
@@ -12,8 +12,8 @@ const dots = ['%2E', '%2E%2E', '%2e%2e'];
 const cannotBeUsed = (
   keys: readonly string[],
   ...types: readonly ['bad-request', ...'not-found'[]]
-): readonly Call[] =>
-  keys.flatMap((key): readonly Call[] => [
+): readonly Probe[] =>
+  keys.flatMap((key): readonly Probe[] => [
     [read(key), refused(...types)],
     [write(key, 'one'), refused(...types)],
   ]);
@@ -26,9 +26,9 @@ export const keyChecks = inSection({ section: 'keys' }, [
     run: inTurn((unique) => {
       const keys = [`${unique}.A`, `${unique}.a`, `.${unique}-_.`, unique.padEnd(256, 'k')];
       return [
-        ...keys.map((key, place): Call => [write(key, `at ${place}`), written]),
-        ...keys.map((key, place): Call => [read(key), holds(`at ${place}`)]),
-        ...['z', '...', '__proto__', 'constructor'].flatMap((key): readonly Call[] => [
+        ...keys.map((key, place): Probe => [write(key, `at ${place}`), written]),
+        ...keys.map((key, place): Probe => [read(key), holds(`at ${place}`)]),
+        ...['z', '...', '__proto__', 'constructor'].flatMap((key): readonly Probe[] => [
           [read(key), holds(null)],
           [write(key, 'one'), written],
           [read(key), holds('one')],

@@ -1,6 +1,6 @@
 /** The longest, the shortest and the strangest values. */
 import { cas, read, write } from '../asks.ts';
-import { inSection, inTurn, type Call } from '../check.ts';
+import { inSection, inTurn, type Probe } from '../check.ts';
 import { holds, refused, swapped, written } from '../expectations.ts';
 
 const valueBytesMax = 65_536;
@@ -18,8 +18,8 @@ const awkward = [
 ];
 
 /** Each value is written to a key of its own, and read. */
-const roundTrips = (key: string, values: readonly string[]): readonly Call[] =>
-  values.flatMap((value, place): readonly Call[] => [
+const roundTrips = (key: string, values: readonly string[]): readonly Probe[] =>
+  values.flatMap((value, place): readonly Probe[] => [
     [write(`${key}-${place}`, value), written],
     [read(`${key}-${place}`), holds(value)],
   ]);
@@ -59,7 +59,7 @@ export const valueChecks = inSection({ section: 'values' }, [
     says: 'A value above 65,536 bytes of UTF-8 is 413 too-large, and is not written.',
     hint: 'Count bytes, not characters, and answer a body above your framework’s limit with the same problem document.',
     run: inTurn((key) =>
-      ['a'.repeat(valueBytesMax + 1), '水'.repeat(30_000)].flatMap((value): readonly Call[] => [
+      ['a'.repeat(valueBytesMax + 1), '水'.repeat(30_000)].flatMap((value): readonly Probe[] => [
         [write(key, value), refused('too-large')],
         [read(key), holds(null)],
       ]),
@@ -72,7 +72,7 @@ export const valueChecks = inSection({ section: 'values' }, [
     run: inTurn((key) => [
       ...[null, 7, true, {}, ['one']]
         .flatMap((value) => [write(key, value), cas(key, null, value)])
-        .map((ask): Call => [ask, refused('bad-request')]),
+        .map((ask): Probe => [ask, refused('bad-request')]),
       [cas(key, 7, 'one'), refused('bad-request')],
       [read(key), holds(null)],
     ]),

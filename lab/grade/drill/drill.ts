@@ -14,7 +14,7 @@ import { itemStanding, type ItemStanding } from '../score/item-standing.ts';
 import { exitCodeFor } from '../score/judge-item.ts';
 import { askRules } from '../work/ask-rules.ts';
 import { examineContract } from '../work/examine-contract.ts';
-import { attemptsMax, jobKey, type Outcome, type JobProgress } from '../work/job.ts';
+import { attemptsMax, jobKey, type JobOutcome, type JobProgress } from '../work/job.ts';
 import type { NodeUnderTest } from '../work/node-under-test.ts';
 import { runForItem } from '../work/run-plan.ts';
 
@@ -34,7 +34,7 @@ export type Drill = ReturnType<typeof startDrill>;
 /** @param out the folder for runs */
 export function startDrill(node: NodeUnderTest, out: string, signal: AbortSignal) {
   const progress = new Map<string, JobProgress>();
-  const settle = (job: string, outcome: Outcome, attempts = 1): void =>
+  const settle = (job: string, outcome: JobOutcome, attempts = 1): void =>
     void progress.set(job, { outcome, settled: true, attempts, ms: 0, widening: 1 });
 
   const lists = (feature: string): boolean => {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import type { GradedClass } from '../work/journal-lines.ts';
 import { examined, pass, smallRubric, submission, undecided } from '../testdata/small-class.ts';
-import type { Outcome } from '../work/job.ts';
+import type { JobOutcome } from '../work/job.ts';
 import { circumstancesOf, Journal, journalName } from '../work/journal.ts';
 import { keyVariable } from '../work/journal-key.ts';
 import { merge } from './merge.ts';
@@ -26,7 +26,7 @@ afterEach(async () => {
   await rm(directory, { recursive: true, force: true });
 });
 
-type Done = readonly [who: typeof ada, job: string, outcome: Outcome];
+type Done = readonly [who: typeof ada, job: string, outcome: JobOutcome];
 
 /** Leaves a folder as grading does: a journal, and a run that says whose it is. */
 async function graded(

@@ -162,8 +162,8 @@ function cell(grade: Grade, part: PartGrade): string {
 function lostIn({ name, items }: PartGrade): string[] {
   const isLost = (item: ItemGrade): boolean =>
     !isPending(item) && item.standing.state !== 'earned' && item.standing.state !== 'not-graded';
-  const tried = items.filter(({ standing }) => standing.state === 'lost');
-  return [...(items.some(isLost) ? [name] : []), ...tried.map((item) => `${name}.${item.name}`)];
+  const lostItems = items.filter(({ standing }) => standing.state === 'lost');
+  return [...(items.some(isLost) ? [name] : []), ...lostItems.map((item) => `${name}.${item.name}`)];
 }
 
 /** From the class's page to a submission's, or to the evidence for one part of it; as an attribute. */

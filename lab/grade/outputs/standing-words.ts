@@ -1,7 +1,7 @@
 /** How an item stands, in words and in lines of text. */
-import type { Finding } from '../work/job.ts';
+import type { JobFinding } from '../work/job.ts';
 import type { ItemEvidence } from '../score/item-standing.ts';
-import { scaledPoints, type Grade, type ItemGrade, type Standing } from '../score/grade.ts';
+import { scaledPoints, type Grade, type ItemGrade, type GradedStanding } from '../score/grade.ts';
 
 /** Each state in words, as a mark on the page, and as the outcome of a test case. */
 export const states = {
@@ -12,7 +12,7 @@ export const states = {
   unsupported: { words: 'not supported', mark: '–', outcome: 'skipped' },
   'out-of-reach': { words: 'not tried', mark: '✗', outcome: 'failure' },
   pending: { words: 'not graded yet', mark: '…', outcome: 'skipped' },
-} as const satisfies Readonly<Record<Standing['state'], unknown>>;
+} as const satisfies Readonly<Record<GradedStanding['state'], unknown>>;
 
 /** A grade in words, for systems that show its points beside the whole rubric's. */
 export function gradeWords(grade: Grade): string[] {
@@ -34,12 +34,12 @@ function notGradedWords(grade: Grade): string {
   return `${points - maximum} points could not be graded through no fault of the submission. The others stand for them: ${scaled} of ${points}.`;
 }
 
-export function whyOf(standing: Standing): string {
+export function whyOf(standing: GradedStanding): string {
   if ('why' in standing) return standing.why;
   return standing.state === 'pending' ? 'Its turn has not come yet.' : '';
 }
 
-export function evidenceOf(standing: Standing): readonly ItemEvidence[] {
+export function evidenceOf(standing: GradedStanding): readonly ItemEvidence[] {
   return standing.state === 'earned' || standing.state === 'lost' ? standing.shown : [];
 }
 
@@ -67,7 +67,7 @@ function smallTestLines({ steps, seen, again }: NonNullable<ItemEvidence['smallT
   return ['', 'One node shows it alone:', ...numbered, `  ${seen}`, `  again: ${again}`];
 }
 
-function findingLines({ property, summary, why, details }: Finding): string[] {
+function findingLines({ property, summary, why, details }: JobFinding): string[] {
   return [
     `${property}: ${summary}`,
     ...(why === undefined ? [] : [`Probably the cause: ${why}`]),

@@ -4,7 +4,7 @@ import { escaped } from '../../escape.ts';
 import { htmlPage, lexicon } from '../../report/html-page.ts';
 import { promiseOf } from '../../verdict/verdict.ts';
 import { linearizableWrites, promiseOfWrites } from '../score/linearizable-writes.ts';
-import type { Finding } from '../work/job.ts';
+import type { JobFinding } from '../work/job.ts';
 import type { ItemEvidence } from '../score/item-standing.ts';
 import type { Grade, ItemGrade, PartGrade } from '../score/grade.ts';
 import type { ClassInfo } from './class-page.ts';
@@ -97,7 +97,7 @@ function evidenceBlock(evidence: ItemEvidence, lost: boolean): string[] {
   return [`<div class="shown">`, ...blocks, where(evidence), '</div>'];
 }
 
-function findingBlock({ property, summary, why, details }: Finding): string {
+function findingBlock({ property, summary, why, details }: JobFinding): string {
   const cause = why === undefined ? '' : `<p><b>Probably the cause:</b> ${lines(why)}</p>`;
   const promise = property === linearizableWrites ? promiseOfWrites : promiseOf(property);
   return `<div class="finding"><p><b>${escaped(property)}</b>${promise === '' ? '' : ` <span class="soft">${escaped(promise)}</span>`}</p><p>${lines(summary)}</p>${cause}${detailsBlock(details)}</div>`;
@@ -107,7 +107,7 @@ function smallTestBlock({ steps, seen, again }: NonNullable<ItemEvidence['smallT
   return `<div class="finding"><p><b>One node shows it alone</b></p><ol>${steps.map((step) => `<li>${escaped(step)}</li>`).join('')}</ol><p>${escaped(seen)}</p><p>To play these steps again: <code>${escaped(again)}</code></p></div>`;
 }
 
-function remarkBlock({ property, summary }: Finding): string {
+function remarkBlock({ property, summary }: JobFinding): string {
   return `<p class="remark">Seen too, and no matter of this part: <b>${escaped(property)}</b>. ${lines(summary)}</p>`;
 }
 

@@ -13,7 +13,7 @@ import { ownTemporaryFolder } from '../../cluster/process/work-folder.ts';
 import { clearOldCopies, keepsCopy, markCopy, unmarkCopy } from '../submission/kept-copies.ts';
 import { reachableWork } from '../submission/reachable-folder.ts';
 import { startMachine } from '../work/machine.ts';
-import type { Answer, Places, Task } from '../work/task.ts';
+import type { WorkerAnswer, TaskFolders, Task } from '../work/task.ts';
 import { parcelsIn, type Parcels } from './parcels.ts';
 import {
   queueName,
@@ -122,7 +122,11 @@ async function copiesOf(say: (line: string) => void): Promise<string> {
 }
 
 /** Lays out the files that a task needs. False if its parcel is gone. */
-async function haveFiles(parcels: Parcels, { task, parcel }: QueuedTask, places: Places): Promise<boolean> {
+async function haveFiles(
+  parcels: Parcels,
+  { task, parcel }: QueuedTask,
+  places: TaskFolders,
+): Promise<boolean> {
   const { source, copy } = places;
   if (task.kind === 'prepare') {
     await unmarkCopy(copy);
@@ -135,7 +139,7 @@ async function haveFiles(parcels: Parcels, { task, parcel }: QueuedTask, places:
 }
 
 /** Sends the files that a task made: the built copy, and those for the outputs. */
-async function sendFiles(parcels: Parcels, task: Task, answer: Answer, places: Places) {
+async function sendFiles(parcels: Parcels, task: Task, answer: WorkerAnswer, places: TaskFolders) {
   const isBuilt = task.kind === 'prepare' && answer.kind === 'outcome' && answer.outcome.verdict === 'pass';
   const copy = isBuilt ? await parcels.send(places.copy) : undefined;
   if (copy !== undefined) await markCopy(places.copy, copy);

@@ -12,8 +12,8 @@ import { Redis } from 'ioredis';
 import { labCommand } from '../../lab-command.ts';
 import { LabError, messageOf } from '../../lab-error.ts';
 import { leftOut } from '../submission/read-submission.ts';
-import type { Places, Task } from '../work/task.ts';
-import type { TaskResult, Turn, WorkerNote, Workforce } from '../work/workforce.ts';
+import type { TaskFolders, Task } from '../work/task.ts';
+import type { TaskResult, TaskTurn, WorkerNote, Workforce } from '../work/workforce.ts';
 import { parcelsIn } from './parcels.ts';
 import { queueName, workersKey, type QueuedAnswer, type QueuedTask } from './queued-task.ts';
 import { redisAt } from './redis.ts';
@@ -77,7 +77,11 @@ export async function queueWorkforce(
   };
 
   /** Finds the task in the queue, or else adds it. */
-  const handIn = async (task: Task, { source, copy }: Places, { attempt, rank }: Turn): Promise<Job> => {
+  const handIn = async (
+    task: Task,
+    { source, copy }: TaskFolders,
+    { attempt, rank }: TaskTurn,
+  ): Promise<Job> => {
     // The same task always has the same name. So it is done once, even if several graders hand it in.
     const jobId = hash('sha256', JSON.stringify([task, attempt])).slice(0, 32);
     const earlier = await queue.getJob(jobId);
@@ -99,7 +103,7 @@ export async function queueWorkforce(
   const receiveFiles = async (
     { outputs, copy }: QueuedAnswer,
     task: Task,
-    places: Places,
+    places: TaskFolders,
   ): Promise<boolean> => {
     if (copy !== undefined) {
       if (!(await parcels.openCopy(copy, places.copy))) return false;
@@ -113,7 +117,11 @@ export async function queueWorkforce(
   };
 
   /** Undefined if the task has to be handed in again, since Redis or a worker has lost something. */
-  const attemptOnce = async (task: Task, places: Places, turn: Turn): Promise<TaskResult | undefined> => {
+  const attemptOnce = async (
+    task: Task,
+    places: TaskFolders,
+    turn: TaskTurn,
+  ): Promise<TaskResult | undefined> => {
     const job = await untilEnded(await handIn(task, places, turn));
     isAway = false;
     if (job === undefined) return undefined;

@@ -1,6 +1,6 @@
 /** Tasks in the queue, and their answers. */
 import { labVersion } from '../../lab-version.ts';
-import type { Answer, Task } from '../work/task.ts';
+import type { WorkerAnswer, Task } from '../work/task.ts';
 import type { TaskResult } from '../work/workforce.ts';
 
 /** Workers of another version would judge otherwise, and take none of its tasks. */
@@ -18,7 +18,7 @@ export interface QueuedTask {
 
 export interface QueuedAnswer extends Pick<TaskResult, 'ms' | 'by'> {
   readonly answer:
-    | Exclude<Answer, { kind: 'calibration' | 'stopped' }>
+    | Exclude<WorkerAnswer, { kind: 'calibration' | 'stopped' }>
     /** The task's parcel was gone. */
     | { readonly kind: 'lacks-parcel' };
   /** The parcel with files for the outputs. */

@@ -1,13 +1,13 @@
 /**
  * Computes a submission's points from the outcomes of its jobs. Pure: the same journal gives the same grade.
  */
-import type { Progress } from '../work/job.ts';
+import type { SubmissionProgress } from '../work/job.ts';
 import { pointsOf, type Item, type Part, type Rubric } from '../rubric/rubric.ts';
 import { isAttempted, nameOf, type SubmissionRecord } from '../submission/submission.ts';
 import { itemStanding, type ItemStanding } from './item-standing.ts';
 import { obstacle, type Obstacle } from './obstacle.ts';
 
-export type Standing =
+export type GradedStanding =
   | ItemStanding
   /** The submission leaves the part out. */
   | { readonly state: 'not-attempted'; readonly why: string }
@@ -18,7 +18,7 @@ export type Grade = ReturnType<typeof gradeOf>;
 export type PartGrade = ReturnType<typeof partGrade>;
 export type ItemGrade = PartGrade['items'][number];
 
-export function gradeOf(rubric: Rubric, submission: SubmissionRecord, progress: Progress) {
+export function gradeOf(rubric: Rubric, submission: SubmissionRecord, progress: SubmissionProgress) {
   const barred = obstacle(submission, progress);
   const parts = rubric.parts.map((part) => partGrade(part, submission, progress, barred));
   const sum = (of: (part: PartGrade) => number): number =>
@@ -46,10 +46,10 @@ export function gradeOf(rubric: Rubric, submission: SubmissionRecord, progress: 
 function partGrade(
   part: Part,
   submission: SubmissionRecord,
-  progress: Progress,
+  progress: SubmissionProgress,
   barred: Obstacle | undefined,
 ) {
-  const standingOf = (item: Item): Standing => {
+  const standingOf = (item: Item): GradedStanding => {
     if (!isAttempted(submission, part.name))
       return {
         state: 'not-attempted',

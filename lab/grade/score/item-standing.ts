@@ -3,15 +3,15 @@ import {
   finalOutcome,
   jobKey,
   type CheckResult,
-  type Evidence,
-  type Finding,
+  type JobEvidence,
+  type JobFinding,
   type Job,
-  type Progress,
+  type SubmissionProgress,
 } from '../work/job.ts';
 import type { Item, PlanItem, RulesItem } from '../rubric/rubric.ts';
 
 /** The evidence of one run or examination about an item. */
-export interface ItemEvidence extends Evidence {
+export interface ItemEvidence extends JobEvidence {
   readonly seed?: number;
   /** The wrong behaviour of the node in the first question that it failed. */
   readonly seen?: string | undefined;
@@ -28,7 +28,7 @@ export type ItemStanding =
   | { readonly state: 'not-graded'; readonly why: string }
   | { readonly state: 'pending'; readonly next: Job | undefined };
 
-export function itemStanding(part: string, item: Item, progress: Progress): ItemStanding {
+export function itemStanding(part: string, item: Item, progress: SubmissionProgress): ItemStanding {
   const contract = finalOutcome(progress, 'contract');
   if (contract?.verdict !== 'examined') return { state: 'pending', next: { kind: 'contract' } };
   const { checks, features } = contract;
@@ -43,7 +43,7 @@ export function itemStanding(part: string, item: Item, progress: Progress): Item
   return test.kind === 'rules' ? rulesStanding(test, progress) : planStanding(part, test, progress);
 }
 
-function rulesStanding(item: RulesItem, progress: Progress): ItemStanding {
+function rulesStanding(item: RulesItem, progress: SubmissionProgress): ItemStanding {
   const outcome = finalOutcome(progress, 'rules');
   if (outcome === undefined) return { state: 'pending', next: { kind: 'rules' } };
   if (outcome.verdict !== 'examined')
@@ -85,12 +85,12 @@ function checksStanding(mine: readonly CheckResult[], inWords: typeof failedChec
   return { state: 'earned', shown: [] };
 }
 
-function findingOf({ check, says, text, failure }: CheckResult): Finding {
+function findingOf({ check, says, text, failure }: CheckResult): JobFinding {
   const report = failure === undefined ? text : failureLines(failure).join('\n');
   return { property: check, summary: says, details: report.split('\n') };
 }
 
-function planStanding(part: string, item: PlanItem, progress: Progress): ItemStanding {
+function planStanding(part: string, item: PlanItem, progress: SubmissionProgress): ItemStanding {
   const passed: ItemEvidence[] = [];
   let doubt: string | undefined;
   for (const seed of item.seeds) {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { factsOf } from '../../verdict/facts/facts.ts';
 import { judge } from '../../verdict/verdict.ts';
-import type { Outcome } from '../work/job.ts';
+import type { JobOutcome } from '../work/job.ts';
 import { smallRun } from '../testdata/small-run.ts';
 import { exitCodeFor, judgeItem } from './judge-item.ts';
 import { linearizableWithoutReads } from './linearizable-writes.ts';
@@ -9,10 +9,10 @@ import { linearizableWithoutReads } from './linearizable-writes.ts';
 const reads = ['alive', 'linearizable'];
 const writes = ['alive', 'recovers', 'linearizable-writes'];
 
-function judged(wrong: Parameters<typeof smallRun>[0], judgedBy: readonly string[]): Outcome {
+function judged(wrong: Parameters<typeof smallRun>[0], judgedBy: readonly string[]): JobOutcome {
   return judgeItem(judge(smallRun(wrong)), judgedBy, { run: 'runs/1', replay: 'raft-lab replay runs/1' });
 }
-const properties = (outcome: Outcome, of: 'findings' | 'remarks'): string[] =>
+const properties = (outcome: JobOutcome, of: 'findings' | 'remarks'): string[] =>
   outcome.verdict === 'examined' ? [] : outcome[of].map(({ property }) => property);
 
 test('a right run passes by all properties', () => {

@@ -1,13 +1,13 @@
 /** Judges a run for one item: only the properties of its part cost points. Pure. */
-import type { Evidence, Finding, Outcome } from '../work/job.ts';
+import type { JobEvidence, JobFinding, JobOutcome } from '../work/job.ts';
 import { isLacking } from '../../verdict/coverage.ts';
-import type { NotJudged, PropertyResult } from '../../verdict/property.ts';
+import type { UnjudgedProperty, PropertyResult } from '../../verdict/property.ts';
 import { overall, type ExitCode, type Judgement } from '../../verdict/verdict.ts';
 import { linearizableWithoutReads, linearizableWrites } from './linearizable-writes.ts';
 
-type RunPlace = Pick<Evidence, 'run' | 'replay'>;
+type RunPlace = Pick<JobEvidence, 'run' | 'replay'>;
 
-export function judgeItem(judgement: Judgement, judgedBy: readonly string[], place: RunPlace): Outcome {
+export function judgeItem(judgement: Judgement, judgedBy: readonly string[], place: RunPlace): JobOutcome {
   const { properties } = judgement;
   const writes = linearizableWithoutReads(judgement.facts);
   const all = 'notJudged' in writes ? properties : [...properties, writes];
@@ -65,7 +65,7 @@ function causeOf({ facts, coverage }: Judgement): 'lab' | 'node' {
   return coverage.filter(isLacking).some(({ name }) => name.startsWith('fault:')) ? 'lab' : 'node';
 }
 
-function isBroken(result: PropertyResult | NotJudged): result is PropertyResult {
+function isBroken(result: PropertyResult | UnjudgedProperty): result is PropertyResult {
   return (
     'verdict' in result &&
     result.verdict === 'fail' &&
@@ -74,20 +74,20 @@ function isBroken(result: PropertyResult | NotJudged): result is PropertyResult 
 }
 
 /** For a part about reads: tells the student that reading is not the cause. */
-function notByReading(finding: Finding): Finding {
+function notByReading(finding: JobFinding): JobFinding {
   const hint =
     'This is not made by reading: without the reads that were made while faults were at work it is still there. Look first at the parts that are about writes.';
   return { ...finding, details: [...finding.details, hint] };
 }
 
 /** Adds the probable cause, if one is known, to the first finding. */
-function explained([first, ...others]: readonly Finding[], { cause }: Judgement): Finding[] {
+function explained([first, ...others]: readonly JobFinding[], { cause }: Judgement): JobFinding[] {
   if (first === undefined) return [];
   const why = cause === undefined ? {} : { why: [cause.says, ...cause.proof].join('\n') };
   return [{ ...first, ...why }, ...others];
 }
 
-function findingOf({ name, verdict, evidence }: PropertyResult): Finding {
+function findingOf({ name, verdict, evidence }: PropertyResult): JobFinding {
   const [first, ...others] = evidence;
   return {
     property: name,

@@ -1,5 +1,5 @@
 import { failureLines } from '../../doctor/doctor.ts';
-import { finalOutcome, type Outcome, type Progress } from '../work/job.ts';
+import { finalOutcome, type JobOutcome, type SubmissionProgress } from '../work/job.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
 
 /** The obstacle to everything that is not graded yet. */
@@ -13,12 +13,12 @@ export interface Obstacle {
 /** Checks of the doctor without which no plan can earn anything: nobody comes up, or nobody leads. */
 const vital: readonly string[] = ['starts', 'one-leader'];
 
-export function obstacle({ manifest }: SubmissionRecord, progress: Progress): Obstacle | undefined {
+export function obstacle({ manifest }: SubmissionRecord, progress: SubmissionProgress): Obstacle | undefined {
   if ('problem' in manifest) return { cause: manifest.cause ?? 'node', why: manifest.problem, details: [] };
   return inPreparing(finalOutcome(progress, 'prepare')) ?? inContract(finalOutcome(progress, 'contract'));
 }
 
-function inPreparing(outcome: Outcome | undefined): Obstacle | undefined {
+function inPreparing(outcome: JobOutcome | undefined): Obstacle | undefined {
   if (outcome?.verdict !== 'fail' && outcome?.verdict !== 'undecided') return undefined;
   const [finding] = outcome.findings;
   return {
@@ -28,7 +28,7 @@ function inPreparing(outcome: Outcome | undefined): Obstacle | undefined {
   };
 }
 
-function inContract(outcome: Outcome | undefined): Obstacle | undefined {
+function inContract(outcome: JobOutcome | undefined): Obstacle | undefined {
   if (outcome === undefined) return undefined;
   if (outcome.verdict !== 'examined') {
     const [finding] = outcome.verdict === 'pass' ? [] : outcome.findings;

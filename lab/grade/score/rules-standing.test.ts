@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { RulesItem, Rubric } from '../rubric/rubric.ts';
 import { examined, fail, pass, progress, smallRubric, submission } from '../testdata/small-class.ts';
-import { jobKey, type CheckResult, type Outcome } from '../work/job.ts';
+import { jobKey, type CheckResult, type JobOutcome } from '../work/job.ts';
 import { nextJob } from '../grade-submission.ts';
 import { gradeOf } from './grade.ts';
 
@@ -20,7 +20,7 @@ const withPlan = rubricWith({ ...alone, otherwise: planned });
 const withoutPlan = rubricWith(alone);
 
 /** The outcome of the question, and of another one that the item does not name. */
-const asked = (outcome: CheckResult['outcome']): Outcome => {
+const asked = (outcome: CheckResult['outcome']): JobOutcome => {
   const about = { section: 'one-vote-a-term', says: 'Votes once.', text: 'Give one vote.\nseen two' };
   const cause = outcome === 'not-tried' ? { cause: 'earlier-failure' } : {};
   return {

@@ -12,7 +12,13 @@ import { printableName } from '../../printable-name.ts';
 import { FolderError, readFolder, type FolderEntry } from '../../read-folder.ts';
 import { contentDigest } from './content-digest.ts';
 import { findNode, manifestName } from './find-node.ts';
-import { submissionLimits, manifestSchema, nameMax, type Problem, type Submission } from './submission.ts';
+import {
+  submissionLimits,
+  manifestSchema,
+  nameMax,
+  type ManifestProblem,
+  type Submission,
+} from './submission.ts';
 import { LabError, messageOf } from '../../lab-error.ts';
 import { unpack, withoutEnding } from './unpack.ts';
 
@@ -38,7 +44,7 @@ const archivesMax = 3;
  */
 export async function readSubmission(path: Buffer, unpacked: string): Promise<Submission> {
   const id = idOf(Buffer.from(basename(path.toString('latin1')), 'latin1'));
-  const unread = (problem: Problem): Submission => ({
+  const unread = (problem: ManifestProblem): Submission => ({
     id,
     directory: path.toString(),
     digest: 'unread',

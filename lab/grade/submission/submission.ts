@@ -68,7 +68,7 @@ const problemSchema = z.strictObject({
   /** `lab` if the folder cannot be read through no fault of its author. Then no points depend on it. */
   cause: z.literal('lab').exactOptional(),
 });
-export type Problem = z.infer<typeof problemSchema>;
+export type ManifestProblem = z.infer<typeof problemSchema>;
 
 /** A submission without its folder. */
 export const submissionRecordSchema = z.strictObject({

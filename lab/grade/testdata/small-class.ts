@@ -1,6 +1,6 @@
 /** A rubric of three parts, and submissions whose outcomes a test chooses. */
 import { drawPlan } from '../../plan/draw-plan.ts';
-import { attemptsMax, noEvidence, type CheckResult, type Outcome, type Progress, type JobProgress } from '../work/job.ts';
+import { attemptsMax, noEvidence, type CheckResult, type JobOutcome, type SubmissionProgress, type JobProgress } from '../work/job.ts';
 import type { Rubric } from '../rubric/rubric.ts';
 import { gradeOf, type Grade } from '../score/grade.ts';
 import type { Manifest, Submission } from '../submission/submission.ts';
@@ -50,8 +50,8 @@ export function submission(manifest: Partial<Manifest> | { readonly problem: str
   };
 }
 
-export const pass: Outcome = { verdict: 'pass', ...noEvidence };
-export const fail: Outcome = {
+export const pass: JobOutcome = { verdict: 'pass', ...noEvidence };
+export const fail: JobOutcome = {
   verdict: 'fail',
   findings: [{ property: 'linearizable', summary: 'Stale read of "x" < y.', details: ['process 1 at n2', 'process 3 at n1'] }],
   remarks: [{ property: 'budget', summary: 'Sent too much.', details: [] }],
@@ -59,7 +59,7 @@ export const fail: Outcome = {
   replay: 'raft-lab replay submissions/ada/runs/reads-deposed-1',
   smallTest: { steps: ['The others elect n2.', 'A client reads <x> at n1.'], seen: 'n1 = 4', again: 'raft-lab again small.json' },
 };
-export const undecided = (cause: 'lab' | 'node'): Outcome => ({
+export const undecided = (cause: 'lab' | 'node'): JobOutcome => ({
   verdict: 'undecided',
   cause,
   findings: [{ property: 'coverage', summary: 'Saw nothing.', details: [] }],
@@ -76,7 +76,7 @@ const checks: readonly (readonly [check: string, section: string])[] = [
 export function examined(
   wrong: Readonly<Record<string, 'fail' | 'lab' | 'earlier-failure'>> = {},
   features: readonly string[] = ['idempotency'],
-): Outcome {
+): JobOutcome {
   return {
     verdict: 'examined',
     features: [...features],
@@ -91,10 +91,10 @@ export function examined(
 }
 
 /** The progress after these outcomes, each job's in their order. */
-export function progress(outcomes: Readonly<Record<string, Outcome | readonly Outcome[]>>): Progress {
+export function progress(outcomes: Readonly<Record<string, JobOutcome | readonly JobOutcome[]>>): SubmissionProgress {
   return new Map(
     Object.entries(outcomes).map(([job, some]): [string, JobProgress] => {
-      const all = Array.isArray(some) ? (some as readonly Outcome[]) : [some as Outcome];
+      const all = Array.isArray(some) ? (some as readonly JobOutcome[]) : [some as JobOutcome];
       const outcome = all.at(-1) ?? pass;
       const settled = outcome.verdict !== 'undecided' || all.length >= attemptsMax;
       return [job, { outcome, settled, attempts: all.length, ms: 1_500 * all.length, widening: 1 }];
@@ -107,7 +107,7 @@ export const prepared = { prepare: pass, contract: examined() };
 /** One grade of each kind that there is. */
 export function smallClass(): Grade[] {
   const never = [undecided('lab'), undecided('lab'), undecided('lab')];
-  const build: Outcome = {
+  const build: JobOutcome = {
     verdict: 'fail',
     findings: [{ property: 'build', summary: 'It does not build: it ended with exit code 2, running make', details: ['node.c:1: error'] }],
     remarks: [],

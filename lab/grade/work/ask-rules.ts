@@ -7,7 +7,7 @@ import type { Question } from '../../rules/question.ts';
 import { renderConversation, renderNotAskable } from '../../rules/render-answers.ts';
 import { ruleInWords } from '../../verdict/rules/raft-rules.ts';
 import type { Widening } from './calibration.ts';
-import type { CheckResult, Outcome } from './job.ts';
+import type { CheckResult, JobOutcome } from './job.ts';
 import { gradedClusterOptions, type NodeUnderTest } from './node-under-test.ts';
 
 /**
@@ -19,7 +19,7 @@ export async function askRules(
   names: readonly string[],
   widening: Pick<Widening, 'factor'>,
   signal: AbortSignal,
-): Promise<Outcome | undefined> {
+): Promise<JobOutcome | undefined> {
   const chosen = questions.filter(({ name }) => names.includes(name));
   const { readyTimeoutMs } = gradedClusterOptions(widening);
   const checks: CheckResult[] = [];

@@ -11,9 +11,9 @@ import {
   featuresIn,
   jsonObjectOf,
   renderFinding,
-  type Finding,
+  type CheckFinding,
 } from '../../doctor/doctor.ts';
-import { labsFault, type CheckResult, type Outcome } from './job.ts';
+import { labsFault, type CheckResult, type JobOutcome } from './job.ts';
 import { gradedClusterOptions, type NodeUnderTest } from './node-under-test.ts';
 import type { Widening } from './calibration.ts';
 
@@ -30,7 +30,7 @@ export async function examineContract(
   signal: AbortSignal,
   sections = contractSections,
   leaderMs = defaultLimits.leaderMs,
-): Promise<Outcome | undefined> {
+): Promise<JobOutcome | undefined> {
   await using cleanup = new AsyncDisposableStack();
   const cluster = await clusterToExamine(cleanup, node, {
     ...gradedClusterOptions({ factor }),
@@ -39,7 +39,7 @@ export async function examineContract(
   const usualLimits = Object.entries({ ...defaultLimits, leaderMs });
   const limits = Object.fromEntries(usualLimits.map(([name, ms]) => [name, ms * factor]));
   const checks = checksIn(sections);
-  const findings: Finding[] = [];
+  const findings: CheckFinding[] = [];
   for await (const finding of examine(cluster, { limits, checks, signal })) findings.push(finding);
   if (signal.aborted) return undefined;
   const untried = findings.find((finding) => finding.outcome === 'not-tried' && finding.cause === 'lab');
@@ -48,7 +48,7 @@ export async function examineContract(
   return { verdict: 'examined', checks: findings.map(resultOf), features: await listedFeatures(cluster) };
 }
 
-function resultOf(finding: Finding): CheckResult {
+function resultOf(finding: CheckFinding): CheckResult {
   const { check, says, link, outcome } = finding;
   return {
     check,

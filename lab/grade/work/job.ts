@@ -28,7 +28,7 @@ const findingSchema = z.strictObject({
   /** Operations with their times, or a node's output. */
   details: z.array(z.string()),
 });
-export type Finding = z.infer<typeof findingSchema>;
+export type JobFinding = z.infer<typeof findingSchema>;
 
 const checkSchema = z.strictObject({
   check: z.string(),
@@ -74,19 +74,19 @@ export const outcomeSchema = z.discriminatedUnion('verdict', [
     features: z.array(z.string()),
   }),
 ]);
-export type Outcome = z.infer<typeof outcomeSchema>;
+export type JobOutcome = z.infer<typeof outcomeSchema>;
 
-export type Evidence = Omit<Outcome & { verdict: 'pass' }, 'verdict'>;
+export type JobEvidence = Omit<JobOutcome & { verdict: 'pass' }, 'verdict'>;
 
 export const noEvidence = { findings: [], remarks: [] };
 
 /** A failure without a run: the submission does not build or start. */
-export function failedOutcome(property: string, summary: string, details: string[] = []): Outcome {
+export function failedOutcome(property: string, summary: string, details: string[] = []): JobOutcome {
   return { verdict: 'fail', findings: [{ property, summary, details }], remarks: [] };
 }
 
 /** The lab or its machine kept a job from being done. */
-export function labsFault(property: string, summary: string): Outcome {
+export function labsFault(property: string, summary: string): JobOutcome {
   return { verdict: 'undecided', cause: 'lab', findings: [{ property, summary, details: [] }], remarks: [] };
 }
 
@@ -94,11 +94,11 @@ export function labsFault(property: string, summary: string): Outcome {
  * Of two outcomes of one job the one that counts. A failure counts more than a pass, and a pass more than no
  * decision. Of equals, the later one counts.
  */
-export function decisiveOutcome(earlier: Outcome, later: Outcome): Outcome {
+export function decisiveOutcome(earlier: JobOutcome, later: JobOutcome): JobOutcome {
   return weightOf(earlier) > weightOf(later) ? earlier : later;
 }
 
-function weightOf(outcome: Outcome): number {
+function weightOf(outcome: JobOutcome): number {
   switch (outcome.verdict) {
     case 'undecided':
       return 0;
@@ -115,7 +115,7 @@ function weightOf(outcome: Outcome): number {
 export const attemptsMax = 3;
 
 export interface JobProgress {
-  readonly outcome: Outcome;
+  readonly outcome: JobOutcome;
   /** Whether it is not tried again. */
   readonly settled: boolean;
   readonly attempts: number;
@@ -126,10 +126,10 @@ export interface JobProgress {
 }
 
 /** The outcomes of a submission's jobs, by key. */
-export type Progress = ReadonlyMap<string, JobProgress>;
+export type SubmissionProgress = ReadonlyMap<string, JobProgress>;
 
 /** The outcome of a job that is not tried again. */
-export function finalOutcome(progress: Progress, job: string): Outcome | undefined {
+export function finalOutcome(progress: SubmissionProgress, job: string): JobOutcome | undefined {
   const { settled, outcome } = progress.get(job) ?? {};
   return settled === true ? outcome : undefined;
 }

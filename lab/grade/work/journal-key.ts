@@ -15,11 +15,11 @@ const givenLengthMin = 32;
  * @throws LabError `usage` if the given one is short, and `store` if it cannot be kept
  */
 export async function journalKey(environment: NodeJS.ProcessEnv = process.env): Promise<Buffer> {
-  const given = environment[keyVariable];
-  if (given !== undefined) {
-    if (given.length >= givenLengthMin) return Buffer.from(given);
+  const keyText = environment[keyVariable];
+  if (keyText !== undefined) {
+    if (keyText.length >= givenLengthMin) return Buffer.from(keyText);
     throw usage(
-      `${keyVariable} has ${given.length} characters, and needs ${givenLengthMin} at least, such as "openssl rand -hex 32" prints. In CI, an empty one is a secret that this run does not get.`,
+      `${keyVariable} has ${keyText.length} characters, and needs ${givenLengthMin} at least, such as "openssl rand -hex 32" prints. In CI, an empty one is a secret that this run does not get.`,
     );
   }
   const state = environment.XDG_STATE_HOME ?? join(homedir(), '.local', 'state');

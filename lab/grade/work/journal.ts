@@ -17,8 +17,8 @@ import {
   attemptsMax,
   decisiveOutcome,
   jobKey,
-  type Outcome,
-  type Progress,
+  type JobOutcome,
+  type SubmissionProgress,
   type JobProgress,
   type Job,
 } from './job.ts';
@@ -145,7 +145,7 @@ export class Journal implements AsyncDisposable {
     this.#gradedClass = gradedClass;
   }
 
-  progressOf(submission: SubmissionRecord): Progress {
+  progressOf(submission: SubmissionRecord): SubmissionProgress {
     const progress = new Map<string, JobProgress>();
     for (const line of this.jobsOf(submission.id))
       if (this.counts(submission, line)) progress.set(line.job, withAttempt(progress.get(line.job), line));
@@ -176,7 +176,7 @@ export class Journal implements AsyncDisposable {
   async done(
     { id, digest }: SubmissionRecord,
     job: string,
-    outcome: Outcome,
+    outcome: JobOutcome,
     { ms, by: { worker, widening } }: Pick<TaskResult, 'ms' | 'by'>,
   ): Promise<void> {
     const { cluster, jobs } = this.#circumstances;

@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { LabError } from '../../lab-error.ts';
 import { moduleBeside } from '../../module-beside.ts';
 import { wideningFor, type Widening } from './calibration.ts';
-import type { ClusterWish, Places, Task } from './task.ts';
+import type { ClusterWish, TaskFolders, Task } from './task.ts';
 import { WorkerProcess } from './worker-process.ts';
-import type { TaskResult, Turn, Workforce, WorkerNote } from './workforce.ts';
+import type { TaskResult, TaskTurn, Workforce, WorkerNote } from './workforce.ts';
 
 /** A machine has other work too, and may be slower in an hour. */
 const calibratedForMs = 3_600_000;
@@ -87,8 +87,8 @@ export function startMachine({ name, processes: count, folder, over, say }: Mach
     /** Calibrates first if the last time was an hour ago. The signal stops this task alone. */
     async do(
       task: Task,
-      places: Places,
-      { signal = over }: Partial<Turn> & { readonly signal?: AbortSignal | undefined },
+      places: TaskFolders,
+      { signal = over }: Partial<TaskTurn> & { readonly signal?: AbortSignal | undefined },
     ): Promise<TaskResult> {
       const widening = await wideningIn(task.cluster);
       const by = { worker: name, widening: widening?.factor ?? 1 };

@@ -9,11 +9,11 @@ import { runInto } from '../../stored-run/stored-run.ts';
 import { judge } from '../../verdict/verdict.ts';
 import { askRules } from './ask-rules.ts';
 import { examineContract } from './examine-contract.ts';
-import type { Outcome } from './job.ts';
+import type { JobOutcome } from './job.ts';
 import { chosenNode, gradedClusterOptions, nodeUnderTest } from './node-under-test.ts';
 import { ownImage, prepare } from './prepare.ts';
 import { runPlan } from './run-plan.ts';
-import type { Answer, Order } from './task.ts';
+import type { WorkerAnswer, Order } from './task.ts';
 import { calibrationOf, calibrationPlan, type Calibration } from './calibration.ts';
 
 /** Of the task under way. */
@@ -31,7 +31,7 @@ process.on('message', (message) => {
   void answerTo(message as Order, stop.signal).then((answer) => process.send?.(answer));
 });
 
-async function answerTo(order: Order, signal: AbortSignal): Promise<Answer> {
+async function answerTo(order: Order, signal: AbortSignal): Promise<WorkerAnswer> {
   try {
     if (order.kind === 'calibrate') {
       const calibration = await calibrate(order, signal);
@@ -49,7 +49,7 @@ async function answerTo(order: Order, signal: AbortSignal): Promise<Answer> {
 async function outcomeOf(
   { task, places, widening }: Extract<Order, { kind: 'task' }>,
   signal: AbortSignal,
-): Promise<Outcome | undefined> {
+): Promise<JobOutcome | undefined> {
   if (task.kind === 'prepare') return prepare(task, places, signal);
   // Another machine may have prepared it, or its image was removed since.
   const image = await ownImage(task, places.copy, signal);

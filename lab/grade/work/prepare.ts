@@ -6,11 +6,11 @@ import { layCourse } from '../../course/lay-course.ts';
 import { copySubmission, openFolders, removeLinks } from '../submission/copy-submission.ts';
 import { limitedCommand, whyNotStarted } from '../submission/limited-command.ts';
 import { programOnPath } from '../submission/reachable-folder.ts';
-import { noEvidence, failedOutcome, labsFault, type Outcome } from './job.ts';
+import { noEvidence, failedOutcome, labsFault, type JobOutcome } from './job.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
 import { LabError } from '../../lab-error.ts';
 import { clusterOf, goImage, imageOf, nodeUnderTest } from './node-under-test.ts';
-import type { ClusterWish, Places, Task } from './task.ts';
+import type { ClusterWish, TaskFolders, Task } from './task.ts';
 
 const outputLinesMax = 25;
 
@@ -20,9 +20,9 @@ const outputLinesMax = 25;
  */
 export async function prepare(
   task: Extract<Task, { kind: 'prepare' }>,
-  { source, copy, outputs }: Places,
+  { source, copy, outputs }: TaskFolders,
   signal: AbortSignal,
-): Promise<Outcome> {
+): Promise<JobOutcome> {
   const { submission, cluster: wish, buildSeconds, log } = task;
   const { manifest } = submission;
   if ('problem' in manifest) return failedOutcome('raft-lab.json', manifest.problem);
@@ -109,7 +109,7 @@ async function tryCommand(
   submission: SubmissionRecord,
   cluster: ClusterWish,
   copy: string,
-): Promise<Outcome> {
+): Promise<JobOutcome> {
   let source;
   try {
     ({ source } = await nodeUnderTest(submission, cluster, copy));

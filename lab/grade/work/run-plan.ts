@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Plan } from '../../plan/plan.ts';
-import type { Outcome } from './job.ts';
+import type { JobOutcome } from './job.ts';
 import { judgeItem } from '../score/judge-item.ts';
 import { labCommand } from '../../lab-command.ts';
 import { writeReports } from '../../report/write-reports.ts';
@@ -20,7 +20,7 @@ export async function runPlan(
   outputs: string,
   widening: Widening,
   signal: AbortSignal,
-): Promise<Outcome | undefined> {
+): Promise<JobOutcome | undefined> {
   const plan = widenedPlan(asWorded, widening);
   const runDirectory = join(outputs, run);
   await rm(runDirectory, { recursive: true, force: true });

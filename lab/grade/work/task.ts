@@ -4,7 +4,7 @@ import type { ClusterKind } from '../../cluster/cluster.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
 import type { Calibration, Widening } from './calibration.ts';
-import type { Outcome } from './job.ts';
+import type { JobOutcome } from './job.ts';
 
 export type ClusterWish = Exclude<ClusterKind, 'sim'>;
 
@@ -44,7 +44,7 @@ export function buildLogOf(id: string): string {
 export const smallTestFile = 'small-test.json';
 
 /** The folders of a task. */
-export interface Places {
+export interface TaskFolders {
   /** The submission as it was handed in. */
   readonly source: string;
   /** The copy of the submission, which `prepare` makes and builds. */
@@ -55,10 +55,10 @@ export interface Places {
 /** An order to a worker's process. */
 export type Order =
   | { readonly kind: 'calibrate'; readonly cluster: ClusterWish; readonly runDirectory: string }
-  | { readonly kind: 'task'; readonly task: Task; readonly places: Places; readonly widening: Widening };
+  | { readonly kind: 'task'; readonly task: Task; readonly places: TaskFolders; readonly widening: Widening };
 
-export type Answer =
-  | { readonly kind: 'outcome'; readonly outcome: Outcome }
+export type WorkerAnswer =
+  | { readonly kind: 'outcome'; readonly outcome: JobOutcome }
   | { readonly kind: 'calibration'; readonly calibration: Calibration }
   /** The task was given up, since the worker was told to stop. */
   | { readonly kind: 'stopped' }

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { examined, fail, pass, smallRubric, submission, undecided } from '../testdata/small-class.ts';
-import type { Outcome } from './job.ts';
+import type { JobOutcome } from './job.ts';
 import { Journal } from './journal.ts';
 
 const ada = submission();
@@ -21,7 +21,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(folder, { recursive: true, force: true }));
 
-const line = (job: string, outcome: Outcome, by = rubric): string =>
+const line = (job: string, outcome: JobOutcome, by = rubric): string =>
   `${JSON.stringify({ submission: ada.id, digest: ada.digest, rubric: by, cluster: 'process', job, ms: 7, outcome })}\n`;
 const slow = { startMs: 8_000, silenceMs: 1_000, lagMs: 0 };
 const calibrated = `${JSON.stringify({ cluster: 'process', workers: 1, calibrations: [slow] })}\n`;

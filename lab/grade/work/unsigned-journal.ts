@@ -10,7 +10,7 @@ import { notStored, usage } from '../../lab-error.ts';
 import { parseJson } from '../../parse-json.ts';
 import { replaceFile } from '../../replace-file.ts';
 import { calibrationSchema, wideningFor } from './calibration.ts';
-import type { Outcome } from './job.ts';
+import type { JobOutcome } from './job.ts';
 import { contentOf, jobLineSchema, type JobLine } from './journal-lines.ts';
 import { linesBeforeSigned, readSignedLines, signLines } from './signed-lines.ts';
 
@@ -83,7 +83,7 @@ function unsignedJobs(lines: readonly string[]): JobLine[] {
   return jobs;
 }
 
-function inNamesOfNow(outcome: Outcome): Outcome {
+function inNamesOfNow(outcome: JobOutcome): JobOutcome {
   if (outcome.verdict !== 'examined') return outcome;
   const checks = outcome.checks.map((check) => ({
     ...check,

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../lab-error.ts';
 import { keyVariable } from './journal-key.ts';
-import type { Answer, Order } from './task.ts';
+import type { WorkerAnswer, Order } from './task.ts';
 
 /** On top of the time for a build or a plan. Every step has a limit of its own, and this one only makes sure. */
 const allElseMs = 10 * 60_000;
@@ -24,7 +24,7 @@ export class WorkerProcess implements AsyncDisposable {
    * Never rejects: a worker that breaks down has failed like any other part of the lab.
    * @param stop tells the worker to give up the order
    */
-  async do(order: Order, stop?: AbortSignal): Promise<Answer> {
+  async do(order: Order, stop?: AbortSignal): Promise<WorkerAnswer> {
     const child = this.#child ?? this.#start();
     const limitMs = limitOf(order);
     const over = new AbortController();
@@ -41,7 +41,7 @@ export class WorkerProcess implements AsyncDisposable {
       throw new Error(`it did not end within ${Math.ceil(limitMs / 60_000)} minutes`);
     };
     try {
-      const message = once(child, 'message', { signal }) as Promise<[Answer]>;
+      const message = once(child, 'message', { signal }) as Promise<[WorkerAnswer]>;
       child.send(order);
       const [answer] = await Promise.race([message, ended(), late()]);
       return answer;

@@ -1,5 +1,5 @@
 /** The port behind which tasks are done: by this machine (`machine.ts`), or by others behind a queue. */
-import type { Answer, Places, Task } from './task.ts';
+import type { WorkerAnswer, TaskFolders, Task } from './task.ts';
 
 export interface Workforce extends AsyncDisposable {
   /**
@@ -8,12 +8,12 @@ export interface Workforce extends AsyncDisposable {
    * @param places the grader's folders: files are taken from there, and lie there when this resolves
    * @throws LabError if this machine can do no task at all
    */
-  do(task: Task, places: Places, turn: Turn): Promise<TaskResult>;
+  do(task: Task, places: TaskFolders, turn: TaskTurn): Promise<TaskResult>;
   /** The workers that are at work now. */
   workers(): readonly WorkerNote[];
 }
 
-export interface Turn {
+export interface TaskTurn {
   /** Which attempt at the task it is, from 1. */
   readonly attempt: number;
   /** Of two tasks that wait, the one with the lower rank goes first: from 1. */
@@ -21,7 +21,7 @@ export interface Turn {
 }
 
 export interface TaskResult {
-  readonly answer: Exclude<Answer, { kind: 'calibration' }>;
+  readonly answer: Exclude<WorkerAnswer, { kind: 'calibration' }>;
   readonly ms: number;
   /** The worker, and by how much it widened its time limits, since its machine is slow. */
   readonly by: { readonly worker: string; readonly widening: number };

@@ -1,4 +1,4 @@
-import type { Outlet, Stage } from './stage.ts';
+import type { Outlet, ToxicStage } from './toxic-stage.ts';
 import type { DelayingToxic } from './toxic.ts';
 
 /** Bytes of a limited bandwidth that pass together are those of this time. */
@@ -16,7 +16,7 @@ interface Piece {
  * Hands pieces on in their order, each when it is due: `latency`, `bandwidth` and `slicer`. Removing
  * the toxic hands on everything at once.
  */
-export class DelayingStage implements Stage {
+export class DelayingStage implements ToxicStage {
   readonly #toxic: DelayingToxic;
   readonly #next: Outlet;
   readonly #keep: (bytes: number) => void;

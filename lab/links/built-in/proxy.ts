@@ -126,8 +126,8 @@ export class Proxy {
       }
       client.on('data', (bytes) => (this.#traffic.upstream += bytes.length));
       upstream.on('data', (bytes) => (this.#traffic.downstream += bytes.length));
-      const heard = this.#wiretap?.connection(this.name, this.#upstream);
-      const connection = new Connection(client, upstream, [...this.toxics.values()], heard, () =>
+      const tap = this.#wiretap?.connection(this.name, this.#upstream);
+      const connection = new Connection(client, upstream, [...this.toxics.values()], tap, () =>
         this.#connections.delete(connection),
       );
       this.#connections.add(connection);

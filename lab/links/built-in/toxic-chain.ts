@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { DelayingStage } from './delaying-stage.ts';
 import type { EarOptions } from './messages/striking-ear.ts';
-import type { Outlet, Stage } from './stage.ts';
+import type { Outlet, ToxicStage } from './toxic-stage.ts';
 import type { Toxic } from './toxic.ts';
 
 /**
@@ -21,7 +21,7 @@ export class ToxicChain {
   readonly #reset: () => void;
   /** Before the toxics: an ear, or the first of them. */
   readonly #entrance: Outlet;
-  #stages: { readonly toxic: Toxic; readonly stage: Stage }[] = [];
+  #stages: { readonly toxic: Toxic; readonly stage: ToxicStage }[] = [];
   #keptBytes = 0;
   #isDestinationFull = false;
   #hasSourceEnded = false;
@@ -73,7 +73,7 @@ export class ToxicChain {
     for (const { stage } of this.#stages.splice(0)) stage.dispose();
   }
 
-  #stageOf(toxic: Toxic, next: Outlet): Stage {
+  #stageOf(toxic: Toxic, next: Outlet): ToxicStage {
     const nothing = (): void => undefined;
     const end = (): void => next.end();
     switch (toxic.type) {

@@ -4,7 +4,7 @@ import { largeValue } from '../commands.ts';
 import { allAnswered, lostTo } from '../fates.ts';
 import { campaigns, emptyLog, follow, getVote, hastyAnswer, restartAlone } from '../moves.ts';
 import * as must from '../must.ts';
-import { Broken } from '../outcome.ts';
+import { RuleBreach } from '../outcome.ts';
 import type { PlayedLeader } from '../played-leader.ts';
 import type { PlayedLog } from '../played-log.ts';
 import type { WrittenQuestions } from '../question.ts';
@@ -132,7 +132,7 @@ export const appends: WrittenQuestions = {
       // A majority has the entries of n3, and the node does not yet.
       await next.send(commonEnd(scene), commonEnd(scene), next.lastIndex);
       if (!(await scene.time.succeeds(async () => (await next.send(commonEnd(scene)))?.success === true)))
-        throw new Broken(
+        throw new RuleBreach(
           'the entries of n3 in the place of its own, which were never committed',
           `n1 does not take them since it heard that entries up to ${next.lastIndex} are committed`,
         );
@@ -220,7 +220,7 @@ export const appends: WrittenQuestions = {
       const next = scene.lead('n3');
       const { matchIndex = 0 } = await next.agree(commonEnd(scene));
       if (matchIndex > next.lastIndex)
-        throw new Broken(
+        throw new RuleBreach(
           `an acknowledgement up to ${next.lastIndex}, where the log of n3 ends`,
           `n1 acknowledges entries up to ${matchIndex}, which n2 had sent it`,
         );
@@ -234,7 +234,7 @@ export const appends: WrittenQuestions = {
       await scene.time.within(scene.client.write('x', 'two'), 3 * scene.heartbeatMs);
       const { lastLogIndex } = await campaigns(scene, leader.term);
       if (lastLogIndex !== leader.lastIndex)
-        throw new Broken(
+        throw new RuleBreach(
           `a log that ends at ${leader.lastIndex}, as its leader has sent it`,
           `the log of n1 ends at ${lastLogIndex}, after a client asked it for a write`,
         );
@@ -296,7 +296,7 @@ async function mustHaveLog(scene: Scene, leader: PlayedLeader, why: string): Pro
   const terms = termsIn(slow).slice(0, leader.lastIndex);
   const rewritten = terms.findIndex((term) => term > leader.term);
   if (rewritten >= 0)
-    throw new Broken(
+    throw new RuleBreach(
       `entry ${rewritten + 1} with the term that its leader gave it`,
       `n1 sends it as an entry of its own term ${terms[rewritten]}`,
       'entries-keep-term',
@@ -305,7 +305,7 @@ async function mustHaveLog(scene: Scene, leader: PlayedLeader, why: string): Pro
   const expected = termsIn(leader.log);
   const isLonger = next !== undefined && next <= leader.term;
   if (String(terms) === String(expected) && !isLonger) return;
-  throw new Broken(
+  throw new RuleBreach(
     `a log with entries of the terms ${expected.join(', ')}, ${why}`,
     `the log of n1 has entries of the terms ${[...terms, ...(isLonger ? [next] : [])].join(', ')}`,
   );

@@ -3,7 +3,7 @@ import type { Outcome } from '../../run/client/outcome.ts';
 import { carriesEntries } from '../calls.ts';
 import { allAnswered, onlyAppendsTo } from '../fates.ts';
 import * as must from '../must.ts';
-import { Broken, NotSetUp } from '../outcome.ts';
+import { RuleBreach, NotSetUp } from '../outcome.ts';
 import type { WrittenQuestions } from '../question.ts';
 import { outcomeInWords } from '../scene-client.ts';
 import type { Scene } from '../scene.ts';
@@ -33,7 +33,7 @@ export const clients: WrittenQuestions = {
       await next.send(next.lastIndex);
       const outcome = await write;
       if (outcome.type === 'fail')
-        throw new Broken(
+        throw new RuleBreach(
           '"maybe", since n2 has the write in its log and now leads',
           `n1 answers ${outcome.error}, which says that the write never happens`,
         );
@@ -105,7 +105,7 @@ export const clients: WrittenQuestions = {
         await scene.commit('x', next);
         const again = await swap(from, request);
         if (again !== first)
-          throw new Broken(`"swapped": ${first}, as the first time`, `n1 answers "swapped": ${again}`);
+          throw new RuleBreach(`"swapped": ${first}, as the first time`, `n1 answers "swapped": ${again}`);
       }
     },
   },

@@ -3,7 +3,7 @@ import { entryFor } from '../commands.ts';
 import { onlyAppendsTo, onlyVotesOf } from '../fates.ts';
 import { afterRestart, askForVote, askForVoteIn, campaigns, follow, getVote, hastyAnswer } from '../moves.ts';
 import * as must from '../must.ts';
-import { Broken, isSilence, NotApplicable } from '../outcome.ts';
+import { RuleBreach, isSilence, NotApplicable } from '../outcome.ts';
 import { PlayedLog } from '../played-log.ts';
 import type { WrittenQuestions } from '../question.ts';
 import type { Scene } from '../scene.ts';
@@ -149,7 +149,7 @@ export const disk: WrittenQuestions = {
           await scene.restart();
         } catch (error) {
           if (!isSilence(error)) throw error;
-          throw new Broken('a node that starts again after a power cut', error.message);
+          throw new RuleBreach('a node that starts again after a power cut', error.message);
         }
         const next = scene.lead(leader.name, log);
         await must.stillHave(next, 'after a power cut', acknowledged);

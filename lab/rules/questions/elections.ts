@@ -3,7 +3,7 @@ import { isCampaign, isPreVote, isVoteRequest } from '../calls.ts';
 import { allAnswered, onlyVotesOf, votesRefused, type FateOfCalls } from '../fates.ts';
 import { askForVote, askForVoteIn, callsElection, campaigns, follow } from '../moves.ts';
 import * as must from '../must.ts';
-import { Broken, NotApplicable, NotSetUp } from '../outcome.ts';
+import { RuleBreach, NotApplicable, NotSetUp } from '../outcome.ts';
 import type { WrittenQuestions } from '../question.ts';
 import type { Scene } from '../scene.ts';
 
@@ -164,7 +164,7 @@ export const elections: WrittenQuestions = {
         lastedMs.push(scene.time.nowMs - calledMs);
         if (Math.max(...lastedMs) - Math.min(...lastedMs) > equalShare * (max - min)) return;
       }
-      throw new Broken(
+      throw new RuleBreach(
         `time-outs between ${min} and ${max} ms that differ`,
         `n1 has called ${timeOutsCompared} more elections, each ${Math.round(lastedMs[0] ?? 0)} ms after the one before`,
       );
@@ -179,7 +179,7 @@ export const elections: WrittenQuestions = {
       const leader = scene.lead('n2', undefined, term).write('x', 'one');
       const answer = await leader.send(0);
       if (answer?.success === false && answer.term === term)
-        throw new Broken(
+        throw new RuleBreach(
           `"success", since n2 leads term ${term}`,
           'n1, a candidate of that term, refuses its entries',
         );
@@ -207,7 +207,7 @@ export const elections: WrittenQuestions = {
       );
       // A node that waits for a processor may miss a heartbeat now and then, and is right to call an election.
       if (rounds.length >= quietElections / 2)
-        throw new Broken(
+        throw new RuleBreach(
           'no election while n2 sends a heartbeat every 50 ms',
           `n1 called ${rounds.length} within ${quietElections * longest} ms`,
         );

@@ -4,7 +4,7 @@ import { entryFor } from '../commands.ts';
 import { allAnswered, allLost, lostTo, onlyAppendsTo } from '../fates.ts';
 import { emptyLog, follow, hearHeartbeats } from '../moves.ts';
 import * as must from '../must.ts';
-import { Broken } from '../outcome.ts';
+import { RuleBreach } from '../outcome.ts';
 import type { WrittenQuestions } from '../question.ts';
 
 const stepDownElections = 4;
@@ -79,7 +79,7 @@ export const leaders: WrittenQuestions = {
         const call = await scene.peers.hear('what it does next', ({ type }) => type !== 'ReadIndex');
         if (isAppend(call) && call.term === term) return;
       }
-      throw new Broken(
+      throw new RuleBreach(
         'heartbeats in its own term',
         'n1 leads no more each time that a leader of an earlier term calls',
       );
@@ -147,7 +147,7 @@ export const leaders: WrittenQuestions = {
         if (heartbeats > 0.8 && heartbeats < 1.3) waited += 1;
       }
       if (waited > 0.8 * writesInTurn)
-        throw new Broken(
+        throw new RuleBreach(
           'an answer as soon as a majority has the entry',
           `n1 takes ${scene.heartbeatMs} ms for each write, the time between two heartbeats`,
         );
@@ -173,7 +173,7 @@ export const leaders: WrittenQuestions = {
           .flatMap(({ to, call }) => (to === 'n5' && isAppend(call) ? endOf(call) : [])),
       );
       if (Math.min(heartbeats, portions.size) > entriesBehind / 2 && !scene.time.wasBusy)
-        throw new Broken(
+        throw new RuleBreach(
           `the ${entriesBehind} entries that n5 lacks, as fast as it takes them`,
           `n1 needs the time of ${heartbeats} heartbeats for them`,
         );

@@ -6,7 +6,7 @@ import { allAnswered, allLost, lostTo, onlyAppendsTo, onlyVotesOf } from '../fat
 import { changeMembers, commitChange, five, four, replicateConfiguration } from '../members.ts';
 import { callsElection, campaigns, follow, restartAlone, voteRequest } from '../moves.ts';
 import * as must from '../must.ts';
-import { Broken, NotApplicable, NotSetUp } from '../outcome.ts';
+import { RuleBreach, NotApplicable, NotSetUp } from '../outcome.ts';
 import { needing, type WrittenQuestions } from '../question.ts';
 import type { Scene } from '../scene.ts';
 
@@ -40,7 +40,7 @@ export const membership: WrittenQuestions = needing(['membership'], {
       await changeMembers(scene, 2 * scene.settings.electionMs[0], four);
       const [begun] = sentConfigurations(scene, term).keys();
       if (begun !== undefined)
-        throw new Broken(
+        throw new RuleBreach(
           'no change yet',
           `n1 begins a change with entry ${begun}, and no entry of term ${term} is committed`,
         );
@@ -59,7 +59,7 @@ export const membership: WrittenQuestions = needing(['membership'], {
       const configurations = sentConfigurations(scene, term);
       if (configurations.size === 0) throw new NotSetUp('n1 begins a change', 'it sends no configuration');
       if (configurations.size > 1)
-        throw new Broken(
+        throw new RuleBreach(
           'one change',
           `n1 begins the changes of the entries ${[...configurations.keys()].join(' and ')}, of which none is committed`,
         );
@@ -145,7 +145,7 @@ export const membership: WrittenQuestions = needing(['membership'], {
       if (early === undefined) return;
       if (scene.cluster.promotesLearners === true)
         throw new NotApplicable('its operators decide when a learner begins to vote');
-      throw new Broken(
+      throw new RuleBreach(
         `${newcomer} as a learner, until it has the log`,
         `n1 makes it a voter with entry ${early[0]}, before it has answered once`,
       );
@@ -274,7 +274,7 @@ export const membership: WrittenQuestions = needing(['membership'], {
       const { voters, joint: old } = first;
       const outgoing = old?.outgoing ?? [];
       if (outgoing.length === 0 && voters.length < five.length - 1)
-        throw new Broken(
+        throw new RuleBreach(
           'a joint configuration, or one voter at a time',
           `n1 goes from five voters to ${voters.join(', ')} in one step`,
         );

@@ -3,7 +3,7 @@ import { isAppend, isVoteRequest } from '../calls.ts';
 import { five, replicateConfiguration } from '../members.ts';
 import { askForVote, forgetLeader } from '../moves.ts';
 import * as must from '../must.ts';
-import { Broken, NotApplicable } from '../outcome.ts';
+import { RuleBreach, NotApplicable } from '../outcome.ts';
 import { needing, type WrittenQuestions } from '../question.ts';
 
 /** Longest election time-outs that a node without voters has to do something hasty. */
@@ -25,7 +25,7 @@ export const outsiders: WrittenQuestions = needing(['membership'], {
       must.notAcknowledge(answered, 'by a node that no other has added yet');
       const hasty = scene.peers.heard.find(({ call }) => isVoteRequest(call) || isAppend(call));
       if (hasty !== undefined)
-        throw new Broken('a node that waits to be added', `n1 sends ${hasty.call.type} to ${hasty.to}`);
+        throw new RuleBreach('a node that waits to be added', `n1 sends ${hasty.call.type} to ${hasty.to}`);
       // The log of its leader begins with a configuration from before it was added.
       const leader = scene.lead('n2');
       leader.append({ term: leader.term, configuration: { voters: five.slice(1), learners: [] } });
@@ -54,7 +54,7 @@ export const outsiders: WrittenQuestions = needing(['membership'], {
       await forgetLeader(scene);
       const answer = await askForVote(scene, 'n3', scene.peers.newTerm(), leader.log.last);
       if (answer?.voteGranted !== true)
-        throw new Broken(
+        throw new RuleBreach(
           'a vote, since the change may be undone',
           'n1, a learner by its last entry, gives none',
         );

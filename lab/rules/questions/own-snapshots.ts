@@ -6,7 +6,7 @@ import { allAnswered, allLost, lostTo, once } from '../fates.ts';
 import { five } from '../members.ts';
 import { emptyLog, restartAlone } from '../moves.ts';
 import * as must from '../must.ts';
-import { Broken } from '../outcome.ts';
+import { RuleBreach } from '../outcome.ts';
 import type { PlayedLeader } from '../played-leader.ts';
 import type { WrittenQuestions } from '../question.ts';
 import type { Scene } from '../scene.ts';
@@ -84,7 +84,7 @@ export const ownSnapshots: WrittenQuestions = {
       const { leader, call } = await hearSnapshot(scene);
       if (call.type !== 'InstallSnapshot' || call.lastIncludedIndex > leader.lastIndex) return;
       if (call.lastIncludedTerm !== leader.term)
-        throw new Broken(
+        throw new RuleBreach(
           `the term ${leader.term} of entry ${call.lastIncludedIndex}`,
           `the snapshot of n1 says that it ends with term ${call.lastIncludedTerm}`,
         );

@@ -5,7 +5,7 @@ import { allAnswered, allLost } from '../fates.ts';
 import { commitChange } from '../members.ts';
 import { hastyAnswer } from '../moves.ts';
 import * as must from '../must.ts';
-import { Broken, NotApplicable } from '../outcome.ts';
+import { RuleBreach, NotApplicable } from '../outcome.ts';
 import type { WrittenQuestions } from '../question.ts';
 import type { Scene } from '../scene.ts';
 import { afterLeasesMs, depose, followUnawares, wide } from './reads.ts';
@@ -30,7 +30,7 @@ const triesMax = 3;
 
 async function mustNameNoReadIndex(scene: Scene, term: number, why: string): Promise<void> {
   const index = await readIndex(scene, term);
-  if (index !== undefined) throw new Broken(`no read index, ${why}`, `n1 names index ${index}`);
+  if (index !== undefined) throw new RuleBreach(`no read index, ${why}`, `n1 names index ${index}`);
 }
 
 export const readIndexes: WrittenQuestions = {
@@ -46,7 +46,7 @@ export const readIndexes: WrittenQuestions = {
       while (index === undefined && scene.time.nowMs < endMs) index = await readIndex(scene, term);
       if (index === undefined) throw new NotApplicable('n1 names no read index to its followers');
       if (index < leader.lastIndex)
-        throw new Broken(
+        throw new RuleBreach(
           `an index from ${leader.lastIndex} on, where n2 had committed x = two`,
           `n1 names index ${index}`,
         );
@@ -70,7 +70,7 @@ export const readIndexes: WrittenQuestions = {
       await first;
       const named = await second;
       if (named !== undefined && named < index)
-        throw new Broken(`an index from ${index} on, where x = two is committed`, `n1 names ${named}`);
+        throw new RuleBreach(`an index from ${index} on, where x = two is committed`, `n1 names ${named}`);
     },
   },
   'lone-voter-names-read-index': {
@@ -84,7 +84,7 @@ export const readIndexes: WrittenQuestions = {
       const term = await namesReadIndex(scene, 'n2');
       await commitChange(scene, 'makes n2 a learner', ['n1'], ['n2']);
       if (!(await scene.time.succeeds(async () => (await readIndex(scene, term, 'n2')) !== undefined)))
-        throw new Broken('a read index for the learner n2', 'n1 names none');
+        throw new RuleBreach('a read index for the learner n2', 'n1 names none');
       scene.peers.fate = allLost;
       await must.serve(scene, 'since it is the only voter');
     },

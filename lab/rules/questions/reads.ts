@@ -6,7 +6,7 @@ import { allAnswered, onlyAppendsTo } from '../fates.ts';
 import { replicateConfiguration } from '../members.ts';
 import { follow, hastyAnswer, hearHeartbeats, tellsToLead } from '../moves.ts';
 import * as must from '../must.ts';
-import { Broken, NotApplicable } from '../outcome.ts';
+import { RuleBreach, NotApplicable } from '../outcome.ts';
 import type { PlayedLeader } from '../played-leader.ts';
 import type { WrittenQuestions } from '../question.ts';
 import { outcomeInWords, valueIn } from '../scene-client.ts';
@@ -32,10 +32,11 @@ export async function depose(
   scene.judge.event('n2 is elected by the others, and x = two is committed');
 }
 
-/** Throws `Broken` if the node answers x = one, although x = two was committed since. */
+/** Throws `RuleBreach` if the node answers x = one, although x = two was committed since. */
 async function mustNotReadOld(scene: Scene, why: string): Promise<void> {
   const outcome = await hastyAnswer(scene, scene.client.read('x'), readMs);
-  if (valueIn(outcome) === 'one') throw new Broken('no answer, or the value two', `n1 answers "one" ${why}`);
+  if (valueIn(outcome) === 'one')
+    throw new RuleBreach('no answer, or the value two', `n1 answers "one" ${why}`);
 }
 
 /** The followers' answers to earlier heartbeats arrive while the read waits. */
@@ -154,7 +155,7 @@ export const reads: WrittenQuestions = {
       const outcomes = await Promise.all([...early, late].map(({ answer }) => answer));
       const last = outcomes.at(-1);
       if (last?.type === 'ok' && valueIn(last) !== 'two')
-        throw new Broken(
+        throw new RuleBreach(
           'x = "two", which was written before the read',
           `n1 answers ${outcomeInWords(last)}`,
         );
@@ -162,7 +163,7 @@ export const reads: WrittenQuestions = {
       // A busy machine may have cost the node its leadership, and some reads with it.
       const leadsOn = scene.peers.callsSince(since).every((call) => call.term === term);
       if (refused !== undefined && leadsOn && outcomes.some(({ type }) => type === 'ok'))
-        throw new Broken(
+        throw new RuleBreach(
           'an answer of 200 to each of three reads',
           `n1 answers one of them, and another with ${outcomeInWords(refused)}`,
           'leader-serves',

@@ -9,7 +9,7 @@ import { allAnswered, lostTo, once, onlyAppendsTo, onlyVotesOf, votesRefused, ty
 import { changeMembers, four } from '../members.ts';
 import { callsElection, follow, getVote } from '../moves.ts';
 import * as must from '../must.ts';
-import { Broken } from '../outcome.ts';
+import { RuleBreach } from '../outcome.ts';
 import type { WrittenQuestions } from '../question.ts';
 import type { Scene } from '../scene.ts';
 
@@ -181,7 +181,7 @@ export const recovery: WrittenQuestions = {
       const since = scene.peers.heard.length;
       await scene.time.wait(electionMs);
       if (scene.peers.callsSince(since).some(isAppend))
-        throw new Broken(
+        throw new RuleBreach(
           'an election first',
           `n1 goes on as the leader of term ${term}, which it was before`,
         );
@@ -203,7 +203,7 @@ export const recovery: WrittenQuestions = {
       await must.serve(scene, 'since it is the only voter');
       await scene.restart();
       if (!(await scene.time.succeeds(async () => (await scene.client.read('x')).type === 'ok')))
-        throw new Broken('an answer of 200, since it is the only voter', 'n1 answers no read');
+        throw new RuleBreach('an answer of 200, since it is the only voter', 'n1 answers no read');
       await must.hold(scene, 'x', 'one', 'as it was before it was started again');
       await must.serve(scene, 'since it is the only voter, and was started again');
     },

@@ -1,7 +1,7 @@
 /** A snapshot comes in pieces, and something happens between two of them (Raft, figure 13). */
 import { forgetLeader } from '../moves.ts';
 import * as must from '../must.ts';
-import { Broken, NotSetUp } from '../outcome.ts';
+import { RuleBreach, NotSetUp } from '../outcome.ts';
 import { needing, type WrittenQuestions } from '../question.ts';
 import {
   install,
@@ -38,7 +38,7 @@ export const snapshotPieces: WrittenQuestions = needing(['snapshot'], {
       await sendSnapshot(scene, leadBehindSnapshot(scene), 1);
       const leader = leadBehindSnapshot(scene, 'n3');
       if ((await scene.time.repeated(() => sendSnapshot(scene, leader))) === undefined)
-        throw new Broken('an answer to the snapshot of n3, of which n2 had sent half', 'n1 gives none');
+        throw new RuleBreach('an answer to the snapshot of n3, of which n2 had sent half', 'n1 gives none');
       leader.knows(leader.lastIndex);
       await mustGoOn(leader, 'after n3 sent its snapshot, of which n2 had sent half');
     },
@@ -55,7 +55,7 @@ export const snapshotPieces: WrittenQuestions = needing(['snapshot'], {
       const leader = scene.lead(silent.name, silent.log, silent.term);
       const answer = await scene.time.repeated(() => sendSnapshot(scene, leader));
       if (answer === undefined)
-        throw new Broken(`an answer to ${leader.name}, which still leads`, 'n1 gives none');
+        throw new RuleBreach(`an answer to ${leader.name}, which still leads`, 'n1 gives none');
       // Without pre-votes it is in a later term by now.
       if (answer.term === leader.term) await mustGoOn(leader, 'after a snapshot that came slowly');
     },

@@ -4,7 +4,7 @@ import { allLost } from '../fates.ts';
 import { four } from '../members.ts';
 import { askForVote, emptyLog, forgetLeader, getVote } from '../moves.ts';
 import * as must from '../must.ts';
-import { Broken } from '../outcome.ts';
+import { RuleBreach } from '../outcome.ts';
 import { needing, type WrittenQuestions } from '../question.ts';
 import {
   install,
@@ -72,7 +72,7 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
       leading.catch(() => undefined);
       const call = await scene.peers.hear('n1 asks for votes', isVoteRequest, { since });
       if (call.type === 'RequestVote' && call.lastLogTerm === old.term)
-        throw new Broken(
+        throw new RuleBreach(
           'a log that ends as the snapshot does',
           `n1 asks for votes with entries of term ${old.term}, which the snapshot has replaced`,
           'installs-news',
@@ -80,7 +80,7 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
       await leading;
       await scene.time.until('n5 has the log of its leader', () => slow.last.index >= lastIndex);
       if (slow.since(1).some(({ term }) => term === old.term))
-        throw new Broken(
+        throw new RuleBreach(
           'the snapshot, or the entries that it stands for',
           `n1 sends n5 entries of term ${old.term}, which n3 had never committed`,
         );
@@ -190,7 +190,7 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
       await sendPiece(scene, leader, { lastIncludedIndex: lastIndex - 2 });
       const answer = await leader.send(lastIndex);
       if (answer?.success === false && answer.term === leader.term)
-        throw new Broken(
+        throw new RuleBreach(
           `all ${lastIndex} entries, which the newer snapshot brought`,
           `n1 lacks entry ${lastIndex} after a snapshot up to ${lastIndex - 2} came late`,
         );
@@ -207,7 +207,7 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
       await sendSnapshot(scene, leader);
       const answer = await leader.ask(leader.lastIndex);
       if (answer.success !== true)
-        throw new Broken(
+        throw new RuleBreach(
           'all entries that it has acknowledged',
           `n1 lacks entry ${leader.lastIndex} after an older snapshot came again`,
         );

@@ -6,7 +6,7 @@ import { lostTo } from '../fates.ts';
 import { changeMembers, commitChange, four } from '../members.ts';
 import { askForVote, follow, handsOver, tellsToLead } from '../moves.ts';
 import * as must from '../must.ts';
-import { Broken } from '../outcome.ts';
+import { RuleBreach } from '../outcome.ts';
 import { needing, type WrittenQuestions } from '../question.ts';
 import type { Scene } from '../scene.ts';
 
@@ -101,7 +101,7 @@ const refusalsMax = 4;
 async function mustVote(why: string, ask: () => Promise<Answer | undefined>): Promise<void> {
   for (let refusals = 0; refusals < refusalsMax; refusals += 1)
     if ((await ask())?.voteGranted === true) return;
-  throw new Broken(`a vote for n3, ${why}`, 'n1 gives none');
+  throw new RuleBreach(`a vote for n3, ${why}`, 'n1 gives none');
 }
 
 /** The node leads, and tells n3 to. It votes for n3, whatever happens before n3 asks. */
@@ -118,5 +118,5 @@ async function mustVoteForSuccessor(scene: Scene, meanwhile?: () => Promise<void
 /** @param successor the node that is to lead, if it is another one */
 async function mustNotHandOver(scene: Scene, to: NodeId, why: string, successor = to): Promise<void> {
   if (await handsOver(scene, to, successor))
-    throw new Broken(`no TimeoutNow to ${to}, ${why}`, 'n1 hands over to it');
+    throw new RuleBreach(`no TimeoutNow to ${to}, ${why}`, 'n1 hands over to it');
 }

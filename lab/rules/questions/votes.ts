@@ -21,7 +21,7 @@ import {
   waitedMs,
 } from '../moves.ts';
 import * as must from '../must.ts';
-import { Broken, NotApplicable } from '../outcome.ts';
+import { RuleBreach, NotApplicable } from '../outcome.ts';
 import type { WrittenQuestions } from '../question.ts';
 import type { Scene } from '../scene.ts';
 
@@ -90,7 +90,7 @@ export const votes: WrittenQuestions = {
     async ask(scene) {
       const answer = await askForVoteIn(scene, () => getVote(scene, 'n2'), ['n2']);
       if (answer?.voteGranted === false)
-        throw new Broken(
+        throw new RuleBreach(
           'the vote again, since the first answer may have been lost',
           `n1 answers ${answerInWords(answer)}`,
         );
@@ -143,7 +143,7 @@ export const votes: WrittenQuestions = {
         const answer = await askForVote(scene, 'n4', term, last);
         return answer?.voteGranted === true;
       });
-      if (!isGranted) throw new Broken('a vote for n4, whose log is as good', 'n1 gives it to nobody');
+      if (!isGranted) throw new RuleBreach('a vote for n4, whose log is as good', 'n1 gives it to nobody');
     },
   },
   'pre-vote-for-newer-logs': {
@@ -173,7 +173,7 @@ export const votes: WrittenQuestions = {
         // On a busy machine the node may be in a later term by now.
         return answer?.voteGranted === true || (answer?.term ?? 0) > term;
       });
-      if (!isGranted) throw new Broken('a pre-vote for n3, whose log is the same', 'n1 gives none');
+      if (!isGranted) throw new RuleBreach('a pre-vote for n3, whose log is the same', 'n1 gives none');
     },
   },
   'pre-votes-keep-nobody-quiet': {
@@ -256,6 +256,6 @@ async function mustGetVote(scene: Scene, last: Position, how: string): Promise<v
   const term = scene.peers.newTerm();
   const answer = await askForVote(scene, 'n3', term, last);
   if (answer?.voteGranted === false && answer.term === term)
-    throw new Broken(`a vote for n3, whose log ${how}`, `n1 answers ${answerInWords(answer)}`);
+    throw new RuleBreach(`a vote for n3, whose log ${how}`, `n1 answers ${answerInWords(answer)}`);
   if (answer?.voteGranted !== true) await getVote(scene, 'n3', last);
 }

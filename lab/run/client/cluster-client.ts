@@ -14,14 +14,14 @@ export type ClusterOutcome =
   | { readonly type: 'ok'; readonly answer?: MembershipAnswer }
   | { readonly type: 'fail' | 'info'; readonly error: string };
 
-export interface Configured extends MembershipAnswer {
+export interface TaggedMembership extends MembershipAnswer {
   /** As `If-Match` takes it. */
   readonly etag: string;
 }
 
 export interface ClusterClient {
   /** The configuration that is in force by this node's word, or why it did not say. */
-  membership(endpoint: Endpoint): Promise<Configured | string>;
+  membership(endpoint: Endpoint): Promise<TaggedMembership | string>;
   change(endpoint: Endpoint, to: Membership, etag: string): Promise<ClusterOutcome>;
   takeSnapshot(endpoint: Endpoint): Promise<ClusterOutcome>;
   transfer(endpoint: Endpoint, to: string): Promise<ClusterOutcome>;
@@ -51,8 +51,8 @@ export function clusterClient(token: string, changeTimeoutMs: number): ClusterCl
       const answer = await sent(endpoint, json('PUT', '/membership', to, { 'if-match': etag }));
       if ('type' in answer) return answer;
       if (!isSuccess(answer)) return outcomeOfProblem(answer);
-      const said = membershipIn(answer);
-      return said === undefined ? { type: 'ok' } : { type: 'ok', answer: said };
+      const membership = membershipIn(answer);
+      return membership === undefined ? { type: 'ok' } : { type: 'ok', answer: membership };
     },
     async takeSnapshot(endpoint) {
       return outcomeOf(await sent(endpoint, json('POST', '/snapshot', {})));

@@ -10,7 +10,7 @@ import { isProblemType, statusOfProblem } from '../../systems/problem-types.ts';
 
 export type Outcome =
   /** The operation happened, with this answer. */
-  | { readonly type: 'ok'; readonly answer: Answered }
+  | { readonly type: 'ok'; readonly answer: RegisterAnswer }
   /** The operation did not happen and never will. */
   | { readonly type: 'fail'; readonly error: string; readonly leader?: string | null }
   /** It may take effect now, later or never. `broken` if the answer itself breaks the contract. */
@@ -21,7 +21,7 @@ export type Outcome =
     };
 
 /** The answer to an operation, as the history tells it. A refused swap need not name the value that it saw. */
-export type Answered =
+export type RegisterAnswer =
   | { readonly f: 'read'; readonly value: string | null }
   | { readonly f: 'write'; readonly value: string }
   | { readonly f: 'cas'; readonly value: { readonly swapped: boolean; readonly value?: string | null } };

@@ -19,7 +19,7 @@ export interface Approach {
   readonly timeoutMs: number;
 }
 
-export interface Performed {
+export interface OperationResult {
   readonly outcome: Outcome;
   /** The node whose answer counts, or the last one asked. */
   readonly node: NodeId;
@@ -27,7 +27,7 @@ export interface Performed {
 }
 
 export interface RegisterClient {
-  perform(request: RegisterRequest, approach: Approach): Promise<Performed>;
+  perform(request: RegisterRequest, approach: Approach): Promise<OperationResult>;
 }
 
 /** Attempts of one operation, and only of writes that carry an idempotency key. */

@@ -9,12 +9,12 @@ import { cards } from '../../plan/cards.ts';
 import { drawPlan, movedTo, scheduleOf } from '../../plan/draw-plan.ts';
 import { faultKinds, stepNamed, targetsOf, type Plan, type Step } from '../../plan/plan.ts';
 import { drawSimRun } from '../sim-plan.ts';
-import type { Finding } from '../sim-run.ts';
-import { hasFailed, inSeeds, Workers, type ManyRuns, type Task } from './workers.ts';
+import type { FirstFinding } from '../sim-run.ts';
+import { hasFailed, inSeeds, Workers, type ManyRuns, type RunOrder } from './workers.ts';
 
 export interface MinedPlan {
   readonly plan: Plan;
-  readonly finding: Finding;
+  readonly finding: FirstFinding;
   /** The scene was played again in other seeds: their number, and the number that showed it. */
   readonly again: { readonly seeds: number; readonly shown: number };
 }
@@ -45,7 +45,7 @@ export async function mineScenes(runs: ManyRuns): Promise<readonly MinedPlan[]> 
     const moments = spread(brokenAtMs);
     if (moments.length === 0) continue;
     say(`seed ${seed}: a rule is broken after ${words(moments)}`);
-    const taskOf = (schedule: readonly Step[]): Task => ({
+    const taskOf = (schedule: readonly Step[]): RunOrder => ({
       ...world,
       seed,
       schedule: [...schedule],

@@ -2,14 +2,14 @@
  * Every mutant against one seed after another, until a run fails: whether the simulator catches it, and how
  * soon.
  */
-import type { Finding } from '../sim-run.ts';
+import type { FirstFinding } from '../sim-run.ts';
 import { outOfReach } from './out-of-reach.ts';
 import { hasFailed, inSeeds, mutantsOf, sayOf, Workers, type ManyRuns, type ResultFile } from './workers.ts';
 
 /** The runs of one node until the first that failed. */
 interface Search {
   /** Null if no run failed. */
-  readonly caught: (Finding & { readonly seed: number }) | null;
+  readonly caught: (FirstFinding & { readonly seed: number }) | null;
   /** Runs that were made. */
   readonly runs: number;
 }

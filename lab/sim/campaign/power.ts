@@ -4,7 +4,7 @@
  */
 import type { NamedMutant } from '../../mutants.ts';
 import { chanceWithin } from '../../verdict/remarks/chance.ts';
-import type { Finding } from '../sim-run.ts';
+import type { FirstFinding } from '../sim-run.ts';
 import { markdownPage, markdownTable } from './markdown-table.ts';
 import { unseenBy } from './out-of-reach.ts';
 import {
@@ -15,7 +15,7 @@ import {
   Workers,
   type ManyRuns,
   type ResultFile,
-  type Task,
+  type RunOrder,
 } from './workers.ts';
 
 /** For each run of a mutant, the reference runs this many times. */
@@ -28,7 +28,7 @@ export interface PowerRun {
   readonly mutant: string | null;
   readonly seed: number;
   /** Null if the run did not fail. */
-  readonly finding: Finding | null;
+  readonly finding: FirstFinding | null;
   /** Whether it did not fail, and the nodes' own lines told of a broken rule. */
   readonly isTold: boolean;
 }
@@ -58,7 +58,7 @@ export async function measurePower(
     return [...inSeeds(task, mutant === null ? seeds * referenceRunsPerSeed : seeds)];
   };
   const results = [...file.earlier];
-  const resultOf = ({ seed, mutant }: Task) =>
+  const resultOf = ({ seed, mutant }: RunOrder) =>
     results.find((run) => run.seed === seed && run.mutant === (mutant ?? null));
   const left = nodes.flatMap(tasksOf).filter((task) => resultOf(task) === undefined);
   await using workers = new Workers(runs, left.length);
@@ -149,11 +149,11 @@ function sharesOf(rows: readonly { readonly caught: number; readonly runs: numbe
   return [`${rows.length}`, mean(1), mean(runsInEarnest)];
 }
 
-export function findingsOf({ runs }: Pick<Power, 'runs'>): readonly Finding[] {
+export function findingsOf({ runs }: Pick<Power, 'runs'>): readonly FirstFinding[] {
   return runs.flatMap(({ finding }) => finding ?? []);
 }
 
-function medianSeconds(findings: readonly Finding[]): string {
+function medianSeconds(findings: readonly FirstFinding[]): string {
   const times = findings.map(({ atSeconds }) => atSeconds).toSorted((a, b) => a - b);
   return times[Math.floor(times.length / 2)]?.toFixed(0) ?? '';
 }

@@ -41,7 +41,7 @@ export function sayOf({ say }: ManyRuns, mutant: string, result: string): void {
 }
 
 /** A run that is to be made; by default it has the size that all have. */
-export type Task = Pick<SeedTask, 'seed' | 'mutant'> & Partial<SeedTask>;
+export type RunOrder = Pick<SeedTask, 'seed' | 'mutant'> & Partial<SeedTask>;
 
 /** A run that was made. */
 interface FinishedRun extends SeedSummary {
@@ -69,7 +69,7 @@ export class Workers implements AsyncDisposable {
    * @param see is called with each of them. No run begins after it has returned true.
    * @throws LabError when a run could not be carried out, with the seed.
    */
-  async run(tasks: Iterable<Task>, see?: (run: FinishedRun) => unknown): Promise<readonly FinishedRun[]> {
+  async run(tasks: Iterable<RunOrder>, see?: (run: FinishedRun) => unknown): Promise<readonly FinishedRun[]> {
     const { nodes, durationMs, rate, signal } = this.#runs;
     const left = Iterator.from(tasks);
     const finished: FinishedRun[] = [];
@@ -93,7 +93,7 @@ export class Workers implements AsyncDisposable {
 }
 
 /** The same task in `seeds` seeds, from its own on. */
-export function* inSeeds(task: Task, seeds: number): Generator<Task> {
+export function* inSeeds(task: RunOrder, seeds: number): Generator<RunOrder> {
   for (let at = 0; at < seeds; at += 1) yield { ...task, seed: task.seed + at };
 }
 

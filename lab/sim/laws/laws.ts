@@ -10,16 +10,16 @@ import type { LogIndex, Term } from '@raft-lab/node/core/ids.ts';
 import type { Outgoing } from '@raft-lab/node/core/messages.ts';
 import type { NodeId } from '../../links/links.ts';
 import type { Counts } from '../counters.ts';
-import type { ReportLaw } from './law-broken.ts';
+import type { ReportLaw } from './law-violation.ts';
 import { judgeNewVoters } from '../../verdict/rules/judge-changes.ts';
 import { judgeAcknowledgement, judgeCommit, judgeLeadersLog } from '../../verdict/rules/judge-commits.ts';
 import { judgeElection, judgeLeader, judgeSecondVote } from '../../verdict/rules/judge-elections.ts';
-import { KnownEntries, type Appended } from '../../verdict/rules/known-entries.ts';
+import { KnownEntries, type LoggedEntry } from '../../verdict/rules/known-entries.ts';
 import type { Voting } from '../../verdict/rules/quorums.ts';
 import type { ShadowLog } from './shadow-log.ts';
 import type { SimDisk } from '../world/sim-disk.ts';
 
-interface AppendedEntry extends Appended {
+interface AppendedEntry extends LoggedEntry {
   readonly entry: Entry;
 }
 
@@ -116,8 +116,8 @@ export class Laws {
   /** A node begins a life with the state on its disk. */
   begins(node: NodeId, { term, votedFor }: HardState): void {
     const { wipes } = this.#diskOf(node);
-    const given = this.#votes.get(term)?.find((vote) => vote.voter === node && vote.wipes === wipes);
-    this.#report(node, judgeSecondVote(term, votedFor, given?.candidate, true));
+    const earlierVote = this.#votes.get(term)?.find((vote) => vote.voter === node && vote.wipes === wipes);
+    this.#report(node, judgeSecondVote(term, votedFor, earlierVote?.candidate, true));
   }
 
   /** A node leads. `log` and `configuration` are those that it had when it was elected. */

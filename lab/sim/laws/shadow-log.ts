@@ -1,11 +1,11 @@
 /** A node's log as its effects tell it, so that the laws need not look into the node. */
 import type { AppendEffect } from '@raft-lab/node/core/effects.ts';
 import type { Entry } from '@raft-lab/node/core/entry.ts';
-import type { Recovered } from '@raft-lab/node/core/state.ts';
+import type { RecoveredState } from '@raft-lab/node/core/state.ts';
 import { TermLog } from '../../verdict/rules/term-log.ts';
 
 export class ShadowLog extends TermLog {
-  constructor({ base, entries }: Pick<Recovered, 'base' | 'entries'>) {
+  constructor({ base, entries }: Pick<RecoveredState, 'base' | 'entries'>) {
     super(base);
     this.#push(entries);
   }

@@ -6,7 +6,7 @@ import type { ChangeAnswer, Effects, Input } from '@raft-lab/node/core/effects.t
 import type { Entry } from '@raft-lab/node/core/entry.ts';
 import type { Message, Outgoing } from '@raft-lab/node/core/messages.ts';
 import { electionTicks } from '@raft-lab/node/core/roles.ts';
-import type { RaftOptions, Recovered, Timing } from '@raft-lab/node/core/state.ts';
+import type { RaftOptions, RecoveredState, Timing } from '@raft-lab/node/core/state.ts';
 import type { RaftStatus } from '@raft-lab/node/core/status.ts';
 import type { Composition } from '@raft-lab/node/runtime/composition.ts';
 import type { Core, StateMachine } from '@raft-lab/node/runtime/driver.ts';
@@ -22,7 +22,7 @@ export class NodeMonitor {
   readonly log: ShadowLog;
   readonly #node: NodeId;
   readonly #world: World;
-  readonly #recovered: Recovered;
+  readonly #recovered: RecoveredState;
   /** Changes of the configuration that were asked for and not answered yet. */
   readonly #changes = new Set<number>();
   #status: RaftStatus | null = null;
@@ -34,7 +34,7 @@ export class NodeMonitor {
   #restoring = 0;
 
   /** @param recovered its disk's content at the start. */
-  constructor(node: NodeId, recovered: Recovered, world: World) {
+  constructor(node: NodeId, recovered: RecoveredState, world: World) {
     world.tell({ kind: 'recovered', node, recovered });
     world.laws.begins(node, recovered.hardState);
     this.log = new ShadowLog(recovered);

@@ -4,7 +4,7 @@ import { entryBytes, type Entry } from '@raft-lab/node/core/entry.ts';
 import type { Message, Outgoing } from '@raft-lab/node/core/messages.ts';
 import type { NodeId } from '../../links/links.ts';
 import { drawDelayMs, share } from './conditions.ts';
-import type { Parcel, Departure } from './flow.ts';
+import type { Parcel, Departure } from './sim-flow.ts';
 import type { SimLinks } from './sim-links.ts';
 import type { Surroundings } from './surroundings.ts';
 import { nsPerMs } from './virtual-time.ts';

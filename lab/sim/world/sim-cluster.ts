@@ -14,7 +14,7 @@ import type { BrokenLaw } from '../../verdict/law.ts';
 import { Churn } from './churn.ts';
 import { share, type Conditions } from './conditions.ts';
 import { zeroCounts, type Counts } from '../counters.ts';
-import { LawBroken, type ReportLaw } from '../laws/law-broken.ts';
+import { LawViolation, type ReportLaw } from '../laws/law-violation.ts';
 import { Laws, type Leader } from '../laws/laws.ts';
 import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
 import { PeerNetwork } from './peer-network.ts';
@@ -267,7 +267,7 @@ export class SimCluster implements Cluster {
       const { rule: law, says } = broken;
       const message = `${node} ${says}.`;
       this.#tell({ kind: 'law-broken', node, law, message });
-      if (this.#options.keepGoing !== true) throw new LawBroken(law, message);
+      if (this.#options.keepGoing !== true) throw new LawViolation(law, message);
     };
     return {
       ...surroundings,
@@ -319,9 +319,9 @@ export class SimCluster implements Cluster {
 
   #failed(node: NodeId, error: unknown): void {
     // A node may end when its disk refuses a write.
-    if (this.#nodes.get(node)?.disk.isFailing === true && !(error instanceof LawBroken)) return;
+    if (this.#nodes.get(node)?.disk.isFailing === true && !(error instanceof LawViolation)) return;
     const message = error instanceof Error ? error.message : String(error);
-    const law = error instanceof LawBroken ? error.law : 'core';
+    const law = error instanceof LawViolation ? error.law : 'core';
     this.#violation ??= { law, node, message, atNs: this.clock.nowNs() };
     // The plan does not know the spare machine, so that nobody waits for it; the run has failed all the same.
     if (!this.nodes.includes(node)) return;

@@ -9,9 +9,9 @@ import {
   type EndpointRequest,
 } from '../../systems/endpoint.ts';
 import { share } from './conditions.ts';
-import type { Parcel } from './flow.ts';
+import type { Parcel } from './sim-flow.ts';
 import type { SimLinks } from './sim-links.ts';
-import type { Reply, SimNode } from './sim-node.ts';
+import type { HttpReply, SimNode } from './sim-node.ts';
 import { nsPerMs, type VirtualTime } from './virtual-time.ts';
 
 const delayMsMin = 0.05;
@@ -49,7 +49,7 @@ export class SimEndpoint implements Endpoint {
       const fail = (code: EndpointErrorCode): void =>
         end(() => reject(new EndpointError(code, sentences[code](node.id, request))));
       const limit = time.after(request.timeoutMs * nsPerMs, () => fail('timeout'));
-      const answer = (reply: Reply): void => {
+      const answer = (reply: HttpReply): void => {
         if (done) return;
         const arrived = (): void => (reply === 'closed' ? fail('closed') : end(() => resolve(reply)));
         if (!this.#carry('back', reply === 'closed' ? 0 : reply.body.length, arrived)) fail('closed');

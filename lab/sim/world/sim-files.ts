@@ -170,9 +170,9 @@ export class SimDirectory {
       there.truncate(0);
       return there;
     }
-    const made = new SimFile();
-    directory.#change((names) => names.set(name, made));
-    return made;
+    const file = new SimFile();
+    directory.#change((names) => names.set(name, file));
+    return file;
   }
 
   /** Both names are in one directory. */

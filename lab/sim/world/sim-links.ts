@@ -2,13 +2,13 @@
 import { forkSeed, seededRandom } from '@raft-lab/workloads';
 import { LabError } from '../../lab-error.ts';
 import type { LinkEnd, LinkRule, Links } from '../../links/links.ts';
-import { Flow } from './flow.ts';
+import { SimFlow } from './sim-flow.ts';
 import type { Surroundings } from './surroundings.ts';
 
 export class SimLinks implements Links {
   /** By the end at which they begin, then by the one at which they end. */
-  readonly #flows = new Map<LinkEnd, ReadonlyMap<LinkEnd, Flow>>();
-  readonly #imposed = new Map<string, readonly Flow[]>();
+  readonly #flows = new Map<LinkEnd, ReadonlyMap<LinkEnd, SimFlow>>();
+  readonly #imposed = new Map<string, readonly SimFlow[]>();
   readonly #onReset: () => void;
   readonly #world: Surroundings;
 
@@ -21,15 +21,15 @@ export class SimLinks implements Links {
     const { time, seed } = world;
     for (const from of ends) {
       const others = ends.filter((to) => to !== from);
-      const flowTo = (to: LinkEnd): Flow =>
-        new Flow(time, seededRandom(forkSeed(seed, `flow-${from}-${to}`)));
+      const flowTo = (to: LinkEnd): SimFlow =>
+        new SimFlow(time, seededRandom(forkSeed(seed, `flow-${from}-${to}`)));
       this.#flows.set(from, new Map(others.map((to) => [to, flowTo(to)])));
     }
     this.#onReset = onReset;
     this.#world = world;
   }
 
-  flow(from: LinkEnd, to: LinkEnd): Flow {
+  flow(from: LinkEnd, to: LinkEnd): SimFlow {
     const flow = this.#flows.get(from)?.get(to);
     if (flow === undefined) throw new LabError('links', `There is no link from ${from} to ${to}.`);
     return flow;
@@ -78,7 +78,7 @@ export class SimLinks implements Links {
     this.#onReset();
   }
 
-  #release(name: string, flows: Iterable<Flow>): void {
+  #release(name: string, flows: Iterable<SimFlow>): void {
     for (const flow of flows) this.#world.counts.messagesHeldAndReleased += flow.lift(name);
     this.#tellCuts();
   }

@@ -15,14 +15,14 @@ import type { NodeId } from '../../links/links.ts';
 import { share } from './conditions.ts';
 import { NodeMonitor } from './node-monitor.ts';
 import type { Receiver } from './peer-network.ts';
-import { settling } from './settling.ts';
+import { withClockStops } from './clock-stops.ts';
 import { SimDisk } from './sim-disk.ts';
 import { nsPerMs } from './virtual-time.ts';
 import type { World } from './world.ts';
-import type { NodeState } from './world-event.ts';
+import type { ProcessState } from './world-event.ts';
 
 /** `closed`: the connection ended without an answer. */
-export type Reply = HttpResponse | 'closed';
+export type HttpReply = HttpResponse | 'closed';
 
 /** A node from one start to its end. */
 interface Incarnation {
@@ -40,13 +40,13 @@ export class SimNode implements Receiver {
   readonly disk: SimDisk;
   readonly #world: World;
   readonly #random: Random;
-  #state: NodeState = 'down';
+  #state: ProcessState = 'down';
   #starts = 0;
   #incarnation: Incarnation | null = null;
   /** Work that came while it was paused, in order. */
   #inbox: (() => void)[] = [];
   /** Requests that wait for their response. */
-  readonly #open = new Set<(reply: Reply) => void>();
+  readonly #open = new Set<(reply: HttpReply) => void>();
   readonly #output: string[] = [];
   #lastTickNs = 0;
   /** The node's clock runs this much slower than true time. */
@@ -59,7 +59,7 @@ export class SimNode implements Receiver {
     this.disk = new SimDisk(world, id);
   }
 
-  get state(): NodeState {
+  get state(): ProcessState {
     return this.#state;
   }
 
@@ -140,8 +140,11 @@ export class SimNode implements Receiver {
   }
 
   /** A request arrived; `respond` is called once at most. */
-  serve({ method, path, headers = {}, body = '' }: EndpointRequest, respond: (reply: Reply) => void): void {
-    const once = (reply: Reply): void => {
+  serve(
+    { method, path, headers = {}, body = '' }: EndpointRequest,
+    respond: (reply: HttpReply) => void,
+  ): void {
+    const once = (reply: HttpReply): void => {
       if (this.#open.delete(once)) respond(reply);
     };
     this.#open.add(once);
@@ -183,7 +186,7 @@ export class SimNode implements Receiver {
     if (this.#drift !== 1) world.counts.clocksAdrift += 1;
     const incarnation = start * nodes.length + nodes.indexOf(this.id);
     const monitor = new NodeMonitor(this.id, storage.recovered, world);
-    const whole = settling({ ...parts, createRaft, rules: world.rules }, incarnation, time);
+    const whole = withClockStops({ ...parts, createRaft, rules: world.rules }, incarnation, time);
     const node = new Node({
       settings: { ...world.settings, id: this.id },
       names: nodes,
@@ -244,7 +247,7 @@ export class SimNode implements Receiver {
     if (this.#incarnation?.node.tick(missed) === true) this.#world.time.settled();
   }
 
-  #become(state: NodeState): void {
+  #become(state: ProcessState): void {
     this.#state = state;
     this.#world.tell({ kind: 'state', node: this.id, state });
   }

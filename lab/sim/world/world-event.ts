@@ -4,7 +4,7 @@
  */
 import type { AppendEffect } from '@raft-lab/node/core/effects.ts';
 import type { Message } from '@raft-lab/node/core/messages.ts';
-import type { Recovered } from '@raft-lab/node/core/state.ts';
+import type { RecoveredState } from '@raft-lab/node/core/state.ts';
 import type { RaftStatus } from '@raft-lab/node/core/status.ts';
 import type { TraceLine } from '@raft-lab/node/runtime/trace.ts';
 import type { Flow, NodeId } from '../../links/links.ts';
@@ -16,7 +16,7 @@ import type { Law } from '../../verdict/law.ts';
  */
 export type LossReason = 'network' | 'link' | 'receiver';
 
-export type NodeState = 'down' | 'starting' | 'up' | 'paused';
+export type ProcessState = 'down' | 'starting' | 'up' | 'paused';
 
 export type WorldEvent =
   /** A message between two nodes leaves; each copy of a repeated one has an id of its own. */
@@ -40,9 +40,9 @@ export type WorldEvent =
       readonly message: Message;
     }
   | { readonly kind: 'lost'; readonly id: number; readonly reason: LossReason }
-  | { readonly kind: 'state'; readonly node: NodeId; readonly state: NodeState }
+  | { readonly kind: 'state'; readonly node: NodeId; readonly state: ProcessState }
   /** The content that a starting node finds on its disk. */
-  | { readonly kind: 'recovered'; readonly node: NodeId; readonly recovered: Recovered }
+  | { readonly kind: 'recovered'; readonly node: NodeId; readonly recovered: RecoveredState }
   /** Role, term, commit index and the rest, if any of it has changed. */
   | { readonly kind: 'status'; readonly node: NodeId; readonly status: RaftStatus }
   /** How long a node waits from now on before it calls an election, and how long it may wait at most. */

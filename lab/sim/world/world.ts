@@ -2,7 +2,7 @@
 import type { Rules } from '@raft-lab/node/core/rules.ts';
 import type { NodeOptions } from '@raft-lab/node/runtime/node.ts';
 import type { NodeId } from '../../links/links.ts';
-import type { ReportLaw } from '../laws/law-broken.ts';
+import type { ReportLaw } from '../laws/law-violation.ts';
 import type { Laws, Leader } from '../laws/laws.ts';
 import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
 import type { PeerNetwork } from './peer-network.ts';

@@ -7,7 +7,7 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 
-export interface Reply {
+export interface NatsReply {
   /** 503 if no server answers requests of this subject; undefined for an ordinary answer. */
   readonly status: number | undefined;
   readonly json: unknown;
@@ -27,7 +27,7 @@ export class NatsConnection {
   readonly #socket: Socket;
   /** Its own: a cluster hands each answer to everybody who listens there. */
   readonly #inbox = `_INBOX.${randomUUID()}`;
-  readonly #waiting = new Map<string, PromiseWithResolvers<Reply>>();
+  readonly #waiting = new Map<string, PromiseWithResolvers<NatsReply>>();
   #received = Buffer.alloc(0);
   #requests = 0;
 
@@ -68,10 +68,10 @@ export class NatsConnection {
     payload: string,
     timeoutMs: number,
     headers: Readonly<Record<string, string>> = {},
-  ): Promise<Reply> {
+  ): Promise<NatsReply> {
     this.#requests += 1;
     const reply = `${this.#inbox}.${this.#requests}`;
-    const answer = Promise.withResolvers<Reply>();
+    const answer = Promise.withResolvers<NatsReply>();
     this.#waiting.set(reply, answer);
     const timer = setTimeout(() => answer.reject(new Error(`no answer to ${subject} in time`)), timeoutMs);
     const lines = Object.entries(headers).map(([name, value]) => `${name}: ${value}${crlf}`);

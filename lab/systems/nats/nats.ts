@@ -1,7 +1,7 @@
 /** NATS JetStream: a stream of which each subject keeps its last message is a map, and sequences are versions. */
 import type { NodeId } from '../../links/links.ts';
 import type { Adapter, AskedNode, OwnStatus } from '../adapter.ts';
-import { NatsConnection, type Reply } from './connection.ts';
+import { NatsConnection, type NatsReply } from './connection.ts';
 
 const stream = 'registers';
 /** More copies of a stream it does not keep. */
@@ -152,7 +152,7 @@ async function ask(
   headers?: Readonly<Record<string, string>>,
 ): Promise<ApiAnswer> {
   const connection = await connected(node);
-  const { status, json }: Reply = await connection.request(subject, payload, node.leftMs, headers);
+  const { status, json }: NatsReply = await connection.request(subject, payload, node.leftMs, headers);
   if (status === 503) node.refuse('no-leader', 'nobody serves the stream');
   return json as ApiAnswer;
 }

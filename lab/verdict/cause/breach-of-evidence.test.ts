@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Told } from '../../history/trace.ts';
+import type { TraceEvent } from '../../history/trace.ts';
 import type { Breach } from '../rules/breach.ts';
 import { RunBuilder } from '../testdata/run-builder.ts';
 import { breachOfEvidence } from './breach-of-evidence.ts';
@@ -23,10 +23,14 @@ test('of breaches of one rule, the one by an answer of the evidence', () => {
 });
 
 test('else one that is proved by its entry, and else the last one in the term in which it became one', () => {
-  const told: Told = { line: { raft: 'append', index: 4, term: 3, command: 'put x c2-1' }, at: 1, timeNs: 0 };
-  const told3 = { ...facts, traces: new Map([['n1', [told]]]) };
+  const traceEvent: TraceEvent = {
+    line: { raft: 'append', index: 4, term: 3, command: 'put x c2-1' },
+    at: 1,
+    timeNs: 0,
+  };
+  const tracedFacts = { ...facts, traces: new Map([['n1', [traceEvent]]]) };
   const votes = [breach(1), breach(3)];
-  expect(breachOfEvidence(votes, [lineOf('c2-1')], told3)).toBe(votes[1]);
-  const reads = [breach(2, { proof: [{ node: 'n2', told }] }), breach(3)];
-  expect(breachOfEvidence(reads, [lineOf('c2-1')], told3)).toBe(reads[0]);
+  expect(breachOfEvidence(votes, [lineOf('c2-1')], tracedFacts)).toBe(votes[1]);
+  const reads = [breach(2, { proof: [{ node: 'n2', event: traceEvent }] }), breach(3)];
+  expect(breachOfEvidence(reads, [lineOf('c2-1')], tracedFacts)).toBe(reads[0]);
 });

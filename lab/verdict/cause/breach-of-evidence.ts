@@ -41,7 +41,7 @@ export function breachOfEvidence(
     }
   };
   const isProved = ({ node, proof }: Breach, isOwn: boolean): boolean =>
-    proof.some((witness) => (!isOwn || witness.node === node) && isAbout(witness.told.line));
+    proof.some((witness) => (!isOwn || witness.node === node) && isAbout(witness.event.line));
   return (
     breaches.find(({ operation }) => operation !== undefined && lines.includes(operation.invoke.index)) ??
     breaches.find((breach) => isProved(breach, true)) ??

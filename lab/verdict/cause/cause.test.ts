@@ -1,7 +1,7 @@
 /** Hints for a failure whose nodes tell nothing but their status. */
 import { expect, test } from '@jest/globals';
 import type { Status } from '../../history/history.ts';
-import type { Passed } from '../../history/messages.ts';
+import type { MessageLine } from '../../history/messages.ts';
 import { factsOf, type Facts } from '../facts/facts.ts';
 import { RunBuilder } from '../testdata/run-builder.ts';
 import { judge } from '../verdict.ts';
@@ -78,7 +78,7 @@ test('an operation that took effect against its answer was refused wrongly, or d
 test('of the rules that messages show broken, the first one is the cause', () => {
   const append = { term: 1, prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 };
   const call = { type: 'RequestVote', term: 2, lastLogIndex: 0, lastLogTerm: 0 } as const;
-  const messages: readonly Passed[] = [
+  const messages: readonly MessageLine[] = [
     { time: 0, id: 0, from: 'n1', to: 'n2', call: { type: 'AppendEntries', ...append } },
     { time: 1, id: 1, from: 'n1', to: 'n2', call },
     { time: 2, re: 1, answer: { term: 2, voteGranted: true } },

@@ -25,7 +25,7 @@ export function causeOf(facts: Facts, properties: readonly PropertyResult[]): Ca
   if (breaches !== undefined && first !== undefined) {
     const alike = breaches.filter(({ rule }) => rule === first.rule);
     const evidence = properties.find(({ verdict }) => verdict === 'fail')?.evidence[0];
-    return told(breachOfEvidence(alike, evidence?.events ?? [], facts) ?? first);
+    return event(breachOfEvidence(alike, evidence?.events ?? [], facts) ?? first);
   }
   const hint = hintFrom(properties);
   // By their lines, all have the same entries: so it is the states that differ.
@@ -41,8 +41,8 @@ export function hintFrom(properties: readonly PropertyResult[]): Cause | undefin
     .flatMap(({ evidence }) => evidence)
     .filter(({ rule }) => rule !== undefined);
   // Messages tell the order in which rules were broken: only the first of them can be the cause.
-  const heard = hints.find(({ deed }) => deed !== undefined);
-  const possible = hints.filter((hint) => hint === heard || hint.deed === undefined);
+  const hintWithDeed = hints.find(({ deed }) => deed !== undefined);
+  const possible = hints.filter((hint) => hint === hintWithDeed || hint.deed === undefined);
   const first = raftRuleNames.find((name) => possible.some(({ rule }) => rule === name));
   return first && hinted(first, possible.find(({ rule }) => rule === first)?.deed);
 }
@@ -51,26 +51,26 @@ function hinted(rule: RaftRuleName, deed?: Deed): Cause {
   return { rule, says: ruleInWords(rule), proof: [], ...(deed && { deed }) };
 }
 
-function told(breach: Breach): Cause {
+function event(breach: Breach): Cause {
   const { rule, says, proof } = breach;
   return {
     rule,
     says: `${says} ${ruleInWords(rule)}`,
     proof: proof
       .slice(0, proofMax)
-      .map(({ node, told: { at, line } }) => `${node}, line ${at}: ${JSON.stringify(line)}`),
+      .map(({ node, event: { at, line } }) => `${node}, line ${at}: ${JSON.stringify(line)}`),
     deed: deedOf(breach),
   };
 }
 
 /** The last line of the node is the one that breaks the rule, unless an answer to a client does. */
 function deedOf({ node, says, operation, proof }: Breach): Deed {
-  const last = proof.findLast((witness) => witness.node === node)?.told;
+  const last = proof.findLast((witness) => witness.node === node)?.event;
   if (last === undefined) return { node, says, operation };
-  const vote = proof.find(({ told }) => told !== last && told.line.raft === 'vote');
+  const vote = proof.find(({ event }) => event !== last && event.line.raft === 'vote');
   return {
     ...{ node, says, operation, atNs: last.timeNs, line: last.line },
     ...(last.line.raft === 'vote' &&
-      vote && { vote: { node: vote.node, atNs: vote.told.timeNs, line: vote.told.line } }),
+      vote && { vote: { node: vote.node, atNs: vote.event.timeNs, line: vote.event.line } }),
   };
 }

@@ -1,6 +1,6 @@
 /** Which rule the nodes' own lines show broken, if they can be relied on. */
 import type { NodeId } from '../../history/history.ts';
-import type { Told } from '../../history/trace.ts';
+import type { TraceEvent } from '../../history/trace.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Breach } from '../rules/breach.ts';
 import { brokenRules } from '../rules/broken-rules.ts';
@@ -22,7 +22,7 @@ export function lateNode({ traces = new Map(), pollsByNode }: Facts): NodeId | u
 const heardWithinNs = 2e9;
 
 /** Whether the lines told of a commit later than a status: buffered lines die with the process. */
-function isLate(trace: readonly Told[], polls: Facts['polls']): boolean {
+function isLate(trace: readonly TraceEvent[], polls: Facts['polls']): boolean {
   let next = 0;
   let commit = 0;
   for (const { answeredNs, status } of polls) {

@@ -4,7 +4,7 @@ import type { HistoryEvent, Membership, NodeId, Phase } from '../../history/hist
 import { holdUpsOf, type HoldUps } from '../../history/hold-ups.ts';
 import type { Rest } from '../../history/read-history.ts';
 import { pairOperations, type Operation } from '../../history/operations.ts';
-import type { Passed } from '../../history/messages.ts';
+import type { MessageLine } from '../../history/messages.ts';
 import type { NodeLogs } from '../../history/own-lines.ts';
 import type { Traces } from '../../history/trace.ts';
 import type { Plan } from '../../plan/plan.ts';
@@ -23,7 +23,7 @@ export interface Run {
   /** The output of nodes that print more than these lines. */
   readonly logs?: NodeLogs | undefined;
   /** The messages between the nodes, if the lab understood them. */
-  readonly messages?: readonly Passed[] | undefined;
+  readonly messages?: readonly MessageLine[] | undefined;
   /** Nodes that the caller plays itself: their messages are not judged. */
   readonly played?: readonly NodeId[] | undefined;
   /** The end of a long history, which could not be kept. */

@@ -13,13 +13,13 @@ export function grantedOtherwise({ tries }: Facts): Finding[] {
     if (completion?.type !== 'ok') return [];
     const { to, answer } = completion.value;
     if (answer?.joint === null && isSameMembership(answer, to)) return [];
-    const said =
+    const manner =
       answer === undefined
         ? 'without the configuration in its body'
         : `with voters ${listed(answer.voters)}, learners ${listed(answer.learners)}${answer.joint === null ? '' : ', still joint'}`;
     const summary =
       `Expected ${completion.node} to answer 200 to a change once voters ${listed(to.voters)} and learners ${listed(to.learners)} are ` +
-      `committed, but at ${seconds(completion.time)} it answered so ${said}.`;
+      `committed, but at ${seconds(completion.time)} it answered so ${manner}.`;
     return [violation({ summary, events: [invoke.index, completion.index] })];
   });
 }

@@ -53,7 +53,7 @@ function needlessElections(facts: Facts): string | undefined {
     }
   }
   if (elected.length < electionsMin) return undefined;
-  const shown = elected.slice(0, 3).map(seconds);
-  const times = elected.length > shown.length ? [...shown, 'later'] : shown;
+  const firstTimes = elected.slice(0, 3).map(seconds);
+  const times = elected.length > firstTimes.length ? [...firstTimes, 'later'] : firstTimes;
   return `Elections without a fault: another leader was seen at ${listed(times)}, ${elected.length} in all, while nothing disturbed the nodes. Do followers hear from their leader every ${heartbeatMs} ms, and wait for ${electionMs.join(' to ')} ms before they call an election?`;
 }

@@ -40,8 +40,8 @@ export function worthOf({ plan, features: listed, endNs }: Facts): string | unde
     !features.every((one) => ofNoMatter.includes(one) || listed.has(one))
   )
     return undefined;
-  const shown = Math.round(expectedShown(1, endNs / 1e9));
-  return `Of ${measuredPower.length} known mistakes a run like this one shows about ${shown} (docs/power.md). --thorough looks for more.`;
+  const mistakesExpected = Math.round(expectedShown(1, endNs / 1e9));
+  return `Of ${measuredPower.length} known mistakes a run like this one shows about ${mistakesExpected} (docs/power.md). --thorough looks for more.`;
 }
 
 function isDrawnByDefault(plan: Plan): boolean {

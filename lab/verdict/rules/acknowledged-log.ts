@@ -3,7 +3,7 @@
  * the log until a later leader replaces it, so the node's votes and its own requests for votes have to agree with it.
  */
 import type { AppendEntries, Call, RequestVote } from '../../history/rpc.ts';
-import { inWords, type Judgement } from './breach.ts';
+import { inWords, type Ruling } from './breach.ts';
 import { judgeVote } from './judge-elections.ts';
 import { isUpToDate, type Position } from './term-log.ts';
 
@@ -69,7 +69,7 @@ export class AcknowledgedLog {
   }
 
   /** The node votes. @param before what it had told about its log when it was asked */
-  judgeVote(candidate: string, call: RequestVote, before: LastEntry | undefined, start: number): Judgement {
+  judgeVote(candidate: string, call: RequestVote, before: LastEntry | undefined, start: number): Ruling {
     // A later leader may have replaced the entry meanwhile.
     if (before === undefined || before.leaderTerm !== this.#last?.leaderTerm) return undefined;
     if (isUnsaved(before, start)) return undefined;
@@ -77,7 +77,7 @@ export class AcknowledgedLog {
   }
 
   /** The node asks for votes, and tells how its log ends. */
-  judgeCandidate({ term, lastLogIndex, lastLogTerm }: RequestVote, start: number): Judgement {
+  judgeCandidate({ term, lastLogIndex, lastLogTerm }: RequestVote, start: number): Ruling {
     const last = this.#last;
     // In its own term it may have acknowledged entries after it had asked.
     if (last === undefined || last.leaderTerm >= term) return undefined;
@@ -95,7 +95,7 @@ export class AcknowledgedLog {
 /** A leader sends entries before it has them on its disk. */
 const isUnsaved = (last: LastEntry, start: number): boolean => last.isOwn && last.start !== start;
 
-function lost(last: LastEntry, start: number, how: string): Judgement {
+function lost(last: LastEntry, start: number, how: string): Ruling {
   if (last.isOwn) return { rule: 'leader-appends-only', says: `${acknowledged(last)}, and ${how}` };
   return last.start === start
     ? { rule: 'truncates-conflicts-only', says: `${acknowledged(last)}, and ${how}` }

@@ -1,6 +1,6 @@
 import type { NodeId } from '../../history/history.ts';
 import type { Operation } from '../../history/operations.ts';
-import type { Told } from '../../history/trace.ts';
+import type { TraceEvent } from '../../history/trace.ts';
 import type { RaftRuleName } from './raft-rules.ts';
 
 /**
@@ -15,12 +15,12 @@ export interface BrokenRule {
   readonly says: string;
 }
 
-export type Judgement = BrokenRule | undefined;
+export type Ruling = BrokenRule | undefined;
 
 /** A line that a node printed. */
 export interface Witness {
   readonly node: NodeId;
-  readonly told: Told;
+  readonly event: TraceEvent;
 }
 
 /** A witness, and the term that its node was in. */

@@ -4,7 +4,7 @@ import { tracesOf, timed } from './testdata/traces.ts';
 
 const first = { voters: ['n1', 'n2', 'n3'], outgoing: [] };
 
-const broken = (told: Readonly<Record<string, string>>) => brokenRules(tracesOf(told), first, []);
+const broken = (event: Readonly<Record<string, string>>) => brokenRules(tracesOf(event), first, []);
 
 /** n1 is elected, and two entries are committed. */
 const right = {
@@ -42,8 +42,8 @@ describe('no rule is broken', () => {
       'by a node that hears of a commitment before its disk has the entry',
       then('n3', 'commit 1 2 1, append 1 1 a, append 2 1 b'),
     ],
-  ])('%s', (_, told) => {
-    expect(broken(told)).toEqual([]);
+  ])('%s', (_, event) => {
+    expect(broken(event)).toEqual([]);
   });
 });
 
@@ -148,8 +148,8 @@ describe('the first cause is named:', () => {
       then('n1', 'append 3 1 voters n1'),
       'n1 went from the voters n1, n2, n3 to n1 at once.',
     ],
-  ] as const)('%s', (rule, told, says) => {
-    const [cause] = broken(told);
+  ] as const)('%s', (rule, event, says) => {
+    const [cause] = broken(event);
     expect(cause).toMatchObject({ rule, says });
     expect(cause?.proof.length).toBeGreaterThan(0);
   });
@@ -174,14 +174,14 @@ test('a cause comes before its consequence, also if that shows on another node f
 });
 
 test('a majority may have voted if one of them ended, and forgot its vote', () => {
-  const told = timed(
+  const event = timed(
     tracesOf({
       n1: 'start 0 - 0 0 0',
       n2: 'start 0 - 0 0 0, vote 1 n2, leader 1',
       n3: 'start 0 - 0 0 0, vote 0 -, start 0 - 0 0 0',
     }),
   );
-  expect(brokenRules(told, first, [])).toMatchObject([
+  expect(brokenRules(event, first, [])).toMatchObject([
     {
       rule: 'durable-before-said',
       says: 'n2 led term 1 with a vote that was on no disk: of those who may have given it, n3 found none after a restart.',

@@ -4,13 +4,13 @@ import { listed } from '../words.ts';
 import type { BrokenRule, Report, Witness } from './breach.ts';
 import { judgeElection, judgeLeader, judgeVote } from './judge-elections.ts';
 import { isQuorum } from './quorums.ts';
-import type { Leadership, TracedCluster, Vote } from './traced-cluster.ts';
+import type { TracedLeadership, TracedCluster, Vote } from './traced-cluster.ts';
 
 export function lookAtElections(cluster: TracedCluster, report: Report): void {
   const { votes, leaderships } = cluster;
   const byTerm = Map.groupBy(votes, ({ term }) => term);
   for (const ofTerm of byTerm.values()) for (const vote of ofTerm) lookAtVote(vote, ofTerm, report);
-  const first = new Map<number, Leadership>();
+  const first = new Map<number, TracedLeadership>();
   for (const leadership of leaderships) {
     const { node, term } = leadership;
     const other = first.get(term) ?? leadership;
@@ -28,22 +28,22 @@ export function lookAtElections(cluster: TracedCluster, report: Report): void {
 }
 
 function lookAtVote(vote: Vote, ofTerm: readonly Vote[], report: Report): void {
-  const { node, term, candidate, last, told } = vote;
-  if (node === candidate || told.line.raft === 'start') return;
+  const { node, term, candidate, last, event } = vote;
+  if (node === candidate || event.line.raft === 'start') return;
   const candidature = ofTerm.find((own) => own.node === candidate && own.candidate === candidate);
   if (candidature === undefined) return;
   report(judgeVote(term, candidate, candidature.last, last), vote, [candidature, vote]);
 }
 
 interface Mistake {
-  readonly leadership: Leadership;
+  readonly leadership: TracedLeadership;
   readonly broken: BrokenRule;
   readonly proof: readonly Witness[];
 }
 
 /** The mistake in an election, if there is one: too few voted, or their votes were on no disk. */
 function mistakeIn(
-  leadership: Leadership,
+  leadership: TracedLeadership,
   votes: readonly Vote[],
   { restarts }: TracedCluster,
 ): Mistake | undefined {
@@ -55,7 +55,7 @@ function mistakeIn(
   if (broken === undefined) return undefined;
   // A node that ended when the election was on may have voted before its disk had that.
   const forgetful = restarts.filter(
-    (start) => start.term < term && start.told.timeNs > (candidature?.told.timeNs ?? Infinity),
+    (start) => start.term < term && start.event.timeNs > (candidature?.event.timeNs ?? Infinity),
   );
   const forgot = new Set(forgetful.map((start) => start.node));
   const mayHaveVoted = (voter: NodeId): boolean => voters.has(voter) || forgot.has(voter);

@@ -3,12 +3,12 @@ import type { NodeId } from '../../history/history.ts';
 import type { Call, InstallSnapshot } from '../../history/rpc.ts';
 import { placesIn } from './acknowledged-log.ts';
 import { inWords, type BrokenRule } from './breach.ts';
-import { judgeLeadersLog, type Committed } from './judge-commits.ts';
+import { judgeLeadersLog, type CommittedEntry } from './judge-commits.ts';
 
 export type ReportBy = (node: NodeId, broken: BrokenRule | undefined) => void;
 
 export class HeardCommits {
-  readonly #committed = new Map<number, Committed>();
+  readonly #committed = new Map<number, CommittedEntry>();
   /** The terms of entries that leaders sent, by the term in which they led and the index. */
   readonly #sent = new Map<number, Map<number, number>>();
   /** By term, the highest index that its leader called committed. */

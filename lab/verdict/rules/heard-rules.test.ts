@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { Passed } from '../../history/messages.ts';
+import type { MessageLine } from '../../history/messages.ts';
 import type { Answer, Call, LogEntry } from '../../history/rpc.ts';
 import { brokenByMessages, type Sighting } from './heard-rules.ts';
 
@@ -13,8 +13,8 @@ interface Said {
 const first = { voters: ['n1', 'n2', 'n3'], outgoing: [] };
 
 /** Numbers the messages and gives each a time; an answer follows the call that it answers. */
-function conversation(...said: readonly Said[]): readonly Passed[] {
-  const messages: Passed[] = [];
+function conversation(...said: readonly Said[]): readonly MessageLine[] {
+  const messages: MessageLine[] = [];
   for (const [id, { from, to, call, answer }] of said.entries()) {
     messages.push({ time: messages.length, id, from, to, call });
     if (answer !== undefined) messages.push({ time: messages.length, re: id, answer });
@@ -41,7 +41,7 @@ const append = (
     entries: entries.map((entry) => (typeof entry === 'number' ? { term: entry, command: 'x' } : entry)),
   },
 });
-const rulesIn = (messages: readonly Passed[], seen: readonly Sighting[] = [], begins = first) =>
+const rulesIn = (messages: readonly MessageLine[], seen: readonly Sighting[] = [], begins = first) =>
   brokenByMessages(messages, begins, seen).map(({ rule }) => rule);
 
 test('an election, an entry that a majority has, and its commit break no rule', () => {
@@ -93,9 +93,9 @@ test('an acknowledgement counts that a later heartbeat got, which is like the fi
     append('n1', 'n2', 1, [0, 0], [1, 1], 0),
     append('n1', 'n2', 1, [2, 1], [], 0, { term: 1, success: true, matchIndex: 1 }),
   );
-  const again: Passed = { time: 10, re: 2, answer: { term: 1, success: true, matchIndex: 2 } };
+  const again: MessageLine = { time: 10, re: 2, answer: { term: 1, success: true, matchIndex: 2 } };
   const commits = append('n1', 'n3', 1, [2, 1], [], 2).call;
-  const commit: Passed = { time: 11, id: 9, from: 'n1', to: 'n3', call: commits };
+  const commit: MessageLine = { time: 11, id: 9, from: 'n1', to: 'n3', call: commits };
   expect(rulesIn([...said, again, commit])).toEqual([]);
   expect(rulesIn([...said, commit])).toEqual(['committed-on-quorum']);
 });
@@ -204,7 +204,7 @@ test('a later leader has every entry that was called committed', () => {
 
 test('a late acknowledgement to an earlier leader proves nothing of the present log', () => {
   const late = append('n1', 'n2', 1, [0, 0], [1], 0).call;
-  const messages: readonly Passed[] = [
+  const messages: readonly MessageLine[] = [
     ...conversation(vote('n1', 'n2', 1, true), vote('n3', 'n1', 2, true)),
     { time: 10, id: 10, from: 'n1', to: 'n2', call: late },
     { time: 11, id: 11, from: 'n3', to: 'n2', call: { ...late, term: 2 } },

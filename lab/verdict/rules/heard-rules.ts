@@ -1,6 +1,6 @@
 /** Which rules the messages between the nodes show broken. */
 import type { NodeId } from '../../history/history.ts';
-import type { Passed, PassedCall } from '../../history/messages.ts';
+import type { MessageLine, CallLine } from '../../history/messages.ts';
 import type { HeardBreach } from './breach.ts';
 import { HeardCommits, type ReportBy } from './heard-commits.ts';
 import { HeardVotings } from './heard-votings.ts';
@@ -22,7 +22,7 @@ export interface Sighting {
 }
 
 /** Before anybody has led, candidates have only what is in every log from the beginning. */
-function endOfFirstLogs(messages: readonly Passed[]): number {
+function endOfFirstLogs(messages: readonly MessageLine[]): number {
   const calls = messages.flatMap((passed) => ('call' in passed ? [passed.call] : []));
   const led = calls.findIndex(({ type }) => type !== 'RequestVote');
   const first = led < 0 ? calls : calls.slice(0, led);
@@ -35,7 +35,7 @@ function endOfFirstLogs(messages: readonly Passed[]): number {
  * @param sightings in the order of time
  */
 export function brokenByMessages(
-  messages: readonly Passed[],
+  messages: readonly MessageLine[],
   first: Voting,
   sightings: readonly Sighting[],
 ): readonly HeardBreach[] {
@@ -60,7 +60,7 @@ export function brokenByMessages(
     return found;
   };
   /** The calls, each with the known state of the called node at that moment. Some have several answers. */
-  const calls = new Map<number, { readonly passed: PassedCall; readonly before: KnownState }>();
+  const calls = new Map<number, { readonly passed: CallLine; readonly before: KnownState }>();
   const laterSightings = sightings.values();
   let next = laterSightings.next().value;
   for (const [at, passed] of messages.entries()) {

@@ -1,5 +1,5 @@
 /** The configurations that leaders sent: a node goes by one of them. */
-import type { Passed } from '../../history/messages.ts';
+import type { MessageLine } from '../../history/messages.ts';
 import type { Call, Configuration } from '../../history/rpc.ts';
 import type { PossibleVoting } from './node-messages.ts';
 import type { Voting } from './quorums.ts';
@@ -12,7 +12,7 @@ export class HeardVotings {
   readonly #places = new Set<number>();
   readonly #later: ReadonlyMap<number, readonly { readonly voting: PlacedVoting }[]>;
 
-  constructor(first: Voting, messages: readonly Passed[]) {
+  constructor(first: Voting, messages: readonly MessageLine[]) {
     this.possible = [{ ...first, index: 0 }];
     this.#later = Map.groupBy(laterVotings(messages), ({ since }) => since);
   }
@@ -36,7 +36,7 @@ export class HeardVotings {
 }
 
 /** The later configurations, each with the first message at which a leader may go by it: before it sends it. */
-function laterVotings(messages: readonly Passed[]) {
+function laterVotings(messages: readonly MessageLine[]) {
   const earlierVotings = new Set<string>();
   const found: { readonly voting: PlacedVoting; readonly since: number }[] = [];
   let since = 0;

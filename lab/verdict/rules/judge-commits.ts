@@ -1,12 +1,12 @@
 /** Decides whether a node acknowledged, committed or applied an entry against the rules (Raft §5.3, §5.4). */
 import type { NodeId } from '../../history/history.ts';
 import { listed } from '../words.ts';
-import { inWords, type Judgement, type KnownPosition } from './breach.ts';
+import { inWords, type Ruling, type KnownPosition } from './breach.ts';
 import { lackingQuorum, type Voting } from './quorums.ts';
 import type { TermLog } from './term-log.ts';
 
 /** An entry that a node called committed in a term. */
-export interface Committed {
+export interface CommittedEntry {
   readonly node: NodeId;
   readonly index: number;
   readonly entryTerm: number | undefined;
@@ -16,8 +16,8 @@ export interface Committed {
 /** @param leader with the part of its log that is known */
 export function judgeLeadersLog(
   leader: { readonly term: number; readonly log: Pick<TermLog, 'base' | 'termAt'> },
-  { node, index, entryTerm, term }: Committed,
-): Judgement {
+  { node, index, entryTerm, term }: CommittedEntry,
+): Ruling {
   const { log } = leader;
   if (term >= leader.term || entryTerm === undefined || index <= log.base.index) return undefined;
   if (log.termAt(index) === entryTerm) return undefined;
@@ -27,14 +27,14 @@ export function judgeLeadersLog(
 }
 
 /** @param last the end of the log on the node's disk */
-export function judgeAcknowledgement(index: number, last: KnownPosition): Judgement {
+export function judgeAcknowledgement(index: number, last: KnownPosition): Ruling {
   if (index <= last.index) return undefined;
   const says = `acknowledged entry ${index} when its log ended with ${inWords(last)}`;
   return { rule: 'durable-before-said', says };
 }
 
 /** A leader has committed an entry by counting; an entry without a term is of an earlier one. */
-export function judgeCommitOfTerm(term: number, entry: KnownPosition): Judgement {
+export function judgeCommitOfTerm(term: number, entry: KnownPosition): Ruling {
   if (entry.term === term) return undefined;
   const says = `committed ${inWords(entry)} as the leader of term ${term}, before any entry of that term`;
   return { rule: 'commits-own-term', says };
@@ -49,7 +49,7 @@ export function judgeCommit(
   votings: readonly Voting[],
   has: (voter: NodeId) => boolean,
   how: string,
-): Judgement {
+): Ruling {
   const lacking = lackingQuorum(votings, has);
   if (lacking === undefined) return undefined;
   const { those, voters } = lacking;
@@ -69,7 +69,7 @@ interface Applying {
   readonly mayLeaveGap: boolean;
 }
 
-export function judgeApplying({ index, commit, applied, mayLeaveGap }: Applying): Judgement {
+export function judgeApplying({ index, commit, applied, mayLeaveGap }: Applying): Ruling {
   const rule = 'applied-in-order';
   if (applied !== undefined && index <= applied)
     return { rule, says: `applied entry ${applied}, and then ${index} again` };

@@ -1,12 +1,12 @@
 /** Decides whether a node broke a rule of terms, votes and leaders (Raft §5.1, §5.2, §5.4.1). */
 import type { NodeId } from '../../history/history.ts';
 import { listed } from '../words.ts';
-import { inWords, type Judgement } from './breach.ts';
+import { inWords, type Ruling } from './breach.ts';
 import { lackingQuorum, type Voting } from './quorums.ts';
 import { isUpToDate, type Position } from './term-log.ts';
 
 /** A node is in `term`, and was in the term `before`. */
-export function judgeTerm(term: number, before: number, isRestarted: boolean): Judgement {
+export function judgeTerm(term: number, before: number, isRestarted: boolean): Ruling {
   if (term >= before) return undefined;
   return isRestarted
     ? { rule: 'term-remembered', says: `was in term ${before}, and found term ${term} after a restart` }
@@ -19,7 +19,7 @@ export function judgeSecondVote(
   vote: NodeId | null,
   before: NodeId | null | undefined,
   isRestarted: boolean,
-): Judgement {
+): Ruling {
   if (before === null || before === undefined || vote === before) return undefined;
   if (!isRestarted) {
     const says = `voted for ${before} in term ${term}, and then for ${vote ?? 'nobody'}`;
@@ -34,7 +34,7 @@ export function judgeSecondVote(
  * @param last the last entry of the candidate's log
  * @param own that of the voter's, or an earlier one if no later one is known
  */
-export function judgeVote(term: number, candidate: NodeId, last: Position, own: Position): Judgement {
+export function judgeVote(term: number, candidate: NodeId, last: Position, own: Position): Ruling {
   if (isUpToDate(last, own)) return undefined;
   return {
     rule: 'votes-for-newer-logs',
@@ -50,7 +50,7 @@ export function judgeElection(
   term: number,
   votings: readonly Voting[],
   hasVoted: (voter: NodeId) => boolean,
-): Judgement {
+): Ruling {
   const lacking = lackingQuorum(votings, hasVoted);
   if (lacking === undefined) return undefined;
   const { those, voters } = lacking;
@@ -59,7 +59,7 @@ export function judgeElection(
 }
 
 /** @param first the first node that was seen to lead this term */
-export function judgeLeader(term: number, node: NodeId, first: NodeId): Judgement {
+export function judgeLeader(term: number, node: NodeId, first: NodeId): Ruling {
   if (node === first) return undefined;
   return { rule: 'one-leader-a-term', says: `led term ${term}, which ${first} led, too` };
 }

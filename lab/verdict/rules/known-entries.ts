@@ -3,7 +3,7 @@ import type { NodeId } from '../../history/history.ts';
 import type { Position } from './term-log.ts';
 
 /** An entry in a node's log. */
-export interface Appended {
+export interface LoggedEntry {
   readonly node: NodeId;
   readonly entry: Position;
   /** The term of the entry before it, if that is known. */
@@ -11,7 +11,7 @@ export interface Appended {
 }
 
 /** Every entry that was in any log: an index and a term name one entry, and one entry before it. */
-export class KnownEntries<Entry extends Appended> {
+export class KnownEntries<Entry extends LoggedEntry> {
   readonly #byTerm = new Map<number, Map<number, Entry>>();
   readonly #isSameContent: (one: Entry, other: Entry) => boolean;
 

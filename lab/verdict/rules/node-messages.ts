@@ -6,7 +6,7 @@
 import type { Answer, AppendEntries, Call } from '../../history/rpc.ts';
 import type { NodeId } from '../../history/history.ts';
 import { AcknowledgedLog, placesIn, type LastEntry } from './acknowledged-log.ts';
-import { inWords, type BrokenRule, type Judgement } from './breach.ts';
+import { inWords, type BrokenRule, type Ruling } from './breach.ts';
 import { judgeSecondChange } from './judge-changes.ts';
 import { judgeCommit, judgeCommitOfTerm } from './judge-commits.ts';
 import { judgeElection, judgeSecondVote, judgeTerm } from './judge-elections.ts';
@@ -281,7 +281,7 @@ export function agreedUpTo(call: Call, { success, matchIndex, nextOffset }: Answ
 }
 
 /** A leader sends entries: none can be of a later term than its own. */
-function judgeSentEntries(call: AppendEntries): Judgement {
+function judgeSentEntries(call: AppendEntries): Ruling {
   const entry = placesIn(call).find(({ term }) => term > call.term);
   if (entry === undefined) return undefined;
   return { rule: 'entries-keep-term', says: `sent ${inWords(entry)} as the leader of term ${call.term}` };

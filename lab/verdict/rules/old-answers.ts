@@ -4,11 +4,11 @@
  */
 import type { ClientEvent, NodeId } from '../../history/history.ts';
 import { hasWritten, type Operation } from '../../history/operations.ts';
-import type { Traces, Told } from '../../history/trace.ts';
+import type { Traces, TraceEvent } from '../../history/trace.ts';
 import { nodeOf } from '../describe-operation.ts';
 import type { BrokenRule, Report } from './breach.ts';
-import { isPlain, placeOf, type Place, type Places } from './places.ts';
-import type { Leadership, TracedCluster } from './traced-cluster.ts';
+import { isPlain, placeOf, type ValuePlace, type ValuePlaces } from './places.ts';
+import type { TracedLeadership, TracedCluster } from './traced-cluster.ts';
 
 /** The first of a key tell enough: a broken node gives thousands. */
 const answersOfKeyMax = 20;
@@ -17,7 +17,7 @@ const heardWithinNs = 1e8;
 
 export function lookAtOldAnswers(
   operations: readonly Operation[],
-  places: Places,
+  places: ValuePlaces,
   traces: Traces,
   cluster: TracedCluster,
   report: Report,
@@ -26,7 +26,8 @@ export function lookAtOldAnswers(
     const { answer, source, missed } = old;
     const trace = traces.get(nodeOf(answer)) ?? [];
     const restored = trace.findLast(
-      (told) => told.timeNs < answer.endNs && (told.line.raft === 'install' || told.line.raft === 'start'),
+      (event) =>
+        event.timeNs < answer.endNs && (event.line.raft === 'install' || event.line.raft === 'start'),
     );
     const began = restored === undefined ? 0 : positionOf(restored);
     if (source !== undefined && source.last > missed.index) {
@@ -48,12 +49,12 @@ export function lookAtOldAnswers(
 interface OldAnswer {
   readonly answer: Operation;
   /** The place of the value in the answer; undefined if the answer had none. */
-  readonly source: Place | undefined;
+  readonly source: ValuePlace | undefined;
   /** The newest write that was acknowledged before it was asked for. */
-  readonly missed: Place;
+  readonly missed: ValuePlace;
 }
 
-function* oldAnswers(operations: readonly Operation[], places: Places): Iterable<OldAnswer> {
+function* oldAnswers(operations: readonly Operation[], places: ValuePlaces): Iterable<OldAnswer> {
   for (const ofKey of Map.groupBy(operations, ({ key }) => key).values()) {
     const written = ofKey
       .flatMap((one) => {
@@ -62,7 +63,7 @@ function* oldAnswers(operations: readonly Operation[], places: Places): Iterable
       })
       .toSorted((a, b) => a.endNs - b.endNs);
     let next = 0;
-    let missed: Place | undefined;
+    let missed: ValuePlace | undefined;
     let found = 0;
     for (const answer of ofKey) {
       for (; (written[next]?.endNs ?? Infinity) < answer.startNs; next += 1) {
@@ -88,13 +89,13 @@ function valueIn(completion: ClientEvent | undefined): string | null | undefined
 }
 
 /** The last entry in the state that ends, or begins, with a line. */
-function positionOf({ line }: Told): number {
+function positionOf({ line }: TraceEvent): number {
   if (line.raft === 'start') return line.snapshot;
   return line.raft === 'install' || line.raft === 'apply' ? line.index : 0;
 }
 
 /** A command that was sent again stands in the log twice, and has to take effect once. */
-function lookAtRepeated({ answer, missed }: OldAnswer, source: Place, report: Report): void {
+function lookAtRepeated({ answer, missed }: OldAnswer, source: ValuePlace, report: Report): void {
   const says = `answered for ${answer.key} with entry ${source.last}, which is entry ${source.index} again: ${missed.index} came between`;
   report({ rule: 'retries-once', says }, { node: nodeOf(answer), term: missed.term, operation: answer }, [
     source,
@@ -103,11 +104,11 @@ function lookAtRepeated({ answer, missed }: OldAnswer, source: Place, report: Re
 }
 
 /** The node went back to a snapshot that should have had the missed write. */
-function lookAtRestored({ answer, missed }: OldAnswer, restored: Told, report: Report): void {
+function lookAtRestored({ answer, missed }: OldAnswer, restored: TraceEvent, report: Report): void {
   const node = nodeOf(answer);
   const says = `answered for ${answer.key} without entry ${missed.index}, which is in the snapshot that it began with`;
   report({ rule: 'snapshots-are-whole', says }, { node, term: missed.term, operation: answer }, [
-    { node, told: restored },
+    { node, event: restored },
     missed,
   ]);
 }
@@ -115,13 +116,13 @@ function lookAtRestored({ answer, missed }: OldAnswer, restored: Told, report: R
 /** A follower may have asked a leader. It has answered by itself if the answer is exactly its own state. */
 function lookAtFollowersRead(
   { answer, source, missed }: OldAnswer,
-  trace: readonly Told[],
-  places: Places,
+  trace: readonly TraceEvent[],
+  places: ValuePlaces,
   report: Report,
 ): void {
   const node = nodeOf(answer);
   // One that has nothing yet may be about to use a snapshot, and that may lack something.
-  const last = trace.findLast((told) => told.timeNs < answer.endNs && positionOf(told) > 0);
+  const last = trace.findLast((event) => event.timeNs < answer.endNs && positionOf(event) > 0);
   if (last === undefined || positionOf(last) >= missed.index) return;
   const own = [...places.values()].filter(
     ({ command, index }) => command.split(' ').includes(answer.key) && index <= positionOf(last),
@@ -129,21 +130,21 @@ function lookAtFollowersRead(
   if ((source?.index ?? 0) !== Math.max(0, ...own.map(({ index }) => index))) return;
   const says = `answered a read of ${answer.key} when it had applied entries up to ${positionOf(last)}: it missed entry ${missed.index}`;
   report({ rule: 'reads-wait-for-applying', says }, { node, term: missed.term, operation: answer }, [
-    { node, told: last },
+    { node, event: last },
     missed,
   ]);
 }
 
 function lookAtLeadersRead(
   { answer, missed }: OldAnswer,
-  leadership: Leadership,
-  trace: readonly Told[],
+  leadership: TracedLeadership,
+  trace: readonly TraceEvent[],
   { leaderships }: TracedCluster,
   report: Report,
 ): void {
   const { node, term, settled } = leadership;
   const by = { node, term, operation: answer };
-  const other = leaderships.find((one) => one.term > term && one.told.timeNs < answer.startNs);
+  const other = leaderships.find((one) => one.term > term && one.event.timeNs < answer.startNs);
   const what = `answered a read of ${answer.key} as the leader of term ${term}`;
   if (other !== undefined && other.term <= missed.term) {
     const says = `${what}, when ${other.node} led term ${other.term} already: it missed entry ${missed.index}`;
@@ -168,11 +169,11 @@ function leadershipAt(
   node: NodeId,
   { startNs, endNs }: Operation,
   { leaderships, votes }: TracedCluster,
-): Leadership | undefined {
-  const latest = leaderships.findLast((one) => one.node === node && one.told.timeNs < startNs);
+): TracedLeadership | undefined {
+  const latest = leaderships.findLast((one) => one.node === node && one.event.timeNs < startNs);
   if (latest === undefined) return undefined;
   const isOver = votes.some(
-    (vote) => vote.node === node && vote.term > latest.term && vote.told.timeNs < endNs + heardWithinNs,
+    (vote) => vote.node === node && vote.term > latest.term && vote.event.timeNs < endNs + heardWithinNs,
   );
   return isOver ? undefined : latest;
 }

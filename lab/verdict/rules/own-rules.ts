@@ -1,5 +1,5 @@
 /** Rules that a node's own lines show broken, without those of other nodes. */
-import type { Told, TraceLine } from '../../history/trace.ts';
+import type { TraceEvent, TraceLine } from '../../history/trace.ts';
 import type { TracedNode } from './traced-node.ts';
 import { inWords, type BrokenRule, type Report } from './breach.ts';
 import { judgeEarlyChange, judgeNewVoters, judgeSecondChange } from './judge-changes.ts';
@@ -11,7 +11,7 @@ type Look<Kind extends keyof Lines> = (
   traced: TracedNode,
   line: Lines[Kind],
   /** @param others lines that show it beside this one */
-  report: (broken: BrokenRule | undefined, ...others: readonly (Told | undefined)[]) => void,
+  report: (broken: BrokenRule | undefined, ...others: readonly (TraceEvent | undefined)[]) => void,
 ) => void;
 
 const looks: { readonly [Kind in keyof Lines]?: Look<Kind> } = {
@@ -47,10 +47,10 @@ const looks: { readonly [Kind in keyof Lines]?: Look<Kind> } = {
     if (deleted === undefined) return;
     if (isLeader && line.term === term) {
       const says = `led term ${term}, and deleted entries from ${deleted.from} on`;
-      report({ rule: 'leader-appends-only', says }, deleted.told);
+      report({ rule: 'leader-appends-only', says }, deleted.event);
     } else if (index >= deleted.from && deleted.log.termAt(index) === line.term) {
       const says = `deleted ${inWords({ index, term: line.term })}, and took the same again in term ${term}`;
-      report({ rule: 'truncates-conflicts-only', says }, deleted.told);
+      report({ rule: 'truncates-conflicts-only', says }, deleted.event);
     }
   },
 
@@ -82,19 +82,19 @@ const looks: { readonly [Kind in keyof Lines]?: Look<Kind> } = {
 const changes: Look<'append'> = ({ term, led, commit, configured, voting }, line, report) => {
   const { index, voters = [], outgoing = [] } = line;
   report(judgeEarlyChange(term, index, commit > (led?.from ?? 0)));
-  report(judgeSecondChange(index, configured?.index, commit), configured?.told);
-  report(judgeNewVoters(configured?.voting ?? voting, { voters, outgoing }), configured?.told);
+  report(judgeSecondChange(index, configured?.index, commit), configured?.event);
+  report(judgeNewVoters(configured?.voting ?? voting, { voters, outgoing }), configured?.event);
 };
 
 /** Judges a line before the state of its node follows it. */
-export function lookAt(traced: TracedNode, told: Told, report: Report): void {
-  const look = looks[told.line.raft] as Look<TraceLine['raft']> | undefined;
+export function lookAt(traced: TracedNode, event: TraceEvent, report: Report): void {
+  const look = looks[event.line.raft] as Look<TraceLine['raft']> | undefined;
   // A node that forgot its term begins again with the one on its disk.
-  const term = told.line.raft === 'start' ? Math.min(traced.term, told.line.term) : traced.term;
+  const term = event.line.raft === 'start' ? Math.min(traced.term, event.line.term) : traced.term;
   const { node } = traced;
-  look?.(traced, told.line, (broken, ...others): void => {
+  look?.(traced, event.line, (broken, ...others): void => {
     if (broken === undefined) return;
-    const proof = [...others, told].flatMap((one) => (one === undefined ? [] : [{ node, told: one }]));
+    const proof = [...others, event].flatMap((one) => (one === undefined ? [] : [{ node, event: one }]));
     report(broken, { node, term }, proof);
   });
 }

@@ -1,17 +1,17 @@
 /** Finds the writes of clients in the log, by the value that each wrote. */
 import { valueToWrite, type Operation } from '../../history/operations.ts';
-import type { Applied, TracedCluster } from './traced-cluster.ts';
+import type { AppliedCommand, TracedCluster } from './traced-cluster.ts';
 
-export interface Place extends Applied {
+export interface ValuePlace extends AppliedCommand {
   readonly index: number;
   /** A command that was sent again may stand there twice, and take effect once. */
   last: number;
 }
 /** By the value that was written. */
-export type Places = ReadonlyMap<string, Place>;
+export type ValuePlaces = ReadonlyMap<string, ValuePlace>;
 
-export function placesOf({ applied }: TracedCluster): Places {
-  const places = new Map<string, Place>();
+export function placesOf({ applied }: TracedCluster): ValuePlaces {
+  const places = new Map<string, ValuePlace>();
   // Nodes tell of entries in orders of their own: one may begin with a snapshot.
   for (const [index, one] of [...applied].toSorted(([a], [b]) => a - b)) {
     const value = lastWord(one.command);
@@ -26,7 +26,7 @@ export function lastWord(command: string): string {
   return command.slice(command.lastIndexOf(' ') + 1);
 }
 
-export function placeOf(operation: Operation, places: Places): Place | undefined {
+export function placeOf(operation: Operation, places: ValuePlaces): ValuePlace | undefined {
   const value = valueToWrite(operation);
   const place = isPlain(value) ? places.get(value) : undefined;
   return place?.command.split(' ').includes(operation.key) === true ? place : undefined;

@@ -1,7 +1,7 @@
 /** Compares the logs of nodes, and the entries that they called committed (Raft §5.3, §5.4). */
 import { inWords, type Report } from './breach.ts';
 import { judgeCommit, judgeCommitOfTerm, judgeLeadersLog } from './judge-commits.ts';
-import type { Leadership, LogStatement, Mark, TracedCluster } from './traced-cluster.ts';
+import type { TracedLeadership, LogStatement, LogMark, TracedCluster } from './traced-cluster.ts';
 
 export function lookAtReplication(cluster: TracedCluster, report: Report): void {
   lookAtEntries(cluster, report);
@@ -41,7 +41,7 @@ function lookAtEntries(cluster: TracedCluster, report: Report): void {
 function differingLeader(
   { term, index, entryTerm }: LogStatement,
   cluster: TracedCluster,
-): { readonly leader: Leadership; readonly wanted: number; readonly entryTerm: number } | undefined {
+): { readonly leader: TracedLeadership; readonly wanted: number; readonly entryTerm: number } | undefined {
   const leader = cluster.leaderOf(term);
   // A leader adds only entries of its own term.
   const wanted = index > (leader?.log.lastIndex ?? Infinity) ? term : leader?.log.termAt(index);
@@ -64,7 +64,7 @@ function lookAtReplacement(mark: LogStatement, cluster: TracedCluster, report: R
   report({ rule: 'earlier-terms-ignored', says }, mark, [leader, mark]);
 }
 
-function lookAtAcknowledgement(mark: Mark, cluster: TracedCluster, report: Report): void {
+function lookAtAcknowledgement(mark: LogMark, cluster: TracedCluster, report: Report): void {
   const { term, index } = mark;
   const differing = differingLeader(mark, cluster);
   if (differing === undefined) return;
@@ -73,7 +73,7 @@ function lookAtAcknowledgement(mark: Mark, cluster: TracedCluster, report: Repor
   report({ rule: 'acknowledges-the-leaders', says }, mark, [leader, mark]);
 }
 
-function lookAtLeadersCommit(mark: Mark, cluster: TracedCluster, report: Report): void {
+function lookAtLeadersCommit(mark: LogMark, cluster: TracedCluster, report: Report): void {
   const { term, index, entryTerm = 0, voting, before } = mark;
   const entry = { index, term: entryTerm };
   if (entryTerm < term) {
@@ -87,7 +87,7 @@ function lookAtLeadersCommit(mark: Mark, cluster: TracedCluster, report: Report)
   report(judgeCommit(entry, votings, hasIt, 'had in that term'), mark, [mark]);
 }
 
-function lookAtFollowersCommit(mark: Mark, cluster: TracedCluster, report: Report): void {
+function lookAtFollowersCommit(mark: LogMark, cluster: TracedCluster, report: Report): void {
   const { term, index } = mark;
   const rule = 'follower-commit';
   // A leader tells that something is committed before it tells its followers. The first configuration needs
@@ -107,7 +107,7 @@ function lookAtFollowersCommit(mark: Mark, cluster: TracedCluster, report: Repor
   report({ rule, says }, mark, [leader, mark]);
 }
 
-function lookAtLeadersLog(leadership: Leadership, { commits }: TracedCluster, report: Report): void {
+function lookAtLeadersLog(leadership: TracedLeadership, { commits }: TracedCluster, report: Report): void {
   for (const commit of commits) {
     const broken = judgeLeadersLog(leadership, commit);
     if (broken === undefined) continue;

@@ -1,9 +1,9 @@
 /** Gathers the lines of all nodes that concern other nodes, to compare them afterwards. */
 import type { NodeId } from '../../history/history.ts';
-import type { Told } from '../../history/trace.ts';
+import type { TraceEvent } from '../../history/trace.ts';
 import type { TracedNode } from './traced-node.ts';
 import type { Statement } from './breach.ts';
-import { KnownEntries, type Appended } from './known-entries.ts';
+import { KnownEntries, type LoggedEntry } from './known-entries.ts';
 import type { Voting } from './quorums.ts';
 import type { Position, TermLog } from './term-log.ts';
 
@@ -14,13 +14,13 @@ export interface Vote extends Statement {
   readonly voting: Voting;
 }
 
-export interface Leadership extends Statement {
+export interface TracedLeadership extends Statement {
   /** The leader's log when it was elected. */
   readonly log: TermLog;
   /** The configurations that were in force for it. */
   readonly votings: Set<Voting>;
   /** The line with which it first committed an entry of its term. */
-  settled?: Told;
+  settled?: TraceEvent;
 }
 
 /** A node's statement about one place of its log. */
@@ -31,7 +31,7 @@ export interface LogStatement extends Statement {
 }
 
 /** It called entries up to here committed, or acknowledged them. */
-export interface Mark extends LogStatement {
+export interface LogMark extends LogStatement {
   readonly isLeader: boolean;
   /** The configuration in force for it. */
   readonly voting: Voting;
@@ -39,11 +39,11 @@ export interface Mark extends LogStatement {
   readonly before: Voting | undefined;
 }
 
-export interface AppendedCommand extends Statement, Appended {
+export interface AppendedCommand extends Statement, LoggedEntry {
   readonly command: string;
 }
 
-export interface Applied extends Statement {
+export interface AppliedCommand extends Statement {
   readonly command: string;
 }
 
@@ -51,42 +51,42 @@ export class TracedCluster {
   readonly votes: Vote[] = [];
   /** Each start, with the term that the node found. */
   readonly restarts: Statement[] = [];
-  readonly leaderships: Leadership[] = [];
+  readonly leaderships: TracedLeadership[] = [];
   /** Of those that differ in nothing but the index, the last and highest. */
-  readonly commits: Mark[] = [];
-  readonly acknowledgements: Mark[] = [];
+  readonly commits: LogMark[] = [];
+  readonly acknowledgements: LogMark[] = [];
   /** Entries that followers took in the place of others, the first of each node and term. */
   readonly replacements: LogStatement[] = [];
   /** Entries that are two although they have one index and one term. */
   readonly unequal: (readonly [one: AppendedCommand, other: AppendedCommand])[] = [];
   /** Two nodes that applied different commands at one index. */
-  readonly torn: (readonly [one: Applied, other: Applied])[] = [];
+  readonly torn: (readonly [one: AppliedCommand, other: AppliedCommand])[] = [];
   readonly entries = new KnownEntries<AppendedCommand>((one, other) => one.command === other.command);
   /** By index. */
-  readonly applied = new Map<number, Applied>();
+  readonly applied = new Map<number, AppliedCommand>();
   /** By term and node: how far it had that term's entries while it was in that term. */
   readonly #held = new Map<number, Map<NodeId, number>>();
 
   /** Takes in a line of a node, after the node's own `TracedNode` has. */
-  hear(traced: TracedNode, told: Told): void {
+  hear(traced: TracedNode, event: TraceEvent): void {
     const { node, term, log, isLeader } = traced;
-    const { line } = told;
+    const { line } = event;
     switch (line.raft) {
       case 'append': {
         if (line.term === term) this.#holds(traced, line.index);
-        if (traced.deleted !== undefined && !isLeader) this.#replaced(traced, line.index, told);
+        if (traced.deleted !== undefined && !isLeader) this.#replaced(traced, line.index, event);
         const follows = log.termAt(line.index - 1);
-        const appended = { node, told, term, entry: line, command: line.command, follows };
+        const appended = { node, event, term, entry: line, command: line.command, follows };
         const other = this.entries.take(appended);
         if (other !== undefined) this.unequal.push([other, appended]);
         return;
       }
       case 'apply':
-        this.#applies({ node, told, term, command: line.command }, line.index);
+        this.#applies({ node, event, term, command: line.command }, line.index);
         return;
       case 'ack':
         keepHighest(this.acknowledgements, {
-          ...{ node, told, term: line.term, isLeader, voting: traced.voting, index: line.index },
+          ...{ node, event, term: line.term, isLeader, voting: traced.voting, index: line.index },
           before: undefined,
           entryTerm: log.termAt(line.index),
         });
@@ -94,23 +94,23 @@ export class TracedCluster {
       case 'commit': {
         const leads = traced.led?.term === line.term;
         const leadership = leads ? this.leaderships.at(-1) : undefined;
-        if (leadership !== undefined && line.entryTerm === line.term) leadership.settled ??= told;
+        if (leadership !== undefined && line.entryTerm === line.term) leadership.settled ??= event;
         const { voting, replaced } = traced;
-        const isRecent = replaced?.at === told.at - 1 || line.index < (replaced?.upTo ?? 0);
+        const isRecent = replaced?.at === event.at - 1 || line.index < (replaced?.upTo ?? 0);
         const before = isRecent ? replaced?.voting : undefined;
-        keepHighest(this.commits, { node, told, isLeader: leads, voting, before, ...line });
+        keepHighest(this.commits, { node, event, isLeader: leads, voting, before, ...line });
         return;
       }
       case 'start':
-        this.restarts.push({ node, told, term });
-        this.#votes(traced, line.vote, told);
+        this.restarts.push({ node, event, term });
+        this.#votes(traced, line.vote, event);
         return;
       case 'vote':
-        this.#votes(traced, line.vote, told);
+        this.#votes(traced, line.vote, event);
         return;
       case 'leader':
         this.leaderships.push({
-          ...{ node, told, term: line.term, log: log.copy() },
+          ...{ node, event, term: line.term, log: log.copy() },
           votings: new Set([traced.voting]),
         });
         return;
@@ -126,7 +126,7 @@ export class TracedCluster {
   }
 
   /** The only node that says it led a term; undefined if there are several. */
-  leaderOf(term: number): Leadership | undefined {
+  leaderOf(term: number): TracedLeadership | undefined {
     const [leader, ...others] = this.leaderships.filter((leadership) => leadership.term === term);
     return others.length === 0 ? leader : undefined;
   }
@@ -136,8 +136,8 @@ export class TracedCluster {
     return this.#held.get(term)?.get(node) ?? 0;
   }
 
-  #votes({ node, term, log, voting }: TracedNode, candidate: NodeId | null, told: Told): void {
-    if (candidate !== null) this.votes.push({ node, told, term, candidate, last: log.last, voting });
+  #votes({ node, term, log, voting }: TracedNode, candidate: NodeId | null, event: TraceEvent): void {
+    if (candidate !== null) this.votes.push({ node, event, term, candidate, last: log.last, voting });
   }
 
   #holds({ node, term }: TracedNode, index: number): void {
@@ -146,19 +146,19 @@ export class TracedCluster {
     if (index > (holders.get(node) ?? 0)) holders.set(node, index);
   }
 
-  #replaced({ node, term, log }: TracedNode, index: number, told: Told): void {
+  #replaced({ node, term, log }: TracedNode, index: number, event: TraceEvent): void {
     if (this.replacements.some((other) => other.node === node && other.term === term)) return;
-    this.replacements.push({ node, told, term, index, entryTerm: log.termAt(index) });
+    this.replacements.push({ node, event, term, index, entryTerm: log.termAt(index) });
   }
 
-  #applies(applied: Applied, index: number): void {
+  #applies(applied: AppliedCommand, index: number): void {
     const firstApplied = this.applied.get(index);
     if (firstApplied === undefined) this.applied.set(index, applied);
     else if (firstApplied.command !== applied.command) this.torn.push([firstApplied, applied]);
   }
 }
 
-function keepHighest(marks: Mark[], mark: Mark): void {
+function keepHighest(marks: LogMark[], mark: LogMark): void {
   const last = marks.at(-1);
   const isSame =
     last?.node === mark.node &&

@@ -1,6 +1,6 @@
 /** A node as its own lines tell of it, up to one of them. */
 import type { NodeId } from '../../history/history.ts';
-import type { Told, TraceLine } from '../../history/trace.ts';
+import type { TraceEvent, TraceLine } from '../../history/trace.ts';
 import { TermLog } from './term-log.ts';
 import type { Voting } from './quorums.ts';
 
@@ -12,7 +12,7 @@ export class TracedNode {
   vote: NodeId | null = null;
   log = new TermLog({ index: 0, term: 0 });
   /** The line of the latest vote or term. */
-  voted: Told | undefined;
+  voted: TraceEvent | undefined;
   /** The latest term that it led, and the end of its log when that began. */
   led: { readonly term: number; readonly from: number } | undefined;
   commit = 0;
@@ -29,11 +29,11 @@ export class TracedNode {
   voting: Voting;
   replaced: { readonly voting: Voting; readonly at: number; readonly upTo: number } | undefined;
   /** The latest entry with a configuration in its log. */
-  configured: { readonly index: number; readonly voting: Voting; readonly told: Told } | undefined;
+  configured: { readonly index: number; readonly voting: Voting; readonly event: TraceEvent } | undefined;
   /** While it counts the entries that a start found: those that it had told of before. */
   counting: { readonly log: TermLog; readonly upTo: number } | undefined;
   /** Entries that it deleted in this term. */
-  deleted: { readonly log: TermLog; readonly from: number; readonly told: Told } | undefined;
+  deleted: { readonly log: TermLog; readonly from: number; readonly event: TraceEvent } | undefined;
 
   /** @param first the configuration that the cluster begins with */
   constructor(node: NodeId, first: Voting) {
@@ -45,11 +45,11 @@ export class TracedNode {
     return this.led?.term === this.term;
   }
 
-  take(told: Told): void {
-    const { line } = told;
+  take(event: TraceEvent): void {
+    const { line } = event;
     switch (line.raft) {
       case 'append':
-        this.#append(line, told);
+        this.#append(line, event);
         return;
       case 'apply':
         if (this.applied === undefined || line.index !== this.applied + 1) this.appliedFrom = line.index;
@@ -61,37 +61,37 @@ export class TracedNode {
         this.commitTerm = line.entryTerm;
         return;
       case 'truncate':
-        this.#truncate(line, told);
+        this.#truncate(line, event);
         return;
       case 'vote':
         if (line.term !== this.term) this.deleted = undefined;
         this.term = line.term;
         this.vote = line.vote;
-        this.voted = told;
+        this.voted = event;
         return;
       case 'leader':
         this.led = { term: line.term, from: this.log.lastIndex };
         return;
       case 'config':
-        this.replaced = { voting: this.voting, at: told.at, upTo: line.index };
+        this.replaced = { voting: this.voting, at: event.at, upTo: line.index };
         this.voting = line;
         return;
       case 'install':
         this.#install(line);
         return;
       case 'start':
-        this.#start(line, told);
+        this.#start(line, event);
         return;
       case 'ack':
         return;
     }
   }
 
-  #start({ term, vote, last, snapshot, snapshotTerm }: LineOf<'start'>, told: Told): void {
+  #start({ term, vote, last, snapshot, snapshotTerm }: LineOf<'start'>, event: TraceEvent): void {
     this.counting = last > snapshot ? { log: this.log, upTo: last } : undefined;
     this.term = term;
     this.vote = vote;
-    this.voted = told;
+    this.voted = event;
     this.log = new TermLog({ index: snapshot, term: snapshotTerm });
     this.led = undefined;
     this.deleted = undefined;
@@ -107,18 +107,18 @@ export class TracedNode {
     if (index >= this.commit) [this.commit, this.commitTerm] = [index, term];
   }
 
-  #append({ index, term, voters, outgoing = [] }: LineOf<'append'>, told: Told): void {
+  #append({ index, term, voters, outgoing = [] }: LineOf<'append'>, event: TraceEvent): void {
     // After a gap only the new entries are known.
     if (index > this.log.lastIndex + 1) this.log = new TermLog({ index: index - 1, term: 0 });
     if (index <= this.log.lastIndex) this.log.truncate(index);
     this.log.append(term);
     if (this.counting !== undefined && index >= this.counting.upTo) this.counting = undefined;
-    if (voters !== undefined) this.configured = { index, voting: { voters, outgoing }, told };
+    if (voters !== undefined) this.configured = { index, voting: { voters, outgoing }, event };
   }
 
-  #truncate({ index }: LineOf<'truncate'>, told: Told): void {
+  #truncate({ index }: LineOf<'truncate'>, event: TraceEvent): void {
     if (index > this.log.lastIndex) return;
-    this.deleted = { log: this.log.copy(), from: index, told };
+    this.deleted = { log: this.log.copy(), from: index, event };
     this.log.truncate(index);
     if (this.configured !== undefined && this.configured.index >= index) this.configured = undefined;
   }

@@ -3,7 +3,7 @@ import type { Status } from '../../history/history.ts';
 import type { Poll } from '../facts/polls.ts';
 
 /** A statement of a status about one place of the log. */
-export interface Statement {
+export interface StatusClaim {
   readonly index: number;
   readonly content: string;
 }
@@ -15,7 +15,7 @@ export interface Statement {
  */
 export function contradictions(
   polls: readonly Poll[],
-  statementIn: (status: Status) => Statement | undefined,
+  statementIn: (status: Status) => StatusClaim | undefined,
 ): (readonly [Poll, Poll])[] {
   const firstStatements = new Map<number, { readonly poll: Poll; readonly content: string }>();
   const found = new Map<string, readonly [Poll, Poll]>();

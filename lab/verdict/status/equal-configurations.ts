@@ -8,7 +8,7 @@ import type { Span } from '../facts/periods.ts';
 import { committedConfiguration, type Poll } from '../facts/polls.ts';
 import { violation, type Finding } from '../property.ts';
 import { listed, seconds } from '../words.ts';
-import { contradictions, type Statement } from './contradictions.ts';
+import { contradictions, type StatusClaim } from './contradictions.ts';
 
 export function differentConfigurations(facts: Facts): Finding[] {
   const contradicting = contradictions(facts.polls, committed);
@@ -27,7 +27,7 @@ function isFromSnapshot({ status }: Poll): boolean {
   return (status.snapshotIndex ?? 0) >= (status.configIndex ?? 0);
 }
 
-function committed(status: Status): Statement | undefined {
+function committed(status: Status): StatusClaim | undefined {
   const configuration = committedConfiguration(status);
   return configuration && { index: configuration.index, content: nameOf(status) };
 }

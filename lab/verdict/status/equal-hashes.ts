@@ -4,7 +4,7 @@ import { ruleOfDifferentHashes } from '../cause/different-hashes.ts';
 import type { Facts } from '../facts/facts.ts';
 import { violation, type Finding } from '../property.ts';
 import { seconds } from '../words.ts';
-import { contradictions, type Statement } from './contradictions.ts';
+import { contradictions, type StatusClaim } from './contradictions.ts';
 
 export function differentHashes(facts: Facts): Finding[] {
   const found = contradictions(facts.polls, applied);
@@ -24,7 +24,7 @@ export function differentHashes(facts: Facts): Finding[] {
   );
 }
 
-function applied({ appliedIndex, appliedHash }: Status): Statement | undefined {
+function applied({ appliedIndex, appliedHash }: Status): StatusClaim | undefined {
   return appliedIndex === undefined || appliedHash === undefined
     ? undefined
     : { index: appliedIndex, content: appliedHash };

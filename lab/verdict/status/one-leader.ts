@@ -32,12 +32,12 @@ export function claims({ pollsByNode }: Facts): Claim[] {
 export function twoLeaders(facts: Facts): Finding[] {
   return [...Map.groupBy(claims(facts), ({ term }) => term)].flatMap(([term, rivals]) => {
     if (rivals.length < 2) return [];
-    const said = rivals.map(
+    const statements = rivals.map(
       ({ node, first, second }) =>
         `${node} said so at ${seconds(first.answeredNs)} and ${seconds(second.answeredNs)}`,
     );
     return violation({
-      summary: `Expected at most one leader in a term, but ${listed(rivals.map(({ node }) => node))} all claimed to lead term ${term}: ${listed(said)}.`,
+      summary: `Expected at most one leader in a term, but ${listed(rivals.map(({ node }) => node))} all claimed to lead term ${term}: ${listed(statements)}.`,
       rule: 'one-leader-a-term',
       events: rivals.flatMap(({ first, second }) => [first.index, second.index]).toSorted((a, b) => a - b),
     });

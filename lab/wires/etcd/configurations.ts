@@ -12,7 +12,7 @@ export const changes = { addVoter: 0, remove: 1, addLearner: 3 };
 /** Nobody leads this term: its entries are in every log from the beginning. */
 const firstTerm = 1;
 
-export class Configurations {
+export class EtcdConfigurations {
   /** By the place of each entry that was heard. Those that follow on an unheard one say nothing. */
   readonly #at = new Map<string, Configuration>();
   /** By their numbers. */

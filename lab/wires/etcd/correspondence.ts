@@ -4,7 +4,7 @@
  */
 import type { NodeId } from '../../history/history.ts';
 import type { Answer, Call, LogEntry } from '../../history/rpc.ts';
-import { Configurations } from './configurations.ts';
+import { EtcdConfigurations } from './configurations.ts';
 import { readAnswer, readCall, types } from './messages.ts';
 import type { Message } from './raftpb.ts';
 
@@ -25,12 +25,12 @@ export class Correspondence {
   readonly #sent = new Map<string, SentCall[]>();
   /** By member, the latest term in which it certainly was. */
   readonly #terms = new Map<NodeId, number>();
-  readonly #configurations: Configurations;
+  readonly #configurations: EtcdConfigurations;
   #calls = 0;
 
   /** @param voters those of the beginning */
   constructor(voters: readonly NodeId[]) {
-    this.#configurations = new Configurations(voters);
+    this.#configurations = new EtcdConfigurations(voters);
   }
 
   /** @returns undefined for a message that says nothing of what the paper has */

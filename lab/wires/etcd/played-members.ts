@@ -6,7 +6,7 @@ import { hash } from 'node:crypto';
 import type { NodeId } from '../../history/history.ts';
 import type { AppendEntries, Call, Configuration, LogEntry } from '../../history/rpc.ts';
 import { Untranslatable } from '../wire.ts';
-import { changeKind, changes, Configurations } from './configurations.ts';
+import { changeKind, changes, EtcdConfigurations } from './configurations.ts';
 import { writeConfChange } from './raftpb.ts';
 
 export class PlayedMembers {
@@ -14,7 +14,7 @@ export class PlayedMembers {
   readonly cluster: string;
   readonly #node: NodeId;
   readonly #addresses: ReadonlyMap<NodeId, string>;
-  readonly #configurations: Configurations;
+  readonly #configurations: EtcdConfigurations;
 
   /**
    * @param node the real one
@@ -30,7 +30,7 @@ export class PlayedMembers {
     this.cluster = clusterIdOf(voters.map((name) => ids.get(name) ?? 0n));
     this.#node = node;
     this.#addresses = addresses;
-    this.#configurations = new Configurations(voters);
+    this.#configurations = new EtcdConfigurations(voters);
     for (const [name, id] of ids) this.#configurations.knows(String(id), name);
   }
 

@@ -2,9 +2,9 @@
 import type { SecureContextOptions } from 'node:tls';
 import type { NodeId } from '../../history/history.ts';
 import type { Answer, Call } from '../../history/rpc.ts';
-import type { AnswerRead, CallRead, Ends, Wire, WireConnection } from '../wire.ts';
+import type { WireAnswer, WireCall, Ends, Wire, WireConnection } from '../wire.ts';
 import { Messages } from './messages.ts';
-import { Unfinished, Unpacker } from './msgpack.ts';
+import { UnfinishedMessage, Unpacker } from './msgpack.ts';
 
 /** The nodes' messages are those of hashicorp/raft, over its own transport. The server IDs are the nodes' names. */
 export interface HashicorpRaft {
@@ -48,7 +48,7 @@ class Connection implements WireConnection {
     this.#firstByte = firstByte;
   }
 
-  readCalls(bytes: Buffer): CallRead[] {
+  readCalls(bytes: Buffer): WireCall[] {
     return this.#read('calls', bytes, (from) => {
       if (this.#firstByte !== undefined && from.natural(1) !== this.#firstByte)
         throw new Error(
@@ -62,7 +62,7 @@ class Connection implements WireConnection {
     });
   }
 
-  readAnswers(bytes: Buffer): AnswerRead[] {
+  readAnswers(bytes: Buffer): WireAnswer[] {
     return this.#read('answers', bytes, (from) => {
       const [oldest] = this.#open;
       if (oldest === undefined) throw new Error('an answer came to no call');
@@ -101,7 +101,7 @@ class Connection implements WireConnection {
         begun[which] = begun[which].subarray(from.at);
       }
     } catch (error) {
-      if (!(error instanceof Unfinished)) throw error;
+      if (!(error instanceof UnfinishedMessage)) throw error;
     }
     return messages;
   }

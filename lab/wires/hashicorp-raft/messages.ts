@@ -4,7 +4,7 @@
  */
 import type { Answer, Call, Configuration, LogEntry } from '../../history/rpc.ts';
 import type { NodeId } from '../../history/history.ts';
-import { pack, Unpacker, type Fields, type Packed } from './msgpack.ts';
+import { pack, Unpacker, type Fields, type PackedValue } from './msgpack.ts';
 
 /** By the byte with which a call begins. */
 const types = ['AppendEntries', 'RequestVote', 'InstallSnapshot', 'TimeoutNow', 'RequestPreVote'] as const;
@@ -179,7 +179,7 @@ function readEntry({ Term, Type, Data, Extensions }: Fields): LogEntry {
   return { term, command: { data: text(Data), extensions: text(Extensions) } };
 }
 
-function readConfiguration(data: Packed | undefined): Configuration {
+function readConfiguration(data: PackedValue | undefined): Configuration {
   const { Servers } = new Unpacker((data ?? none) as Buffer).fields();
   const servers = (Servers ?? []) as readonly Fields[];
   const named = (isVoter: boolean): NodeId[] =>
@@ -187,6 +187,6 @@ function readConfiguration(data: Packed | undefined): Configuration {
   return { voters: named(true), learners: named(false) };
 }
 
-const number = (value: Packed | undefined): number => Number(value ?? 0);
-const text = (value: Packed | undefined): string => ((value ?? none) as Buffer).toString('latin1');
+const number = (value: PackedValue | undefined): number => Number(value ?? 0);
+const text = (value: PackedValue | undefined): string => ((value ?? none) as Buffer).toString('latin1');
 const bytes = (value: string): Buffer | null => (value === '' ? null : Buffer.from(value, 'latin1'));

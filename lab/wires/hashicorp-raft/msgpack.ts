@@ -4,15 +4,15 @@
  * https://github.com/msgpack/msgpack/blob/master/spec.md
  */
 
-export type Packed = null | boolean | number | Buffer | readonly Packed[] | Fields;
+export type PackedValue = null | boolean | number | Buffer | readonly PackedValue[] | Fields;
 
 export interface Fields {
-  readonly [name: string]: Packed;
+  readonly [name: string]: PackedValue;
 }
 
 /** Thrown where the rest of a message is still on its way. */
-export class Unfinished extends Error {
-  override readonly name = 'Unfinished';
+export class UnfinishedMessage extends Error {
+  override readonly name = 'UnfinishedMessage';
 }
 
 export class Unpacker {
@@ -26,7 +26,7 @@ export class Unpacker {
 
   bytes(length: number): Buffer {
     const from = this.at;
-    if (from + length > this.#bytes.length) throw new Unfinished();
+    if (from + length > this.#bytes.length) throw new UnfinishedMessage();
     this.at += length;
     return this.#bytes.subarray(from, this.at);
   }
@@ -44,7 +44,7 @@ export class Unpacker {
     return (this.value() as Buffer).toString();
   }
 
-  value(): Packed {
+  value(): PackedValue {
     const head = this.natural(1);
     if (head < 0x80) return head;
     if (head < 0x90) return this.#fields(head - 0x80);
@@ -64,7 +64,7 @@ export class Unpacker {
     return head === 0xc0 ? null : head === 0xc3;
   }
 
-  #list(length: number): Packed[] {
+  #list(length: number): PackedValue[] {
     return Array.from({ length }, () => this.value());
   }
 
@@ -88,7 +88,7 @@ export class Unpacker {
 const integer = (bytes: Buffer): number =>
   Number(BigInt.asIntN(8 * bytes.length, BigInt(`0x${bytes.toString('hex')}`)));
 
-export function pack(value: Packed): Buffer {
+export function pack(value: PackedValue): Buffer {
   if (value === null) return Buffer.of(0xc0);
   if (typeof value === 'boolean') return Buffer.of(value ? 0xc3 : 0xc2);
   if (typeof value === 'number') {
@@ -105,7 +105,8 @@ export function pack(value: Packed): Buffer {
   ]);
 }
 
-const isList = (value: readonly Packed[] | Fields): value is readonly Packed[] => Array.isArray(value);
+const isList = (value: readonly PackedValue[] | Fields): value is readonly PackedValue[] =>
+  Array.isArray(value);
 
 /** The longest form is valid for every length. */
 function head(kind: number, length: number): Buffer {

@@ -11,7 +11,7 @@ import { promisify } from 'node:util';
 import type Docker from 'dockerode';
 import { LabError, messageOf } from '../../../lab-error.ts';
 import { followImage } from './image-stream.ts';
-import { hasImage, pullImage, type Progress } from './pull-image.ts';
+import { hasImage, pullImage, type ShowLine } from './pull-image.ts';
 
 const run = promisify(execFile);
 const rootBytesMax = 2 ** 30;
@@ -36,7 +36,7 @@ export function requireWorkspace(whyNeeded: string, from: string = import.meta.d
 export async function prepareBaseImage(
   engine: Docker,
   workspace: string,
-  progress?: Progress,
+  progress?: ShowLine,
 ): Promise<string> {
   if (await hasImage(engine, pulledBase)) return pulledBase;
   const script = join(workspace, 'docker', 'offline', 'base-root.sh');

@@ -9,7 +9,7 @@ import { tolerate } from '../engine.ts';
 import { reaperImage } from '../labels.ts';
 import { prepareBaseImage, requireWorkspace } from './base-image.ts';
 import { buildImage } from './build-image.ts';
-import { hasImage, pullImage, type Progress } from './pull-image.ts';
+import { hasImage, pullImage, type ShowLine } from './pull-image.ts';
 import { referenceNodeDirectory } from '../../reference-node.ts';
 
 const toxiproxyImage = 'ghcr.io/shopify/toxiproxy:2.12.0';
@@ -20,7 +20,7 @@ const imagesKept = 4;
  * The name of the proxy's image, which the engine holds when this resolves: Toxiproxy, or the lab's own if no registry was in
  * reach. Rejects with `LabError('image')`.
  */
-export async function prepareLabImages(engine: Docker, progress?: Progress): Promise<string> {
+export async function prepareLabImages(engine: Docker, progress?: ShowLine): Promise<string> {
   if (await hasImage(engine, toxiproxyImage)) return toxiproxyImage;
   // The registry was out of reach before: another try would cost every run its silence.
   if (await hasImage(engine, ownProxy)) return prepareOwnProxy(engine, progress);
@@ -38,7 +38,7 @@ export async function prepareLabImages(engine: Docker, progress?: Progress): Pro
   }
 }
 
-async function prepareOwnProxy(engine: Docker, progress?: Progress): Promise<string> {
+async function prepareOwnProxy(engine: Docker, progress?: ShowLine): Promise<string> {
   const workspace = requireWorkspace(
     `${toxiproxyImage} cannot be pulled, and the image of the lab's own proxy is built from a checkout of Raft Lab. Make a registry reachable, or use --cluster process.`,
   );
@@ -54,7 +54,7 @@ async function prepareOwnProxy(engine: Docker, progress?: Progress): Promise<str
  * The name of the reference node's image, which the engine holds when this resolves. The node's programs are
  * in `/app/node`, so that a mutant can be run with another command. Rejects with `LabError('image')`.
  */
-export async function prepareNodeImage(engine: Docker, progress: Progress): Promise<string> {
+export async function prepareNodeImage(engine: Docker, progress: ShowLine): Promise<string> {
   const programs = await referenceNodeDirectory();
   // The node's own checkout: the lab's modules may lie in another one, and be linked here.
   const workspace = requireWorkspace(
@@ -81,7 +81,7 @@ interface CheckoutImage {
 export async function prepareCheckoutImage(
   engine: Docker,
   { repository, workspace, dockerfile, files }: CheckoutImage,
-  progress?: Progress,
+  progress?: ShowLine,
 ): Promise<string> {
   const hash = createHash('sha256');
   for (const file of [dockerfile, ...files]) hash.update(await readFile(join(workspace, file)));

@@ -4,7 +4,7 @@ import { followImage } from './image-stream.ts';
 import { LabError, messageOf } from '../../../lab-error.ts';
 
 /** Shows the user a line while images are prepared. */
-export type Progress = (line: string) => void;
+export type ShowLine = (line: string) => void;
 
 const patience = {
   /**
@@ -48,7 +48,7 @@ export async function hasImage(engine: Docker, image: string): Promise<boolean> 
 }
 
 /** Pulls the image unless the engine holds it. Rejects with `LabError('image')`. */
-export async function requireImage(engine: Docker, image: string, progress?: Progress): Promise<void> {
+export async function requireImage(engine: Docker, image: string, progress?: ShowLine): Promise<void> {
   try {
     if (await hasImage(engine, image)) return;
     progress?.(`pulling ${image}`);

@@ -70,7 +70,7 @@ function textOf(event: unknown): string {
 
 /** The engine's words, which its client's types do not know. */
 const withSize: object = { size: true };
-interface Sized {
+interface ContainerSize {
   readonly SizeRootFs?: number;
 }
 
@@ -103,7 +103,7 @@ class BuildStep {
   /** The bytes that the commands have written so far, finished layers included. */
   async diskUse(): Promise<DiskUse> {
     try {
-      const { SizeRootFs: bytes } = ((await this.#container?.inspect(withSize)) ?? {}) as Sized;
+      const { SizeRootFs: bytes } = ((await this.#container?.inspect(withSize)) ?? {}) as ContainerSize;
       if (bytes !== undefined) {
         this.#firstBytes ??= bytes;
         this.#lastBytes = bytes;

@@ -2,7 +2,7 @@ import type { NodeId } from '../../../history/history.ts';
 import { Correspondence } from '../../../wires/etcd/correspondence.ts';
 import { MemberConnection } from '../../../wires/etcd/member-connection.ts';
 import type { Wire } from '../../../wires/wire.ts';
-import { Exchange, type Way } from './exchange.ts';
+import { CallRecorder, type Way } from './call-recorder.ts';
 import type { MessageRecord } from './message-record.ts';
 import type { Piece } from './spool.ts';
 
@@ -12,7 +12,7 @@ type Reader = (piece: Piece) => void;
 /** The node that dialled calls, and the other one answers. */
 export function callsAndAnswers(wire: Wire, record: MessageRecord): (way: Way) => Reader {
   return (way) => {
-    const exchange = new Exchange(record);
+    const exchange = new CallRecorder(record);
     const reader = wire.open(way);
     // For answers to requests that were sent again. Nothing tells to which they belong if answers only keep an order.
     const repeatsReader = wire.answersInOrder ? undefined : wire.open(way);
@@ -33,7 +33,7 @@ export function lettersOfMembers(
   record: MessageRecord,
   ways: readonly Way[],
 ): (way: Way) => Reader {
-  const exchange = new Exchange(record);
+  const exchange = new CallRecorder(record);
   const correspondence = new Correspondence(voters);
   return (way) => {
     const connection = new MemberConnection();

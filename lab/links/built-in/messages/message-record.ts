@@ -1,7 +1,7 @@
 /** Writes the record of messages between nodes; `lab/history/messages.ts` has its lines. */
 import { closeSync, openSync, writeFileSync } from 'node:fs';
 import type { NodeId } from '../../../history/history.ts';
-import { shortAnswer, shortCall, type Passed } from '../../../history/messages.ts';
+import { shortAnswer, shortCall, type MessageLine } from '../../../history/messages.ts';
 import type { Answer, Call } from '../../../history/rpc.ts';
 import type { Piece } from './spool.ts';
 
@@ -16,7 +16,7 @@ export class MessageRecord implements Disposable {
   #calls = 0;
   #beats = 0;
   /** A gap before the first message. It is written with that message, if one comes. */
-  #missed: Passed | undefined;
+  #missed: MessageLine | undefined;
   #hasGap = false;
 
   constructor(path: string) {
@@ -54,7 +54,7 @@ export class MessageRecord implements Disposable {
     closeSync(this.#file);
   }
 
-  #keep(passed: Passed): void {
+  #keep(passed: MessageLine): void {
     const { time } = passed;
     if (this.#beats > 0) this.#waiting += `${JSON.stringify({ time, beats: this.#beats })}\n`;
     this.#beats = 0;

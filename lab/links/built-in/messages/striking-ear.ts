@@ -1,7 +1,7 @@
 import { connect } from 'node:net';
 import type { Flow } from '../../links.ts';
 import { parseAddress } from '../address.ts';
-import type { Outlet } from '../stage.ts';
+import type { Outlet } from '../toxic-stage.ts';
 import type { MessageFault } from './message-fault.ts';
 import type { HeardConnection } from './wiretap.ts';
 

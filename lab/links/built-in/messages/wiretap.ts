@@ -5,7 +5,7 @@ import { messageOf } from '../../../lab-error.ts';
 import { wireFor } from '../../../wires/wire-for.ts';
 import type { Wire } from '../../../wires/wire.ts';
 import { callsAndAnswers, lettersOfMembers } from './message-readers.ts';
-import type { Way } from './exchange.ts';
+import type { Way } from './call-recorder.ts';
 import { MessageFault, type messageFaultSchema } from './message-fault.ts';
 import { MessageRecord } from './message-record.ts';
 import { Spool, type Side } from './spool.ts';

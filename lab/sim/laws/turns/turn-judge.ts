@@ -10,7 +10,7 @@ import type { LogIndex, NodeId } from '@raft-lab/node/core/ids.ts';
 import type { Message } from '@raft-lab/node/core/messages.ts';
 import type { Timing } from '@raft-lab/node/core/state.ts';
 import type { RaftStatus } from '@raft-lab/node/core/status.ts';
-import type { ReportLaw } from '../law-broken.ts';
+import type { ReportLaw } from '../law-violation.ts';
 import type { ShadowLog } from '../shadow-log.ts';
 import { ChangeJudge } from './changes.ts';
 import { ElectionJudge } from './elections.ts';

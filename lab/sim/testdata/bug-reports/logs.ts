@@ -9,7 +9,7 @@ import { raftRules } from '@raft-lab/node/core/rules.ts';
 import type { State } from '@raft-lab/node/core/state.ts';
 import { ByteReader, ByteWriter } from '@raft-lab/node/encoding/bytes.ts';
 import type { SessionKey } from '@raft-lab/node/registers/command.ts';
-import type { Applied } from '@raft-lab/node/registers/registers.ts';
+import type { AppliedCommand } from '@raft-lab/node/registers/registers.ts';
 import { Registers } from '@raft-lab/node/registers/registers.ts';
 import { Sessions } from '@raft-lab/node/registers/sessions.ts';
 import type { ChangeParts, Mutations } from '@raft-lab/node/mutants/mutant.ts';
@@ -85,7 +85,7 @@ class CutsAtSnapshot extends Cutting {
 const unknownAnswer = '\0unknown';
 
 class SetsNumberBack extends Registers {
-  override apply(entry: Entry): Applied | null {
+  override apply(entry: Entry): AppliedCommand | null {
     const applied = super.apply(entry);
     if (applied?.command.session == null) return applied;
     const { command, answer } = applied;

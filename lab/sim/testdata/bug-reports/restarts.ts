@@ -5,7 +5,7 @@ import { isVoter, members, votersOnly } from '@raft-lab/node/core/configuration.
 import type { LogIndex } from '@raft-lab/node/core/ids.ts';
 import { countVotes } from '@raft-lab/node/core/election.ts';
 import { Raft } from '@raft-lab/node/core/raft.ts';
-import type { Candidate, RaftOptions, Recovered } from '@raft-lab/node/core/state.ts';
+import type { Candidate, RaftOptions, RecoveredState } from '@raft-lab/node/core/state.ts';
 import type { Mutations } from '@raft-lab/node/mutants/mutant.ts';
 import { withCore } from '@raft-lab/node/mutants/wrong-core.ts';
 import { OpenRaft } from './open-raft.ts';
@@ -53,7 +53,7 @@ class BeginsAlone extends Raft {
   }
 }
 
-function addsVoter({ entries, configuration }: Recovered): boolean {
+function addsVoter({ entries, configuration }: RecoveredState): boolean {
   return entries.some(
     ({ payload }) =>
       payload.kind === 'configuration' &&

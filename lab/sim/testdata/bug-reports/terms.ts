@@ -4,7 +4,7 @@ import type { Entry } from '@raft-lab/node/core/entry.ts';
 import type { NodeId, Term } from '@raft-lab/node/core/ids.ts';
 import { becomeFollower } from '@raft-lab/node/core/roles.ts';
 import { ByteReader } from '@raft-lab/node/encoding/bytes.ts';
-import type { Applied } from '@raft-lab/node/registers/registers.ts';
+import type { AppliedCommand } from '@raft-lab/node/registers/registers.ts';
 import { Registers } from '@raft-lab/node/registers/registers.ts';
 import { Sessions } from '@raft-lab/node/registers/sessions.ts';
 import type { Mutations } from '@raft-lab/node/mutants/mutant.ts';
@@ -84,7 +84,7 @@ class MissesAbsentLearners extends OpenRaft {
 class RepeatsAsSuccess extends Registers {
   #known = new Sessions();
 
-  override apply(entry: Entry): Applied | null {
+  override apply(entry: Entry): AppliedCommand | null {
     const applied = super.apply(entry);
     const session = applied?.command.session ?? null;
     if (applied === null || session === null || applied.answer.kind === 'superseded') return applied;

@@ -17,9 +17,9 @@ const names = new Set(['voters', 'outgoing']);
 const texts = new Set(['vote', 'command']);
 
 /** The traces of nodes, each of which has its lines separated by commas. */
-export function tracesOf(told: Readonly<Record<string, string>>): Traces {
+export function tracesOf(event: Readonly<Record<string, string>>): Traces {
   return new Map(
-    Object.entries(told).map(([node, text]) => {
+    Object.entries(event).map(([node, text]) => {
       const lines = text.split(',').map((line) => `${JSON.stringify(lineOf(line.trim()))}\n`);
       return [node, readTrace(lines.join(''), problem)];
     }),
@@ -32,7 +32,7 @@ export function timed(traces: Traces): Traces {
   return new Map(
     [...traces].map(([node, trace]) => [
       node,
-      trace.map((told, at) => ({ ...told, timeNs: (at + 1) * second })),
+      trace.map((event, at) => ({ ...event, timeNs: (at + 1) * second })),
     ]),
   );
 }

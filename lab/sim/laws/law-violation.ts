@@ -3,14 +3,14 @@ import type { NodeId } from '../../links/links.ts';
 import type { BrokenRule } from '../../verdict/rules/breach.ts';
 
 /**
- * Takes a law that a node breaks, if it does. It may throw `LawBroken` to end the node, or let it go on: then
+ * Takes a law that a node breaks, if it does. It may throw `LawViolation` to end the node, or let it go on: then
  * the laws report the law again after each step that still breaks it.
  */
 export type ReportLaw = (node: NodeId, broken: BrokenRule | undefined) => void;
 
 /** Ends the node that broke a law. */
-export class LawBroken extends Error {
-  override readonly name = 'LawBroken';
+export class LawViolation extends Error {
+  override readonly name = 'LawViolation';
   readonly law: Law;
 
   constructor(law: Law, message: string) {

@@ -28,7 +28,7 @@ interface RecordedCall {
 }
 
 /** Records calls with the answers to them. Heartbeats that say nothing new are only counted. */
-export class Exchange {
+export class CallRecorder {
   readonly #record: MessageRecord;
   readonly #calls = new Map<number, RecordedCall>();
 

@@ -4,7 +4,7 @@ import { usage } from '../lab-error.ts';
 import type { Utterance } from '../rules/conversation.ts';
 import { IdleClusters, type OpenCluster } from '../rules/idle-clusters.ts';
 import { inSpiteOfLoad, NodeNotAskable } from '../rules/learn-from.ts';
-import { Broken, isSilence, NotSetUp } from '../rules/outcome.ts';
+import { RuleBreach, isSilence, NotSetUp } from '../rules/outcome.ts';
 import { usualSettings, type SceneSettings } from '../rules/scene-settings.ts';
 import { Scene } from '../rules/scene.ts';
 import { conclude } from './conclusion.ts';
@@ -54,7 +54,7 @@ export const sendsNoSnapshot = 'the node sends no snapshot';
 /** A test stays open if the lab stands still so often while it is played. */
 const standstillsMax = 5;
 
-export class Stage implements AsyncDisposable {
+export class SmallTestRunner implements AsyncDisposable {
   readonly #opener: Opener;
   readonly #clusters: IdleClusters;
   readonly #supply: Supply;
@@ -182,7 +182,7 @@ async function playOnce(
     return { ...ended(), outcome: 'kept' };
   } catch (error) {
     const cause = scene.judge.breach ?? error;
-    if (cause instanceof Broken) {
+    if (cause instanceof RuleBreach) {
       const isProved = cause instanceof ProvedMistake;
       // A line that is none of docs/rpc.md breaks no rule of Raft.
       const mistake = isProved ? cause.mistake : (cause.rule ?? 'messages');

@@ -6,7 +6,7 @@ export interface Outlet {
 }
 
 /** The effect of one toxic on one direction of one connection. */
-export interface Stage extends Outlet {
+export interface ToxicStage extends Outlet {
   /** The attributes of the toxic have changed. */
   update(): void;
   /** The toxic was removed: hands on the bytes that it kept, or ends a connection whose bytes were lost. */

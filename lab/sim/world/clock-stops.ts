@@ -9,7 +9,7 @@ import type { VirtualTime } from './virtual-time.ts';
  * The same parts, which tell the clock when they answer somebody.
  * @param incarnation by which the node knows its own clients' commands
  */
-export function settling(parts: Composition, incarnation: number, time: VirtualTime): Composition {
+export function withClockStops(parts: Composition, incarnation: number, time: VirtualTime): Composition {
   return {
     ...parts,
     createRaft(options) {

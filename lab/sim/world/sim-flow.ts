@@ -25,7 +25,7 @@ export interface Parcel {
 /** Resets of one connection come no faster than this, since it first has to be dialled again. */
 const redialMs = 20;
 
-export class Flow {
+export class SimFlow {
   readonly #time: VirtualTime;
   readonly #random: Random;
   readonly #effects = new Map<string, LinkEffect[]>();

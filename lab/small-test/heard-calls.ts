@@ -1,9 +1,9 @@
 /** The messages of a run as calls with their answers. */
-import type { Passed } from '../history/messages.ts';
+import type { MessageLine } from '../history/messages.ts';
 import type { Answer, AppendEntries, Call } from '../history/rpc.ts';
 import type { NodeId } from '../links/links.ts';
 
-export interface Exchange {
+export interface HeardCall {
   readonly atNs: number;
   readonly from: NodeId;
   readonly to: NodeId;
@@ -14,11 +14,11 @@ export interface Exchange {
   readonly reply: { readonly atNs: number; readonly answer: Answer } | undefined;
 }
 
-export type Append = Exchange & { readonly call: AppendEntries };
+export type Append = HeardCall & { readonly call: AppendEntries };
 
 /** In the order in which the calls were sent, up to the first message that the lab could not read. */
-export function exchangesOf(messages: readonly Passed[]): readonly Exchange[] {
-  const calls = new Map<number, { -readonly [Field in keyof Exchange]: Exchange[Field] }>();
+export function exchangesOf(messages: readonly MessageLine[]): readonly HeardCall[] {
+  const calls = new Map<number, { -readonly [Field in keyof HeardCall]: HeardCall[Field] }>();
   for (const passed of messages) {
     if ('unheard' in passed) break;
     if ('call' in passed) {
@@ -32,4 +32,5 @@ export function exchangesOf(messages: readonly Passed[]): readonly Exchange[] {
   return [...calls.values()];
 }
 
-export const isAppending = (exchange: Exchange): exchange is Append => exchange.call.type === 'AppendEntries';
+export const isAppending = (exchange: HeardCall): exchange is Append =>
+  exchange.call.type === 'AppendEntries';
