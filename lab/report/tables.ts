@@ -36,7 +36,8 @@ export function faultTable({ faults }: TimelineData): string {
     cell(`<button data-step="${escaped(step)}">Show</button>`),
   ]);
   const head = `<th>step</th><th>fault</th>${numberHead('in force from')}${numberHead('to')}<th>timeline</th>`;
-  return `<details><summary>Faults (${faults.length}), with the nodes that they struck</summary><div class="scroll" tabindex="0">${table(head, rows)}</div></details>`;
+  const count = faults.length === 1 ? '1 fault' : `${faults.length} faults`;
+  return `<details><summary>${count}, with the nodes that were struck</summary><div class="scroll" tabindex="0">${table(head, rows)}</div></details>`;
 }
 
 export function planDetails(plan: Plan): string {
