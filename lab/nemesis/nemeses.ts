@@ -35,6 +35,6 @@ const nemeses: { readonly [Kind in FaultKind]: Nemesis<Extract<Fault, { kind: Ki
 };
 
 export function nemesisFor(fault: Fault): Nemesis {
-  // The table pairs each kind with the package for it, which is more than the compiler can follow.
+  // The table pairs each kind with its nemesis, which is more than the compiler can follow.
   return nemeses[fault.kind];
 }

@@ -1,5 +1,5 @@
 /**
- * The interface of a fault package. It resolves its target when the step's time has come, puts the fault in
+ * A nemesis carries out one kind of fault. It resolves its target when the step's time has come, puts the fault in
  * force, and takes it back. It knows the cluster's ports and nothing behind them.
  */
 import type { Random } from '@raft-lab/workloads';

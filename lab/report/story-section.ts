@@ -2,7 +2,7 @@
 import { drawRing } from '../diagram/ring.ts';
 import { drawSpaceTime } from '../diagram/space-time.ts';
 import { escaped } from '../escape.ts';
-import { stretchesBefore } from '../story/passages.ts';
+import { stretchesBefore } from '../story/message-arrows.ts';
 import { playedIn } from '../story/playground-scenes.ts';
 import { markSigns, type StoryStep, type Story } from '../story/story.ts';
 import { sidesOf } from '../story/story-lines.ts';

@@ -21,7 +21,7 @@ export interface ShrinkOptions {
 /** Steps that fail by luck would lead astray. */
 const timesInARow = 2;
 const timesAtTheEnd = 5;
-/** When the time is over, only so many more are made sure of. */
+/** After the time is over, at most so many candidates are played again to confirm that they fail. */
 const lateTries = 2;
 /** How many of the last steps are tried before all others. */
 const endings = [2, 4, 8, 16, 32];
@@ -127,7 +127,7 @@ class Shrinking {
   async #once(steps: readonly Step[]): Promise<FailingSteps | undefined> {
     const play = await this.#options.play(steps);
     const { mistake } = this.#shortest.play;
-    // A broken rule explains a wrong answer, and not the other way round.
+    // Fewer steps must show the same mistake. Only a wrong answer may give way to the broken rule that causes it.
     if (play.outcome !== 'broken' || (play.mistake !== mistake && mistake !== 'answers')) return undefined;
     return { steps: steps.slice(0, play.steps), play };
   }

@@ -193,7 +193,7 @@ function chosen(
   }
   // If the cluster does nothing, the last repair is a step.
   const healed = happenings.some(({ isLast }) => isLast) ? disruptions.findLast(isRepair) : undefined;
-  const fall = isRestart ? fallOf(mistake.node, mistake.atNs, disruptions) : undefined;
+  const fall = isRestart ? lastCrashOf(mistake.node, mistake.atNs, disruptions) : undefined;
   const room = stepsMax - happenings.length - (own ? 1 : 0);
   const context = [...new Set([fall, healed, ...leaders, ...causes])]
     .filter((one) => one !== undefined)
@@ -218,7 +218,7 @@ function reasonBetween(
   return between.findLast(({ nodes }) => nodes.includes(leader.node)) ?? between.at(-1);
 }
 
-function fallOf(
+function lastCrashOf(
   node: NodeId | undefined,
   atNs = 0,
   disruptions: readonly Disruption[],

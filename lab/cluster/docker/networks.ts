@@ -10,7 +10,7 @@ import type { ClusterOptions } from '../cluster.ts';
 import { runningNodes } from '../launch.ts';
 import { freeSubnets, parseCidr, parseRoutes, type AddressRange, type Subnet } from './subnets.ts';
 
-/** Concurrent runs may take a subnet between our look and our wish; then the next one is tried. */
+/** Another run may take a free subnet before this one creates its network; then the next one is tried. */
 const attemptsMax = 100;
 
 export interface LabNetwork {

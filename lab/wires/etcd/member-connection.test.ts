@@ -1,6 +1,6 @@
 /** The bytes between two members of etcd, in whatever pieces they come. */
 import { expect, test } from '@jest/globals';
-import { Correspondence } from './correspondence.ts';
+import { CallMatcher } from './call-matcher.ts';
 import { MemberConnection } from './member-connection.ts';
 import { writeMessage, type Message } from './raftpb.ts';
 
@@ -62,7 +62,7 @@ test('messages in requests, with answers that say nothing', () => {
 });
 
 test('an answer finds its call, and changes of members become whole configurations', () => {
-  const said = new Correspondence(['n1', 'n2', 'n3']);
+  const said = new CallMatcher(['n1', 'n2', 'n3']);
   const from = (name: string, to: string, message: object) =>
     said.hear(name, to, { ...blank, ...(name === 'n1' ? ends : { from: '8', to: '7' }), ...message });
   const removal = { type: 1, term: 2, index: 5, data: Buffer.from([0x10, 1, 0x18, 8]) };

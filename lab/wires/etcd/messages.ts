@@ -40,7 +40,7 @@ export function writeCall(call: Call, isHeartbeat: boolean): Partial<Message> {
     }
     case 'AppendEntries': {
       const { prevLogIndex: index, prevLogTerm: logTerm, leaderCommit: commit } = call;
-      // A member ends if it lacks what is committed.
+      // etcd panics if a heartbeat names a commit index beyond its log.
       if (isHeartbeat) return { type: types.heartbeat, term, commit: Math.min(commit, index) };
       const entries = call.entries.map((entry, at) => writeEntry(entry, index + 1 + at));
       return { type: types.app, term, index, logTerm, entries, commit };

@@ -108,7 +108,7 @@ func readShape(structure reflect.Type, call string) (shape, []string) {
 		}
 	}
 	if strings.HasSuffix(call, "answer") {
-		return found, problems // the lab reads no more of it, and a model fills in the rest
+		return found, problems // the lab reads no other field of an answer; model.go fills them in
 	}
 	for i := 0; i < structure.NumField(); i++ {
 		name := fieldName(structure, i)
@@ -121,7 +121,7 @@ func readShape(structure reflect.Type, call string) (shape, []string) {
 	return found, problems
 }
 
-// isOfUse has the hints that fit a field.
+// isOfUse marks each of the user's hints that named a field of the messages.
 var isOfUse = map[string]bool{}
 
 // candidates returns one field if it is certain, and otherwise all that come into question.

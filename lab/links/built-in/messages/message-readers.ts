@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../history/history.ts';
-import { Correspondence } from '../../../wires/etcd/correspondence.ts';
+import { CallMatcher } from '../../../wires/etcd/call-matcher.ts';
 import { MemberConnection } from '../../../wires/etcd/member-connection.ts';
 import type { Wire } from '../../../wires/wire.ts';
 import { CallRecorder, type Way } from './call-recorder.ts';
@@ -34,7 +34,7 @@ export function lettersOfMembers(
   ways: readonly Way[],
 ): (way: Way) => Reader {
   const exchange = new CallRecorder(record);
-  const correspondence = new Correspondence(voters);
+  const matcher = new CallMatcher(voters);
   return (way) => {
     const connection = new MemberConnection();
     const ends = { from: way.to, to: way.from };
@@ -43,7 +43,7 @@ export function lettersOfMembers(
       if (piece.side === 'answer again') return;
       const [sender, other] = piece.side === 'request' ? [way, back] : [back, way];
       for (const message of connection.read(piece.side, piece.bytes)) {
-        const content = correspondence.hear(sender.from, other.from, message);
+        const content = matcher.hear(sender.from, other.from, message);
         if (content === undefined) continue;
         if ('call' in content) exchange.asks(sender, content.id, content.call, piece);
         else exchange.answers(content.re, content.answer, piece);

@@ -20,7 +20,7 @@ export type CallOrAnswer =
 /** More than a leader sends before it waits for answers. */
 const sentMax = 4_096;
 
-export class Correspondence {
+export class CallMatcher {
   /** The last calls of each member to each other one. */
   readonly #sent = new Map<string, SentCall[]>();
   /** By member, the latest term in which it certainly was. */

@@ -3,7 +3,7 @@ import type { Passage } from '../diagram/moment.ts';
 import { readTrace } from '../history/trace.ts';
 import { smallRun } from '../report/testdata/small-run.ts';
 import { smallTraces } from '../report/testdata/small-traces.ts';
-import { passagesIn, stretchesBefore } from './passages.ts';
+import { passagesIn, stretchesBefore } from './message-arrows.ts';
 
 const passages = passagesIn(smallTraces)(0, Infinity);
 
