@@ -1,7 +1,7 @@
 /** Everything that was said while a question was asked: the evidence. */
 import type { Topic } from '../diagram/moment.ts';
 import type { Answer, Call, LogEntry } from '../history/rpc.ts';
-import { isHeartbeat } from './calls.ts';
+import { isHeartbeat, isPreVote } from './calls.ts';
 
 export interface Utterance {
   readonly atMs: number;
@@ -57,14 +57,12 @@ export function utteranceOf(from: string, to: string, call: Call, answer?: Answe
   return { ...about, kind: 'answer', says: answerInWords(answer, call) };
 }
 
-const isPreVote = (call: Call): boolean => call.type === 'RequestVote' && call.preVote === true;
-
 function callInWords(call: Call): string {
   const { type, term } = call;
   const head = `${type} term ${term}`;
   switch (call.type) {
     case 'RequestVote':
-      return `${head}${call.preVote === true ? ' (pre-vote)' : ''}, log ends at ${call.lastLogIndex} (term ${call.lastLogTerm})`;
+      return `${head}${isPreVote(call) ? ' (pre-vote)' : ''}, log ends at ${call.lastLogIndex} (term ${call.lastLogTerm})`;
     case 'AppendEntries':
       return `${head}, after ${call.prevLogIndex} (term ${call.prevLogTerm}), ${entriesInWords(call.entries)}, commit ${call.leaderCommit}`;
     case 'InstallSnapshot':

@@ -89,8 +89,8 @@ export class SceneJudge {
     };
   }
 
-  say(from: string, to: string, kind: Utterance['kind'], says: string, more: Partial<Utterance> = {}): void {
-    this.#add({ from, to, kind, says, topic: 'entries', ...more });
+  say(from: string, to: string, kind: Utterance['kind'], says: string): void {
+    this.#add({ from, to, kind, says, topic: 'entries' });
   }
 
   #add(utterance: Omit<Utterance, 'atMs'>): void {
