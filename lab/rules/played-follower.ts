@@ -2,7 +2,7 @@
 import type { Answer, Call, InstallSnapshot } from '../history/rpc.ts';
 import type { NodeId } from '../links/links.ts';
 import { isUpToDate } from '../verdict/rules/term-log.ts';
-import { logEndIn } from './calls.ts';
+import { isPreVote, logEndIn } from './calls.ts';
 import type { PlayedLog } from './played-log.ts';
 
 export class PlayedFollower {
@@ -26,15 +26,15 @@ export class PlayedFollower {
   }
 
   answer(from: NodeId, call: Call): Answer {
-    const isPreVote = call.type === 'RequestVote' && call.preVote === true;
-    if (call.term > this.term && !isPreVote) this.enter(call.term);
+    const isTrial = isPreVote(call);
+    if (call.term > this.term && !isTrial) this.enter(call.term);
     const { term } = this;
     switch (call.type) {
       case 'RequestVote': {
-        const isCurrent = isPreVote ? call.term >= term : call.term === term;
-        const isFree = isPreVote || this.vote === null || this.vote === from;
+        const isCurrent = isTrial ? call.term >= term : call.term === term;
+        const isFree = isTrial || this.vote === null || this.vote === from;
         const voteGranted = isCurrent && isFree && isUpToDate(logEndIn(call), this.log.last);
-        if (voteGranted && !isPreVote) this.vote = from;
+        if (voteGranted && !isTrial) this.vote = from;
         return { term, voteGranted };
       }
       case 'AppendEntries': {

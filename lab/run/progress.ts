@@ -88,7 +88,13 @@ export class Progress {
       case 'lab-failure':
         this.alarms.push(event.value.message);
         return;
-      default:
+      case 'bad-status':
+      case 'bad-answer':
+      case 'lag':
+      case 'processor-wait':
+      case 'emptied':
+      case 'cut-off':
+      case 'usage':
     }
   }
 }

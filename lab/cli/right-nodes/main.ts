@@ -56,22 +56,22 @@ const nodes = [
 
 using interrupt = interruptSignal();
 const isOver = (): boolean => interrupt.signal.aborted;
-const earlierRounds: Round[] = values.resume ? await readResults(file, []) : [];
+const allRounds: Round[] = values.resume ? await readResults(file, []) : [];
 // All nodes come in turn, so that a part of the rounds says something of each.
 for (let round = 1; round <= 3 * rounds; round += 1)
   for (const node of nodes) {
-    const isMade = earlierRounds.some((one) => one.node === node.name && one.round === round);
+    const isMade = allRounds.some((one) => one.node === node.name && one.round === round);
     if (round > node.rounds || isMade || isOver()) continue;
     const latest = await ask(node, round);
     // A round that was broken off says nothing.
     if (isOver()) break;
-    earlierRounds.push(latest);
-    await replaceFile(file, `${JSON.stringify(earlierRounds, null, 2)}\n`);
+    allRounds.push(latest);
+    await replaceFile(file, `${JSON.stringify(allRounds, null, 2)}\n`);
     const { accusation, notSetUp, seconds } = latest;
     say([`${node.name}, round ${round}: ${seconds} s`, ...notSetUp, accusation].join('\n').trimEnd());
   }
-const accused = earlierRounds.filter(({ accusation }) => accusation !== '');
-say(`${earlierRounds.length} rounds, ${accused.length} with an accusation; all are in ${file}`);
+const accused = allRounds.filter(({ accusation }) => accusation !== '');
+say(`${allRounds.length} rounds, ${accused.length} with an accusation; all are in ${file}`);
 process.exitCode = accused.length > 0 ? 1 : 0;
 
 async function ask({ name, ...choice }: RightNode, round: number): Promise<Round> {

@@ -11,7 +11,7 @@ import type { ExaminedNodes } from '../examined-nodes.ts';
 const stopLimitMs = 5_000;
 
 const forgottenHint =
-  'What you acknowledge has to be in RAFT_DATA, with fsync, before the answer, and to be applied again after the start before you answer a read. lastLogIndex and commitIndex in the leader’s /status tell which of the two is missing.';
+  'An acknowledged write has to be in RAFT_DATA, with fsync, before the answer, and to be applied again after the start before you answer a read. lastLogIndex and commitIndex in the leader’s /status tell which of the two is missing.';
 
 const notThere =
   'The log did not come back. Write term, vote and log into RAFT_DATA and fsync them before you answer; read them again at the start. RAFT_VOTERS counts only while the directory is empty.';

@@ -10,7 +10,7 @@ import { judge } from '../../verdict/verdict.ts';
 import { askRules } from './ask-rules.ts';
 import { examineContract } from './examine-contract.ts';
 import type { JobOutcome } from './job.ts';
-import { chosenNode, gradedClusterOptions, nodeUnderTest } from './node-under-test.ts';
+import { gradedClusterOptions, gradedNode, nodeUnderTest } from './node-under-test.ts';
 import { ownImage, prepare } from './prepare.ts';
 import { runPlan } from './run-plan.ts';
 import type { WorkerAnswer, Order } from './task.ts';
@@ -78,7 +78,7 @@ async function calibrate(
   { cluster, runDirectory }: Extract<Order, { kind: 'calibrate' }>,
   signal: AbortSignal,
 ): Promise<Calibration | undefined> {
-  const node = await chosenNode({ cluster });
+  const node = await gradedNode({ cluster });
   await rm(runDirectory, { recursive: true, force: true });
   await fillRunDirectory(runDirectory, calibrationPlan);
   const outcome = await runInto(runDirectory, node, {

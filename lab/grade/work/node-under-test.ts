@@ -34,16 +34,16 @@ export async function nodeUnderTest(
   if (course !== undefined) {
     const cmd = [`./${courseProgram}`] as const;
     const image = cluster === 'docker' ? (manifest.buildImage ?? goImage) : undefined;
-    return chosenNode({ cluster, cmd, image, directory }, 'course');
+    return gradedNode({ cluster, cmd, image, directory }, 'course');
   }
   if (cluster === 'process' && command !== undefined)
-    return chosenNode({ cluster, cmd: command, directory }, [command].flat().join(' '));
+    return gradedNode({ cluster, cmd: command, directory }, [command].flat().join(' '));
   const image = dockerfile === undefined ? manifest.image : imageOf(digest);
-  return chosenNode({ cluster, image, mutant }, image);
+  return gradedNode({ cluster, image, mutant }, image);
 }
 
 /** Without a command or an image, the choice is the lab's own node. */
-export async function chosenNode(choice: NodeChoice, name?: string): Promise<NodeUnderTest> {
+export async function gradedNode(choice: NodeChoice, name?: string): Promise<NodeUnderTest> {
   const chosen = await chooseCluster(
     { ...choice, isStrangers: true },
     (line) => void process.stderr.write(`${line}\n`),

@@ -144,7 +144,7 @@ export const reads: readonly PlaygroundScene[] = [
       for (const node of all) hand.do({ do: 'cut-power', node });
       await hand.wait(100);
       await hand.tell(
-        'The power of all five fails. What was not on a disk is gone.',
+        'The power of all five fails. Data that was not on a disk is gone.',
         '五个节点同时断电。没有落盘的内容都丢了。',
       );
       for (const node of all) hand.do({ do: 'start', node });

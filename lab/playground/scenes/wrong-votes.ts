@@ -28,7 +28,7 @@ export const wrongVotes: readonly PlaygroundScene[] = [
       );
       await hand.until(() => nodes.every((node) => hand.node(node).role === 'leader'));
       await hand.tell(
-        `${names(nodes).en} both lead term ${term}. What one commits, the other may overwrite.`,
+        `${names(nodes).en} both lead term ${term}. Each may overwrite the entries that the other commits.`,
         `${names(nodes).zh} 都是任期 ${term} 的领导者。一个提交的内容，可能被另一个覆盖。`,
       );
     },
