@@ -3,6 +3,7 @@
  * the clients know this file and nothing behind it. `cluster.conformance.ts` holds the cases that every
  * implementation passes.
  */
+import type { Skip } from '../check-outcome.ts';
 import type { LabError } from '../lab-error.ts';
 import type { Links, NodeId } from '../links/links.ts';
 import type { DiskFailure } from '../plan/plan.ts';
@@ -43,6 +44,11 @@ export interface ClusterOptions {
    * counted from the cluster's beginning.
    */
   readonly timeNs?: () => number;
+  /**
+   * The value of `process.hrtime.bigint()` at which the history's time is 0. The proxy stamps captured messages
+   * relative to it, so that they can be ordered against responses. Default: when the links are created.
+   */
+  readonly originNs?: bigint | undefined;
   /** Additional environment of every node (`--env`). */
   readonly env: Readonly<Record<string, string>>;
   readonly heartbeatMs: number;
@@ -90,11 +96,25 @@ export interface NodeExit {
  */
 export type Entrance = 'clients' | 'observer';
 
+/** The proxy that injects network faults. */
+export interface ProxyInfo {
+  readonly name: 'toxiproxy' | 'built-in';
+  readonly version?: string | undefined;
+  /** The container image that it runs in. */
+  readonly image?: string | undefined;
+  /** Why containers use the built-in proxy instead of Toxiproxy, as a clause. */
+  readonly reason?: string | undefined;
+}
+
 export interface Cluster extends AsyncDisposable {
   readonly kind: ClusterKind;
   readonly nodes: readonly NodeId[];
   readonly clock: Clock;
   readonly links: Links;
+  /** Undefined if the links have no proxy, as in the simulator. */
+  readonly proxy?: ProxyInfo | undefined;
+  /** Why this cluster cannot capture messages although the nodes use a protocol that the lab can parse. */
+  readonly captureSkipped?: Skip | undefined;
   /** The secret in `RAFT_CLUSTER_TOKEN`. */
   readonly token: string;
   /** Whether the lab decides when a learner begins to vote, as the operators of such a system do. */

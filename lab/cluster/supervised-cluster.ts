@@ -17,7 +17,7 @@ import { processorWaitMs } from './process/proc.ts';
 import { NodeSupervisor, type LinkGate } from './node-supervisor.ts';
 import { openPeers } from './open-peers.ts';
 
-export interface SupervisedClusterOptions {
+export interface SupervisedClusterOptions extends Pick<Cluster, 'proxy' | 'captureSkipped'> {
   readonly kind: ClusterKind;
   readonly options: ClusterOptions;
   readonly token: string;
@@ -66,6 +66,8 @@ export class SupervisedCluster implements Cluster {
   readonly nodes: readonly NodeId[];
   readonly clock = new MonotonicClock();
   readonly links: Links;
+  readonly proxy: Cluster['proxy'];
+  readonly captureSkipped: Cluster['captureSkipped'];
   readonly token: string;
   readonly promotesLearners: boolean;
   readonly steadyPower: string | undefined;
@@ -110,6 +112,8 @@ export class SupervisedCluster implements Cluster {
     this.token = token;
     this.steadyPower = parts.disks.steadyPower;
     this.links = links;
+    this.proxy = parts.proxy;
+    this.captureSkipped = parts.captureSkipped;
     this.peerBytesSent = parts.peerBytesSent;
     const { originOf, playedPeersOf } = parts;
     this.playPeers =

@@ -26,6 +26,7 @@ interface RecordOptions {
   readonly logDirectory: string;
   /** Nanoseconds since the run began. Without it the run begins now. */
   readonly timeNs?: () => number;
+  readonly originNs?: bigint | undefined;
 }
 
 const clockReadings = 100;
@@ -94,7 +95,7 @@ export class ProxyProcess implements AsyncDisposable {
   /** Has it record the messages between nodes, and returns it as the server that is to have these proxies. */
   async recording(options: RecordOptions, proxies: readonly DirectedProxy[]): Promise<ProxyServer> {
     const { logDirectory, timeNs, voters, adapter } = options;
-    const beganNs = beginningOf(timeNs ?? (() => 0));
+    const beganNs = options.originNs ?? beginningOf(timeNs ?? (() => 0));
     const between = proxies.filter(({ from }) => from !== 'clients');
     const toxiproxy = connectToxiproxy(this.url);
     await toxiproxy.api.post(`${this.url}/listening`, {
