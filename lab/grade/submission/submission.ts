@@ -78,6 +78,8 @@ export const submissionRecordSchema = z.strictObject({
   digest: z.string(),
   /** The folder's manifest, or its problems, line by line. */
   manifest: z.union([manifestSchema, problemSchema]),
+  /** What was graded and what was not, a sentence each. Absent if there was no choice. */
+  selection: z.array(z.string()).readonly().exactOptional(),
 });
 export type SubmissionRecord = z.infer<typeof submissionRecordSchema>;
 
