@@ -4,11 +4,12 @@ Their fields are the same; only entries and configurations are written in anothe
 repeats. An answer means something only together with its request, so that the machine has the two together: `request` is a field of the answer.
 """
 
-from typing import Any, Collection, Dict, Optional
+from collections.abc import Collection
+from typing import Any, Optional
 
 from raft import Entry
 
-Line = Dict[str, Any]
+Line = dict[str, Any]
 # The requests, with their fields that are whole numbers.
 REQUESTS = {
     "RequestVote": ["term", "lastLogIndex", "lastLogTerm"],
@@ -26,7 +27,7 @@ class Calls:
     def __init__(self, me: str):
         self.me = me
         self.last_id = 0
-        self.asked: Dict[int, Line] = {}  # those without an answer, by their ids
+        self.asked: dict[int, Line] = {}  # those without an answer, by their ids
 
     def write_request(self, request: Line) -> Line:
         self.last_id += 1
@@ -55,7 +56,9 @@ def read_request(line: Line) -> Optional[Line]:
     request = dict(line)
     request.pop("request", None)  # the machine knows an answer by this field
     if line["type"] == "AppendEntries":
-        request["entries"] = [read_entry(index, entry) for index, entry in enumerate(line["entries"], line["prevLogIndex"] + 1)]
+        request["entries"] = [
+            read_entry(index, entry) for index, entry in enumerate(line["entries"], line["prevLogIndex"] + 1)
+        ]
     if line["type"] == "InstallSnapshot":
         check_numbers(line["configuration"], ["index"])
         request.update(config_index=line["configuration"]["index"], config=read_config(line["configuration"]))

@@ -3,7 +3,7 @@
 import hmac
 import json
 import re
-from typing import Any, Callable, Dict, List
+from typing import Any, Callable
 from urllib.parse import unquote_to_bytes
 
 from calls import write_config
@@ -32,16 +32,17 @@ class Contract:
     async def route(self, request: Request) -> Response:
         parts = request.path.split("/")[1:]
         if parts[0] == "registers" and len(parts) == 2:
-            handlers: Dict[str, Callable] = {"GET": self.read, "HEAD": self.read, "PUT": self.put}
+            handlers: dict[str, Callable] = {"GET": self.read, "HEAD": self.read, "PUT": self.put}
         elif parts[0] == "registers" and len(parts) == 3 and parts[2] == "cas":
             handlers = {"POST": self.compare_and_set}
         else:
-            handlers = {
+            by_path: dict[str, dict[str, Callable]] = {
                 "/status": {"GET": self.status, "HEAD": self.status},
                 "/membership": {"GET": self.membership, "HEAD": self.membership, "PUT": self.change},
                 "/snapshot": {"POST": self.snapshot},
                 "/leader": {"POST": self.transfer},
-            }.get(request.path, {})
+            }
+            handlers = by_path.get(request.path, {})
         if not handlers:
             raise Problem(404, "not-found", f"there is no {request.path} here")
         if request.method not in handlers:
@@ -67,7 +68,7 @@ class Contract:
         data = {"do": "cas", "key": key, "from": expected, "to": value_of(body, "to"), "session": session_of(request)}
         return await self.write(data)
 
-    async def write(self, data: Dict[str, Any]) -> Response:
+    async def write(self, data: dict[str, Any]) -> Response:
         answer = await self.driver.write(data)
         if answer is None:
             # A later request of this client has taken effect; whether this one did, long ago, is forgotten.
@@ -109,9 +110,11 @@ class Contract:
             return "candidate" if raft.role.endswith("candidate") else "follower"
         return "learner" if raft.me in members(raft.config) else "idle"
 
-    async def membership(self, _: Request) -> Response:
+    async def membership(self, request: Request) -> Response:
         raft = self.driver.raft
-        return Response(200, {"index": raft.config_index, **write_config(raft.config)}, {"etag": f'"{raft.config_index}"'})
+        return Response(
+            200, {"index": raft.config_index, **write_config(raft.config)}, {"etag": f'"{raft.config_index}"'}
+        )
 
     async def change(self, request: Request) -> Response:
         self.check_token(request)
@@ -129,14 +132,20 @@ class Contract:
         if outcome == "done":
             return await self.membership(request)
         if outcome == "in-progress":
-            raise Problem(409, "change-in-progress", "another change is open, or this leader has not committed anything yet")
+            raise Problem(
+                409, "change-in-progress", "another change is open, or this leader has not committed anything yet"
+            )
         if outcome == "stale":
-            raise Problem(412, "stale-configuration", f'the configuration in force is "{self.driver.raft.config_index}"')
+            raise Problem(
+                412, "stale-configuration", f'the configuration in force is "{self.driver.raft.config_index}"'
+            )
         raise Maybe()  # given up, or the new voter did not catch up
 
-    def names_of(self, body: Dict[str, Any], part: str) -> List[str]:
+    def names_of(self, body: dict[str, Any], part: str) -> list[str]:
         names = body[part]
-        if not isinstance(names, list) or not all(isinstance(name, str) and name in self.driver.settings.peers for name in names):
+        if not isinstance(names, list) or not all(
+            isinstance(name, str) and name in self.driver.settings.peers for name in names
+        ):
             raise Problem(400, "bad-request", f"{part} is a list of names of RAFT_PEERS")
         return names
 
@@ -170,7 +179,7 @@ def key_of(request: Request) -> str:
     return key
 
 
-def fields_of(request: Request, names: List[str]) -> Dict[str, Any]:
+def fields_of(request: Request, names: list[str]) -> dict[str, Any]:
     """The body, which is a JSON object with just these fields."""
     media_type, _, parameter = request.headers.get("content-type", "").lower().partition(";")
     if media_type.strip() != "application/json" or parameter.replace('"', "").strip() not in ("", "charset=utf-8"):
@@ -184,7 +193,7 @@ def fields_of(request: Request, names: List[str]) -> Dict[str, Any]:
     return body
 
 
-def value_of(body: Dict[str, Any], name: str) -> str:
+def value_of(body: dict[str, Any], name: str) -> str:
     value = body[name]
     if not isinstance(value, str):
         raise Problem(400, "bad-request", f"{name} must be a string")

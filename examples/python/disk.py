@@ -1,7 +1,7 @@
 """Writes the machine's records, in order, and tells the lab about the disk (docs/trace.md): of new contents after the flush and before anybody
 hears of them, and of a loss before it happens."""
 
-from typing import Any, Dict, List
+from typing import Any
 
 from raft import Entry, Recovered
 from storage import Storage
@@ -13,13 +13,17 @@ class Disk:
         self.storage = storage
         self.state = (found.term, found.vote)  # as the lab was told
         snapshot = found.snapshot or {"index": 0, "term": 0}
-        place = {"last": snapshot["index"] + len(found.entries), "snapshot": snapshot["index"], "snapshotTerm": snapshot["term"]}
+        place = {
+            "last": snapshot["index"] + len(found.entries),
+            "snapshot": snapshot["index"],
+            "snapshotTerm": snapshot["term"],
+        }
         trace("start", term=found.term, vote=found.vote, **place)
         for entry in found.entries:
             trace_entry("append", entry)
 
-    def write(self, records: List[list]) -> None:
-        together: List[list] = []  # these share one flush
+    def write(self, records: list[list]) -> None:
+        together: list[list] = []  # these share one flush
         for record in records:
             kind, *fields = record
             if kind in ("state", "entry"):
@@ -33,7 +37,7 @@ class Disk:
                 self.compact(*fields)
         self.flush(together)
 
-    def flush(self, records: List[list]) -> None:
+    def flush(self, records: list[list]) -> None:
         if not records:
             return
         self.storage.append(records)
@@ -44,7 +48,7 @@ class Disk:
                 self.state = (fields[0], fields[1])
                 trace("vote", term=fields[0], vote=fields[1])
 
-    def compact(self, snapshot: Dict[str, Any], rest: List[list], installed: bool) -> None:
+    def compact(self, snapshot: dict[str, Any], rest: list[list], installed: bool) -> None:
         self.storage.save_snapshot(snapshot)
         self.storage.begin_log(rest)
         if installed:

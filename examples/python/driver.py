@@ -10,7 +10,7 @@ import random
 import sys
 import traceback
 from concurrent.futures import ThreadPoolExecutor
-from typing import Any, Callable, Dict, List, Optional, Tuple
+from typing import Any, Callable, Optional
 
 from disk import Disk
 from peers import Peers
@@ -71,12 +71,12 @@ class Driver:
             self.registers.load(recovered.snapshot["data"])
         self.peers = Peers(settings.id, settings.peers, self.receive)
         self.turn_is_due = False
-        self.unflushed: List[Effects] = []
+        self.unflushed: list[Effects] = []
         self.flushing = False
         self.snapshot_wanted = 0  # of everything that was applied up to here
         # Callers that wait.
-        self.writes: Dict[int, Tuple[int, asyncio.Future]] = {}  # index -> (term, the answer)
-        self.changes: Dict[int, asyncio.Future] = {}
+        self.writes: dict[int, tuple[int, asyncio.Future]] = {}  # index -> (term, the answer)
+        self.changes: dict[int, asyncio.Future] = {}
         self.change_number = 0
         self.said = ("", 0)
         # In the lines of docs/trace.md.
@@ -101,11 +101,11 @@ class Driver:
         self.loop.call_later(self.tick_s, self.on_tick)
 
     @ends_the_node
-    def receive(self, sender: str, message: Dict[str, Any]) -> None:
+    def receive(self, sender: str, message: dict[str, Any]) -> None:
         self.raft.receive(sender, message)
         self.take_turn_soon()
 
-    async def write(self, data: Dict[str, Any]) -> Optional[Dict[str, Any]]:
+    async def write(self, data: dict[str, Any]) -> Optional[dict[str, Any]]:
         """The state machine's answer, once the command is committed and applied."""
         place = self.raft.propose(data)
         if place is None:
@@ -123,7 +123,7 @@ class Driver:
         self.take_turn_soon()
         return await self.in_time(answer, NotLeader(None))  # a read has no effect, so that a refusal is always true
 
-    async def change(self, target: Dict[str, List[str]], if_match: int) -> str:
+    async def change(self, target: dict[str, list[str]], if_match: int) -> str:
         self.change_number += 1
         outcome = self.raft.change_config(self.change_number, target, if_match)
         if outcome == "not-leader":
@@ -190,7 +190,7 @@ class Driver:
             self.writes.clear()
         self.say_role()
 
-    def send(self, messages: List[Tuple[str, Dict[str, Any]]]) -> None:
+    def send(self, messages: list[tuple[str, dict[str, Any]]]) -> None:
         for _, message in messages:
             if message.get("matchIndex", 0) > 0:
                 self.trace_match(message["term"], message["matchIndex"])
@@ -249,7 +249,7 @@ class Driver:
             self.send([message for effects in batch for message in effects.after])
 
     @ends_the_node
-    def on_flushed(self, batch: List[Effects]) -> None:
+    def on_flushed(self, batch: list[Effects]) -> None:
         self.flushing = False
         self.send([message for effects in batch for message in effects.after])
         self.raft.persisted(batch[-1].mark)

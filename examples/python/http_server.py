@@ -2,8 +2,9 @@
 
 import asyncio
 import json
+from collections.abc import Awaitable
 from http import HTTPStatus
-from typing import Any, Awaitable, Callable, Dict, NamedTuple, Set
+from typing import Any, Callable, NamedTuple, Optional
 
 HEAD_BYTES_MAX = 16 * 1024
 # A compare-and-set carries two values of 64 KiB, and JSON may spell a byte as six characters.
@@ -17,25 +18,25 @@ IDLE_S = 300.0
 class Request(NamedTuple):
     method: str
     path: str  # without the query
-    headers: Dict[str, str]  # names in lower case
+    headers: dict[str, str]  # names in lower case
     body: bytes
 
 
 class Response(NamedTuple):
     status: int
     body: Any
-    headers: Dict[str, str] = {}
+    headers: dict[str, str] = {}
 
 
 class Problem(Exception):
     """An answer that says no (RFC 9457). Its type decides how the lab counts it."""
 
-    def __init__(self, status: int, type_: str, title: str, headers: Dict[str, str] = {}, **more: Any):
+    def __init__(self, status: int, type_: str, title: str, headers: Optional[dict[str, str]] = None, **more: Any):
         super().__init__(title)
         self.response = Response(
             status,
             {"type": type_, "title": title, "status": status, **more},
-            {"content-type": "application/problem+json", **headers},
+            {"content-type": "application/problem+json", **(headers or {})},
         )
 
 
@@ -45,10 +46,12 @@ Handler = Callable[[Request], Awaitable[Response]]
 class HttpServer:
     def __init__(self, handler: Handler):
         self.handler = handler
-        self.open: Set[asyncio.StreamWriter] = set()
+        self.open: set[asyncio.StreamWriter] = set()
 
     async def start(self, host: str, port: int) -> None:
-        await asyncio.start_server(self.serve, host, port, limit=HEAD_BYTES_MAX, backlog=CONNECTIONS_MAX, reuse_address=True)
+        await asyncio.start_server(
+            self.serve, host, port, limit=HEAD_BYTES_MAX, backlog=CONNECTIONS_MAX, reuse_address=True
+        )
 
     async def serve(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         if len(self.open) >= CONNECTIONS_MAX:
@@ -102,7 +105,7 @@ class HttpServer:
         parts = request_line.split(" ")
         if len(parts) != 3 or not parts[2].startswith("HTTP/1."):
             raise Problem(400, "bad-request", "not a request of HTTP/1.1")
-        headers: Dict[str, str] = {}
+        headers: dict[str, str] = {}
         for line in lines:
             name, colon, value = line.partition(":")
             if not colon or name != name.strip() or not name:
@@ -116,7 +119,7 @@ class HttpServer:
         body = await self.read_body(headers, reader)
         return Request(parts[0], parts[1].partition("?")[0], headers, body)
 
-    async def read_body(self, headers: Dict[str, str], reader: asyncio.StreamReader) -> bytes:
+    async def read_body(self, headers: dict[str, str], reader: asyncio.StreamReader) -> bytes:
         if "transfer-encoding" in headers:
             if headers["transfer-encoding"].lower() != "chunked" or "content-length" in headers:
                 raise Problem(400, "bad-request", "a body is sent with its length, or chunked")

@@ -6,7 +6,7 @@ Raft needs nothing of the network but that it sometimes delivers: requests that 
 import asyncio
 import json
 from functools import partial
-from typing import Any, Callable, Dict, List, Optional, Tuple
+from typing import Any, Callable, Optional
 
 from calls import Calls, Line, read_request, write_answer
 
@@ -24,7 +24,7 @@ NO_PEER = (OSError, asyncio.TimeoutError, EOFError, ValueError, KeyError, TypeEr
 class Peer:
     """The connection on which this node asks a peer. It is dialled again and again."""
 
-    def __init__(self, me: str, address: Tuple[str, int], receive: Callable[[Line], None]):
+    def __init__(self, me: str, address: tuple[str, int], receive: Callable[[Line], None]):
         self.calls = Calls(me)
         self.address, self.receive = address, receive
         self.writer: Optional[asyncio.StreamWriter] = None
@@ -42,7 +42,9 @@ class Peer:
             await asyncio.sleep(REDIAL_S)
 
     async def connect_once(self) -> None:
-        reader, self.writer = await asyncio.wait_for(asyncio.open_connection(*self.address, limit=LINE_BYTES_MAX), DIAL_S)
+        reader, self.writer = await asyncio.wait_for(
+            asyncio.open_connection(*self.address, limit=LINE_BYTES_MAX), DIAL_S
+        )
         try:
             while True:
                 try:
@@ -66,16 +68,18 @@ def write(writer: asyncio.StreamWriter, line: Line) -> None:
 
 
 class Peers:
-    def __init__(self, me: str, addresses: Dict[str, Tuple[str, int]], receive: Callable[[str, Line], None]):
+    def __init__(self, me: str, addresses: dict[str, tuple[str, int]], receive: Callable[[str, Line], None]):
         self.receive = receive
-        self.peers = {name: Peer(me, address, partial(receive, name)) for name, address in addresses.items() if name != me}
-        self.tasks: List[Any] = []
+        self.peers = {
+            name: Peer(me, address, partial(receive, name)) for name, address in addresses.items() if name != me
+        }
+        self.tasks: list[Any] = []
 
     async def start(self, host: str, port: int) -> None:
         await asyncio.start_server(self.serve, host, port, reuse_address=True, limit=LINE_BYTES_MAX)
         self.tasks = [asyncio.ensure_future(peer.keep_connected()) for peer in self.peers.values()]
 
-    def send(self, messages: List[Tuple[str, Line]]) -> None:
+    def send(self, messages: list[tuple[str, Line]]) -> None:
         for name, message in messages:
             if "request" in message:
                 write(message["request"]["writer"], write_answer(message))

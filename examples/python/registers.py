@@ -5,24 +5,24 @@ It is deterministic: every node that applies the same entries has the same regis
 
 import hashlib
 import json
-from typing import Any, Dict, Optional
+from typing import Any, Optional
 
 from raft import Entry
 
 # Clients whose last answer is remembered; beyond it, the one that has been quiet for longest is forgotten.
 SESSIONS = 65_536
 
-WRITTEN: Dict[str, Any] = {}
+WRITTEN: dict[str, Any] = {}
 
 
 class Registers:
     def __init__(self) -> None:
-        self.values: Dict[str, str] = {}
-        self.sessions: Dict[str, list] = {}  # client -> [number of its last request, the answer]; longest quiet first
+        self.values: dict[str, str] = {}
+        self.sessions: dict[str, list] = {}  # client -> [number of its last request, the answer]; longest quiet first
         self.applied_index = 0
         self.applied_hash = ""
 
-    def apply(self, entry: Entry) -> Optional[Dict[str, Any]]:
+    def apply(self, entry: Entry) -> Optional[dict[str, Any]]:
         """The answer to the client: the body of a 200. None if a later request of the client has taken effect already."""
         assert entry.index == self.applied_index + 1, "entries are applied in order, and none twice"
         self.applied_index = entry.index
@@ -33,7 +33,7 @@ class Registers:
         session = entry.data["session"]
         return self.carry_out(entry.data) if session is None else self.once(session, entry.data)
 
-    def once(self, session: list, data: Dict[str, Any]) -> Optional[Dict[str, Any]]:
+    def once(self, session: list, data: dict[str, Any]) -> Optional[dict[str, Any]]:
         """A request that was sent again takes effect once (thesis §6.3): the second one gets the first one's answer."""
         client, number = session
         last_number, last_answer = self.sessions.get(client, (-1, None))
@@ -48,7 +48,7 @@ class Registers:
             del self.sessions[next(iter(self.sessions))]
         return answer
 
-    def carry_out(self, data: Dict[str, Any]) -> Dict[str, Any]:
+    def carry_out(self, data: dict[str, Any]) -> dict[str, Any]:
         key = data["key"]
         if data["do"] == "put":
             self.values[key] = data["value"]
@@ -62,7 +62,9 @@ class Registers:
     # ---- Snapshots. The sessions belong in them: else a request that is sent again after one would take effect again.
 
     def snapshot(self) -> str:
-        return json.dumps({"values": self.values, "sessions": self.sessions, "hash": self.applied_hash, "index": self.applied_index})
+        return json.dumps(
+            {"values": self.values, "sessions": self.sessions, "hash": self.applied_hash, "index": self.applied_index}
+        )
 
     def load(self, data: str) -> None:
         state = json.loads(data)

@@ -1,20 +1,20 @@
 """The node's settings from the environment (docs/contract.md). A mistake ends the node with a sentence that names the variable."""
 
 import os
-from typing import Dict, List, NamedTuple, Tuple
+from typing import NamedTuple
 
-Address = Tuple[str, int]
+Address = tuple[str, int]
 
 
 class Settings(NamedTuple):
     id: str
-    peers: Dict[str, Address]  # by name, the address at which this node dials it; itself included
-    voters: List[str]  # the first configuration
+    peers: dict[str, Address]  # by name, the address at which this node dials it; itself included
+    voters: list[str]  # the first configuration
     listen_peer: Address
     listen_client: Address
     data: str
     heartbeat_ms: int
-    election_ms: Tuple[int, int]
+    election_ms: tuple[int, int]
     snapshot_entries: int
     token: str
 

@@ -10,7 +10,7 @@ import json
 import os
 import struct
 import zlib
-from typing import Any, Dict, List, Optional
+from typing import Any, Optional
 
 from raft import Entry, Recovered
 
@@ -35,15 +35,19 @@ class Storage:
         try:
             fcntl.flock(self.lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except OSError:
-            raise StorageError(f"{directory} is used by another process; give each node a directory of its own") from None
+            raise StorageError(
+                f"{directory} is used by another process; give each node a directory of its own"
+            ) from None
         self.file: Optional[int] = None
 
-    def recover(self, first_voters: List[str]) -> Recovered:
+    def recover(self, first_voters: list[str]) -> Recovered:
         """Reads the state on disk. An empty one begins with the first configuration, which every first voter knows to be committed."""
         if not os.path.exists(self.log_path):
             first = [["state", 0, None, 1 if first_voters else 0]]
             if first_voters:
-                first.append(["entry", 1, 0, {"do": "config", "voters": sorted(first_voters), "learners": [], "outgoing": []}])
+                first.append(
+                    ["entry", 1, 0, {"do": "config", "voters": sorted(first_voters), "learners": [], "outgoing": []}]
+                )
             self.begin_log(first)
         snapshot = None
         if os.path.exists(self.snapshot_path):
@@ -54,21 +58,22 @@ class Storage:
         self.begin_log([["state", recovered.term, recovered.vote, recovered.commit], *entries])
         return recovered
 
-    def append(self, records: List[list]) -> None:
+    def append(self, records: list[list]) -> None:
+        assert self.file is not None, "recover() opens the log"
         write_whole(self.file, b"".join(encoded(record) for record in records))
         os.fdatasync(self.file)
 
-    def begin_log(self, records: List[list]) -> None:
+    def begin_log(self, records: list[list]) -> None:
         """The log file begins anew, at once or not at all."""
         self.replace(self.log_path, records)
         if self.file is not None:
             os.close(self.file)
         self.file = os.open(self.log_path, os.O_WRONLY | os.O_APPEND)
 
-    def save_snapshot(self, snapshot: Dict[str, Any]) -> None:
+    def save_snapshot(self, snapshot: dict[str, Any]) -> None:
         self.replace(self.snapshot_path, [snapshot])
 
-    def replace(self, path: str, records: List[Any]) -> None:
+    def replace(self, path: str, records: list[Any]) -> None:
         temporary = path + ".new"
         file = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o644)
         try:
@@ -95,7 +100,7 @@ def write_whole(file: int, data: bytes) -> None:
         view = view[os.write(file, view) :]
 
 
-def read_records(path: str) -> List[Any]:
+def read_records(path: str) -> list[Any]:
     """All whole records of a file."""
     with open(path, "rb") as file:
         data = file.read()
@@ -104,7 +109,9 @@ def read_records(path: str) -> List[Any]:
         length, checksum = HEAD.unpack_from(data, at)
         end = at + HEAD.size + length
         if length > RECORD_BYTES_MAX and path.endswith("log"):
-            raise StorageError(f"{path}: the record at byte {at} claims to be {length} bytes long; the file was damaged")
+            raise StorageError(
+                f"{path}: the record at byte {at} claims to be {length} bytes long; the file was damaged"
+            )
         if end > len(data):
             break
         body = data[at + HEAD.size : end]
@@ -115,9 +122,9 @@ def read_records(path: str) -> List[Any]:
     return records
 
 
-def recovered_from(records: List[list], snapshot: Optional[Dict[str, Any]]) -> Recovered:
+def recovered_from(records: list[list], snapshot: Optional[dict[str, Any]]) -> Recovered:
     term, vote, commit = 0, None, 0
-    entries: List[Entry] = []
+    entries: list[Entry] = []
     for kind, *fields in records:
         if kind == "state":
             term, vote, commit = fields
@@ -135,7 +142,7 @@ def recovered_from(records: List[list], snapshot: Optional[Dict[str, Any]]) -> R
     return Recovered(term, vote, min(commit, last), snapshot, entries)
 
 
-def entries_after(snapshot: Dict[str, Any], entries: List[Entry]) -> List[Entry]:
+def entries_after(snapshot: dict[str, Any], entries: list[Entry]) -> list[Entry]:
     """The entries that follow the snapshot in its own history."""
     index = snapshot["index"]
     if entries and entries[0].index == index + 1:

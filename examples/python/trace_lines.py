@@ -3,7 +3,7 @@
 import json
 import os
 import zlib
-from typing import Any, Dict
+from typing import Any
 
 from raft import Entry
 
@@ -27,7 +27,7 @@ def trace_entry(kind: str, entry: Entry) -> None:
         trace(kind, index=entry.index, term=entry.term, command=command_of(data), **voters)
 
 
-def command_of(data: Dict[str, Any]) -> str:
+def command_of(data: dict[str, Any]) -> str:
     """A command in words: the same at every node, and another for another command."""
     words = [data[part] for part in ("key", "value", "from", "to", "voters", "learners", "outgoing") if part in data]
     return " ".join([data["do"], *map(shortened, words)])

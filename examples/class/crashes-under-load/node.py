@@ -7,19 +7,20 @@ import signal
 import sys
 import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from typing import Any, Optional
 
 ME = os.environ["RAFT_ID"]
 LEADER = min(part.split("=")[0] for part in os.environ["RAFT_PEERS"].split(","))
 WRITES_MAX = 300
-log = []
+log: list[tuple[str, str]] = []
 lock = threading.Lock()
 
 
-def value_of(key):
+def value_of(key: str) -> Optional[str]:
     return next((value for name, value in reversed(log) if name == key), None)
 
 
-def append(key, value):
+def append(key: str, value: str) -> None:
     log.append((key, value))
     if len(log) > WRITES_MAX:
         print(f"the log is full: {len(log)} entries", file=sys.stderr, flush=True)
@@ -30,7 +31,7 @@ class Handler(BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
     disable_nagle_algorithm = True
 
-    def answer(self, status, body):
+    def answer(self, status: int, body: dict[str, Any]) -> None:
         text = json.dumps(body).encode()
         self.send_response(status)
         self.send_header("content-type", "application/json" if status == 200 else "application/problem+json")
@@ -38,7 +39,7 @@ class Handler(BaseHTTPRequestHandler):
         self.end_headers()
         self.wfile.write(text)
 
-    def do(self):
+    def do(self) -> None:
         body = json.loads(self.rfile.read(int(self.headers.get("content-length") or 0)) or "{}")
         role = "leader" if ME == LEADER else "follower"
         parts = self.path.split("/")
@@ -62,7 +63,7 @@ class Handler(BaseHTTPRequestHandler):
 
     do_GET = do_PUT = do_POST = do
 
-    def log_message(self, *_):
+    def log_message(self, format: str, *_: Any) -> None:
         pass
 
 

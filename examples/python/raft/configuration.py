@@ -4,29 +4,29 @@ Learners receive the log and do not count. While a configuration is joint, `outg
 majority of both halves (Raft §6); else it is empty.
 """
 
-from typing import Callable, Dict, List
+from typing import Callable
 
-Config = Dict[str, List[str]]
+Config = dict[str, list[str]]
 
 
-def settled(voters: List[str], learners: List[str]) -> Config:
+def settled(voters: list[str], learners: list[str]) -> Config:
     return {"voters": voters, "learners": learners, "outgoing": []}
 
 
-def majority(voters: List[str]) -> int:
+def majority(voters: list[str]) -> int:
     return len(voters) // 2 + 1
 
 
-def halves(config: Config) -> List[List[str]]:
+def halves(config: Config) -> list[list[str]]:
     return [config["voters"], config["outgoing"]] if config["outgoing"] else [config["voters"]]
 
 
-def voters_of(config: Config) -> List[str]:
+def voters_of(config: Config) -> list[str]:
     """The nodes with a vote in one half or in both."""
     return config["voters"] + [voter for voter in config["outgoing"] if voter not in config["voters"]]
 
 
-def members(config: Config) -> List[str]:
+def members(config: Config) -> list[str]:
     voters = voters_of(config)
     return voters + [learner for learner in config["learners"] if learner not in voters]
 

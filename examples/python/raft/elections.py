@@ -1,11 +1,12 @@
 """Chapter 1: elections (Raft §5.2, §5.4.1), with PreVote (thesis §9.6) and CheckQuorum (thesis §6.2)."""
 
-from typing import Any, Dict
+from typing import Any
 
 from .configuration import has_quorum, voters_of
+from .state import State
 
 
-class Elections:
+class Elections(State):
     def reset_election_timer(self) -> None:
         """Timeouts are drawn, so that one node is first and wins before the others wake (Raft §5.2)."""
         self.election_elapsed = 0
@@ -47,7 +48,7 @@ class Elections:
     def hears_leader(self) -> bool:
         return self.role == "leader" or (self.leader is not None and self.leader_silence < self.timing.election_min)
 
-    def on_vote_request(self, sender: str, message: Dict[str, Any]) -> None:
+    def on_vote_request(self, sender: str, message: dict[str, Any]) -> None:
         """Whether the sender may vote is not asked, nor whether this node is a voter: either may know an older configuration than the
         other, and the candidate counts only the voters of its own (thesis §4.2.2)."""
         pre = message.get("preVote", False)
@@ -65,7 +66,7 @@ class Elections:
             self.reset_election_timer()
         self.answer(sender, message, voteGranted=granted)
 
-    def on_vote(self, sender: str, request: Dict[str, Any], answer: Dict[str, Any]) -> None:
+    def on_vote(self, sender: str, request: dict[str, Any], answer: dict[str, Any]) -> None:
         # A pre-vote does not bind the voter, and elects nobody.
         if self.role == ("pre-candidate" if request["preVote"] else "candidate"):
             self.votes[sender] = answer.get("voteGranted") is True
@@ -80,7 +81,7 @@ class Elections:
         elif not has_quorum(self.config, lambda voter: self.votes.get(voter) is not False):  # it cannot be won any more
             self.become_follower(self.term, None)
 
-    def on_timeout_now(self, sender: str, message: Dict[str, Any]) -> None:
+    def on_timeout_now(self, sender: str, message: dict[str, Any]) -> None:
         """The leader wants this node to lead in its place (thesis §3.10)."""
         if message["term"] == self.term and self.leader == sender and self.may_campaign():
             self.begin_election(ordered=True)

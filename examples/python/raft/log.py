@@ -1,12 +1,12 @@
 """The log: entries in order, each with the term of the leader that made it (Raft §5.3), beginning after the last snapshot (Raft §7)."""
 
-from typing import Any, Dict, List, NamedTuple, Optional
+from typing import Any, NamedTuple, Optional
 
-Data = Dict[str, Any]
+Data = dict[str, Any]
 
 
 class Entry(NamedTuple):
-    index: int
+    index: int  # type: ignore[assignment]  # hides tuple.index, which nothing calls
     term: int
     data: Data  # {"do": "noop" | "config" | "put" | "cas", ...}: see registers.py and membership.py
 
@@ -17,7 +17,7 @@ class Log:
     def __init__(self, base_index: int = 0, base_term: int = 0):
         self.base_index = base_index
         self.base_term = base_term
-        self.entries: List[Entry] = []
+        self.entries: list[Entry] = []
 
     @property
     def last_index(self) -> int:
@@ -38,7 +38,7 @@ class Log:
     def entry(self, index: int) -> Entry:
         return self.entries[index - self.base_index - 1]
 
-    def slice(self, first: int, count: int) -> List[Entry]:
+    def slice(self, first: int, count: int) -> list[Entry]:
         """At most `count` entries from `first` on."""
         start = first - self.base_index - 1
         return self.entries[start : start + count]

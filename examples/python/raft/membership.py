@@ -5,28 +5,21 @@ follow each other have to overlap: any quorum of the one and any quorum of the o
 voter. A larger change goes through a joint configuration, which needs a majority of the old voters and one of the new, and leaves it again.
 """
 
-from typing import Any, Dict, Tuple
+from typing import Any
 
 from .configuration import Config, has_quorum, may_follow, members, same, settled, voters_changed, voters_of
 from .log import Entry
 from .progress import Progress
+from .state import State
 
 # So close to the end of the log a learner has caught up: under load the last entries are always on their way.
 CAUGHT_UP_WITHIN = 256
 
 
-class Membership:
+class Membership(State):
     # ---- The configurations of the log.
 
-    @property
-    def config(self) -> Config:
-        return self.configs[-1][1]
-
-    @property
-    def config_index(self) -> int:
-        return self.configs[-1][0]
-
-    def config_at(self, index: int) -> Tuple[int, Config]:
+    def config_at(self, index: int) -> tuple[int, Config]:
         """The configuration at a place of the log, and the index of its entry."""
         return [pair for pair in self.configs if pair[0] <= index][-1]
 
@@ -105,7 +98,7 @@ class Membership:
         if self.me not in voters_of(self.config) and self.config_index <= self.commit:
             self.retire()
 
-    def advance_stage(self, change: Dict[str, Any]) -> None:
+    def advance_stage(self, change: dict[str, Any]) -> None:
         if change["stage"] == "catching-up":
             if self.is_ready_for(change["target"]):
                 change["stage"] = "changing"
@@ -115,9 +108,9 @@ class Membership:
                 if not same(self.config, change["before"]):
                     self.propose_config(change["before"])
         elif change["stage"] == "changing":
-            self.finish_change("done")
+            self.finish_change(change, "done")
         elif change["stage"] == "going-back":
-            self.finish_change("not-caught-up")
+            self.finish_change(change, "not-caught-up")
 
     def towards(self, target: Config) -> Config:
         """The next configuration on the way to a target."""
@@ -125,8 +118,8 @@ class Membership:
             return target
         return {**target, "outgoing": self.config["voters"]}
 
-    def finish_change(self, outcome: str) -> None:
-        self.effects.changes.append((self.change["request"], outcome))
+    def finish_change(self, change: dict[str, Any], outcome: str) -> None:
+        self.effects.changes.append((change["request"], outcome))
         self.change = None
 
     def is_ready_for(self, target: Config) -> bool:
@@ -174,7 +167,12 @@ class Membership:
 
     def transfer_to(self, peer: str) -> bool:
         """Lets `peer` lead, if it can; the status shows whether it does."""
-        if self.role != "leader" or self.transfer is not None or self.change is not None or peer not in self.config["voters"]:
+        if (
+            self.role != "leader"
+            or self.transfer is not None
+            or self.change is not None
+            or peer not in self.config["voters"]
+        ):
             return False
         if peer != self.me:
             self.transfer = {"to": peer, "asked": False, "ticks_left": self.timing.election_max}

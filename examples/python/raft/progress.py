@@ -1,4 +1,4 @@
-from typing import Any, Dict, Optional
+from typing import Any, Optional
 
 
 class Progress:
@@ -12,5 +12,5 @@ class Progress:
         self.heard = True  # since quorum was last checked
         self.silence = 0  # ticks since it was heard
         self.acked_round = 0  # the latest round of heartbeats that it answered
-        self.snapshot: Optional[Dict[str, Any]] = None  # the snapshot that it is sent instead of entries that are gone
+        self.snapshot: Optional[dict[str, Any]] = None  # the snapshot that it is sent instead of entries that are gone
         self.stored = 0  # how much of that it has

@@ -4,12 +4,13 @@ A leader may have been deposed without knowing it yet. So it notes its commit in
 after the read came, whether it still leads, and then answers from its applied state.
 """
 
-from typing import Any, List
+from typing import Any
 
 from .configuration import has_quorum
+from .state import State
 
 
-class Reads:
+class Reads(State):
     def read(self, request: Any) -> bool:
         """Asks for a read. False if this node does not lead; else the request comes back in Effects.reads or Effects.refused_reads."""
         if self.role != "leader":
@@ -30,11 +31,13 @@ class Reads:
 
     def confirm_reads(self) -> None:
         """The driver applies all committed entries before it answers these reads."""
-        if has_quorum(self.config, lambda voter: voter == self.me or self.progress[voter].acked_round >= self.read_round):
+        if has_quorum(
+            self.config, lambda voter: voter == self.me or self.progress[voter].acked_round >= self.read_round
+        ):
             self.effects.reads += self.asked_reads
             self.asked_reads = []
 
-    def abandon_reads(self) -> List[Any]:
+    def abandon_reads(self) -> list[Any]:
         open_reads = self.waiting_reads + self.asked_reads
         self.waiting_reads, self.asked_reads = [], []
         return open_reads

@@ -1,9 +1,10 @@
 """Chapter 2: the leader makes every log the same as its own (Raft §5.3), and decides which entries are committed (Raft §5.4.2)."""
 
-from typing import Any, Dict
+from typing import Any
 
 from .configuration import has_quorum, quorum_index
 from .progress import Progress
+from .state import State
 
 # This number of entries of the largest size fits into one line of docs/rpc.md.
 ENTRIES_IN_APPEND = 16
@@ -11,7 +12,7 @@ ENTRIES_IN_APPEND = 16
 ENTRIES_ON_THE_WAY = 2048
 
 
-class Replication:
+class Replication(State):
     # ---- The leader.
 
     def become_leader(self) -> None:
@@ -82,7 +83,7 @@ class Replication:
             else:
                 progress.next += sent
 
-    def on_peer_answer(self, sender: str, request: Dict[str, Any], answer: Dict[str, Any]) -> None:
+    def on_peer_answer(self, sender: str, request: dict[str, Any], answer: dict[str, Any]) -> None:
         progress = self.progress[sender]
         progress.heard, progress.silence = True, 0
         progress.acked_round = max(progress.acked_round, request.get("round", 0))
@@ -136,7 +137,7 @@ class Replication:
 
     # ---- The follower.
 
-    def heed_leader(self, sender: str, message: Dict[str, Any]) -> bool:
+    def heed_leader(self, sender: str, message: dict[str, Any]) -> bool:
         """Whether a message comes from the leader of this term; if it does, this node follows it."""
         if message["term"] < self.term:
             # The answer's term tells the old leader that it was deposed.
@@ -148,7 +149,7 @@ class Replication:
         self.election_elapsed = self.leader_silence = 0
         return True
 
-    def on_append(self, sender: str, message: Dict[str, Any]) -> None:
+    def on_append(self, sender: str, message: dict[str, Any]) -> None:
         if not self.heed_leader(sender, message):
             return
         previous, previous_term = message["prevLogIndex"], message["prevLogTerm"]

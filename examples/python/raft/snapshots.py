@@ -4,13 +4,16 @@ A snapshot is {"index", "term", "config_index", "config", "data"}: the last entr
 log (never a later one that may not be committed), and the state machine, sessions included, as text.
 """
 
-from typing import Any, Dict
+from typing import Any
+
+from .progress import Progress
+from .state import State
 
 # Small enough that heartbeats are not held up behind it.
 CHUNK_CHARACTERS = 256 * 1024
 
 
-class Snapshots:
+class Snapshots(State):
     # ---- Of one's own state.
 
     def compactable(self, applied: int) -> int:
@@ -22,11 +25,13 @@ class Snapshots:
         """Replaces the log up to an index by the state machine that it has led to."""
         config_index, config = self.config_at(applied)
         term = self.log.term_at(applied)
-        self.begin_log_at({"index": applied, "term": term, "config_index": config_index, "config": config, "data": data})
+        self.begin_log_at(
+            {"index": applied, "term": term, "config_index": config_index, "config": config, "data": data}
+        )
         rest = [self.state_record()] + [["entry", *entry] for entry in self.log.entries]
         self.effects.records.append(["compact", self.snapshot, rest, False])
 
-    def begin_log_at(self, snapshot: Dict[str, Any]) -> None:
+    def begin_log_at(self, snapshot: dict[str, Any]) -> None:
         self.snapshot = snapshot
         self.log.compact(snapshot["index"], snapshot["term"])
         later = [pair for pair in self.configs if snapshot["index"] < pair[0] <= self.log.last_index]
@@ -34,12 +39,13 @@ class Snapshots:
 
     # ---- The leader.
 
-    def begin_snapshot(self, peer: str, progress: Any) -> None:
+    def begin_snapshot(self, peer: str, progress: Progress) -> None:
         progress.snapshot, progress.stored = self.snapshot, 0
         self.send_chunk(peer, progress)
 
-    def send_chunk(self, peer: str, progress: Any) -> None:
+    def send_chunk(self, peer: str, progress: Progress) -> None:
         snapshot = progress.snapshot
+        assert snapshot is not None
         data = snapshot["data"][progress.stored : progress.stored + CHUNK_CHARACTERS]
         self.send(
             peer,
@@ -56,7 +62,7 @@ class Snapshots:
             },
         )
 
-    def on_chunk_answer(self, sender: str, request: Dict[str, Any], answer: Dict[str, Any]) -> None:
+    def on_chunk_answer(self, sender: str, request: dict[str, Any], answer: dict[str, Any]) -> None:
         progress = self.progress[sender]
         if request["done"] and "nextOffset" not in answer:
             self.on_accepted(progress, request["lastIncludedIndex"])
@@ -70,7 +76,7 @@ class Snapshots:
 
     # ---- The follower.
 
-    def on_snapshot_chunk(self, sender: str, message: Dict[str, Any]) -> None:
+    def on_snapshot_chunk(self, sender: str, message: dict[str, Any]) -> None:
         if not self.heed_leader(sender, message):
             return
         index, last_term = message["lastIncludedIndex"], message["lastIncludedTerm"]
@@ -96,14 +102,14 @@ class Snapshots:
                 return
         self.answer(sender, message, nextOffset=len(incoming["data"]))
 
-    def begin_installing(self, snapshot: Dict[str, Any]) -> None:
+    def begin_installing(self, snapshot: dict[str, Any]) -> None:
         """Saves a leader's snapshot. Until it is on disk, the old log stays, and does not change."""
         self.incoming, self.installing = None, snapshot
         if snapshot["index"] < self.log.last_index:
             self.cut_log_from(snapshot["index"] + 1)  # of another history than the snapshot, which is committed
         self.effects.records.append(["compact", snapshot, [self.state_record()], True])
 
-    def install(self, snapshot: Dict[str, Any]) -> None:
+    def install(self, snapshot: dict[str, Any]) -> None:
         """A snapshot that is on disk replaces log and state."""
         self.installing = None
         self.begin_log_at(snapshot)

@@ -6,7 +6,7 @@ are asserted after every step.
 
 import json
 import random
-from typing import Any, Dict, List, Optional, Set, Tuple
+from typing import Any, Optional
 
 from calls import Calls, read_request, write_answer
 from raft import Raft, Recovered, Timing
@@ -17,10 +17,10 @@ TIMING = Timing(heartbeat=3, election_min=10, election_max=20, catch_up=200)
 
 
 class Disk:
-    def __init__(self, voters: List[str]):
+    def __init__(self, voters: list[str]):
         first = ["entry", 1, 0, {"do": "config", "voters": voters, "learners": [], "outgoing": []}]
-        self.log: List[list] = [["state", 0, None, 1], first] if voters else []
-        self.snapshot: Optional[Dict[str, Any]] = None
+        self.log: list[list] = [["state", 0, None, 1], first] if voters else []
+        self.snapshot: Optional[dict[str, Any]] = None
 
     def write(self, effects: Any, dies_at_snapshot: bool = False) -> None:
         """A node may die after it has saved a snapshot, and before the log file begins anew."""
@@ -40,7 +40,7 @@ class Disk:
 
 
 class Node:
-    def __init__(self, name: str, voters: List[str], seed: int):
+    def __init__(self, name: str, voters: list[str], seed: int):
         self.name, self.seed, self.lives = name, seed, 0
         self.disk = Disk(voters)
         self.start()
@@ -53,28 +53,28 @@ class Node:
         if recovered.snapshot:
             self.registers.load(recovered.snapshot["data"])
         self.alive = True
-        self.unflushed: List[Any] = []
-        self.waiting: Dict[int, Tuple[int, Any]] = {}
+        self.unflushed: list[Any] = []
+        self.waiting: dict[int, tuple[int, Any]] = {}
 
 
 class Cluster:
-    def __init__(self, seed: int, voters: List[str], others: Tuple[str, ...] = ()):
+    def __init__(self, seed: int, voters: list[str], others: tuple[str, ...] = ()):
         self.random = random.Random(seed)
         self.nodes = {name: Node(name, voters if name in voters else [], seed) for name in [*voters, *others]}
-        self.cuts: Set[Tuple[str, str]] = set()
-        self.calls: Dict[Tuple[str, str], Calls] = {}  # of each node for each of its peers
+        self.cuts: set[tuple[str, str]] = set()
+        self.calls: dict[tuple[str, str], Calls] = {}  # of each node for each of its peers
         self.loss = 0.0
-        self.flight: List[Tuple[int, int, str, str, str]] = []
+        self.flight: list[tuple[int, int, str, str, str]] = []
         self.now = self.sent = 0
         self.snapshot_every = 15
         self.flush_chance = self.random.choice([0.1, 0.8])  # a slow disk, or a fast one
-        self.leaders: Dict[int, str] = {}
-        self.committed: Dict[int, Tuple[int, str]] = {}  # index -> (term, data)
-        self.committed_in: Dict[int, int] = {}  # index -> a term in which it was committed at the latest
-        self.answers: Dict[Any, Any] = {}
-        self.served: List[Tuple[Any, str, int, Any]] = []  # (read, node, applied, value)
-        self.refused: Set[Any] = set()
-        self.outcomes: Dict[Any, str] = {}
+        self.leaders: dict[int, str] = {}
+        self.committed: dict[int, tuple[int, str]] = {}  # index -> (term, data)
+        self.committed_in: dict[int, int] = {}  # index -> a term in which it was committed at the latest
+        self.answers: dict[Any, Any] = {}
+        self.served: list[tuple[Any, str, int, Any]] = []  # (read, node, applied, value)
+        self.refused: set[Any] = set()
+        self.outcomes: dict[Any, str] = {}
 
     # ---- Calls of a test.
 
@@ -113,9 +113,11 @@ class Cluster:
             if leader is not None and leader.raft.commit >= leader.raft.first_index:
                 return leader
             self.step()
-        raise AssertionError(f"no leader within {ticks} ticks: {[(n.name, n.raft.role, n.raft.term) for n in self.nodes.values()]}")
+        raise AssertionError(
+            f"no leader within {ticks} ticks: {[(n.name, n.raft.role, n.raft.term) for n in self.nodes.values()]}"
+        )
 
-    def propose(self, node: Node, data: Dict[str, Any], name: Any = None) -> bool:
+    def propose(self, node: Node, data: dict[str, Any], name: Any = None) -> bool:
         place = node.raft.propose(data)
         if place is not None:
             node.waiting[place[0]] = (place[1], name)
@@ -177,7 +179,9 @@ class Cluster:
             text = (entry.term, json.dumps(entry.data, sort_keys=True))
             known = self.committed.setdefault(entry.index, text)
             self.committed_in.setdefault(entry.index, node.raft.term)
-            assert known == text, f"{node.name} applied another entry at {entry.index} than another node before it (State Machine Safety)"
+            assert known == text, (
+                f"{node.name} applied another entry at {entry.index} than another node before it (State Machine Safety)"
+            )
             answer = node.registers.apply(entry)
             term, name = node.waiting.pop(entry.index, (None, None))
             if name is not None and term == entry.term:
@@ -193,7 +197,7 @@ class Cluster:
             node.raft.persisted(batch[-1].mark)
             self.carry_out(node)
 
-    def deliver(self, sender: str, to: str, message: Dict[str, Any]) -> None:
+    def deliver(self, sender: str, to: str, message: dict[str, Any]) -> None:
         if to not in self.nodes:
             return
         line = write_answer(message) if "request" in message else self.calls_of(sender, to).write_request(message)
@@ -212,5 +216,13 @@ class Cluster:
             assert first == node.name, f"{first} and {node.name} both lead term {raft.term} (Election Safety)"
             for index, (term, _) in self.committed.items():
                 if self.committed_in[index] < raft.term and index > raft.log.base_index:
-                    assert raft.log.term_at(index) == term, f"{node.name} leads term {raft.term} without entry {index} (Leader Completeness)"
-        assert raft.log.base_index <= node.registers.applied_index <= raft.commit <= raft.durable_index <= raft.log.last_index
+                    assert raft.log.term_at(index) == term, (
+                        f"{node.name} leads term {raft.term} without entry {index} (Leader Completeness)"
+                    )
+        assert (
+            raft.log.base_index
+            <= node.registers.applied_index
+            <= raft.commit
+            <= raft.durable_index
+            <= raft.log.last_index
+        )

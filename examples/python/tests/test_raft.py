@@ -2,7 +2,7 @@
 
 import random
 import unittest
-from typing import Any, Dict, List, Optional
+from typing import Any, Optional
 
 from raft import Entry, Raft, Recovered, Timing
 
@@ -10,7 +10,7 @@ TIMING = Timing(heartbeat=3, election_min=10, election_max=20, catch_up=50)
 VOTERS = ["n1", "n2", "n3"]
 
 
-def log_of(*terms: int) -> List[Entry]:
+def log_of(*terms: int) -> list[Entry]:
     first = Entry(1, 0, {"do": "config", "voters": VOTERS, "learners": [], "outgoing": []})
     return [first] + [Entry(index, term, {"do": "noop"}) for index, term in enumerate(terms, 2)]
 
@@ -27,7 +27,7 @@ class Rules(unittest.TestCase):
             self.raft.persisted(effects.mark)
         return effects
 
-    def ask(self, sender: str, message: Dict[str, Any]) -> Dict[str, Any]:
+    def ask(self, sender: str, message: dict[str, Any]) -> dict[str, Any]:
         self.raft.receive(sender, message)
         effects = self.turn()
         (answer,) = [answer for to, answer in effects.now + effects.after if to == sender]
@@ -51,10 +51,12 @@ class Rules(unittest.TestCase):
         request = {**self.append(asked_in, match, 0), "round": round_}
         self.raft.receive(peer, {"request": request, "term": asked_in, "success": True})
 
-    def request(self, term: int, index: int, last_term: int, **more: Any) -> Dict[str, Any]:
+    def request(self, term: int, index: int, last_term: int, **more: Any) -> dict[str, Any]:
         return {"type": "RequestVote", "term": term, "lastLogIndex": index, "lastLogTerm": last_term, **more}
 
-    def append(self, term: int, previous: int, previous_term: int, entries: Any = (), commit: int = 1) -> Dict[str, Any]:
+    def append(
+        self, term: int, previous: int, previous_term: int, entries: Any = (), commit: int = 1
+    ) -> dict[str, Any]:
         place = {"prevLogIndex": previous, "prevLogTerm": previous_term, "entries": list(entries)}
         return {"type": "AppendEntries", "term": term, "leaderCommit": commit, **place}
 
@@ -219,7 +221,7 @@ class Reads(Rules):
 
 
 class Membership(Rules):
-    def change(self, voters: List[str]) -> str:
+    def change(self, voters: list[str]) -> str:
         return self.raft.change_config("c", {"voters": voters, "learners": [], "outgoing": []}, self.raft.config_index)
 
     def test_no_change_before_an_entry_of_the_leaders_own_term_is_committed(self) -> None:
@@ -235,7 +237,9 @@ class Membership(Rules):
         self.lead()
         self.acknowledge("n2", 2)
         self.assertEqual(self.change(VOTERS), "done")
-        self.assertEqual(self.raft.change_config("c", {"voters": ["n1", "n2"], "learners": [], "outgoing": []}, 7), "stale")
+        self.assertEqual(
+            self.raft.change_config("c", {"voters": ["n1", "n2"], "learners": [], "outgoing": []}, 7), "stale"
+        )
 
     def test_a_newcomer_catches_up_before_it_votes_and_only_then_is_it_done(self) -> None:
         self.node()
@@ -296,7 +300,7 @@ class Membership(Rules):
         self.lead()
         self.acknowledge("n2", 2)
         self.change([*VOTERS, "n4"])
-        outcome: List[Any] = []
+        outcome: list[Any] = []
         for _ in range(TIMING.catch_up + 10):
             self.raft.tick()
             outcome += self.turn().changes
@@ -335,7 +339,7 @@ class Membership(Rules):
 class Snapshots(Rules):
     CONFIG = {"voters": VOTERS, "learners": [], "outgoing": []}
 
-    def chunk(self, offset: int, text: str, done: bool, index: int = 7) -> Dict[str, Any]:
+    def chunk(self, offset: int, text: str, done: bool, index: int = 7) -> dict[str, Any]:
         head = {"type": "InstallSnapshot", "term": 3, "lastIncludedIndex": index, "lastIncludedTerm": 3}
         return {**head, "config_index": 1, "config": self.CONFIG, "offset": offset, "data": text, "done": done}
 

@@ -14,7 +14,7 @@ class Scenario(unittest.TestCase):
         cluster = Cluster(seed, voters, ("n6",))
         random = cluster.random
         requests = changes = 0
-        for round_ in range(40):
+        for _ in range(40):
             fault = random.choice(["none", "cut", "isolate", "kill", "kill-all", "loss", "one-way"])
             names = list(cluster.nodes)
             if fault == "cut":
@@ -36,7 +36,9 @@ class Scenario(unittest.TestCase):
                         continue
                     requests += 1
                     session = ["c", requests] if random.random() < 0.5 else None
-                    cluster.propose(node, {"do": "put", "key": "x", "value": str(requests), "session": session}, f"w{requests}")
+                    cluster.propose(
+                        node, {"do": "put", "key": "x", "value": str(requests), "session": session}, f"w{requests}"
+                    )
                     node.raft.read(("read", requests, len(cluster.committed)))
                 leader = cluster.leader()
                 if leader is not None and random.random() < 0.1:
@@ -59,14 +61,19 @@ class Scenario(unittest.TestCase):
             cluster.heal()
         self.recovers(cluster)
         for (_, _, committed), node, applied, _ in cluster.served:
-            self.assertGreaterEqual(applied, committed, f"{node} answered a read from before it was asked (seed {seed})")
+            self.assertGreaterEqual(
+                applied, committed, f"{node} answered a read from before it was asked (seed {seed})"
+            )
         return cluster
 
     def recovers(self, cluster: Cluster) -> None:
-        cluster.flush_chance = 0.8  # a flush that takes as long as an election timeout lets nobody be elected (Raft §5.6)
-        for attempt in range(20):  # a leader may be leaving when it is asked
+        # a flush that takes as long as an election timeout lets nobody be elected (Raft §5.6)
+        cluster.flush_chance = 0.8
+        for _ in range(20):  # a leader may be leaving when it is asked
             if "last" not in cluster.answers:
-                cluster.propose(cluster.until_leader(), {"do": "put", "key": "x", "value": "last", "session": None}, "last")
+                cluster.propose(
+                    cluster.until_leader(), {"do": "put", "key": "x", "value": "last", "session": None}, "last"
+                )
             cluster.run(50)
         self.assertIn("last", cluster.answers, f"nothing is served {20 * 50} ticks after the last fault")
         leader = cluster.until_leader()
@@ -87,7 +94,9 @@ class Simulation(Scenario):
                 installs += sum(node.raft.snapshots_installed for node in cluster.nodes.values())
                 changes += sum(outcome == "done" for outcome in cluster.outcomes.values())
         # A simulation in which nothing happens proves nothing.
-        print(f"\n{SEEDS} seeds: {leaders} leaders, {answers} writes, {reads} reads, {installs} snapshots installed, {changes} changes")
+        print(
+            f"\n{SEEDS} seeds: {leaders} leaders, {answers} writes, {reads} reads, {installs} snapshots installed, {changes} changes"
+        )
         for count in (leaders, answers, reads, installs, changes):
             self.assertGreater(count, SEEDS // 2)
 

@@ -31,7 +31,10 @@ class Bites(Scenario):
                 raft.vote = None
             on_vote_request(raft, sender, message)
 
-        self.finds(mock.patch.object(Raft, "on_vote_request", forgetful), mock.patch.object(Raft, "hears_leader", lambda _: False))
+        self.finds(
+            mock.patch.object(Raft, "on_vote_request", forgetful),
+            mock.patch.object(Raft, "hears_leader", lambda _: False),
+        )
 
     def test_any_log_is_up_to_date(self) -> None:
         on_vote_request = Raft.on_vote_request
@@ -50,7 +53,9 @@ class Bites(Scenario):
                 add(raft, entry)
 
         add = Raft.add_to_log
-        self.finds(mock.patch.object(Raft, "cut_log_from", lambda *_: None), mock.patch.object(Raft, "add_to_log", keeps))
+        self.finds(
+            mock.patch.object(Raft, "cut_log_from", lambda *_: None), mock.patch.object(Raft, "add_to_log", keeps)
+        )
 
     def test_reads_ask_nobody(self) -> None:
         def at_once(raft: Raft) -> None:

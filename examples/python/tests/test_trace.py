@@ -5,7 +5,7 @@ import io
 import json
 import tempfile
 import unittest
-from typing import Any, Callable, Dict, List
+from typing import Any, Callable
 from unittest import mock
 
 import trace_lines
@@ -28,24 +28,31 @@ class Traces(unittest.TestCase):
         self.storage = Storage(directory.name)
         self.storage.recover([])
 
-    def told(self, call: Callable[[], Any]) -> List[Dict[str, Any]]:
+    def told(self, call: Callable[[], Any]) -> list[dict[str, Any]]:
         with contextlib.redirect_stdout(io.StringIO()) as output:
             call()
         return [json.loads(line) for line in output.getvalue().splitlines()]
 
-    def told_of(self, *records: list) -> List[tuple]:
+    def told_of(self, *records: list) -> list[tuple]:
         with contextlib.redirect_stdout(io.StringIO()):
             disk = Disk(self.storage, Recovered(1, "n1", 0, None, []))
-        return [(line["raft"], line["index"] if "index" in line else line["term"]) for line in self.told(lambda: disk.write(list(records)))]
+        return [
+            (line["raft"], line["index"] if "index" in line else line["term"])
+            for line in self.told(lambda: disk.write(list(records)))
+        ]
 
     def test_the_start_comes_first_and_then_each_entry(self) -> None:
         entries = [Entry(*put(1, 1)[1:]), Entry(*put(2, 3)[1:])]
         lines = self.told(lambda: Disk(self.storage, Recovered(3, None, 0, None, entries)))
-        self.assertEqual(lines[0], {"raft": "start", "term": 3, "vote": None, "last": 2, "snapshot": 0, "snapshotTerm": 0})
+        self.assertEqual(
+            lines[0], {"raft": "start", "term": 3, "vote": None, "last": 2, "snapshot": 0, "snapshotTerm": 0}
+        )
         self.assertEqual([line["command"] for line in lines[1:]], ["put x 1", "put x 2"])
 
     def test_records_are_told_in_order(self) -> None:
-        lines = self.told_of(put(1, 1), put(2, 1), ["truncate", 2], ["state", 2, "n2", 0], put(2, 2), ["state", 2, "n2", 1])
+        lines = self.told_of(
+            put(1, 1), put(2, 1), ["truncate", 2], ["state", 2, "n2", 0], put(2, 2), ["state", 2, "n2", 1]
+        )
         self.assertEqual(lines, [("append", 1), ("append", 2), ("truncate", 2), ("vote", 2), ("append", 2)])
 
     def test_only_a_leaders_snapshot_is_news(self) -> None:

@@ -8,15 +8,17 @@ import asyncio
 import os
 import signal
 import sys
+from typing import Any, Optional, cast
 
 sys.dont_write_bytecode = True  # RAFT_DATA is the only directory that a node writes to
 sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../python"))
 
-from contract import Contract  # noqa: E402
-from driver import ANSWER_S, Maybe, NotLeader, fail, succeed  # noqa: E402
-from http_server import HttpServer, Problem, Response  # noqa: E402
 from pysyncobj import FAIL_REASON, SyncObj, SyncObjConf, replicated  # noqa: E402
 from pysyncobj.node import Node, TCPNode  # noqa: E402
+
+from contract import Contract  # noqa: E402
+from driver import ANSWER_S, Driver, Maybe, NotLeader, fail, succeed  # noqa: E402
+from http_server import HttpServer, Problem, Request, Response  # noqa: E402
 from registers import Registers  # noqa: E402
 from settings import read_settings  # noqa: E402
 
@@ -28,7 +30,7 @@ ROLES = ["follower", "candidate", "leader"]
 class Peer(TCPNode):
     """The others know a node by its name; each dials it at the address that its own RAFT_PEERS has for that name."""
 
-    def __init__(self, name):
+    def __init__(self, name: str) -> None:
         Node.__init__(self, name)
 
     address = property(lambda self: self.id)
@@ -36,11 +38,11 @@ class Peer(TCPNode):
     port = property(lambda self: settings.peers[self.id][1])
 
 
-def configuration():
+def configuration() -> SyncObjConf:
     heartbeat_s, (shortest_s, longest_s) = settings.heartbeat_ms / 1000, (ms / 1000 for ms in settings.election_ms)
     return SyncObjConf(
         autoTick=False,
-        bindAddress="%s:%d" % settings.listen_peer,
+        bindAddress="{}:{}".format(*settings.listen_peer),
         journalFile=os.path.join(settings.data, "journal"),
         fullDumpFile=os.path.join(settings.data, "dump"),
         logCompactionMinEntries=settings.snapshot_entries,
@@ -57,39 +59,41 @@ def configuration():
 
 
 class ReplicatedRegisters(SyncObj):
-    def __init__(self):
-        super().__init__(Peer(settings.id), [Peer(name) for name in settings.voters if name != settings.id], configuration())
+    def __init__(self) -> None:
+        super().__init__(
+            Peer(settings.id), [Peer(name) for name in settings.voters if name != settings.id], configuration()
+        )
         self.registers = Registers()  # set after the library's own fields, it belongs in the library's snapshots
 
     @replicated
-    def carry_out(self, data):
+    def carry_out(self, data: dict[str, Any]) -> Any:
         return self.registers.values.get(data["key"]) if data["do"] == "get" else self.registers.carry_out(data)
 
 
 class Library:
     """The driver of the contract's HTTP side, over the library. Both run in one thread."""
 
-    def __init__(self):
+    def __init__(self) -> None:
         self.settings = settings
         self.replica = ReplicatedRegisters()
         self.loop = asyncio.get_running_loop()
         self.tick()
 
-    def tick(self):
+    def tick(self) -> None:
         self.replica.doTick()
         self.loop.call_later(TICK_S, self.tick)
 
-    async def read(self, key):
+    async def read(self, key: str) -> Optional[str]:
         return await self.write({"do": "get", "key": key})
 
-    async def write(self, data):
+    async def write(self, data: dict[str, Any]) -> Any:
         answer = self.loop.create_future()
         self.loop.call_later(ANSWER_S, fail, answer, Maybe())
         self.replica.carry_out(data, callback=lambda result, reason: settle(answer, result, reason))
         return await answer
 
 
-def settle(answer, result, reason):
+def settle(answer: asyncio.Future, result: Any, reason: int) -> None:
     if reason == FAIL_REASON.SUCCESS:
         succeed(answer, result)
     elif reason == FAIL_REASON.MISSING_LEADER:
@@ -99,8 +103,12 @@ def settle(answer, result, reason):
 
 
 class LibraryContract(Contract):
-    async def status(self, _):
-        told = self.driver.replica.getStatus()
+    def __init__(self, library: Library) -> None:
+        super().__init__(cast(Driver, library))  # the calls that are not overridden here use only its read and write
+        self.library = library
+
+    async def status(self, _: Request) -> Response:
+        told = self.library.replica.getStatus()
         return Response(
             200,
             {
@@ -114,13 +122,13 @@ class LibraryContract(Contract):
             },
         )
 
-    async def unsupported(self, request):
+    async def unsupported(self, request: Request) -> Response:
         raise Problem(501, "unsupported", f"{request.path} is no feature of this node")
 
     membership = change = snapshot = transfer = unsupported
 
 
-async def run():
+async def run() -> None:
     asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, lambda: os._exit(0))
     await HttpServer(LibraryContract(Library()).answer).start(*settings.listen_client)
     await asyncio.Event().wait()

@@ -4,7 +4,11 @@ import json
 import socket
 import threading
 import time
+from io import BufferedIOBase
 from socketserver import StreamRequestHandler, ThreadingTCPServer
+from typing import Any, Callable, Optional
+
+Json = dict[str, Any]
 
 ANSWER_S = 0.5  # an answer that takes longer is none
 REDIAL_S = 0.05
@@ -13,14 +17,14 @@ REDIAL_S = 0.05
 class Peer:
     """Another node, to call. Calls from several threads wait for each other: let each peer have a thread of its own."""
 
-    def __init__(self, me, address):
+    def __init__(self, me: str, address: str) -> None:
         host, port = address.rsplit(":", 1)
         self.me, self.address = me, (host, int(port))
         self.lock = threading.Lock()
-        self.connection = None
+        self.connection: Optional[BufferedIOBase] = None
         self.last_id = 0
 
-    def call(self, type_, **fields):
+    def call(self, type_: str, **fields: Any) -> Optional[Json]:
         """Sends a request. Returns its answer, or None if none came in time."""
         with self.lock:
             self.last_id += 1
@@ -40,13 +44,13 @@ class Peer:
                 return None
 
 
-def serve_calls(address, handlers):
+def serve_calls(address: str, handlers: dict[str, Callable[[Json], Json]]) -> None:
     """Answers the calls of the others, in threads of its own. A handler takes a request, and returns the fields of its answer."""
 
     class Connection(StreamRequestHandler):
         disable_nagle_algorithm = True
 
-        def handle(self):
+        def handle(self) -> None:
             for line in self.rfile:
                 request = json.loads(line)
                 handler = handlers.get(request["type"])

@@ -11,14 +11,16 @@ import re
 import signal
 import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from typing import Any, Optional
 from urllib.parse import unquote_to_bytes
 
-from calls import Peer, serve_calls
+from calls import Json, Peer, serve_calls
 
 # ---- Chapter 1: the settings from the environment.
 
 ME = os.environ["RAFT_ID"]
-ADDRESSES = dict(part.split("=", 1) for part in os.environ["RAFT_PEERS"].split(","))  # name -> host:port, as this node dials it
+# name -> host:port, as this node dials it
+ADDRESSES = dict(part.split("=", 1) for part in os.environ["RAFT_PEERS"].split(","))
 PEERS = {name: Peer(ME, address) for name, address in ADDRESSES.items() if name != ME}
 VOTERS = [name for name in os.environ.get("RAFT_VOTERS", "").split(",") if name]
 HOST, PORT = os.environ["RAFT_LISTEN_CLIENT"].rsplit(":", 1)
@@ -28,7 +30,7 @@ ELECTION_MS = [int(ms) for ms in os.environ.get("RAFT_ELECTION_MS", "150-300").s
 # All of them but the first and the client address are for the chapters to come.
 
 
-def trace(kind, **fields):
+def trace(kind: str, **fields: Any) -> None:
     """Prints what this node does, in one piece and at once, so that the lab can say which rule of Raft was broken (docs/trace.md)."""
     if os.environ.get("RAFT_TRACE") == "on":
         print(json.dumps({"raft": kind, **fields}) + "\n", end="", flush=True)
@@ -40,20 +42,20 @@ def trace(kind, **fields):
 class Registers:
     """One map, and a lock, because each connection has a thread of its own."""
 
-    def __init__(self):
-        self.values = {}
+    def __init__(self) -> None:
+        self.values: dict[str, str] = {}
         self.lock = threading.Lock()
 
-    def read(self, key):
+    def read(self, key: str) -> Optional[str]:
         with self.lock:
             return self.values.get(key)
 
-    def write(self, key, value):
+    def write(self, key: str, value: str) -> Json:
         with self.lock:
             self.values[key] = value
             return {}
 
-    def compare_and_set(self, key, old, new):
+    def compare_and_set(self, key: str, old: Optional[str], new: str) -> Json:
         with self.lock:
             current = self.values.get(key)
             if current != old:
@@ -75,7 +77,7 @@ KEY = re.compile(r"[A-Za-z0-9._-]{1,256}")
 class Problem(Exception):
     """An answer that says no. Chapter 6 is about which "no" may be said when."""
 
-    def __init__(self, status, type_, title, **more):
+    def __init__(self, status: int, type_: str, title: str, **more: Any) -> None:
         super().__init__(title)
         self.status = status
         self.body = {"type": type_, "title": title, "status": status, **more}
@@ -85,7 +87,7 @@ class Handler(BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"  # keep-alive
     disable_nagle_algorithm = True  # an answer goes out at once
 
-    def do(self):
+    def do(self) -> None:
         try:
             body = self.read_body()
             status, answer = self.route(body)
@@ -95,7 +97,7 @@ class Handler(BaseHTTPRequestHandler):
 
     do_GET = do_HEAD = do_PUT = do_POST = do_DELETE = do_PATCH = do_OPTIONS = do
 
-    def route(self, body):
+    def route(self, body: bytes) -> tuple[int, Json]:
         path = self.path.partition("?")[0]
         parts = path.split("/")[1:]
         if path == "/status":
@@ -116,18 +118,18 @@ class Handler(BaseHTTPRequestHandler):
             return 200, registers.compare_and_set(key, old, value_of(fields, "to"))
         raise Problem(404, "not-found", f"there is no {path} here")
 
-    def allow(self, *methods):
+    def allow(self, *methods: str) -> None:
         if self.command not in methods:
             raise Problem(405, "method-not-allowed", f"this takes {', '.join(methods)}")
 
-    def read_body(self):
+    def read_body(self) -> bytes:
         length = int(self.headers.get("content-length") or 0)
         if length > BODY_BYTES_MAX:
             self.close_connection = True
             raise Problem(413, "too-large", f"a body is at most {BODY_BYTES_MAX} bytes long")
         return self.rfile.read(length)
 
-    def fields(self, body, *names):
+    def fields(self, body: bytes, *names: str) -> Json:
         media_type, _, parameter = (self.headers.get("content-type") or "").lower().partition(";")
         if media_type.strip() != "application/json" or parameter.strip() not in ("", "charset=utf-8"):
             raise Problem(415, "unsupported-media-type", "a body is application/json")
@@ -139,7 +141,7 @@ class Handler(BaseHTTPRequestHandler):
             raise Problem(400, "bad-request", f"the body is an object with {' and '.join(names)}")
         return fields
 
-    def reply(self, status, answer, content_type):
+    def reply(self, status: int, answer: Json, content_type: str) -> None:
         text = json.dumps(answer).encode()
         self.send_response(status)
         self.send_header("content-type", content_type)
@@ -148,18 +150,18 @@ class Handler(BaseHTTPRequestHandler):
         if self.command != "HEAD":
             self.wfile.write(text)
 
-    def log_message(self, *_):
+    def log_message(self, format: str, *_: Any) -> None:
         pass  # the node's output goes to nodes/<id>.log: print whatever helps you
 
 
-def key_of(part):
+def key_of(part: str) -> str:
     key = unquote_to_bytes(part).decode("latin-1")
     if not KEY.fullmatch(key) or key in (".", ".."):
         raise Problem(400, "bad-request", "a key is 1 to 256 characters out of A-Z a-z 0-9 . _ -, and not . or ..")
     return key
 
 
-def value_of(fields, name):
+def value_of(fields: Json, name: str) -> str:
     value = fields[name]
     if not isinstance(value, str):
         raise Problem(400, "bad-request", f"{name} must be a string")
@@ -178,7 +180,7 @@ def value_of(fields, name):
 class Journal:
     """Records that survive a power cut: a line of JSON each, flushed before `append` returns."""
 
-    def __init__(self, path):
+    def __init__(self, path: str) -> None:
         os.makedirs(os.path.dirname(path), exist_ok=True)
         self.file = open(path, "ab+")
         self.file.seek(0)
@@ -191,11 +193,11 @@ class Journal:
         os.fsync(folder)  # or the file itself may be gone
         os.close(folder)
 
-    def append(self, *records):
+    def append(self, *records: Any) -> None:
         self.file.write(b"".join(json.dumps(record).encode() + b"\n" for record in records))
         self.flush()
 
-    def flush(self):
+    def flush(self) -> None:
         self.file.flush()
         os.fsync(self.file.fileno())
 
@@ -218,17 +220,17 @@ class Journal:
 # functions do what Figure 2 says, list "rpc": the lab can then ask your node each rule of the paper.
 
 
-def request_vote(request):
+def request_vote(request: Json) -> Json:
     """The receiver's part of RequestVote in Figure 2. docs/rpc.md has the fields of request and answer."""
     return {"term": 0, "voteGranted": False}
 
 
-def append_entries(request):
+def append_entries(request: Json) -> Json:
     """The receiver's part of AppendEntries. Without entries it is a heartbeat. Chapter 6 is about the others."""
     return {"term": 0, "success": False}
 
 
-def status():
+def status() -> Json:
     """Chapter 5 writes this. Until then there is no leader, and every node says so."""
     return {"id": ME, "role": "follower", "term": 0, "leader": None, "features": []}
 

@@ -16,6 +16,7 @@ Each word after its name gives it one more habit that a right node may have:
 
 "Thesis" is Ongaro's "Consensus: Bridging Theory and Practice".
 """
+
 import asyncio
 import hashlib
 import json
@@ -105,14 +106,17 @@ class Peer:
     def follows_from(self, index):
         self.next, self.match, self.step = index, 0, 1
         self.heard, self.sent = time.monotonic(), 0
-        self.open, self.opened = None, 0  # the entries or the piece of a snapshot that wait for an answer, and since when
+        # the entries or the piece of a snapshot that wait for an answer, and since when
+        self.open, self.opened = None, 0
         self.snapshot, self.offset = None, 0
 
     async def connect(self):
         host, port = ADDRESSES[self.name].rsplit(":", 1)
         while True:
             try:
-                reader, self.writer = await asyncio.wait_for(asyncio.open_connection(host, port, limit=LINE), SILENCE / 2)
+                reader, self.writer = await asyncio.wait_for(
+                    asyncio.open_connection(host, port, limit=LINE), SILENCE / 2
+                )
                 while await self.read(reader):
                     pass
             except (OSError, ValueError, asyncio.TimeoutError):
@@ -155,7 +159,9 @@ class Node:
         self.term, self.vote = 0, None
         voters = [name for name in os.environ.get("RAFT_VOTERS", "").split(",") if name]
         first = {"voters": voters, "learners": [], "index": 0}
-        self.change({"snapshot": {"lastIncludedIndex": 0, "lastIncludedTerm": 0, "configuration": first, "data": '[{}, ""]'}})
+        self.change(
+            {"snapshot": {"lastIncludedIndex": 0, "lastIncludedTerm": 0, "configuration": first, "data": '[{}, ""]'}}
+        )
         self.journal = Journal(os.environ["RAFT_DATA"])
         for change in self.journal.read():
             self.change(change)
@@ -239,9 +245,17 @@ class Node:
 
     def compact(self):
         if self.commit > self.start:
-            known = [configuration for configuration in self.configurations if configuration["index"] <= self.commit][-1]
-            snapshot = {"lastIncludedIndex": self.commit, "lastIncludedTerm": self.term_at(self.commit), "configuration": known}
-            self.store({**snapshot, "data": json.dumps([self.registers, self.hash])}, self.log[self.commit - self.start + 1 :])
+            known = [configuration for configuration in self.configurations if configuration["index"] <= self.commit][
+                -1
+            ]
+            snapshot = {
+                "lastIncludedIndex": self.commit,
+                "lastIncludedTerm": self.term_at(self.commit),
+                "configuration": known,
+            }
+            self.store(
+                {**snapshot, "data": json.dumps([self.registers, self.hash])}, self.log[self.commit - self.start + 1 :]
+            )
 
     # Time
 
@@ -291,7 +305,14 @@ class Node:
         self.elections += 1
         self.wait_for_leader()
         for name in set(self.configuration["voters"]) - {ME}:
-            self.peers[name].ask({"type": "RequestVote", "term": self.term, "lastLogIndex": self.last, "lastLogTerm": self.term_at(self.last)})
+            self.peers[name].ask(
+                {
+                    "type": "RequestVote",
+                    "term": self.term,
+                    "lastLogIndex": self.last,
+                    "lastLogTerm": self.term_at(self.last),
+                }
+            )
         self.count_votes()
 
     def count_votes(self):
@@ -352,7 +373,11 @@ class Node:
         end = before + len(entries)
         if before > self.last or (before >= self.start and self.term_at(before) != request["prevLogTerm"]):
             return {"success": False}
-        new = [index for index in range(max(before, self.start) + 1, end + 1) if index > self.last or self.term_at(index) != entries[index - before - 1]["term"]]
+        new = [
+            index
+            for index in range(max(before, self.start) + 1, end + 1)
+            if index > self.last or self.term_at(index) != entries[index - before - 1]["term"]
+        ]
         if new:
             assert new[0] > self.commit, "a committed entry is never replaced"
             self.remember({"after": new[0] - 1, "entries": entries[new[0] - before - 1 :]})
@@ -484,7 +509,13 @@ class Node:
         return await request
 
     def status(self):
-        place = "follower" if ME in self.configuration["voters"] else "learner" if ME in self.configuration["learners"] else "idle"
+        place = (
+            "follower"
+            if ME in self.configuration["voters"]
+            else "learner"
+            if ME in self.configuration["learners"]
+            else "idle"
+        )
         return {
             "id": ME,
             "role": place if self.role == "follower" else self.role,
@@ -620,7 +651,10 @@ async def route(node, method, path, headers, body):
     if "if-match" not in headers:
         raise Problem(428, "precondition-required")
     voters, learners = fields(headers, body, "voters", "learners")
-    if not all(isinstance(names, list) and all(isinstance(name, str) and name in ADDRESSES for name in names) for names in (voters, learners)):
+    if not all(
+        isinstance(names, list) and all(isinstance(name, str) and name in ADDRESSES for name in names)
+        for names in (voters, learners)
+    ):
         raise bad("voters and learners are lists of names out of RAFT_PEERS")
     if not voters or len({*voters, *learners}) < len(voters) + len(learners):
         raise bad("there is a voter, and each name stands once")
@@ -638,12 +672,17 @@ async def serve_client(node, reader, writer):
             try:
                 if length > BODY:
                     raise Problem(413, "too-large")
-                status, answer = await route(node, method, target.split("?")[0], headers, await reader.readexactly(length))
+                status, answer = await route(
+                    node, method, target.split("?")[0], headers, await reader.readexactly(length)
+                )
             except Problem as problem:
                 status, answer, kind = problem.status, problem.body, "application/problem+json"
             text = json.dumps(answer).encode()
             tag = f'etag: "{answer["index"]}"\r\n' if "index" in answer else ""
-            writer.write(f"HTTP/1.1 {status} \r\ncontent-type: {kind}\r\n{tag}content-length: {len(text)}\r\n\r\n".encode() + text)
+            writer.write(
+                f"HTTP/1.1 {status} \r\ncontent-type: {kind}\r\n{tag}content-length: {len(text)}\r\n\r\n".encode()
+                + text
+            )
             await writer.drain()
             if length > BODY or headers.get("connection", "").lower() == "close":
                 return
@@ -664,7 +703,9 @@ async def main():
         await listen("RAFT_LISTEN_CLIENT", lambda reader, writer: serve_client(node, reader, writer)),
         await listen("RAFT_LISTEN_PEER", node.serve_peer, limit=LINE),
     ]
-    await asyncio.gather(node.run(), *(peer.connect() for peer in node.peers.values()), *(server.serve_forever() for server in servers))
+    await asyncio.gather(
+        node.run(), *(peer.connect() for peer in node.peers.values()), *(server.serve_forever() for server in servers)
+    )
 
 
 asyncio.run(main())
