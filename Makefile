@@ -31,9 +31,10 @@ POWER_SEEDS ?= 3
 
 .DEFAULT_GOAL := help
 
+# A target's help text follows "## ". A further " # " starts a comment, which the help omits.
 .PHONY: help
 help: ## list the targets
-	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  %-16s %s\n", $$1, $$2 }'
+	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ sub(/ # .*/, "", $$2); printf "  %-16s %s\n", $$1, $$2 }'
 
 .PHONY: install
 install: $(INSTALLED) ## install what the project needs; every target does so by itself
@@ -109,12 +110,12 @@ python: ## run the tests of the node in Python (needs python3); SEEDS=
 	@python3 examples/python/tests/run.py
 
 .PHONY: go
-go: ## run the tests of the bridge to course code, which is in Go; SEEDS= changes nothing any more
+go: ## run the tests of the bridge to course code, which is in Go # SEEDS= is accepted and ignored
 	@go vet -C lab/course/bridge ./...
 	@go test -C lab/course/bridge ./...
 
 .PHONY: java
-java: $(INSTALLED) ## take the starter in Java to the drill's third stage (needs a JDK, 17 or newer); SEEDS= changes nothing any more
+java: $(INSTALLED) ## take the starter in Java to the drill's third stage (needs a JDK, 17 or newer) # SEEDS= is accepted and ignored
 	@RAFT_LAB_STARTERS=all $(JEST) lab/cli/new.long.test -t 'in java'
 
 .PHONY: starters
@@ -122,17 +123,19 @@ starters: $(INSTALLED) ## take each starter to the drill's third stage, by the s
 	@RAFT_LAB_STARTERS=all $(JEST) lab/cli/new.long.test
 
 .PHONY: check
-check: $(INSTALLED) ## types, lint, format, house rules, unused code
+check: $(INSTALLED) ## types, lint, format, house rules, unused code; also lints Python, Go and shell (needs python3 and Go)
 	tsc --noEmit -p .
 	eslint .
 	prettier --check --log-level warn .
 	depcruise checker workloads node lab --config .dependency-cruiser.cjs
 	knip --config knip.config.mjs
+	tools/lint.sh
 
 .PHONY: fmt
-fmt: $(INSTALLED) ## format everything and mend what the linter can
+fmt: $(INSTALLED) ## format everything and apply the linters' fixes (needs python3 and Go)
 	prettier --write --log-level warn .
 	eslint --fix .
+	tools/lint.sh --fix
 
 .PHONY: build
 build: $(INSTALLED) ## compile what is published, into dist/
@@ -160,6 +163,10 @@ fuzz-checker: $(INSTALLED) ## compare the checker's engines, brute force and Por
 .PHONY: bench-node
 bench-node: $(INSTALLED) ## measure the reference node beside etcd (Debian's etcd-server); QUICK=1 only tries it out
 	node --conditions=raft-lab:source bench/node/run.ts $(if $(QUICK),--quick)
+
+.PHONY: bench-logs
+bench-logs: $(INSTALLED) ## measure how the time to check a run grows with its nodes' logs; fails above 12 times for 10 times the size
+	node --conditions=raft-lab:source bench/logs.ts
 
 .PHONY: bench-small-tests
 bench-small-tests: $(INSTALLED) ## make small tests of failed runs, and play each ten times to the wrong node and to right ones; goes on where it stopped

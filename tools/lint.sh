@@ -1,0 +1,124 @@
+#!/usr/bin/env bash
+# Lints the Python, Go and shell sources (`make check`), or formats them (`make fmt`).
+# Usage: tools/lint.sh [--fix] [python] [go] [shell]; without a language, all three.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+
+linters=.cache/linters
+failed=0
+
+fail() {
+  echo "tools/lint.sh: $1" >&2
+  exit 1
+}
+
+need() {
+  command -v "$1" >/dev/null || fail "$1 is not on the PATH. $2"
+}
+
+# Runs one linter. A finding fails the script at its end, so that one run shows all findings.
+run() {
+  "$@" || failed=1
+}
+
+# The regular files, tracked or new, that match the git pathspecs: one per line.
+sources() {
+  local file
+  git -c core.quotePath=false ls-files --cached --others --exclude-standard -- "$@" | while IFS= read -r file; do
+    if [[ -f $file && ! -L $file ]]; then echo "$file"; fi
+  done
+}
+
+# Sets the array `files` to the lines of its argument. An empty list means that the search is broken.
+select_files() {
+  [[ -n $1 ]] || fail 'found no files to check. Run this in a git checkout that you own.'
+  local file
+  files=()
+  while IFS= read -r file; do files+=("$file"); done <<<"$1"
+}
+
+install_linters() {
+  # The copy of the list is written last, so an interrupted installation starts again.
+  if cmp -s tools/linters.txt "$linters/linters.txt" && "$linters/bin/mypy" --version &>/dev/null; then return; fi
+  local remedy='Install Python 3.10 or newer with its venv module (Debian, Ubuntu: apt install python3-venv).'
+  need python3 "$remedy"
+  echo "Installing ruff, mypy and shellcheck into $linters"
+  python3 -m venv --clear "$linters" || fail "cannot create a virtual environment in $linters. $remedy"
+  "$linters/bin/python" -m pip install --quiet --disable-pip-version-check --requirement tools/linters.txt ||
+    fail 'cannot install tools/linters.txt. It needs Python 3.10 or newer, and pip must reach PyPI or your mirror.'
+  cp tools/linters.txt "$linters/linters.txt"
+}
+
+lint_python() {
+  install_linters
+  select_files "$(sources '*.py')"
+  if $fix; then
+    run "$linters/bin/ruff" check --quiet --fix "${files[@]}"
+    run "$linters/bin/ruff" format --quiet "${files[@]}"
+    return
+  fi
+  run "$linters/bin/ruff" check --quiet "${files[@]}"
+  run "$linters/bin/ruff" format --quiet --diff "${files[@]}"
+  # Each folder is a program of its own, and several have a node.py, so mypy gets one at a time. Tests need no annotations.
+  local folder
+  select_files "$(sources '*.py' ':!*/tests/*' ':!*/testdata/*' ':!examples/class/does-not-build' | sed 's|/[^/]*$||' | sort -u)"
+  for folder in "${files[@]}"; do
+    # A package is checked with the program that imports it. The PySyncObj node imports modules of examples/python.
+    [[ -f $folder/__init__.py ]] || MYPYPATH=examples/python run "$linters/bin/mypy" --no-error-summary "$folder"/*.py
+  done
+}
+
+lint_go() {
+  local remedy='Install Go 1.26 or newer (https://go.dev/dl/).'
+  need gofmt "$remedy"
+  select_files "$(sources '*.go')"
+  if $fix; then
+    run gofmt -w "${files[@]}"
+    return
+  fi
+  local differences module
+  differences="$(gofmt -d "${files[@]}")" || failed=1
+  if [[ -n $differences ]]; then
+    echo "$differences"
+    failed=1
+  fi
+  need go "$remedy"
+  select_files "$(sources '*/go.mod')"
+  for module in "${files[@]}"; do
+    run go vet -C "$(dirname "$module")" ./...
+  done
+  run node --conditions=raft-lab:source tools/vet-overlays.mjs
+}
+
+shell_scripts() {
+  local file first
+  sources | while IFS= read -r file; do
+    IFS= read -r -n 80 first <"$file" || true
+    if [[ $file == *.sh || $first =~ ^#!.*[/\ ](ba|da)?sh($|\ ) ]]; then echo "$file"; fi
+  done
+}
+
+lint_shell() {
+  # There is no formatter: shellcheck only reports.
+  if $fix; then return; fi
+  install_linters
+  select_files "$(shell_scripts)"
+  run "$linters/bin/shellcheck" "${files[@]}"
+}
+
+fix=false
+if [[ ${1:-} == --fix ]]; then
+  fix=true
+  shift
+fi
+[[ $# -gt 0 ]] || set -- python go shell
+need git 'Install git.'
+for language in "$@"; do
+  case $language in
+    python) lint_python ;;
+    go) lint_go ;;
+    shell) lint_shell ;;
+    *) fail "expected python, go or shell, saw $language" ;;
+  esac
+done
+[[ $failed == 0 ]] || fail 'see the findings above; "make fmt" fixes those of formatting.'
