@@ -1,4 +1,4 @@
-# The lab's own proxy, for engines that cannot pull Toxiproxy. It takes the same two arguments, -host=ADDRESS -port=PORT.
+# The built-in proxy, for machines that can neither pull nor build Toxiproxy. It takes the same two arguments, -host=ADDRESS -port=PORT.
 ARG BASE=node:24-bookworm-slim
 FROM ${BASE}
 COPY .cache/links-proxy/main.cjs /proxy.cjs

@@ -135,9 +135,10 @@ async function inContainers(
   const { createDockerCluster } = await import('./docker/docker-cluster.ts');
   const base = { kind: 'docker', create: createDockerCluster, reason: undefined } as const;
   const { requireImage } = await import('./docker/images/pull-image.ts');
-  const { prepareLabImages, prepareNodeImage } = await import('./docker/images/lab-images.ts');
+  const { prepareNodeImage } = await import('./docker/images/lab-images.ts');
+  const { prepareProxyImage } = await import('./docker/images/proxy-image.ts');
   if (image !== undefined) {
-    await prepareLabImages(engine, say);
+    await prepareProxyImage(engine, say);
     if (cmd === undefined) return { ...base, source: { kind: 'image', image }, name: 'image' };
     const program = { command: argvOf(cmd), directory: directory ?? process.cwd() };
     await requireImage(engine, image, say);
@@ -145,7 +146,7 @@ async function inContainers(
   }
   // First, since an installed lab cannot build it and then needs no other image.
   const reference = await prepareNodeImage(engine, say);
-  await prepareLabImages(engine, say);
+  await prepareProxyImage(engine, say);
   return forReferenceNode({ ...base, source: { kind: 'image', image: reference, command } }, mutant);
 }
 

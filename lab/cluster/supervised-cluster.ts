@@ -17,7 +17,7 @@ import { processorWaitMs } from './process/proc.ts';
 import { NodeSupervisor, type LinkGate } from './node-supervisor.ts';
 import { openPeers } from './open-peers.ts';
 
-export interface SupervisedClusterOptions extends Pick<Cluster, 'proxy' | 'captureSkipped'> {
+export interface SupervisedClusterOptions extends Pick<Cluster, 'proxy' | 'captureSkipped' | 'failure'> {
   readonly kind: ClusterKind;
   readonly options: ClusterOptions;
   readonly token: string;
@@ -112,6 +112,7 @@ export class SupervisedCluster implements Cluster {
     this.token = token;
     this.steadyPower = parts.disks.steadyPower;
     this.links = links;
+    void parts.failure?.then(this.#failure.resolve);
     this.proxy = parts.proxy;
     this.captureSkipped = parts.captureSkipped;
     this.peerBytesSent = parts.peerBytesSent;

@@ -10,6 +10,9 @@ export interface NamedToxic extends ToxicBody {
   readonly stream: 'upstream' | 'downstream';
 }
 
+/** Called after the proxy has begun to drop all bytes, and before it stops: it never claims a drop that did not occur. */
+export type DropListener = (isDropped: boolean) => Promise<unknown>;
+
 /** By type, attributes that let everything through. Other toxics never hold bytes back. */
 const relaxed: Partial<Record<ToxicBody['type'], ToxicBody['attributes']>> = {
   latency: { latency: 0, jitter: 0 },
@@ -32,11 +35,14 @@ export class ProxiedLink {
   readonly #proxy: Proxy;
   /** In force, or to be: in the order in which they were added. */
   readonly #toxics = new Map<string, NamedToxic>();
+  readonly #onDrop: DropListener | undefined;
+  #isDropping = false;
   #enabled = false;
   #turn: Promise<void> = Promise.resolve();
 
   /** @param proxy as the server made it, disabled and without toxics */
-  constructor(proxy: Proxy) {
+  constructor(proxy: Proxy, onDrop?: DropListener) {
+    this.#onDrop = onDrop;
     this.#proxy = proxy;
   }
 
@@ -45,6 +51,7 @@ export class ProxiedLink {
       // Noted before the calls, so that the toxics of a failed call can still be removed.
       for (const toxic of toxics) this.#toxics.set(toxic.name, toxic);
       await this.#orAnew(() => this.#addToxics(toxics));
+      await this.#reportDrops();
     });
   }
 
@@ -54,6 +61,7 @@ export class ProxiedLink {
       const inOrder = [...this.#toxics.values()];
       const isOvertaken = hasLater(inOrder, new Set(names));
       for (const { name } of leaving) this.#toxics.delete(name);
+      await this.#reportDrops();
       if (resetsBehind(inOrder)) return this.#makeAnew();
       await this.#orAnew(async () => {
         const holding = leaving.filter(({ type }) => type in relaxed);
@@ -87,6 +95,12 @@ export class ProxiedLink {
     await mine;
   }
 
+  async #reportDrops(): Promise<void> {
+    const isDropping = dropsAll(this.#toxics.values());
+    if (isDropping !== this.#isDropping) await this.#onDrop?.(isDropping);
+    this.#isDropping = isDropping;
+  }
+
   async #orAnew(calls: () => Promise<void>): Promise<void> {
     try {
       await calls();
@@ -100,13 +114,20 @@ export class ProxiedLink {
   async #makeAnew(): Promise<void> {
     const { name, listen, upstream } = this.#proxy;
     await patiently(() => unlessGone(this.#proxy.remove()));
-    await this.#proxy.toxiproxy.createProxy({ name, listen, upstream, enabled: this.#enabled });
+    await this.#proxy.toxiproxy.createProxy({ name, listen, upstream, enabled: false });
+    // Enabled last, so that no byte crosses a partition while its toxics are missing.
     await this.#addToxics(this.#toxics.values());
+    if (this.#enabled) await this.#proxy.update({ listen, upstream, enabled: true });
   }
 
   async #addToxics(toxics: Iterable<NamedToxic>): Promise<void> {
     for (const toxic of toxics) await this.#proxy.addToxic<unknown>({ ...toxic, toxicity: 1 });
   }
+}
+
+/** A response that is in flight when `reset_peer` is removed still arrives, and the leader may count it. */
+function dropsAll([first]: Iterable<NamedToxic>): boolean {
+  return first?.type === 'timeout' || (first?.type === 'reset_peer' && first.stream === 'upstream');
 }
 
 /** A toxic that is gone, or was never added, needs no removal. */

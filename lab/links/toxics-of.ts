@@ -5,6 +5,17 @@ import type { Flow, LinkEffect, LinkRule } from './links.ts';
 export interface DirectedProxy extends Flow {
   readonly listen: string;
   readonly upstream: string;
+  /**
+   * Toxiproxy cannot parse messages, so a link whose messages are captured has three proxies in a row: Toxiproxy, the
+   * capture proxy, and Toxiproxy again. Toxics act on bytes that were captured already: on requests in the last proxy,
+   * and on responses in the first.
+   */
+  readonly hop?: 'before-capture' | 'capture' | 'after-capture';
+}
+
+/** Whether the toxics for this stream of the proxy's link go on this proxy. */
+export function takesToxics({ hop }: DirectedProxy, stream: ToxicPlacement['stream']): boolean {
+  return hop === undefined || hop === (stream === 'upstream' ? 'after-capture' : 'before-capture');
 }
 
 /** One toxic, without its name and place. */

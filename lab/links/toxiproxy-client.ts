@@ -4,10 +4,14 @@
  */
 import { Toxiproxy } from 'toxiproxy-node-client';
 import type { HttpClient, HttpResponse } from 'toxiproxy-node-client/dist/HttpClient.js';
+import { Agent, fetch, type Response } from 'undici';
 import { LabError } from '../lab-error.ts';
 
 /** How long one call to the proxy's API may take: it takes milliseconds, and seconds on a busy machine. */
-export const callTimeoutMs = 10_000;
+const callTimeoutMs = 10_000;
+
+/** The global `fetch` may use the machine's HTTP proxy (`NODE_USE_ENV_PROXY`), which cannot reach our loopback. */
+const dispatcher = new Agent();
 
 type CallFailure = ErrorOptions & { readonly status?: number; readonly timedOut?: boolean };
 
@@ -57,7 +61,7 @@ async function call(timeoutMs: number, method: string, url: string, body?: unkno
   let response: Response;
   let text: string;
   try {
-    response = await fetch(url, { method, signal, ...(body !== undefined && json) });
+    response = await fetch(url, { method, signal, dispatcher, ...(body !== undefined && json) });
     text = await response.text();
   } catch (cause) {
     const timedOut = signal.aborted;

@@ -3,8 +3,8 @@ import { LabError } from '../lab-error.ts';
 import { inParallel } from './in-parallel.ts';
 import type { Flow, LinkRule, Links, NodeId } from './links.ts';
 import { MessageFaults } from './message-faults.ts';
-import { ProxiedLink, type NamedToxic } from './proxied-link.ts';
-import { toxicsOf, type DirectedProxy } from './toxics-of.ts';
+import { ProxiedLink, type DropListener, type NamedToxic } from './proxied-link.ts';
+import { takesToxics, toxicsOf, type DirectedProxy, type ToxicPlacement } from './toxics-of.ts';
 
 /** Links on which calls are under way at the same time. */
 const linksMax = 16;
@@ -28,12 +28,15 @@ export interface ProxyServer {
  */
 export class ToxiproxyLinks implements Links {
   /** By the ends of each. */
-  readonly #links: readonly (readonly [Flow, ProxiedLink])[];
+  readonly #links: readonly (readonly [DirectedProxy, ProxiedLink])[];
   readonly #messageFaults: MessageFaults;
   readonly #imposed = new Map<string, readonly LinkToxics[]>();
   #impositions = 0;
 
-  private constructor(servers: readonly ProxyServer[], links: readonly (readonly [Flow, ProxiedLink])[]) {
+  private constructor(
+    servers: readonly ProxyServer[],
+    links: readonly (readonly [DirectedProxy, ProxiedLink])[],
+  ) {
     this.#links = links;
     this.#messageFaults = new MessageFaults(servers.find(({ listens }) => listens)?.toxiproxy);
   }
@@ -43,6 +46,7 @@ export class ToxiproxyLinks implements Links {
    * that lead to a node. Rejects with a `LabError('links')` when a server does not answer or cannot listen.
    */
   static async create(...servers: readonly ProxyServer[]): Promise<ToxiproxyLinks> {
+    const capture = servers.find(({ listens }) => listens)?.toxiproxy;
     const links = await Promise.all(
       servers.map(async ({ toxiproxy, proxies }) => {
         const byName = await toxiproxy.populate(
@@ -57,7 +61,7 @@ export class ToxiproxyLinks implements Links {
           const proxy = byName[proxyNameOf(ends)];
           if (proxy === undefined)
             throw new LabError('links', `the links' proxy did not make ${proxyNameOf(ends)}`);
-          return [ends, new ProxiedLink(proxy)] as const;
+          return [ends, new ProxiedLink(proxy, capture && dropListenerOf(capture, ends))] as const;
         });
       }),
     );
@@ -133,7 +137,7 @@ export class ToxiproxyLinks implements Links {
   #place(rules: readonly LinkRule[]): LinkToxics[] {
     const imposition = ++this.#impositions;
     return rules.flatMap(toxicsOf).map(({ toxics, stream, ...pair }, place): LinkToxics => ({
-      link: this.#link(pair),
+      link: this.#link(pair, stream),
       toxics: toxics.map((body, position) => ({
         ...body,
         stream,
@@ -157,11 +161,20 @@ export class ToxiproxyLinks implements Links {
     await inParallel(linksMax, calls);
   }
 
-  #link({ from, to }: Flow): ProxiedLink {
-    const [, link] = this.#links.find(([ends]) => ends.from === from && ends.to === to) ?? [];
+  #link({ from, to }: Flow, stream: ToxicPlacement['stream']): ProxiedLink {
+    const [, link] =
+      this.#links.find(([ends]) => ends.from === from && ends.to === to && takesToxics(ends, stream)) ?? [];
     if (link === undefined) throw new LabError('links', `there is no link from ${from} to ${to}`);
     return link;
   }
+}
+
+/** Tells the capture proxy when Toxiproxy drops what it forwards, so that it records those messages as lost. */
+function dropListenerOf({ host, api }: Toxiproxy, ends: DirectedProxy): DropListener | undefined {
+  if (ends.hop === undefined) return undefined;
+  const link = proxyNameOf({ from: ends.from, to: ends.to });
+  const side = ends.hop === 'after-capture' ? 'request' : 'answer';
+  return (isDropped) => api.post(`${host}/dropped`, { link, side, isDropped });
 }
 
 /** Whether two impositions strike the same stream of the same link. */
@@ -173,6 +186,6 @@ function isSamePlace(one: LinkToxics, other: LinkToxics): boolean {
  * The name of the proxy between two ends. Node names cannot hold the separator, and URLs, into which
  * toxiproxy-node-client puts names, take it as it is.
  */
-export function proxyNameOf({ from, to }: Flow): string {
-  return `${from}~${to}`;
+export function proxyNameOf({ from, to, hop }: Flow & Pick<DirectedProxy, 'hop'>): string {
+  return hop === 'after-capture' ? `${from}~${to}~return` : `${from}~${to}`;
 }

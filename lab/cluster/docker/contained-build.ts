@@ -10,13 +10,12 @@ import { LabError, messageOf } from '../../lab-error.ts';
 import { moduleBeside } from '../../module-beside.ts';
 import { engineStatus, requireEngine } from './engine.ts';
 import { prepareBaseImage, requireWorkspace } from './images/base-image.ts';
-import { createContainer } from './lab-container.ts';
+import { LabContainer } from './lab-container.ts';
 import { labelsOf } from './labels.ts';
 import { hardened, processorLimit, type EngineProcessors } from './limits.ts';
 import { homeInside, mountedFolder } from './mounted-folder.ts';
 import { removeLabelled } from './remove-labelled.ts';
 import { requireImage } from './images/pull-image.ts';
-import { startContainer } from './start-container.ts';
 
 /** For temporary files of compilers and for `HOME`, so that none of them come into the submission. */
 const temporaryBytes = 512 * 2 ** 20;
@@ -48,15 +47,12 @@ export async function containedBuild(build: ContainedBuild): Promise<BuildEnd> {
   const folder = await mountedFolder(engine, directory, '/submission');
   using watch = new BuildWatch(limits, signal, () => diskUseOf(directory));
   try {
-    const container = await createContainer({
-      engine,
-      image,
-      name: `raft-lab-${runId}`,
-      labels: await labelsOf(runId),
-      command: ['/bin/sh', '-c', line],
-      folder,
-      env: { HOME: homeInside },
-      hostConfig: {
+    const container = new LabContainer(engine, image, watch)
+      .withName(`raft-lab-${runId}`)
+      .withLabels(await labelsOf(engine, runId))
+      .withEnvironment({ HOME: homeInside })
+      .withCommandIn(folder, ['/bin/sh', '-c', line])
+      .withHostConfig({
         ...processorLimit(info),
         Memory: limits.memoryBytes,
         MemorySwap: limits.memoryBytes,
@@ -67,10 +63,9 @@ export async function containedBuild(build: ContainedBuild): Promise<BuildEnd> {
           { Name: 'core', Soft: 0, Hard: 0 },
         ],
         Tmpfs: { '/tmp': `rw,exec,nosuid,nodev,size=${temporaryBytes},mode=1777` },
-      },
-    });
-    const { ended } = await startContainer(engine, container, watch);
-    const failed = ended.then(({ code, isOutOfMemory }) => {
+      });
+    await container.start();
+    const failed = container.waitForEnd().then(({ code, isOutOfMemory }) => {
       if (isOutOfMemory) return `it needed more than ${limits.memoryBytes / 2 ** 20} MiB of memory`;
       return code === 0
         ? undefined

@@ -8,7 +8,7 @@ import type { NodeId } from '../../links/links.ts';
 import { LabError, messageOf, usage } from '../../lab-error.ts';
 import { moduleBeside } from '../../module-beside.ts';
 import type { CreateCluster } from '../cluster.ts';
-import { runningNodes } from '../launch.ts';
+import { runningNodes, speaksRpc } from '../launch.ts';
 import { noDisks } from '../loop-disk.ts';
 import { NodeLog } from '../node-log.ts';
 import { SupervisedCluster } from '../supervised-cluster.ts';
@@ -16,13 +16,14 @@ import { Watchdog } from '../watchdog/watchdog.ts';
 import { containerHost } from './container-host.ts';
 import { createLinks } from './docker-links.ts';
 import { requireEngine } from './engine.ts';
-import { prepareLabImages } from './images/lab-images.ts';
+import { prepareProxyImage } from './images/proxy-image.ts';
 import { labelsOf } from './labels.ts';
-import { processorLimit, type EngineProcessors } from './limits.ts';
+import { labMachineOf, type EngineSystem } from './lab-machine.ts';
+import type { EngineProcessors } from './limits.ts';
 import { homeInside, mountedFolder } from './mounted-folder.ts';
 import { createNetworks } from './networks.ts';
 import { dataDirectory } from './node-volume.ts';
-import { clientPort, peerPort, peersOf, portOf } from './ports.ts';
+import { clientPort, peerPort, peersOf, portOf, publishedPorts } from './ports.ts';
 import { removeLabelled } from './remove-labelled.ts';
 import { requireImage } from './images/pull-image.ts';
 import { startToxiproxy } from './toxiproxy-container.ts';
@@ -42,9 +43,9 @@ export const createDockerCluster: CreateCluster = async (options) => {
     throw usage(
       'The docker cluster runs images, and was given a command. Name an image with --image, or use --cluster process.',
     );
-  const [processors, image] = await Promise.all([
-    engine.info() as Promise<EngineProcessors>,
-    prepareLabImages(engine),
+  const [info, proxy] = await Promise.all([
+    engine.info() as Promise<EngineProcessors & EngineSystem>,
+    prepareProxyImage(engine),
     requireImage(engine, source.image),
   ]);
   const folder =
@@ -54,11 +55,21 @@ export const createDockerCluster: CreateCluster = async (options) => {
   const remover = moduleBeside(import.meta.url, './remove-labelled');
   const release = watchdog.guard({ kind: 'command', argv: [process.execPath, remover, runId] });
   try {
-    const labels = await labelsOf(runId);
+    const labels = await labelsOf(engine, runId);
     const networks = await createNetworks(engine, options, labels);
     const proxyLog = resources.use(new NodeLog(options, 'toxiproxy'));
-    const server = await startToxiproxy({ engine, runId, labels, image, networks, log: proxyLog });
-    const { links, playedPeers } = await createLinks({ options, networks, server, watchdog, resources });
+    const machine = labMachineOf(info, networks);
+    const ports = publishedPorts(networks, speaksRpc(options) && !machine.isNeighbour);
+    const { image } = proxy;
+    const server = await startToxiproxy({ engine, runId, labels, image, networks, ports, log: proxyLog });
+    const { playedPeers, ...links } = await createLinks({
+      options,
+      networks,
+      machine,
+      server,
+      watchdog,
+      resources,
+    });
     const volumeOf = (node: NodeId) => `raft-lab-${runId}-${node}-data`;
     const volumes = new Map(runningNodes(options).map((node) => [node, volumeOf(node)]));
     const disks =
@@ -68,16 +79,19 @@ export const createDockerCluster: CreateCluster = async (options) => {
     const token = randomBytes(16).toString('hex');
     const volumeSizes = new VolumeSizes(engine);
     let isRemoved = false;
-    // Every later call to the links fails; this line tells the reason.
+    const proxyFailure = Promise.withResolvers<LabError>();
     void server.ended.then(({ code }) => {
       if (isRemoved) return;
-      proxyLog.write(Buffer.from(`[raft-lab] Toxiproxy ended by itself, with exit code ${code}\n`));
+      const problem = `The proxy between the nodes exited with code ${code}. See toxiproxy.log, and run again.`;
+      proxyFailure.resolve(new LabError('links', problem));
     });
     return new SupervisedCluster({
       kind: 'docker',
       options,
       token,
-      links,
+      ...links,
+      proxy,
+      failure: proxyFailure.promise,
       disks,
       inherited: folder === undefined ? {} : { HOME: homeInside },
       placeOf: (id) => ({
@@ -90,16 +104,13 @@ export const createDockerCluster: CreateCluster = async (options) => {
         const { id } = guest;
         const network = networks.ofNode.get(id);
         if (network === undefined) throw new Error(`${id} has no network`);
-        const container = {
+        return containerHost({
+          ...{ ...guest, engine, processors: info, labels, network, folder, volumeSizes },
           image: source.image,
-          name: `raft-lab-${runId}-${id}`,
-          labels,
           command: source.command ?? [],
-          networks: [network],
-          hostConfig: processorLimit(processors),
-          ...(folder === undefined ? {} : { folder }),
-        } as const;
-        return containerHost({ ...guest, engine, container, volumeSizes, volume: volumeOf(id) });
+          name: `raft-lab-${runId}-${id}`,
+          volume: volumeOf(id),
+        });
       },
       originOf: (node, entrance) => server.urlOf(portOf(networks, node, entrance)),
       // Counted at the interfaces, so a node's answers to clients are among them; empty with an engine on

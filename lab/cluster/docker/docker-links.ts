@@ -1,135 +1,82 @@
-/** The links between containers: through Toxiproxy alone, or from there on by way of the lab's machine. */
-import { once } from 'node:events';
-import { connect, createServer } from 'node:net';
+/** The links between containers. Toxiproxy injects all network faults; only faults on single messages need more. */
+import { describeSkip, type Skip } from '../../check-outcome.ts';
+import { LabError } from '../../lab-error.ts';
 import { ProxyProcess } from '../../links/built-in/proxy-process.ts';
-import type { NodeId } from '../../links/links.ts';
-import { ToxiproxyLinks } from '../../links/toxiproxy-links.ts';
+import type { Flow, NodeId } from '../../links/links.ts';
+import type { DirectedProxy } from '../../links/toxics-of.ts';
+import { ToxiproxyLinks, type ProxyServer } from '../../links/toxiproxy-links.ts';
 import type { ClusterOptions } from '../cluster.ts';
 import { speaksRpc } from '../launch.ts';
 import { reservePorts } from '../process/ports.ts';
 import { processGroupOf } from '../process/process-group.ts';
 import type { Watchdog } from '../watchdog/watchdog.ts';
-import type { LabNetworks } from './networks.ts';
-import { directedProxies, frontAddressOf, portOf, trialPort, waysIn } from './ports.ts';
-import type { StartedToxiproxy } from './toxiproxy-container.ts';
+import { whyUnreachable, type Route } from './lab-machine.ts';
+import { clientProxies, pairsOf, peerProxies, returnPortOf, returnProxies, waysIn } from './ports.ts';
 
-/** A connection within one machine takes a millisecond. A firewall lets none through. */
-const reachedWithinMs = 2_000;
+const remedy = 'Let containers connect to this machine, or run the nodes as processes (--cluster process).';
 
-interface LinkSetting {
+interface LinkSetting extends Route {
   readonly options: ClusterOptions;
-  readonly networks: LabNetworks;
-  readonly server: StartedToxiproxy;
-  readonly watchdog: Watchdog;
+  readonly watchdog: Pick<Watchdog, 'guard'>;
   /** Disposed of when the cluster is. */
   readonly resources: AsyncDisposableStack;
 }
 
 interface DockerLinks {
   readonly links: ToxiproxyLinks;
-  /** The addresses on this machine, behind the proxies, at which the lab plays the peers of a node. */
+  /** The addresses on this machine, behind the proxies, at which the lab simulates the peers of a node. */
   readonly playedPeers?: ReadonlyMap<NodeId, string>;
+  readonly captureSkipped?: Skip;
 }
 
+/** Rejects with `LabError('environment')` if the lab is to simulate peers that containers cannot reach. */
 export async function createLinks(setting: LinkSetting): Promise<DockerLinks> {
-  const { options, networks, server } = setting;
-  if (options.alone !== undefined) return linksToPlayedPeers(setting);
-  const links = speaksRpc(options) ? await heardLinks(setting) : undefined;
-  if (links !== undefined) return { links };
-  // An adapter may ask a node at the port at which it hears the others.
-  const proxies = [...directedProxies(networks), ...(options.adapter === undefined ? [] : waysIn(networks))];
-  return { links: await ToxiproxyLinks.create({ toxiproxy: server.toxiproxy, proxies }) };
-}
+  const { options, networks, machine, resources } = setting;
+  const direct = (): Promise<ToxiproxyLinks> => linksThrough(setting, peerProxies(networks));
+  if (options.alone === undefined && !speaksRpc(options)) return { links: await direct() };
 
-async function linksToPlayedPeers(setting: LinkSetting): Promise<DockerLinks> {
-  const { options, networks, server, resources } = setting;
-  const { nodes, alone } = options;
-  const { host, name } = labMachine(networks);
-  const { first } = resources.use(await reservePorts(nodes.length));
-  const portAt = (peer: NodeId): number => first + nodes.indexOf(peer);
-  const proxies = [...directedProxies(networks, (_, peer) => `${name}:${portAt(peer)}`), ...waysIn(networks)];
-  const peers = nodes.filter((node) => node !== alone);
-  return {
-    links: await ToxiproxyLinks.create({ toxiproxy: server.toxiproxy, proxies }),
-    playedPeers: new Map(peers.map((peer) => [peer, `${host}:${portAt(peer)}`])),
-  };
-}
+  // Each link leads to a port of its own on the lab's machine.
+  const pairs = pairsOf(networks);
+  const { first } = resources.use(await reservePorts(Math.max(1, pairs.length)));
+  const portOf = ({ from, to }: Flow): number =>
+    first + pairs.findIndex((pair) => pair.from === from && pair.to === to);
+  const listenOf = (pair: Flow): string => `${machine.host}:${portOf(pair)}`;
+  const toLab = peerProxies(networks, (pair) => `${machine.name}:${portOf(pair)}`);
+  const reason = await whyUnreachable(setting, first);
 
-/**
- * Links from Toxiproxy to the built-in proxy, which reads the messages, and back. Toxiproxy cannot read them.
- * The detour costs a good part of a cluster's throughput. Undefined if containers do not reach the lab's
- * machine, because the engine is elsewhere or a firewall is between them.
- */
-async function heardLinks(setting: LinkSetting): Promise<ToxiproxyLinks | undefined> {
-  const { options, networks, server, watchdog, resources } = setting;
-  const { nodes, runId } = options;
-  const { host, name, isNeighbour } = labMachine(networks);
-  const pairs = nodes.flatMap((from) => nodes.filter((to) => to !== from).map((to) => ({ from, to })));
-  const { first } = resources.use(await reservePorts(pairs.length));
-  if (!(await isReached(setting, first))) return undefined;
-
-  const proxy = resources.use(await ProxyProcess.start('127.0.0.1:0', { RAFT_LAB_RUN: runId }));
-  watchdog.guard({ kind: 'process-group', ...processGroupOf(proxy.pid) });
-  const wayBackTo = (node: NodeId): string =>
-    isNeighbour
-      ? frontAddressOf(networks, node, 'peers')
-      : new URL(server.urlOf(portOf(networks, node, 'peers'))).host;
-  const between = pairs.map((pair, at) => ({
-    ...pair,
-    listen: `${host}:${first + at}`,
-    upstream: wayBackTo(pair.to),
-  }));
-  const detourOf = (from: NodeId, to: NodeId): string =>
-    `${name}:${first + pairs.findIndex((pair) => pair.from === from && pair.to === to)}`;
-  const proxies = [...directedProxies(networks, detourOf), ...waysIn(networks)];
-  return ToxiproxyLinks.create(
-    { toxiproxy: server.toxiproxy, proxies },
-    await proxy.recording(options, between),
-  );
-}
-
-/** Whether a connection from Toxiproxy comes through to this port of the lab's machine. */
-async function isReached(setting: LinkSetting, port: number): Promise<boolean> {
-  const { networks } = setting;
-  const { toxiproxy, urlOf } = setting.server;
-  const { host, name } = labMachine(networks);
-  const server = createServer((socket) => socket.destroy());
-  const signal = AbortSignal.timeout(reachedWithinMs);
-  try {
-    server.listen(port, host);
-    await once(server, 'listening');
-    await toxiproxy.createProxy({
-      name: 'trial',
-      listen: `${networks.front.subnet.proxy}:${trialPort}`,
-      upstream: `${name}:${port}`,
-      enabled: true,
-    });
-    const entrance = new URL(urlOf(trialPort));
-    const socket = connect(Number(entrance.port), entrance.hostname).on('error', () => undefined);
-    await once(server, 'connection', { signal }).finally(() => socket.destroy());
-    return true;
-  } catch {
-    return false;
-  } finally {
-    server.close();
+  if (options.alone !== undefined) {
+    if (reason !== undefined)
+      throw new LabError(
+        'environment',
+        `The node cannot reach its simulated peers: ${describeSkip({ reason, remedy })}`,
+      );
+    const playedPeers = new Map(pairs.map((pair) => [pair.to, listenOf(pair)]));
+    return { links: await linksThrough(setting, toLab), playedPeers };
   }
+  if (reason !== undefined) return { links: await direct(), captureSkipped: { reason, remedy } };
+  const beforeCapture = toLab.map((proxy): DirectedProxy => ({ ...proxy, hop: 'before-capture' }));
+  const capture = await startCapture(setting, listenOf);
+  return { links: await linksThrough(setting, [...beforeCapture, ...returnProxies(networks)], capture) };
 }
 
-interface LabMachine {
-  /** The address at which the lab listens for connections from Toxiproxy. */
-  readonly host: string;
-  /** Toxiproxy's name for this address. */
-  readonly name: string;
-  /** Whether the lab in its turn reaches Toxiproxy's own addresses, and not only its published ports. */
-  readonly isNeighbour: boolean;
+function linksThrough(
+  { networks, server: { toxiproxy } }: LinkSetting,
+  betweenNodes: readonly DirectedProxy[],
+  ...others: readonly ProxyServer[]
+): Promise<ToxiproxyLinks> {
+  const proxies = [...betweenNodes, ...clientProxies(networks), ...waysIn(networks)];
+  return ToxiproxyLinks.create({ toxiproxy, proxies }, ...others);
 }
 
-/**
- * On Linux this machine is a neighbour on the bridge of the front network. Elsewhere the engine runs in a virtual
- * machine, which knows the lab's machine by a name.
- */
-function labMachine({ front }: LabNetworks): LabMachine {
-  const { gateway } = front.subnet;
-  if (process.platform === 'linux') return { host: gateway, name: gateway, isNeighbour: true };
-  return { host: '127.0.0.1', name: 'host.docker.internal', isNeighbour: false };
+/** Starts the built-in proxy on the lab's machine, to record messages and send them back to Toxiproxy. */
+async function startCapture(setting: LinkSetting, listenOf: (pair: Flow) => string): Promise<ProxyServer> {
+  const { options, networks, machine, server, watchdog, resources } = setting;
+  const proxy = resources.use(await ProxyProcess.start('127.0.0.1:0', { RAFT_LAB_RUN: options.runId }));
+  watchdog.guard({ kind: 'process-group', ...processGroupOf(proxy.pid) });
+  const proxies = returnProxies(networks).map(({ from, to, listen }): DirectedProxy => {
+    const pair = { from, to };
+    const upstream = machine.isNeighbour ? listen : new URL(server.urlOf(returnPortOf(networks, pair))).host;
+    return { ...pair, hop: 'capture', listen: listenOf(pair), upstream };
+  });
+  return proxy.recording(options, proxies);
 }

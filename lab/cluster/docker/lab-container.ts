@@ -1,61 +1,97 @@
 import type Docker from 'dockerode';
 import type { HostConfig } from 'dockerode';
-import type { LabNetwork } from './networks.ts';
+import { GenericContainer, PullPolicy, StartupCheckStrategy, type StartupStatus } from 'testcontainers';
+import { captureOutput, type ContainerEnd, type OutputSink } from './container-output.ts';
 import { hardened } from './limits.ts';
 import type { MountedFolder } from './mounted-folder.ts';
+import type { LabNetwork } from './networks.ts';
 
-export interface LabContainerOptions {
-  readonly engine: Docker;
-  readonly image: string;
-  readonly name: string;
-  readonly labels: Record<string, string>;
-  /** In place of the image's own, if not empty. */
-  readonly command: readonly string[];
-  /** The command starts in this folder, without the image's own entry point. */
-  readonly folder?: MountedFolder;
-  readonly env: Readonly<Record<string, string>>;
-  /** The container has an address on each of them, and no alias anywhere. */
-  readonly networks?: readonly LabNetwork[];
-  /** The kind of address that it has there. Default: a node's. */
-  readonly place?: 'node' | 'proxy';
-  /** Published at a free port of the lab's own interface. */
-  readonly publish?: { readonly ports: readonly number[]; readonly hostAddress: string };
-  readonly hostConfig?: HostConfig;
+/** Does not wait. A wait strategy that fails removes the container, and with it the exit code that a report needs. */
+class NoWait extends StartupCheckStrategy {
+  override checkStartupState(): Promise<StartupStatus> {
+    return Promise.resolve('SUCCESS');
+  }
 }
 
 /**
- * Creates a container with static addresses on several networks, ports published on one interface, and the
- * limits of `limits.ts`. The caller starts it, and finds out when it is ready.
+ * The Testcontainers container behind nodes, Toxiproxy and builds (docs/adr/0007). It has the limits of `limits.ts`
+ * and no network unless it is given one. The engine must hold the image already.
  */
-export async function createContainer(options: LabContainerOptions): Promise<Docker.Container> {
-  const { engine, image, name, labels, command, folder, env, publish, hostConfig } = options;
-  const { networks = [], place = 'node' } = options;
-  const { Mounts = [], ...owner } = folder ?? {};
-  const ports = publish?.ports.map((port) => `${port}/tcp`) ?? [];
-  const binding = [{ HostIp: publish?.hostAddress, HostPort: '' }];
-  const [first, ...others] = networks.map(({ name: network, subnet }) => ({
-    network,
-    endpoint: { IPAMConfig: { IPv4Address: subnet[place] } },
-  }));
-  const container = await engine.createContainer({
-    name,
-    Image: image,
-    Labels: labels,
-    Env: Object.entries(env).map(([variable, value]) => `${variable}=${value}`),
-    ...owner,
-    ...(command.length > 0 && { [folder === undefined ? 'Cmd' : 'Entrypoint']: command }),
-    ExposedPorts: Object.fromEntries(ports.map((port) => [port, {}])),
-    NetworkingConfig: { EndpointsConfig: first && { [first.network]: first.endpoint } },
-    HostConfig: {
-      ...{ ...hardened, Mounts, ...hostConfig },
-      NetworkMode: first?.network ?? 'none',
-      PortBindings: Object.fromEntries(ports.map((port) => [port, binding])),
-    },
-  });
-  await Promise.all(
-    others.map(({ network, endpoint }) =>
-      engine.getNetwork(network).connect({ Container: container.id, EndpointConfig: endpoint }),
-    ),
-  );
-  return container;
+export class LabContainer extends GenericContainer {
+  readonly #engine: Docker;
+  /** Run after the container is created and before it starts. */
+  readonly #preparations: ((container: Docker.Container) => Promise<unknown>)[] = [];
+  #created: Docker.Container | undefined;
+  #waitForEnd: (() => Promise<ContainerEnd>) | undefined;
+
+  /** @param output receives standard output and standard error, from the first byte on */
+  constructor(engine: Docker, image: string, output: OutputSink) {
+    super(image);
+    // TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX must not rename images that were built locally.
+    Object.assign(this.imageName, { string: image });
+    this.createOpts.Image = image;
+    this.#engine = engine;
+    this.withPullPolicy(PullPolicy.neverPull())
+      .withWaitStrategy(new NoWait())
+      .withNetworkMode('none')
+      .withHostConfig(hardened)
+      .withPreparation(
+        async (container) => (this.#waitForEnd = await captureOutput(engine, container, output)),
+      );
+  }
+
+  /** dockerode's handle, as soon as the container exists; also if `start` then failed. */
+  get created(): Docker.Container | undefined {
+    return this.#created;
+  }
+
+  /** Call once after `start`. Resolves when the container has exited and its output has arrived. */
+  waitForEnd(): Promise<ContainerEnd> {
+    if (this.#waitForEnd === undefined) throw new Error('the container was not started');
+    return this.#waitForEnd();
+  }
+
+  /** For settings that Testcontainers has no method for. Each replaces an earlier setting of the same name. */
+  withHostConfig(hostConfig: HostConfig): this {
+    Object.assign(this.hostConfig, hostConfig);
+    return this;
+  }
+
+  withPreparation(prepare: (container: Docker.Container) => Promise<unknown>): this {
+    this.#preparations.push(prepare);
+    return this;
+  }
+
+  /** Runs `command` in a folder of this machine, as the folder's owner, instead of the image's entry point. */
+  withCommandIn({ WorkingDir, User, Mounts }: MountedFolder, command: readonly string[]): this {
+    if (command.length > 0) this.withEntrypoint([...command]);
+    return this.withWorkingDir(WorkingDir).withUser(User).withHostConfig({ Mounts });
+  }
+
+  /** Joins each network at the address that its subnet reserves for `role`. The address survives restarts. */
+  withStaticAddresses(
+    [first, ...others]: readonly [LabNetwork, ...LabNetwork[]],
+    role: 'node' | 'proxy',
+  ): this {
+    const endpointOn = ({ subnet }: LabNetwork) => ({ IPAMConfig: { IPv4Address: subnet[role] } });
+    // Engines before Docker 25 accept only one network at creation.
+    this.createOpts.NetworkingConfig = { EndpointsConfig: { [first.name]: endpointOn(first) } };
+    const connect = (network: LabNetwork, { id }: Docker.Container): Promise<unknown> =>
+      this.#engine.getNetwork(network.name).connect({ Container: id, EndpointConfig: endpointOn(network) });
+    return this.withNetworkMode(first.name).withPreparation((container) =>
+      Promise.all(others.map((network) => connect(network, container))),
+    );
+  }
+
+  /** Like `withExposedPorts`, which publishes on every interface of the engine's machine, but on one only. */
+  withExposedPortsOn(hostAddress: string, ports: readonly number[]): this {
+    const bindings = ports.map((port) => [`${port}/tcp`, [{ HostIp: hostAddress, HostPort: '' }]] as const);
+    return this.withExposedPorts(...ports).withHostConfig({ PortBindings: Object.fromEntries(bindings) });
+  }
+
+  protected override async containerCreated(id: string): Promise<void> {
+    const container = this.#engine.getContainer(id);
+    this.#created = container;
+    await Promise.all(this.#preparations.map((prepare) => prepare(container)));
+  }
 }

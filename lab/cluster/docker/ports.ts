@@ -2,7 +2,7 @@
  * The ports of all listeners. Each is on an address of its own network, so the numbers can be the same
  * everywhere.
  */
-import type { NodeId } from '../../links/links.ts';
+import type { Flow, NodeId } from '../../links/links.ts';
 import type { DirectedProxy } from '../../links/toxics-of.ts';
 import type { Entrance } from '../cluster.ts';
 import type { LabNetworks } from './networks.ts';
@@ -23,15 +23,29 @@ const firstPortTo: Readonly<Record<Entrance | 'peers', number>> = {
 };
 /** There too: for a trial whether Toxiproxy reaches the lab's machine. */
 export const trialPort = 8601;
+/** There too: one port for each pair of nodes, at which captured messages come back from the lab's machine. */
+const firstReturnPort = 10_001;
 
 /** The published port that leads to a node; with `peers` to the port at which it hears other nodes. */
 export function portOf({ nodes }: LabNetworks, node: NodeId, entrance: Entrance | 'peers'): number {
   return firstPortTo[entrance] + nodes.indexOf(node);
 }
 
-export function publishedPorts({ nodes }: LabNetworks): number[] {
+/** @param withReturnPorts whether messages are captured on a machine that reaches only published ports */
+export function publishedPorts(networks: LabNetworks, withReturnPorts: boolean): number[] {
+  const { nodes } = networks;
   const ofNodes = Object.values(firstPortTo).flatMap((first) => nodes.map((_, index) => first + index));
-  return [adminPort, trialPort, ...ofNodes];
+  const ofPairs = withReturnPorts ? pairsOf(networks).map((pair) => returnPortOf(networks, pair)) : [];
+  return [adminPort, trialPort, ...ofNodes, ...ofPairs];
+}
+
+/** Each node that runs, with each other node. */
+export function pairsOf({ nodes, ofNode }: LabNetworks): Flow[] {
+  return [...ofNode.keys()].flatMap((from) => nodes.filter((to) => to !== from).map((to) => ({ from, to })));
+}
+
+export function returnPortOf({ nodes }: LabNetworks, { from, to }: Flow): number {
+  return firstReturnPort + nodes.indexOf(from) * nodes.length + nodes.indexOf(to);
 }
 
 /** The address at which a node dials another: Toxiproxy's on its network. */
@@ -54,24 +68,38 @@ export function peersOf(networks: LabNetworks, node: NodeId): Map<NodeId, string
 }
 
 /**
- * The proxies of the nodes that run: one from each of them to each other node, and two entrances for each.
- * @param detourOf the address to which a link leads on the lab's machine, if it does not lead to the node. There
- * is another proxy, or the lab plays the node.
+ * The proxies that the nodes dial for their peers.
+ * @param upstreamOf where each leads; to the peer by default
  */
-export function directedProxies(networks: LabNetworks, detourOf?: (from: NodeId, to: NodeId) => string) {
-  const link = (from: NodeId, to: NodeId): DirectedProxy => {
-    const listen = linkAt(networks, from, to);
-    if (detourOf === undefined) return { from, to, listen, upstream: peerAddressOf(networks, to) };
-    // A name that no node can have: faults are put on the links of the other proxy.
-    return { from: `${from}:`, to, listen, upstream: detourOf(from, to) };
-  };
-  return [...networks.ofNode].flatMap(([node, { subnet }]) => [
-    ...networks.nodes.filter((to) => to !== node).map((to) => link(node, to)),
-    ...(['clients', 'observer'] as const).map((from) => {
-      const listen = frontAddressOf(networks, node, from);
-      return { from, to: node, listen, upstream: `${subnet.node}:${clientPort}` };
+export function peerProxies(
+  networks: LabNetworks,
+  upstreamOf = ({ to }: Flow): string => peerAddressOf(networks, to),
+): DirectedProxy[] {
+  return pairsOf(networks).map((pair) => ({
+    ...pair,
+    listen: linkAt(networks, pair.from, pair.to),
+    upstream: upstreamOf(pair),
+  }));
+}
+
+/** The proxies that lead from the lab's machine back to the nodes. Each delays or drops the requests of one pair. */
+export function returnProxies(networks: LabNetworks): DirectedProxy[] {
+  return pairsOf(networks).map((pair) => ({
+    ...pair,
+    hop: 'after-capture',
+    listen: `${networks.front.subnet.proxy}:${returnPortOf(networks, pair)}`,
+    upstream: peerAddressOf(networks, pair.to),
+  }));
+}
+
+/** The two entrances to the HTTP API of each node that runs. */
+export function clientProxies(networks: LabNetworks): DirectedProxy[] {
+  return [...networks.ofNode].flatMap(([to, { subnet }]) =>
+    (['clients', 'observer'] as const).map((from) => {
+      const listen = frontAddressOf(networks, to, from);
+      return { from, to, listen, upstream: `${subnet.node}:${clientPort}` };
     }),
-  ]);
+  );
 }
 
 /** The lab's own ways to the port at which each node hears the others. */
@@ -83,6 +111,6 @@ export function waysIn(networks: LabNetworks): DirectedProxy[] {
 }
 
 /** Toxiproxy's own address behind a published port. */
-export function frontAddressOf(networks: LabNetworks, node: NodeId, entrance: Entrance | 'peers'): string {
+function frontAddressOf(networks: LabNetworks, node: NodeId, entrance: Entrance | 'peers'): string {
   return `${networks.front.subnet.proxy}:${portOf(networks, node, entrance)}`;
 }

@@ -1,18 +1,17 @@
 import type Docker from 'dockerode';
-import { getContainerRuntimeClient } from 'testcontainers';
+import { getContainerRuntimeClient, Wait } from 'testcontainers';
 import type { Toxiproxy } from 'toxiproxy-node-client';
-import { retry } from '../../retry.ts';
+import { LabError, messageOf } from '../../lab-error.ts';
 import { connectToxiproxy } from '../../links/toxiproxy-client.ts';
-import { LabError } from '../../lab-error.ts';
-import type { NodeLog } from '../node-log.ts';
-import { createContainer } from './lab-container.ts';
+import type { ContainerEnd, OutputSink } from './container-output.ts';
+import { LabContainer } from './lab-container.ts';
 import type { LabNetworks } from './networks.ts';
-import { adminPort, publishedPorts } from './ports.ts';
-import { startContainer, type ContainerEnd } from './start-container.ts';
+import { adminPort } from './ports.ts';
 
-/** The lab's own proxy takes its time to start on a busy machine. */
-const readyLimitMs = 60_000;
-const pollMs = 20;
+/** The built-in proxy starts slowly on a busy machine. */
+const startupTimeoutMs = 60_000;
+/** Both the interval and the timeout of a readiness probe. */
+const probeMs = 250;
 
 export interface StartedToxiproxy {
   readonly container: Docker.Container;
@@ -28,49 +27,42 @@ export interface ToxiproxyOptions {
   readonly labels: Record<string, string>;
   readonly image: string;
   readonly networks: LabNetworks;
+  /** The ports to publish, the API's among them. */
+  readonly ports: readonly number[];
   /** For Toxiproxy's output; it prints only errors. */
-  readonly log: NodeLog;
+  readonly log: OutputSink;
 }
 
 /**
- * Starts the one Toxiproxy of a run, on all its networks. Resolves when its API answers. Rejects with
+ * Starts the one Toxiproxy of a run, on all its networks. Resolves when its API responds. Rejects with
  * `LabError('links')`.
  */
 export async function startToxiproxy(options: ToxiproxyOptions): Promise<StartedToxiproxy> {
-  const { engine, runId, labels, image, networks, log } = options;
+  const { engine, runId, labels, image, networks, ports, log } = options;
   const { host } = (await getContainerRuntimeClient()).info.containerRuntime;
   const isLocal = host === 'localhost' || host === '127.0.0.1';
-  const container = await createContainer({
-    engine,
-    image,
-    name: `raft-lab-${runId}-toxiproxy`,
-    labels,
-    command: [`-host=${networks.front.subnet.proxy}`, `-port=${adminPort}`],
-    env: { LOG_LEVEL: 'fatal' },
-    networks: [networks.front, ...networks.ofNode.values()],
-    place: 'proxy',
-    // An engine behind DOCKER_HOST publishes to the network between it and us; there is no other way in.
-    publish: { ports: publishedPorts(networks), hostAddress: isLocal ? '127.0.0.1' : '0.0.0.0' },
-    // Toxiproxy must not route: a node's packets to addresses beyond its network go nowhere. Its processor
-    // time has no bound, which would be an unplanned fault on all links.
-    hostConfig: { Sysctls: { 'net.ipv4.ip_forward': '0' } },
+  const container = new LabContainer(engine, image, log)
+    .withName(`raft-lab-${runId}-toxiproxy`)
+    .withLabels(labels)
+    .withCommand([`-host=${networks.front.subnet.proxy}`, `-port=${adminPort}`])
+    .withEnvironment({ LOG_LEVEL: 'fatal' })
+    .withStaticAddresses([networks.front, ...networks.ofNode.values()], 'proxy')
+    // A remote engine must publish to the network between it and the lab.
+    .withExposedPortsOn(isLocal ? '127.0.0.1' : '0.0.0.0', ports)
+    // It must not route between the nodes' networks. It has no CPU limit, which would slow down all links.
+    .withHostConfig({ Sysctls: { 'net.ipv4.ip_forward': '0' } })
+    // With `allowInsecure` the probe gets its own HTTP agent, which ignores the machine's HTTP proxy.
+    .withWaitStrategy(Wait.forHttp('/proxies', adminPort).withReadTimeout(probeMs).allowInsecure())
+    .withStartupTimeout(startupTimeoutMs);
+  const started = await container.start().catch((cause: unknown) => {
+    throw new LabError('links', `The proxy (${image}) did not start: ${messageOf(cause)}`, { cause });
   });
-  const { ended } = await startContainer(engine, container, log);
-  return { container, ended, ...(await untilAnswering(container, isLocal ? '127.0.0.1' : host)) };
-}
-
-async function untilAnswering(container: Docker.Container, host: string) {
-  const connect = async () => {
-    const { Ports: ports } = (await container.inspect()).NetworkSettings;
-    const urlOf = (port: number): string => `http://${host}:${ports[`${port}/tcp`]?.[0]?.HostPort}`;
-    const toxiproxy = connectToxiproxy(urlOf(adminPort));
-    await toxiproxy.getAll();
-    return { toxiproxy, urlOf };
+  const urlOf = (port: number): string =>
+    `http://${isLocal ? '127.0.0.1' : host}:${started.getMappedPort(port)}`;
+  return {
+    container: engine.getContainer(started.getId()),
+    ended: container.waitForEnd(),
+    toxiproxy: connectToxiproxy(urlOf(adminPort)),
+    urlOf,
   };
-  const deadline = performance.now() + readyLimitMs;
-  return retry(connect, () => performance.now() <= deadline, pollMs).catch((cause: unknown) => {
-    throw new LabError('links', `Toxiproxy did not answer within ${readyLimitMs / 1000} s of its start.`, {
-      cause,
-    });
-  });
 }

@@ -1,9 +1,9 @@
-/** That part of Toxiproxy's HTTP API which the lab uses, and beyond it `/traffic`, `/listening` and `/message-faults`. */
+/** That part of Toxiproxy's HTTP API which the lab uses, and beyond it `/traffic`, `/listening`, `/dropped` and `/message-faults`. */
 import express, { type ErrorRequestHandler, type Express, type Request } from 'express';
 import * as z from 'zod';
 import { messageOf } from '../../lab-error.ts';
 import { ApiError, type ProxyCollection } from './collection.ts';
-import { wiretapSchema, Wiretap } from './messages/wiretap.ts';
+import { droppedSchema, wiretapSchema, Wiretap } from './messages/wiretap.ts';
 import { messageFaultSchema } from './messages/message-fault.ts';
 import { proxySchema, type Proxy } from './proxy.ts';
 import { toxicSchema, type Toxic } from './toxic.ts';
@@ -66,6 +66,10 @@ export function createApi(collection: ProxyCollection): Express {
 
   app.post('/listening', (request, response) => {
     collection.wiretap = new Wiretap(wiretapSchema.parse(request.body));
+    response.status(204).end();
+  });
+  app.post('/dropped', (request, response) => {
+    wiretapOf(collection).setDropped(droppedSchema.parse(request.body));
     response.status(204).end();
   });
   app.post('/message-faults', (request, response) => {

@@ -7,7 +7,7 @@ import { messagesFile } from '../../history/messages.ts';
 import { LabError } from '../../lab-error.ts';
 import { moduleBeside } from '../../module-beside.ts';
 import { spokenOnLinks, type KnownWire } from '../../wires/wire-for.ts';
-import { callTimeoutMs, connectToxiproxy } from '../toxiproxy-client.ts';
+import { connectToxiproxy } from '../toxiproxy-client.ts';
 import type { DirectedProxy } from '../toxics-of.ts';
 import { proxyNameOf, type ProxyServer } from '../toxiproxy-links.ts';
 import type { Traffic } from './toxic.ts';
@@ -110,12 +110,8 @@ export class ProxyProcess implements AsyncDisposable {
 
   /** By the name of each proxy. */
   async traffic(): Promise<ReadonlyMap<string, Traffic>> {
-    try {
-      const response = await fetch(`${this.url}/traffic`, { signal: AbortSignal.timeout(callTimeoutMs) });
-      return new Map(Object.entries((await response.json()) as Record<string, Traffic>));
-    } catch (cause) {
-      throw new LabError('links', `the links' proxy does not tell its traffic: ${String(cause)}`, { cause });
-    }
+    const { data } = await connectToxiproxy(this.url).api.get<Record<string, Traffic>>(`${this.url}/traffic`);
+    return new Map(Object.entries(data));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -1,54 +1,15 @@
-/** The images that the lab itself needs: a proxy for the links, Testcontainers' reaper, and the reference node. */
+/** Images that are built from the files of a checkout, such as the reference node's. */
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import type Docker from 'dockerode';
-import { messageOf } from '../../../lab-error.ts';
-import { bundle } from '../../bundle.ts';
 import { tolerate } from '../engine.ts';
-import { reaperImage } from '../labels.ts';
 import { prepareBaseImage, requireWorkspace } from './base-image.ts';
 import { buildImage } from './build-image.ts';
-import { hasImage, pullImage, type ShowLine } from './pull-image.ts';
+import { hasImage, type ShowLine } from './pull-image.ts';
 import { referenceNodeDirectory } from '../../reference-node.ts';
 
-const toxiproxyImage = 'ghcr.io/shopify/toxiproxy:2.12.0';
-const ownProxy = 'raft-lab/links';
 const imagesKept = 4;
-
-/**
- * The name of the proxy's image, which the engine holds when this resolves: Toxiproxy, or the lab's own if no registry was in
- * reach. Rejects with `LabError('image')`.
- */
-export async function prepareLabImages(engine: Docker, progress?: ShowLine): Promise<string> {
-  if (await hasImage(engine, toxiproxyImage)) return toxiproxyImage;
-  // The registry was out of reach before: another try would cost every run its silence.
-  if (await hasImage(engine, ownProxy)) return prepareOwnProxy(engine, progress);
-  try {
-    progress?.(`pulling ${toxiproxyImage}`);
-    const reaper = pullImage(engine, reaperImage).catch(() => undefined);
-    await pullImage(engine, toxiproxyImage);
-    await reaper;
-    return toxiproxyImage;
-  } catch (error) {
-    progress?.(
-      `${toxiproxyImage} cannot be pulled (${messageOf(error)}); the lab's own proxy takes its place`,
-    );
-    return prepareOwnProxy(engine, progress);
-  }
-}
-
-async function prepareOwnProxy(engine: Docker, progress?: ShowLine): Promise<string> {
-  const workspace = requireWorkspace(
-    `${toxiproxyImage} cannot be pulled, and the image of the lab's own proxy is built from a checkout of Raft Lab. Make a registry reachable, or use --cluster process.`,
-  );
-  const folder = '.cache/links-proxy';
-  const sources = join(workspace, 'lab');
-  await bundle({ main: join(sources, 'links/built-in/main.ts') }, sources, join(workspace, folder));
-  const dockerfile = 'docker/offline/links.Dockerfile';
-  const image = { repository: ownProxy, workspace, dockerfile, files: [`${folder}/main.cjs`] };
-  return prepareCheckoutImage(engine, image, progress);
-}
 
 /**
  * The name of the reference node's image, which the engine holds when this resolves. The node's programs are

@@ -4,15 +4,16 @@
  */
 import { LabError } from '../../../lab-error.ts';
 import { requireEngine } from '../engine.ts';
-import { prepareLabImages, prepareNodeImage } from './lab-images.ts';
+import { prepareNodeImage } from './lab-images.ts';
+import { prepareProxyImage } from './proxy-image.ts';
 
 const labFailed = 4;
 
 try {
   const engine = await requireEngine();
   const say = (line: string): void => console.error(line);
-  const [toxiproxy, node] = await Promise.all([prepareLabImages(engine, say), prepareNodeImage(engine, say)]);
-  console.log(`${toxiproxy}\n${node}`);
+  const [proxy, node] = await Promise.all([prepareProxyImage(engine, say), prepareNodeImage(engine, say)]);
+  console.log(`${proxy.image}\n${node}`);
 } catch (error) {
   if (!(error instanceof LabError)) throw error;
   console.error(error.message);

@@ -3,10 +3,11 @@ import { describe } from '@jest/globals';
 import type Docker from 'dockerode';
 import { LabError } from '../../../lab-error.ts';
 import { requireEngine } from '../engine.ts';
-import { prepareCheckoutImage, prepareLabImages } from '../images/lab-images.ts';
+import { prepareCheckoutImage } from '../images/lab-images.ts';
+import { prepareProxyImage } from '../images/proxy-image.ts';
 import { requireWorkspace } from '../images/base-image.ts';
 
-/** Set to `required`, it makes a missing engine fail the tests instead of skipping them. */
+/** Set to `required`, it makes a missing engine or Toxiproxy image fail the tests instead of skipping them. */
 const modeVariable = 'RAFT_LAB_ENGINE_TESTS';
 
 /** Tells the cases the image of the node that cluster tests use, `testdata/echo-node.mjs`. */
@@ -28,7 +29,8 @@ export async function describeWithEngine(): Promise<(name: string, cases: Contai
 }
 
 async function prepareEchoImage(engine: Docker): Promise<string> {
-  await prepareLabImages(engine);
+  const { name, reason } = await prepareProxyImage(engine);
+  if (name !== 'toxiproxy') throw new LabError('image', `They need the real Toxiproxy, but ${reason}.`);
   return prepareCheckoutImage(engine, {
     repository: 'raft-lab/echo-node',
     workspace: requireWorkspace('container tests run in a checkout'),

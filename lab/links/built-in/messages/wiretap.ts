@@ -30,6 +30,13 @@ export const wiretapSchema = z.object({
     .optional(),
 });
 
+/** The state of one direction of a link in the next proxy, which injects the faults. */
+export const droppedSchema = z.object({
+  link: z.string(),
+  side: z.enum(['request', 'answer']),
+  isDropped: z.boolean(),
+});
+
 /** A connection on which one node asks another. */
 export interface HeardConnection {
   readonly from: NodeId;
@@ -62,6 +69,8 @@ export class Wiretap implements Disposable {
   readonly #spool: Spool;
   readonly #wire: Wire | undefined;
   readonly #faults = new Map<string, MessageFault>();
+  /** The directions whose bytes the next proxy drops, as `LINK SIDE`. */
+  readonly #dropped = new Set<string>();
   readonly #addresses = new Map<NodeId, string>();
   /** The way of each connection, by the connection's number. */
   readonly #connections: Way[] = [];
@@ -82,10 +91,17 @@ export class Wiretap implements Disposable {
     if (way === undefined) return undefined;
     const connection = this.#connections.push(way) - 1;
     const addresses = this.#addresses.set(way.to, upstream);
-    const hear = (side: Side, bytes: Buffer, lost: boolean): void =>
+    const hear = (side: Side, bytes: Buffer, isLostHere: boolean): void => {
+      const lost = isLostHere || (this.#dropped.size > 0 && this.#dropped.has(`${name} ${side}`));
       this.#spool.add({ time: this.#timeNs(), connection, side, lost, bytes });
+    };
     const [wire, faults] = [this.#wire, this.#faults];
     return { ...way, upstream, wire, faults, openCalls: new Map(), addresses, hear };
+  }
+
+  setDropped({ link, side, isDropped }: z.infer<typeof droppedSchema>): void {
+    if (isDropped) this.#dropped.add(`${link} ${side}`);
+    else this.#dropped.delete(`${link} ${side}`);
   }
 
   impose({ name, ...fault }: z.infer<typeof messageFaultSchema>): void {

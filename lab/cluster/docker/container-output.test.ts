@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { startContainer } from './start-container.ts';
+import { captureOutput } from './container-output.ts';
 import { mockEngine } from './testdata/engine-mock.ts';
 
 test('the end of a container is noticed although the connection broke while the lab waited for it', async () => {
@@ -12,7 +12,7 @@ test('the end of a container is noticed although the connection broke while the 
     return setTimeout(() => response.destroy(), 20);
   });
   const log = { write: () => undefined };
-  const { ended } = await startContainer(mock.engine, mock.engine.getContainer('x'), log);
-  expect(await ended).toMatchObject({ code: 7, signal: null });
+  const waitForEnd = await captureOutput(mock.engine, mock.engine.getContainer('x'), log);
+  expect(await waitForEnd()).toMatchObject({ code: 7, signal: null });
   expect(waits).toBe(2);
 });

@@ -21,15 +21,21 @@ export interface ContainerEnd extends NodeEnd {
   readonly isOutOfMemory: boolean;
 }
 
+export interface OutputSink {
+  write(chunk: Buffer): void;
+}
+
 /**
- * Starts a container and sends its output to `log`. `ended` resolves when the container has ended and its
- * output has arrived, and never rejects.
+ * Sends the output of a container's next start to `log`. Testcontainers' log consumer reads the engine's log files,
+ * which are turned off (`limits.ts`).
+ * @returns a function to call after that start. It resolves when the container has exited and its output has arrived,
+ *   and never rejects.
  */
-export async function startContainer(
+export async function captureOutput(
   engine: Docker,
   container: Docker.Container,
-  log: { write(chunk: Buffer): void },
-): Promise<{ readonly ended: Promise<ContainerEnd> }> {
+  log: OutputSink,
+): Promise<() => Promise<ContainerEnd>> {
   const stream = await container.attach({ stream: true, stdout: true, stderr: true });
   const sink = new Writable({
     write: (chunk: Buffer, _encoding, done) => {
@@ -41,8 +47,7 @@ export async function startContainer(
     for (const event of ['end', 'close', 'error']) stream.once(event, () => resolve());
   });
   engine.modem.demuxStream(stream, sink, sink);
-  await container.start();
-  return { ended: endOf(container, recorded) };
+  return () => endOf(container, recorded);
 }
 
 async function endOf(container: Docker.Container, recorded: Promise<void>): Promise<ContainerEnd> {

@@ -1,0 +1,138 @@
+/**
+ * The image of the proxy between containers. In order of preference: the official Toxiproxy image, Toxiproxy built
+ * with this machine's Go, and the lab's built-in proxy.
+ */
+import { execFile } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { readFile, stat, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import type Docker from 'dockerode';
+import { messageOf } from '../../../lab-error.ts';
+import { bundle } from '../../bundle.ts';
+import type { ProxyInfo } from '../../cluster.ts';
+import { reaperImage } from '../labels.ts';
+import { requireWorkspace } from './base-image.ts';
+import { buildImage } from './build-image.ts';
+import { prepareCheckoutImage } from './lab-images.ts';
+import { hasImage, pullImage, type ShowLine } from './pull-image.ts';
+
+const run = promisify(execFile);
+
+/** `docker/offline/build-toxiproxy.sh` builds the same version. */
+const version = '2.12.0';
+const officialImage = `ghcr.io/shopify/toxiproxy:${version}`;
+const locallyBuiltImage = `raft-lab/toxiproxy:${version}`;
+/** Where `make toxiproxy` puts the program, relative to the checkout. */
+const programFolder = '.cache/bin';
+const program = `${programFolder}/toxiproxy-server`;
+const goBuildTimeoutMs = 300_000;
+
+/** Holds the reason of the last failure to get Toxiproxy. An attempt can take minutes, so not every cluster makes one. */
+const failureFile = '.cache/toxiproxy-unavailable';
+const retryAfterMs = 15 * 60_000;
+
+export type ProxyImage = ProxyInfo & { readonly image: string };
+
+/** Where images come from. Each function rejects with the reason if it cannot provide its image. */
+export interface ProxySources {
+  has(image: string): Promise<boolean>;
+  pull(image: string): Promise<void>;
+  build(image: string): Promise<void>;
+  /** Resolves with the image's name. */
+  builtIn(): Promise<string>;
+  /** The checkout. An installed lab has none, and throws a `LabError('image')` with this message. */
+  workspace(whyNeeded: string): string;
+}
+
+/** The engine holds the image when this resolves. Rejects with `LabError('image')`. */
+export function prepareProxyImage(engine: Docker, progress: ShowLine = () => undefined): Promise<ProxyImage> {
+  return chooseProxyImage(proxySources(engine, progress), progress);
+}
+
+export async function chooseProxyImage(sources: ProxySources, progress: ShowLine): Promise<ProxyImage> {
+  const toxiproxy = (image: string): ProxyImage => ({ name: 'toxiproxy', version, image });
+  const builtIn = async (reason: string): Promise<ProxyImage> => {
+    progress(`using the built-in proxy instead of Toxiproxy: ${reason}`);
+    return { name: 'built-in', image: await sources.builtIn(), reason };
+  };
+  for (const image of [officialImage, locallyBuiltImage])
+    if (await sources.has(image)) return toxiproxy(image);
+  const earlier = await recentFailure(sources);
+  if (earlier !== undefined) return builtIn(earlier);
+
+  const pullProblem = await problemOf(sources.pull(officialImage));
+  if (pullProblem === undefined) return toxiproxy(officialImage);
+  const notPulled = `${officialImage} cannot be pulled (${pullProblem})`;
+  const workspace = sources.workspace(
+    `${notPulled}, and only a checkout of Raft Lab can build a substitute. Make a registry reachable, or use --cluster process.`,
+  );
+  progress(`${notPulled}; building it from source`);
+  const buildProblem = await problemOf(sources.build(locallyBuiltImage));
+  if (buildProblem === undefined) return toxiproxy(locallyBuiltImage);
+  const reason = `${notPulled} or built (${buildProblem})`;
+  const proxy = await builtIn(reason);
+  await writeFile(join(workspace, failureFile), reason);
+  return proxy;
+}
+
+async function recentFailure(sources: ProxySources): Promise<string | undefined> {
+  try {
+    const workspace = sources.workspace('');
+    const file = join(workspace, failureFile);
+    const failedMs = (await stat(file)).mtimeMs;
+    const built = join(workspace, program);
+    const isBuiltSince = existsSync(built) && (await stat(built)).mtimeMs > failedMs;
+    return isBuiltSince || Date.now() - failedMs > retryAfterMs ? undefined : await readFile(file, 'utf8');
+  } catch {
+    // There is no checkout, or no attempt has failed.
+    return undefined;
+  }
+}
+
+/** The last line of the error, where Go and the engine state the cause. */
+function problemOf(attempt: Promise<void>): Promise<string | undefined> {
+  return attempt.then(
+    () => undefined,
+    (error: unknown) => messageOf(error).trim().split('\n').at(-1)?.trim(),
+  );
+}
+
+export function proxySources(engine: Docker, progress: ShowLine): ProxySources {
+  const checkout = (): string =>
+    requireWorkspace('Only a checkout of Raft Lab can build the image of a proxy.');
+  return {
+    workspace: requireWorkspace,
+    has: (image) => hasImage(engine, image),
+    async pull(image) {
+      progress(`pulling ${image}`);
+      // Runs work without Testcontainers' reaper; the lab's watchdog cleans up too.
+      const reaper = pullImage(engine, reaperImage).catch(() => undefined);
+      await pullImage(engine, image);
+      await reaper;
+    },
+    async build(tag) {
+      if (process.platform !== 'linux') throw new Error('that works on Linux only');
+      const context = checkout();
+      if (!existsSync(join(context, program))) {
+        const script = join(context, 'docker/offline/build-toxiproxy.sh');
+        await run(script, [programFolder], { cwd: context, timeout: goBuildTimeoutMs });
+      }
+      await buildImage(engine, {
+        tag,
+        context,
+        dockerfile: 'docker/offline/toxiproxy.Dockerfile',
+        files: [program],
+      });
+    },
+    async builtIn() {
+      const workspace = checkout();
+      const folder = '.cache/links-proxy';
+      const sources = join(workspace, 'lab');
+      await bundle({ main: join(sources, 'links/built-in/main.ts') }, sources, join(workspace, folder));
+      const dockerfile = 'docker/offline/links.Dockerfile';
+      const image = { repository: 'raft-lab/links', workspace, dockerfile, files: [`${folder}/main.cjs`] };
+      return prepareCheckoutImage(engine, image, progress);
+    },
+  };
+}

@@ -1,0 +1,74 @@
+/** How Toxiproxy's container reaches the lab's machine, where messages are captured and peers are simulated. */
+import { once } from 'node:events';
+import { connect, createServer } from 'node:net';
+import { messageOf } from '../../lab-error.ts';
+import type { LabNetworks } from './networks.ts';
+import { trialPort } from './ports.ts';
+import type { StartedToxiproxy } from './toxiproxy-container.ts';
+
+/** A connection within one machine takes a millisecond, and seconds under load. A firewall lets none through. */
+const probeTimeoutMs = 5_000;
+
+/** From an engine's `/info`. */
+export interface EngineSystem {
+  readonly OperatingSystem?: string;
+}
+
+export interface LabMachine {
+  /** The address at which the lab listens for connections from Toxiproxy. */
+  readonly host: string;
+  /** Toxiproxy's name for this address. */
+  readonly name: string;
+  /** Whether the lab in turn reaches Toxiproxy's own addresses, and not only its published ports. */
+  readonly isNeighbour: boolean;
+}
+
+/**
+ * With a native engine on Linux, this machine is the gateway of the front network. Docker Desktop, also on Linux and
+ * WSL 2, and all engines on other systems run in a virtual machine, which knows the lab's machine by a name.
+ */
+export function labMachineOf(
+  { OperatingSystem: system = '' }: EngineSystem,
+  { front }: Pick<LabNetworks, 'front'>,
+): LabMachine {
+  if (process.platform !== 'linux' || system.includes('Docker Desktop'))
+    return { host: '127.0.0.1', name: 'host.docker.internal', isNeighbour: false };
+  const { gateway } = front.subnet;
+  return { host: gateway, name: gateway, isNeighbour: true };
+}
+
+export interface Route {
+  readonly machine: LabMachine;
+  readonly networks: LabNetworks;
+  readonly server: Pick<StartedToxiproxy, 'toxiproxy' | 'urlOf'>;
+}
+
+/**
+ * Connects through Toxiproxy to `port` of the lab's machine.
+ * @returns why that failed, as a clause; undefined if it worked
+ */
+export async function whyUnreachable(
+  { machine: { host, name }, networks, server }: Route,
+  port: number,
+  timeoutMs = probeTimeoutMs,
+): Promise<string | undefined> {
+  const listener = createServer((socket) => socket.destroy());
+  try {
+    await once(listener.listen(port, host), 'listening');
+  } catch (error) {
+    return `the lab cannot listen on the containers' network (${messageOf(error)}), as with rootless Docker or a remote engine`;
+  }
+  await using _ = listener;
+  const listen = `${networks.front.subnet.proxy}:${trialPort}`;
+  await server.toxiproxy.createProxy({ name: 'probe', listen, upstream: `${name}:${port}`, enabled: true });
+  const entrance = new URL(server.urlOf(trialPort));
+  const socket = connect(Number(entrance.port), entrance.hostname).on('error', () => undefined);
+  try {
+    await once(listener, 'connection', { signal: AbortSignal.timeout(timeoutMs) });
+    return undefined;
+  } catch {
+    return `containers cannot connect to this machine at ${name}:${port}, probably because of a firewall`;
+  } finally {
+    socket.destroy();
+  }
+}
