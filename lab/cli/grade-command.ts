@@ -3,6 +3,7 @@ import { Option, type Command } from 'commander';
 import { parseArgsStringToArgv } from 'string-argv';
 import { defaultRubric, readRubric } from '../grade/rubric/read-rubric.ts';
 import { rubricPoints } from '../grade/rubric/rubric.ts';
+import { isComplete, summaryLines } from '../grade/outputs/summary.ts';
 import type { Grade } from '../grade/score/grade.ts';
 import type { SlurmOptions } from '../grade/slurm/grade-with-slurm.ts';
 import { findSubmissions } from '../grade/submission/find-submissions.ts';
@@ -24,6 +25,7 @@ interface GradeCommandOptions {
   readonly jobs?: number;
   readonly queue?: string;
   readonly share?: Share;
+  readonly regrade: boolean;
 }
 
 /** A run keeps about two thirds of a core busy (docs/grading-machines.md). */
@@ -40,6 +42,11 @@ export function defineGrade(command: Command, finish: (exitCode: number) => void
     .argument('<submissions>', 'a folder of folders, each with a raft-lab.json (docs/grading.md)')
     .addOption(new Option('--rubric <file>', 'what earns points').default(defaultRubric, "the lab's own"))
     .option('--out <directory>', 'where grades are kept; the same again goes on where it stopped', 'grades')
+    .option(
+      '--regrade',
+      'also run the test cases that the lab has gained since this class was first graded',
+      false,
+    )
     .addOption(
       numberOption(
         '-j, --jobs <count>',
@@ -88,16 +95,16 @@ async function gradeClass(directory: string, options: GradeCommandOptions): Prom
   );
   if (submissions.length === 0) say('This share has no submissions: the class has fewer than shares.');
   using interrupt = interruptSignal();
-  const { out, queue, cluster, slurm } = options;
+  const { out, queue, cluster, slurm, regrade } = options;
   const { signal } = interrupt;
   // The grader takes its time to load, and no other command needs it.
   const { grade } = await import('../grade/grade.ts');
   const { gradeWithSlurm } = await import('../grade/slurm/grade-with-slurm.ts');
   const grades =
     slurm === undefined
-      ? await grade({ submissions, rubric, out, workers, queue, cluster, signal, say })
+      ? await grade({ submissions, rubric, out, workers, queue, cluster, regrade, signal, say })
       : await gradeWithSlurm({
-          ...{ gradedClass: { submissions, rubric, cluster }, out, signal, say },
+          ...{ gradedClass: { submissions, rubric, cluster }, out, regrade, signal, say },
           ...slurmJobs(options, directory, submissions.length, workers),
         });
   if (signal.aborted) {
@@ -151,18 +158,7 @@ function addMergeCommand(grade: Command, finish: (exitCode: number) => void): vo
 
 /** Prints a line for each submission. Returns the exit code: 0 if every point is decided. */
 function tellGrades(grades: readonly Grade[], out: string): number {
-  const width = Math.max(0, ...grades.map(({ name }) => name.length));
-  const lines = grades.map((grade) => {
-    const { name, earned, maximum, parts } = grade;
-    const lost = parts.filter((part) => part.earned < part.maximum).map((part) => part.name);
-    const end = !grade.finished || lost.length === 0 ? '' : `   lost in ${lost.join(', ')}`;
-    return `${name.padEnd(width)}  ${String(earned).padStart(5)} of ${maximum}${openPoints(grade)}${end}`;
-  });
-  process.stdout.write(`${[...lines, '', `The class: ${join(out, 'index.html')}`].join('\n')}\n`);
-  return grades.every((grade) => openPoints(grade) === '') ? 0 : undecidedExitCode;
-}
-
-function openPoints({ maximum, points, finished }: Grade): string {
-  if (!finished) return ', not finished';
-  return maximum < points ? `, ${points - maximum} not graded` : '';
+  const lines = [...summaryLines(grades), '', `The class: ${join(out, 'index.html')}`];
+  process.stdout.write(`${lines.join('\n')}\n`);
+  return grades.every(isComplete) ? 0 : undecidedExitCode;
 }

@@ -8,6 +8,7 @@ import { isRoot } from '../cluster/process/own-user.ts';
 import { reachableWork } from './submission/reachable-folder.ts';
 import { beginGrading } from './work/journal.ts';
 import { startMachine } from './work/machine.ts';
+import { classRubric, type ClassRubricOptions } from './class-rubric.ts';
 import { gradeSubmission, type Grading } from './grade-submission.ts';
 import { outputsIn } from './outputs/outputs.ts';
 import { gradeOf, type Grade } from './score/grade.ts';
@@ -16,7 +17,7 @@ import { clusterOf } from './work/node-under-test.ts';
 import type { ClusterWish } from './work/task.ts';
 import type { Workforce } from './work/workforce.ts';
 
-export interface GradeOptions extends Pick<Grading, 'rubric' | 'cluster' | 'out' | 'signal' | 'say'> {
+export interface GradeOptions extends ClassRubricOptions, Pick<Grading, 'rubric' | 'cluster' | 'signal'> {
   readonly submissions: readonly Submission[];
   /** Submissions that are graded at the same time. */
   readonly workers: number;
@@ -26,7 +27,8 @@ export interface GradeOptions extends Pick<Grading, 'rubric' | 'cluster' | 'out'
 
 /** @throws LabError if the outputs cannot be written, or the lab's own node fails on this machine */
 export async function grade(options: GradeOptions): Promise<readonly Grade[]> {
-  const { submissions, rubric, out, workers, cluster, say } = options;
+  const { submissions, out, workers, cluster, say } = options;
+  const rubric = await classRubric(options.rubric, options);
   await using cleanup = new AsyncDisposableStack();
   const journal = await beginGrading(cleanup, out, { cluster, rubric, submissions }, say);
   const runAsOthers = isRoot() && submissions.some((one) => runsHere(one, cluster));
@@ -44,7 +46,11 @@ export async function grade(options: GradeOptions): Promise<readonly Grade[]> {
   await Promise.all(
     Array.from({ length: workers }, async () => {
       for (let next = waiting.shift(); next !== undefined; next = waiting.shift())
-        await gradeSubmission({ ...options, copies, journal, workforce, write }, next[1], next[0] + 1);
+        await gradeSubmission(
+          { ...options, rubric, copies, journal, workforce, write },
+          next[1],
+          next[0] + 1,
+        );
     }),
   );
   // No worker is at work any more, even if the class was interrupted.

@@ -10,7 +10,7 @@ import { decisiveOutcome } from '../work/job.ts';
 import { buildLogOf } from '../work/task.ts';
 import { beginGrading, journalName, type Journal } from '../work/journal.ts';
 import { readSignedLines } from '../work/signed-lines.ts';
-import { journalKey } from '../work/journal-key.ts';
+import { keyForJournal } from '../work/journal-key.ts';
 
 /** A folder that `raft-lab grade` has written, as its journal tells it. */
 export interface GradedFolder {
@@ -22,7 +22,7 @@ export interface GradedFolder {
 /** @throws LabError `usage` if the folder has no line that this user's key signed */
 export async function readGradedFolder(folder: string, say: (line: string) => void): Promise<GradedFolder> {
   const path = join(folder, journalName);
-  const key = await journalKey();
+  const key = await keyForJournal(path);
   const { lines, foreign } = await readSignedLines(path, key).catch((cause: unknown) => {
     throw new LabError(
       'usage',

@@ -39,7 +39,7 @@ function joinClasses(
   for (const { folder, gradedClass: other } of parts) {
     if (other.rubric.digest !== rubric.digest)
       throw usage(
-        `${first} and ${folder} were graded by different rubrics. Grade into one of them again with the rubric of the other; runs that both rubrics have are kept.`,
+        `${first} and ${folder} were graded by different rubrics. Grade into one of them again with the rubric of the other; runs that both rubrics have are kept. If different versions of the lab began them, grade into both again with --regrade.`,
       );
     if (other.cluster !== cluster)
       throw usage(

@@ -21,6 +21,7 @@ export function renderGradescope(grade: Grade): string {
       digest: grade.digest,
       maximum: grade.maximum,
       finished: grade.finished,
+      selection: grade.selection,
     },
     tests: score === undefined ? undefined : tests,
   };

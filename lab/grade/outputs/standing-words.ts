@@ -22,6 +22,7 @@ export function gradeWords(grade: Grade): string[] {
     ...(grade.finished ? [] : ['Grading is not finished; more points may come.']),
     ...(maximum < points ? [notGradedWords(grade)] : []),
     ...(obstacle === undefined ? [] : [obstacle.why, ...obstacle.details]),
+    ...grade.selection,
     limitWords(grade.widening),
   ];
 }

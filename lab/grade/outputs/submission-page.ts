@@ -18,6 +18,7 @@ export function renderSubmissionPage(grade: Grade, info: ClassInfo): string {
     pageHeader(grade, info),
     '<main>',
     ...begin(grade),
+    ...selectionSection(grade),
     ...grade.parts.map((part) => partSection(part, grade)),
     `<footer><p>${limitWords(grade.widening)}</p><p>Points are earned by runs that pass. What could not be decided through the lab’s own fault counts neither way.</p><p>${lexicon}</p><p class="soft">submission ${escaped(grade.id)}, content ${grade.digest}</p></footer>`,
     '</main>',
@@ -61,6 +62,13 @@ function begin({ obstacle, parts }: Grade): string[] {
   if (first === undefined) return [];
   return [
     `<section class="begin broken"><h2>Begin here</h2><p><a href="#${escaped(first.part.name)}">${escaped(first.part.name)}: ${escaped(first.item.name)}</a>. ${escaped(first.item.says)} Parts build on each other: later losses may follow from this.</p></section>`,
+  ];
+}
+
+function selectionSection({ selection }: Grade): string[] {
+  if (selection.length === 0) return [];
+  return [
+    `<section class="begin doubt"><h2>What was graded</h2><p>${lines(selection.join('\n'))}</p></section>`,
   ];
 }
 

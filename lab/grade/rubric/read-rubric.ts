@@ -1,4 +1,3 @@
-import { hash } from 'node:crypto';
 import { dirname, join, resolve } from 'node:path';
 import { contractSections } from '../../doctor/doctor.ts';
 import { drawPlan } from '../../plan/draw-plan.ts';
@@ -9,6 +8,7 @@ import { readText } from '../../read-text.ts';
 import { chosenQuestions } from '../../rules/questions/questions.ts';
 import {
   rubricFileSchema,
+  withDigest,
   type Item,
   type Part,
   type PlanItem,
@@ -22,7 +22,6 @@ export const defaultRubric = join(import.meta.dirname, 'default/rubric.yaml');
 export const courseRubric = join(import.meta.dirname, 'course/rubric.yaml');
 
 const advice = 'The fields of a rubric are described in docs/grading.md.';
-const digestLength = 16;
 
 /** The defaults of a rubric's plans. Three nodes are enough for most bugs, and the cheapest. */
 const planBase: Plan = drawPlan({ seed: 0, nodes: 3, durationMs: 10_000, kinds: [], rate: 300 });
@@ -44,8 +43,7 @@ export async function readRubric(file: string): Promise<Rubric> {
     const { name, says, needs, judgedBy } = part;
     read.push({ name, says, needs, judgedBy, items });
   }
-  const rubric = { title, buildSeconds, parts: read };
-  return { ...rubric, digest: hash('sha256', JSON.stringify(rubric)).slice(0, digestLength) };
+  return withDigest({ title, buildSeconds, parts: read });
 }
 
 async function readItem(
@@ -76,6 +74,7 @@ async function readItem(
     kind: 'rules',
     ...about,
     questions: [...new Set(questions.map((question) => question.name))],
+    selectors: rules ?? [],
     ...(planItem === undefined ? {} : { otherwise: planItem }),
   };
 }

@@ -1,4 +1,5 @@
 /** A rubric as plain data: parts, in the order in which they build on each other, and their items. */
+import { hash } from 'node:crypto';
 import * as z from 'zod';
 import { contractSections, features } from '../../doctor/doctor.ts';
 import { formerSections } from '../../former-names.ts';
@@ -129,6 +130,8 @@ const rulesItemSchema = z.strictObject({
   needs: texts,
   /** By their names. */
   questions: texts,
+  /** The item's `rules` as the rubric's file has them. Journals of earlier versions lack them. */
+  selectors: texts.exactOptional(),
   /** For nodes that cannot be asked. */
   otherwise: planItemSchema.exactOptional(),
 });
@@ -158,6 +161,15 @@ export const rubricSchema = z.strictObject({
   parts: z.array(partSchema).readonly(),
 });
 export type Rubric = z.infer<typeof rubricSchema>;
+
+const digestLength = 16;
+
+/** The digest covers what is tested and what it is worth, not the names by which the cases were selected. */
+export function withDigest({ title, buildSeconds, parts }: Omit<Rubric, 'digest'>): Rubric {
+  const rubric = { title, buildSeconds, parts };
+  const text = JSON.stringify(rubric, (key, value: unknown) => (key === 'selectors' ? undefined : value));
+  return { ...rubric, digest: hash('sha256', text).slice(0, digestLength) };
+}
 
 /** All questions that a node is asked, by their names. */
 export function questionsOf({ parts }: Pick<Rubric, 'parts'>): readonly string[] {

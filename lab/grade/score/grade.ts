@@ -27,6 +27,8 @@ export function gradeOf(rubric: Rubric, submission: SubmissionRecord, progress: 
     id: submission.id,
     name: nameOf(submission),
     digest: submission.digest,
+    /** Which of several candidates in its folder was graded. */
+    selection: submission.selection ?? [],
     earned: sum(({ earned }) => earned),
     /** Without the items that were not graded. */
     maximum: sum(({ maximum }) => maximum),

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openOutput } from '../../make-folder.ts';
 import { shellWord } from '../../shell-word.ts';
+import { classRubric, type ClassRubricOptions } from '../class-rubric.ts';
 import type { GradedClass } from '../work/journal-lines.ts';
 import { gather, readGradedFolder, type GradedFolder } from '../merge/gather.ts';
 import type { Grade } from '../score/grade.ts';
@@ -18,9 +19,8 @@ const lookEveryMs = 5_000;
 /** Before its time is up, a job is told to stop: the run under way ends in good order. */
 const warningSeconds = 60;
 
-export interface SlurmOptions {
+export interface SlurmOptions extends ClassRubricOptions {
   readonly gradedClass: GradedClass;
-  readonly out: string;
   /** The number of shares. */
   readonly jobs: number;
   /** The shell command that grades a share. Both arguments are words of a shell. */
@@ -28,12 +28,13 @@ export interface SlurmOptions {
   /** Options for sbatch. */
   readonly options: readonly string[];
   readonly signal: AbortSignal;
-  readonly say: (line: string) => void;
 }
 
 /** @throws LabError `environment` if Slurm is missing or does not take the jobs */
 export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Grade[]> {
-  const { gradedClass, out, jobs, command, options, signal, say } = slurm;
+  const { out, jobs, command, options, signal, say } = slurm;
+  // Each job takes the test cases from the journal that is handed over to it.
+  const gradedClass = { ...slurm.gradedClass, rubric: await classRubric(slurm.gradedClass.rubric, slurm) };
   await openOutput(out);
   const realOut = await realpath(out);
   /** Holds a folder for each share, and the log of its job beside it. */

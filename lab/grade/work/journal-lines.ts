@@ -29,17 +29,21 @@ export type GradedClass = z.infer<typeof gradedClassSchema>;
 
 export const classLineSchema = z.strictObject({ class: gradedClassSchema });
 
-/** The jobs, and the class as the last line about it has it: none if an earlier version wrote the journal. */
+/**
+ * The jobs, the class as the last line about it has it (none if an earlier version wrote the journal), and the
+ * rubrics of all such lines.
+ */
 export function contentOf(lines: readonly string[]) {
   const jobs: JobLine[] = [];
-  let gradedClass: GradedClass | undefined;
+  const classes: GradedClass[] = [];
   for (const line of lines) {
     const data: unknown = JSON.parse(line);
-    const job = jobLineSchema.safeParse(data);
-    if (job.success) jobs.push(withFailures(job.data));
-    else gradedClass = classLineSchema.safeParse(data).data?.class ?? gradedClass;
+    const job = jobLineSchema.safeParse(data).data;
+    if (job !== undefined) jobs.push(withFailures(job));
+    const gradedClass = job === undefined ? classLineSchema.safeParse(data).data?.class : undefined;
+    if (gradedClass !== undefined) classes.push(gradedClass);
   }
-  return { gradedClass, jobs };
+  return { gradedClass: classes.at(-1), rubrics: classes.map(({ rubric }) => rubric), jobs };
 }
 
 /** Released versions kept a failed check of the doctor's only as the text that its terminal showed. */

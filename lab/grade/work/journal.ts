@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { LabError, notStored } from '../../lab-error.ts';
 import { lockName } from '../../lock-name.ts';
 import { openOutput } from '../../make-folder.ts';
-import { journalKey } from './journal-key.ts';
+import { keyForJournal } from './journal-key.ts';
 import { contentOf, type GradedClass, type JobLine } from './journal-lines.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
 import { openSignedLines, type SignedLines } from './signed-lines.ts';
@@ -90,7 +90,9 @@ export async function beginGrading(
     );
   const circumstances = circumstancesOf(gradedClass);
   const path = join(out, journalName);
-  const journal = cleanup.use(await Journal.open({ path, key: await journalKey(), circumstances, say }));
+  const journal = cleanup.use(
+    await Journal.open({ path, key: await keyForJournal(path), circumstances, say }),
+  );
   await journal.begin(gradedClass);
   return journal;
 }
@@ -131,14 +133,19 @@ export class Journal implements AsyncDisposable {
     for (const line of jobs) journal.#take(line);
     if (file.foreign > 0)
       say(
-        `${file.foreign} lines of ${path} do not count, and what they are about is graded again: this user's grader did not sign them. Another user or another machine wrote them, or a submission did.`,
+        `${file.foreign} lines of ${path} do not count, and what they are about is graded again: this user's grader did not sign them. Another user or another machine wrote them, or a submission did. To continue another user's grading as root, run sudo from that account.`,
       );
     return journal;
   }
 
   /** Writes the class into the journal, unless it stands there already. */
   async begin({ cluster, rubric, submissions }: GradedClass): Promise<void> {
-    const records = submissions.map(({ id, digest, manifest }) => ({ id, digest, manifest }));
+    const records = submissions.map(({ id, digest, manifest, selection }) => ({
+      id,
+      digest,
+      manifest,
+      ...(selection === undefined ? {} : { selection }),
+    }));
     const gradedClass = { cluster, rubric, submissions: records };
     if (isDeepStrictEqual(gradedClass, this.#gradedClass)) return;
     await this.#append({ class: gradedClass });

@@ -1,0 +1,118 @@
+/** A class keeps its test cases when a later version of the lab has more. */
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { classRubric } from './class-rubric.ts';
+import { grade } from './grade.ts';
+import { readRubric } from './rubric/read-rubric.ts';
+import { questionsOf, withDigest, type Item, type Rubric } from './rubric/rubric.ts';
+import { examined, pass, submission } from './testdata/small-class.ts';
+import { keyVariable } from './work/journal-key.ts';
+import { beginGrading, jobContents } from './work/journal.ts';
+
+let out: string;
+let said: string[];
+const say = (line: string): void => void said.push(line);
+beforeEach(async () => {
+  out = await mkdtemp(join(tmpdir(), 'raft-lab-class-rubric-'));
+  said = [];
+  jest.replaceProperty(process, 'env', { ...process.env, [keyVariable]: 'k'.repeat(32) });
+});
+afterEach(async () => {
+  jest.restoreAllMocks();
+  await rm(out, { recursive: true, force: true });
+});
+
+async function rubricWith(test: string): Promise<Rubric> {
+  const item = `{ name: votes, points: 2, says: Votes., ${test} }`;
+  await writeFile(join(out, 'quiet.yaml'), 'durationMs: 1000\n');
+  await writeFile(
+    join(out, 'rubric.yaml'),
+    `{ version: 1, title: T, parts: [{ name: p, says: P., items: [${item}] }] }`,
+  );
+  return readRubric(join(out, 'rubric.yaml'));
+}
+
+const oldCase = 'vote-survives-restart';
+const newCase = 'own-vote-survives-restart';
+const byRule = 'rules: [votes-remembered]';
+const ada = submission();
+
+/** Grades Ada as a version would have in which the rule had one case. */
+async function gradeWithOneCase(keepsSelectors: boolean): Promise<Rubric> {
+  const now = await rubricWith(byRule);
+  const older = (item: Item): Item => {
+    if (item.kind !== 'rules') return item;
+    const { selectors: _, ...released } = item;
+    return { ...(keepsSelectors ? item : released), questions: [oldCase] };
+  };
+  const parts = now.parts.map((part) => ({ ...part, items: part.items.map(older) }));
+  const rubric = withDigest({ ...now, parts });
+  await using cleanup = new AsyncDisposableStack();
+  const journal = await beginGrading(cleanup, out, { cluster: 'process', rubric, submissions: [ada] }, say);
+  const took = { ms: 1, by: { worker: 'here', widening: 1 } };
+  const check = { check: oldCase, section: 'votes-remembered', says: '', outcome: 'pass', text: '' } as const;
+  await journal.done(ada, 'prepare', pass, took);
+  await journal.done(ada, 'contract', examined({}, ['rpc']), took);
+  await journal.done(ada, 'rules', { verdict: 'examined', checks: [check], features: [] }, took);
+  return rubric;
+}
+
+describe.each([
+  ['this version', true],
+  ['a version that kept only the cases', false],
+])('a class that was graded by %s', (_, keepsSelectors) => {
+  test('stays graded, and the user is told of the new cases', async () => {
+    await gradeWithOneCase(keepsSelectors);
+    const options = { submissions: [ada], rubric: await rubricWith(byRule), out, say, workers: 1 };
+    // Aborted, so that a job which is wrongly taken for open does not start nodes.
+    const signal = AbortSignal.abort();
+    const grades = await grade({ ...options, queue: undefined, cluster: 'process', signal });
+    expect(grades).toMatchObject([{ finished: true, earned: 2 }]);
+    expect(said.join('\n')).toMatch(new RegExp(`p/votes: .*${newCase}[^]*--regrade`));
+  });
+
+  test('keeps its cases for late submissions, and its digest for merging', async () => {
+    const { digest } = await gradeWithOneCase(keepsSelectors);
+    const rubric = await classRubric(await rubricWith(byRule), { out, say });
+    expect(questionsOf(rubric)).toEqual([oldCase]);
+    expect(rubric.digest).toBe(digest);
+  });
+
+  test('takes the new cases with --regrade, and keeps them without it', async () => {
+    await gradeWithOneCase(keepsSelectors);
+    const rubric = await classRubric(await rubricWith(byRule), { out, say, regrade: true });
+    expect(questionsOf(rubric)).toContain(newCase);
+    {
+      await using cleanup = new AsyncDisposableStack();
+      const gradedClass = { cluster: 'process', rubric, submissions: [ada] } as const;
+      const journal = await beginGrading(cleanup, out, gradedClass, say);
+      expect([...journal.progressOf(ada).keys()]).toEqual(['prepare', 'contract']);
+    }
+    expect(await classRubric(await rubricWith(byRule), { out, say })).toEqual(rubric);
+  });
+
+  test.each(['rules: [votes-remembered, one-vote]', 'rules: [one-vote]'])(
+    'follows an edit of the item to %s',
+    async (edited) => {
+      await gradeWithOneCase(keepsSelectors);
+      const rubric = await rubricWith(edited);
+      expect(await classRubric(rubric, { out, say })).toEqual(rubric);
+      expect(said).toEqual([]);
+    },
+  );
+});
+
+test('plans are not run again when the lab gains a property', async () => {
+  const now = await rubricWith('plan: quiet.yaml, seeds: [1]');
+  const parts = now.parts.map((part) => ({
+    ...part,
+    judgedBy: part.judgedBy.filter((name) => name !== 'messages'),
+  }));
+  const rubric = withDigest({ ...now, parts });
+  await using cleanup = new AsyncDisposableStack();
+  await beginGrading(cleanup, out, { cluster: 'process', rubric, submissions: [ada] }, say);
+  expect(jobContents(await classRubric(now, { out, say }))).toEqual(jobContents(rubric));
+  expect(said.join('\n')).toContain('p: messages');
+});

@@ -1,0 +1,41 @@
+/** The rubric for a class that may be graded in part already. */
+import { join } from 'node:path';
+import { leftOutBy, pinRubric } from './rubric/pin-rubric.ts';
+import type { Rubric } from './rubric/rubric.ts';
+import { keyForJournal } from './work/journal-key.ts';
+import { contentOf } from './work/journal-lines.ts';
+import { journalName } from './work/journal.ts';
+import { readSignedLines } from './work/signed-lines.ts';
+
+export interface ClassRubricOptions {
+  readonly out: string;
+  /** Adopt the test cases of this version of the lab. */
+  readonly regrade?: boolean;
+  readonly say: (line: string) => void;
+}
+
+/** Keeps the test cases that the journal in `out` names, and tells the user about newer ones. */
+export async function classRubric(
+  rubric: Rubric,
+  { out, regrade = false, say }: ClassRubricOptions,
+): Promise<Rubric> {
+  const path = join(out, journalName);
+  // Without a journal the class is new. Any other problem is reported when the journal is opened for writing.
+  const journal = await readSignedLines(path, await keyForJournal(path)).catch(() => undefined);
+  const pinned = pinRubric(rubric, contentOf(journal?.lines ?? []).rubrics);
+  const added = [...leftOutBy(pinned, rubric)].map(([item, names]) => `  ${item}: ${names.join(', ')}`);
+  if (regrade) {
+    const none = '--regrade: no test case was added since this class was first graded.';
+    say(added.length === 0 ? none : ['Regrading with these new test cases:', ...added].join('\n'));
+    return rubric;
+  }
+  if (added.length > 0)
+    say(
+      [
+        'The lab has new test cases since this class was first graded:',
+        ...added,
+        'They are not run, also not for late submissions. To grade the whole class with them, add --regrade.',
+      ].join('\n'),
+    );
+  return pinned;
+}

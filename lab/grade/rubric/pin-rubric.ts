@@ -1,0 +1,68 @@
+/**
+ * A rubric names rules, and a later version of the lab may have more test cases for them. A class keeps the cases
+ * with which its grading began: finished grades stay, and late submissions are tested like the others. Pure.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import { chosenQuestions, questions } from '../../rules/questions/questions.ts';
+import { propertyNames } from '../../verdict/verdict.ts';
+import { withDigest, type Item, type Part, type Rubric, type RulesItem } from './rubric.ts';
+
+/** @param earlier the rubrics by which the class was graded before, oldest first */
+export function pinRubric(rubric: Rubric, earlier: readonly Rubric[]): Rubric {
+  const parts = rubric.parts.map((part): Part => {
+    const before = earlier.flatMap((one) => one.parts.filter(({ name }) => name === part.name));
+    const itemsBefore = before.flatMap(({ items }) => items);
+    return {
+      ...part,
+      judgedBy: pinProperties(part.judgedBy, before.at(-1)?.judgedBy ?? []),
+      items: part.items.map((item) => pinItem(item, itemsBefore)),
+    };
+  });
+  return withDigest({ ...rubric, parts });
+}
+
+/** The test cases and properties that pinning left out, by `part/item` and by `part`. */
+export function leftOutBy(pinned: Rubric, rubric: Rubric): ReadonlyMap<string, readonly string[]> {
+  const kept = checksOf(pinned);
+  const leftOut = [...checksOf(rubric)].map(
+    ([key, names]) => [key, names.filter((name) => kept.get(key)?.includes(name) !== true)] as const,
+  );
+  return new Map(leftOut.filter(([, names]) => names.length > 0));
+}
+
+function checksOf({ parts }: Rubric): ReadonlyMap<string, readonly string[]> {
+  const checks = new Map<string, readonly string[]>();
+  for (const { name, judgedBy, items } of parts) {
+    if (items.some((item) => item.kind === 'plan' || 'otherwise' in item)) checks.set(name, judgedBy);
+    for (const item of items) if (item.kind === 'rules') checks.set(`${name}/${item.name}`, item.questions);
+  }
+  return checks;
+}
+
+/** A part without `judgedBy` has all properties of its version. Only such a list has a reason to include `lab`. */
+function pinProperties(now: readonly string[], before: readonly string[]): readonly string[] {
+  return isDeepStrictEqual(now, propertyNames) && before.includes('lab') ? before : now;
+}
+
+function pinItem(item: Item, before: readonly Item[]): Item {
+  if (item.kind !== 'rules') return item;
+  const same = before
+    .filter((one) => one.kind === 'rules')
+    .findLast((one) => one.name === item.name && namesSameRules(item, one));
+  return same === undefined ? item : { ...item, questions: same.questions };
+}
+
+/** False if the instructor has edited the item's `rules`. */
+function namesSameRules({ selectors = [] }: RulesItem, before: RulesItem): boolean {
+  if (before.selectors !== undefined) return isDeepStrictEqual(new Set(selectors), new Set(before.selectors));
+  // Older journals have only the cases. A name that selects none of them is new, and so is a case that is not selected.
+  const selections = selectors.map(chosenQuestions);
+  const cases = questions.filter(({ name }) => before.questions.includes(name));
+  return (
+    cases.every((one) => selections.some((selected) => selected.includes(one))) &&
+    selections.every(
+      (selected) =>
+        selected.some((one) => cases.includes(one)) || selected.every(({ isAdvice }) => isAdvice === true),
+    )
+  );
+}

@@ -1,0 +1,32 @@
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { journalKey, keyForJournal } from './journal-key.ts';
+import { signLines } from './signed-lines.ts';
+
+let folder: string;
+beforeEach(async () => (folder = await mkdtemp(join(tmpdir(), 'raft-lab-journal-key-'))));
+afterEach(() => rm(folder, { recursive: true, force: true }));
+
+const stateOf = (user: string) => ({ XDG_STATE_HOME: join(folder, user, '.local', 'state') });
+const homeOf = (user: string): Promise<string> => Promise.resolve(join(folder, user));
+
+test.each([
+  ['the invoking user began', 'teacher', 'teacher'],
+  ['root began', 'root', 'root'],
+  ['a third user began', 'other', 'root'],
+])('under sudo, a journal that %s gets the right key', async (_, signer, expected) => {
+  await journalKey(stateOf('teacher'));
+  const path = join(folder, 'journal.jsonl');
+  await writeFile(path, signLines(['{"a":1}'], await journalKey(stateOf(signer))));
+  const key = await keyForJournal(path, { ...stateOf('root'), SUDO_USER: 'teacher' }, homeOf);
+  expect(key).toEqual(await journalKey(stateOf(expected)));
+  expect(await keyForJournal(path, stateOf('root'), homeOf)).toEqual(await journalKey(stateOf('root')));
+});
+
+test('under sudo, a new journal gets the key of root', async () => {
+  await journalKey(stateOf('teacher'));
+  const key = await keyForJournal(join(folder, 'none'), { ...stateOf('root'), SUDO_USER: 'teacher' }, homeOf);
+  expect(key).toEqual(await journalKey(stateOf('root')));
+});
