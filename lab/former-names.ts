@@ -33,3 +33,10 @@ export const formerSections: ReadonlyMap<string, string> = new Map([
   ['what-is-held-against-it', 'promises'],
   ['what-else-a-run-asks-for', 'the-cluster-as-a-whole'],
 ]);
+
+/** By test case, the rules that it belonged to in a release. Their names still select it, in `--only` and in rubrics. */
+export const formerRulesOfCases: ReadonlyMap<string, readonly string[]> = new Map([
+  ['configuration-survives-restart', ['log-remembered']],
+  ['replaced-configuration-not-in-force', ['log-matching']],
+  ['restart-commits-no-configuration', ['log-matching']],
+]);

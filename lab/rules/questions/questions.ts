@@ -1,4 +1,5 @@
 /** Every question, in the order of the paper. */
+import { formerRulesOfCases } from '../../former-names.ts';
 import { usage } from '../../lab-error.ts';
 import { raftRules } from '../../verdict/rules/raft-rules.ts';
 import { learnCommands } from '../learn.ts';
@@ -73,7 +74,9 @@ export function chosenQuestions(only: string | undefined): readonly Question[] {
       ({ text, section }) =>
         section === only || (section.startsWith(`${only}.`) && (texts.length === 0 || texts.includes(text))),
     );
-  const chosen = questions.filter((each) => each.name === only || each.rule === only || isSection(each));
+  const isNamed = ({ name, rule }: Question): boolean =>
+    [name, rule, ...(formerRulesOfCases.get(name) ?? [])].includes(only);
+  const chosen = questions.filter((each) => isNamed(each) || isSection(each));
   if (chosen.length > 0) return chosen;
   throw usage(
     `no question and no section is called "${only}"; the sections are ${sections().join(', ')}, and the questions ${questions.map(({ name }) => name).join(', ')}`,

@@ -1,0 +1,19 @@
+/** A rule's name in `--only` or in a rubric keeps selecting the test cases that it selected in a release. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { chosenQuestions } from '../../lab/rules/questions/questions.ts';
+
+// 6d462f2c is the first release with test cases. offered.txt pins the selections of the later ones.
+const casesByRule = JSON.parse(
+  readFileSync(join(import.meta.dirname, 'testdata/6d462f2c/cases-by-rule.json'), 'utf8'),
+) as Record<string, string[]>;
+
+test('each rule selects every test case that it selected in 6d462f2c', () => {
+  const lost = Object.entries(casesByRule).flatMap(([rule, cases]) => {
+    const selected = chosenQuestions(rule).map(({ name }) => name);
+    return cases.filter((name) => !selected.includes(name)).map((name) => `${rule}: ${name}`);
+  });
+  expect(Object.values(casesByRule).flat()).toHaveLength(151);
+  expect(lost).toEqual([]);
+});
