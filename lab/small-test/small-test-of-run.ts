@@ -1,8 +1,9 @@
 /** After a failed run: the lab looks for a small test of it, for a while. */
 import { againCommand } from '../lab-command.ts';
-import { messageOf } from '../lab-error.ts';
+import { LabError, messageOf } from '../lab-error.ts';
 import { headline } from '../report/headline.ts';
 import type { SmallTestInfo } from '../report/run-info.ts';
+import { NodeNotAskable } from '../rules/learn-from.ts';
 import type { LoneNode } from '../rules/lone-nodes.ts';
 import { isShrinkable, shrinkRun } from './shrink-run.ts';
 import { writeSmallTest } from './small-test.ts';
@@ -22,13 +23,15 @@ export interface SmallTestWish {
   /** Ends the search; a run that was interrupted itself is not shrunk. */
   readonly signal: AbortSignal;
   readonly say: (line: string) => void;
+  /** Takes the sentence that explains a search that could not be carried out. By default `say` does. */
+  readonly onError?: (sentence: string) => void;
 }
 
 /** @returns undefined if there is none; the verdict does not depend on it */
 export async function smallTestOfRun(
   judgement: Judgement,
   node: LoneNode,
-  { file, again = againCommand(file), record, signal, say }: SmallTestWish,
+  { file, again = againCommand(file), record, signal, say, onError = say }: SmallTestWish,
 ): Promise<SmallTestInfo | undefined> {
   if (signal.aborted || !isShrinkable(judgement)) return undefined;
   say(`FAIL ${headline(judgement).en}`);
@@ -45,8 +48,14 @@ export async function smallTestOfRun(
     await writeSmallTest(file, test);
     return { steps: tellSteps(test.steps), seen: test.seen, again };
   } catch (error) {
-    // The run has its verdict already.
-    say(`There is none: ${messageOf(error)}`);
+    // The run has its verdict already. An error does not show that no reproducer exists.
+    onError(`The search for a reproducer could not be carried out: ${describeError(error)}`);
     return undefined;
   }
+}
+
+function describeError(error: unknown): string {
+  if (error instanceof LabError || error instanceof NodeNotAskable) return error.message;
+  const details = (error instanceof Error ? error.stack : undefined) ?? messageOf(error);
+  return `the lab itself failed; please report this.\n${details}`;
 }
