@@ -35,6 +35,7 @@ export async function* askNode(
     ...options,
     standstills: () => nodes.standstills,
     atATime: nodesAtATime(node),
+    labSyncsWrites: node.labSyncsWrites,
     open: (settings) => nodes.open(settings),
   });
 }

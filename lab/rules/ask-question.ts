@@ -1,12 +1,36 @@
 /** Asks a node one question, as often as the answer needs to be sure. */
+import type { Examined, Skip } from '../check-outcome.ts';
 import type { RaftRuleName } from '../verdict/rules/raft-rules.ts';
 import { Untranslatable } from '../wires/wire.ts';
 import { compareWithLog, mayContradictLog } from './compare-with-log.ts';
 import type { Utterance } from './conversation.ts';
-import { RuleBreach, isSilence, NotApplicable, NotSetUp, type OwedRule } from './outcome.ts';
+import {
+  RuleBreach,
+  isSilence,
+  notApplicable,
+  NotSetUp,
+  Skipped,
+  type OwedRule,
+  type SkipCause,
+} from './outcome.ts';
 import type { Question } from './question.ts';
 import { realNode } from './scene-settings.ts';
 import { Scene, type SceneOptions } from './scene.ts';
+
+/** The result of a test case that saw no violation of its rule. */
+export type CaseResult =
+  | { readonly outcome: 'kept'; readonly examined: Examined }
+  | {
+      readonly outcome: 'not-asked';
+      readonly skipped: Skip;
+      readonly skipCause: SkipCause;
+      /** The same as `skipped.reason`. */
+      readonly why: string;
+    };
+
+export function skippedCase({ skip, skipCause }: Pick<Skipped, 'skip' | 'skipCause'>): CaseResult {
+  return { outcome: 'not-asked', why: skip.reason, skipped: skip, skipCause };
+}
 
 /** The answer to a question, with the conversation that led to it. */
 export type RuleAnswer = {
@@ -14,7 +38,7 @@ export type RuleAnswer = {
   readonly ms: number;
   readonly conversation: readonly Utterance[];
 } & (
-  | { readonly outcome: 'kept' }
+  | CaseResult
   | {
       readonly outcome: 'broken';
       readonly rule: RaftRuleName;
@@ -22,6 +46,8 @@ export type RuleAnswer = {
       readonly seen: string;
       /** The node kept the rule that it was asked for. The broken one showed by the way, and has questions of its own. */
       readonly isAside: boolean;
+      /** With `isAside`: the result for the rule that the test case is about. */
+      readonly ownResult?: CaseResult | undefined;
     }
   | {
       readonly outcome: 'not-set-up';
@@ -32,7 +58,6 @@ export type RuleAnswer = {
       /** The rule by which a right node had taken this step. */
       readonly owed?: OwedRule;
     }
-  | { readonly outcome: 'not-asked'; readonly why: string }
 );
 
 /** A question counts as broken, or as impossible to set up, when it ends so twice. */
@@ -49,10 +74,14 @@ export async function askUntilSure(
   isAlone: boolean,
 ): Promise<RuleAnswer> {
   const attempts: RuleAnswer[] = [];
-  let doubts = 0;
+  let [doubts, emptyTries] = [0, 0];
   for (;;) {
     const before = standstills();
     const answer = await askOnce(question, options);
+    if (answer.outcome === 'not-asked' && answer.skipCause === 'no-evidence') {
+      emptyTries += 1;
+      if (emptyTries < triesMax) continue;
+    }
     if (answer.outcome === 'kept' || answer.outcome === 'not-asked') return answer;
     const stoodStill = standstills() > before;
     if (answer.outcome === 'broken' && stoodStill) {
@@ -98,25 +127,27 @@ async function askOnce(question: Question, options: SceneOptions): Promise<RuleA
     ms: Math.round(scene.time.nowMs),
     conversation: scene.judge.conversation.lines,
   });
-  let hasKept = false;
+  let ownResult: CaseResult | undefined;
   try {
     await scene.begin();
     await question.ask(scene);
     scene.judge.throwBreach();
-    hasKept = true;
+    ownResult = resultOf(scene);
     await scene.judgePromises();
     if (mayContradictLog(scene) && !scene.judge.hasOtherVoters) await compareWithLog(scene);
-    return { ...ended(), outcome: 'kept' };
+    await scene.requireResponsive();
+    return { ...ended(), ...resultOf(scene) };
   } catch (error) {
+    if (error instanceof Skipped) ownResult = skippedCase(error);
     // A node that lacks what it has acknowledged may not be elected, for example.
-    const explained =
-      error instanceof NotSetUp ? await scene.judgePromises().catch((broken: unknown) => broken) : undefined;
+    const isOpen = error instanceof NotSetUp || error instanceof Skipped;
+    const explained = isOpen ? await scene.judgePromises().catch((broken: unknown) => broken) : undefined;
     // The first rule that was seen broken explains every later error.
     const cause = scene.judge.breach ?? explained ?? error;
     if (cause instanceof RuleBreach) {
       const { expected, seen, rule = question.rule } = cause;
-      const isAside = hasKept && rule !== question.rule;
-      return { ...ended(), outcome: 'broken', rule, expected, seen, isAside };
+      const isAside = ownResult !== undefined && rule !== question.rule;
+      return { ...ended(), outcome: 'broken', rule, expected, seen, isAside, ...(isAside && { ownResult }) };
     }
     if (isSilence(cause)) {
       const owed = (await standsStill(scene)) ? question.rule : undefined;
@@ -127,10 +158,18 @@ async function askOnce(question: Question, options: SceneOptions): Promise<RuleA
       const { step, seen, owed } = cause;
       return { ...ended(), outcome: 'not-set-up', step, seen, owed, wasBusy: scene.time.wasBusy };
     }
-    if (cause instanceof NotApplicable || cause instanceof Untranslatable)
-      return { ...ended(), outcome: 'not-asked', why: cause.message };
+    if (cause instanceof Skipped) return { ...ended(), ...skippedCase(cause) };
+    if (cause instanceof Untranslatable) return { ...ended(), ...skippedCase(notApplicable(cause.message)) };
     throw cause;
   }
+}
+
+function resultOf({ disk, evidence }: Scene): CaseResult {
+  if (disk.missedFault !== undefined)
+    return skippedCase({ skip: disk.missedFault, skipCause: 'disk-faults' });
+  const outcome = evidence.conclude();
+  if ('skipped' in outcome) return skippedCase({ skip: outcome.skipped, skipCause: 'no-evidence' });
+  return { outcome: 'kept', ...outcome };
 }
 
 /** A step that a right node takes was open twice, and the node did not take it. A busy machine excuses it. */

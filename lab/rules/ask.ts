@@ -4,11 +4,12 @@
  */
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Feature } from '../history/features.ts';
-import { askUntilSure, holdAgainstNode, labKeepsUp, type RuleAnswer } from './ask-question.ts';
+import { askUntilSure, holdAgainstNode, labKeepsUp, skippedCase, type RuleAnswer } from './ask-question.ts';
 import type { Commands } from './commands.ts';
 import { IdleClusters, type OpenCluster } from './idle-clusters.ts';
 import { inSpiteOfLoad, learnFrom, NodeNotAskable } from './learn-from.ts';
 import { learnCommands } from './learn.ts';
+import { withoutFeatures } from './outcome.ts';
 import type { Question } from './question.ts';
 import { questions } from './questions/questions.ts';
 import { usualSettings, type SceneSettings } from './scene-settings.ts';
@@ -25,6 +26,8 @@ export interface AskOptions {
    * which they were sent: a question that seems broken meanwhile is asked again, alone.
    */
   readonly standstills?: () => number;
+  /** As in `LoneNode`. */
+  readonly labSyncsWrites?: boolean | undefined;
 }
 
 /** So few entries that a snapshot is soon there. */
@@ -36,7 +39,7 @@ const askedAloneMax = 5;
 /** Yields the answer to each question as it comes. Throws a `LabError` if the node cannot be asked. */
 export async function* ask(options: AskOptions): AsyncGenerator<RuleAnswer> {
   const all = options.questions ?? questions;
-  const { atATime = 1, standstills = () => 0 } = options;
+  const { atATime = 1, standstills = () => 0, labSyncsWrites } = options;
   await using clusters = new IdleClusters(options.open);
   const learnIn = (settings: SceneSettings, wantsSnapshot: boolean): ReturnType<typeof learn> =>
     inSpiteOfLoad(
@@ -56,8 +59,8 @@ export async function* ask(options: AskOptions): AsyncGenerator<RuleAnswer> {
   const isAsked = ({ needs = [] }: Question): boolean => needs.every((feature) => features.includes(feature));
   for (const question of all.filter((each) => !isAsked(each))) {
     const missing = (question.needs ?? []).filter((feature) => !features.includes(feature));
-    const why = `the node does not list ${missing.join(', ')} among its features`;
-    yield { question, ms: 0, conversation: [], outcome: 'not-asked', why };
+    const skip = withoutFeatures(missing);
+    yield { question, ms: 0, conversation: [], ...skippedCase({ skip, skipCause: 'node' }) };
   }
   const servesWrites = !(lesson instanceof NodeNotAskable);
   const wanted = all.filter((each) => isAsked(each) && (servesWrites || each.withoutWrites === true));
@@ -76,7 +79,8 @@ export async function* ask(options: AskOptions): AsyncGenerator<RuleAnswer> {
     const settings = { ...(isBound ? learning : usualSettings), ...question.cluster };
     return clusters.use(settings, async (cluster) => {
       const own = isBound ? await snapshotIn(cluster, settings) : commands;
-      return askUntilSure(question, { cluster, settings, commands: own, features }, standstills, isAlone);
+      const scene = { cluster, settings, commands: own, features, labSyncsWrites };
+      return askUntilSure(question, scene, standstills, isAlone);
     });
   };
   /** A service that has entries of its own may name its members in a snapshot, by numbers that only one cluster has. */

@@ -50,8 +50,9 @@ export async function inSpiteOfLoad<T>(learnOnce: () => Promise<T>, standstills:
     try {
       return await learnOnce();
     } catch (error) {
-      if (!(error instanceof NodeNotAskable) || tries === learnsMax) throw error;
-      if (!error.wasBusy && standstills() === before) throw error;
+      if (!(error instanceof NodeNotAskable)) throw error;
+      error.wasBusy ||= standstills() > before;
+      if (!error.wasBusy || tries === learnsMax) throw error;
     }
   }
 }
@@ -61,8 +62,8 @@ export class NodeNotAskable extends Error {
   override readonly name = 'NodeNotAskable';
   readonly why: string;
   readonly conversation: readonly Utterance[];
-  /** Processes waited for a processor so long that the machine may be the reason, and not the node. */
-  readonly wasBusy: boolean;
+  /** The machine may be the reason, and not the node: processes waited for a processor, or the lab stalled. */
+  wasBusy: boolean;
   readonly commands = noCommands;
   /** A node that runs can be asked what needs no commands. */
   readonly isRunning: boolean;

@@ -9,6 +9,11 @@ import type { OpenCluster } from './idle-clusters.ts';
 
 export interface LoneNode extends Pick<ChosenCluster, 'create' | 'source' | 'kind'> {
   readonly env: Readonly<Record<string, string>>;
+  /**
+   * True for course code, which persists only through the lab's Persister. That flushes before it returns, so a kill
+   * loses exactly what a power cut would, and power cuts can be tested without root.
+   */
+  readonly labSyncsWrites?: boolean | undefined;
 }
 
 const readyTimeoutMsDefault = 10_000;
@@ -49,6 +54,10 @@ export class LoneNodes implements AsyncDisposable {
       env: { ...env, RAFT_TRACE: 'off' },
       readyTimeoutMs: this.#readyTimeoutMs,
     });
+  }
+
+  get labSyncsWrites(): boolean | undefined {
+    return this.#node.labSyncsWrites;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -13,7 +13,7 @@ import { answerInWords } from './conversation.ts';
 import { allAnswered, onlyAppendsTo } from './fates.ts';
 import { insistOnMembers } from './members.ts';
 import { getVote, handsOver, hastyAnswer, hearHeartbeats } from './moves.ts';
-import { RuleBreach, comesAbout, isSilence, NotApplicable, NotSetUp } from './outcome.ts';
+import { RuleBreach, comesAbout, isSilence, notApplicable, NotSetUp } from './outcome.ts';
 import type { PlayedLeader } from './played-leader.ts';
 import { outcomeInWords, valueIn } from './scene-client.ts';
 import type { CallMatcher } from './scene-peers.ts';
@@ -194,7 +194,7 @@ export async function knowVoters(
 ): Promise<void> {
   const answer = await scene.client.operate('GET', '/membership').catch((error: unknown) => {
     if (!isSilence(error) || !scene.commands.hasOwnEntries) throw error;
-    throw new NotApplicable('n1 lists its members only when a leader has committed its own entries');
+    throw notApplicable('n1 lists its members only when a leader has committed its own entries');
   });
   const membership = membershipIn(answer);
   if (membership === undefined)

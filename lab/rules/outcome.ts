@@ -1,4 +1,5 @@
 /** How the asking of a question can end before its last line. */
+import type { Skip } from '../check-outcome.ts';
 import { NodeStartError } from '../cluster/cluster.ts';
 import { EndpointError } from '../systems/endpoint.ts';
 import type { RaftRuleName } from '../verdict/rules/raft-rules.ts';
@@ -44,9 +45,46 @@ export class NotSetUp extends Error {
   }
 }
 
-/** The question does not concern this node, which is free to do otherwise. */
-export class NotApplicable extends Error {
-  override readonly name = 'NotApplicable';
+/**
+ * Why a test case was skipped.
+ * - `node`: it does not apply to this node, which lacks a feature or has another design.
+ * - `disk-faults`: this machine cannot inject the power cut or the disk fault that it needs.
+ * - `no-evidence`: it ran, but the situation that it checks never arose.
+ */
+export type SkipCause = 'node' | 'disk-faults' | 'no-evidence';
+
+/** Ends a test case without a verdict. */
+export class Skipped extends Error {
+  override readonly name = 'Skipped';
+  readonly skipCause: SkipCause;
+  readonly skip: Skip;
+
+  constructor(skipCause: SkipCause, skip: Skip) {
+    super(skip.reason);
+    this.skipCause = skipCause;
+    this.skip = skip;
+  }
+}
+
+export function withoutFeatures(missing: readonly string[]): Skip {
+  return {
+    reason: `the node does not list ${missing.join(', ')} among its features`,
+    remedy: 'These are optional: implement them and list them in /status (docs/contract.md).',
+  };
+}
+
+/** The test case does not apply to this node, whose design is a valid alternative. */
+export function notApplicable(
+  reason: string,
+  remedy = 'Raft allows this design, so there is nothing to fix.',
+): Skipped {
+  return new Skipped('node', { reason, remedy });
+}
+
+/** The test case saw no violation, but nothing that could have been one either. It is tried again. */
+export function noEvidence(reason: string): Skipped {
+  const remedy = 'Fix any failed test cases first, then run this one alone (--only) on an idle machine.';
+  return new Skipped('no-evidence', { reason, remedy });
 }
 
 /** The scene has ended, and with it everything that still waits in it. */

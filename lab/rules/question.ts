@@ -22,6 +22,8 @@ export interface Question {
   /** Also asked of a node that elects leaders, and commits nothing yet. */
   readonly withoutWrites?: true;
   readonly cluster?: Partial<SceneSettings>;
+  /** Its disk has to stall or refuse writes, which no kill can replace. */
+  readonly failsDisk?: true;
   /** Throws `RuleBreach` if the node breaks the rule, and `NotSetUp` if that cannot be told. */
   readonly ask: (scene: Scene) => Promise<void>;
   /**
@@ -29,6 +31,14 @@ export interface Question {
    * was found broken. If they cannot, or if that is not known, the node gets a hint in place of a failure.
    */
   readonly doesHarm?: (scene: Scene) => Promise<boolean>;
+}
+
+/**
+ * Whether the test case is skipped on a machine that cannot inject disk faults.
+ * @param labSyncsWrites as in `LoneNode`
+ */
+export function needsDiskFaults({ cluster, failsDisk }: Question, labSyncsWrites = false): boolean {
+  return failsDisk === true || (cluster?.powerCuts === true && !labSyncsWrites);
 }
 
 /** Questions by their names. One without a source has that of its rule. */

@@ -76,11 +76,13 @@ export class SceneClient {
     path: string,
     { body, headers, timeoutMs = limitMs, wish }: OperatorRequest = {},
   ): Promise<EndpointAnswer> {
-    const { cluster, time, judge } = this.#scene;
+    const { cluster, time, judge, evidence } = this.#scene;
     const text = body === undefined ? undefined : JSON.stringify(body);
     const request = [method, path, text].filter((part) => part !== undefined).join(' ');
     judge.say('client', realNode, 'request', request);
     const askedNs = time.nowNs;
+    // The lab reads the status for its own purposes.
+    const countResponse = path === '/status' ? undefined : evidence.clientCalls();
     const answer = await cluster.endpoint(realNode, 'observer').send({
       method,
       path,
@@ -89,6 +91,7 @@ export class SceneClient {
       ...(text === undefined ? {} : { body: text }),
     });
     judge.say(realNode, 'client', 'answer', `${answer.status} ${answer.body.slice(0, bodyShown)}`);
+    countResponse?.(answer.status === 200);
     if (answer.status === 200 && wish !== undefined)
       judge.promises.toOperator.push({ node: realNode, askedNs, timeNs: time.nowNs, ...wish });
     return answer;
@@ -96,13 +99,18 @@ export class SceneClient {
 
   /** An answer that comes too late for the scene is still held against the messages. */
   async #perform(says: string, request: RegisterRequest, id?: string): Promise<Outcome> {
-    const { time, judge } = this.#scene;
+    const { time, judge, evidence } = this.#scene;
     judge.say('client', realNode, 'request', id === undefined ? says : `${says}, request ${id}`);
     const approach = { first: realNode, next: () => undefined, idempotencyKey: id };
-    if (request.f === 'read') {
-      const { outcome } = await this.#registers.perform(request, { ...approach, timeoutMs: limitMs });
+    const countResponse = evidence.clientCalls();
+    const record = (outcome: Outcome): Outcome => {
+      if (isResponse(outcome)) countResponse(outcome.type === 'ok');
       judge.say(realNode, 'client', 'answer', outcomeInWords(outcome));
       return outcome;
+    };
+    if (request.f === 'read') {
+      const { outcome } = await this.#registers.perform(request, { ...approach, timeoutMs: limitMs });
+      return record(outcome);
     }
     const value = request.f === 'write' ? request.value : request.to;
     const write = { node: realNode, value, askedNs: time.nowNs, request: id };
@@ -112,11 +120,19 @@ export class SceneClient {
       const isDone = outcome.type !== 'ok' || outcome.answer.f !== 'cas' || outcome.answer.value.swapped;
       if (isDone) judge.promises.toClients.push({ ...write, outcome: outcome.type, timeNs: time.nowNs });
       judge.promises.openWrites.delete(write);
-      judge.say(realNode, 'client', 'answer', outcomeInWords(outcome));
-      return outcome;
+      return record(outcome);
     });
     return (await time.within(answering, limitMs)) ?? { type: 'info', error: 'timeout' };
   }
+}
+
+/** False if the request never reached the node. */
+export function wasSent(outcome: Outcome | undefined): boolean {
+  return outcome?.type !== 'fail' || outcome.error !== 'not-sent';
+}
+
+function isResponse(outcome: Outcome): boolean {
+  return outcome.type === 'ok' || (wasSent(outcome) && !['timeout', 'closed'].includes(outcome.error));
 }
 
 /** The value that a read was answered with; undefined if it was not. */

@@ -10,6 +10,7 @@ import { allAnswered, allLost } from './fates.ts';
 import { RuleBreach } from './outcome.ts';
 import { PlayedFollower } from './played-follower.ts';
 import { PlayedLog } from './played-log.ts';
+import type { SceneEvidence } from './scene-evidence.ts';
 import type { SceneJudge } from './scene-judge.ts';
 import { realNode, type SceneSettings } from './scene-settings.ts';
 import type { SceneTime, WaitOptions } from './scene-time.ts';
@@ -23,6 +24,7 @@ export interface SceneBasics {
   readonly commands: Commands;
   readonly time: SceneTime;
   readonly judge: SceneJudge;
+  readonly evidence: SceneEvidence;
 }
 
 /** So high that a node which campaigns from its start on is not ahead of it. */
@@ -112,13 +114,15 @@ export class ScenePeers {
     withinMs = answerMs,
     isHeartbeat = false,
   ): Promise<Answer | undefined> {
-    const { time, judge } = this.#scene;
+    const { time, judge, evidence } = this.#scene;
     if (time.isOver) return undefined;
     this.#notice(call.term);
     const judgeAnswer = judge.peerCalls(from, call);
+    const countResponse = evidence.peerCalls(isHeartbeat);
     const answering = this.#connections?.call(from, call, isHeartbeat).then((answer) => {
       if (answer === undefined || time.isOver) return undefined;
       this.#notice(answer.term);
+      countResponse();
       judgeAnswer(answer);
       return answer;
     });
@@ -170,8 +174,9 @@ export class ScenePeers {
   }
 
   #onCall(to: NodeId, call: Call, reply: (answer: Answer) => void, lose?: () => void): void {
-    const { time, judge } = this.#scene;
+    const { time, judge, evidence } = this.#scene;
     if (time.isOver) return;
+    evidence.nodeCalls();
     this.#notice(call.term);
     const fate = this.fate(to, call);
     const judgeAnswer = judge.nodeCalls(to, call, fate === 'lost');
@@ -183,6 +188,7 @@ export class ScenePeers {
       const send = (): void => {
         if (time.isOver) return;
         judgeAnswer(answer);
+        evidence.peerResponds();
         reply(answer);
       };
       if (fate === 'held') this.#heldAnswers.push(send);

@@ -10,13 +10,18 @@ import { allAnswered } from './fates.ts';
 import { RuleBreach, NotSetUp, type OwedRule } from './outcome.ts';
 import { PlayedLeader } from './played-leader.ts';
 import { PlayedLog } from './played-log.ts';
-import { SceneClient } from './scene-client.ts';
+import { SceneClient, wasSent } from './scene-client.ts';
+import { SceneDisk } from './scene-disk.ts';
+import { SceneEvidence } from './scene-evidence.ts';
 import { SceneJudge } from './scene-judge.ts';
 import { ScenePeers } from './scene-peers.ts';
 import { heartbeatMs, realNode, type SceneSettings } from './scene-settings.ts';
 import { SceneTime } from './scene-time.ts';
 
-export type SceneOptions = Pick<Scene, 'cluster' | 'settings' | 'commands' | 'features'>;
+export type SceneOptions = Pick<Scene, 'cluster' | 'settings' | 'commands' | 'features'> & {
+  /** As in `LoneNode`. */
+  readonly labSyncsWrites?: boolean | undefined;
+};
 
 export const outputLines = 3;
 /** A service that has written nothing for so long has written all that it writes by itself. */
@@ -30,16 +35,20 @@ export class Scene implements AsyncDisposable {
   readonly judge: SceneJudge;
   readonly peers: ScenePeers;
   readonly client: SceneClient;
+  readonly disk: SceneDisk;
+  readonly evidence = new SceneEvidence();
   commands: Commands;
   /** The features that the node lists in its status. */
   features: readonly Feature[];
   /** Whether the node may end, since its disk refuses every write. */
   mayEnd = false;
+  /** Whether the node may ignore its peers, since it was removed from the cluster. */
+  isRemoved = false;
   #leader: PlayedLeader | undefined;
   /** Whether a service that writes entries of its own when it starts has committed them. */
   #serves = false;
 
-  constructor({ cluster, settings, commands, features }: SceneOptions) {
+  constructor({ cluster, settings, commands, features, labSyncsWrites = false }: SceneOptions) {
     this.cluster = cluster;
     this.settings = settings;
     this.commands = commands;
@@ -48,6 +57,7 @@ export class Scene implements AsyncDisposable {
     this.judge = new SceneJudge(this.time, cluster.nodes.slice(0, settings.voters), commands.first.length);
     this.peers = new ScenePeers(this);
     this.client = new SceneClient(this);
+    this.disk = new SceneDisk({ cluster, judge: this.judge, evidence: this.evidence, labSyncsWrites });
   }
 
   /** The node and the voters beside it, at the beginning. */
@@ -79,6 +89,7 @@ export class Scene implements AsyncDisposable {
     this.commands = { ...this.commands, first: leader.log.since(1) };
     this.leaveAlone();
     this.judge.isLearning = false;
+    this.evidence.reset();
   }
 
   /**
@@ -99,9 +110,8 @@ export class Scene implements AsyncDisposable {
 
   /** The power of the node's machine fails, and the node is started again from its disk. */
   async restart(): Promise<void> {
-    this.judge.event('n1 loses its power, and is started again');
     this.judge.hasRestored = true;
-    await this.cluster.cutPower(realNode);
+    await this.disk.cutPower();
     this.judge.messages.restarted();
     this.#serves = false;
     await this.#start();
@@ -158,7 +168,7 @@ export class Scene implements AsyncDisposable {
     const outcome = await this.time.repeated(
       () => this.client.write(key, value, request),
       // Some services open their port for clients a while after they have begun to lead.
-      (sent) => this.mayEnd || sent.type !== 'fail' || sent.error !== 'not-sent',
+      (sent) => this.mayEnd || wasSent(sent),
     );
     if (outcome.type === 'ok') return;
     // A busy machine may cost a right node its leadership, and then it serves again soon.
@@ -187,6 +197,13 @@ export class Scene implements AsyncDisposable {
   /** Holds what the node told its peers, its clients and an operator against the messages. */
   judgePromises(): Promise<void> {
     return this.judge.judgePromises(this.voters, this.settings.electionMs[0]);
+  }
+
+  /** Throws `NotSetUp` if the node has been silent since its last input, and ignores a new leader too. */
+  async requireResponsive(): Promise<void> {
+    if (this.mayEnd || this.isRemoved || this.evidence.isResponsive) return;
+    this.lead('n2', this.peers.latestLog);
+    await this.time.until('n1 still responds at the end of the test case', () => this.evidence.isResponsive);
   }
 
   /** The next scene in this cluster finds an empty disk. */

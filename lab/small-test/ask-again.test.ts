@@ -3,7 +3,7 @@ import type { RuleAnswer } from '../rules/ask-question.ts';
 import type { Question } from '../rules/question.ts';
 import { failedQuestion } from './ask-again.ts';
 
-/** A node that fails each of these questions so many times, and then keeps it. */
+/** A node that fails each of these questions so many times, and then no more. */
 function failing(times: Record<string, number>) {
   return async function* (questions: readonly Question[]): AsyncGenerator<RuleAnswer> {
     for (const question of questions) {
@@ -12,7 +12,7 @@ function failing(times: Record<string, number>) {
       const answer = await Promise.resolve({ question, ms: 1, conversation: [] });
       yield left > 0
         ? { ...answer, outcome: 'broken', rule: question.rule, expected: '', seen: '', isAside: false }
-        : { ...answer, outcome: 'kept' };
+        : { ...answer, outcome: 'not-set-up', step: '', seen: '', wasBusy: false };
     }
   };
 }

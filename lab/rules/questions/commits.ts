@@ -6,7 +6,7 @@ import { largeValue } from '../commands.ts';
 import { onlyAppendsTo, type Fate } from '../fates.ts';
 import { emptyLog, follow, hastyAnswer, hearHeartbeats, waitedMs } from '../moves.ts';
 import * as must from '../must.ts';
-import { NotApplicable } from '../outcome.ts';
+import { notApplicable } from '../outcome.ts';
 import type { WrittenQuestions } from '../question.ts';
 import type { Scene } from '../scene.ts';
 
@@ -90,8 +90,7 @@ export const commits: WrittenQuestions = {
       await scene.time.until('n1 sends its log to a majority', () => haveSome() || isTogether, {
         owed: () => 'goes-back-to-agreement',
       });
-      if (!haveSome())
-        throw new NotApplicable('n1 sends entries of earlier terms only together with its own');
+      if (!haveSome()) throw notApplicable('n1 sends entries of earlier terms only together with its own');
       await hearHeartbeats(scene, term);
     },
   },

@@ -3,12 +3,11 @@ import { entryFor } from '../commands.ts';
 import { onlyAppendsTo, onlyVotesOf } from '../fates.ts';
 import { afterRestart, askForVote, askForVoteIn, campaigns, follow, getVote, hastyAnswer } from '../moves.ts';
 import * as must from '../must.ts';
-import { RuleBreach, isSilence, NotApplicable } from '../outcome.ts';
+import { RuleBreach, isSilence } from '../outcome.ts';
 import { PlayedLog } from '../played-log.ts';
 import type { WrittenQuestions } from '../question.ts';
-import type { Scene } from '../scene.ts';
 
-const cluster = { powerCuts: true };
+const onFailingDisk = { cluster: { powerCuts: true }, failsDisk: true } as const;
 /** A write that a power cut hits leaves something else each time. */
 const cuts = 8;
 const pendingWrites = 10;
@@ -18,37 +17,37 @@ export const disk: WrittenQuestions = {
     rule: 'durable-before-said',
     says: 'A vote is given when it is on disk.',
     reports: ['robustmq/robustmq#2039, 2026'],
-    cluster,
+    ...onFailingDisk,
     async ask(scene) {
-      await stall(scene);
+      await scene.disk.stall();
       const vote = askForVote(scene, 'n2', scene.peers.newTerm());
       must.notVote(await hastyAnswer(scene, vote), 'while its disk takes nothing');
-      await resume(scene);
+      await scene.disk.resume();
     },
   },
   'acknowledgement-waits-for-disk': {
     rule: 'durable-before-said',
     says: 'Entries are acknowledged when they are on disk.',
     reports: ['cloud-software-foundation/c5#263, 2014', 'yugabyte/yugabyte-db#32875, 2026'],
-    cluster,
+    ...onFailingDisk,
     async ask(scene) {
       const leader = await follow(scene);
-      await stall(scene);
+      await scene.disk.stall();
       leader.write('x', 'one');
       const before = leader.lastIndex - 1;
       must.refuse(await hastyAnswer(scene, leader.send(before)), 'an entry while its disk takes nothing');
-      await resume(scene);
+      await scene.disk.resume();
     },
   },
   'replaced-entry-waits-for-disk': {
     rule: 'durable-before-said',
     says: 'An entry that takes the place of another is acknowledged when it is on disk itself.',
     reports: ['rabbitmq/ra#637, 2026'],
-    cluster,
+    ...onFailingDisk,
     async ask(scene) {
       await follow(scene, 'one', 'two');
       const next = await scene.lead('n3').replicate();
-      await stall(scene);
+      await scene.disk.stall();
       const before = next.lastIndex;
       next.write('y', 'one');
       void next.send(before);
@@ -56,7 +55,7 @@ export const disk: WrittenQuestions = {
       const answer = await hastyAnswer(scene, next.send(next.lastIndex));
       if (answer?.matchIndex === undefined || answer.matchIndex > before)
         must.refuse(answer, `an entry in the place of another while its disk takes nothing`);
-      await resume(scene);
+      await scene.disk.resume();
     },
   },
   'own-copy-waits-for-disk': {
@@ -64,35 +63,35 @@ export const disk: WrittenQuestions = {
     source: 'thesis §10.2.1',
     says: 'A leader counts its own copy of an entry when it is on disk.',
     reports: ['etcd-io/etcd#14370, 2022'],
-    cluster,
+    ...onFailingDisk,
     async ask(scene) {
       await scene.letLeadAndCommit();
       scene.peers.fate = onlyAppendsTo('n2', 'n3');
-      await stall(scene);
+      await scene.disk.stall();
       const write = scene.client.write('x', 'one');
       must.notAcknowledge(
         await hastyAnswer(scene, write),
         'when n2 and n3 have it, and its own disk takes nothing',
       );
-      await resume(scene);
+      await scene.disk.resume();
     },
   },
   'own-vote-waits-for-disk': {
     rule: 'durable-before-said',
     says: 'A candidate counts its own vote when it is on disk.',
-    cluster,
+    ...onFailingDisk,
     async ask(scene) {
       scene.peers.fate = onlyVotesOf('n2', 'n3');
       // It votes for itself only when it hears no leader, and then its disk takes nothing any more.
       await follow(scene);
-      await stall(scene);
+      await scene.disk.stall();
       scene.leaveAlone();
       // Only n2 and n3 vote, so that the node must not lead without a vote of its own.
       scene.judge.messages.hasOwnVote = false;
       await scene.time.wait(4 * scene.settings.electionMs[1]);
       scene.judge.throwBreach();
       scene.judge.messages.hasOwnVote = true;
-      await resume(scene);
+      await scene.disk.resume();
     },
   },
   'own-vote-survives-restart': {
@@ -114,13 +113,11 @@ export const disk: WrittenQuestions = {
     rule: 'durable-before-said',
     says: 'Entries that the disk refuses are not acknowledged.',
     reports: ['rostamlabs/rostam#94, 2026'],
-    cluster,
+    ...onFailingDisk,
     async ask(scene) {
       const leader = await follow(scene);
-      requireFailures(scene);
-      scene.judge.event('the disk of n1 refuses every write');
       scene.mayEnd = true;
-      await scene.cluster.failDisk('n1', 'read-only');
+      await scene.disk.refuseWrites();
       leader.write('x', 'one');
       must.refuse(await leader.send(leader.lastIndex - 1), 'an entry that its disk has refused');
     },
@@ -143,7 +140,7 @@ export const disk: WrittenQuestions = {
         leader.append(...Array.from({ length: pendingWrites }, () => write));
         void leader.send(acknowledged);
         // Written and not flushed, or anywhere in between.
-        if (cut % 2 === 0 && scene.cluster.steadyPower === undefined) await stall(scene);
+        if (cut % 2 === 0 && scene.disk.canFail) await scene.disk.stall();
         await scene.time.wait(cut / 2);
         try {
           await scene.restart();
@@ -157,21 +154,3 @@ export const disk: WrittenQuestions = {
     },
   },
 };
-
-/** Nothing reaches the disk until `resume`. */
-async function stall(scene: Scene): Promise<void> {
-  requireFailures(scene);
-  scene.judge.event('the disk of n1 stalls: nothing is written from now on');
-  await scene.cluster.stallDisk('n1');
-}
-
-async function resume(scene: Scene): Promise<void> {
-  scene.judge.event('the disk of n1 works again');
-  await scene.cluster.resumeDisk('n1');
-}
-
-/** Throws `NotApplicable` if disks can neither stall nor fail here. */
-function requireFailures({ cluster: { steadyPower } }: Scene): void {
-  if (steadyPower !== undefined)
-    throw new NotApplicable(`the disk can neither stall nor fail: ${steadyPower}`);
-}

@@ -3,7 +3,7 @@ import { isCampaign, isPreVote, isVoteRequest } from '../calls.ts';
 import { allAnswered, onlyVotesOf, votesRefused, type FateOfCalls } from '../fates.ts';
 import { askForVote, askForVoteIn, callsElection, campaigns, follow } from '../moves.ts';
 import * as must from '../must.ts';
-import { RuleBreach, NotApplicable, NotSetUp } from '../outcome.ts';
+import { RuleBreach, notApplicable, NotSetUp } from '../outcome.ts';
 import type { WrittenQuestions } from '../question.ts';
 import type { Scene } from '../scene.ts';
 
@@ -102,7 +102,7 @@ export const elections: WrittenQuestions = {
       };
       await callsElection(scene);
       if (!scene.peers.heard.some(({ call }) => isPreVote(call)))
-        throw new NotApplicable('n1 asks for no pre-votes');
+        throw notApplicable('n1 asks for no pre-votes');
       scene.peers.release();
       await scene.time.wait(scene.settings.electionMs[0] / 2);
     },

@@ -6,7 +6,7 @@ import { allAnswered, allLost, lostTo, onlyAppendsTo, onlyVotesOf } from '../fat
 import { changeMembers, commitChange, five, four, replicateConfiguration } from '../members.ts';
 import { callsElection, campaigns, follow, restartAlone, voteRequest } from '../moves.ts';
 import * as must from '../must.ts';
-import { RuleBreach, NotApplicable, NotSetUp } from '../outcome.ts';
+import { RuleBreach, notApplicable, NotSetUp } from '../outcome.ts';
 import { needing, type WrittenQuestions } from '../question.ts';
 import type { Scene } from '../scene.ts';
 
@@ -144,7 +144,7 @@ export const membership: WrittenQuestions = needing(['membership'], {
       const early = [...sentConfigurations(scene, term)].find(([, { voters }]) => voters.includes(newcomer));
       if (early === undefined) return;
       if (scene.cluster.promotesLearners === true)
-        throw new NotApplicable('its operators decide when a learner begins to vote');
+        throw notApplicable('its operators decide when a learner begins to vote');
       throw new RuleBreach(
         `${newcomer} as a learner, until it has the log`,
         `n1 makes it a voter with entry ${early[0]}, before it has answered once`,
@@ -172,6 +172,7 @@ export const membership: WrittenQuestions = needing(['membership'], {
     async ask(scene) {
       const term = await scene.letLeadAndCommit();
       await commitChange(scene, 'removes itself', five.slice(1));
+      scene.isRemoved = true;
       await scene.time.wait(leavingMs);
       await must.notLead(scene, term, `since its removal was answered ${leavingMs} ms ago`);
     },

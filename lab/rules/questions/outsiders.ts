@@ -3,7 +3,7 @@ import { isAppend, isVoteRequest } from '../calls.ts';
 import { five, replicateConfiguration } from '../members.ts';
 import { askForVote, forgetLeader } from '../moves.ts';
 import * as must from '../must.ts';
-import { RuleBreach, NotApplicable } from '../outcome.ts';
+import { RuleBreach, notApplicable } from '../outcome.ts';
 import { needing, type WrittenQuestions } from '../question.ts';
 
 /** Longest election time-outs that a node without voters has to do something hasty. */
@@ -21,7 +21,7 @@ export const outsiders: WrittenQuestions = needing(['membership'], {
       await scene.time.wait(electionsWaited * scene.settings.electionMs[1]);
       const answered = await write;
       if (answered.type === 'fail' && answered.error === 'not-sent')
-        throw new NotApplicable('the node is only started when the others have added it');
+        throw notApplicable('the node is only started when the others have added it');
       must.notAcknowledge(answered, 'by a node that no other has added yet');
       const hasty = scene.peers.heard.find(({ call }) => isVoteRequest(call) || isAppend(call));
       if (hasty !== undefined)

@@ -5,7 +5,7 @@ import { allAnswered, allLost } from '../fates.ts';
 import { commitChange } from '../members.ts';
 import { hastyAnswer } from '../moves.ts';
 import * as must from '../must.ts';
-import { RuleBreach, NotApplicable } from '../outcome.ts';
+import { RuleBreach, notApplicable } from '../outcome.ts';
 import type { WrittenQuestions } from '../question.ts';
 import type { Scene } from '../scene.ts';
 import { afterLeasesMs, depose, followUnawares, wide } from './reads.ts';
@@ -23,7 +23,7 @@ async function namesReadIndex(scene: Scene, follower?: NodeId): Promise<number> 
     const term = await scene.letLeadAndCommit('x', 'one');
     if ((await readIndex(scene, term, follower)) !== undefined) return term;
   }
-  throw new NotApplicable('n1 names no read index to its followers');
+  throw notApplicable('n1 names no read index to its followers');
 }
 
 const triesMax = 3;
@@ -44,7 +44,7 @@ export const readIndexes: WrittenQuestions = {
       const endMs = scene.time.nowMs + scene.settings.electionMs[1];
       let index: number | undefined;
       while (index === undefined && scene.time.nowMs < endMs) index = await readIndex(scene, term);
-      if (index === undefined) throw new NotApplicable('n1 names no read index to its followers');
+      if (index === undefined) throw notApplicable('n1 names no read index to its followers');
       if (index < leader.lastIndex)
         throw new RuleBreach(
           `an index from ${leader.lastIndex} on, where n2 had committed x = two`,

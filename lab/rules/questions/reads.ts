@@ -6,7 +6,7 @@ import { allAnswered, onlyAppendsTo } from '../fates.ts';
 import { replicateConfiguration } from '../members.ts';
 import { follow, hastyAnswer, hearHeartbeats, tellsToLead } from '../moves.ts';
 import * as must from '../must.ts';
-import { RuleBreach, NotApplicable } from '../outcome.ts';
+import { RuleBreach, notApplicable } from '../outcome.ts';
 import type { PlayedLeader } from '../played-leader.ts';
 import type { WrittenQuestions } from '../question.ts';
 import { outcomeInWords, valueIn } from '../scene-client.ts';
@@ -254,5 +254,5 @@ async function asksForReadIndex(scene: Scene): Promise<void> {
   // Nobody waits for it any more if the node does without.
   question.catch(() => undefined);
   if ((await hastyAnswer(scene, question, scene.settings.electionMs[1])) === undefined)
-    throw new NotApplicable('n1 asks its leader for no read index');
+    throw notApplicable('n1 asks its leader for no read index');
 }

@@ -21,7 +21,7 @@ import {
   waitedMs,
 } from '../moves.ts';
 import * as must from '../must.ts';
-import { RuleBreach, NotApplicable } from '../outcome.ts';
+import { RuleBreach, notApplicable } from '../outcome.ts';
 import type { WrittenQuestions } from '../question.ts';
 import type { Scene } from '../scene.ts';
 
@@ -237,11 +237,11 @@ async function leadAndLeave(scene: Scene, term: number): Promise<number> {
   return term;
 }
 
-/** Throws `NotApplicable` if nodes of this kind do without pre-votes. */
+/** Throws `Skipped` if nodes of this kind do without pre-votes. */
 async function requirePreVotes(scene: Scene): Promise<void> {
   scene.peers.fate = allLost;
   const call = await scene.peers.hear('n1 asks for votes', isCampaign);
-  if (!isPreVote(call)) throw new NotApplicable('n1 asks for no pre-votes');
+  if (!isPreVote(call)) throw notApplicable('n1 asks for no pre-votes');
 }
 
 function askForPreVote(

@@ -1,0 +1,81 @@
+/** Injects disk faults into the node of a scene, and records when this machine could not inject one. */
+import { withoutDiskFaults, type Skip } from '../check-outcome.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import { Skipped } from './outcome.ts';
+import type { SceneEvidence } from './scene-evidence.ts';
+import type { SceneJudge } from './scene-judge.ts';
+import { realNode } from './scene-settings.ts';
+
+interface DiskSurroundings {
+  readonly cluster: Cluster;
+  readonly judge: SceneJudge;
+  readonly evidence: SceneEvidence;
+  readonly labSyncsWrites: boolean;
+}
+
+export class SceneDisk {
+  /** Set once a fault was needed and could not be injected. The scene may still fail, but it cannot pass. */
+  missedFault: Skip | undefined;
+  readonly #scene: DiskSurroundings;
+
+  constructor(scene: DiskSurroundings) {
+    this.#scene = scene;
+  }
+
+  get canFail(): boolean {
+    return this.#scene.cluster.steadyPower === undefined;
+  }
+
+  /** Ends the node. A disk that cannot fail keeps unflushed data, so this is then only a kill. */
+  async cutPower(): Promise<void> {
+    const { cluster, judge, evidence, labSyncsWrites } = this.#scene;
+    judge.event(
+      this.canFail ? 'n1 loses its power, and is started again' : 'n1 is killed, and started again',
+    );
+    if (!labSyncsWrites) this.#noteIfMissed();
+    evidence.injected(this.canFail ? 'powerCuts' : 'kills');
+    await cluster.cutPower(realNode);
+  }
+
+  /**
+   * Writes block until `resume`.
+   * @returns false if disks cannot stall here
+   */
+  async tryStall(): Promise<boolean> {
+    if (this.#noteIfMissed() !== undefined) return false;
+    this.#scene.judge.event('the disk of n1 stalls: nothing is written from now on');
+    this.#scene.evidence.injected('diskFaults');
+    await this.#scene.cluster.stallDisk(realNode);
+    return true;
+  }
+
+  /** As `tryStall`, for a test case that would blame the node for a working disk. Throws `Skipped` then. */
+  async stall(): Promise<void> {
+    this.#requireFaults();
+    await this.tryStall();
+  }
+
+  async resume(): Promise<void> {
+    this.#scene.judge.event('the disk of n1 works again');
+    await this.#scene.cluster.resumeDisk(realNode);
+  }
+
+  /** Every write fails from now on. Throws `Skipped` if disks cannot fail here. */
+  async refuseWrites(): Promise<void> {
+    this.#requireFaults();
+    this.#scene.judge.event('the disk of n1 refuses every write');
+    this.#scene.evidence.injected('diskFaults');
+    await this.#scene.cluster.failDisk(realNode, 'read-only');
+  }
+
+  #requireFaults(): void {
+    const missed = this.#noteIfMissed();
+    if (missed !== undefined) throw new Skipped('disk-faults', missed);
+  }
+
+  #noteIfMissed(): Skip | undefined {
+    const { steadyPower } = this.#scene.cluster;
+    if (steadyPower !== undefined) this.missedFault = withoutDiskFaults(steadyPower);
+    return this.missedFault;
+  }
+}

@@ -1,0 +1,74 @@
+/** Counts what a scene has observed of the node, and tells whether the node outlived its last input. */
+import { conclude, type CheckOutcome } from '../check-outcome.ts';
+
+type Fault = 'kills' | 'powerCuts' | 'diskFaults';
+
+export class SceneEvidence {
+  #messages = 0;
+  #responses = 0;
+  #faults: Partial<Record<Fault, number>> = {};
+  /** The number of inputs so far, heartbeats excepted. */
+  #inputs = 0;
+  /** The node has shown a sign of life after this many inputs. */
+  #aliveAfter = -1;
+
+  /**
+   * Whether the node has sent anything since its last input. A node may reject a message by ignoring it, so silence
+   * counts as a rejection only if this holds: a node that hangs is silent too.
+   */
+  get isResponsive(): boolean {
+    return this.#aliveAfter === this.#inputs;
+  }
+
+  /** Forgets what was counted while the scene was prepared. */
+  reset(): void {
+    [this.#messages, this.#responses, this.#faults] = [0, 0, {}];
+  }
+
+  /** The node calls a peer. */
+  nodeCalls(): void {
+    this.#messages += 1;
+    this.#aliveAfter = this.#inputs;
+  }
+
+  /** A peer responds to a call of the node. */
+  peerResponds(): void {
+    this.#inputs += 1;
+  }
+
+  /** @returns to be called when the node responds */
+  peerCalls(isHeartbeat: boolean): () => void {
+    const inputs = isHeartbeat ? this.#inputs : (this.#inputs += 1);
+    return () => {
+      this.#messages += 1;
+      this.#aliveAfter = Math.max(this.#aliveAfter, inputs);
+    };
+  }
+
+  /** @returns to be called when the node responds, with whether it has served the request */
+  clientCalls(): (isServed: boolean) => void {
+    const inputs = (this.#inputs += 1);
+    return (isServed) => {
+      this.#responses += 1;
+      // An HTTP server may turn requests away although the Raft behind it hangs.
+      if (isServed) this.#aliveAfter = Math.max(this.#aliveAfter, inputs);
+    };
+  }
+
+  injected(fault: Fault): void {
+    this.#inputs += 1;
+    this.#faults[fault] = (this.#faults[fault] ?? 0) + 1;
+  }
+
+  /** For a scene without a violation. Faults are no evidence by themselves. */
+  conclude(): CheckOutcome {
+    const observed = { peerMessages: this.#messages, clientResponses: this.#responses };
+    return conclude(
+      { ...observed, ...(this.#messages + this.#responses > 0 && this.#faults) },
+      {
+        reason: 'the node sent no message and responded to no client',
+        remedy: 'Check that it exchanges messages with its peers as docs/rpc.md describes.',
+      },
+    );
+  }
+}
