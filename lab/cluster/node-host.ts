@@ -16,6 +16,8 @@ export type NodeEnd = Pick<NodeExit, 'code' | 'signal' | 'limit'> & {
 export interface Incarnation {
   /** Resolves when nothing of it runs and its last output is in the log. Never rejects. */
   readonly ended: Promise<NodeEnd>;
+  /** Called when the node has become ready. Rejects with a `LabError` if faults would not reach it. */
+  onReady?(): Promise<void>;
   /** SIGKILL. */
   kill(): Promise<void>;
   /** SIGTERM, and SIGKILL when it has not ended 5 s later. */

@@ -164,6 +164,7 @@ export class NodeSupervisor {
         signal: giveUp.signal,
         output: () => log.tail(),
       });
+      await incarnation.onReady?.();
       // The node may have ended after its first answer.
       giveUp.signal.throwIfAborted();
       running.wasReady = true;

@@ -1,31 +1,52 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { hasInEnvironment, livingProcesses, signalTo } from './proc.ts';
+import { LabError } from '../../lab-error.ts';
+import { hasInEnvironment, programNameOf, signalTo, type ProcessStat } from './proc.ts';
+import { ProcessSearch } from './process-search.ts';
 
-const timeoutMs = 10_000;
+/** How long the kernel may take to carry out a signal that cannot be caught. */
+export const signalTimeoutMs = 10_000;
 const pollIntervalMs = 2;
+const namedMax = 3;
 
 /** Kills all processes with this `NAME=value` in their environment, also those that left their group. */
 export async function killMarked(variable: string): Promise<void> {
-  const isMeant = (pid: number): boolean => pid !== process.pid && hasInEnvironment(pid, variable);
-  await killAll('processes of the run', isMeant);
+  const search = new ProcessSearch(({ pid }) => pid !== process.pid && hasInEnvironment(pid, variable));
+  await killAll('processes of the run', search);
 }
 
 /**
- * Kills all processes that `isMeant` picks, and resolves when none lives. All are stopped before any is killed. A
+ * Kills all processes that `search` finds, and resolves when none lives. All are stopped before any is killed. A
  * stopped process keeps its place among those that its user may have, so that processes which start each other anew
  * run out of places.
- * @param name of these processes, for the error if they still live after ten seconds
+ * @param name of these processes, for the error
+ * @throws LabError `environment` if some cannot be killed
  */
-export async function killAll(name: string, isMeant: (pid: number) => boolean): Promise<void> {
-  const deadline = performance.now() + timeoutMs;
-  for (;;) {
-    const running = livingProcesses().filter(({ pid }) => isMeant(pid));
-    if (running.length === 0) return;
-    if (performance.now() > deadline)
-      throw new Error(`${name} still ran ${timeoutMs / 1_000} s after they were killed`);
-    // D waits for the disk, or for a child that was stopped before it became another program.
-    const isStopped = running.every(({ state }) => 'TtD'.includes(state));
-    for (const { pid } of running) signalTo(pid, isStopped ? 'SIGKILL' : 'SIGSTOP');
+export async function killAll(name: string, search: ProcessSearch): Promise<void> {
+  const deadline = performance.now() + signalTimeoutMs;
+  for (let living = search.find(); living.length > 0; living = search.find()) {
+    const reachable = living.filter((stat) => !isForeign(stat));
+    if (reachable.length === 0 || performance.now() > deadline) throw notControlled(`kill ${name}`, living);
+    const signal = reachable.every(({ state }) => 'TtDZ'.includes(state)) ? 'SIGKILL' : 'SIGSTOP';
+    for (const { pid } of reachable) signalTo(pid, signal);
     await sleep(pollIntervalMs);
   }
+}
+
+/** Whether a process lives, and the lab may not signal it. */
+export function isForeign({ pid }: ProcessStat): boolean {
+  return !signalTo(pid, 0) && programNameOf(pid) !== '';
+}
+
+/** @param action what failed, such as "pause the node" */
+export function notControlled(action: string, processes: readonly ProcessStat[]): LabError {
+  const foreign = processes.filter(isForeign);
+  const names = (foreign.length > 0 ? foreign : processes)
+    .slice(0, namedMax)
+    .map(({ pid }) => `${programNameOf(pid)} (pid ${pid})`)
+    .join(', ');
+  const why =
+    foreign.length > 0
+      ? `it may not send signals to ${names}. Start the node without sudo, su or a setuid program, or run it in a container (--image).`
+      : `${names} did not react to signals within ${signalTimeoutMs / 1_000} s. Check for a hung disk or an overloaded machine, and run again.`;
+  return new LabError('environment', `The lab cannot ${action}: ${why}`);
 }

@@ -89,8 +89,9 @@ describeAsRoot('a user of its own', () => {
         expect(await readFile(join(folder, 'home'), 'utf8')).toBe(`${folder}\n`);
         expect(await stat(join(data, 'mine'))).toMatchObject(user);
         expect(await readdir(directory)).not.toContain('stranger');
+        expect(running()).toHaveLength(2);
         await cluster.kill('n1');
-        expect(running()).toHaveLength(1);
+        expect(running()).toEqual([]);
         await cluster.wipe('n1');
         expect(await readdir(data)).toEqual([]);
       }

@@ -8,6 +8,7 @@ import { chmod, lchown, readdir, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { killAll } from './kill-all.ts';
 import { realUserOf } from './proc.ts';
+import { ProcessSearch } from './process-search.ts';
 
 /**
  * Above the numbers of accounts, containers and directory services, and below 2^31, the limit of container
@@ -68,7 +69,7 @@ export function boundedCommand(argv: readonly [string, ...string[]]): readonly [
 export async function killUser({ uid }: Pick<OwnUser, 'uid'>): Promise<void> {
   if (!isOwnUser(uid))
     throw new Error(`refused to kill the processes of user ${uid}, which is none of the lab's own`);
-  await killAll(`processes of user ${uid}`, (pid) => realUserOf(pid) === uid);
+  await killAll(`processes of user ${uid}`, new ProcessSearch(({ pid }) => realUserOf(pid) === uid));
 }
 
 /** By user, the number of clusters and builds that run as that user. */

@@ -17,11 +17,12 @@ import { environmentFor, isRoot, ownUserOf, runAs } from './own-user.ts';
 import { reservePorts } from './ports.ts';
 import { processGroupOf } from './process-group.ts';
 import { processHost } from './process-host.ts';
+import { requireOwnHosts } from './spawn-command.ts';
 import { imagesOf, removeOldImages, removeRunDirectory, runDirectoryOf } from './run-directory.ts';
 import { layOut, peersOf, portsNeeded, type Topology } from './topology.ts';
 
 /**
- * Nodes as child processes on loopback, each in a process group of its own, joined by directed links through
+ * Nodes as child processes on loopback, each in a session of its own, joined by directed links through
  * a proxy in another process. Rejects with a `LabError`: `usage` for a source that is not a command, `port`,
  * `links`, or `environment`.
  */
@@ -33,6 +34,7 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
   }
   const { argv, directory = process.cwd() } = options.source;
   const user = await ownUserOf(directory);
+  if (options.adapter !== undefined) await requireOwnHosts(user);
   await using building = new AsyncDisposableStack();
 
   // Nodes get the contract's variables and nothing else; the lab's own helpers say whose they are.
@@ -75,6 +77,7 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
     options,
     token,
     links,
+    proxy: proxy === undefined ? undefined : { name: 'built-in' },
     disks: await disksFor(options, runDirectory),
     inherited: environmentFor(user, directory),
     placeOf: (id) => ({
@@ -87,6 +90,7 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
       processHost({
         ...{ ...guest, command: argv, directory, user, watchdog },
         dataDirectory: dataDirectoryOf(guest.id),
+        clientAddress: addressIn(topology.clientAddresses, guest.id),
         hostsFile: join(runDirectory, guest.id, 'hosts'),
       }),
     originOf: (node, entrance) => `http://${addressOf(node, entrance, topology)}`,
@@ -94,7 +98,7 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
     playedPeersOf: (node) => new Map([...topology.peerAddresses].filter(([peer]) => peer !== node)),
     async remove(supervisors) {
       await Promise.allSettled(supervisors.map((supervisor) => supervisor.kill()));
-      // Kill also the processes that left their node's group, as daemons do.
+      // Also those that a service started with a node's environment.
       await killMarked(`RAFT_CLUSTER_TOKEN=${token}`);
     },
     resources: building,

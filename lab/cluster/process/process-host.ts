@@ -1,29 +1,23 @@
-import { spawn, type ChildProcess } from 'node:child_process';
-import { access, constants, readdir, rm, writeFile } from 'node:fs/promises';
-import { delimiter, join, resolve } from 'node:path';
+import { readdir, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stacksMark } from '../../history/stacks.ts';
-import { LabError } from '../../lab-error.ts';
-import { stopLimitMs, type NodeEnd, type NodeHost } from '../node-host.ts';
+import { LabError, messageOf, usage } from '../../lab-error.ts';
+import { stopLimitMs, type Incarnation, type NodeEnd, type NodeHost } from '../node-host.ts';
 import type { Guest } from '../supervised-cluster.ts';
 import type { Watchdog } from '../watchdog/watchdog.ts';
 import { diskUseOf } from './disk-bytes.ts';
-import { boundedCommand, type OwnUser, isRoot } from './own-user.ts';
-import {
-  catchersIn,
-  killGroup,
-  processGroupOf,
-  signalGroup,
-  stopGroup,
-  type ProcessGroup,
-} from './process-group.ts';
-import { signalTo } from './proc.ts';
-
-/** The last output comes after the end; a descendant that still holds the pipe must not hold up the news. */
-const lastOutputTimeoutMs = 500;
+import { isForeign, notControlled } from './kill-all.ts';
+import { listenersOn } from './listeners.ts';
+import type { OwnUser } from './own-user.ts';
+import { catchesSignal, isAlive, readStat, signalTo, type ProcessStat } from './proc.ts';
+import type { ProcessTree } from './process-tree.ts';
+import { spawnCommand, type Command, type SpawnedCommand } from './spawn-command.ts';
+import { whyNotEnterable, whyNotRunnable } from './why-not-runnable.ts';
 
 /** Go ends after its stacks. Java goes on, and has printed them by then. */
 const stacksTimeoutMs = 2_000;
+const pollIntervalMs = 10;
 
 export interface ProcessHostOptions extends Guest {
   readonly command: readonly [string, ...string[]];
@@ -31,46 +25,23 @@ export interface ProcessHostOptions extends Guest {
   /** The user that runs the node, if not the lab's own. */
   readonly user: OwnUser | undefined;
   readonly dataDirectory: string;
+  /** Where the node listens for clients, such as `127.0.0.1:7001`. */
+  readonly clientAddress: string;
   /** The path for the node's own hosts file, if it needs one. */
   readonly hostsFile: string;
   readonly watchdog: Watchdog;
 }
 
-/** Runs a node as a process with a group of its own. */
+/** Runs a node as a tree of processes: its command, and all that this starts. */
 export function processHost(options: ProcessHostOptions): NodeHost {
-  const { dataDirectory, disk, watchdog } = options;
+  const { dataDirectory, disk } = options;
+  const node = { hasServed: false };
   return {
     async start() {
-      const { child, pid } = await spawnNode(options);
-      const group = processGroupOf(pid);
-      const release = watchdog.guard({ kind: 'process-group', ...group });
-      const ended = endOf(child, group).finally(release);
-      return {
-        ended,
-        kill: () => killGroup(group),
-        async stop() {
-          signalGroup(group, 'SIGTERM');
-          // A paused node takes SIGTERM only when it runs again.
-          signalGroup(group, 'SIGCONT');
-          await Promise.race([ended, sleep(stopLimitMs, undefined, { ref: false })]);
-          await killGroup(group);
-        },
-        async quit() {
-          // It would end any other process at once, such as a shell with the node below it.
-          const catchers = catchersIn(group, 'SIGQUIT');
-          if (catchers.length > 0) {
-            options.log.note(stacksMark);
-            for (const pid of catchers) signalTo(pid, 'SIGQUIT');
-            await Promise.race([ended, sleep(stacksTimeoutMs, undefined, { ref: false })]);
-          }
-          await killGroup(group);
-        },
-        pause: () => stopGroup(group),
-        async resume() {
-          signalGroup(group, 'SIGCONT');
-          return Promise.resolve();
-        },
-      };
+      const command = await commandOf(options);
+      const problem = await whyNotEnterable(command.directory);
+      if (problem !== undefined) throw cannotRun(command, problem);
+      return new ProcessIncarnation(options, command, await spawnCommand(command), node);
     },
     async wipe() {
       if (disk !== undefined) return disk.renew();
@@ -82,76 +53,148 @@ export function processHost(options: ProcessHostOptions): NodeHost {
   };
 }
 
-/** Rejects with a `LabError('usage')` if the program does not exist. */
-async function spawnNode(options: ProcessHostOptions): Promise<{ child: ChildProcess; pid: number }> {
+class ProcessIncarnation implements Incarnation {
+  readonly ended: Promise<NodeEnd>;
+  readonly #options: ProcessHostOptions;
+  readonly #tree: ProcessTree;
+  readonly #port: number;
+  /** Shared by all incarnations of the node: whether one of them has been ready. */
+  readonly #node: { hasServed: boolean };
+  #isReady = false;
+  /** The time that the lab gives the processes between SIGTERM or SIGQUIT and SIGKILL. */
+  #gracePeriod: Promise<void> | undefined;
+  #killed: Promise<void> | undefined;
+
+  constructor(
+    options: ProcessHostOptions,
+    command: Command,
+    spawned: SpawnedCommand,
+    node: { hasServed: boolean },
+  ) {
+    this.#options = options;
+    this.#tree = spawned.tree;
+    this.#port = Number(options.clientAddress.split(':').at(-1));
+    this.#node = node;
+    const release = options.watchdog.guard({ kind: 'process-tree', ...spawned.root });
+    this.ended = this.#end(command, spawned, release);
+  }
+
+  /** A fault that misses the node would make a correct one look wrong. */
+  async onReady(): Promise<void> {
+    this.#isReady = true;
+    if (this.#node.hasServed) return;
+    this.#node.hasServed = true;
+    const { id, clientAddress } = this.#options;
+    const processes = this.#tree.search().find();
+    if (processes.some(isForeign)) throw notControlled(`pause or kill ${id}`, processes);
+    if ((await listenersOn(this.#port, processes)) !== 'outsider') return;
+    throw new LabError(
+      'environment',
+      `The lab cannot pause or kill ${id}: the process that listens at ${clientAddress} is no descendant of its command. Start the node directly, not through a service such as docker, systemd-run or tmux. For a container, use --image.`,
+    );
+  }
+
+  kill(): Promise<void> {
+    return (this.#killed ??= this.#tree.kill());
+  }
+
+  async stop(): Promise<void> {
+    this.#tree.signal('SIGTERM');
+    // A paused node takes SIGTERM only when it runs again.
+    this.#tree.signal('SIGCONT');
+    const search = this.#tree.search();
+    await (this.#gracePeriod = waitWhile(() => search.find().length > 0, stopLimitMs));
+    await this.kill();
+  }
+
+  async quit(): Promise<void> {
+    // It would end any other process at once, such as a shell with the node below it.
+    const processes = this.#tree.search().find();
+    const catchers = processes.filter(({ pid }) => catchesSignal(pid, 'SIGQUIT'));
+    if (catchers.length > 0) this.#options.log.note(stacksMark);
+    for (const { pid } of catchers) signalTo(pid, 'SIGQUIT');
+    await (this.#gracePeriod = waitWhile(() => catchers.some(stillLives), stacksTimeoutMs));
+    await this.kill();
+  }
+
+  pause(): Promise<void> {
+    return this.#tree.pause();
+  }
+
+  resume(): Promise<void> {
+    this.#tree.signal('SIGCONT');
+    return Promise.resolve();
+  }
+
+  async #end(command: Command, { exited, finish }: SpawnedCommand, release: () => void): Promise<NodeEnd> {
+    const end = await exited;
+    try {
+      if (end.code === 0 && !this.#isEnding()) await this.#followBackground();
+      const isOwnEnd = !this.#isEnding();
+      await this.#gracePeriod;
+      // Other processes would hold the node's ports and pipes.
+      await this.kill();
+      release();
+      const { output, wasExecuted } = await finish();
+      if (wasExecuted && (this.#node.hasServed || !isOwnEnd)) return end;
+      const problem = await whyNotRunnable(command.argv, command.directory, command.environment.PATH);
+      if (problem === undefined && wasExecuted) return end;
+      const printed = wasExecuted && output !== '' ? `\nIt printed:\n${output}` : '';
+      return { ...end, failure: cannotRun(command, `${problem ?? output}${printed}`) };
+    } catch (cause) {
+      const failure =
+        cause instanceof LabError ? cause : new LabError('environment', messageOf(cause), { cause });
+      return { ...end, failure };
+    }
+  }
+
+  /** A command may start the node in the background and exit, as `setsid` does. Resolves when that node has ended. */
+  async #followBackground(): Promise<void> {
+    const search = this.#tree.search();
+    await waitWhile(() => !this.#isReady && search.find().length > 0);
+    const processes = search.find();
+    const listeners = await listenersOn(this.#port, processes);
+    if (listeners === 'nobody' || listeners === 'outsider') return;
+    await waitWhile(() => (listeners === 'unknown' ? processes : listeners).some(stillLives));
+    if (this.#isEnding()) return;
+    this.#options.log.write(
+      Buffer.from('[raft-lab] the node ran in the background, so its own exit code is unknown\n'),
+    );
+  }
+
+  #isEnding(): boolean {
+    return this.#killed !== undefined || this.#gracePeriod !== undefined;
+  }
+}
+
+/** Members of one cluster tell each other names, and each reaches the others over links of its own: hence a hosts file. */
+async function commandOf(options: ProcessHostOptions): Promise<Command> {
   const { command, launch, hosts, hostsFile, directory, user, log } = options;
   const { arguments: more, environment } = launch();
-  let argv: readonly [string, ...string[]] = [...command, ...more];
   if (hosts !== undefined) {
-    await requireProgram(argv[0], directory, environment.PATH);
-    argv = await withOwnHosts(argv, hostsFile, hosts, user);
+    const lines = ['127.0.0.1 localhost', ...hosts.map(([node, host]) => `${host} ${node}`), ''];
+    await writeFile(hostsFile, lines.join('\n'));
   }
-  const [program, ...args] = user === undefined ? argv : boundedCommand(argv);
-  const child = spawn(program, args, {
-    cwd: directory,
-    env: environment,
-    detached: true,
-    stdio: ['ignore', 'pipe', 'pipe'],
-    ...user,
-  });
-  for (const stream of [child.stdout, child.stderr]) {
-    stream.on('data', (chunk: Buffer) => log.write(chunk));
-    stream.on('error', () => undefined);
-  }
-  const { pid } = child;
-  if (pid !== undefined) return { child, pid };
-  throw cannotRun(program, directory, await new Promise<Error>((resolve) => child.once('error', resolve)));
+  return {
+    argv: [...command, ...more],
+    directory,
+    environment,
+    user,
+    hostsFile: hosts && hostsFile,
+    onOutput: (chunk) => log.write(chunk),
+  };
 }
 
-function cannotRun(program: string, directory: string, error: Error): LabError {
-  return new LabError(
-    'usage',
-    `cannot run ${JSON.stringify(program)} in ${directory}: ${error.message}; check the command and its path`,
-    { cause: error },
-  );
+function cannotRun({ argv: [program], directory }: Command, problem: string): LabError {
+  return usage(`cannot run ${JSON.stringify(program)} in ${directory}: ${problem}`);
 }
 
-/** For a program that another one starts, which would only end without it. */
-async function requireProgram(program: string, directory: string, path = ''): Promise<void> {
-  const places = program.includes('/')
-    ? [resolve(directory, program)]
-    : path.split(delimiter).map((folder) => join(folder, program));
-  const tries = await Promise.allSettled(places.map((place) => access(place, constants.X_OK)));
-  if (tries.every(({ status }) => status === 'rejected'))
-    throw cannotRun(program, directory, new Error('there is no such program'));
+function stillLives({ pid, startTime }: ProcessStat): boolean {
+  const now = readStat(pid);
+  return now?.startTime === startTime && isAlive(now);
 }
 
-async function endOf(child: ChildProcess, group: ProcessGroup): Promise<NodeEnd> {
-  const closed = new Promise((resolve) => child.once('close', resolve));
-  const end = await new Promise<NodeEnd>((resolve) => {
-    child.once('exit', (code, signal) => resolve({ code, signal }));
-  });
-  // Other processes of the group would hold the node's ports and pipes.
-  await killGroup(group);
-  await Promise.race([closed, sleep(lastOutputTimeoutMs, undefined, { ref: false })]);
-  return end;
-}
-
-/**
- * Gives a node a hosts file of its own: members of one cluster tell each other names, and each of them reaches the
- * others over links of its own. Only root may lay the file over `/etc/hosts`; others do it as the root of a user
- * namespace, in which they keep their rights.
- */
-async function withOwnHosts(
-  argv: readonly [string, ...string[]],
-  file: string,
-  hosts: NonNullable<Guest['hosts']>,
-  user: OwnUser | undefined,
-): Promise<readonly [string, ...string[]]> {
-  const lines = ['127.0.0.1 localhost', ...hosts.map(([node, host]) => `${host} ${node}`), ''];
-  await writeFile(file, lines.join('\n'));
-  const asRoot = isRoot() && user === undefined ? [] : ['--map-root-user'];
-  const script = 'mount --bind "$0" /etc/hosts && exec "$@"';
-  // A disk that the lab takes away must not stay mounted here.
-  return ['unshare', '--mount', '--propagation=slave', ...asRoot, '/bin/sh', '-c', script, file, ...argv];
+async function waitWhile(condition: () => boolean, limitMs = Infinity): Promise<void> {
+  const deadline = performance.now() + limitMs;
+  while (condition() && performance.now() < deadline) await sleep(pollIntervalMs);
 }

@@ -6,9 +6,11 @@ import { optionsOf } from './options.ts';
 
 const [runId = '', logDirectory = ''] = process.argv.slice(2);
 const node = fileURLToPath(new URL('./echo-node.mjs', import.meta.url));
+// RAFT_DATA is left for the test to find the daemon by; the lab does not look at it.
+const daemon = '(env -i RAFT_DATA="$RAFT_DATA" setsid sleep 600 &)';
 const cluster = await createProcessCluster({
   runId,
-  source: { kind: 'command', argv: ['/bin/sh', '-c', `setsid sleep 600 & exec "${process.execPath}" "${node}"`] },
+  source: { kind: 'command', argv: ['/bin/sh', '-c', `${daemon}; exec "${process.execPath}" "${node}"`] },
   ...optionsOf('n1', 'n2'),
   logDirectory,
   powerCuts: true,

@@ -5,6 +5,7 @@ import { promisify } from 'node:util';
 import { killMarked } from '../process/kill-all.ts';
 import { killUser } from '../process/own-user.ts';
 import { killGroup } from '../process/process-group.ts';
+import { ProcessTree, type TreeRoot } from '../process/process-tree.ts';
 import { readStat } from '../process/proc.ts';
 import { removeRunDirectory } from '../process/run-directory.ts';
 
@@ -12,6 +13,8 @@ import { removeRunDirectory } from '../process/run-directory.ts';
 export type Leftover =
   /** Every process of the group, if its leader is still the process that it was. */
   | { readonly kind: 'process-group'; readonly pid: number; readonly startTime: number }
+  /** A node's command and all its descendants. */
+  | ({ readonly kind: 'process-tree' } & TreeRoot)
   /** Every process with this `NAME=value` in its environment, also outside its first group. */
   | { readonly kind: 'environment'; readonly variable: string }
   /** Everything that one of the lab's own users runs. */
@@ -48,6 +51,8 @@ async function clearOne(leftover: Leftover): Promise<void> {
       // A pid alone is not enough: it may have been given to a stranger since.
       if (readStat(leftover.pid)?.startTime === leftover.startTime) await killGroup(leftover);
       return;
+    case 'process-tree':
+      return new ProcessTree(leftover).kill();
     case 'environment':
       return killMarked(leftover.variable);
     case 'user':

@@ -1,0 +1,56 @@
+/** Which processes listen on a TCP port, as Linux shows it in /proc. */
+import { open, readdir, readlink } from 'node:fs/promises';
+import type { ProcessStat } from './proc.ts';
+
+const listenState = '0A';
+
+/**
+ * Who listens on a port: some of `processes`, only an outsider, or nobody. `unknown` if one of the processes hides its
+ * files.
+ */
+export async function listenersOn(
+  port: number,
+  processes: readonly ProcessStat[],
+): Promise<readonly ProcessStat[] | 'outsider' | 'nobody' | 'unknown'> {
+  const sockets = await socketsOn(port);
+  if (sockets.length === 0) return 'nobody';
+  const files = await Promise.all(processes.map(({ pid }) => openFilesOf(pid)));
+  const listeners = processes.filter((_, at) => files[at]?.some((file) => sockets.includes(file)));
+  if (listeners.length > 0) return listeners;
+  if (files.includes(undefined)) return 'unknown';
+  // The listener may have been one of them, and have ended meanwhile.
+  return (await socketsOn(port)).length > 0 ? 'outsider' : 'nobody';
+}
+
+async function socketsOn(port: number): Promise<string[]> {
+  return (await Promise.all(['tcp', 'tcp6'].map((table) => socketsIn(table, port)))).flat();
+}
+
+/** The listening sockets of a port, named as in /proc/PID/fd. */
+async function socketsIn(table: string, port: number): Promise<string[]> {
+  await using file = await open(`/proc/net/${table}`).catch(() => undefined);
+  const sockets: string[] = [];
+  for await (const line of file?.readLines() ?? []) {
+    const [slot, local = '', , state, , , , , , inode] = line.trim().split(/ +/);
+    if (slot === 'sl') continue;
+    // Listeners come first. Tens of thousands of closed connections may follow.
+    if (state !== listenState) break;
+    if (Number.parseInt(local.slice(local.indexOf(':') + 1), 16) === port) sockets.push(`socket:[${inode}]`);
+  }
+  return sockets;
+}
+
+/** Undefined if the process hides them, as one with file capabilities does. */
+async function openFilesOf(pid: number): Promise<string[] | undefined> {
+  const emptyIfGone = (error: NodeJS.ErrnoException): never[] => {
+    if (error.code === 'ENOENT' || error.code === 'ESRCH') return [];
+    throw error;
+  };
+  try {
+    const names = await readdir(`/proc/${pid}/fd`).catch(emptyIfGone);
+    const links = names.map((name) => readlink(`/proc/${pid}/fd/${name}`).catch(emptyIfGone));
+    return (await Promise.all(links)).flat();
+  } catch {
+    return undefined;
+  }
+}

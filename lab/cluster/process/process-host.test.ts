@@ -1,0 +1,129 @@
+import { describe, expect, test } from '@jest/globals';
+import { spawn } from 'node:child_process';
+import { readFile, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { EchoClient } from '../testdata/echo-client.ts';
+import { eventually } from '../testdata/eventually.ts';
+import { echoCommand, loneNode, type LoneNode } from '../testdata/lone-node.ts';
+import { livingProcesses } from './proc.ts';
+
+/** Ways in which a wrapper script's child leaves its process group. */
+const escapes = [
+  'timeout 120 ./child &',
+  `bash -mc './child; :' &`,
+  'setsid ./child &',
+  '(setsid ./child &)',
+  '(env -i "$(command -v setsid)" ./child <&- >&- 2>&- &)',
+];
+const child = '#!/bin/sh\necho $$ >> pids\nexec /bin/sleep 120\n';
+const wrapper = `#!/bin/sh\n${escapes.join('\n')}\ntimeout 120 ${echoCommand}\nexit $?\n`;
+
+/** Starts the node, and returns the pids of the escaped children. */
+async function start({ cluster, directory }: LoneNode, count = escapes.length): Promise<number[]> {
+  await rm(join(directory, 'pids'), { force: true });
+  await cluster.start('n1');
+  return eventually(async () => {
+    const pids = (await readFile(join(directory, 'pids'), 'utf8')).trim().split('\n').map(Number);
+    expect(pids).toHaveLength(count);
+    return pids;
+  });
+}
+
+const statesOf = (pids: readonly number[]): string[] =>
+  livingProcesses().flatMap(({ pid, state }) => (pids.includes(pid) ? [state] : []));
+
+describe('descendants that leave the process group', () => {
+  test('are paused and resumed with their node, and with no other', async () => {
+    await using node = await loneNode(['./wrapper'], { wrapper, child });
+    await using other = await loneNode(['./wrapper'], { wrapper, child });
+    const [pids, others] = await Promise.all([start(node), start(other)]);
+    const echo = new EchoClient(node.cluster);
+    await node.cluster.pause('n1');
+    expect(statesOf(pids)).toEqual(pids.map(() => 'T'));
+    expect(statesOf(others)).not.toContain('T');
+    await expect(echo.increment('n1', 'observer', 100)).rejects.toMatchObject({ code: 'timeout' });
+    await node.cluster.resume('n1');
+    expect(statesOf(pids)).not.toContain('T');
+    await echo.environment('n1');
+    await node.cluster.kill('n1');
+    expect(statesOf(others)).toHaveLength(others.length);
+    expect([...node.exits, ...other.exits]).toEqual([]);
+  });
+
+  test('end with their node, however it ends', async () => {
+    await using node = await loneNode(['./wrapper'], { wrapper, child });
+    const { cluster, exits } = node;
+    for (const end of ['kill', 'stop', 'quit', 'cutPower'] as const) {
+      const pids = await start(node);
+      await cluster[end]?.('n1');
+      expect({ end, left: statesOf(pids) }).toEqual({ end, left: [] });
+    }
+    const pids = await start(node);
+    await new EchoClient(cluster).exit('n1');
+    await eventually(() => expect(exits).toMatchObject([{ code: 3 }]));
+    expect(statesOf(pids)).toEqual([]);
+  });
+
+  test('get their grace period after SIGTERM, although the wrapper ends at once', async () => {
+    const slow = `#!/bin/sh\ntrap 'sleep 0.2; echo flushed; exit' TERM\necho $$ >> pids\nsleep 120 & wait\n`;
+    await using node = await loneNode(['sh', '-c', `setsid ./slow & ${echoCommand}; :`], { slow });
+    await start(node, 1);
+    await node.cluster.stop('n1');
+    expect(await node.cluster.output('n1')).toContain('flushed');
+  });
+});
+
+test('a shell with job control does not notice that its job was paused', async () => {
+  await using node = await loneNode(['bash', '-mc', `${echoCommand}; exit 9`]);
+  await node.cluster.start('n1');
+  for (let round = 0; round < 10; round++) {
+    await node.cluster.pause('n1');
+    await node.cluster.resume('n1');
+    await new EchoClient(node.cluster).environment('n1');
+  }
+  expect(node.exits).toEqual([]);
+});
+
+test('a node that runs in the background outlives its command, and its end is still reported', async () => {
+  await using node = await loneNode(['sh', '-c', `(sleep 0.1; exec setsid ${echoCommand}) &`]);
+  const { cluster, exits } = node;
+  await cluster.start('n1');
+  await cluster.kill('n1');
+  await cluster.start('n1');
+  expect(exits).toEqual([]);
+  await new EchoClient(cluster).exit('n1');
+  await eventually(() => expect(exits).toHaveLength(1));
+});
+
+test('a node that exits with 0 has ended, although a helper of it still runs', async () => {
+  await using node = await loneNode(['sh', '-c', `setsid ./child & ${echoCommand}; exit 0`], { child });
+  const pids = await start(node, 1);
+  await new EchoClient(node.cluster).exit('n1');
+  await eventually(() => expect(node.exits).toMatchObject([{ code: 0 }]));
+  expect(statesOf(pids)).toEqual([]);
+});
+
+test('a node that its command only asks a service to start is refused: signals would miss it', async () => {
+  const request = 'echo "$RAFT_LISTEN_CLIENT" > half; mv half address; exec sleep 120';
+  await using node = await loneNode(['sh', '-c', request]);
+  const started = node.cluster.start('n1').catch((error: unknown) => error);
+  const address = await eventually(() => readFile(join(node.directory, 'address'), 'utf8'));
+  const [host, port] = address.trim().split(':');
+  const serve = `require('node:http').createServer((_, to) => to.end('{}')).listen(${port}, '${host}')`;
+  const service = spawn(process.execPath, ['-e', serve], { stdio: 'ignore' });
+  try {
+    expect(await started).toMatchObject({ name: 'LabError', code: 'environment' });
+    expect(statesOf([service.pid ?? 0])).toHaveLength(1);
+    expect(node.exits).toEqual([]);
+  } finally {
+    service.kill();
+  }
+});
+
+test('the node gets variables whose names a shell would drop', async () => {
+  const env = { 'RAFT_log.level': 'a b' };
+  const argv = [process.execPath, join(import.meta.dirname, '../testdata/echo-node.mjs')] as const;
+  await using node = await loneNode(argv, {}, { env });
+  await node.cluster.start('n1');
+  expect(await new EchoClient(node.cluster).environment('n1')).toMatchObject(env);
+});

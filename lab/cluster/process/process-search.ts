@@ -1,0 +1,38 @@
+import { isAlive, processIds, readStat, type ProcessStat } from './proc.ts';
+
+/** Bounds a search on a machine on which processes end faster than they can be read. */
+const listingsMax = 100;
+
+/**
+ * Finds the living processes that match a condition. Only the first `find` reads every process (14 µs each); later
+ * ones read the matches and what is new. Keep a search only while polling it: a pid that is reused between two calls
+ * is taken for the process that did not match.
+ */
+export class ProcessSearch {
+  readonly #matches: (stat: ProcessStat, found: ReadonlyMap<number, ProcessStat>) => boolean;
+  #others = new Set<number>();
+
+  /** @param matches also gets the matches so far, by pid; parents are tested before their children */
+  constructor(matches: (stat: ProcessStat, found: ReadonlyMap<number, ProcessStat>) => boolean) {
+    this.#matches = matches;
+  }
+
+  /** Parents come before their children. */
+  find(): ProcessStat[] {
+    const found = new Map<number, ProcessStat>();
+    for (let listings = 0; listings < listingsMax; listings++) {
+      const listed = processIds();
+      const unread = listed.filter((pid) => !this.#others.has(pid) && !found.has(pid));
+      const living = unread
+        .map(readStat)
+        .filter((stat) => stat !== undefined)
+        .filter(isAlive)
+        .toSorted((a, b) => a.startTime - b.startTime);
+      for (const stat of living) if (this.#matches(stat, found)) found.set(stat.pid, stat);
+      this.#others = new Set(listed.filter((pid) => !found.has(pid)));
+      // A process that ended before it was read may have left a child that the listing missed.
+      if (living.length === unread.length) break;
+    }
+    return [...found.values()];
+  }
+}

@@ -1,0 +1,26 @@
+import { chmod, readdir, readFile, stat, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { headOf, lineEndingsMatterUntil } from './why-not-runnable.ts';
+
+const program = /^(?:\x7FELF|(?:\xEF\xBB\xBF)?#![ \t]*\/)/;
+
+/**
+ * Undoes what Windows and zip files do to scripts and binaries: restores execute permission, and removes the byte order
+ * marks and carriage returns that keep a script from starting. Links are not followed.
+ * @param copy a directory of the lab's own, never the user's
+ */
+export async function repairPrograms(copy: string): Promise<void> {
+  for (const entry of await readdir(copy, { recursive: true, withFileTypes: true })) {
+    if (!entry.isFile()) continue;
+    const file = join(entry.parentPath, entry.name);
+    const head = await headOf(file);
+    if (!program.test(head) && !entry.name.endsWith('.sh')) continue;
+    await chmod(file, (await stat(file)).mode | 0o755);
+    if (head.includes('\0') || !/^\xEF\xBB\xBF|\r\n/.test(head)) continue;
+    const text = (await readFile(file, 'latin1')).replace(/^\xEF\xBB\xBF/, '');
+    // A script with an archive appended to it.
+    if (text.includes('\0')) continue;
+    const end = lineEndingsMatterUntil(text);
+    await writeFile(file, text.slice(0, end).replaceAll('\r\n', '\n') + text.slice(end), 'latin1');
+  }
+}

@@ -1,0 +1,95 @@
+import { afterEach, describe, expect, test } from '@jest/globals';
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { etcd } from '../../systems/etcd.ts';
+import { loneNode } from '../testdata/lone-node.ts';
+
+describe('a command that cannot start', () => {
+  test('is a usage error that names the cause', async () => {
+    await using node = await loneNode(['./run']);
+    const file = join(node.directory, 'run');
+    const binary = await readFile('/bin/true');
+    const withBytes = (at: number, bytes: string) =>
+      Buffer.from(binary).fill(bytes, at, at + bytes.length, 'latin1');
+    const script = (content: string | Buffer) => () => writeFile(file, content, { mode: 0o755 });
+    const cases: readonly (readonly [() => Promise<unknown>, RegExp])[] = [
+      [() => Promise.resolve(), /no such file/],
+      [() => mkdir(file), /a directory/],
+      [() => writeFile(file, '#!/bin/sh\n'), /chmod \+x \.\/run/],
+      [script('#!/bin/sh\r\nexit 3\r\n'), /CR LF/],
+      [script('#!/usr/bin/env sh\r\nexit 3\r\n'), /CR LF/],
+      [script('#!/bin/sh\ncd /\r\nexit 3\r\n'), /CR LF/],
+      [script('\uFEFF#!/usr/bin/env python3\nprint(\n'), /BOM/],
+      [script(Buffer.from('\uFEFF#!/bin/sh\n', 'utf16le')), /UTF-16/],
+      [script('#!/opt/none/python\n'), /interpreter \/opt\/none\/python/],
+      [script('#!/usr/bin/env no-such-python\n'), /interpreter no-such-python/],
+      [script(withBytes(18, '\x2B\0')), /built for another/],
+      [script(withBytes(0, '\xCF\xFA\xED\xFE')), /macOS/],
+      [script(withBytes(binary.indexOf('/ld-') + 4, 'none')), /loader \/.*ld-none/],
+      [() => rm(node.directory, { recursive: true }), /working directory .* does not exist/],
+    ];
+    for (const [arrange, cause] of cases) {
+      await rm(file, { recursive: true, force: true });
+      await arrange();
+      await expect(node.cluster.start('n1')).rejects.toMatchObject({
+        code: 'usage',
+        message: expect.stringMatching(cause),
+      });
+    }
+  });
+
+  test.each([
+    [['sh', '-e', 'run'], /CR LF/],
+    [['run'], /write \.\/run/],
+  ] as const)('%j', async (argv, cause) => {
+    await using node = await loneNode(argv, { run: 'cd /\r\n' });
+    await expect(node.cluster.start('n1')).rejects.toThrow(cause);
+  });
+
+  test('is not confused with one that exits with a shell’s code for that', async () => {
+    await using node = await loneNode(['./run'], { run: '#!/bin/sh\nexit 127\n' });
+    await expect(node.cluster.start('n1')).rejects.toMatchObject({
+      name: 'NodeStartError',
+      reason: 'exited',
+    });
+  });
+});
+
+describe('a refused namespace', () => {
+  const { PATH } = process.env;
+  let mocks: string;
+  afterEach(async () => {
+    process.env.PATH = PATH;
+    await rm(mocks, { recursive: true });
+  });
+  const mock = async (programs: Readonly<Record<string, string>>): Promise<void> => {
+    process.env.PATH = mocks = await mkdtemp(join(tmpdir(), 'raft-lab-mocks-'));
+    for (const [name, script] of Object.entries(programs)) {
+      await writeFile(join(mocks, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+    }
+  };
+  const passOn = 'while [ "${1#--}" != "$1" ]; do shift; done; exec "$@"';
+  const refusal = (cause: string) => ({
+    code: 'environment',
+    message: expect.stringMatching(
+      new RegExp(`${cause}.*--image.*apparmor_restrict_unprivileged_userns`, 's'),
+    ),
+  });
+
+  test.each([
+    ['uid_map', { unshare: 'echo "unshare: write failed /proc/self/uid_map" >&2; exit 1' }],
+    ['mount: denied', { unshare: passOn, mount: 'echo "mount: denied" >&2; exit 32' }],
+    ['SIGKILL', { unshare: 'kill -KILL $$' }],
+    ['ENOENT', {}],
+  ])('fails the cluster before a node starts: %s', async (cause, programs) => {
+    await mock(programs);
+    await expect(loneNode(['/bin/true'], {}, { adapter: etcd })).rejects.toMatchObject(refusal(cause));
+  });
+
+  test('is not the node’s exit if it comes later', async () => {
+    await mock({ unshare: passOn, mount: '[ -z "$RAFT_TRACE" ] || { echo "No space left" >&2; exit 1; }' });
+    await using node = await loneNode(['/bin/true'], {}, { adapter: etcd });
+    await expect(node.cluster.start('n1')).rejects.toMatchObject(refusal('No space left'));
+  });
+});

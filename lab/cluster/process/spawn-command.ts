@@ -1,0 +1,142 @@
+/**
+ * Starts a node's command through a shell that prepares its process and then becomes the command. The shell reports its
+ * progress on descriptor 3, so that a failure of its own is never taken for the node's exit.
+ */
+import { spawn } from 'node:child_process';
+import { Readable } from 'node:stream';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { LabError, messageOf } from '../../lab-error.ts';
+import type { NodeEnd } from '../node-host.ts';
+import { boundedCommand, isRoot, type OwnUser } from './own-user.ts';
+import { processGroupOf } from './process-group.ts';
+import { newTag, ProcessTree, tagCommand, type TreeRoot } from './process-tree.ts';
+
+type Argv = readonly [string, ...string[]];
+
+/** A busy machine takes its time to start a process. */
+const prepareTimeoutMs = 60_000;
+/** The last output comes after the end; a process that still holds the pipe must not hold up the news. */
+const lastOutputTimeoutMs = 500;
+const outputKeptCharacters = 1_000;
+
+export interface Command {
+  readonly argv: Argv;
+  readonly directory: string;
+  readonly environment: NodeJS.ProcessEnv;
+  /** The user that runs it, if not the lab's own. */
+  readonly user: OwnUser | undefined;
+  /** A file that the command sees as `/etc/hosts`. */
+  readonly hostsFile?: string | undefined;
+  readonly onOutput?: (chunk: Buffer) => void;
+}
+
+export interface SpawnedCommand {
+  readonly root: TreeRoot;
+  readonly tree: ProcessTree;
+  /** Resolves when the command's own process has ended. */
+  readonly exited: Promise<NodeEnd>;
+  /** Call it when the tree has ended. Resolves with the end of the output, and whether the program was executed. */
+  readonly finish: () => Promise<{ readonly output: string; readonly wasExecuted: boolean }>;
+}
+
+/**
+ * Resolves when the shell is about to execute the command, which may still fail: see `finish`.
+ * @throws LabError `environment`
+ */
+export async function spawnCommand(command: Command): Promise<SpawnedCommand> {
+  const { directory, environment, user, onOutput } = command;
+  const tag = newTag();
+  const [program, ...args] = wrap(command, tag);
+  const child = spawn(program, args, {
+    cwd: directory,
+    env: environment,
+    detached: true,
+    stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
+    ...user,
+  });
+  if (child.pid === undefined)
+    throw notPrepared(command, messageOf(await new Promise((resolve) => child.once('error', resolve))));
+  const root = { ...processGroupOf(child.pid), tag };
+  const tree = new ProcessTree(root);
+  const prepared = Promise.withResolvers<undefined>();
+  let [output, progress] = ['', ''];
+  for (const [descriptor, stream] of child.stdio.entries()) {
+    if (!(stream instanceof Readable)) continue;
+    stream.on('error', () => undefined);
+    stream.on('data', (chunk: Buffer) => {
+      if (descriptor === 3) {
+        progress += chunk.toString();
+        return prepared.resolve(undefined);
+      }
+      output = (output + chunk.subarray(-outputKeptCharacters).toString()).slice(-outputKeptCharacters);
+      onOutput?.(chunk);
+    });
+  }
+  const exited = new Promise<NodeEnd>((resolve) =>
+    child.once('exit', (code, signal) => resolve({ code, signal })),
+  );
+  const closed = new Promise((resolve) => child.once('close', resolve));
+  const finish = async () => {
+    await Promise.race([closed, sleep(lastOutputTimeoutMs, undefined, { ref: false })]);
+    return { output: output.trim(), wasExecuted: !progress.includes('failed') };
+  };
+  await Promise.race([prepared.promise, closed, sleep(prepareTimeoutMs, undefined, { ref: false })]);
+  if (progress !== '') return { root, tree, exited, finish };
+  await tree.kill();
+  const { code, signal } = await exited;
+  throw notPrepared(command, output.trim() || `its launcher ended with ${signal ?? `exit code ${code}`}`);
+}
+
+/**
+ * Checks that nodes can get hosts files of their own, before any is started.
+ * @throws LabError `environment`
+ */
+export async function requireOwnHosts(user: OwnUser | undefined): Promise<void> {
+  const probe = { argv: ['/bin/sh', '-c', ':'], directory: '/', hostsFile: '/etc/hosts' } as const;
+  await (
+    await spawnCommand({ ...probe, environment: process.env, user })
+  ).exited;
+}
+
+function wrap({ argv, environment, user, hostsFile }: Command, tag: number): Argv {
+  const script = [
+    tagCommand(tag),
+    ...(hostsFile === undefined ? [] : ['mount --bind "$1" /etc/hosts || exit', 'shift']),
+    'echo prepared >&3',
+    // The trap runs only if `exec` fails. Bash has to be told to get that far.
+    `trap 'echo failed >&3' EXIT`,
+    '[ -z "$BASH_VERSION" ] || shopt -s execfail',
+    '{ exec "$@"; } 3>&-',
+  ].join('\n');
+  // Dash drops variables with names such as `log.level`.
+  const dropped = Object.entries(environment).filter(([name]) => !/^[a-z_]\w*$/i.test(name));
+  const restore = dropped.length === 0 ? [] : ['/usr/bin/env', ...dropped.map((entry) => entry.join('='))];
+  const shell = ['/bin/sh', '-c', script, 'sh'] as const;
+  // Only root may mount. Others do it as the root of a user namespace, in which they keep their rights.
+  const asRoot = isRoot() && user === undefined ? [] : ['--map-root-user'];
+  const whole: Argv =
+    hostsFile === undefined
+      ? [...shell, ...restore, ...argv]
+      : // A disk that the lab takes away must not stay mounted here.
+        ['unshare', '--mount', '--propagation=slave', ...asRoot, ...shell, hostsFile, ...restore, ...argv];
+  return user === undefined ? whole : boundedCommand(whole);
+}
+
+function notPrepared({ hostsFile }: Command, cause: string): LabError {
+  if (hostsFile === undefined)
+    return new LabError(
+      'environment',
+      `The lab could not start a process for the node: ${cause}. Check this machine's limits on processes and memory (ulimit -a).`,
+    );
+  return new LabError(
+    'environment',
+    [
+      `With an adapter (--speaks) each node needs a namespace for its own /etc/hosts, and this machine refused one (${cause}).`,
+      'Run the nodes in containers (--image), or allow namespaces.',
+      'On Ubuntu 23.10 and newer: "sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0".',
+      'Where they are turned off: "sudo sysctl user.max_user_namespaces=15000".',
+      'Inside a container: start it with "--cap-add SYS_ADMIN --security-opt apparmor=unconfined".',
+      'If unshare is missing: install util-linux (docs/trouble.md).',
+    ].join(' '),
+  );
+}
