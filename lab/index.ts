@@ -3,6 +3,7 @@ import './needs-node.ts';
 
 export type { ClusterOptions, NodeSource } from './cluster/cluster.ts';
 export type { CreateOwnCluster as CreateCluster, OwnCluster as Cluster } from './cluster/own-cluster.ts';
+export { createDockerCluster } from './cluster/create-docker-cluster.ts';
 export { createProcessCluster } from './cluster/process/process-cluster.ts';
 export type { Adapter, AskedNode, Seat } from './systems/adapter.ts';
 export { adapterFor } from './systems/systems.ts';

@@ -60,7 +60,12 @@ export async function whyUnreachable(
   }
   await using _ = listener;
   const listen = `${networks.front.subnet.proxy}:${trialPort}`;
-  await server.toxiproxy.createProxy({ name: 'probe', listen, upstream: `${name}:${port}`, enabled: true });
+  const probe = await server.toxiproxy.createProxy({
+    name: 'probe',
+    listen,
+    upstream: `${name}:${port}`,
+    enabled: true,
+  });
   const entrance = new URL(server.urlOf(trialPort));
   const socket = connect(Number(entrance.port), entrance.hostname).on('error', () => undefined);
   try {
@@ -70,5 +75,6 @@ export async function whyUnreachable(
     return `containers cannot connect to this machine at ${name}:${port}, probably because of a firewall`;
   } finally {
     socket.destroy();
+    await probe.remove();
   }
 }

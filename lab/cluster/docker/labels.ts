@@ -16,7 +16,7 @@ export async function labelsOf(engine: Docker, runId: string): Promise<Record<st
 
 /** Otherwise Testcontainers would start containers where neither their networks are nor the cleanup looks. */
 export async function requireSameEngine(ours: Docker, ofTestcontainers: Docker): Promise<void> {
-  // Not by `ID`: Podman reports a new one at each call.
+  // Not by `ID`, which Podman does not keep stable.
   const describe = async (engine: Docker): Promise<string> => {
     const info = (await engine.info()) as { readonly Name: string; readonly DockerRootDir: string };
     return `${info.Name}:${info.DockerRootDir}`;

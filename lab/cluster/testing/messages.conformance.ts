@@ -1,6 +1,6 @@
 /** The links of a cluster listen, and strike the message that a fault names. */
 import { expect, test } from '@jest/globals';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdtemp, mkdtempDisposable, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { messagesFile, readMessages } from '../../history/messages.ts';
@@ -52,5 +52,39 @@ export function testMessages(create: CreateCluster, source: () => Promise<NodeSo
     } finally {
       await rm(logDirectory, { recursive: true });
     }
+  });
+
+  test('a message is recorded as lost exactly if a partition dropped it', async () => {
+    await using logs = await mkdtempDisposable(join(tmpdir(), 'raft-lab-logs-'));
+    {
+      const options = { ...optionsOf(...nodes), logDirectory: logs.path, strikesMessages: true };
+      await using cluster = await create({
+        runId: `dropped-${process.pid}`,
+        source: await source(),
+        ...options,
+      });
+      // n1 receives everything, and nothing that it sends arrives: neither its requests nor its responses.
+      const fromN1 = flows.filter(({ from }) => from === 'n1');
+      await cluster.links.impose(
+        'mute',
+        fromN1.map((flow) => ({ flow, effect: { kind: 'black-hole' } })),
+      );
+      await cluster.start('n1');
+      await Promise.all(['n2', 'n3'].map((node) => cluster.start(node)));
+      const status = () =>
+        cluster.endpoint('n1', 'observer').send({ method: 'GET', path: '/status', timeoutMs: 1_000 });
+      await eventually(async () =>
+        expect(JSON.parse((await status()).body)).toHaveProperty('leader', expect.any(String)),
+      );
+    }
+    const { passed } = readMessages(await readFile(join(logs.path, messagesFile), 'utf8'));
+    const calls = passed.filter((line) => 'call' in line);
+    const answers = passed.filter((line) => 'answer' in line);
+    const senders = [
+      ...calls.map(({ from, lost }) => ({ sender: from, lost })),
+      ...answers.map(({ re, lost }) => ({ sender: calls.find(({ id }) => id === re)?.to, lost })),
+    ];
+    expect(answers.filter(({ lost }) => lost)).not.toEqual([]);
+    expect(senders.filter(({ sender, lost }) => (sender === 'n1') !== (lost === true))).toEqual([]);
   });
 }

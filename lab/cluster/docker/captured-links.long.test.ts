@@ -1,0 +1,16 @@
+/** Faults act the same when each link takes the detour through the capture proxy. */
+import { describeCluster } from '../testing/cluster.conformance.ts';
+import { createDockerCluster } from './docker-cluster.ts';
+import { findLabelled } from './remove-labelled.ts';
+import { describeWithEngine } from './testing/test-engine.ts';
+
+const describeContainers = await describeWithEngine();
+
+describeContainers('with message capture', (image) => {
+  describeCluster('captured', {
+    create: (options) => createDockerCluster({ ...options, strikesMessages: true, powerCuts: false }),
+    source: { kind: 'image', image },
+    leftovers: findLabelled,
+    hasPowerCuts: false,
+  });
+});

@@ -1,0 +1,77 @@
+import { once } from 'node:events';
+import { createServer, type AddressInfo } from 'node:net';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { ProxyProcess } from '../../links/built-in/proxy-process.ts';
+import { connectToxiproxy } from '../../links/toxiproxy-client.ts';
+import { reservePorts } from '../process/ports.ts';
+import { optionsOf } from '../testdata/options.ts';
+import { createLinks } from './docker-links.ts';
+import { labMachineOf, whyUnreachable, type Route } from './lab-machine.ts';
+import type { LabNetwork } from './networks.ts';
+import { trialPort } from './ports.ts';
+
+/** Loopback addresses of this test process, so that its fixed ports are free. */
+const own = `127.${1 + (process.pid % 250)}.${Math.floor(process.pid / 250) % 250}`;
+/** Reserved for documentation. No machine has it, so listening there fails and nothing is sent. */
+const absentAddress = '192.0.2.1';
+const network = (gateway: string): LabNetwork => ({
+  name: 'front',
+  subnet: { cidr: `${own}.0/29`, gateway, proxy: `${own}.2`, node: `${own}.3` },
+});
+
+let proxy: ProxyProcess;
+beforeAll(async () => {
+  proxy = await ProxyProcess.start();
+});
+afterAll(() => proxy[Symbol.asyncDispose]());
+
+function routeVia(gateway: string, entrance = `${own}.2:${trialPort}`): Route {
+  const front = network(gateway);
+  return {
+    networks: { nodes: ['n1', 'n2'], front, ofNode: new Map([['n1', front]]) },
+    machine: { host: gateway, name: gateway, isNeighbour: true },
+    server: { toxiproxy: connectToxiproxy(proxy.url), urlOf: () => `http://${entrance}` },
+  };
+}
+
+test('Docker Desktop reaches the lab by name, also on Linux', () => {
+  const networks = { front: network('10.9.0.1') };
+  expect(labMachineOf({ OperatingSystem: 'Docker Desktop' }, networks).name).toBe('host.docker.internal');
+  const native = process.platform === 'linux' ? '10.9.0.1' : 'host.docker.internal';
+  expect(labMachineOf({ OperatingSystem: 'Debian GNU/Linux 12' }, networks).name).toBe(native);
+});
+
+test('the probe tells an open route from a firewall', async () => {
+  await using ports = await reservePorts(1);
+  expect(await whyUnreachable(routeVia('127.0.0.1'), ports.first)).toBeUndefined();
+
+  await using firewall = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
+  await once(firewall, 'listening');
+  const blocked = routeVia('127.0.0.1', `127.0.0.1:${(firewall.address() as AddressInfo).port}`);
+  expect(await whyUnreachable(blocked, ports.first, 100)).toContain('firewall');
+});
+
+describe('if the bridge is in another network namespace, as with rootless Docker', () => {
+  const linksFor = async (options: { alone?: string; strikesMessages?: boolean }) => {
+    await using resources = new AsyncDisposableStack();
+    const source = { kind: 'image', image: 'none' } as const;
+    return await createLinks({
+      ...routeVia(absentAddress),
+      options: { runId: 'r', source, logDirectory: '/nowhere', ...optionsOf('n1', 'n2'), ...options },
+      watchdog: { guard: () => () => undefined },
+      resources,
+    });
+  };
+
+  test('simulating peers fails as the environment, not as the node', async () => {
+    await expect(linksFor({ alone: 'n1' })).rejects.toMatchObject({ name: 'LabError', code: 'environment' });
+  });
+
+  test('a cluster runs without message capture, and says why', async () => {
+    const { captureSkipped } = await linksFor({ strikesMessages: true });
+    expect(captureSkipped).toEqual({
+      reason: expect.stringContaining('EADDRNOTAVAIL'),
+      remedy: expect.any(String),
+    });
+  });
+});
