@@ -7,14 +7,18 @@ concurrency: { group: '${{ github.workflow }}-${{ github.ref }}', cancel-in-prog
 jobs:
   check-and-test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with: { node-version: 24, cache: npm }
       - uses: actions/setup-go@v6
         with: { go-version: stable, cache: false }
-      - run: .ci/run
+      # Ubuntu 24.04 denies ordinary users the namespaces that adapters need.
+      - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      # Root installs etcd, Redis, Slurm and a browser, and mounts the disks for power cuts.
+      - run: sudo --preserve-env=CI env "PATH=$PATH" .ci/run
+  # As the runner's own user, which is not root.
   jepsen:
     runs-on: ubuntu-24.04
     timeout-minutes: 20
@@ -27,5 +31,5 @@ jobs:
         with: { node-version: 24, cache: npm }
       - run: make jepsen CLUSTER=${{ matrix.cluster }}
       - if: always()
-        uses: actions/upload-artifact@v5
-        with: { name: 'jepsen-${{ matrix.cluster }}', path: store/ }
+        uses: actions/upload-artifact@v6
+        with: { name: 'jepsen-${{ matrix.cluster }}', path: 'store/2*' }
