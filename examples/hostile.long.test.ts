@@ -69,14 +69,14 @@ describeContainers('a hostile class', () => {
     return new Promise((resolve) => child.once('close', resolve));
   }
 
-  test('is graded to its end, and only the folder that nobody can name is not', () => {
+  test('is graded to its end, and only the folders with names that are not UTF-8 are not', () => {
     expect(exitCode).toBe(3);
     expect(rows.map(({ submission }) => submission).toSorted()).toEqual(
       [...Object.keys(said), ...right].toSorted(),
     );
     expect(rows.filter(({ finished }) => finished !== 'yes')).toEqual([]);
     const open = rows.filter((row) => row['not graded'] !== '0').map(({ submission }) => submission);
-    expect(open).toEqual(['odd-jos%E9']);
+    expect(open).toEqual(['odd-file-name', 'odd-jos%E9']);
   });
 
   test('costs its neighbours nothing', () => {

@@ -1,6 +1,7 @@
 /** Reads an untrusted folder. It follows no link, and opens nothing but folders. */
 import { isUtf8 } from 'node:buffer';
 import { lstat, readdir } from 'node:fs/promises';
+import { LabError } from './lab-error.ts';
 import { printableName } from './printable-name.ts';
 
 export interface FolderEntry {
@@ -27,8 +28,9 @@ const separator = Buffer.from('/');
 /**
  * Every file and link below a folder, in the order of their paths.
  * @param isLeftOut told the name of a file or folder that does not count
- * @throws FolderError if there is more than the limits allow, an entry that is neither file, folder nor link,
- * or a name that is not UTF-8
+ * @throws FolderError if there is more than the limits allow, or an entry that is neither file, folder nor link
+ * @throws LabError `environment` for a name that is not UTF-8, or if the lab may not read the folder: both come from
+ * the way the folder reached this machine
  */
 export async function readFolder(
   folder: string,
@@ -44,7 +46,10 @@ export async function readFolder(
       const path = parent.length === 0 ? name : Buffer.concat([parent, separator, name]);
       const label = printableName(path);
       if (!isUtf8(name))
-        throw new FolderError(`The name of ${label} is not UTF-8 text. Rename it, and hand it in again.`);
+        throw new LabError(
+          'environment',
+          `The name of ${label} is not UTF-8 text: names outside ASCII get that way when an archive is unpacked on another system. Grade the archive instead, or rename the file.`,
+        );
       const stat = await orFolderError(path, lstat(within(folder, path)));
       seen += 1;
       if (seen > entriesMax)
@@ -80,8 +85,10 @@ async function orFolderError<Result>(path: Buffer, reading: Promise<Result>): Pr
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     const label = path.length === 0 ? 'The folder' : printableName(path);
-    const message = `${label.slice(0, shownMax)} cannot be read (${code}). Mend it, and hand it in again.`;
-    throw new FolderError(message, { cause: error });
+    const problem = `${label.slice(0, shownMax)} cannot be read (${code}).`;
+    if (code === 'ENAMETOOLONG')
+      throw new FolderError(`${problem} Shorten its path, and hand it in again.`, { cause: error });
+    throw new LabError('environment', `${problem} Make it readable, and grade again.`, { cause: error });
   }
 }
 

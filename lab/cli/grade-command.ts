@@ -1,3 +1,5 @@
+import { mkdtempDisposable } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { Option, type Command } from 'commander';
 import { parseArgsStringToArgv } from 'string-argv';
@@ -6,7 +8,8 @@ import { rubricPoints } from '../grade/rubric/rubric.ts';
 import { isComplete, summaryLines } from '../grade/outputs/summary.ts';
 import type { Grade } from '../grade/score/grade.ts';
 import type { SlurmOptions } from '../grade/slurm/grade-with-slurm.ts';
-import { findSubmissions } from '../grade/submission/find-submissions.ts';
+import { classListing } from '../grade/submission/class-listing.ts';
+import { readClass } from '../grade/submission/find-submissions.ts';
 import { shareNamed, type Share } from '../grade/submission/share.ts';
 import { labCommand } from '../lab-command.ts';
 import { usage } from '../lab-error.ts';
@@ -26,6 +29,8 @@ interface GradeCommandOptions {
   readonly queue?: string;
   readonly share?: Share;
   readonly regrade: boolean;
+  readonly single?: true;
+  readonly list?: true;
 }
 
 /** A run keeps about two thirds of a core busy (docs/grading-machines.md). */
@@ -34,12 +39,21 @@ const defaultJobs = 2;
 const defaultQueued = 64;
 /** Beyond this many, jobs take turns on most clusters, and each calibrates itself first. */
 const defaultSlurmJobsMax = 32;
+/** Before a grading, of the entries that are passed over for one reason. */
+const listedNamesMax = 20;
 const undecidedExitCode = 3;
 const interruptedExitCode = 4;
 
 export function defineGrade(command: Command, finish: (exitCode: number) => void): void {
   command
-    .argument('<submissions>', 'a folder of folders, each with a raft-lab.json (docs/grading.md)')
+    .argument('<submissions>', 'the class as it was downloaded: a folder or an archive (docs/submissions.md)')
+    .option('--list', "show what would be taken as each student's submission, and grade nothing")
+    .addOption(
+      new Option('--single', "the folder is one student's submission, as in an autograder").conflicts([
+        'slurm',
+        'share',
+      ]),
+    )
     .addOption(new Option('--rubric <file>', 'what earns points').default(defaultRubric, "the lab's own"))
     .option('--out <directory>', 'where grades are kept; the same again goes on where it stopped', 'grades')
     .option(
@@ -80,14 +94,25 @@ export function defineGrade(command: Command, finish: (exitCode: number) => void
       ).implies({ slurm: true }),
     )
     .action(async (directory: string, options: GradeCommandOptions) =>
-      finish(await gradeClass(directory, options)),
+      finish(await (options.list ? listSubmissions : gradeClass)(directory, options)),
     );
   addMergeCommand(command, finish);
 }
 
+/** Writes nothing into --out. Returns the exit code: 0 if the lab can read every submission. */
+async function listSubmissions(directory: string, options: GradeCommandOptions): Promise<number> {
+  await using staging = await mkdtempDisposable(join(tmpdir(), 'raft-lab-list-'));
+  const found = await readClass(directory, { ...options, staging: staging.path });
+  process.stdout.write(`${classListing(found).join('\n')}\n`);
+  const isReadable = found.submissions.every(({ manifest }) => !('cause' in manifest));
+  return isReadable ? 0 : undecidedExitCode;
+}
+
 async function gradeClass(directory: string, options: GradeCommandOptions): Promise<number> {
   const rubric = await readRubric(options.rubric);
-  const submissions = await findSubmissions(directory, options.out, options.share);
+  const found = await readClass(directory, options);
+  const { submissions } = found;
+  for (const line of classListing(found, listedNamesMax)) say(line);
   const jobs = options.jobs ?? (options.queue === undefined ? defaultJobs : defaultQueued);
   const workers = Math.min(jobs, submissions.length);
   say(

@@ -1,65 +1,111 @@
-/** Finds the node in what was handed in: students pack the folder instead of its content, or nothing but a `raft.go`. */
-import { readFile } from 'node:fs/promises';
+/** Finds and ranks the places in a folder that could hold the student's node. */
 import { basename, dirname, join } from 'node:path';
 import type { FolderEntry } from '../../read-folder.ts';
-import { isArchive } from './unpack.ts';
+import { intendedName, isArchive, isBackup, isClutter, isManifest, manifestName } from './file-names.ts';
+import {
+  declaresRaft,
+  isGoFile,
+  isRaftFile,
+  isSkeleton,
+  raftName,
+  readPackage,
+  skeletonOf,
+  type GoFile,
+} from './raft-sources.ts';
 
-export const manifestName = 'raft-lab.json';
-
-/** Folders are relative to the one that was handed in, and `.` is that one. */
-export type FoundNode =
-  | { readonly kind: 'manifest'; readonly folder: string }
-  /** A Raft for MIT's course, without a manifest. */
-  | { readonly kind: 'course'; readonly folder: string }
-  | { readonly kind: 'archive'; readonly archive: FolderEntry }
-  | { readonly kind: 'none'; readonly problem: string };
-
-/** Folders whose content is nobody's own work. macOS adds one to each zip. */
-const passedOver = /(?:^|\/)(?:node_modules|vendor|__MACOSX|\.[^/]*)\//;
-
-/** Of several places, the one that is least deep counts. */
-export async function findNode(directory: string, entries: readonly FolderEntry[]): Promise<FoundNode> {
-  const own = entries.filter(({ path }) => !passedOver.test(path));
-  const manifests = leastDeep(own.filter(({ path }) => basename(path) === manifestName));
-  if (manifests.length > 0) return oneOf(manifests, 'manifest');
-  const rafts = [];
-  for (const entry of own)
-    if (basename(entry.path) === 'raft.go' && (await isForCourse(directory, entry))) rafts.push(entry);
-  if (rafts.length > 0) return oneOf(leastDeep(rafts), 'course');
-  const archives = leastDeep(own.filter(({ path, kind }) => kind !== 'link' && isArchive(path)));
-  const [archive, ...more] = archives;
-  if (archive !== undefined && more.length === 0) return { kind: 'archive', archive };
-  if (archive !== undefined) return none(`there are several archives, ${listed(archives)}. Hand in one`);
-  return none(`there is no ${manifestName} in the folder`);
+export interface Candidate {
+  /** `mit` and `tinykv`: the main file of a Raft for a course, which needs no manifest. */
+  readonly kind: 'manifest' | 'mit' | 'tinykv' | 'archive';
+  readonly entry: FolderEntry;
+  /** Compared item by item; the lowest wins. */
+  readonly rank: readonly number[];
+  /** Why it ranks low, if its name or content says so. */
+  readonly flaw: 'a backup' | 'the unchanged skeleton' | undefined;
 }
 
-function oneOf(entries: readonly FolderEntry[], kind: 'manifest' | 'course'): FoundNode {
-  const [only, ...more] = entries;
-  if (only !== undefined && more.length === 0) return { kind, folder: dirname(only.path) };
-  return none(`there are several nodes, ${listed(entries)}. Hand in one`);
+const kindOrder = ['manifest', 'raft', 'renamed manifest', 'renamed raft', 'archive'] as const;
+/** The tests of MIT's course are in `src/raft1` since 2025, and were in `src/raft` before. */
+const coursePlaces = [/(?:^|\/)src\/raft1$/, /(?:^|\/)src\/raft$/, /(?:^|\/)raft1$/, /(?:^|\/)raft$/, /^/];
+
+/** The student's own files: no dependencies, and nothing hidden. */
+export function ownEntries(entries: readonly FolderEntry[]): readonly FolderEntry[] {
+  return entries.filter(({ path }) => !path.split('/').some((name) => isClutter(name) || name === 'vendor'));
 }
 
-function none(problem: string): FoundNode {
-  return { kind: 'none', problem };
+/** Resolves with groups of equally good candidates, the best group first. */
+export async function findCandidates(
+  directory: string,
+  entries: readonly FolderEntry[],
+): Promise<readonly (readonly Candidate[])[]> {
+  const own = ownEntries(entries);
+  const all = [
+    ...own.filter(({ path }) => isManifest(basename(path))).map((entry) => ranked('manifest', entry)),
+    ...(await raftsIn(directory, own)),
+    ...own
+      .filter(({ path, kind }) => kind !== 'link' && isArchive(path))
+      .map((entry) => ranked('archive', entry)),
+  ].toSorted((a, b) => a.rank.map((value, at) => value - (b.rank[at] ?? 0)).find((gap) => gap !== 0) ?? 0);
+  return [...Map.groupBy(all, ({ rank }) => rank.join()).values()];
 }
 
-const bytesMax = 2 ** 20;
-
-/** The skeleton's network is in the package `labrpc`. */
-async function isForCourse(directory: string, { path, kind, bytes }: FolderEntry): Promise<boolean> {
-  if (kind === 'link' || bytes > bytesMax) return false;
-  return /^\s*(?:import\s+)?"(?:[^"\n]*\/)?labrpc"/m.test(await readFile(join(directory, path), 'utf8'));
+function ranked(kind: Candidate['kind'], entry: FolderEntry, isUnchanged = false): Candidate {
+  const names = entry.path.split('/');
+  const backups = (kind === 'archive' ? names : names.slice(0, -1)).filter(isBackup).length;
+  const isRaft = kind === 'mit' || kind === 'tinykv';
+  const what = isRaft ? 'raft' : kind;
+  const isExact = [manifestName, raftName].includes(basename(entry.path));
+  const order = kindOrder.indexOf(what === 'archive' || isExact ? what : `renamed ${what}`);
+  const place = isRaft ? coursePlaces.findIndex((pattern) => pattern.test(dirname(entry.path))) : 0;
+  const skeleton = isUnchanged ? 'the unchanged skeleton' : undefined;
+  return {
+    ...{ kind, entry, flaw: backups > 0 ? 'a backup' : skeleton },
+    rank: [backups, Number(isUnchanged), order, place, names.length],
+  };
 }
 
-function leastDeep(entries: readonly FolderEntry[]): readonly FolderEntry[] {
-  const depthOf = ({ path }: FolderEntry): number => path.split('/').length;
-  const least = Math.min(...entries.map(depthOf));
-  return entries.filter((entry) => depthOf(entry) === least);
+/** One candidate for each folder that holds a Raft. */
+async function raftsIn(directory: string, entries: readonly FolderEntry[]): Promise<Candidate[]> {
+  const sources = entries.filter(({ path }) => isGoFile(basename(path)) && !path.endsWith('_test.go'));
+  const folders = [...Map.groupBy(sources, ({ path }) => dirname(path)).values()];
+  const search = async (some: readonly (readonly FolderEntry[])[]): Promise<Candidate[]> => {
+    const found = [];
+    for (const folder of some) found.push(await raftOf(directory, folder));
+    return found.filter((one) => one !== undefined);
+  };
+  // A course's repository has hundreds of Go files, which need not all be read.
+  const named = await search(
+    folders.filter((folder) => folder.some(({ path }) => /raft/i.test(basename(path)))),
+  );
+  return named.length > 0 ? named : search(folders);
 }
 
-const listedMax = 5;
+async function raftOf(directory: string, folder: readonly FolderEntry[]): Promise<Candidate | undefined> {
+  const files = await readPackage(directory, folder);
+  const skeletons = files.map(skeletonOf);
+  const kind = (['mit', 'tinykv'] as const).find((one) => skeletons.includes(one));
+  const main = mainFile(files);
+  const entry = folder.find(({ path }) => path === main?.path);
+  return kind && main && entry && ranked(kind, entry, isSkeleton(main));
+}
 
-function listed(entries: readonly FolderEntry[]): string {
-  const names = entries.slice(0, listedMax).map(({ path }) => path);
-  return `${names.join(', ')}${entries.length > listedMax ? ', …' : ''}`;
+/** `raft.go`, unless it is the skeleton; or else the last of its copies, or a file that has its content. */
+function mainFile(files: readonly GoFile[]): GoFile | undefined {
+  const exact = files.filter(({ path, text }) => basename(path) === raftName && text !== '');
+  const others = files
+    .filter(isRaftFile)
+    .toSorted((a, b) => b.path.localeCompare(a.path, 'en', { numeric: true }));
+  const versions = [
+    ...exact,
+    ...others.filter(({ path }) => intendedName(basename(path)) === raftName),
+    ...others.filter(declaresRaft),
+  ];
+  return versions.find((file) => !isSkeleton(file)) ?? versions[0] ?? others[0];
+}
+
+/** Whether a Raft for TinyKV came with the module that defines its messages. */
+export function hasTinyKvModule(entries: readonly FolderEntry[]): boolean {
+  const paths = entries.map(({ path }) => path);
+  const roots = paths.filter((path) => basename(path) === 'go.mod').map((path) => dirname(path));
+  const folders = new Set(paths.map((path) => dirname(path)));
+  return roots.some((root) => folders.has(join(root, 'proto/pkg/eraftpb')));
 }

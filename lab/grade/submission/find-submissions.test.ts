@@ -136,7 +136,7 @@ describe('a class as a course system hands it out', () => {
       ['bob.tar.gz', 'Ada'],
       ['cyd', 'Ada'],
       ['dan.zip', expect.stringMatching(/^dan\.zip cannot be unpacked: /)],
-      ['eve.rar', 'eve.rar cannot be unpacked here. Hand in a zip or a tar.gz.'],
+      ['eve.rar', expect.stringMatching(/^eve\.rar cannot be unpacked here/)],
       ['packed', 'Ada'],
     ];
     expect(await found()).toEqual(expected);
@@ -263,7 +263,7 @@ describe('a folder that nobody could have meant to hand in', () => {
   test('has a name that is not UTF-8', async () => {
     await handIn('odd', good);
     await writeFile(Buffer.from(`${odd()}/caf\xe9`, 'latin1'), '');
-    expect(await said()).toBe('The name of caf%E9 is not UTF-8 text. Rename it, and hand it in again.');
+    expect(await said()).toMatch(/^The name of caf%E9 is not UTF-8 text: names outside ASCII/);
   });
 
   test.each(['raft-lab.json', 'control'])('has a pipe for %s, which nobody waits for', async (name) => {

@@ -1,119 +1,154 @@
 /**
- * Reads any folder or archive as a submission. A mistake there is its author's, and the rest of the class is
- * graded all the same.
+ * Reads the entries of one student as a submission. What cannot be read becomes that submission's problem, and the
+ * rest of the class is graded all the same.
  */
 import { isUtf8 } from 'node:buffer';
 import { hash } from 'node:crypto';
-import { lstat, readFile, realpath } from 'node:fs/promises';
-import { basename, dirname, join } from 'node:path';
-import { decodeText, TextError } from 'porcupine-ts';
-import { LocatedDocument, problemLines } from '../../plan/located-document.ts';
+import { realpath } from 'node:fs/promises';
+import { basename } from 'node:path';
+import { LabError } from '../../lab-error.ts';
 import { printableName } from '../../printable-name.ts';
-import { FolderError, readFolder, type FolderEntry } from '../../read-folder.ts';
-import { contentDigest } from './content-digest.ts';
-import { findNode, manifestName } from './find-node.ts';
-import {
-  submissionLimits,
-  manifestSchema,
-  nameMax,
-  type ManifestProblem,
-  type Submission,
-} from './submission.ts';
-import { LabError, messageOf } from '../../lab-error.ts';
-import { unpack, withoutEnding } from './unpack.ts';
+import { fileOf, type ClassEntry, type HandIn, type PassedOver } from './class-entries.ts';
+import { manifestName, someNames, stemOf } from './file-names.ts';
+import { gatherFiles } from './loose-files.ts';
+import { raftName } from './raft-sources.ts';
+import { haveSameFiles } from './same-files.ts';
+import { selectNode, unreadable, within, type Selection } from './select-node.ts';
+import { nameMax, type Submission } from './submission.ts';
 
-/** Two lines are usual. */
-const manifestBytesMax = 16 * 1_024;
+export { isLeftOut, leftOut } from './file-names.ts';
+
+export interface ReadSubmission extends Submission {
+  /** The file that makes it a node, as a path from the class folder; undefined if there is none. */
+  readonly taken: string | undefined;
+  /** The student's entries of the class folder that hold no other node. */
+  readonly passedOver: readonly PassedOver[];
+}
+
+/** A folder, an archive, or the loose files of one attempt. */
+interface Attempt extends Selection {
+  /** The entry that gives the submission its id. */
+  readonly entry: ClassEntry;
+  readonly used: readonly ClassEntry[];
+}
+
 /** The folder's name becomes part of longer ones, which have 255 bytes. */
 const idBytesMax = 200;
 const nameBytesKept = 60;
 
-/** Folders that tools leave behind; they are no part of a submission. */
-export const leftOut: readonly string[] = ['.git', '__pycache__'];
-
-export function isLeftOut(name: string): boolean {
-  return leftOut.includes(name);
-}
-
-/** Some systems pack what was packed already. */
-const archivesMax = 3;
-
 /**
- * A link to a folder is as good as the folder.
- * @param unpacked the place for the content of archives
+ * The newest attempt that has a node is graded.
+ * @param staging the place for the content of archives, and for gathered files
  */
-export async function readSubmission(path: Buffer, unpacked: string): Promise<Submission> {
-  const id = idOf(Buffer.from(basename(path.toString('latin1')), 'latin1'));
-  const unread = (problem: ManifestProblem): Submission => ({
+export async function readSubmission(handIn: HandIn, staging: string): Promise<ReadSubmission> {
+  const attempts: Attempt[] = [];
+  for (const entries of attemptsOf(handIn)) attempts.push(await readAttempt(entries, staging));
+  const chosen =
+    attempts.find(({ taken }) => taken !== undefined) ??
+    attempts.find(({ isEmpty }) => !isEmpty) ??
+    attempts[0];
+  if (chosen === undefined) throw new TypeError(`${handIn[0].name} has no attempt`);
+  const others = [...chosen.others];
+  const passedOver: PassedOver[] = [];
+  for (const entry of handIn.filter((one) => !chosen.used.includes(one))) {
+    const attempt = attempts.find(({ used }) => used.includes(entry));
+    if (attempt?.isEmpty === true)
+      passedOver.push({ name: entry.name, reason: 'holds no node; its student has another entry' });
+    else if (attempt?.taken !== undefined && (await haveSameFiles(attempt.directory, chosen.directory)))
+      passedOver.push({ name: entry.name, reason: 'the same files as the entry that is graded' });
+    else others.push(`${entry.name} (${whyNotTaken(entry, attempt, chosen)})`);
+  }
+  const { directory, digest, node, taken } = chosen;
+  const id = idOf(chosen.entry);
+  const manifest =
+    'problem' in node || 'name' in node ? node : { name: stemOf(id).slice(0, nameMax), ...node };
+  const selection = selectionOf(chosen, others);
+  return {
     id,
-    directory: path.toString(),
-    digest: 'unread',
-    manifest: problem,
-  });
-  if (!isUtf8(path))
-    return unread({
-      problem: `The name of the submission's folder, ${id}, is not UTF-8 text. Rename the folder, and grade again.`,
-      cause: 'lab',
-    });
-  /** @param archives those around this folder */
-  const readIn = async (directory: string, archives: number): Promise<Submission> => {
-    const entries = await readFolder(directory, submissionLimits, isLeftOut);
-    const node = await findNode(directory, entries);
-    if (node.kind === 'archive' && archives < archivesMax)
-      return readIn(await unpack(directory, node.archive, unpacked), archives + 1);
-    if (node.kind === 'manifest' && node.folder !== '.')
-      return readIn(join(directory, node.folder), archives);
-    const digest = await contentDigest(directory, entries);
-    const about = { id, directory, digest };
-    switch (node.kind) {
-      case 'manifest':
-        return { ...about, manifest: await readManifest(directory, entries) };
-      case 'course':
-        return { ...about, manifest: { name: withoutEnding(id).slice(0, nameMax), course: node.folder } };
-      case 'archive':
-        return { ...about, manifest: { problem: 'there are only archives in its archives' } };
-      case 'none':
-        return { ...about, manifest: { problem: node.problem } };
-    }
+    directory,
+    digest,
+    manifest,
+    taken: taken && shown(taken),
+    passedOver,
+    ...(selection.length > 0 && { selection }),
   };
+}
+
+/** The newest first, and a folder before the archive that it came from. Only Blackboard keeps attempts apart. */
+function attemptsOf(handIn: HandIn): readonly HandIn[] {
+  const timeOf = ({ upload }: ClassEntry): string => upload?.uploaded ?? '';
+  const isFolder = ({ kind }: ClassEntry): number => Number(kind === 'folder');
+  const newestFirst = handIn.toSorted(
+    (a, b) => timeOf(b).localeCompare(timeOf(a)) || isFolder(b) - isFolder(a),
+  );
+  const attempts = Map.groupBy(newestFirst, (entry) => {
+    if (entry.kind !== 'file' || entry.upload?.file === '') return entry;
+    return entry.upload?.system === 'Blackboard' ? timeOf(entry) : 'files';
+  });
+  return [...attempts.values()].flatMap(([first, ...rest]) =>
+    first === undefined ? [] : [[first, ...rest]],
+  );
+}
+
+async function readAttempt(entries: HandIn, staging: string): Promise<Attempt> {
+  const [entry] = entries;
   try {
-    const directory = await realpath(path.toString());
-    const stats = await lstat(directory);
-    if (stats.isDirectory()) return await readIn(directory, 0);
-    const archive = { path: basename(directory), kind: 'file', bytes: stats.size } as const;
-    return await readIn(await unpack(dirname(directory), archive, unpacked), 1);
+    if (entry.kind === 'broken link')
+      throw new LabError(
+        'environment',
+        `${entry.name} is a link to something that is not there. Restore it, and grade again.`,
+      );
+    if (!entries.every(({ path }) => isUtf8(path)))
+      throw new LabError(
+        'environment',
+        `The name of the submission's ${entry.kind}, ${idOf(entry)}, is not UTF-8 text. Rename the ${entry.kind}, and grade again.`,
+      );
+    if (entry.kind === 'file') return await readLooseFiles(entries, staging);
+    const archive = entry.kind === 'archive' ? await fileOf(entry) : undefined;
+    const selection = await (archive === undefined
+      ? selectNode(await realpath(entry.path), staging)
+      : selectNode(archive.directory, staging, { ...archive.entry, kind: 'file' }));
+    return { ...within(entry.name, selection), entry, used: entries };
   } catch (error) {
-    if (error instanceof FolderError) return unread({ problem: error.message });
-    if (error instanceof LabError) return unread({ problem: error.message, cause: 'lab' });
-    return unread({ problem: `The folder cannot be read: ${messageOf(error)}`, cause: 'lab' });
+    return { ...unreadable(entry.path.toString(), error), entry, used: entries };
   }
 }
 
-function idOf(name: Buffer): string {
-  const id = printableName(name);
-  if (Buffer.byteLength(id) <= idBytesMax) return id;
-  return `${printableName(name.subarray(0, nameBytesKept))}~${hash('sha256', name).slice(0, 16)}`;
+async function readLooseFiles(files: HandIn, staging: string): Promise<Attempt> {
+  const { directory, used } = await gatherFiles(files, staging);
+  const selection = await selectNode(directory, staging);
+  const main = used.get(selection.taken ?? '');
+  return { ...selection, taken: main?.name, entry: main ?? files[0], used: [...used.values()] };
 }
 
-async function readManifest(
-  directory: string,
-  entries: readonly FolderEntry[],
-): Promise<Submission['manifest']> {
-  const entry = entries.find(({ path }) => path === manifestName);
-  if (entry === undefined) throw new TypeError(`${directory} has no ${manifestName}`);
-  if (entry.kind === 'link')
-    return { problem: `${manifestName} is a link, and links are not followed. Hand in the file itself.` };
-  if (entry.bytes > manifestBytesMax)
-    return {
-      problem: `${manifestName} has ${entry.bytes} bytes, and may have ${manifestBytesMax}. Its fields are described in docs/grading.md.`,
-    };
-  let text;
-  try {
-    text = decodeText(await readFile(join(directory, manifestName)), manifestName);
-  } catch (error) {
-    if (error instanceof TextError) return { problem: error.message };
-    throw error;
-  }
-  const parsed = new LocatedDocument(text).parse(manifestSchema);
-  return 'data' in parsed ? parsed.data : { problem: problemLines(manifestName, parsed.problems) };
+function whyNotTaken(entry: ClassEntry, attempt: Attempt | undefined, chosen: Attempt): string {
+  const problem =
+    attempt?.taken === undefined && attempt && 'problem' in attempt.node ? attempt.node.problem : undefined;
+  if (stemOf(entry.name) === chosen.entry.name)
+    return problem === undefined
+      ? 'it differs from its folder; remove the folder to grade the archive'
+      : 'it cannot be compared with its folder';
+  if (problem !== undefined) return problem;
+  const isEarlier = entry.upload?.uploaded !== chosen.entry.upload?.uploaded;
+  return isEarlier ? 'an earlier upload' : 'another upload of the same student';
+}
+
+/** Empty if there was no choice to make. */
+function selectionOf({ taken, isEmpty, entry }: Attempt, others: readonly string[]): readonly string[] {
+  const rest =
+    others.length === 0 ? [] : [`${isEmpty ? 'Handed in' : 'Not taken'}: ${shown(someNames(others))}`];
+  if (taken === undefined) return rest;
+  const isRenamed = entry.kind !== 'file' && ![manifestName, raftName].includes(basename(taken));
+  return isRenamed || rest.length > 0 ? [`Taken: ${shown(taken)}`, ...rest] : [];
+}
+
+/** A student's file name must not move the cursor of the instructor's terminal. */
+function shown(text: string): string {
+  return text.replaceAll(/[\p{Cc}\p{Zl}\p{Zp}]/gu, (character) => printableName(Buffer.from(character)));
+}
+
+function idOf({ path, name }: ClassEntry): string {
+  if (Buffer.byteLength(name) <= idBytesMax) return name;
+  const bytes = path.subarray(path.lastIndexOf('/') + 1);
+  return `${printableName(bytes.subarray(0, nameBytesKept))}~${hash('sha256', bytes).slice(0, 16)}`;
 }

@@ -3,21 +3,26 @@
  * folder, make links last, and drop the bits by which a program takes its owner's rights.
  */
 import { spawn } from 'node:child_process';
-import { existsSync } from 'node:fs';
-import { mkdtemp, rename, rm } from 'node:fs/promises';
+import { mkdir, open } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { buildLimits, BuildWatch } from '../../cluster/build-watch.ts';
 import { diskUseOf } from '../../cluster/process/disk-bytes.ts';
 import { LabError } from '../../lab-error.ts';
-import { makeFolder } from '../../make-folder.ts';
 import { FolderError, type FolderEntry } from '../../read-folder.ts';
 import { contentDigest } from './content-digest.ts';
+import { stemOf } from './file-names.ts';
+import { withUsableNames } from './legacy-names.ts';
+import { stageOnce } from './staging.ts';
 import { submissionLimits } from './submission.ts';
+import { withRawNames } from './zip-names.ts';
 
 type Command = readonly [program: string, ...parameters: string[]];
 interface Tool {
   readonly names: RegExp;
-  readonly command: (archive: string, into: string) => Command;
+  /** The first bytes of its archives, as Latin-1. They count for more than the name. */
+  readonly magic: RegExp;
+  /** @param scratch a path for a temporary file */
+  readonly command: (archive: string, into: string, scratch: string) => Promise<Command>;
   /** Its exit codes for an archive that is unpacked, perhaps with a warning. */
   readonly unpacked: readonly (number | null)[];
 }
@@ -28,19 +33,29 @@ const asGrader = ['--no-same-owner', '--no-same-permissions'];
 const tools: readonly Tool[] = [
   {
     names: /\.zip$/i,
+    magic: /^PK\p{Cc}{2}/u,
     // An empty password, since it would ask for one.
-    command: (archive, into) => ['unzip', '-qq', '-o', '-P', '', archive, '-d', into],
+    command: async (archive, into, scratch) => [
+      ...(['unzip', '-qq', '-o', '-P', ''] as const),
+      ...[await withRawNames(archive, scratch), '-d', into],
+    ],
     unpacked: [0, 1],
   },
   {
-    names: /\.(?:tar|tgz|tar\.(?:gz|bz2|xz|zst))$/i,
-    command: (archive, into) => ['tar', ...asGrader, '-xf', archive, '-C', into],
+    names: /\.(?:tar|tgz|tbz2?|txz|tar\.\w+)$/i,
+    magic: /^(?:\p{Cc}\x8B|.{257}ustar)/su,
+    command: (archive, into) => Promise.resolve(['tar', ...asGrader, '-xf', archive, '-C', into]),
     unpacked: [0],
   },
 ];
 
-/** Archives that somebody has to unpack by hand. */
-const others = /\.(?:rar|7z|gz|xz|bz2)$/i;
+const magicBytes = 262;
+const unsupportedMagic = /^(?:Rar!|7z\xBC\xAF)/;
+/** `unzip`'s exit code for a compression or encryption method that it lacks. */
+const unsupportedMethod = 81;
+/** Failures of the machine: no room, no decompressor, no permission, or too slow. */
+const machineFailure =
+  /No space left|disk full|quota exceeded|Cannot exec|Permission denied|did not end within/i;
 
 const limits = {
   ...buildLimits,
@@ -49,44 +64,52 @@ const limits = {
   files: submissionLimits.entriesMax,
 };
 
-export function isArchive(name: string): boolean {
-  return others.test(name) || tools.some(({ names }) => names.test(name));
-}
-
-/** `raft` for `raft.tar.gz` */
-export function withoutEnding(name: string): string {
-  return name.replace(/(?:\.tar)?\.\w+$/i, '');
-}
-
 /**
  * Resolves with the folder of its content. An archive is unpacked once.
- * @param archive is in `directory`; @param folder the place for the folders of all archives
- * @throws FolderError if the archive is the reason, and LabError `environment` if this machine is
+ * @param archive is in `directory`; @param staging the place for the folders of all archives
+ * @throws FolderError if the archive is the reason, and LabError `environment` if the lab or this machine is
  */
-export async function unpack(directory: string, archive: FolderEntry, folder: string): Promise<string> {
-  const name = basename(archive.path);
-  const tool = tools.find(({ names }) => names.test(name));
-  if (tool === undefined)
-    throw new FolderError(`${name} cannot be unpacked here. Hand in a zip or a tar.gz.`);
-  const to = join(folder, await contentDigest(directory, [archive]));
-  if (existsSync(to)) return to;
-  await makeFolder(folder);
-  const half = await mkdtemp(join(folder, '.half-'));
-  try {
-    await run(tool, join(directory, archive.path), half);
-    // Another grader may have been faster.
-    await rename(half, to).catch((error: unknown) => {
-      if (!existsSync(to)) throw error;
-    });
-    return to;
-  } finally {
-    await rm(half, { recursive: true, force: true });
-  }
+export async function unpack(directory: string, archive: FolderEntry, staging: string): Promise<string> {
+  const path = join(directory, archive.path);
+  const name = basename(path);
+  const tool = await toolFor(path);
+  if (tool === undefined) throw notUnpackedHere(name, 'the lab reads zip and tar archives');
+  return stageOnce(staging, `archive-${await contentDigest(directory, [archive])}`, async (scratch) => {
+    const raw = join(scratch, 'raw');
+    await mkdir(raw);
+    try {
+      await run(await tool.command(path, raw, join(scratch, 'patched.zip')), tool, name, raw);
+      return await withUsableNames(raw, join(scratch, 'renamed'));
+    } catch (cause) {
+      if (!(cause instanceof FolderError)) throw cause;
+      // A compressed file need not be a tar.
+      if (!tools.some(({ names }) => names.test(name))) throw notUnpackedHere(name, cause.message);
+      const message = `${name} cannot be unpacked: ${cause.message}. Pack it anew, and hand it in again.`;
+      throw new FolderError(message, { cause });
+    }
+  });
 }
 
-async function run({ command, unpacked }: Tool, archive: string, into: string): Promise<void> {
-  const [program, ...parameters] = command(archive, into);
-  const name = basename(archive);
+async function toolFor(archive: string): Promise<Tool | undefined> {
+  await using file = await open(archive);
+  const start = (await file.read(Buffer.alloc(magicBytes), 0, magicBytes, 0)).buffer.toString('latin1');
+  if (unsupportedMagic.test(start)) return undefined;
+  return tools.find(({ magic }) => magic.test(start)) ?? tools.find(({ names }) => names.test(archive));
+}
+
+function notUnpackedHere(name: string, why: string): LabError {
+  return new LabError(
+    'environment',
+    `${name} cannot be unpacked here: ${why}. Unpack it into a folder ${stemOf(name)} beside it, and grade again.`,
+  );
+}
+
+async function run(
+  [program, ...parameters]: Command,
+  { unpacked }: Tool,
+  name: string,
+  into: string,
+): Promise<void> {
   using watch = new BuildWatch(limits, new AbortController().signal, () => diskUseOf(into));
   const child = spawn(program, parameters, { stdio: ['ignore', 'ignore', 'pipe'] });
   child.stderr.on('data', (chunk: Buffer) => watch.write(chunk));
@@ -102,10 +125,11 @@ async function run({ command, unpacked }: Tool, archive: string, into: string): 
   });
   try {
     const problem = await watch.until(ended);
-    if (problem !== undefined)
-      throw new FolderError(
-        `${name} cannot be unpacked: ${problem.split('\n')[0]}. Pack it anew, and hand it in again.`,
-      );
+    if (problem === undefined) return;
+    const [line = problem] = problem.split('\n');
+    if (child.exitCode === unsupportedMethod)
+      throw notUnpackedHere(name, 'unzip lacks its compression method');
+    throw machineFailure.test(problem) ? notUnpackedHere(name, line) : new FolderError(line);
   } finally {
     child.kill('SIGKILL');
   }

@@ -1,0 +1,112 @@
+/** Sorts the entries of a class folder: each belongs to one student, or is passed over for a reason. */
+import { existsSync } from 'node:fs';
+import { lstat, readdir, realpath, stat } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import { LabError, messageOf } from '../../lab-error.ts';
+import { printableName } from '../../printable-name.ts';
+import type { FolderEntry } from '../../read-folder.ts';
+import { isArchive, isClutter, isManifest, stemOf } from './file-names.ts';
+import { uploadsAmong, type Upload } from './lms-names.ts';
+import { isGoFile, isRaftFile, readGoFile } from './raft-sources.ts';
+
+export interface ClassEntry {
+  /** Bytes: it need not be UTF-8. */
+  readonly path: Buffer;
+  /** Printable. */
+  readonly name: string;
+  readonly kind: 'folder' | 'archive' | 'file' | 'broken link' | 'special';
+  readonly upload?: Upload | undefined;
+}
+
+/** The entries of one student. */
+export type HandIn = readonly [ClassEntry, ...ClassEntry[]];
+
+export interface PassedOver {
+  readonly name: string;
+  readonly reason: string;
+}
+
+export interface ClassEntries {
+  /** In the order of their names. */
+  readonly handIns: readonly HandIn[];
+  readonly passedOver: readonly PassedOver[];
+}
+
+export interface ListOptions {
+  /** The folder for grades, as an absolute path. */
+  readonly out: string;
+  /** False in an unpacked archive, whose links could lead anywhere on the grader's machine. */
+  readonly followsLinks: boolean;
+}
+
+/** @throws LabError `usage` if the folder cannot be read */
+export async function listClass(
+  directory: string,
+  { out, followsLinks }: ListOptions,
+): Promise<ClassEntries> {
+  const names = await readdir(directory, { encoding: 'buffer' }).catch((cause: unknown) => {
+    throw new LabError('usage', `cannot read the submissions in ${directory}: ${messageOf(cause)}`, {
+      cause,
+    });
+  });
+  const uploads = uploadsAmong(names.map(printableName).filter((name) => !isClutter(name)));
+  const entries: ClassEntry[] = [];
+  const passedOver: PassedOver[] = [];
+  for (const name of names.toSorted((a, b) => Buffer.compare(a, b))) {
+    const found = await entryAt(Buffer.concat([Buffer.from(join(directory, '/')), name]), followsLinks);
+    const entry = { ...found, upload: uploads.get(found.name) };
+    const reason = await whyPassedOver(entry, out);
+    if (reason === undefined) entries.push(entry);
+    else passedOver.push({ name: entry.name, reason });
+  }
+  return { handIns: byStudent(entries), passedOver };
+}
+
+export async function entryAt(path: Buffer, followsLinks = true): Promise<ClassEntry> {
+  const name = printableName(Buffer.from(basename(path.toString('latin1')), 'latin1'));
+  const stats = await (followsLinks ? stat : lstat)(path).catch(() => undefined);
+  if (stats === undefined) return { path, name, kind: 'broken link' };
+  if (stats.isFile()) return { path, name, kind: isArchive(name) ? 'archive' : 'file' };
+  return { path, name, kind: stats.isDirectory() ? 'folder' : 'special' };
+}
+
+/** The file behind an entry, which may be a link. */
+export async function fileOf({ path }: ClassEntry): Promise<{ directory: string; entry: FolderEntry }> {
+  const file = await realpath(path);
+  const { size, mode } = await lstat(file);
+  const kind = (mode & 0o111) === 0 ? 'file' : 'program';
+  return { directory: dirname(file), entry: { path: basename(file), kind, bytes: size } };
+}
+
+async function whyPassedOver(entry: ClassEntry, out: string): Promise<string | undefined> {
+  const { path, name, kind, upload } = entry;
+  if (isClutter(name)) return 'hidden, or left by a tool or an operating system';
+  const has = (file: string): boolean => existsSync(join(path.toString(), file));
+  if (path.equals(Buffer.from(out)) || ['journal.jsonl', 'grades.csv', 'submissions'].every(has))
+    return 'the output of a grading';
+  if (kind === 'special') return 'a pipe, a socket, a device, or a link in an archive';
+  if (kind !== 'file' || upload !== undefined || isManifest(name) || (await mayBeRaft(entry)))
+    return undefined;
+  return 'neither a folder, an archive nor a Raft for a course';
+}
+
+/** A Go file that cannot be read counts, so that its student is listed with the reason. */
+async function mayBeRaft(loose: ClassEntry): Promise<boolean> {
+  if (!isGoFile(loose.name)) return false;
+  try {
+    const { directory, entry } = await fileOf(loose);
+    return isRaftFile({ ...(await readGoFile(directory, entry)), path: loose.name });
+  } catch {
+    return true;
+  }
+}
+
+/** An archive belongs to the folder of the same name: somebody has unpacked it. */
+function byStudent(entries: readonly ClassEntry[]): readonly HandIn[] {
+  const folders = new Map(entries.filter(({ kind }) => kind === 'folder').map((one) => [one.name, one]));
+  const groups = Map.groupBy(entries, (entry) => {
+    const owner = (entry.kind === 'archive' ? folders.get(stemOf(entry.name)) : undefined) ?? entry;
+    return owner.upload?.student ?? owner;
+  });
+  return [...groups.values()].flatMap(([first, ...rest]) => (first === undefined ? [] : [[first, ...rest]]));
+}

@@ -1,0 +1,162 @@
+/** Decides what the folder that the instructor named is: a class, a wrapper around one, or a single submission. */
+import { existsSync } from 'node:fs';
+import { readdir } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { usage } from '../../lab-error.ts';
+import { FolderError } from '../../read-folder.ts';
+import {
+  entryAt,
+  fileOf,
+  listClass,
+  type ClassEntries,
+  type ClassEntry,
+  type HandIn,
+  type ListOptions,
+} from './class-entries.ts';
+import { intendedName, isArchive, isBackup, isClutter, isManifest, manifestName } from './file-names.ts';
+import { studentsAmong } from './lms-names.ts';
+import { raftName } from './raft-sources.ts';
+import { unpack } from './unpack.ts';
+
+export interface ClassLayout extends ClassEntries {
+  /** How the folder was interpreted, unless it is a plain class. */
+  readonly reading: string | undefined;
+}
+
+export interface LayoutOptions {
+  readonly out: string;
+  readonly staging: string;
+  readonly single: boolean;
+}
+
+/** Folders in folders, as systems for courses and students pack them. */
+const depthMax = 5;
+/** Where the repositories of MIT's course and of TinyKV have the Raft. */
+const repositoryPaths = ['src/raft1', 'src/raft', 'raft1', 'raft'].map((folder) => join(folder, raftName));
+
+/** @throws LabError `usage` if there is nothing to grade */
+export async function layoutOf(
+  directory: string,
+  { out, staging, single }: LayoutOptions,
+): Promise<ClassLayout> {
+  const root = await entryAt(Buffer.from(resolve(directory)));
+  const asOne = (reading?: string): ClassLayout => ({ handIns: [[root]], passedOver: [], reading });
+  if (single && root.kind !== 'broken link' && root.kind !== 'special') return asOne();
+  const options = { out, followsLinks: root.kind !== 'archive' };
+  const folder = root.kind === 'archive' ? await unpackClass(root, staging) : resolve(directory);
+  const listed = await listClass(folder, options);
+  const sign = await signOfOneSubmission(folder, listed.handIns);
+  if (sign !== undefined)
+    return asOne(
+      `${directory} is read as one submission, because it has ${sign}. If it is a class, move that away.`,
+    );
+  const inner = await classInside(listed, options, staging, 0);
+  if (inner !== undefined) return inner;
+  if (
+    listed.handIns.some(([{ upload }]) => upload !== undefined) ||
+    (await holders(listed.handIns)).length > 0
+  )
+    return { ...listed, reading: undefined };
+  if (listed.handIns.length + listed.passedOver.length > 0 && !`${out}/`.startsWith(join(folder, '/')))
+    return asOne(
+      `${directory} is read as one submission, because nothing in it has a ${manifestName} or a ${raftName}.`,
+    );
+  throw usage(
+    `${directory} holds no submissions: expected folders or archives, each with a ${manifestName} or a raft.go (docs/submissions.md).`,
+  );
+}
+
+async function unpackClass(archive: ClassEntry, staging: string): Promise<string> {
+  const { directory, entry } = await fileOf(archive);
+  return unpack(directory, entry, staging).catch((error: unknown) => {
+    throw error instanceof FolderError ? usage(`${error.message} Or unpack it, and name its folder.`) : error;
+  });
+}
+
+/** The file that shows a folder to be one student's work, unless other students' nodes lie beside it. */
+async function signOfOneSubmission(folder: string, handIns: readonly HandIn[]): Promise<string | undefined> {
+  const names = handIns.flat().map(({ name }) => name);
+  if (studentsAmong(names) > 1) return undefined;
+  if (names.includes(manifestName)) return manifestName;
+  // The only folder of a class is a submission under its own name.
+  const inRepository =
+    handIns.length > 1 ? repositoryPaths.find((path) => existsSync(join(folder, path))) : undefined;
+  const sign = existsSync(join(folder, raftName)) ? raftName : (names.find(isNodeFile) ?? inRepository);
+  if (sign === undefined) return undefined;
+  const isOwn = (name: string): boolean =>
+    isNodeFile(name) || /^(?:src|raft1?|lab\w+-handin\..*)$/.test(name);
+  const strangers = (await holders(handIns)).filter(
+    ([{ name, kind }]) => !isOwn(name) && !isBackup(name) && (kind !== 'file' || sign !== raftName),
+  );
+  // One more node beside a raft.go is more likely an earlier attempt than a class of two.
+  return strangers.length <= (sign === raftName ? 1 : 0) ? sign : undefined;
+}
+
+/** The class inside the only folder or archive, as GitHub Classroom and Gradescope deliver it. */
+async function classInside(
+  outer: ClassEntries,
+  options: ListOptions,
+  staging: string,
+  depth: number,
+): Promise<ClassLayout | undefined> {
+  const [[wrapper, ...twins] = [], ...others] = outer.handIns;
+  if (wrapper === undefined || others.length > 0 || wrapper.upload !== undefined || depth === depthMax)
+    return undefined;
+  if (wrapper.kind !== 'folder' && wrapper.kind !== 'archive') return undefined;
+  const inside = { ...options, followsLinks: options.followsLinks && wrapper.kind === 'folder' };
+  // What cannot be opened is a submission, which reports the reason.
+  const folder =
+    wrapper.kind === 'folder'
+      ? wrapper.path.toString()
+      : await unpackClass(wrapper, staging).catch(() => undefined);
+  const listed = folder === undefined ? undefined : await listClass(folder, inside).catch(() => undefined);
+  if (
+    folder === undefined ||
+    listed === undefined ||
+    (await signOfOneSubmission(folder, listed.handIns)) !== undefined
+  )
+    return undefined;
+  const nodes = (await holders(listed.handIns)).filter(([{ name }]) => !isBackup(name));
+  // Deeper down, or in an archive, several nodes are one student's unless a system has named them.
+  const isClass =
+    studentsAmong(listed.handIns.flat().map(({ name }) => name)) > 1 ||
+    (depth === 0 && wrapper.kind === 'folder' && nodes.length > 1);
+  const found = isClass
+    ? { ...listed, reading: `The class is in ${wrapper.name}. If that is one student's work, pass --single.` }
+    : await classInside(listed, inside, staging, depth + 1);
+  if (found === undefined) return undefined;
+  const unpacked = twins.map(({ name }) => ({ name, reason: 'the folder of the same name is read instead' }));
+  return { ...found, passedOver: [...outer.passedOver, ...unpacked, ...found.passedOver] };
+}
+
+function isNodeFile(name: string): boolean {
+  return isManifest(name) || intendedName(name) === raftName;
+}
+
+/** Those that have a node or an archive, going by names. */
+async function holders(handIns: readonly HandIn[]): Promise<readonly HandIn[]> {
+  const found = [];
+  for (const handIn of handIns) {
+    const [{ kind, path }] = handIn;
+    const isPacked = handIn.some((entry) => entry.kind === 'archive' || entry.kind === 'file');
+    if (isPacked || (kind === 'folder' && (await holdsNode(path.toString(), depthMax)))) found.push(handIn);
+  }
+  return found;
+}
+
+async function holdsNode(folder: string, depth: number): Promise<boolean> {
+  if (depth === 0) return false;
+  const all = await readdir(folder, { withFileTypes: true }).catch(() => []);
+  const entries = all.filter(({ name }) => !isClutter(name));
+  const isNamedRaft = (name: string): boolean => /[-_ ]raft\.go$/.test(intendedName(name));
+  if (
+    entries.some(
+      (entry) =>
+        isNodeFile(entry.name) || isNamedRaft(entry.name) || (entry.isFile() && isArchive(entry.name)),
+    )
+  )
+    return true;
+  for (const entry of entries)
+    if (entry.isDirectory() && (await holdsNode(join(folder, entry.name), depth - 1))) return true;
+  return false;
+}

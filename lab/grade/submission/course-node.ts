@@ -1,0 +1,90 @@
+/** Makes a submission of a Raft for a course, which has no manifest. */
+import { hash } from 'node:crypto';
+import { basename, dirname, join } from 'node:path';
+import { readFolder, type FolderEntry } from '../../read-folder.ts';
+import { contentDigest } from './content-digest.ts';
+import { intendedName } from './file-names.ts';
+import { hasTinyKvModule, type Candidate } from './find-node.ts';
+import { areVersions, isGoFile, raftName, readPackage, type GoFile } from './raft-sources.ts';
+import { stageFiles } from './staging.ts';
+import { submissionLimits, type ManifestProblem } from './submission.ts';
+
+interface CourseChoice {
+  readonly directory: string;
+  readonly entries: readonly FolderEntry[];
+  readonly chosen: Candidate;
+  readonly candidates: readonly Candidate[];
+  readonly staging: string;
+}
+
+interface CourseNode {
+  readonly directory: string;
+  readonly digest: string;
+  readonly node: { readonly course: string } | ManifestProblem;
+  readonly others: readonly string[];
+}
+
+const withoutModule: ManifestProblem = {
+  problem:
+    'This is a Raft for TinyKV without its module: go.mod and proto/pkg/eraftpb are missing. Put its raft folder into a copy of TinyKV, and grade that.',
+  cause: 'lab',
+};
+
+/** If the main file has another name, or the package has copies of its files, a corrected copy is graded. */
+export async function courseNode({
+  directory,
+  entries,
+  chosen,
+  candidates,
+  staging,
+}: CourseChoice): Promise<CourseNode> {
+  const main = chosen.entry.path;
+  const course = dirname(main);
+  const node = chosen.kind === 'tinykv' && !hasTinyKvModule(entries) ? withoutModule : { course };
+  const sources = entries.filter(({ path }) => dirname(path) === course && isGoFile(basename(path)));
+  const copies = copiesAmong(await readPackage(directory, sources), main);
+  const others = copies.map((path) => `${path} (another version of a file that is graded)`);
+  if (copies.length === 0 && basename(main) === raftName)
+    return {
+      directory,
+      digest: digestOf(await contentDigest(directory, entries), chosen, candidates),
+      node,
+      others,
+    };
+  const files = entries
+    .filter(({ path, kind }) => kind !== 'link' && !copies.includes(path))
+    .map((entry) => ({ directory, entry, as: entry.path === main ? join(course, raftName) : entry.path }));
+  const staged = await stageFiles(files, staging);
+  const digest = await contentDigest(staged, await readFolder(staged, submissionLimits));
+  return { directory: staged, digest: digestOf(digest, chosen, candidates), node, others };
+}
+
+/** The files that would keep the package from compiling: `raft (1).go`, `util copy.go`, `raft_test (1).go`. */
+function copiesAmong(files: readonly GoFile[], main: string): string[] {
+  const order = ({ path }: GoFile): number => (path === main ? 0 : path.length);
+  const kept: GoFile[] = [];
+  const copies = [];
+  for (const file of files.toSorted((a, b) => order(a) - order(b))) {
+    const name = basename(file.path);
+    if (file.path !== main && (name.endsWith('_test.go') || !name.endsWith('.go'))) continue;
+    const isCopy =
+      name === raftName ||
+      intendedName(name).endsWith('_test.go') ||
+      kept.some((one) => areVersions(one, file));
+    if (file.path !== main && isCopy) copies.push(file.path);
+    else kept.push(file);
+  }
+  return copies;
+}
+
+/**
+ * A journal knows a submission by its digest, and earlier releases graded the least deep Raft of a folder. Where
+ * another one is selected, the digest differs, so that the results of the wrong Raft do not count for it.
+ */
+function digestOf(content: string, chosen: Candidate, candidates: readonly Candidate[]): string {
+  const depthOf = ({ entry }: Candidate): number => entry.path.split('/').length;
+  const isLeastDeep = candidates.every(
+    (one) => basename(one.entry.path) !== raftName || depthOf(one) >= depthOf(chosen),
+  );
+  return isLeastDeep ? content : hash('sha256', content + chosen.entry.path).slice(0, content.length);
+}

@@ -1,0 +1,63 @@
+/** What the name of a file or folder says about it. */
+
+export const manifestName = 'raft-lab.json';
+
+/** Folders that tools leave behind; they are no part of a submission. */
+export const leftOut: readonly string[] = ['.git', '__pycache__'];
+
+export function isLeftOut(name: string): boolean {
+  return leftOut.includes(name);
+}
+
+const clutter =
+  /^(?:\..*|__MACOSX|__pycache__|node_modules|Thumbs\.db|desktop\.ini|\$RECYCLE\.BIN|System Volume Information|lost\+found)$/is;
+
+/** Whether an entry is hidden, or made by an operating system or a tool. */
+export function isClutter(name: string): boolean {
+  return clutter.test(name);
+}
+
+const archiveExtension = /\.(?:zipx?|rar|7z|tar|tgz|tbz2?|txz|(?:tar\.)?(?:gz|bz2|xz|zst|lz|lzma))$/i;
+
+/** Includes formats that the lab cannot unpack: they are submissions all the same. */
+export function isArchive(name: string): boolean {
+  return archiveExtension.test(name);
+}
+
+/** `raft` for `raft.tar.gz` and `raft.go`. Other dots belong to the name, as in `first.last`. */
+export function stemOf(name: string): string {
+  return name.replace(isArchive(name) ? archiveExtension : /\.go$/i, '');
+}
+
+const backupWord =
+  /(?:^|[^a-z])(?:old|bak|backups?|copy|copie|copia|kopie|orig|prev|previous)(?:[^a-z]|$)|\(\d+\)$|~$|副本|备份|コピー/i;
+
+/** Whether a folder or an archive is named like a backup: `old`, `raft copy`, `raft.bak`, `raft (1).zip`. */
+export function isBackup(name: string): boolean {
+  return backupWord.test(stemOf(name));
+}
+
+/** What browsers and file managers append to the name of a second copy. */
+const copySuffix = /(?: ?\(\d+\)|(?: -)? (?:copy|副本|コピー)(?: \d+)?|[-_. ](?:old|bak|backup|copy)){1,3}$/i;
+
+/** The same for names that differ only in case, Unicode normalization, archive type, or the suffix of a copy. */
+export function looseKey(name: string): string {
+  return stemOf(name).normalize('NFKC').toLowerCase().replace(copySuffix, '');
+}
+
+/** `raft.go` for `Raft (1).go`, `raft-2.go` and `raft.go.txt`. */
+export function intendedName(name: string): string {
+  const [, stem = name, extension = ''] = /^(.+?)(\.\w+)(?:\.txt|\.rtf|\2)?$/is.exec(name) ?? [];
+  return `${stem.replace(copySuffix, '').replace(/[- ]\d+$/, '')}${extension}`.toLowerCase();
+}
+
+/** Whether a file is the manifest, or is meant to be: `Raft-Lab.json`, `raft-lab.json.txt`, `raft_lab (1).json`. */
+export function isManifest(name: string): boolean {
+  return /^raft[-_ ]?lab\.json$/.test(intendedName(name));
+}
+
+/** The first few names, for a message. */
+export function someNames(names: readonly string[], shownMax = 5): string {
+  const more = names.length > shownMax ? ` and ${names.length - shownMax} more` : '';
+  return `${names.slice(0, shownMax).join(', ')}${more}`;
+}

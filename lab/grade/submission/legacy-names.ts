@@ -1,0 +1,83 @@
+/** Gives the files of an unpacked archive UTF-8 names, and makes folders of the backslashes in them. */
+import { isUtf8 } from 'node:buffer';
+import { mkdir, readdir, rename } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { FolderError } from '../../read-folder.ts';
+
+interface Leaf {
+  /** Relative to the archive's root, as bytes. */
+  readonly path: Buffer;
+  readonly isFolder: boolean;
+}
+
+const slash = Buffer.from('/');
+
+/**
+ * Resolves with the folder that has the content under usable names: `from`, or else `to`.
+ * @throws FolderError if a name leads out of the folder, or two entries have one name
+ */
+export async function withUsableNames(from: string, to: string): Promise<string> {
+  const leaves = await leavesOf(from);
+  if (leaves.every(({ path }) => isUtf8(path) && !path.includes('\\'))) return from;
+  const decode = decoderFor(leaves.map(({ path }) => path).filter((path) => !isUtf8(path)));
+  const files = new Map<string, Buffer>();
+  const folders = new Set([to]);
+  for (const { path, isFolder } of leaves) {
+    // Decoding comes first: in Shift-JIS and GBK the second byte of a character may be a backslash.
+    const name = (isUtf8(path) ? path.toString() : decode(path)).replaceAll('\\', '/');
+    if (name.split('/').includes('..')) throw new FolderError('a name in it leads out of its folder');
+    const target = join(to, name);
+    if (isFolder || name.endsWith('/')) folders.add(target);
+    else if (files.has(target)) throw new FolderError('two of its files have the same name');
+    else {
+      files.set(target, path);
+      folders.add(dirname(target));
+    }
+  }
+  // All folders exist before the first link is moved, so nothing is written through a link.
+  for (const folder of folders) await mkdir(folder, { recursive: true });
+  for (const [target, path] of files)
+    await rename(Buffer.concat([Buffer.from(from), slash, path]), target).catch((cause: unknown) => {
+      if ((cause as NodeJS.ErrnoException).code !== 'EISDIR') throw cause;
+      throw new FolderError('a file and a folder in it have the same name', { cause });
+    });
+  return to;
+}
+
+/** Files, links and empty folders. */
+async function leavesOf(root: string): Promise<Leaf[]> {
+  const leaves: Leaf[] = [];
+  const open = [Buffer.alloc(0)];
+  for (let parent = open.pop(); parent !== undefined; parent = open.pop()) {
+    const folder = Buffer.concat([Buffer.from(root), slash, parent]);
+    const entries = await readdir(folder, { encoding: 'buffer', withFileTypes: true });
+    if (entries.length === 0) leaves.push({ path: parent, isFolder: true });
+    for (const entry of entries)
+      if (entry.isDirectory()) open.push(Buffer.concat([parent, entry.name, slash]));
+      else leaves.push({ path: Buffer.concat([parent, entry.name]), isFolder: false });
+  }
+  return leaves;
+}
+
+/** The upper half of code page 437, which `TextDecoder` lacks. */
+const cp437 =
+  'ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜ¢£¥₧ƒáíóúñÑªº¿⌐¬½¼¡«»░▒▓│┤╡╢╖╕╣║╗╝╜╛┐└┴┬├─┼╞╟╚╔╩╦╠═╬╧╨╤╥╙╘╒╓╫╪┘┌█▄▌▐▀αßΓπΣσµτΦΘΩδ∞φε∩≡±≥≤⌠⌡÷≈°∙·√ⁿ²■\u00A0';
+
+/**
+ * An archive does not name its code page, so it is guessed from all its names together. A wrong guess changes how a
+ * name looks, and nothing else.
+ */
+function decoderFor(names: readonly Buffer[]): (name: Buffer) => string {
+  const all = Buffer.concat(names.flatMap((name) => [name, slash]));
+  const fits = (encoding: string): boolean => {
+    const text = new TextDecoder(encoding).decode(all);
+    // Text in another code page gives invalid, half-width or private characters, or isolated ones.
+    return !/[\uFFFD\uFF61-\uFF9F\p{Co}]/u.test(text) && /[\u3040-\u30FF\u4E00-\u9FFF]{2}/.test(text);
+  };
+  const isGb2312 = all.every((byte) => byte < 0x80 || byte > 0xa0);
+  const encoding = (isGb2312 ? ['gbk', 'shift_jis'] : ['shift_jis', 'gbk']).find(fits);
+  if (encoding !== undefined) return (name) => new TextDecoder(encoding).decode(name);
+  if (all.every((byte) => byte < 0x80 || byte >= 0xc0)) return (name) => name.toString('latin1');
+  return (name) =>
+    name.toString('latin1').replaceAll(/[\x80-\xFF]/g, (one) => cp437.charAt(one.charCodeAt(0) - 0x80));
+}

@@ -1,0 +1,81 @@
+/**
+ * Recognizes the Go files of a Raft for MIT's course or TinyKV. The files are untrusted and are read in the grader's
+ * own process, so every pattern here takes linear time.
+ */
+import { readFile } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import type { FolderEntry } from '../../read-folder.ts';
+import { intendedName } from './file-names.ts';
+
+export const raftName = 'raft.go';
+/** Of a file, and about that of a package. They bound the time for comparing a package's files. */
+const sourceBytesMax = 2 ** 20;
+const packageFilesMax = 100;
+
+export interface GoFile {
+  readonly path: string;
+  readonly text: string;
+}
+
+/** Whether the name is that of a Go file, with or without the `.txt` that Windows hides. */
+export function isGoFile(name: string): boolean {
+  return /^[^._].*\.go(?:\.txt)?$/is.test(name);
+}
+
+/** The text is empty for a link, which is not followed, and for a file too large to be source code. */
+export async function readGoFile(directory: string, { path, kind, bytes }: FolderEntry): Promise<GoFile> {
+  const isRead = kind !== 'link' && bytes <= sourceBytesMax;
+  return { path, text: isRead ? await readFile(join(directory, path), 'utf8') : '' };
+}
+
+/** The Go files of one folder, as far as they are within the limits; `raft.go` always is. */
+export async function readPackage(directory: string, folder: readonly FolderEntry[]): Promise<GoFile[]> {
+  const isMain = ({ path }: FolderEntry): number => Number(basename(path) === raftName);
+  const files = [];
+  let characters = 0;
+  for (const entry of folder.toSorted((a, b) => isMain(b) - isMain(a)).slice(0, packageFilesMax)) {
+    if (characters > sourceBytesMax) break;
+    const file = await readGoFile(directory, entry);
+    characters += file.text.length;
+    files.push(file);
+  }
+  return files;
+}
+
+/** MIT's skeleton has its network in the package `labrpc`, and TinyKV its messages in `eraftpb`. */
+export function skeletonOf({ text }: GoFile): 'mit' | 'tinykv' | undefined {
+  if (/["`/]labrpc["`]/.test(text)) return 'mit';
+  return /\/proto\/pkg\/eraftpb["`]/.test(text) ? 'tinykv' : undefined;
+}
+
+/** Whether a file could be the `raft.go` under another name. The course's tester imports `labrpc` too. */
+export function isRaftFile(file: GoFile): boolean {
+  const name = intendedName(basename(file.path));
+  if (skeletonOf(file) === undefined || name.endsWith('_test.go')) return false;
+  if (name === raftName || declaresRaft(file)) return true;
+  return /^package raft\b/m.test(file.text) && !/(?:^|[-_])(?:config|server|test|proxy)\.go$/.test(name);
+}
+
+export function declaresRaft({ text }: GoFile): boolean {
+  return /^type Raft struct\b/m.test(text);
+}
+
+/** Whether `RequestVote` is still as MIT hands it out. */
+export function isSkeleton({ text }: GoFile): boolean {
+  return /\) RequestVote\([^)\n]{0,100}\) \{\s{0,20}\/\/ Your code here[^\n]{0,40}\s{0,20}\}/.test(text);
+}
+
+/** Whether two files of a package are versions of one file, so that Go would refuse to compile both. */
+export function areVersions(one: GoFile, other: GoFile): boolean {
+  if ([one, other].some(({ text }) => /^\/\/(?:go:build| \+build) /m.test(text))) return false;
+  if (declaresRaft(one) && declaresRaft(other)) return true;
+  if (intendedName(basename(one.path)) !== intendedName(basename(other.path))) return false;
+  const [ours, theirs] = [declarationsOf(one), declarationsOf(other)];
+  return ours.size === 0 || theirs.size === 0 || !ours.isDisjointFrom(theirs);
+}
+
+function declarationsOf({ text }: GoFile): ReadonlySet<string> {
+  const found = text.matchAll(/^(?:func|type|var|const) (?:\(\w{1,80} \*?(\w{1,80})\) )?(\w+)/gm);
+  const names = new Set(found.map(([, receiver = '', name = '']) => `${receiver}.${name}`));
+  return names.difference(new Set(['.init', '._']));
+}

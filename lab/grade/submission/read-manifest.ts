@@ -1,0 +1,30 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { decodeText, TextError } from 'porcupine-ts';
+import { LocatedDocument, problemLines } from '../../plan/located-document.ts';
+import type { FolderEntry } from '../../read-folder.ts';
+import { manifestSchema, type Submission } from './submission.ts';
+
+/** Two lines are usual. */
+const manifestBytesMax = 16 * 1_024;
+
+export async function readManifest(
+  directory: string,
+  { path, kind, bytes }: FolderEntry,
+): Promise<Submission['manifest']> {
+  if (kind === 'link')
+    return { problem: `${path} is a link, and links are not followed. Hand in the file itself.` };
+  if (bytes > manifestBytesMax)
+    return {
+      problem: `${path} has ${bytes} bytes, and may have ${manifestBytesMax}. Its fields are described in docs/grading.md.`,
+    };
+  let text;
+  try {
+    text = decodeText(await readFile(join(directory, path)), path);
+  } catch (error) {
+    if (error instanceof TextError) return { problem: error.message };
+    throw error;
+  }
+  const parsed = new LocatedDocument(text).parse(manifestSchema);
+  return 'data' in parsed ? parsed.data : { problem: problemLines(path, parsed.problems) };
+}

@@ -1,0 +1,24 @@
+import { join } from 'node:path';
+import { readFolder } from '../../read-folder.ts';
+import { contentDigest } from './content-digest.ts';
+import { isClutter } from './file-names.ts';
+import { submissionLimits } from './submission.ts';
+
+/** Whether two folders differ only in what unpacking changes: a folder around the files, their modes, and clutter. */
+export async function haveSameFiles(one: string, other: string): Promise<boolean> {
+  // A folder that cannot be read is reported as different.
+  const [ours, theirs] = await Promise.all(
+    [one, other].map((folder) => digestOfFiles(folder).catch(() => folder)),
+  );
+  return ours === theirs;
+}
+
+async function digestOfFiles(folder: string): Promise<string> {
+  const entries = await readFolder(folder, submissionLimits, isClutter);
+  const [top, ...more] = new Set(entries.map(({ path }) => path.replace(/(?<=\/).*/s, '')));
+  if (top?.endsWith('/') === true && more.length === 0) return digestOfFiles(join(folder, top));
+  return contentDigest(
+    folder,
+    entries.map((entry) => (entry.kind === 'program' ? { ...entry, kind: 'file' } : entry)),
+  );
+}

@@ -1,0 +1,147 @@
+/** Selects the node in a folder that was handed in, looking into its archives, and records what it left aside. */
+import { basename, dirname, join } from 'node:path';
+import { LabError, messageOf } from '../../lab-error.ts';
+import { FolderError, readFolder, type FolderEntry } from '../../read-folder.ts';
+import { courseNode } from './course-node.ts';
+import { contentDigest } from './content-digest.ts';
+import { isLeftOut, manifestName, someNames } from './file-names.ts';
+import { findCandidates, ownEntries, type Candidate } from './find-node.ts';
+import { studentsAmong } from './lms-names.ts';
+import { readManifest } from './read-manifest.ts';
+import { submissionLimits, type Manifest, type ManifestProblem } from './submission.ts';
+import { unpack } from './unpack.ts';
+
+export interface Selection {
+  /** The folder that is copied and built. */
+  readonly directory: string;
+  readonly digest: string;
+  /** A Raft for a course has no manifest, and so no name of its own. */
+  readonly node: Manifest | { readonly course: string } | ManifestProblem;
+  /** The file that makes it a node, as a path through the archives around it; undefined if there is none. */
+  readonly taken: string | undefined;
+  /** The other nodes and versions, each with the reason if there is one. */
+  readonly others: readonly string[];
+  /** Whether it was read, and nothing in it could be a node. */
+  readonly isEmpty: boolean;
+}
+
+/** Some systems pack what was packed already. */
+const nestingMax = 3;
+/** Of one folder or archive of the class: each may take a gigabyte when it is unpacked. */
+const archivesMax = 6;
+
+interface Search {
+  readonly staging: string;
+  readonly nesting: number;
+  readonly budget: { archives: number };
+}
+
+/**
+ * Never rejects: what cannot be read has a problem for its node.
+ * @param archive the archive in `directory` that was handed in, if not the folder itself was
+ */
+export function selectNode(directory: string, staging: string, archive?: FolderEntry): Promise<Selection> {
+  const search = { staging, nesting: 0, budget: { archives: archivesMax } };
+  if (archive !== undefined) return inArchive(directory, archive, search);
+  return inFolder(directory, search).catch((error: unknown) => unreadable(directory, error));
+}
+
+export function unreadable(directory: string, error: unknown): Selection {
+  const isExplained = error instanceof FolderError || error instanceof LabError;
+  const problem = isExplained ? error.message : `The folder cannot be read: ${messageOf(error)}`;
+  const node = error instanceof FolderError ? { problem } : { problem, cause: 'lab' as const };
+  return { directory, digest: 'unread', node, taken: undefined, others: [], isEmpty: false };
+}
+
+async function inArchive(directory: string, archive: FolderEntry, search: Search): Promise<Selection> {
+  try {
+    search.budget.archives -= 1;
+    if (search.nesting >= nestingMax) throw new FolderError('there are only archives in its archives');
+    if (search.budget.archives < 0)
+      throw new FolderError(`there are more than ${archivesMax} archives. Hand in one`);
+    const content = await unpack(directory, archive, search.staging);
+    return await inFolder(content, { ...search, nesting: search.nesting + 1 });
+  } catch (error) {
+    return unreadable(join(directory, archive.path), error);
+  }
+}
+
+async function inFolder(directory: string, search: Search): Promise<Selection> {
+  const entries = await readFolder(directory, submissionLimits, isLeftOut);
+  const without = async (node: ManifestProblem, isEmpty = false): Promise<Selection> => ({
+    ...{ directory, digest: await contentDigest(directory, entries), node },
+    ...{ taken: undefined, others: [], isEmpty },
+  });
+  const topNames = [...new Set(entries.map(({ path }) => path.replace(/\/.*/s, '')))];
+  if (!topNames.includes(manifestName) && studentsAmong(topNames) > 1)
+    return without({
+      problem: `It holds the files of ${studentsAmong(topNames)} students. Grade it as a class of its own.`,
+      cause: 'lab',
+    });
+  const groups = await findCandidates(directory, entries);
+  const candidates = groups.flat();
+  const failed = new Map<Candidate, Selection>();
+  for (const group of groups) {
+    const found = new Map<Candidate, Selection | undefined>();
+    for (const candidate of group) {
+      const inner =
+        candidate.kind === 'archive' ? await inArchive(directory, candidate.entry, search) : undefined;
+      if (inner === undefined || inner.taken !== undefined) found.set(candidate, inner);
+      else failed.set(candidate, inner);
+    }
+    const paths = [...found.keys()].map(({ entry }) => entry.path);
+    // Any of them may be the student's work, so a zero would be unfounded.
+    if (found.size > 1)
+      return without({ problem: `there are several nodes, ${someNames(paths)}. Hand in one`, cause: 'lab' });
+    // A backup does not stand in for an archive that could not be read.
+    if (found.size === 0 && group.some((one) => failed.get(one)?.isEmpty === false)) break;
+    for (const [chosen, inner] of found) {
+      const rest = candidates.filter((one) => one !== chosen && failed.get(one)?.isEmpty !== true);
+      const selection =
+        inner === undefined
+          ? await nodeAt(directory, entries, chosen, candidates, search)
+          : within(chosen.entry.path, inner);
+      return { ...selection, others: [...selection.others, ...rest.map(described)] };
+    }
+  }
+  const unread = [...failed.values()].find(({ isEmpty }) => !isEmpty);
+  if (unread !== undefined) return unread;
+  const [only, ...more] = failed;
+  if (only !== undefined && more.length === 0) return within(only[0].entry.path, only[1]);
+  const empty = await without({ problem: `there is no ${manifestName} in the folder` }, true);
+  return {
+    ...empty,
+    others: ownEntries(entries).map(({ path, kind }) => (kind === 'link' ? `${path} (a link)` : path)),
+  };
+}
+
+async function nodeAt(
+  directory: string,
+  entries: readonly FolderEntry[],
+  chosen: Candidate,
+  candidates: readonly Candidate[],
+  { staging }: Search,
+): Promise<Selection> {
+  const { path } = chosen.entry;
+  const found = { taken: path, isEmpty: false };
+  if (chosen.kind !== 'manifest')
+    return { ...found, ...(await courseNode({ directory, entries, chosen, candidates, staging })) };
+  const root = join(directory, dirname(path));
+  const inside = dirname(path) === '.' ? entries : await readFolder(root, submissionLimits, isLeftOut);
+  const node = await readManifest(root, { ...chosen.entry, path: basename(path) });
+  return { ...found, directory: root, digest: await contentDigest(root, inside), node, others: [] };
+}
+
+/** The same selection, with its paths as seen from outside the folder or archive `name`. */
+export function within(name: string, selection: Selection): Selection {
+  const { taken, others } = selection;
+  return {
+    ...selection,
+    taken: taken && `${name}/${taken}`,
+    others: others.map((path) => `${name}/${path}`),
+  };
+}
+
+function described({ entry, flaw }: Candidate): string {
+  return flaw === undefined ? entry.path : `${entry.path} (${flaw})`;
+}

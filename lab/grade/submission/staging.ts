@@ -1,0 +1,68 @@
+/** Folders that the lab makes of what was handed in: unpacked archives, and files that are gathered or renamed. */
+import { hash } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { chmod, copyFile, mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { makeFolder } from '../../make-folder.ts';
+import { FolderError, type FolderEntry } from '../../read-folder.ts';
+import { contentDigest } from './content-digest.ts';
+import { submissionLimits } from './submission.ts';
+
+export interface StagedFile {
+  readonly directory: string;
+  /** A regular file in `directory`. */
+  readonly entry: FolderEntry;
+  /** Its path in the new folder. */
+  readonly as: string;
+}
+
+/**
+ * Resolves with the folder `key` in `staging`, which appears whole or not at all.
+ * @param fill makes the content somewhere in a scratch folder, and resolves with its place
+ */
+export async function stageOnce(
+  staging: string,
+  key: string,
+  fill: (scratch: string) => Promise<string>,
+): Promise<string> {
+  const to = join(staging, key);
+  if (existsSync(to)) return to;
+  await makeFolder(staging);
+  const scratch = await mkdtemp(join(staging, '.half-'));
+  try {
+    const content = await fill(scratch);
+    // Other students' nodes must not read it.
+    await chmod(content, 0o700);
+    // Another grader may have been faster.
+    await rename(content, to).catch((error: unknown) => {
+      if (!existsSync(to)) throw error;
+    });
+    return to;
+  } finally {
+    await rm(scratch, { recursive: true, force: true });
+  }
+}
+
+/**
+ * Resolves with a folder that has copies of these files.
+ * @throws FolderError if they are larger than a submission may be
+ */
+export async function stageFiles(files: readonly StagedFile[], staging: string): Promise<string> {
+  const { bytesMax } = submissionLimits;
+  if (files.reduce((sum, { entry }) => sum + entry.bytes, 0) > bytesMax)
+    throw new FolderError(`Its files hold more than ${bytesMax / 2 ** 20} MiB. Hand in the sources only.`);
+  const contents = [];
+  for (const { directory, entry, as } of files) contents.push([as, await contentDigest(directory, [entry])]);
+  return stageOnce(
+    staging,
+    `files-${hash('sha256', JSON.stringify(contents)).slice(0, 16)}`,
+    async (scratch) => {
+      const folder = join(scratch, 'files');
+      for (const { directory, entry, as } of files) {
+        await mkdir(dirname(join(folder, as)), { recursive: true });
+        await copyFile(join(directory, entry.path), join(folder, as));
+      }
+      return folder;
+    },
+  );
+}
