@@ -183,7 +183,11 @@ function addMergeCommand(grade: Command, finish: (exitCode: number) => void): vo
 
 /** Prints a line for each submission. Returns the exit code: 0 if every point is decided. */
 function tellGrades(grades: readonly Grade[], out: string): number {
-  const lines = [...summaryLines(grades), '', `The class: ${join(out, 'index.html')}`];
+  const summary = summaryLines(grades).flatMap((line, at) => [
+    line,
+    ...(grades[at]?.selection ?? []).map((note) => `    ${note}`),
+  ]);
+  const lines = [...summary, '', `The class: ${join(out, 'index.html')}`];
   process.stdout.write(`${lines.join('\n')}\n`);
   return grades.every(isComplete) ? 0 : undecidedExitCode;
 }

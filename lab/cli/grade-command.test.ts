@@ -1,0 +1,46 @@
+/** The submission's manifest is invalid, so these gradings start no node. */
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { readdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { classFolder, raftGo, zipOf } from '../grade/submission/testdata/class-folder.ts';
+
+const folder = classFolder();
+const timeoutMs = 60_000;
+
+function grade(...flags: string[]) {
+  const lab = ['--conditions=raft-lab:source', join(import.meta.dirname, 'main.ts')];
+  const env = { ...process.env, XDG_STATE_HOME: folder.path('../state') };
+  const options = { env, encoding: 'utf8', timeout: timeoutMs } as const;
+  return spawnSync(
+    process.execPath,
+    [...lab, 'grade', folder.path(), '--out', folder.path('../grades'), ...flags],
+    options,
+  );
+}
+
+test(
+  '--list names the submissions, writes nothing, and exits with 3 if one cannot be graded',
+  async () => {
+    await folder.write({ 'a.zip': zipOf({ 'raft.go': raftGo() }), 'b.7z': '', 'notes.txt': '' });
+    const { stdout, status } = grade('--list');
+    expect(stdout).toMatch(/a\.zip\/raft\.go.*b\.7z.*notes\.txt/s);
+    expect(status).toBe(3);
+    expect(existsSync(folder.path('../grades'))).toBe(false);
+  },
+  timeoutMs,
+);
+
+test(
+  '--single gives one grade, and every output names what was taken',
+  async () => {
+    await folder.write({ 'node/raft-lab.json': '{}', 'old/raft-lab.json': '{}', 'report/design.md': '' });
+    const { stdout, stderr } = grade('--single');
+    expect(await readdir(folder.path('../grades/submissions'))).toEqual(['class']);
+    const output = (name: string) => readFile(folder.path(`../grades/submissions/class/${name}`), 'utf8');
+    for (const text of [stderr, stdout, await output('results.json'), await output('index.html')])
+      expect(text).toMatch(/class\/node\/raft-lab\.json.*class\/old\/raft-lab\.json/s);
+  },
+  timeoutMs,
+);
