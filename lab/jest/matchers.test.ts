@@ -102,7 +102,7 @@ describe('toBeLinearizable', () => {
         .build(),
       'the proxy is gone',
     ],
-    ['nobody was served', new RunBuilder({}).phase(0, 'start').build(), 'No operation was answered'],
+    ['nobody was served', new RunBuilder({}).phase(0, 'start').build(), 'no operation was answered'],
   ])('where %s it is undecided: it fails, and so does its opposite', (_name, run, reason) => {
     const history = historyOf(run);
     for (const message of [
@@ -138,7 +138,7 @@ describe('toHaveOneLeaderPerTerm', () => {
   test('without any leader it is undecided', () => {
     const history = historyOf(new RunBuilder({}).phase(0, 'start').status(50, 'n1', {}).build());
     expect(failing(() => expect(history).toHaveOneLeaderPerTerm())).toContain(
-      'undecided: No node ever claimed',
+      'undecided: Nothing was examined: no node claimed to lead',
     );
     expect(failing(() => expect(history).not.toHaveOneLeaderPerTerm())).toContain('undecided: ');
   });

@@ -1,9 +1,9 @@
 /** The matchers for a history. */
 import { expect } from '@jest/globals';
 import { usage } from '../lab-error.ts';
-import { doubt, property, type PropertyResult } from '../verdict/property.ts';
+import { doubt, requiredProperty, type PropertyResult } from '../verdict/property.ts';
 import { recoversFrom } from '../verdict/recovers.ts';
-import { claims, twoLeaders } from '../verdict/status/one-leader.ts';
+import { twoLeaders } from '../verdict/status/one-leader.ts';
 import { RuleAnswers } from './ask-rules.ts';
 import { describeFailure } from './describe-failure.ts';
 import { SmallTestResult } from './play-small-test.ts';
@@ -112,25 +112,14 @@ function linearizableIn(run: RunHistory): PropertyResult {
 }
 
 /** Election Safety alone (Raft §5.2), of everything that `status-promises` asks. */
-const oneLeaderPerTerm = property('one-leader-per-term', 'safety', (facts) => {
-  const findings = twoLeaders(facts);
-  if (findings.length > 0) return findings;
-  const led = claims(facts).map(({ node, term }) => `${node} in term ${term}`);
-  if (led.length > 0) return { holds: `One leader a term: ${led.join(', ')}.` };
-  return [
-    doubt(
-      'safety',
-      'No node ever claimed to lead in two answers of GET /status, so no term had a leader. A run with a leader would decide it.',
-    ),
-  ];
-});
+const oneLeaderPerTerm = requiredProperty('one-leader-per-term', 'safety', twoLeaders);
 
 /**
  * Counted from the end of the last fault. A test that heals by hand goes on afterwards, so that is earlier
  * than the end of its workload.
  */
 const recoversWithin = (withinMs: number) =>
-  property('recovers', 'liveness', (facts) => {
+  requiredProperty('recovers', 'liveness', (facts) => {
     const healed = facts.history.findLast(
       (event) => event.process === 'nemesis' && event.value.stage === 'over',
     );

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Browser, Page } from 'playwright-core';
+import { resultOf } from '../verdict/testdata/results.ts';
 import type { PropertyResult } from '../verdict/property.ts';
 import { judge, type Judgement } from '../verdict/verdict.ts';
 import { renderHtml } from './html.ts';
@@ -38,7 +39,7 @@ const pages: Readonly<Record<string, Judgement>> = {
     ...failing,
     verdict: 'pass',
     exitCode: 0,
-    properties: failing.properties.map((property) => ({ ...property, verdict: 'pass', evidence: [] })),
+    properties: failing.properties.map(({ name }) => resultOf(name, 'pass', 'safety')),
   },
 };
 

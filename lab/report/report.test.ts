@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, test } from '@jest/globals';
+import { resultOf } from '../verdict/testdata/results.ts';
 import type { PropertyResult } from '../verdict/property.ts';
 import { factsOf } from '../verdict/facts/facts.ts';
 import { judge, type Judgement } from '../verdict/verdict.ts';
@@ -19,7 +20,15 @@ const judgement = judge(bad);
 const results = renderResults(judgement, info);
 
 function withProperties(...properties: PropertyResult[]): Judgement {
-  return { ...judgement, verdict: 'undecided', exitCode: 3, properties, notJudged: [], coverage: [] };
+  return {
+    ...judgement,
+    verdict: 'undecided',
+    exitCode: 3,
+    properties,
+    notJudged: [],
+    skipped: [],
+    coverage: [],
+  };
 }
 
 describe('results.json', () => {
@@ -59,9 +68,7 @@ describe('results.json', () => {
 
 describe('junit.xml', () => {
   const one = (verdict: PropertyResult['verdict'], concern: PropertyResult['concern']): PropertyResult => ({
-    name: 'p',
-    verdict,
-    concern,
+    ...resultOf('p', verdict, concern),
     evidence: [{ summary: 'a < b & "c"\u0001', events: [], details: ['<x>'] }],
   });
   const xmlOf = (property: PropertyResult) => renderJunit(withProperties(property), results);

@@ -39,10 +39,10 @@ test.each(Object.values(records))('%s that cannot be read leaves the run open', 
   expect(evidence).toMatchObject([{ summary: expect.stringContaining(`${record} cannot be read`) }]);
 });
 
-test('a record of messages that is damaged counts up to there', async () => {
+test('a record of messages that is damaged is checked up to there, and does not pass', async () => {
   await appendFile(join(copy, records.messages), 'damaged\n');
   const { verdict, facts, notJudged } = await judged();
   expect(verdict).toBe('undecided');
   expect(facts.messages?.length).toBeGreaterThan(0);
-  expect(notJudged.map(({ name }) => name)).not.toContain('messages');
+  expect(notJudged.map(({ name }) => name)).toContain('messages');
 });

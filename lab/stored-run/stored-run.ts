@@ -104,7 +104,9 @@ async function readRecords(directory: string, history: readonly HistoryEvent[]) 
   let messages: readonly MessageLine[] | undefined;
   if (files.includes(messagesFile)) {
     const { passed, problem } = readMessages((await textOf(messagesFile)) ?? '');
-    messages = passed;
+    // The lines after a damaged one are missing like those after a gap.
+    const time = passed.at(-1)?.time ?? 0;
+    messages = problem === undefined ? passed : [...passed, { time, unheard: 'the line is damaged' }];
     if (problem !== undefined) unread.push(`nodes/${problem}`);
   }
   const results = await readStoredResults(directory);

@@ -1,7 +1,9 @@
 /** A node that ends without the lab's signal, or does not come up, has failed. */
+import { conclude } from '../check-outcome.ts';
 import type { HistoryEvent, NodeId } from '../history/history.ts';
 import { lastWords } from './last-words.ts';
 import { late, property, violation, type Finding } from './property.ts';
+import { runToTheEnd } from './skips.ts';
 import { nsPerMs, seconds } from './words.ts';
 
 /** How long the contract gives a node until `/status` answers 200. */
@@ -12,7 +14,7 @@ export const alive = property('alive', 'safety', (facts) => {
   /** The last time at which each node came up or went down. */
   const changedNs = new Map<NodeId, number>();
   // From the last phase on the lab takes everything down.
-  return facts.history.slice(0, facts.phases.get('stop')?.index).flatMap((event): Finding[] => {
+  const findings = facts.history.slice(0, facts.phases.get('stop')?.index).flatMap((event): Finding[] => {
     if (event.f === 'life') {
       if (event.value.state === 'down') goingDown.add(event.node);
       else goingDown.delete(event.node);
@@ -36,6 +38,8 @@ export const alive = property('alive', 'safety', (facts) => {
     const fromNs = Math.max(time - limitNs, changedNs.get(node) ?? 0);
     return [late({ ...facts, processorWaits: [] }, { fromNs, toNs: time }, limitNs, evidence)];
   });
+  const starts = [...facts.lives.values()].flat().length;
+  return { findings, ...conclude({ starts }, { reason: 'no node was started', remedy: runToTheEnd }) };
 });
 
 function exitEvidence({ node, time, index, value }: Extract<HistoryEvent, { f: 'exit' }>) {

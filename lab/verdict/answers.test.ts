@@ -20,7 +20,7 @@ describe('answers', () => {
       expect(result).toMatchObject({ verdict: 'fail', concern: 'safety' });
       expect(JSON.stringify(result)).toContain(bad.value.problem);
     }
-    expect(answers(new RunBuilder().allUp(1).build())).toMatchObject({ verdict: 'pass' });
+    expect(answers(new RunBuilder().allUp(1).build())).toHaveProperty('notJudged');
   });
 
   test('half an answer of a node that is being killed does not count', () => {
@@ -29,7 +29,7 @@ describe('answers', () => {
       .life(49, 'n1', 'down', 1)
       .observe(50, badStatus)
       .observe(50, badAnswer);
-    expect(answers(run.build())).toMatchObject({ verdict: 'pass' });
+    expect(answers(run.build())).toHaveProperty('notJudged');
   });
 
   test('an answer through a disturbed client link does not count, one through another node’s does', () => {
@@ -48,7 +48,7 @@ describe('answers', () => {
         )
         .observe(60, badAnswer)
         .build();
-    expect(answers(cutAt('n1'))).toMatchObject({ verdict: 'pass' });
+    expect(answers(cutAt('n1'))).toHaveProperty('notJudged');
     expect(answers(cutAt('n2'))).toMatchObject({ verdict: 'fail' });
   });
 });

@@ -1,7 +1,9 @@
 /** Every successful answer has the shape that the contract words: a bad one cannot be believed. */
+import { conclude } from '../check-outcome.ts';
 import type { HistoryEvent } from '../history/history.ts';
 import type { Facts } from './facts/facts.ts';
-import { property, violation } from './property.ts';
+import { allOf, property, violation, type Finding } from './property.ts';
+import { runToTheEnd } from './skips.ts';
 import { nsPerMs, seconds } from './words.ts';
 
 /** How much of a bad body is shown. */
@@ -9,9 +11,27 @@ const bodyCharactersMax = 300;
 
 type BadAnswer = Extract<HistoryEvent, { f: 'bad-status' | 'bad-answer' }>;
 
-export const answers = property('answers', 'safety', (facts) =>
-  facts.history
-    .filter((event): event is BadAnswer => event.f === 'bad-status' || event.f === 'bad-answer')
+export const answers = property('answers', 'safety', (facts) => {
+  const responses = facts.operations.filter(({ outcome }) => outcome === 'ok').length;
+  const nothing = (reason: string) => ({ reason, remedy: 'Check the node with "raft-lab doctor".' });
+  return allOf(
+    {
+      status: {
+        findings: malformed(facts, 'bad-status'),
+        ...conclude({ statuses: facts.polls.length }, nothing('no node answered GET /status')),
+      },
+      registers: {
+        findings: malformed(facts, 'bad-answer'),
+        ...conclude({ responses }, nothing('no operation succeeded')),
+      },
+    },
+    { reason: 'no node sent a successful response', remedy: runToTheEnd },
+  );
+});
+
+function malformed(facts: Facts, kind: BadAnswer['f']): Finding[] {
+  return facts.history
+    .filter((event): event is BadAnswer => event.f === kind)
     .filter((event) => !isCutShort(event, facts))
     .map(({ f, node, time, index, value }) => {
       const request = f === 'bad-status' ? 'GET /status' : value.request;
@@ -20,8 +40,8 @@ export const answers = property('answers', 'safety', (facts) =>
         events: [index],
         details: [`it answered: ${value.body.slice(0, bodyCharactersMax)}`],
       });
-    }),
-);
+    });
+}
 
 /** A kill or a cut may shorten an answer without a length unseen: that is the lab's doing. */
 function isCutShort({ f, node, time }: BadAnswer, { plan, lives, steps }: Facts): boolean {

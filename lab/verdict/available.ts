@@ -3,13 +3,15 @@
  * (`facts/majorities.ts`) and every node of the majority was asked, since one node may refuse a request that
  * another serves.
  */
+import { conclude } from '../check-outcome.ts';
 import type { NodeId } from '../history/history.ts';
 import type { Operation } from '../history/operations.ts';
 import { answerOf, lastLineOf, nodesAsked } from './describe-operation.ts';
 import type { Facts } from './facts/facts.ts';
 import type { Span } from './facts/periods.ts';
-import { majorityUnknown, servingStretches, type Serving } from './facts/majorities.ts';
-import { late, property, type Evidence, type Finding } from './property.ts';
+import { servingStretches, type Serving } from './facts/majorities.ts';
+import { allOf, late, notApplicable, property, type Check, type Evidence, type Finding } from './property.ts';
+import { voterSetUnknown } from './skips.ts';
 import { counted, listed, nsPerMs, seconds } from './words.ts';
 
 const leastGraceMs = 5_000;
@@ -22,26 +24,36 @@ interface Service {
   readonly kind: (typeof kinds)[number];
   readonly stretch: Serving;
   readonly operations: readonly Operation[];
+  /** Whether operations succeeded throughout the stretch, with no gap longer than the grace. */
   readonly isServed: boolean;
   /** Times longer than the grace without one served operation. */
   readonly silences: readonly Span[];
 }
 
 export const available = property('available', 'liveness', (facts) => {
-  if (facts.plan.othersChangeVoters === true) return { notJudged: majorityUnknown };
+  if (facts.plan.othersChangeVoters === true) return notApplicable(voterSetUnknown);
   const graceNs = graceMs(facts) * nsPerMs;
   const services = servicesIn(facts, graceNs);
-  const findings = services.flatMap((service) => findingsOn(facts, service, graceNs));
-  if (findings.length > 0) return findings;
-  const judged = services.filter(({ isServed }) => isServed);
-  if (judged.length === 0)
+  const unasked = {
+    reason: `no undisturbed majority was asked for longer than ${seconds(graceNs)}, which is what an election may take`,
+    remedy: 'Run longer, or leave that much time between two faults of the plan.',
+  };
+  const checkOf = (kind: Service['kind'], unit: string): Check => {
+    const ofKind = services.filter((service) => service.kind === kind);
     return {
-      notJudged: `no undisturbed majority was asked for longer than ${seconds(graceNs)}, which is what an election may take`,
+      findings: ofKind.flatMap((service) => findingsOn(facts, service, graceNs)),
+      ...conclude({ [unit]: ofKind.filter(({ isServed }) => isServed).length }, unasked),
     };
-  const judgedNs = judged.reduce((sum, { stretch: { fromNs, toNs } }) => sum + toNs - fromNs, 0);
-  const stretches = new Set(services.map(({ stretch }) => stretch)).size;
+  };
+  const served = [...new Set(services.filter(({ isServed }) => isServed).map(({ stretch }) => stretch))];
+  const servedNs = served.reduce((sum, { fromNs, toNs }) => sum + toNs - fromNs, 0);
   return {
-    holds: `Undisturbed majorities served through ${stretches === 1 ? 'one stretch' : `${stretches} stretches`} longer than ${seconds(graceNs)}, ${seconds(judgedNs / 2)} in all.`,
+    ...allOf(
+      { reads: checkOf(kinds[0], 'read intervals'), writes: checkOf(kinds[1], 'write intervals') },
+      unasked,
+    ),
+    skipKind: services.length === 0 ? 'not-applicable' : 'not-checked',
+    holds: `Undisturbed majorities served through ${served.length === 1 ? 'one stretch' : `${served.length} stretches`} longer than ${seconds(graceNs)}, ${seconds(servedNs)} in all.`,
   };
 });
 
@@ -70,10 +82,9 @@ function servicesIn(facts: Facts, graceNs: number): Service[] {
     return kinds.map((kind) => {
       const operations = through.filter(({ f }) => (f === 'read') === (kind === 'read'));
       const served = servedTimes(operations, stretch);
-      const silences = silencesOf(stretch, served, graceNs).filter((silence) =>
-        everyVoterAsked(stretch, silence, operations, graceNs),
-      );
-      return { kind, stretch, operations, isServed: served.length > 0, silences };
+      const gaps = silencesOf(stretch, served, graceNs);
+      const silences = gaps.filter((gap) => everyVoterAsked(stretch, gap, operations, graceNs));
+      return { kind, stretch, operations, isServed: gaps.length === 0, silences };
     });
   });
 }

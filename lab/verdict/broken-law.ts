@@ -2,7 +2,7 @@
 import type { HistoryEvent } from '../history/history.ts';
 import type { Cause } from './cause/cause.ts';
 import type { BrokenLaw } from './law.ts';
-import type { UnjudgedProperty, PropertyResult } from './property.ts';
+import { skippedProperty, type PropertyResult, type UnjudgedProperty } from './property.ts';
 import { ruleInWords } from './rules/raft-rules.ts';
 import { seconds } from './words.ts';
 
@@ -22,7 +22,11 @@ export function withLaw(
     { name: law, verdict: 'fail', concern: 'safety', evidence },
     ...results.map((result) =>
       isConsequence(result)
-        ? { name: result.name, notJudged: 'the simulator ends a node that breaks a law' }
+        ? skippedProperty(
+            result.name,
+            { reason: 'the simulator ends a node that breaks a law', remedy: 'Fix that violation first.' },
+            'not-checked',
+          )
         : result,
     ),
   ];

@@ -1,8 +1,9 @@
 /** Bounds each node's bytes so generously that only a node which repeats itself endlessly exceeds them. */
+import { conclude } from '../check-outcome.ts';
 import type { NodeId } from '../history/history.ts';
 import { waitsToldEveryMs } from '../history/hold-ups.ts';
 import type { Facts } from './facts/facts.ts';
-import { doubt, property, violation } from './property.ts';
+import { doubt, notApplicable, overloaded, property, violation } from './property.ts';
 
 /** Room for each operation, at each node: some hundred times an entry with its acknowledgement. */
 const bytesPerOperation = 32 * 1_024;
@@ -17,7 +18,11 @@ export const budget = property('budget', 'safety', (facts) => {
     return [
       doubt('safety', 'The lab recorded no usage, so the bytes are not known. A whole run would decide it.'),
     ];
-  if (sent.bytes.size === 0) return { notJudged: 'this cluster does not count the bytes between nodes' };
+  if (sent.bytes.size === 0)
+    return notApplicable({
+      reason: 'this cluster does not count the bytes between nodes',
+      remedy: 'Run with --cluster process.',
+    });
   const answered = facts.operations.filter(({ outcome }) => outcome === 'ok').length;
   const bound = answered * bytesPerOperation + (facts.endNs / 1e9) * bytesPerSecond;
   const tell = ([node, bytes]: readonly [NodeId, number]): string =>
@@ -25,17 +30,26 @@ export const budget = property('budget', 'safety', (facts) => {
   const over = [...sent.bytes].filter(([, bytes]) => bytes > bound);
   const waitedMs = facts.processorWaits.reduce((sum, { ms }) => sum + Math.min(ms, waitsToldEveryMs), 0);
   const wasBusy = waitedMs * 1e6 > busyShare * facts.endNs;
-  if (over.length > 0)
-    return over.map((one) => {
-      const summary = `Expected at most ${kibibytes(bound)} KiB (${bytesPerOperation} bytes an operation and ${bytesPerSecond} a second), but ${tell(one)}.`;
-      return wasBusy
-        ? doubt('safety', `${summary} But the machine was busy. Run again on one with less load.`, [
-            sent.index,
-          ])
-        : violation({ summary, events: [sent.index] });
-    });
+  const findings = over.map((one) => {
+    const summary = `Expected at most ${kibibytes(bound)} KiB (${bytesPerOperation} bytes an operation and ${bytesPerSecond} a second), but ${tell(one)}.`;
+    return wasBusy
+      ? overloaded('safety', `${summary} But the machine was busy. Run again on one with less load.`, [
+          sent.index,
+        ])
+      : violation({ summary, events: [sent.index] });
+  });
   const most = [...sent.bytes].reduce((a, b) => (b[1] > a[1] ? b : a));
-  return { holds: `${tell(most)}.`, events: [sent.index] };
+  const bytes = [...sent.bytes.values()].reduce((sum, count) => sum + count, 0);
+  return {
+    findings,
+    ...conclude(
+      { bytes },
+      { reason: 'no node sent a byte to another', remedy: 'Run with two nodes or more.' },
+    ),
+    skipKind: facts.plan.nodes.length === 1 ? 'not-applicable' : 'not-checked',
+    holds: `${tell(most)}.`,
+    events: [sent.index],
+  };
 });
 
 /** The bytes that each node has sent, and the last line about them. A restart resets a node's counter. */

@@ -16,9 +16,9 @@ test('a node without the feature is not judged', () => {
   expect(compaction(new RunBuilder().allUp(1).status(10, 'n1', {}).build())).toHaveProperty('notJudged');
 });
 
-test('a log that grows to ten times the threshold fails, a shorter one passes', () => {
+test('a log that grows to ten times the threshold fails, a shorter one passes once it was compacted', () => {
   expect(compaction(said(1_001, 0))).toMatchObject({ verdict: 'fail' });
-  expect(compaction(said(1_000, 0))).toMatchObject({ verdict: 'pass' });
+  expect(compaction(said(1_000, 0))).toHaveProperty('notJudged');
   expect(compaction(said(90_000, 89_900))).toMatchObject({ verdict: 'pass' });
 });
 

@@ -2,11 +2,22 @@
  * A node that takes snapshots (feature `snapshot`) keeps its log short: the number of applied entries behind
  * the last snapshot stays bounded, and so does the disk. A node that needs compacted entries is brought back.
  */
+import { conclude } from '../check-outcome.ts';
 import type { NodeId } from '../history/history.ts';
 import { graceNs } from './facts/calm.ts';
 import { votersAt, type Facts } from './facts/facts.ts';
 import type { Poll } from './facts/polls.ts';
-import { doubt, late, property, violation, type Finding } from './property.ts';
+import {
+  allOf,
+  doubt,
+  late,
+  notApplicable,
+  property,
+  violation,
+  type Check,
+  type Finding,
+} from './property.ts';
+import { withoutFeature } from './skips.ts';
 import { listed, seconds } from './words.ts';
 
 /** A node compacts after "about" the planned number of entries: under load it may be this many times late. */
@@ -18,18 +29,40 @@ const bytesPerEntry = 128 * 1_024;
 
 export const compaction = property('compaction', 'safety', (facts) => {
   const { features, finalVoters, pollsByNode } = facts;
-  if (!features.has('snapshot')) return { notJudged: 'no node lists the feature "snapshot"' };
+  if (!features.has('snapshot')) return notApplicable(withoutFeature('snapshot'));
   const able = finalVoters
     .flatMap((voter) => pollsByNode.get(voter)?.at(-1) ?? [])
     .filter(({ status }) => status.features.includes('snapshot'));
   const behind = leftBehind(facts);
-  const findings = [...longLogs(facts, able), ...fullDisks(facts), ...notBroughtBack(facts, behind)];
-  if (findings.length > 0) return findings;
+  const back = behind.filter((one) => isBack(facts, one));
+  const tooFew = {
+    reason: 'no node applied enough entries to need a snapshot',
+    remedy: 'Run longer, or with a higher --rate.',
+  };
+  // A log that is still within the bound without any snapshot says nothing about compaction.
+  const logs = able.filter(({ status }) => (status.snapshotIndex ?? 0) > 0).length;
+  const noneBehind = {
+    reason: 'no node was seen to need a snapshot after a fall-behind fault',
+    remedy: 'Add fall-behind faults to the plan, or run longer.',
+  };
+  const checks = allOf(
+    {
+      'log-bound': { findings: longLogs(facts, able), ...conclude({ logs }, tooFew) },
+      'disk-bound': diskBound(facts),
+      'catch-up': {
+        findings: notBroughtBack(facts, behind),
+        ...conclude({ 'catch-ups': back.length }, noneBehind),
+      },
+    },
+    tooFew,
+  );
+  if (checks.findings.length > 0) return checks;
   if (able.length === 0)
-    return {
-      notJudged:
+    return notApplicable({
+      reason:
         'which configuration was in force at the end is uncertain, so no node certainly had to keep its log short; no disk outgrew its bound',
-    };
+      remedy: 'Run again, or without membership faults.',
+    });
   if (able.every(({ status }) => status.appliedIndex === undefined || status.snapshotIndex === undefined))
     return [
       doubt(
@@ -38,12 +71,11 @@ export const compaction = property('compaction', 'safety', (facts) => {
         able.map(({ index }) => index),
       ),
     ];
-  const back = behind.filter((one) => isBack(facts, one));
   return {
-    holds:
-      back.length === 0
-        ? 'No node that was left behind what the others had compacted had to be back.'
-        : `Left behind what the others had compacted, and back again: ${listed(back.map(({ node }) => node))}.`,
+    ...checks,
+    ...(back.length > 0 && {
+      holds: `Left behind what the others had compacted, and back again: ${listed(back.map(({ node }) => node))}.`,
+    }),
     events: behind.map(({ index }) => index),
   };
 });
@@ -59,11 +91,13 @@ function longLogs({ plan: { snapshotEntries } }: Facts, polls: readonly Poll[]):
   });
 }
 
-function fullDisks({ plan, history }: Facts): Finding[] {
+function diskBound({ plan, history }: Facts): Check {
   const usage = history.findLast((event) => event.f === 'usage');
-  if (usage === undefined) return [];
+  const unmeasured = { reason: 'no disk usage was recorded', remedy: 'Run with --cluster process.' };
+  if (usage === undefined) return { findings: [], skipped: unmeasured };
   const bound = diskBytesMin + plan.snapshotEntries * toleratedThresholds * bytesPerEntry;
-  return Object.entries(usage.value.diskBytes)
+  const disks = Object.entries(usage.value.diskBytes);
+  const findings = disks
     .filter(([, bytes]) => bytes > bound)
     .map(([node, bytes]) =>
       violation({
@@ -71,6 +105,7 @@ function fullDisks({ plan, history }: Facts): Finding[] {
         events: [usage.index],
       }),
     );
+  return { findings, ...conclude({ disks: disks.length }, unmeasured) };
 }
 
 function mebibytes(bytes: number): number {

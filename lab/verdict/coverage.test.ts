@@ -140,7 +140,7 @@ describe('coverage', () => {
     });
 
     test('is not missed if every leader stepped down in time, unless the lab stood still', () => {
-      expect(coverage(run(20, 'n1').build())).toMatchObject({ verdict: 'pass' });
+      expect(coverage(run(20, 'n1').build())).toHaveProperty('notJudged');
       expect(coverage(run(20, 'n1').lag(85, 300).build())).toMatchObject({ verdict: 'undecided' });
     });
   });
@@ -239,7 +239,7 @@ describe('coverage', () => {
     // A node that does not count its installs loses a diagnosis, not a verdict.
     expect(lacking(['snapshot'])).toEqual(['fault:kill']);
     const without = new RunBuilder(needs('fault:membership')).status(5, 'n1', {}).build();
-    expect(coverage(without)).toMatchObject({ verdict: 'pass' });
+    expect(coverage(without)).toHaveProperty('notJudged');
     // If no node was heard, its features are unknown.
     expect(coverage(new RunBuilder(needs('fault:membership')).build())).toMatchObject({
       verdict: 'undecided',

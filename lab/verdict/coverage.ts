@@ -13,6 +13,7 @@
  *
  * A need that depends on a feature which no node lists is not judged.
  */
+import { conclude } from '../check-outcome.ts';
 import type { NodeId } from '../history/history.ts';
 import { hasWritten, type Operation } from '../history/operations.ts';
 import { needsOfFault } from '../plan/needs-of-fault.ts';
@@ -21,7 +22,7 @@ import { factsOf, type Facts, type Run } from './facts/facts.ts';
 import type { Span } from './facts/periods.ts';
 import { strikes, type StepTimes } from './facts/steps.ts';
 import { describeNeed, lackingFor } from './needs.ts';
-import { doubt, property } from './property.ts';
+import { doubt, notApplicable, property } from './property.ts';
 
 export interface CoverageCount {
   readonly name: string;
@@ -29,12 +30,18 @@ export interface CoverageCount {
   readonly seen: number;
   /** The reason why this does not count, if the nodes lack a feature for it. */
   readonly notJudged?: string;
+  /** How to make it count; present with `notJudged`. */
+  readonly remedy?: string;
 }
 
 export const coverage = property('coverage', 'coverage', (facts) => {
   const counts = coverageCounts(facts);
-  if (counts.length === 0) return { notJudged: 'the plan names nothing that must be seen' };
-  return counts.filter(isLacking).map(({ name, needed, seen }) => {
+  if (counts.length === 0)
+    return notApplicable({
+      reason: 'the plan names nothing that must be seen',
+      remedy: 'List requirements under "coverage" in the plan (docs/plan.md).',
+    });
+  const findings = counts.filter(isLacking).map(({ name, needed, seen }) => {
     const skipped = facts.steps
       .filter(({ fault, last }) => last.value.stage === 'skipped' && wouldShow(fault, name))
       .map(({ last }) => last);
@@ -47,6 +54,18 @@ export const coverage = property('coverage', 'coverage', (facts) => {
       skipped.map(({ index }) => index),
     );
   });
+  const skippedChecks = counts.flatMap(({ name, notJudged: reason, remedy = '' }) =>
+    reason === undefined ? [] : [{ name, reason, remedy }],
+  );
+  const unmeetable = {
+    reason: 'none of the requirements of the plan can be met here',
+    remedy: 'Use a plan whose faults these nodes and this machine support.',
+  };
+  return {
+    findings,
+    skippedChecks,
+    ...conclude({ requirements: counts.length - skippedChecks.length }, unmeetable),
+  };
 });
 
 export function isLacking({ needed, seen, notJudged }: CoverageCount): boolean {
@@ -73,8 +92,8 @@ export function coverageCounts(facts: Facts): CoverageCount[] {
   const counts = seenCounts(facts);
   return facts.plan.coverage.map(({ name, atLeast }) => {
     const count = { name, needed: atLeast, seen: counts.get(name) ?? 0 };
-    const notJudged = isLacking(count) ? lackingFor(facts, name) : undefined;
-    return notJudged === undefined ? count : { ...count, notJudged };
+    const skip = isLacking(count) ? lackingFor(facts, name) : undefined;
+    return skip === undefined ? count : { ...count, notJudged: skip.reason, remedy: skip.remedy };
   });
 }
 

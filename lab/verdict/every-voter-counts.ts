@@ -3,12 +3,14 @@
  * needed for some quorum. This property asks whether the reads were served; whether their values are right is
  * the business of `linearizable`.
  */
+import { conclude } from '../check-outcome.ts';
 import { isQuorum, possibleVoters } from '../history/configurations.ts';
 import type { NodeId } from '../history/history.ts';
 import { answerOf, lastLineOf, nodesAsked } from './describe-operation.ts';
 import type { Facts } from './facts/facts.ts';
 import type { Span } from './facts/periods.ts';
-import { doubt, late, property, type Finding } from './property.ts';
+import { doubt, late, notApplicable, property, type Finding } from './property.ts';
+import { runToTheEnd } from './skips.ts';
 import { listed, nsPerMs, seconds } from './words.ts';
 
 /** A time of the final reads during which the same nodes were cut off. */
@@ -20,17 +22,22 @@ interface Round extends Span {
 export const everyVoterCounts = property('every-voter-counts', 'liveness', (facts) => {
   const { finalVoters: voters, operations } = facts;
   if ((voters.length - 1) * 2 <= voters.length)
-    return { notJudged: `with ${voters.length} voters none can be cut off and leave a majority` };
+    return notApplicable({
+      reason: `with ${voters.length} voters none can be cut off and leave a majority`,
+      remedy: 'Run with three voters or more.',
+    });
   const keys = [...new Set(operations.map(({ key }) => key))].toSorted();
   if (keys.length === 0) return [doubt('liveness', 'No key was ever written or read.')];
   const rounds = roundsOf(facts);
   const uncut = voters.filter((voter) => !rounds.some(({ cut }) => cut.includes(voter)));
-  return [
+  const findings = [
     ...uncut.map((voter) =>
       doubt('liveness', `${voter} was never cut off for the final reads. A whole run would decide it.`),
     ),
     ...rounds.flatMap((round) => judgeRound(facts, round, keys)),
   ];
+  const unread = { reason: 'the run had no final reads', remedy: runToTheEnd };
+  return { findings, ...conclude({ 'final reads': rounds.length * keys.length }, unread) };
 });
 
 function roundsOf({ history, phases, endNs }: Facts): Round[] {

@@ -66,7 +66,10 @@ describe('linearizable', () => {
       .read(null, at(1, 'n2', 30, 40))
       .read('a', at(1, 'n2', 50, 60));
     expect(linearizable(late.build())).toMatchObject({ verdict: 'pass' });
-    const never = new RunBuilder().write('a', lost).read(null, at(1, 'n2', 30, 40));
+    const never = new RunBuilder()
+      .write('a', lost)
+      .read(null, at(1, 'n2', 30, 40))
+      .write('b', at(1, 'n2', 50, 60));
     expect(linearizable(never.build())).toMatchObject({ verdict: 'pass' });
   });
 

@@ -1,24 +1,18 @@
 /** Whether some order explains all answers: each operation takes effect between its call and its answer. */
 import { checkRegisters } from '@raft-lab/workloads';
 import type { PartitionResult, Wording } from 'porcupine-ts';
-import { isClientEvent, type Operation } from '../history/operations.ts';
+import { conclude } from '../check-outcome.ts';
+import { hasWritten, isClientEvent, type Operation } from '../history/operations.ts';
 import { ruleOfAnswers } from './cause/wrong-answer.ts';
 import { attemptsOf, describeOperation, nodeOf } from './describe-operation.ts';
 import type { Facts } from './facts/facts.ts';
 import { operationTimes, type TimeText } from './operation-times.ts';
-import { doubt, property, violation, type Evidence } from './property.ts';
+import { doubt, requiredProperty, violation, type Evidence } from './property.ts';
 
-export const linearizable = property('linearizable', 'safety', (facts) => {
+export const linearizable = requiredProperty('linearizable', 'safety', (facts) => {
   const operations = new Map(facts.operations.map((operation) => [operation.invoke.index, operation]));
-  const answered = facts.operations.filter(({ outcome }) => outcome === 'ok').length;
+  const answered = facts.operations.filter(({ outcome }) => outcome === 'ok');
   const later = facts.rest?.violation;
-  if (answered === 0 && later === undefined)
-    return [
-      doubt(
-        'safety',
-        'No operation was answered, so there is nothing to order. A run that is served would decide it.',
-      ),
-    ];
   const { verdict, partitions } = checkRegisters(facts.history.filter(isClientEvent));
   if (verdict !== 'illegal' && later !== undefined)
     return [
@@ -27,21 +21,36 @@ export const linearizable = property('linearizable', 'safety', (facts) => {
         events: [],
       }),
     ];
-  switch (verdict) {
-    case 'linearizable':
-      return { holds: `${answered} answers over ${partitions.length} keys fit one order a key.` };
-    case 'illegal':
-      // The first violation comes first.
-      return partitions
-        .flatMap((partition) => violationEvidence(partition, operations, facts))
-        .toSorted((a, b) => (a.events.at(-1) ?? 0) - (b.events.at(-1) ?? 0))
-        .map(violation);
-    case 'undecided':
-      return partitions.flatMap(({ key, reason }) =>
-        reason === undefined ? [] : [doubt('safety', `Key ${key} is undecided: ${reason}.`)],
-      );
-  }
+  const findings = [
+    // The first violation comes first.
+    ...partitions
+      .flatMap((partition) => violationEvidence(partition, operations, facts))
+      .toSorted((a, b) => (a.events.at(-1) ?? 0) - (b.events.at(-1) ?? 0))
+      .map(violation),
+    ...partitions.flatMap(({ key, reason }) =>
+      reason === undefined ? [] : [doubt('safety', `Key ${key} is undecided: ${reason}.`)],
+    ),
+  ];
+  const missing = missingEvidence(answered);
+  const counts = missing === undefined ? { operations: answered.length, keys: partitions.length } : {};
+  return {
+    findings,
+    ...conclude(counts, {
+      reason: missing ?? '',
+      remedy: 'A run in which reads and writes succeed would decide it.',
+    }),
+    holds: `${answered.length} answers over ${partitions.length} keys fit one order a key.`,
+  };
 });
+
+/** Writes alone fit any order, and so do reads of registers that were never written. */
+function missingEvidence(answered: readonly Operation[]): string | undefined {
+  if (answered.length === 0) return 'no operation was answered, so there is nothing to order';
+  if (answered.every(({ f }) => f === 'write')) return 'no read or compare-and-set was answered';
+  const showsWrite = ({ completion }: Operation): boolean =>
+    hasWritten(completion) || (completion?.f === 'read' && completion.value !== null);
+  return answered.some(showsWrite) ? undefined : 'no write is known to have taken effect';
+}
 
 type Operations = ReadonlyMap<number, Operation>;
 

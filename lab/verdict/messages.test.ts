@@ -23,3 +23,31 @@ test('a node is judged by its messages, unless the lab plays it', () => {
     verdict: 'fail',
   });
 });
+
+const gap = { time: 2e9, unheard: 'between n1 and n2: another protocol' };
+const oneVote = twice.slice(0, 2);
+const judged = (lines: readonly MessageLine[]) =>
+  messages({ ...new RunBuilder().status(1, 'n1', { features: ['rpc'] }).build(), messages: lines });
+
+test('a pass counts the calls, and lists responses that could not be compared as skipped', () => {
+  expect(judged(oneVote)).toMatchObject({
+    verdict: 'pass',
+    examined: { calls: 1 },
+    skipped: [{ name: 'messages/responses' }],
+  });
+});
+
+test.each([
+  ['before', [gap, ...oneVote], 'line 1'],
+  ['after', [...oneVote, gap], 'line 3'],
+])('a gap %s the first message is a skip that says where and why', (_, lines, where) => {
+  expect(judged(lines)).toMatchObject({
+    kind: 'not-checked',
+    notJudged: expect.stringContaining(`${where}: ${gap.unheard}`),
+  });
+});
+
+test('a violation counts on either side of a gap', () => {
+  expect(judged([gap, ...twice])).toMatchObject({ verdict: 'fail' });
+  expect(judged([...twice, gap])).toMatchObject({ verdict: 'fail' });
+});

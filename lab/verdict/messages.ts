@@ -3,38 +3,80 @@
  * no right node sends count here: two votes in a term, a leader that nobody elected, a commit without a
  * majority.
  */
+import { conclude, type Skip } from '../check-outcome.ts';
+import { messagesFile } from '../history/messages.ts';
 import { hasWritten, valueToWrite } from '../history/operations.ts';
 import { nodeOf } from './describe-operation.ts';
 import { configurationsBetween, type Facts } from './facts/facts.ts';
 import { successivePolls } from './facts/polls.ts';
-import { brokenPromises, type ClientPromise, type OperatorPromise } from './promises.ts';
-import { property, violation } from './property.ts';
+import { comparePromises, type ClientPromise, type OperatorPromise } from './promises.ts';
+import { allOf, notApplicable, property, violation, type Finding } from './property.ts';
+import type { HeardBreach } from './rules/breach.ts';
 import { brokenByMessages, type Sighting } from './rules/heard-rules.ts';
 import { isPlain } from './rules/places.ts';
+import { withoutFeature } from './skips.ts';
 import { seconds } from './words.ts';
 
 export const messages = property('messages', 'safety', (facts) => {
   const { messages: passed = [], features, plan, played = [] } = facts;
-  if (passed.length === 0 || !features.has('rpc'))
-    return { notJudged: 'the lab understood no messages between the nodes (docs/rpc.md)' };
+  if (!features.has('rpc')) return notApplicable({ ...withoutFeature('rpc'), remedy: useRpc });
   const first = { voters: plan.voters.toSorted(), outgoing: [] };
   const events = [...endsOf(facts), ...configurationsTold(facts)].toSorted((a, b) => a.timeNs - b.timeNs);
   const promises = [...toldClients(facts), ...toldOperator(facts)].filter(
     ({ node }) => !played.includes(node),
   );
-  const breaches = [
-    ...brokenByMessages(passed, first, events),
-    ...brokenPromises(passed, promises, (fromNs, toNs) => configurationsBetween(facts, fromNs, toNs)),
-  ].filter(({ node }) => !played.includes(node));
-  return breaches.map(({ rule, node, timeNs, seen }) =>
-    violation({
-      summary: `At ${seconds(timeNs)}, ${seen}.`,
-      events: [],
-      rule,
-      deed: { node, atNs: timeNs, says: `${seen}.` },
-    }),
+  const { breaches, compared } = comparePromises(passed, promises, (fromNs, toNs) =>
+    configurationsBetween(facts, fromNs, toNs),
   );
+  const findingsOf = (all: readonly HeardBreach[]): Finding[] =>
+    all.filter(({ node }) => !played.includes(node)).map(violationOf);
+  const calls = passed.filter((line) => 'call' in line).length;
+  const uncaptured = { reason: 'the lab understood no messages between the nodes', remedy: useRpc };
+  const unmatched = {
+    reason: 'no captured log entry contains the value of an answered write',
+    remedy: 'Put the written value into the command as plain text (docs/rpc.md).',
+  };
+  const checks = allOf(
+    {
+      rules: {
+        findings: findingsOf(brokenByMessages(passed, first, events)),
+        ...conclude({ calls }, uncaptured),
+      },
+      responses: { findings: findingsOf(breaches), ...conclude({ responses: compared }, unmatched) },
+    },
+    uncaptured,
+  );
+  const gap = captureGap(facts);
+  if (gap !== undefined) return { findings: checks.findings, skipped: gap };
+  return { ...checks, skipKind: plan.nodes.length === 1 ? 'not-applicable' : 'not-checked' };
 });
+
+const useRpc =
+  'Send the calls of docs/rpc.md between the nodes, or use an adapter that names their wire protocol.';
+
+function violationOf({ rule, node, timeNs, seen }: HeardBreach): Finding {
+  return violation({
+    summary: `At ${seconds(timeNs)}, ${seen}.`,
+    events: [],
+    rule,
+    deed: { node, atNs: timeNs, says: `${seen}.` },
+  });
+}
+
+/** After a gap most rules cannot be checked, so finding no violation is not a pass. */
+function captureGap({ messages: lines = [] }: Facts): Skip | undefined {
+  const gap = lines.find((line) => 'unheard' in line);
+  if (gap === undefined) return undefined;
+  const at = lines.indexOf(gap);
+  const callsIn = (some: typeof lines): number => some.filter((line) => 'call' in line).length;
+  return {
+    reason:
+      `the capture is incomplete from ${seconds(gap.time)} on (nodes/${messagesFile}, line ${at + 1}: ${gap.unheard}); ` +
+      `${callsIn(lines.slice(0, at))} calls before that were checked in full, and ${callsIn(lines.slice(at))} after it only for direct contradictions`,
+    remedy:
+      'Keep other protocols off the peer port, or shorten the run if the capture reached its size limit (docs/rpc.md).',
+  };
+}
 
 /** The answers to writes whose values are found in commands. */
 function toldClients({ operations }: Facts): readonly ClientPromise[] {

@@ -1,7 +1,9 @@
 /** The needs that a plan may have (`coverage.ts` lists them): their meanings, and the features they take. */
+import type { Skip } from '../check-outcome.ts';
 import { cutWords, shapeWords } from '../plan/describe-fault.ts';
 import type { Facts } from './facts/facts.ts';
 import { lagWithin } from '../history/hold-ups.ts';
+import { withoutFeature, withoutStatusFields } from './skips.ts';
 
 const meanings = new Map([
   ...Object.entries({
@@ -51,20 +53,25 @@ const featuresNeeded: readonly (readonly [beginning: string, features: readonly 
 ];
 
 /** Why these nodes cannot meet a need; undefined if they can, or if their features are unknown. */
-export function lackingFor(facts: Facts, need: string): string | undefined {
+export function lackingFor(facts: Facts, need: string): Skip | undefined {
   const { polls, features, phases } = facts;
   if (polls.length === 0) return undefined;
   if (need === 'deposed-leaders') {
     // A leader may well step down before another one writes; but if the lab stood still, the reason is
     // unknown.
     const faults = phases.get('faults') ?? { fromNs: 0, toNs: Infinity };
-    return lagWithin(facts, faults) === undefined ? 'every leader stepped down in time' : undefined;
+    return lagWithin(facts, faults) === undefined
+      ? {
+          reason: 'every leader stepped down in time',
+          remedy: 'None is needed: such a leader serves no stale read.',
+        }
+      : undefined;
   }
   const needed = featuresNeeded.find(([beginning]) => need.startsWith(beginning))?.[1] ?? [];
   const absent = needed.find((feature) => !features.has(feature));
-  if (absent !== undefined) return `no node lists the feature "${absent}"`;
+  if (absent !== undefined) return withoutFeature(absent);
   const isCounted = polls.some(({ status }) => status.snapshotsInstalled !== undefined);
   return need.startsWith('snapshot-installs') && !isCounted
-    ? 'the status of no node has snapshotsInstalled'
+    ? withoutStatusFields('snapshotsInstalled')
     : undefined;
 }

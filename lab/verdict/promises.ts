@@ -44,16 +44,17 @@ export type OperatorPromise = TransferPromise | VotersPromise;
 const sameMomentNs = 1e6;
 
 /**
+ * Returns the violations, and how many responses could be compared with a captured message.
  * @param messages all that passed between the nodes, in order
  * @param promised the answers, in any order
  * @param configurationsBetween every configuration that may have been in force at some time between two. A leader may
  *   have counted by the one that it was about to leave.
  */
-export function brokenPromises(
+export function comparePromises(
   messages: readonly MessageLine[],
   promised: readonly (ClientPromise | OperatorPromise)[],
   configurationsBetween: (fromNs: number, toNs: number) => VoterSets,
-): readonly HeardBreach[] {
+): { readonly breaches: readonly HeardBreach[]; readonly compared: number } {
   const values = promised.flatMap((one) => ('value' in one ? [one.value] : []));
   const heard = new HeardEntries(messages, new Set(values));
   const times = Map.groupBy(values, (value) => value);
@@ -69,7 +70,20 @@ export function brokenPromises(
       ? judgeRefusal(heard, one)
       : undefined;
   };
-  return promised.flatMap((one) => judge(one) ?? []);
+  const isCompared = (one: ClientPromise | OperatorPromise): boolean => {
+    if (one.timeNs > heard.untilNs) return false;
+    if ('successor' in one) return heard.ledBy(one.node, one.timeNs) !== undefined;
+    if ('voters' in one) return heard.changingTo(one.voters).length > 0;
+    return one.outcome !== 'info' && heard.writing(one.value).length > 0;
+  };
+  return {
+    breaches: promised.flatMap((one) => judge(one) ?? []),
+    compared: promised.filter(isCompared).length,
+  };
+}
+
+export function brokenPromises(...given: Parameters<typeof comparePromises>): readonly HeardBreach[] {
+  return comparePromises(...given).breaches;
 }
 
 /**

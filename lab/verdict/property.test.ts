@@ -1,11 +1,14 @@
 import { describe, expect, test } from '@jest/globals';
-import { doubt, late, property, violation, type Finding } from './property.ts';
+import { conclude } from '../check-outcome.ts';
+import { allOf, doubt, late, property, requiredProperty, violation, type Finding } from './property.ts';
 import { RunBuilder } from './testdata/run-builder.ts';
 
 const facts = new RunBuilder().build();
 const second = 1e9;
 const evidence = (summary: string) => ({ summary, events: [] });
-const judged = (...findings: Finding[]) => property('p', 'safety', () => findings)(facts);
+const skip = { reason: 'nothing happened', remedy: 'Run longer.' };
+const judged = (...findings: Finding[]) =>
+  requiredProperty('p', 'safety', () => ({ findings, ...conclude({ operations: 2 }, skip) }))(facts);
 
 describe('the worst findings of a property decide, and are its evidence', () => {
   const stuck = late(facts, { fromNs: 0, toNs: second }, second, evidence('stuck'));
@@ -21,13 +24,43 @@ describe('the worst findings of a property decide, and are its evidence', () => 
     });
     expect(judged(unsure, stuck)).toMatchObject({ verdict: 'fail', concern: 'liveness', evidence: [{}] });
     expect(judged(unsure)).toMatchObject({ verdict: 'undecided' });
-    expect(judged()).toEqual({ name: 'p', verdict: 'pass', concern: 'safety', evidence: [] });
+    expect(judged()).toEqual({
+      name: 'p',
+      verdict: 'pass',
+      concern: 'safety',
+      evidence: [],
+      examined: { operations: 2 },
+    });
   });
 
   test('the first eight violations are shown, and the others counted', () => {
     const { evidence: shown } = judged(...Array.from({ length: 10 }, () => violation(evidence('wrong'))));
     expect(shown).toHaveLength(9);
     expect(shown.at(-1)?.summary).toContain('2 more of the same kind');
+  });
+});
+
+describe('a property without findings', () => {
+  const check = (counts: Record<string, number>) => ({ findings: [], ...conclude(counts, skip) });
+
+  test('is skipped if it examined nothing, or undecided if the run depends on it', () => {
+    const ask = () => check({ operations: 0 });
+    expect(property('p', 'safety', ask)(facts)).toEqual({
+      name: 'p',
+      notJudged: skip.reason,
+      remedy: skip.remedy,
+      kind: 'not-checked',
+    });
+    expect(requiredProperty('p', 'safety', ask)(facts)).toMatchObject({ verdict: 'undecided' });
+  });
+
+  test('passes for the sub-checks that examined something, and lists the others', () => {
+    const ask = () => allOf({ a: check({ terms: 3 }), b: check({ hashes: 0 }) }, skip);
+    expect(property('p', 'safety', ask)(facts)).toMatchObject({
+      verdict: 'pass',
+      examined: { terms: 3 },
+      skipped: [{ name: 'p/b', ...skip }],
+    });
   });
 });
 
@@ -60,6 +93,7 @@ describe('a busy machine excuses a node only if that leaves open whether it had 
 
   test('the evidence says why', () => {
     const { evidence: said } = after(8, busy(400));
+    expect(said.overloaded).toBe(true);
     expect(said.summary).toContain('it is not certain that the node had its 5 s');
   });
 });

@@ -6,21 +6,21 @@
  * one may have been committed. Reads are left out: a leader with a lease answers them without asking any
  * other node, and the contract sets no length to a lease.
  */
+import { conclude } from '../check-outcome.ts';
 import { isQuorum, isSameMembership, possibleVoters, votersChanged } from '../history/configurations.ts';
 import type { ChangeEvent, Membership, NodeId } from '../history/history.ts';
 import { hasWritten, type Operation } from '../history/operations.ts';
 import { describeOperation, nodeOf, nodesAsked } from './describe-operation.ts';
 import type { Facts } from './facts/facts.ts';
 import { cutsBy, faultsInForce, stretches, type Period } from './facts/periods.ts';
-import { majorityUnknown } from './facts/majorities.ts';
 import { operationTimes } from './operation-times.ts';
-import { property, violation, type Evidence, type Finding } from './property.ts';
+import { allOf, notApplicable, property, violation, type Check, type Evidence } from './property.ts';
+import { voterSetUnknown, withoutChange } from './skips.ts';
 import { listed, seconds } from './words.ts';
 
 export const quorum = property('quorum', 'safety', (facts) => {
-  if (facts.plan.othersChangeVoters === true) return { notJudged: majorityUnknown };
+  if (facts.plan.othersChangeVoters === true) return notApplicable(voterSetUnknown);
   const times = reachesOf(facts, ['possible']);
-  const broken: Finding[] = changesGrantedAlone(facts);
   const alone: { operation: Operation; reach: Reach; nodes: ReadonlySet<NodeId> }[] = [];
   let askedWithoutMajority = 0;
   let at = 0;
@@ -41,15 +41,17 @@ export const quorum = property('quorum', 'safety', (facts) => {
   const rule = alone.some(({ operation }) => isAnsweredUncommitted(facts, operation))
     ? 'answered-when-committed'
     : 'committed-on-quorum';
-  broken.push(
-    ...alone.map(({ operation, reach, nodes }) =>
-      violation({ ...evidenceOf(operation, reach, nodes), rule }),
-    ),
+  const findings = alone.map(({ operation, reach, nodes }) =>
+    violation({ ...evidenceOf(operation, reach, nodes), rule }),
   );
-  if (broken.length > 0) return broken;
-  if (askedWithoutMajority === 0)
-    return { notJudged: 'no write was asked of a node that could not reach a majority' };
+  const noneAsked = {
+    reason: 'no write was asked of a node that could not reach a majority',
+    remedy: 'Add partition faults to the plan, or run longer.',
+  };
+  const writes = { findings, ...conclude({ writes: askedWithoutMajority }, noneAsked) };
   return {
+    ...allOf({ changes: changesGrantedAlone(facts), writes }, noneAsked),
+    skipKind: 'not-applicable',
     holds: `Writes that were asked of nodes without a majority in reach: ${askedWithoutMajority}. None was acknowledged while that was so.`,
   };
 });
@@ -133,9 +135,10 @@ function minorityInformedOf(operation: Operation, reach: Reach): ReadonlySet<Nod
  * Changes that were granted although too few nodes can have heard of them. A single voter more or less may be
  * decided by the configuration before it or after it; of several, each half has to agree.
  */
-function changesGrantedAlone(facts: Facts): Finding[] {
+function changesGrantedAlone(facts: Facts): Check {
   const times = reachesOf(facts, []);
-  return facts.tries.flatMap(({ invoke, completion }) => {
+  let changes = 0;
+  const findings = facts.tries.flatMap(({ invoke, completion }) => {
     const { from, to } = invoke.value;
     // A leader may grant the present configuration at once.
     if (isSameMembership(from, to)) return [];
@@ -144,15 +147,22 @@ function changesGrantedAlone(facts: Facts): Finding[] {
     // A request of unknown outcome may have brought the change about earlier.
     if (certain === undefined || others.length > 0 || !isSameMembership(certain, from)) return [];
     const reach = times.find(({ endIndex }) => endIndex > invoke.index);
-    if (completion?.type !== 'ok' || reach === undefined || completion.index >= reach.endIndex) return [];
-    const nodes = informed(reach, [invoke.node], completion.node);
+    if (reach === undefined) return [];
+    const nodes = informed(reach, [invoke.node], (completion ?? invoke).node);
     const agrees = (configuration: Membership): boolean =>
       isQuorum([configuration], (node) => nodes.has(node));
     const halves = [from, to].filter(agrees).length;
     if (halves >= (votersChanged(from, to) > 1 ? 2 : 1)) return [];
+    changes += 1;
+    if (completion?.type !== 'ok' || completion.index >= reach.endIndex) return [];
     const rule = halves > 0 ? 'quorums-intersect' : 'committed-on-quorum';
     return [violation({ ...evidenceOfChange(invoke, completion, reach, nodes), rule })];
   });
+  const noneAsked = withoutChange(
+    facts,
+    'no change was requested from a node that could not reach a majority',
+  );
+  return { findings, ...conclude({ changes }, noneAsked) };
 }
 
 function evidenceOfChange(

@@ -1,12 +1,13 @@
 /** Soon after the last heal, when all nodes answer `/status` again, there is a leader and a write. */
+import { conclude, describeSkip } from '../check-outcome.ts';
 import { hasWritten } from '../history/operations.ts';
 import { disturbs } from '../plan/plan.ts';
 import { answerOf, lastLineOf } from './describe-operation.ts';
 import { votersAt, type Facts } from './facts/facts.ts';
-import { doubt, late, property, type PropertyAnswer } from './property.ts';
+import { doubt, late, requiredProperty, type PropertyAnswer } from './property.ts';
 import { counted, listed, nsPerMs, seconds } from './words.ts';
 
-export const recovers = property('recovers', 'liveness', (facts) => {
+export const recovers = requiredProperty('recovers', 'liveness', (facts) => {
   const recover = facts.phases.get('recover');
   if (recover !== undefined)
     return recoversFrom(facts, recover.fromNs, recover.index, facts.plan.recoverWithinMs);
@@ -74,18 +75,19 @@ function beginning({ steps }: Facts): string {
 function leaderSaid(facts: Facts, write: number, acceptedNs: number, healedNs: number): PropertyAnswer {
   const later = facts.polls.filter(({ answeredNs }) => answeredNs >= healedNs);
   const took = `A write was accepted ${seconds(acceptedNs - healedNs)} after ${beginning(facts)}`;
-  if (later.some(({ status }) => status.role === 'leader')) return { holds: `${took}.`, events: [write] };
+  const leading = later.filter(({ status }) => status.role === 'leader').length;
+  const outcome = conclude(
+    { 'leader statuses': leading },
+    {
+      reason: `${took}, but not every voter was asked afterwards whether it leads`,
+      remedy: 'A longer run would decide it.',
+    },
+  );
+  if ('examined' in outcome) return { ...outcome, holds: `${took}.`, events: [write] };
   const voters = votersAt(facts, acceptedNs);
   const isAsked = (voter: string): boolean =>
     later.some(({ node, askedNs }) => node === voter && askedNs >= acceptedNs);
-  if (!voters.every(isAsked))
-    return [
-      doubt(
-        'liveness',
-        `${took}, but not every voter was asked afterwards whether it leads. A longer run would decide it.`,
-        [write],
-      ),
-    ];
+  if (!voters.every(isAsked)) return [doubt('liveness', describeSkip(outcome.skipped), [write])];
   const summary = `${took}, but no node ever said that it leads: expected role "leader" in the status of one of ${listed(voters)}.`;
   return [{ verdict: 'fail', concern: 'liveness', evidence: { summary, events: [write] } }];
 }

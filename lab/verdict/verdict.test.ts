@@ -1,15 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import type { Concern, PropertyResult, Verdict } from './property.ts';
+import type { Concern, Verdict } from './property.ts';
+import { resultOf } from './testdata/results.ts';
 import { cutBetween, RunBuilder } from './testdata/run-builder.ts';
 import { judge, overall } from './verdict.ts';
 
-const result = (verdict: Verdict, concern: Concern): PropertyResult => ({
-  name: `${concern}-${verdict}`,
-  verdict,
-  concern,
-  evidence: [],
-});
+const result = (verdict: Verdict, concern: Concern) => resultOf(`${concern}-${verdict}`, verdict, concern);
 
 describe('the overall verdict', () => {
   test.each<[Verdict, Concern, string, number]>([

@@ -13,7 +13,7 @@ import { linearizable } from './linearizable.ts';
 import { messages } from './messages.ts';
 import { membership } from './membership/membership.ts';
 import { factsOf, type Facts, type Run } from './facts/facts.ts';
-import type { UnjudgedProperty, Property, PropertyResult } from './property.ts';
+import type { UnjudgedProperty, Property, PropertyResult, SkippedCheck } from './property.ts';
 import { quorum } from './quorum.ts';
 import { recovers } from './recovers.ts';
 import { statusPromises } from './status/status-promises.ts';
@@ -32,6 +32,8 @@ export interface Judgement {
   readonly properties: readonly PropertyResult[];
   /** Properties for which the run gave no occasion, and why. */
   readonly notJudged: readonly UnjudgedProperty[];
+  /** Everything that was not checked: the properties in `notJudged`, sub-checks, and faults. */
+  readonly skipped: readonly SkippedCheck[];
   readonly coverage: readonly CoverageCount[];
   /** Why, as far as that can be said. Also of a run that passed: then a rule was broken, and no harm was seen. */
   readonly cause: Cause | undefined;
@@ -89,6 +91,10 @@ export function judge(run: Run): Judgement {
     ...overall(judged),
     properties: judged,
     notJudged,
+    skipped: [
+      ...notJudged.map(({ name, notJudged: reason, remedy }) => ({ name, reason, remedy })),
+      ...judged.flatMap(({ skipped = [] }) => skipped),
+    ],
     coverage: coverageCounts(facts),
     cause: (brokenLaw && causeByLaw(brokenLaw)) ?? causeOf(facts, judged),
   };
@@ -98,7 +104,9 @@ export function judge(run: Run): Judgement {
  * The first of these decides: a violation, which nothing can excuse; the lab's own failure, which may have
  * cost liveness; a failure of liveness; a doubt.
  */
-export function overall(results: readonly PropertyResult[]): Pick<Judgement, 'verdict' | 'exitCode'> {
+export function overall(
+  results: readonly Pick<PropertyResult, 'verdict' | 'concern'>[],
+): Pick<Judgement, 'verdict' | 'exitCode'> {
   const failed = (concern: PropertyResult['concern']): boolean =>
     results.some((result) => result.verdict === 'fail' && result.concern === concern);
   if (failed('safety')) return { verdict: 'fail', exitCode: 1 };

@@ -38,7 +38,7 @@ function ruleOfOldAnswer(facts: Facts, core: readonly Operation[]): RaftRuleName
   if (read?.outcome !== 'ok' || hasWritten(read.completion)) return undefined;
   const [missed] = others.filter(({ endNs }) => endNs < read.startNs).toSorted((a, b) => b.endNs - a.endNs);
   // If logs differ, that is the cause.
-  if (missed === undefined || differentHashes(facts).length > 0) return undefined;
+  if (missed === undefined || differentHashes(facts).findings.length > 0) return undefined;
   const wasOpen = ({ startNs, endNs }: Operation): boolean =>
     startNs < missed.startNs && endNs > missed.startNs;
   if (others.some((one) => wasOpen(one) && attemptsOf(one) !== undefined)) return 'retries-once';

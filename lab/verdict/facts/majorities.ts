@@ -10,10 +10,6 @@ import type { NodeId } from '../../history/history.ts';
 import type { Facts } from './facts.ts';
 import { faultsInForce, isCut, stretches, type Period, type Span } from './periods.ts';
 
-/** The reason why no majority is judged if the plan says `othersChangeVoters`. */
-export const majorityUnknown =
-  'others than the lab changed the configuration, so it does not know what a majority was';
-
 interface Majority {
   readonly nodes: readonly NodeId[];
   /** The possible voters among them. */

@@ -1,18 +1,21 @@
 /** New voters catch up: before they vote, and after it. */
+import { conclude } from '../../check-outcome.ts';
 import type { HistoryEvent, NodeId } from '../../history/history.ts';
 import { graceNs } from '../facts/calm.ts';
 import type { Facts } from '../facts/facts.ts';
 import { strikes } from '../facts/steps.ts';
-import { late, violation, type Finding } from '../property.ts';
+import { late, violation, type Check } from '../property.ts';
+import { withoutChange } from '../skips.ts';
 import { seconds } from '../words.ts';
 
 /**
  * Changes that were granted although no other node had ever been able to reach the new voter, which first has to
  * catch up as a learner (thesis §4.2.1).
  */
-export function votersNeverReached({ history, lives, committed, steps }: Facts): Finding[] {
+export function votersNeverReached(facts: Facts): Check {
+  const { history, lives, committed, steps, tries } = facts;
   const cuts = strikes(steps).filter(({ fault }) => fault.kind === 'partition' && fault.shape === 'isolate');
-  return committed.flatMap(({ come, toNs }) =>
+  const findings = committed.flatMap(({ come, toNs }) =>
     come.flatMap((node) => {
       const request = history.find((event) => asksFor(event, node));
       // A cut is between those that were started by then: a node that came later might reach the new voter.
@@ -32,6 +35,14 @@ export function votersNeverReached({ history, lives, committed, steps }: Facts):
       return [violation({ summary, rule: 'promotes-caught-up', events: [request.index] })];
     }),
   );
+  const isolated = cuts.filter(({ nodes, fromNs, toNs }) =>
+    tries.some(({ invoke: { time, value } }) => {
+      const added = value.to.voters.filter((node) => !value.from.voters.includes(node));
+      return fromNs <= time && time <= toNs && added.includes(nodes.join());
+    }),
+  );
+  const noneIsolated = withoutChange(facts, 'no node was added while it was isolated');
+  return { findings, ...conclude({ 'isolated joiners': isolated.length }, noneIsolated) };
 }
 
 function asksFor(event: HistoryEvent, node: NodeId): boolean {
@@ -41,9 +52,15 @@ function asksFor(event: HistoryEvent, node: NodeId): boolean {
 }
 
 /** A new voter applies the earlier commits as soon as nothing has disturbed it for long enough. */
-export function idleJoiners(facts: Facts): Finding[] {
+export function idleJoiners(facts: Facts): Check {
   const joins = facts.committed.flatMap(({ come, toNs }) => come.map((node) => ({ node, atNs: toNs })));
-  return joins.flatMap(({ node, atNs }) => {
+  const committedAt = (atNs: number): number =>
+    facts.polls.reduce(
+      (highest, { answeredNs, status }) =>
+        answeredNs <= atNs ? Math.max(highest, status.commitIndex ?? 0) : highest,
+      0,
+    );
+  const findings = joins.flatMap(({ node, atNs }) => {
     const calm = facts.settled.find(
       ({ configuration, nodes, fromNs, toNs }) =>
         configuration.voters.includes(node) &&
@@ -51,8 +68,7 @@ export function idleJoiners(facts: Facts): Finding[] {
         toNs - Math.max(fromNs, atNs) >= graceNs(facts),
     );
     if (calm === undefined) return [];
-    const before = facts.polls.filter(({ answeredNs }) => answeredNs <= atNs);
-    const committed = Math.max(0, ...before.map(({ status }) => status.commitIndex ?? 0));
+    const committed = committedAt(atNs);
     const polls =
       facts.pollsByNode
         .get(node)
@@ -67,4 +83,11 @@ export function idleJoiners(facts: Facts): Finding[] {
     const measured = { fromNs, toNs: calm.toNs };
     return [late(facts, measured, graceNs(facts), { summary, events: [last.index] })];
   });
+  const caughtUp = joins.filter(({ node, atNs }) => {
+    const committed = Math.max(1, committedAt(atNs));
+    const polls = facts.pollsByNode.get(node) ?? [];
+    return polls.some(({ askedNs, status }) => askedNs >= atNs && (status.appliedIndex ?? 0) >= committed);
+  });
+  const noneSeen = withoutChange(facts, 'no new voter was seen to catch up');
+  return { findings, ...conclude({ 'new voters': caughtUp.length }, noneSeen) };
 }

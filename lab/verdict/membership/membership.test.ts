@@ -28,11 +28,11 @@ function saying(
 }
 
 test('is not judged without a request for a change, and says why', () => {
-  expect(membership(run().build())).toEqual({
+  expect(membership(run().build())).toMatchObject({
     name: 'membership',
     notJudged: 'no other configuration was asked for in this run',
   });
-  expect(membership(new RunBuilder().status(2, 'n1', {}).build())).toEqual({
+  expect(membership(new RunBuilder().status(2, 'n1', {}).build())).toMatchObject({
     name: 'membership',
     notJudged: 'no node lists the feature "membership"',
   });
@@ -78,9 +78,7 @@ describe('refused', () => {
           .status(400, 'n3', { ...committed, commitIndex: 7 })
           .build(),
       ),
-    ).toMatchObject({
-      verdict: 'pass',
-    });
+    ).toHaveProperty('notJudged');
   });
 
   test('it may come of another request for the same, of unknown outcome', () => {
@@ -109,15 +107,15 @@ describe('never granted', () => {
   });
 
   test('before that could be expected, or while something did, it proves nothing', () => {
-    expect(membership(tries(run(), 4_000).build())).toMatchObject({ verdict: 'pass' });
+    expect(membership(tries(run(), 4_000).build())).toHaveProperty('notJudged');
     const faulty = run().step(3_000, 4_000, 's', isolated);
-    expect(membership(tries(faulty, 7_000).build())).toMatchObject({ verdict: 'pass' });
+    expect(membership(tries(faulty, 7_000).build())).toHaveProperty('notJudged');
     const down = run().life(3_000, 'n5', 'down', 1);
-    expect(membership(tries(down, 7_000).build())).toMatchObject({ verdict: 'pass' });
+    expect(membership(tries(down, 7_000).build())).toHaveProperty('notJudged');
   });
 
   test('a new voter has half a minute to catch up', () => {
-    expect(membership(tries(run(), 29_000, nodes).build())).toMatchObject({ verdict: 'pass' });
+    expect(membership(tries(run(), 29_000, nodes).build())).toHaveProperty('notJudged');
     expect(membership(tries(run(), 31_000, nodes).build())).toMatchObject({ verdict: 'fail' });
   });
 
@@ -230,7 +228,7 @@ describe('a removed node', () => {
     );
     expect(membership(disturbed(handedOver, climbing).build())).toMatchObject({ verdict: 'pass' });
     const unknown = run().change(200, 300, { from: five, to: four, outcome: 'info' });
-    expect(membership(disturbed(unknown, climbing).build())).toMatchObject({ verdict: 'pass' });
+    expect(membership(disturbed(unknown, climbing).build())).toHaveProperty('notJudged');
   });
 
   test('and still leads fails; for a moment it may', () => {

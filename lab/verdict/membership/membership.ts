@@ -1,6 +1,7 @@
 /** Changes are granted or refused cleanly, new voters serve, and nodes outside disturb nobody (Raft §6). */
 import type { Facts } from '../facts/facts.ts';
-import { property } from '../property.ts';
+import { allOf, notApplicable, property } from '../property.ts';
+import { withoutChange, withoutChanges } from '../skips.ts';
 import { counted, seconds } from '../words.ts';
 import { idleJoiners, votersNeverReached } from './joiners.ts';
 import { outsidersFaults, watchedNs } from './outsiders.ts';
@@ -8,23 +9,20 @@ import { neverGranted } from './stuck-changes.ts';
 import { grantedOtherwise, inForceThoughRefused } from './wrong-answers.ts';
 
 export const membership = property('membership', 'liveness', (facts) => {
-  const { goals, polls, features } = facts;
-  if (goals.length === 0)
-    return {
-      notJudged:
-        polls.length === 0 || features.has('membership')
-          ? 'no other configuration was asked for in this run'
-          : 'no node lists the feature "membership"',
-    };
-  const findings = [
-    ...grantedOtherwise(facts),
-    ...inForceThoughRefused(facts),
-    ...votersNeverReached(facts),
-    ...neverGranted(facts),
-    ...idleJoiners(facts),
-    ...outsidersFaults(facts),
-  ];
-  return findings.length > 0 ? findings : { holds: summaryOf(facts) };
+  const unchanged = withoutChanges(facts);
+  if (unchanged !== undefined) return notApplicable(unchanged);
+  const checks = {
+    'granted-as-requested': grantedOtherwise(facts),
+    'refused-stays-refused': inForceThoughRefused(facts),
+    'catch-up-before-vote': votersNeverReached(facts),
+    completes: neverGranted(facts),
+    'new-voters-apply': idleJoiners(facts),
+    'non-members': outsidersFaults(facts),
+  };
+  return {
+    ...allOf(checks, withoutChange(facts, 'no membership change had a known outcome')),
+    holds: summaryOf(facts),
+  };
 });
 
 /** How much there was to judge. */

@@ -1,10 +1,12 @@
 /** A node that was removed, or is not yet a member, leaves the members alone, and does not lead them. */
+import { conclude } from '../../check-outcome.ts';
 import type { NodeId } from '../../history/history.ts';
 import type { SettledTime } from '../facts/calm.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Poll } from '../facts/polls.ts';
 import { holdUpsWithin } from '../../history/hold-ups.ts';
-import { doubt, late, type Evidence, type Finding } from '../property.ts';
+import { late, overloaded, type Check, type Evidence, type Finding } from '../property.ts';
+import { withoutChange } from '../skips.ts';
 import { nsPerMs, seconds } from '../words.ts';
 
 /** The consequences of a fault or a change before are over by then. */
@@ -13,10 +15,15 @@ const watchNsMin = 1_000 * nsPerMs;
 /** A busy machine causes an election now and then; a node that disturbs the others, one after another. */
 const electionsMin = 3;
 
-export function outsidersFaults(facts: Facts): Finding[] {
-  return watched(facts).flatMap((calm) =>
+export function outsidersFaults(facts: Facts): Check {
+  const findings = watched(facts).flatMap((calm) =>
     outsiders(calm).flatMap((node) => disturbance(node, calm, facts) ?? leadership(node, calm, facts) ?? []),
   );
+  const observed = watched(facts).flatMap((calm) =>
+    outsiders(calm).filter((node) => during(calm, facts.pollsByNode.get(node)).length > 1),
+  );
+  const noneObserved = withoutChange(facts, 'no removed node was observed while no fault was active');
+  return { findings, ...conclude({ 'non-members': new Set(observed).size }, noneObserved) };
 }
 
 /** For how long a node outside the configuration ran while nothing else could disturb its members. */
@@ -64,7 +71,7 @@ function disturbance(node: NodeId, calm: SettledTime, facts: Facts): Finding | u
   if (Math.min(climbed, campaigns) - holdUps >= electionsMin)
     return { verdict: 'fail', concern: 'liveness', evidence };
   const why = `Meanwhile the lab stood still or processes waited for a processor ${holdUps} times, which may have led to so many elections. Run again on a machine with less load.`;
-  return doubt('liveness', `${evidence.summary} ${why}`, evidence.events);
+  return overloaded('liveness', `${evidence.summary} ${why}`, evidence.events);
 }
 
 function campaignsBetween(begun: Poll, ended: Poll): number {

@@ -1,29 +1,33 @@
 /** A change that is asked for again and again while nothing stands in its way comes about. */
+import { conclude } from '../../check-outcome.ts';
 import { graceNs } from '../facts/calm.ts';
 import type { Goal } from '../facts/changes.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Span } from '../facts/periods.ts';
 import { hasWritten } from '../../history/operations.ts';
-import { late, type Evidence, type Finding } from '../property.ts';
+import { late, type Check, type Evidence } from '../property.ts';
+import { withoutChange } from '../skips.ts';
 import { counted, listed, nsPerMs, seconds } from '../words.ts';
 
 /** How long the contract gives a new voter to catch up. */
 const catchUpMs = 30_000;
 
-export function neverGranted(facts: Facts): Finding[] {
+export function neverGranted(facts: Facts): Check {
   const pending = facts.goals.filter(
     ({ tries }) => !tries.some(({ completion }) => completion?.type === 'ok'),
   );
   // A new voter may also still be catching up for a change that was asked for before, and hold up those after
   // it.
   const neededNs = Math.max(graceNs(facts), pending.some(addsVoters) ? catchUpMs * nsPerMs : 0);
-  return pending.flatMap((goal) => {
+  const findings = pending.flatMap((goal) => {
     const { fromNs, toNs } = spanOf(goal);
     return facts.calm
       .map((calm) => ({ fromNs: Math.max(calm.fromNs, fromNs), toNs: Math.min(calm.toNs, toNs) }))
       .filter((calm) => calm.toNs - calm.fromNs >= neededNs)
       .map((calm) => late(facts, calm, neededNs, evidenceOf(goal, calm, facts)));
   });
+  const changes = facts.goals.length - pending.length;
+  return { findings, ...conclude({ changes }, withoutChange(facts, 'no membership change was granted')) };
 }
 
 /** From the first request to the last answer. A request that is open when the history ends proves nothing. */

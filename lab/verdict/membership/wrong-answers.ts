@@ -1,15 +1,18 @@
 /** A granted change is committed exactly as it was asked for, and a refused one never. */
+import { conclude } from '../../check-outcome.ts';
 import type { Membership, NodeId } from '../../history/history.ts';
 import { isSameMembership } from '../../history/configurations.ts';
 import type { Try } from '../facts/changes.ts';
 import type { Facts } from '../facts/facts.ts';
 import { committedConfiguration, type Poll } from '../facts/polls.ts';
-import { violation, type Finding } from '../property.ts';
+import { violation, type Check, type Finding } from '../property.ts';
+import { withoutChange } from '../skips.ts';
 import { listed, seconds } from '../words.ts';
 
 /** Granted, and another configuration than the one asked for. */
-export function grantedOtherwise({ tries }: Facts): Finding[] {
-  return tries.flatMap(({ invoke, completion }) => {
+export function grantedOtherwise(facts: Facts): Check {
+  const { tries } = facts;
+  const findings = tries.flatMap(({ invoke, completion }) => {
     if (completion?.type !== 'ok') return [];
     const { to, answer } = completion.value;
     if (answer?.joint === null && isSameMembership(answer, to)) return [];
@@ -22,10 +25,13 @@ export function grantedOtherwise({ tries }: Facts): Finding[] {
       `committed, but at ${seconds(completion.time)} it answered so ${manner}.`;
     return [violation({ summary, events: [invoke.index, completion.index] })];
   });
+  const grants = tries.filter(({ completion }) => completion?.type === 'ok').length;
+  return { findings, ...conclude({ grants }, withoutChange(facts, 'no membership change was granted')) };
 }
 
 /** A configuration that a node calls committed although every request for it was refused. */
-export function inForceThoughRefused({ plan, tries, polls }: Facts): Finding[] {
+export function inForceThoughRefused(facts: Facts): Check {
+  const { plan, tries, polls } = facts;
   const found = new Map<NodeId, Finding>();
   for (const poll of polls) {
     const voters = committedConfiguration(poll.status)?.voters;
@@ -35,7 +41,10 @@ export function inForceThoughRefused({ plan, tries, polls }: Facts): Finding[] {
     if (before.length === 0 || !before.every((one) => wasRefusedBefore(one, poll))) continue;
     found.set(poll.node, refused(poll, voters, before));
   }
-  return [...found.values()];
+  const last = polls.findLast(({ status }) => committedConfiguration(status) !== undefined);
+  const refusals = last === undefined ? 0 : tries.filter((one) => wasRefusedBefore(one, last)).length;
+  const noneRefused = withoutChange(facts, 'no node reported its configuration after a refused change');
+  return { findings: [...found.values()], ...conclude({ refusals }, noneRefused) };
 }
 
 function wasRefusedBefore({ completion }: Try, { askedNs }: Poll): boolean {

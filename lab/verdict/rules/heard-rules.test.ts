@@ -166,9 +166,24 @@ test('a leader goes by a new configuration before it sends it', () => {
   expect(rulesIn(messages)).toEqual([]);
 });
 
-test('messages after a gap prove nothing', () => {
-  const unheard = { time: 0, unheard: 'the proxy was made anew' };
-  expect(rulesIn([unheard, ...conversation(append('n1', 'n2', 1, [0, 0], [], 0))])).toEqual([]);
+describe('after a gap in the capture', () => {
+  const afterGap = (...said: readonly Said[]) =>
+    rulesIn([{ time: 0, unheard: 'the proxy was restarted' }, ...conversation(...said)]);
+
+  test('votes, acknowledgements and truncations may be missing', () => {
+    expect(afterGap(append('n1', 'n2', 1, [0, 0], [1], 1))).toEqual([]);
+    const acknowledged = append('n1', 'n2', 1, [0, 0], [1, 1], 0, { term: 1, success: true });
+    expect(afterGap(acknowledged, vote('n3', 'n2', 3, true, 1))).toEqual([]);
+  });
+
+  test.each<[string, Said[]]>([
+    ['one-vote-a-term', [vote('n1', 'n2', 1, true), vote('n3', 'n2', 1, true)]],
+    ['one-leader-a-term', [append('n1', 'n2', 1, [0, 0], [], 0), append('n3', 'n2', 1, [0, 0], [], 0)]],
+    ['entries-keep-term', [append('n1', 'n2', 3, [0, 0], [5], 0)]],
+    ['leader-completeness', [append('n1', 'n2', 1, [0, 0], [1], 1), append('n3', 'n2', 2, [0, 0], [2], 0)]],
+  ])('messages that contradict each other still break %s', (rule, said) => {
+    expect(afterGap(...said)).toEqual([rule]);
+  });
 });
 
 test('a vote for a log that lacks entries which the voter has acknowledged is seen', () => {

@@ -4,6 +4,7 @@ import type { MessageLine, CallLine } from '../../history/messages.ts';
 import type { HeardBreach } from './breach.ts';
 import { HeardCommits, type ReportBy } from './heard-commits.ts';
 import { HeardVotings } from './heard-votings.ts';
+import { judgeLeader } from './judge-elections.ts';
 import { NodeMessages, type KnownState } from './node-messages.ts';
 import type { Voting } from './quorums.ts';
 import type { RaftRuleName } from './raft-rules.ts';
@@ -20,6 +21,18 @@ export interface Sighting {
   /** Whether it has not only ended: the lab has emptied its disk. */
   readonly isEmptied?: boolean;
 }
+
+/**
+ * The rules that captured messages prove broken on their own. The others conclude from a message that is absent (a vote,
+ * an acknowledgement, a truncation), so after a gap in the capture they would accuse correct nodes.
+ */
+const soundAfterGap: ReadonlySet<RaftRuleName> = new Set([
+  'one-vote-a-term',
+  'votes-remembered',
+  'one-leader-a-term',
+  'entries-keep-term',
+  'leader-completeness',
+]);
 
 /** Before anybody has led, candidates have only what is in every log from the beginning. */
 function endOfFirstLogs(messages: readonly MessageLine[]): number {
@@ -44,8 +57,11 @@ export function brokenByMessages(
   const votings = new HeardVotings(first, messages);
   const committed = { upTo: endOfFirstLogs(messages) };
   const entries = new HeardCommits();
+  const leaders = new Map<number, NodeId>();
   let nowNs = 0;
+  let hasGap = false;
   const note = (node: NodeId, rule: RaftRuleName, seen: string): void => {
+    if (hasGap && !soundAfterGap.has(rule)) return;
     const key = `${node} ${rule}`;
     if (!breaches.has(key)) breaches.set(key, { rule, node, timeNs: nowNs, seen });
   };
@@ -64,7 +80,7 @@ export function brokenByMessages(
   const laterSightings = sightings.values();
   let next = laterSightings.next().value;
   for (const [at, passed] of messages.entries()) {
-    if ('unheard' in passed) break;
+    hasGap ||= 'unheard' in passed;
     nowNs = passed.time;
     for (; next !== undefined && next.timeNs <= nowNs; next = laterSightings.next().value) {
       const { node, configuration, isEmptied = false } = next;
@@ -79,6 +95,11 @@ export function brokenByMessages(
       messagesOf(to).called(call);
       calls.set(id, { passed, before: messagesOf(to).known });
       entries.hear(from, call, report);
+      if (call.type !== 'AppendEntries') continue;
+      const leader = leaders.get(call.term) ?? from;
+      leaders.set(call.term, leader);
+      // Without a gap, the count of votes has already shown which of two leaders was not elected.
+      if (hasGap) report(from, judgeLeader(call.term, from, leader));
     } else if ('answer' in passed) {
       const { re, answer } = passed;
       const request = calls.get(re);

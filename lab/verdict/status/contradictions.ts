@@ -32,3 +32,13 @@ export function contradictions(
   }
   return [...found.values()];
 }
+
+/** The number of log indices about which several nodes made a statement. The empty log does not count. */
+export function comparedPlaces(
+  polls: readonly Poll[],
+  statementIn: (status: Status) => StatusClaim | undefined,
+): number {
+  return [...Map.groupBy(polls, ({ status }) => statementIn(status)?.index ?? 0)].filter(
+    ([index, same]) => index > 0 && same.some(({ node }) => node !== same[0]?.node),
+  ).length;
+}

@@ -2,15 +2,23 @@
  * A configuration that is committed is the same at every node, at any time. Once the cluster is quiet, voters
  * that have applied equally far also know the same one to be in force.
  */
+import { conclude } from '../../check-outcome.ts';
 import type { Status } from '../../history/history.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Span } from '../facts/periods.ts';
 import { committedConfiguration, type Poll } from '../facts/polls.ts';
-import { violation, type Finding } from '../property.ts';
+import { violation, type Check, type Finding } from '../property.ts';
+import { withoutChange } from '../skips.ts';
 import { listed, seconds } from '../words.ts';
-import { contradictions, type StatusClaim } from './contradictions.ts';
+import { comparedPlaces, contradictions, type StatusClaim } from './contradictions.ts';
 
-export function differentConfigurations(facts: Facts): Finding[] {
+export function differentConfigurations(facts: Facts): Check {
+  const uncompared = withoutChange(facts, 'no two nodes reported the same configIndex as committed');
+  const configurations = comparedPlaces(facts.polls, committed);
+  return { findings: mismatches(facts), ...conclude({ configurations }, uncompared) };
+}
+
+function mismatches(facts: Facts): Finding[] {
   const contradicting = contradictions(facts.polls, committed);
   if (contradicting.length === 0) return differentAtQuiet(facts);
   return contradicting.map(([one, other]) =>

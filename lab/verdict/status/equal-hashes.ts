@@ -1,12 +1,27 @@
 /** Nodes that have applied equally far have applied the same (Raft §5.4.3, State Machine Safety). */
+import { conclude } from '../../check-outcome.ts';
 import type { Status } from '../../history/history.ts';
 import { ruleOfDifferentHashes } from '../cause/different-hashes.ts';
 import type { Facts } from '../facts/facts.ts';
-import { violation, type Finding } from '../property.ts';
+import { violation, type Check, type Finding } from '../property.ts';
+import { withoutStatusFields } from '../skips.ts';
 import { seconds } from '../words.ts';
-import { contradictions, type StatusClaim } from './contradictions.ts';
+import { comparedPlaces, contradictions, type StatusClaim } from './contradictions.ts';
 
-export function differentHashes(facts: Facts): Finding[] {
+export function differentHashes(facts: Facts): Check {
+  const uncompared = facts.polls.some(({ status }) => applied(status) !== undefined)
+    ? {
+        reason: 'no two nodes reported a hash at the same appliedIndex',
+        remedy: 'Run longer, with two nodes or more.',
+      }
+    : withoutStatusFields('appliedHash with appliedIndex');
+  return {
+    findings: mismatches(facts),
+    ...conclude({ hashes: comparedPlaces(facts.polls, applied) }, uncompared),
+  };
+}
+
+function mismatches(facts: Facts): Finding[] {
   const found = contradictions(facts.polls, applied);
   const [first] = found;
   if (first === undefined) return [];
@@ -28,15 +43,4 @@ function applied({ appliedIndex, appliedHash }: Status): StatusClaim | undefined
   return appliedIndex === undefined || appliedHash === undefined
     ? undefined
     : { index: appliedIndex, content: appliedHash };
-}
-
-/** How much there was to compare, since a comparison of nothing never fails. */
-export function comparedHashes({ polls }: Facts): string {
-  const withApplied = polls.filter(({ status }) => applied(status) !== undefined);
-  const compared = [...Map.groupBy(withApplied, ({ status }) => status.appliedIndex).values()].filter(
-    (same) => same.some(({ node }) => node !== same[0]?.node),
-  ).length;
-  return compared > 0
-    ? `Applied hashes agreed at each appliedIndex that several nodes told, ${compared} in all.`
-    : 'No two nodes told their applied hash at the same appliedIndex, so none were compared.';
 }

@@ -3,9 +3,11 @@
  * `term` and `snapshotIndex` across its restarts. The log's end never falls below the commit index of a
  * living process.
  */
+import { conclude } from '../../check-outcome.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Poll } from '../facts/polls.ts';
-import { violation, type Evidence, type Finding } from '../property.ts';
+import { violation, type Check, type Evidence } from '../property.ts';
+import { runToTheEnd } from '../skips.ts';
 import { seconds } from '../words.ts';
 
 const inOneLife = ['term', 'commitIndex', 'appliedIndex', 'snapshotIndex'] as const;
@@ -19,8 +21,14 @@ interface Peak {
 type Peaks = Map<Field, Peak>;
 
 /** One piece of evidence for each node and promise, the first time it is broken. */
-export function wentBack({ pollsByNode }: Facts): Finding[] {
-  return [...pollsByNode.values()].flatMap((answers) => backwards(answers).map(violation));
+export function wentBack({ polls, pollsByNode }: Facts): Check {
+  return {
+    findings: [...pollsByNode.values()].flatMap((answers) => backwards(answers).map(violation)),
+    ...conclude(
+      { 'status pairs': polls.length - pollsByNode.size },
+      { reason: 'no node answered GET /status twice', remedy: runToTheEnd },
+    ),
+  };
 }
 
 function backwards(answers: readonly Poll[]): Evidence[] {

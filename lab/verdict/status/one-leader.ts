@@ -1,15 +1,16 @@
 /** At most one leader in a term (Raft §5.2, Election Safety). */
+import { conclude } from '../../check-outcome.ts';
 import type { NodeId } from '../../history/history.ts';
 import type { Facts } from '../facts/facts.ts';
 import { successivePolls, type Poll } from '../facts/polls.ts';
-import { violation, type Finding } from '../property.ts';
+import { violation, type Check } from '../property.ts';
 import { listed, seconds } from '../words.ts';
 
 /**
  * A claim to lead: two consecutive answers of one life that agree on role and term. One answer alone does not
  * count, so that a node that is just changing its role is not held to a word it spoke in between.
  */
-export interface Claim {
+interface Claim {
   readonly node: NodeId;
   readonly term: number;
   readonly first: Poll;
@@ -17,7 +18,7 @@ export interface Claim {
 }
 
 /** The first claim of each node to each term. */
-export function claims({ pollsByNode }: Facts): Claim[] {
+function claims({ pollsByNode }: Facts): Claim[] {
   const found = new Map<string, Claim>();
   for (const [first, second] of [...pollsByNode.values()].flatMap(successivePolls)) {
     const { node } = first;
@@ -29,8 +30,9 @@ export function claims({ pollsByNode }: Facts): Claim[] {
 }
 
 /** One finding for each term that two nodes claimed. */
-export function twoLeaders(facts: Facts): Finding[] {
-  return [...Map.groupBy(claims(facts), ({ term }) => term)].flatMap(([term, rivals]) => {
+export function twoLeaders(facts: Facts): Check {
+  const all = claims(facts);
+  const findings = [...Map.groupBy(all, ({ term }) => term)].flatMap(([term, rivals]) => {
     if (rivals.length < 2) return [];
     const statements = rivals.map(
       ({ node, first, second }) =>
@@ -42,4 +44,9 @@ export function twoLeaders(facts: Facts): Finding[] {
       events: rivals.flatMap(({ first, second }) => [first.index, second.index]).toSorted((a, b) => a - b),
     });
   });
+  const noLeader = {
+    reason: 'no node claimed to lead in two successive responses to GET /status',
+    remedy: 'A run with a stable leader would decide it.',
+  };
+  return { findings, ...conclude({ leaderships: all.length }, noLeader) };
 }

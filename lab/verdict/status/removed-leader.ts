@@ -3,9 +3,11 @@
  * configuration too, in which the leader still has its place. So only configurations count that the lab was
  * told to be in force.
  */
+import { conclude } from '../../check-outcome.ts';
 import type { Facts } from '../facts/facts.ts';
 import { committedConfiguration, type Poll } from '../facts/polls.ts';
-import { violation, type Finding } from '../property.ts';
+import { violation, type Check, type Finding } from '../property.ts';
+import { withoutChange } from '../skips.ts';
 import { nsPerMs, seconds } from '../words.ts';
 
 /** The time that it has to tell the others of the commit, and to hand over. */
@@ -15,7 +17,8 @@ const electionsToLeave = 3;
 const togetherMs = 500;
 
 /** One finding for each node that says on and on that it leads, and that a configuration without it is committed. */
-export function leadsThoughRemoved({ plan, pollsByNode, tries }: Facts): Finding[] {
+export function leadsThoughRemoved(facts: Facts): Check {
+  const { plan, pollsByNode, tries } = facts;
   const grantedIndices = new Set(
     tries.flatMap(({ completion }) => {
       const answer = completion?.type === 'ok' ? completion.value.answer : undefined;
@@ -23,7 +26,7 @@ export function leadsThoughRemoved({ plan, pollsByNode, tries }: Facts): Finding
     }),
   );
   const graceNs = Math.max(leaveWithinMs, electionsToLeave * plan.electionMs[1]) * nsPerMs;
-  return [...pollsByNode].flatMap(([node, answers]) => {
+  const findings = [...pollsByNode].flatMap(([node, answers]) => {
     let first: Poll | undefined;
     let previous: Poll | undefined;
     for (const answer of answers) {
@@ -33,17 +36,24 @@ export function leadsThoughRemoved({ plan, pollsByNode, tries }: Facts): Finding
         previous.status.term === answer.status.term &&
         answer.answeredNs - previous.askedNs <= togetherMs * nsPerMs;
       previous = answer;
-      if (!isRemovedLeader(answer, grantedIndices)) first = undefined;
+      if (answer.status.role !== 'leader' || !isRemoved(answer, grantedIndices)) first = undefined;
       else if (first === undefined || !follows) first = answer;
       else if (answer.askedNs - first.answeredNs > graceNs) return [leadsOn(node, first, answer)];
     }
     return [];
   });
+  const removed = [...pollsByNode.values()].filter(
+    (polls) =>
+      polls.some(({ status }) => status.role === 'leader') &&
+      polls.some((poll) => isRemoved(poll, grantedIndices)),
+  );
+  const noneRemoved = withoutChange(facts, 'no leader reported that its own removal is committed');
+  return { findings, ...conclude({ 'removed leaders': removed.length }, noneRemoved) };
 }
 
-function isRemovedLeader({ node, status }: Poll, grantedIndices: ReadonlySet<number>): boolean {
+function isRemoved({ node, status }: Poll, grantedIndices: ReadonlySet<number>): boolean {
   const configuration = committedConfiguration(status);
-  if (status.role !== 'leader' || configuration === undefined) return false;
+  if (configuration === undefined) return false;
   return !configuration.voters.includes(node) && grantedIndices.has(configuration.index);
 }
 

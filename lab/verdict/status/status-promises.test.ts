@@ -178,14 +178,9 @@ describe('equal hashes', () => {
 
   test('a pass says whether anything was compared', () => {
     const compared = base().status(110, 'n1', applied('aa')).status(120, 'n2', applied('aa')).build();
-    expect(statusPromises(compared)).toMatchObject({
-      evidence: [
-        { summary: 'Applied hashes agreed at each appliedIndex that several nodes told, 1 in all.' },
-      ],
-    });
-    expect(statusPromises(base().status(110, 'n1', applied('aa')).build())).toMatchObject({
-      evidence: [{ summary: expect.stringContaining('none were compared') }],
-    });
+    expect(statusPromises(compared)).toMatchObject({ examined: { hashes: 1 } });
+    const alone = base().status(110, 'n1', applied('aa')).status(120, 'n1', applied('aa')).build();
+    expect(statusPromises(alone).skipped?.map(({ name }) => name)).toContain('status-promises/equal-hashes');
   });
 });
 
@@ -307,7 +302,7 @@ describe('configurations at any time', () => {
   });
 
   test('one that is in force and not committed may give way to another leader’s', () => {
-    expect(told(at(7, 6, three), at(7, 30, two))).toMatchObject({ verdict: 'pass' });
+    expect(told(at(7, 6, three), at(7, 30, two))).toMatchObject({ verdict: 'undecided' });
   });
 
   test('a node goes by the latest that it has applied', () => {
@@ -333,7 +328,7 @@ describe('configurations at any time', () => {
   });
 
   test('a node that waits to be added has none yet', () => {
-    expect(told(at(0, 0, []), at(0, 30, three))).toMatchObject({ verdict: 'pass' });
+    expect(told(at(0, 0, []), at(0, 30, three))).toMatchObject({ verdict: 'undecided' });
   });
 });
 
