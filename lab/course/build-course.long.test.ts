@@ -1,12 +1,14 @@
 /** Builds real folders with the Go that is installed, and has Go check the files of the bridge. */
 import { spawnSync } from 'node:child_process';
-import { cp, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { askRules } from '../jest/index.ts';
 import { buildCourse } from './build-course.ts';
 import { whyNotReadable } from './choose-node.ts';
+import { goCaches } from './go-environment.ts';
+import { layCourse } from './lay-course.ts';
 
 const hasGo = spawnSync('go', ['version']).status === 0;
 if (!hasGo) process.stderr.write('\nSKIPPED: the tests of lab/course did not run. They need Go.\n\n');
@@ -85,6 +87,60 @@ const minutes = 60_000;
     },
     5 * minutes,
   );
+
+  test(
+    'a module behind a symbolic link is built',
+    async () => {
+      await cp(sample, join(home, 'real/src/raft1'), { recursive: true });
+      await writeFile(join(home, 'real/src/go.mod'), 'module 6.5840\n\ngo 1.16\n');
+      await symlink('real', join(home, 'link'));
+      await expect(buildCourse(join(home, 'link/src/raft1'), program)).resolves.toBeUndefined();
+    },
+    5 * minutes,
+  );
+
+  describe('in an unusual environment', () => {
+    const usual = process.env;
+    const GOCACHE = spawnSync('go', ['env', 'GOCACHE'], { encoding: 'utf8' }).stdout.trim();
+    afterEach(() => void (process.env = usual));
+
+    test(
+      'without a home, the caches are temporary, also in grading',
+      async () => {
+        process.env = { PATH: usual.PATH, TMPDIR: home };
+        expect(await goCaches()).toMatchObject({ GOCACHE: expect.stringContaining(home) });
+        // An empty cache would take a minute to fill.
+        process.env.GOCACHE = GOCACHE;
+        await expect(buildCourse(sample, program)).resolves.toBeUndefined();
+        process.env.HOME = '/dev/null';
+        const copy = join(home, 'copy');
+        await cp(sample, copy, { recursive: true });
+        const line = await layCourse(copy, '.', { buildsHere: true });
+        const built = spawnSync('sh', ['-c', line], { cwd: copy, env: process.env, encoding: 'utf8' });
+        expect(built).toMatchObject({ status: 0, stderr: '' });
+      },
+      10 * minutes,
+    );
+
+    test(
+      'flags that go env -w stored do not apply',
+      async () => {
+        const GOENV = join(home, 'go.env');
+        await writeFile(GOENV, 'GOFLAGS=-race\n');
+        process.env = { ...usual, GOENV };
+        await expect(buildCourse(sample, program)).resolves.toBeUndefined();
+      },
+      5 * minutes,
+    );
+
+    test.each([{ GOEXPERIMENT: 'none-such' }, { GOPATH: 'relative' }])(
+      '%j is not the code’s fault',
+      async (broken) => {
+        process.env = { ...usual, ...broken };
+        await expect(buildCourse(sample, program)).rejects.toMatchObject({ code: 'environment' });
+      },
+    );
+  });
 
   test(
     'a Jest test takes a folder, too',

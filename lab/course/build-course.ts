@@ -6,7 +6,8 @@ import { Watchdog } from '../cluster/watchdog/watchdog.ts';
 import { LabError, usage } from '../lab-error.ts';
 import { shellWord } from '../shell-word.ts';
 import { readCourseFolder, type CourseFolder } from './course-folder.ts';
-import { goVersion, runGo } from './go-tool.ts';
+import { goCaches, lacksModules, whyGoFailed } from './go-environment.ts';
+import { goVersion, needsC, runGo, staticWithC } from './go-tool.ts';
 import { overlayFor, type Hints, type Overlay } from './overlay.ts';
 
 export interface BuildCourseOptions {
@@ -16,8 +17,6 @@ export interface BuildCourseOptions {
 
 /** `-buildvcs` exists since. Without it, Go stops at a repository of another user. */
 const buildVcsSince = 18;
-/** Some import more of TinyKV, whose store has parts in C. */
-const staticWithC = ['-tags=netgo,osusergo', '-ldflags=-linkmode=external -extldflags=-static'];
 const architectures: Partial<Record<NodeJS.Architecture, string>> = { x64: 'amd64', ia32: '386' };
 
 /**
@@ -32,7 +31,8 @@ export async function buildCourse(
   { hints = {}, signal }: BuildCourseOptions = {},
 ): Promise<void> {
   const course = await readCourseFolder(folder);
-  const minor = await goVersion(course.root);
+  const caches = await goCaches();
+  const minor = await goVersion({ cwd: course.root, env: caches });
   const { overlay, program } = await overlayFor(course, hints);
   const work = await mkdtemp(join(tmpdir(), 'raft-lab-build-'));
   // Also if the lab is killed, no compiler goes on, and no file of it stays.
@@ -51,6 +51,7 @@ export async function buildCourse(
         {
           cwd: course.root,
           env: {
+            ...caches,
             ...{ GOTMPDIR: work, CGO_ENABLED: cgo },
             ...{ GOOS: 'linux', GOARCH: architectures[process.arch] ?? process.arch },
           },
@@ -58,10 +59,11 @@ export async function buildCourse(
         },
       );
     let { code, stderr } = await build('0');
-    if (code !== 0 && stderr.includes('build constraints exclude all Go files'))
-      ({ code, stderr } = await build('1'));
+    if (code !== 0 && stderr.includes(needsC)) ({ code, stderr } = await build('1'));
     if (code !== 0 && lacksModules.test(stderr))
       throw new LabError('environment', howToGetModules(course, stderr));
+    const problem = code === 0 ? undefined : whyGoFailed(stderr || '"go build" failed without a message');
+    if (problem !== undefined) throw new LabError('environment', problem);
     if (code !== 0) throw usage(whyNotBuilt(course, stderr, replaced));
     await chmod(out, 0o755);
   } finally {
@@ -70,10 +72,6 @@ export async function buildCourse(
 }
 
 const listFile = 'overlay.json';
-
-/** Go has no sum of a module, may not ask for it, or got no answer. */
-const lacksModules =
-  /missing go\.sum entry|module lookup disabled|no required module provides|: Get "https?:/;
 
 function howToGetModules({ folder, root }: CourseFolder, stderr: string): string {
   const raft = `./${relative(root, folder)}`;

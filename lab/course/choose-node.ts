@@ -15,6 +15,8 @@ import type { Hints } from './overlay.ts';
 export interface ChosenNode extends ChosenCluster {
   /** The reasons why the lab cannot read the messages of course code; empty if it can. */
   readonly unread: readonly string[];
+  /** True for course code, whose `Persister` is the lab's: it flushes every write before it returns. */
+  readonly labSyncsWrites?: boolean;
 }
 
 /** A static program runs in any image. */
@@ -44,7 +46,12 @@ export async function chooseNode(
   await buildCourse(course, program, { hints, signal });
   const unread = await whyNotReadable(program);
   const cmd = [choice.image === undefined ? program : './node'] as const;
-  return { ...(await chooseCluster({ ...others, cmd, directory }, say)), name: 'course', unread };
+  return {
+    ...(await chooseCluster({ ...others, cmd, directory }, say)),
+    name: 'course',
+    unread,
+    labSyncsWrites: true,
+  };
 }
 
 /** Throws if `rules` cannot speak with the node, and says how to help it. */

@@ -1,6 +1,6 @@
 /** The folders that users name: that of raft.go, one above it, and wrong ones. */
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { readCourseFolder } from './course-folder.ts';
@@ -56,6 +56,17 @@ test('TinyKV is found by its messages, and an unwritten part in it', async () =>
     ...{ skeleton: 'tinykv', folder: join(home, 'tinykv/raft'), root: join(home, 'tinykv') },
     ...{ module: 'github.com/pingcap-incubator/tinykv', hasSnapshots: false },
   });
+});
+
+test('a link to the package leads to its module, and files that Go ignores are not read', async () => {
+  await symlink('tinykv/raft', join(home, 'shortcut'));
+  await symlink('nowhere', join(home, 'tinykv/raft/.#raft.go'));
+  expect(await readCourseFolder(join(home, 'shortcut'))).toMatchObject({ root: join(home, 'tinykv') });
+});
+
+test('the module of a submission is not looked for above it', async () => {
+  const copy = join(home, 'tinykv/raft');
+  await expect(readCourseFolder(copy, copy)).rejects.toMatchObject({ code: 'usage' });
 });
 
 test.each([

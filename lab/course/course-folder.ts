@@ -1,6 +1,6 @@
 /** Finds a student's Raft, and the packages of the course that belong to it. */
 import { existsSync } from 'node:fs';
-import { readdir, readFile, stat } from 'node:fs/promises';
+import { readdir, readFile, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { usage } from '../lab-error.ts';
 import { shellWord } from '../shell-word.ts';
@@ -36,13 +36,16 @@ const passedOver = /^(?:\.|node_modules$|vendor$)/;
  * @param named the folder of `raft.go`, or one above it, such as the course's repository
  * @param top the packages of the course are not looked for above this folder
  */
-export async function readCourseFolder(named: string, top = '/'): Promise<CourseFolder> {
-  const folder = await findRaft(resolve(named));
+export async function readCourseFolder(named: string, top?: string): Promise<CourseFolder> {
+  const found = await findRaft(resolve(named));
+  // A link may lead into a module, or be a package of one.
+  const folder = top !== undefined || isInModule(found) ? found : await realpath(found);
+  const limit = resolve(top ?? '/');
   const files = await sourcesIn(folder);
   const paths = files.flatMap(({ text }) => importsOf(text).map(({ path }) => path));
   const labrpc = paths.find((path) => basename(path) === 'labrpc');
   const messages = paths.find((path) => path.endsWith(tinyKvMessages));
-  if (labrpc === undefined && messages !== undefined) return readTinyKv(folder, files, messages);
+  if (labrpc === undefined && messages !== undefined) return readTinyKv(folder, files, messages, limit);
   if (labrpc === undefined)
     throw usage(
       `${join(folder, 'raft.go')} imports neither labrpc nor eraftpb, so it is no Raft for the skeleton of MIT's course or TinyKV's. Make it a node (docs/contract.md), and name it with --cmd.`,
@@ -50,9 +53,13 @@ export async function readCourseFolder(named: string, top = '/'): Promise<Course
   const raft = files.find(({ path }) => basename(path) === 'raft.go')?.text ?? '';
   return {
     ...{ skeleton: 'mit', folder, files, packageName: packageOf(raft) },
-    ...(await moduleOf(folder, dirname(labrpc), resolve(top))),
+    ...(await moduleOf(folder, dirname(labrpc), limit)),
     hasSnapshots: !files.some(({ text }) => isUnwritten(text, 'Snapshot')),
   };
+}
+
+function isInModule(folder: string): boolean {
+  return existsSync(join(folder, 'go.mod')) || (folder !== dirname(folder) && isInModule(dirname(folder)));
 }
 
 /** Its packages are in one module, without which the messages are missing. */
@@ -60,9 +67,10 @@ async function readTinyKv(
   folder: string,
   files: readonly SourceFile[],
   messages: string,
+  top: string,
 ): Promise<CourseFolder> {
   const module = messages.slice(0, -tinyKvMessages.length);
-  const place = await moduleOf(folder, module, '/');
+  const place = await moduleOf(folder, module, top);
   if (place.isMade || !existsSync(join(place.root, tinyKvMessages)))
     throw usage(
       `${folder} is not in a folder of the module ${module} with ${tinyKvMessages.slice(1)}. --course takes your whole copy of TinyKV.`,
@@ -74,9 +82,11 @@ async function readTinyKv(
   };
 }
 
-/** The Go files of a package, without its tests. */
+/** The Go files of a package, without its tests, and without those that Go ignores, such as `._raft.go`. */
 export async function sourcesIn(folder: string): Promise<SourceFile[]> {
-  const names = (await readdir(folder).catch(() => [])).filter((name) => /(?<!_test)\.go$/.test(name));
+  const names = (await readdir(folder).catch(() => [])).filter((name) =>
+    /^[^._].*(?<!_test)\.go$/.test(name),
+  );
   return Promise.all(
     names.map(async (name) => {
       const path = join(folder, name);
@@ -116,7 +126,7 @@ async function moduleOf(
 ): Promise<Pick<CourseFolder, 'root' | 'module' | 'isMade' | 'source'>> {
   for (let root = folder; ; root = dirname(root)) {
     const text = await readFile(join(root, 'go.mod'), 'utf8').catch(() => '');
-    const module = /^module\s+"?([^"\s]+)/m.exec(text)?.[1];
+    const module = /^\s*module\s+"?([^"\s]+)/m.exec(text)?.[1];
     if (module !== undefined && `${prefix}/`.startsWith(`${module}/`))
       return { root, module, isMade: false, source: join(root, prefix.slice(module.length)) };
     if (root === top || root === dirname(root)) break;

@@ -1,5 +1,12 @@
 import { expect, test } from '@jest/globals';
-import { constantsOf, importsOf, isUnwritten, withImports, withoutPersister } from './go-source.ts';
+import {
+  constantsOf,
+  importsOf,
+  isUnwritten,
+  packageOf,
+  withImports,
+  withoutPersister,
+} from './go-source.ts';
 
 const file = `// import "not/this"
 package raft
@@ -26,6 +33,33 @@ func (rf *Raft) Kill() { rf.dead = 1 }
 
 test('imports are found, and no other text', () => {
   expect(importsOf(file).map(({ path }) => path)).toEqual(['sync', 'bytes', '../labrpc']);
+});
+
+test.each([
+  ['a bracket in a comment', 'import (\n\t"a" // for persist()\n\t"b"\n)'],
+  ['a path in a comment', 'import (\n\t"a"\n\t// "old"\n\t/* "older"\n) */ "b"\n)'],
+  ['a declaration in a comment', '/*\nfunc Make()\nimport "old"\n*/\nimport "a"\nimport "b" // not "old"'],
+  ['names and raw strings', 'import (\n\t. `a`\n\t网 "b"\n)\nvar usage = `\nimport "old"\n`'],
+  ['semicolons and indentation', '  import(_ "a";);import();import\n"b"'],
+  ['CR LF', 'import (\r\n\t"a"\r\n)\r\n\r\nimport (\r\n\t"b"\r\n)\r\n'],
+])('imports with %s', (_, imports) => {
+  const text = `\uFEFFpackage mine; ${imports.startsWith(' ') ? '' : '\n'}${imports}`;
+  expect(packageOf(text)).toBe('mine');
+  expect(importsOf(text).map(({ path, at }) => [path, text[at]])).toEqual([
+    ['a', 'a'],
+    ['b', 'b'],
+  ]);
+});
+
+test('comment marks in strings begin no comment', () => {
+  const text = 'package raft\nvar files = "logs/*"\nfunc (rf *Raft) Snapshot() { /* later */ }\n';
+  expect(isUnwritten(text, 'Snapshot')).toBe(true);
+});
+
+test('an import that only the persister used is kept valid under any name', () => {
+  const text =
+    'package raft\nimport (s "sync"; b "bytes")\ntype Persister struct { s.Mutex }\nvar x b.Buffer\n';
+  expect(withoutPersister(text)).toContain('import (_ "sync"; b "bytes")');
 });
 
 test('an import gets another path, and nothing else changes', () => {

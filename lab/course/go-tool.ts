@@ -16,8 +16,16 @@ interface GoOptions {
 
 const oldestMinor = 16;
 
-/** Settings of the user's own Go programs have no say here. */
-export const ownSettings = { GO111MODULE: 'on', GOFLAGS: '', GOWORK: 'off', CGO_ENABLED: '0' };
+/**
+ * Settings of the user's own Go programs have no say here. `GOFLAGS` is a space: for an empty variable Go uses what
+ * `go env -w` has stored.
+ */
+export const ownSettings = { GO111MODULE: 'on', GOFLAGS: ' ', GOWORK: 'off', CGO_ENABLED: '0' };
+
+/** What Go prints if a package has parts in C, as the store of TinyKV has, which some solutions import. */
+export const needsC = 'build constraints exclude all Go files';
+/** Flags for a build with `CGO_ENABLED=1` whose program runs in any container. */
+export const staticWithC = ['-tags=netgo,osusergo', '-ldflags=-linkmode=external -extldflags=-static'];
 
 /** Resolves when none of its processes is left. Rejects with a `LabError` if there is no Go, or if `signal` ended it. */
 export function runGo(args: readonly string[], { cwd, env, signal }: GoOptions): Promise<GoEnd> {
@@ -25,7 +33,8 @@ export function runGo(args: readonly string[], { cwd, env, signal }: GoOptions):
     // In a group of its own, whose compilers end with it.
     const child = spawn('go', args, {
       cwd,
-      env: { ...process.env, ...ownSettings, ...env },
+      // Go compares the paths of an overlay with its working directory as text. Without PWD it resolves links.
+      env: { ...process.env, ...ownSettings, PWD: cwd, ...env },
       stdio: ['ignore', 'pipe', 'pipe'],
       detached: true,
     });
@@ -54,8 +63,8 @@ function whyNoGo({ code, message }: NodeJS.ErrnoException): string {
 }
 
 /** The minor number of Go's version, such as 22. Rejects if it is too old for `-overlay`. */
-export async function goVersion(cwd: string): Promise<number> {
-  const { stdout, stderr } = await runGo(['version'], { cwd });
+export async function goVersion(options: GoOptions): Promise<number> {
+  const { stdout, stderr } = await runGo(['version'], options);
   const [named, minor] = /\bgo1\.(\d+)\S*/.exec(stdout) ?? [];
   // A version of Go's own developers has no number.
   if (named === undefined && /\bdevel\b/.test(stdout)) return Infinity;
