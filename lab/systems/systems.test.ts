@@ -2,7 +2,9 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { adapterFor, notPromised, requireWire } from './systems.ts';
+import type { Adapter } from './adapter.ts';
+import { etcd } from './etcd.ts';
+import { adapterFor, notPromised, requireWire, suiting } from './systems.ts';
 
 let folder: string;
 beforeAll(async () => void (folder = await mkdtemp(join(tmpdir(), 'raft-lab-adapter-'))));
@@ -34,8 +36,36 @@ test('only a system whose messages the lab knows can be asked, and the error say
   const wired = (wire: string) =>
     `const call = () => 0; export const adapter = { launch: call, read: call, write: call, compareAndSet: call, status: call, wire: ${wire} };`;
   await writeFile(file, wired('"hashicorp"'));
-  await expect(requireWire(file)).rejects.toThrow('names "hashicorp" as its `wire`');
+  await expect(requireWire(file)).rejects.toThrow(
+    /wire: expected one of rpc, etcd, hashicorp-raft.*"hashicorp"/,
+  );
   const right = join(folder, 'right.mjs');
   await writeFile(right, wired('{ library: "hashicorp-raft", firstByte: 1 }'));
   await requireWire(right);
+});
+
+test.each([
+  [{ times: { electionMs: [300, 600] } }, 'times.heartbeatMs'],
+  [{ times: { heartbeatMs: 0.5, electionMs: [300, 600] } }, 'times.heartbeatMs'],
+  [{ times: { heartbeatMs: 300, electionMs: [300, 600] } }, 'times.heartbeatMs'],
+  [{ times: { heartbeatMs: 50, electionMs: 300 } }, 'times.electionMs'],
+  [{ times: { heartbeatMs: 50, electionMs: [600, 300] } }, 'times.electionMs'],
+  [{ times: { heartbeatMs: 50, electionMs: [300, '600'] } }, 'times.electionMs.1'],
+  [{ times: { heartbeatMs: 50, electionMs: [300, 6e8] } }, 'times.electionMs.1'],
+  [{ times: null }, 'times'],
+  [{ acknowledgesUnflushed: 'yes' }, 'acknowledgesUnflushed'],
+  [{ snapshot: true }, 'snapshot'],
+  [{ members: { ...etcd.members, promote: undefined } }, 'members.promote'],
+  [{ wire: { library: 'etcd' } }, 'wire.library'],
+  [{ wire: { library: 'hashicorp-raft', firstByte: 256 } }, 'wire.firstByte'],
+])('an adapter with %j is refused, and the field is named', async (fields, field) => {
+  await expect(suiting({ ...etcd, ...fields } as unknown as Adapter)).rejects.toMatchObject({
+    code: 'usage',
+    message: expect.stringContaining(`${field}: expected`),
+  });
+});
+
+test('an adapter is used as it is, with its own fields and its class', async () => {
+  const adapter = Object.assign(Object.create(etcd) as Adapter, { own: 1 });
+  expect(await adapterFor(adapter)).toBe(adapter);
 });

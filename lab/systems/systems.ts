@@ -6,6 +6,7 @@ import type { PlanOptions } from '../plan/draw-plan.ts';
 import type { FaultKind } from '../plan/plan.ts';
 import { libraries } from '../wires/wire-for.ts';
 import type { Adapter } from './adapter.ts';
+import { checkAdapter } from './check-adapter.ts';
 
 const builtInAdapters: Readonly<Record<string, () => Promise<Adapter>>> = {
   etcd: async () => (await import('./etcd.ts')).etcd,
@@ -19,7 +20,7 @@ export async function suiting(
   speaks: string | Adapter | undefined,
 ): Promise<Pick<PlanOptions, 'times' | 'changesJointly'>> {
   if (speaks === undefined) return {};
-  const { times } = typeof speaks === 'string' ? await adapterFor(speaks) : speaks;
+  const { times } = await adapterFor(speaks);
   return { times, changesJointly: false };
 }
 
@@ -34,22 +35,18 @@ export async function notPromised(speaks: string | undefined): Promise<readonly 
  * @throws LabError `usage`
  */
 export async function requireWire(speaks: string): Promise<void> {
-  const { wire } = await adapterFor(speaks);
-  const library: string | undefined = typeof wire === 'string' ? wire : wire?.library;
-  if (library !== undefined && libraries.includes(library)) return;
-  const problem = library === undefined ? 'names no `wire`' : `names "${library}" as its \`wire\``;
+  if ((await adapterFor(speaks)).wire !== undefined) return;
   throw usage(
-    `To ask a node, the lab has to know the messages between the nodes, and the adapter ${speaks} ${problem}. It knows those of ${libraries.join(', ')} (docs/hashicorp-raft.md, docs/rpc.md). "raft-lab test" needs none.`,
+    `To ask a node, the lab has to know the messages between the nodes, and the adapter ${speaks} names no \`wire\`. It knows those of ${libraries.join(', ')} (docs/hashicorp-raft.md, docs/rpc.md). "raft-lab test" needs none.`,
   );
 }
 
-const needed = ['launch', 'read', 'write', 'compareAndSet', 'status'] as const;
-
 /**
- * The adapter of a system, by its name or by the file that exports it as `adapter`.
+ * The adapter of a system, by its name or by the file that exports it as `adapter`. A user's adapter is checked.
  * @throws LabError `usage`
  */
-export async function adapterFor(speaks: string): Promise<Adapter> {
+export async function adapterFor(speaks: string | Adapter): Promise<Adapter> {
+  if (typeof speaks !== 'string') return checkAdapter(speaks, 'The option "speaks"');
   const load = builtInAdapters[speaks];
   if (load !== undefined) return load();
   if (!/[./\\]/.test(speaks))
@@ -62,10 +59,5 @@ export async function adapterFor(speaks: string): Promise<Adapter> {
   ).catch((error: unknown) => {
     throw usage(`The adapter ${speaks} cannot be loaded: ${messageOf(error)}`);
   });
-  const missing = needed.filter((name) => typeof module.adapter?.[name] !== 'function');
-  if (missing.length > 0)
-    throw usage(
-      `${speaks} exports no whole "adapter": it lacks ${missing.join(', ')}. docs/adapter.md has one to begin with.`,
-    );
-  return module.adapter as Adapter;
+  return checkAdapter(module.adapter, speaks);
 }
