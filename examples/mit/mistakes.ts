@@ -63,6 +63,10 @@ export const mistakes = {
     file: 'raft.go',
     changes: [['\t\trf.mu.Unlock()\n\t\tapplyCh <- message\n\t\trf.mu.Lock()\n', '\t\tapplyCh <- message\n']],
   },
+  'applies-twice': {
+    file: 'raft.go',
+    changes: [['\t\tapplyCh <- message\n', '\t\tapplyCh <- message\n\t\tapplyCh <- message\n']],
+  },
   /** The course's tester of 2021 had no more in its snapshots. */
   'snapshot-is-a-number': {
     file: 'snapshot.go',

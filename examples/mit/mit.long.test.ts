@@ -67,6 +67,7 @@ const visible: Partial<
 > = {
   'speaks-in-later-term': ['partition', 1, /led term \d+ with no votes but those of/],
   'applies-from-zero': ['snapshot,kill', 1, /index out of range \[-\d+\]/],
+  'applies-twice': ['snapshot', 1, /apply\s+out\s+of\s+order/],
   // The line that sends while it holds the lock.
   'applies-with-lock': ['snapshot', 2, /\[chan send\] raft1\/raft\.go:147\b/],
 };
@@ -90,4 +91,10 @@ describe.each(Object.entries(visible))('%s', (name, [faults, code, words]) => {
     const ended = await runUntil(code, '--course', folder, '--nemesis', faults, '--time', '20');
     expect(ended).toMatchObject({ code, stdout: expect.stringMatching(words) });
   });
+});
+
+testWithGo('entries that are applied twice are a note where the course’s tester ignores them', async () => {
+  const folder = await lay(join(directory, 'twice-in-2021'), { form: 2021, mistake: 'applies-twice' });
+  const ended = await runUntil(0, '--course', folder, '--nemesis', 'snapshot', '--time', '5');
+  expect(ended).toMatchObject({ code: 0, stdout: expect.stringMatching(/applyCh\s+delivered\s+entry/) });
 });

@@ -31,6 +31,7 @@ type service struct {
 	lock       sync.Mutex // of all that follows
 	registers  *contract.Registers
 	waiters    map[string]waiter // by the command's ID
+	order      applyOrder
 	snapshotAt int
 	installed  int
 	term       int // as GetState said last
@@ -47,6 +48,7 @@ type waiter struct {
 func newService(me string, snapshotEvery int) *service {
 	return &service{
 		me: me, snapshotEvery: snapshotEvery, snapshotNow: make(chan bool, 1), made: make(chan bool), registers: contract.NewRegisters(),
+		order:   applyOrder{warn: printWarning, fail: exitWith},
 		waiters: map[string]waiter{}, idPrefix: me + "-" + strconv.FormatInt(time.Now().UnixNano()/1e6%1e9, 36) + "-",
 	}
 }
@@ -160,13 +162,9 @@ func (s *service) apply(applyCh reflect.Value) {
 func (s *service) applyCommand(index int, text string) bool {
 	s.lock.Lock()
 	defer s.lock.Unlock()
-	last := s.registers.Applied
-	if index <= last {
-		fmt.Printf("raft-lab: applyCh brought entry %d again, after entry %d\n", index, last)
+	isStrict := s.snapshotAt > 0 && s.isMade() && s.student.hasStrictTester
+	if !s.order.admits(index, s.registers.Applied, isStrict) {
 		return false
-	}
-	if index > last+1 {
-		log.Fatalf("raft-lab: applyCh brought entry %d after entry %d; the course's tester says \"apply out of order\"", index, last)
 	}
 	command, answer := s.registers.Apply(index, text)
 	if waiter, isWaiting := s.waiters[command.ID]; isWaiting {
@@ -186,6 +184,7 @@ func (s *service) install(message message) {
 	defer s.lock.Unlock()
 	if last := s.registers.Applied; index != 0 && index < last {
 		fmt.Printf("raft-lab: applyCh brought a snapshot up to entry %d after entry %d\n", index, last)
+		s.order.snapshot(index)
 		return
 	}
 	s.restore(message.snapshot())
@@ -229,6 +228,7 @@ func (s *service) restore(data []byte) {
 		log.Fatal("raft-lab: the snapshot is not the one that Snapshot was given")
 	}
 	s.registers, s.snapshotAt = next, next.Applied
+	s.order.snapshot(next.Applied)
 }
 
 // Status is what the node says of itself. Only its own entries have an index that it knows.

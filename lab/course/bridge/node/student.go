@@ -8,7 +8,11 @@ import (
 )
 
 // A student is somebody's Raft, with the persister that it was given. Each year of the course has other types, in other packages: hence the reflection.
-type student struct{ raft, persister reflect.Value }
+type student struct {
+	raft, persister reflect.Value
+	// Whether the course's snapshot tests fail an entry that is applied again. They do since 2022.
+	hasStrictTester bool
+}
 
 // makeStudent calls Make(peers, me, persister, applyCh). A persister that forgets keeps nothing on disk.
 func makeStudent(peers []*labrpc.ClientEnd, me int, persister, messages reflect.Value) student {
@@ -21,7 +25,17 @@ func makeStudent(peers []*labrpc.ClientEnd, me int, persister, messages reflect.
 	if made.Kind() == reflect.Interface {
 		made = made.Elem()
 	}
-	return student{made, persister}
+	// Code with CondInstallSnapshot may be from 2021, and code without SnapshotValid is older. TinyKV counts from zero.
+	isStrict := hasField(messages.Type().Elem(), "SnapshotValid") && !made.MethodByName("CondInstallSnapshot").IsValid() && !countsFromZero
+	return student{made, persister, isStrict}
+}
+
+func hasField(of reflect.Type, name string) bool {
+	if of.Kind() == reflect.Ptr {
+		of = of.Elem()
+	}
+	_, isThere := of.FieldByName(name)
+	return isThere
 }
 
 func newPersister() reflect.Value {
