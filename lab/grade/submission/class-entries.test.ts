@@ -255,6 +255,6 @@ test('the listing has one line for a plain submission, and the others after them
   });
   const lines = classListing(found).map((line) => line.trim());
   expect(lines.slice(1, 31)).toEqual(plain.toSorted());
-  expect(lines.slice(31).join(' ')).toMatch(/a\/raft\.go.*a\/old%1B\[2J\/raft\.go.*b\.rar.*x\.pdf, y\.pdf/);
-  expect(classListing(found, 1).join(' ')).toMatch(/x\.pdf and 1 more.*--list/);
+  expect(lines.slice(31).join(' ')).toMatch(/a\/raft\.go.*a\/old%1B\[2J\/raft\.go.*b\.rar.*x\.pdf y\.pdf/);
+  expect(classListing(found, 1).join(' ')).toMatch(/x\.pdf +and 1 more.*--list/);
 });

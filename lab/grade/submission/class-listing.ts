@@ -1,5 +1,5 @@
 /** What the lab took for each student's submission, and what it passed over, as lines for the terminal. */
-import { someNames } from './file-names.ts';
+
 import type { FoundClass } from './find-submissions.ts';
 import type { ReadSubmission } from './read-submission.ts';
 
@@ -15,7 +15,7 @@ export function classListing(
   const withCause = (cause: 'lab' | undefined) =>
     submissions.filter(({ manifest }) => 'problem' in manifest && manifest.cause === cause);
   const reasons = [...Map.groupBy(passedOver, ({ reason }) => reason)];
-  const isShortened = reasons.some(([, entries]) => entries.length > namesMax);
+
   return [
     ...section('Submissions', readable.filter(({ selection }) => selection === undefined).map(takenLines)),
     ...section(
@@ -35,14 +35,12 @@ export function classListing(
       'Passed over',
       reasons.map(([reason, entries]) => [
         `${reason}:`,
-        `  ${someNames(
-          entries.map(({ name }) => name),
-          namesMax,
-        )}`,
+        ...entries.slice(0, namesMax).map(({ name }) => `  ${name}`),
+        ...(entries.length > namesMax ? [`  and ${entries.length - namesMax} more; --list shows all`] : []),
       ]),
       passedOver.length,
     ),
-    ...(isShortened ? ['  --list shows all of them.'] : []),
+
     ...(reading === undefined ? [] : [reading]),
     ...(reading === undefined && readable.length === 1 && withCause(undefined).length > 0
       ? ['If these are the folders of one student, pass --single.']

@@ -1,8 +1,18 @@
-import { chmod, mkdir, mkdtemp, rm, stat, symlink } from 'node:fs/promises';
+import {
+  chmod,
+  mkdir,
+  mkdtemp,
+  mkdtempDisposable,
+  readFile,
+  rm,
+  stat,
+  symlink,
+  writeFile,
+} from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { openFolders } from './copy-submission.ts';
+import { copySubmission, openFolders } from './copy-submission.ts';
 
 test('folders that a build closed are opened, but not the targets of links', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'raft-lab-copy-'));
@@ -21,4 +31,20 @@ test('folders that a build closed are opened, but not the targets of links', asy
   } finally {
     await rm(directory, { recursive: true });
   }
+});
+
+test('a script from Windows is repaired in the copy, and neither in the submission nor behind a link', async () => {
+  await using directory = await mkdtempDisposable(join(tmpdir(), 'raft-lab-copy-'));
+  const at = (path: string): string => join(directory.path, path);
+  const script = '#!/bin/sh\r\ntrue\r\n';
+  for (const folder of ['source', 'outside']) {
+    await mkdir(at(folder));
+    await writeFile(at(`${folder}/run.sh`), script);
+  }
+  await symlink(at('outside'), at('source/folder'));
+  await symlink(at('outside/run.sh'), at('source/file.sh'));
+  await copySubmission(at('source'), at('work/copy'), () => Promise.resolve());
+  const texts = ['work/copy', 'source', 'outside'].map((folder) => readFile(at(`${folder}/run.sh`), 'utf8'));
+  expect(await Promise.all(texts)).toEqual(['#!/bin/sh\ntrue\n', script, script]);
+  expect((await stat(at('work/copy/run.sh'))).mode & 0o100).not.toBe(0);
 });

@@ -1,6 +1,7 @@
 import { chmod, cp, readdir, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { giveToOwnUser, isRoot } from '../../cluster/process/own-user.ts';
+import { repairPrograms } from '../../cluster/process/repair-programs.ts';
 import { makeWorkFolder } from '../../cluster/process/work-folder.ts';
 import { isLeftOut } from './read-submission.ts';
 
@@ -20,6 +21,7 @@ export async function copySubmission(
       verbatimSymlinks: true,
       filter: (path) => path === from || !isLeftOut(basename(path)),
     });
+    await repairPrograms(half);
     await complete(half);
   });
 }

@@ -56,8 +56,10 @@ export function isManifest(name: string): boolean {
   return /^raft[-_ ]?lab\.json$/.test(intendedName(name));
 }
 
+const shownMax = 5;
+
 /** The first few names, for a message. */
-export function someNames(names: readonly string[], shownMax = 5): string {
+export function someNames(names: readonly string[]): string {
   const more = names.length > shownMax ? ` and ${names.length - shownMax} more` : '';
   return `${names.slice(0, shownMax).join(', ')}${more}`;
 }

@@ -6,6 +6,7 @@ import { diskUseOf } from '../../cluster/process/disk-bytes.ts';
 import { boundedCommand, environmentFor, killUser, ownUserOf } from '../../cluster/process/own-user.ts';
 import { killGroup, processGroupOf } from '../../cluster/process/process-group.ts';
 import { killMarked } from '../../cluster/process/kill-all.ts';
+import { whyNotRunnable } from '../../cluster/process/why-not-runnable.ts';
 import { Watchdog } from '../../cluster/watchdog/watchdog.ts';
 
 const kibibyte = 1_024;
@@ -80,6 +81,8 @@ export async function whyNotStarted(
   [program, ...args]: readonly [string, ...string[]],
   directory: string,
 ): Promise<string | undefined> {
+  const problem = await whyNotRunnable([program, ...args], directory, process.env.PATH);
+  if (problem !== undefined) return problem;
   const user = await ownUserOf(directory);
   const child = spawn(program, args, {
     ...user,
