@@ -18,12 +18,12 @@ import { studentsAmong } from './lms-names.ts';
 import { raftName } from './raft-sources.ts';
 import { unpack } from './unpack.ts';
 
-export interface ClassLayout extends ClassEntries {
+interface ClassLayout extends ClassEntries {
   /** How the folder was interpreted, unless it is a plain class. */
   readonly reading: string | undefined;
 }
 
-export interface LayoutOptions {
+interface LayoutOptions {
   readonly out: string;
   readonly staging: string;
   readonly single: boolean;

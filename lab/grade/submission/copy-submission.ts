@@ -3,7 +3,7 @@ import { basename, dirname, join } from 'node:path';
 import { giveToOwnUser, isRoot } from '../../cluster/process/own-user.ts';
 import { repairPrograms } from '../../cluster/process/repair-programs.ts';
 import { makeWorkFolder } from '../../cluster/process/work-folder.ts';
-import { isLeftOut } from './read-submission.ts';
+import { isLeftOut } from './file-names.ts';
 
 /**
  * Copies a submission. The copy is built and run, and the submission's own folder stays as it was. If root
@@ -43,12 +43,15 @@ export async function layCopy(to: string, fill: (half: string) => Promise<unknow
   await rename(half, to);
 }
 
-/** Some builds close folders, as Go does with its modules. Open them again, to read and to remove them. */
-export async function openFolders(directory: string): Promise<void> {
-  const entries = await readdir(directory, { withFileTypes: true }).catch(() => []);
+/**
+ * Some builds close folders, as Go does with its modules, and so do some archives. Open them again, to read and to
+ * remove them.
+ */
+export async function openFolders(directory: string | Buffer): Promise<void> {
+  const entries = await readdir(directory, { encoding: 'buffer', withFileTypes: true }).catch(() => []);
   for (const entry of entries) {
     if (!entry.isDirectory()) continue;
-    const folder = join(directory, entry.name);
+    const folder = Buffer.concat([Buffer.from(directory), Buffer.from('/'), entry.name]);
     await chmod(folder, 0o755);
     await openFolders(folder);
   }

@@ -5,7 +5,7 @@ import { nameBeforeResubmission } from './lms-names.ts';
 import { areVersions, isGoFile, readGoFile, type GoFile } from './raft-sources.ts';
 import { stageFiles, type StagedFile } from './staging.ts';
 
-export interface Gathered {
+interface Gathered {
   readonly directory: string;
   /** The entries of the class by their names in `directory`. */
   readonly used: ReadonlyMap<string, ClassEntry>;

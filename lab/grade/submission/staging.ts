@@ -6,6 +6,7 @@ import { dirname, join } from 'node:path';
 import { makeFolder } from '../../make-folder.ts';
 import { FolderError, type FolderEntry } from '../../read-folder.ts';
 import { contentDigest } from './content-digest.ts';
+import { openFolders } from './copy-submission.ts';
 import { submissionLimits } from './submission.ts';
 
 export interface StagedFile {
@@ -39,6 +40,7 @@ export async function stageOnce(
     });
     return to;
   } finally {
+    await openFolders(scratch);
     await rm(scratch, { recursive: true, force: true });
   }
 }
