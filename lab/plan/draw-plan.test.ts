@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { drawPlan, type PlanOptions } from './draw-plan.ts';
+import { drawPlan, possibleKinds, type PlanOptions, type Times } from './draw-plan.ts';
 import { drawnKinds as kinds, planSchema, type FaultKind } from './plan.ts';
 import { contradictions } from './read-plan.ts';
 
@@ -29,6 +29,38 @@ describe('a drawn plan', () => {
         for (const { fault } of plan.schedule) expect(drawn.kinds).toContain(fault.kind);
       }),
     );
+  });
+
+  test('is valid, and has or demands every possible kind of fault, whatever the times of the system', () => {
+    const longestMs = fc.oneof(fc.constantFrom(600, 3_000, 9_000), fc.integer({ min: 4, max: 60_000 }));
+    fc.assert(
+      fc.property(options, longestMs, fc.boolean(), (drawn, longest, changesJointly) => {
+        fc.pre(longest !== 300);
+        const times: Times = { heartbeatMs: 1, electionMs: [Math.floor(longest / 2), longest] };
+        const wanted = { ...drawn, times, changesJointly };
+        const plan = drawPlan(wanted);
+        expect(planSchema.parse(plan)).toEqual(plan);
+        expect(contradictions(plan)).toEqual([]);
+        const needs = plan.coverage.map(({ name }) => name);
+        for (const kind of possibleKinds(wanted)) expect(needs).toContain(`fault:${kind}`);
+        for (const { fault } of plan.schedule) expect(possibleKinds(wanted)).toContain(fault.kind);
+      }),
+      { numRuns: 300 },
+    );
+  });
+
+  test('has both of two kinds in 45 s if elections take up to 3 s', () => {
+    const times: Times = { heartbeatMs: 100, electionMs: [1_500, 3_000] };
+    for (let seed = 0; seed < 50; seed += 1) {
+      const { schedule } = drawPlan({
+        ...base,
+        seed,
+        durationMs: 45_000,
+        kinds: ['partition', 'kill'],
+        times,
+      });
+      expect(new Set(schedule.map(({ fault }) => fault.kind))).toEqual(new Set(['partition', 'kill']));
+    }
   });
 
   test('has every chosen fault, every kind of cut and at least three deposed leaders in a minute', () => {

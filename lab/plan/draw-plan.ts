@@ -1,8 +1,11 @@
-import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
+import { seededRandom } from '@raft-lab/workloads';
 import { namesMax, type Card, type Move } from './card.ts';
-import { cards, lastChange, longCuts } from './cards.ts';
+import { cards } from './cards.ts';
+import { dealCards, type DealtCard } from './deal-cards.ts';
 import { changesOf } from './needs-of-fault.ts';
 import type { CoverageNeed, Fault, FaultKind, Plan, Step } from './plan.ts';
+
+export { movedTo } from './deal-cards.ts';
 
 /** The options of a drawn plan. Everything else follows from the seed. */
 export interface PlanOptions {
@@ -18,6 +21,11 @@ export interface PlanOptions {
   readonly times?: Times | undefined;
   /** Whether the nodes can change several voters at once. Default true. */
   readonly changesJointly?: boolean;
+  /**
+   * The coverage demands these kinds even if the schedule has no room for them, so that such a run cannot pass. Default: with
+   * the default election timeout none, with another one all of `kinds` that the cluster allows.
+   */
+  readonly requiredKinds?: readonly FaultKind[];
 }
 
 export type Times = Pick<Plan, 'heartbeatMs' | 'electionMs'>;
@@ -31,51 +39,25 @@ const recoverWithinElections = 10;
 /** Enough that some are free while the others wait for an answer. */
 const clientsPerNode = 10;
 const keysByDefault = 5;
-/** Before the first fault clients run on a quiet cluster for this long. */
-const quietMs = 1_000;
-/** Between two hard faults the cluster gets this long to elect and to serve. */
-const hardGapMs = [200, 600] as const;
-const softGapMs = [200, 600] as const;
-const changeGapMs = [2_000, 4_000] as const;
-/** The last change of a long run begins this long before the leader's long isolation. */
-const lastChangeMs = 4_500;
 /**
  * In a minute every node compacts dozens of times, and a node that misses a second or two needs a snapshot.
  */
 const snapshotEntries = 100;
-/** Runs as long as this end with a long cut and nothing else in force: other faults would blur its judgement. */
-const longFromMs = 40_000;
 
 /** A plan is a function of its options: the same options give the same plan, to the letter. */
 export function drawPlan(options: PlanOptions): Plan {
-  const { seed, durationMs, times = usualTimes, changesJointly = true } = options;
+  const { seed, durationMs, times = usualTimes } = options;
   const names = Array.from({ length: options.nodes + 1 }, (_, i) => `n${i + 1}`);
   const voters = names.slice(0, options.nodes);
-  const changes = options.kinds.includes('membership') && options.nodes < namesMax;
-  const nodes = changes ? names : voters;
-  const random = seededRandom(forkSeed(seed, 'schedule'));
-  const isPlayable = (card: Card) =>
-    card.nodesMin <= options.nodes &&
-    card.kinds.every((kind) => options.kinds.includes(kind) && (changes || kind !== 'membership')) &&
-    (changesJointly || !card.deal(seededRandom(seed)).some(({ fault }) => isJointChange(fault)));
+  const nodes = hasSpare(options) ? names : voters;
+  const { requiredKinds = slowdownOf(options) === 1 ? [] : possibleKinds(options) } = options;
   const [, longestMs] = times.electionMs;
-  const slowed = slowedBy(longestMs / usualTimes.electionMs[1]);
-  const playable = cards.filter(isPlayable).map(slowed);
-  const isLong = durationMs >= longFromMs;
-  const longCut = isLong ? longCuts.filter(isPlayable).map(slowed)[0] : undefined;
-  const ending = longCut === undefined ? [] : [dealtUntil(durationMs, longCut, random)];
-  const lasting = isLong && isPlayable(lastChange);
-  const untilMs = Math.min(durationMs, ...ending.map(({ fromMs }) => fromMs - hardGapMs[1]));
-  const changesUntilMs = untilMs - (lasting ? lastChangeMs : 0);
-  const hard = lane(playable, 'hard', hardGapMs, changesUntilMs, random);
-  const taken = hard.filter(({ card }) => card.combination !== undefined);
-  const dealt = [
-    ...hard,
-    ...lane(playable, 'soft', softGapMs, untilMs, random, taken),
-    ...lane(playable, 'membership', changeGapMs, changesUntilMs, random, taken),
-    ...(lasting ? [dealtAt(changesUntilMs, slowed(lastChange), random)] : []),
-    ...ending,
-  ];
+  const dealt = dealCards({
+    seed,
+    durationMs,
+    isPlayable: playableWith(options),
+    slowdown: slowdownOf(options),
+  });
   const schedule = scheduleOf(dealt.map(({ moves }) => moves));
   return {
     version: 1,
@@ -95,8 +77,35 @@ export function drawPlan(options: PlanOptions): Plan {
       keys: options.keys ?? keysByDefault,
     },
     schedule,
-    coverage: coverageNeeds(schedule, dealt, durationMs),
+    coverage: coverageNeeds(schedule, dealt, durationMs, requiredKinds),
   };
+}
+
+/** The requested kinds of fault that a plan for this cluster has, given enough time. */
+export function possibleKinds(options: PlanOptions): FaultKind[] {
+  const playable = cards.filter(playableWith(options));
+  return [...new Set(options.kinds)].filter((kind) => playable.some(({ kinds }) => kinds.includes(kind)));
+}
+
+/** How many times longer than with the default times an election takes, and so each fault. */
+export function slowdownOf({ times = usualTimes }: Pick<PlanOptions, 'times'>): number {
+  return times.electionMs[1] / usualTimes.electionMs[1];
+}
+
+function hasSpare({ kinds, nodes }: PlanOptions): boolean {
+  return kinds.includes('membership') && nodes < namesMax;
+}
+
+function playableWith(options: PlanOptions): (card: Card) => boolean {
+  const { seed, nodes, kinds, changesJointly = true } = options;
+  return (card) =>
+    card.nodesMin <= nodes &&
+    card.kinds.every((kind) => kinds.includes(kind) && (kind !== 'membership' || hasSpare(options))) &&
+    (changesJointly || !card.deal(seededRandom(seed)).some(({ fault }) => isJointChange(fault)));
+}
+
+function isJointChange(fault: Fault): boolean {
+  return fault.kind === 'membership' && (fault.change === 'replace' || /:[2-9]/.test(fault.target));
 }
 
 /**
@@ -118,101 +127,6 @@ export function scheduleOf(dealt: readonly (readonly Move[])[], idPrefix = 's'):
     });
 }
 
-function isJointChange(fault: Fault): boolean {
-  return fault.kind === 'membership' && (fault.change === 'replace' || /:[2-9]/.test(fault.target));
-}
-
-/** The same cards with all their times multiplied. */
-function slowedBy(factor: number): (card: Card) => Card {
-  const slow = (ms: number): number => Math.round(ms * factor);
-  return (card) => ({
-    ...card,
-    ...(card.beginsWithinMs !== undefined && { beginsWithinMs: slow(card.beginsWithinMs) }),
-    deal: (random) =>
-      card.deal(random).map((move) => ({ ...move, afterMs: slow(move.afterMs), forMs: slow(move.forMs) })),
-  });
-}
-
-interface DealtCard {
-  readonly card: Card;
-  /** With their times in the plan. */
-  readonly moves: readonly Move[];
-  readonly fromMs: number;
-  readonly toMs: number;
-}
-
-function dealtAt(atMs: number, card: Card, random: Random, moves = card.deal(random)): DealtCard {
-  return { card, moves: movedTo(atMs, moves), fromMs: atMs, toMs: atMs + lengthOf(card, moves) };
-}
-
-function dealtUntil(untilMs: number, card: Card, random: Random): DealtCard {
-  const moves = card.deal(random);
-  return dealtAt(untilMs - lengthOf(card, moves), card, random, moves);
-}
-
-export function movedTo(atMs: number, moves: readonly Move[]): Move[] {
-  return moves.map((move) => ({ ...move, afterMs: atMs + move.afterMs }));
-}
-
-/**
- * Deals one lane: every card that still fits, the worthiest first. The first one opens, the others follow in
- * random order. If time is left after that, the deck is dealt anew.
- * @param taken the times of combinations, in which no other card is in force
- */
-function lane(
-  playable: readonly Card[],
-  name: Card['lane'],
-  gapMs: readonly [number, number],
-  untilMs: number,
-  random: Random,
-  taken: readonly DealtCard[] = [],
-): DealtCard[] {
-  const deck = playable.filter((card) => card.lane === name);
-  const dealt: DealtCard[] = [];
-  let atMs = quietMs;
-  for (;;) {
-    let leftMs = untilMs - atMs - takenBetween(atMs, untilMs, taken);
-    const fitting = deck
-      .map((card) => ({ card, moves: card.deal(random), restMs: random.int(...gapMs) }))
-      .filter(({ card, moves, restMs }) => {
-        const lengthMs = lengthOf(card, moves) + restMs;
-        if (lengthMs > leftMs) return false;
-        leftMs -= lengthMs;
-        return true;
-      });
-    const before = dealt.length;
-    for (const { card, moves, restMs } of [
-      ...fitting.slice(0, 1),
-      ...random.sample(fitting.slice(1), fitting.length),
-    ]) {
-      const lengthMs = lengthOf(card, moves);
-      const fromMs = freeFrom(atMs, lengthMs, taken);
-      if (fromMs + lengthMs > untilMs) continue;
-      dealt.push(dealtAt(fromMs, card, random, moves));
-      atMs = fromMs + lengthMs + restMs;
-    }
-    if (dealt.length === before) return dealt;
-  }
-}
-
-function takenBetween(fromMs: number, untilMs: number, taken: readonly DealtCard[]): number {
-  const lengths = taken.map((span) => Math.min(untilMs, span.toMs) - Math.max(fromMs, span.fromMs));
-  return lengths.reduce((sum, ms) => sum + Math.max(0, ms), 0);
-}
-
-/** The first time from `atMs` on that begins a free stretch of `lengthMs`. */
-function freeFrom(atMs: number, lengthMs: number, taken: readonly DealtCard[]): number {
-  return taken.reduce(
-    (fromMs, span) => (fromMs < span.toMs && fromMs + lengthMs > span.fromMs ? span.toMs : fromMs),
-    atMs,
-  );
-}
-
-/** Until all that a card does is over, as far as that can be told. */
-function lengthOf({ beginsWithinMs = 0 }: Card, moves: readonly Move[]): number {
-  return Math.max(...moves.map(({ afterMs, forMs }) => afterMs + forMs)) + beginsWithinMs;
-}
-
 /** Elections that a run must see under load, where it deposes that many leaders. */
 const electionsNeeded = 3;
 /** The number of nodes that a snapshot must bring up to date in a run, if that many fall behind or join. */
@@ -224,9 +138,12 @@ function coverageNeeds(
   schedule: readonly Step[],
   dealt: readonly DealtCard[],
   durationMs: number,
+  requiredKinds: readonly FaultKind[],
 ): CoverageNeed[] {
   const deposed = dealt.filter(({ card }) => card.deposes).length;
-  const kinds = new Set(schedule.map(({ fault }) => `fault:${fault.kind}`));
+  const kinds = new Set(
+    [...schedule.map(({ fault }) => fault.kind), ...requiredKinds].map((kind) => `fault:${kind}`),
+  );
   // In a combination other faults may keep a change from coming about.
   const alone = dealt.filter(({ card }) => card.combination === undefined).flatMap(({ moves }) => moves);
   const changes = new Set(alone.flatMap(({ fault }) => changesOf(fault)));

@@ -8,7 +8,9 @@ import * as z from 'zod';
 const nodeId = z
   .string()
   .regex(/^[A-Za-z0-9._-]{1,64}$/, 'a node name is 1-64 characters of A-Z a-z 0-9 . _ -');
-const positiveMs = z.int().positive().max(86_400_000);
+/** A day: the limit of a run, and of every time in it. */
+export const durationMsMax = 86_400_000;
+const positiveMs = z.int().positive().max(durationMsMax);
 
 /**
  * The target of a fault, resolved when its time has come and recorded in the history: `leader`,
@@ -169,7 +171,7 @@ const stepSchema = z.strictObject({
   /** Unique in the plan; it names the step in the history. */
   id: z.string().min(1).max(64),
   /** Begins this long after the faults' phase began; never before the step above it began. */
-  afterMs: z.int().min(0).max(86_400_000),
+  afterMs: z.int().min(0).max(durationMsMax),
   /**
    * Waits for this to hold as well, at most `withinMs`; then it begins all the same. `leader`: a node leads.
    * `two-leaders`: two nodes say that they do. `change`: a change of the configuration is under way.

@@ -1,4 +1,5 @@
 import type { z } from 'zod';
+import { usage } from '../lab-error.ts';
 import { whyUnfit } from './fits-cluster.ts';
 import { FileError, LocatedDocument, type Path, type Problem } from './located-document.ts';
 import { namedNodes, planSchema, stallMsMax, stepNamed, targetsOf, type Plan } from './plan.ts';
@@ -60,6 +61,18 @@ export function stepNeeds(schedule: Plan['schedule']): Plan['coverage'] {
     { name: 'operations-ok', atLeast: 1 },
     ...kinds.map((kind) => ({ name: `fault:${kind}`, atLeast: 1 })),
   ];
+}
+
+/**
+ * The check before every run on a real cluster, wherever its plan came from.
+ * @throws LabError `usage` naming the first mistake
+ */
+export function requireValidPlan(plan: Plan): void {
+  const [mistake] = planSchema.safeParse(plan).error?.issues ?? contradictions(plan);
+  if (mistake !== undefined)
+    throw usage(
+      `The plan is not valid, so the run was not started: ${mistake.path.join('.')}: ${mistake.message}. The fields of a plan are described in docs/plan.md.`,
+    );
 }
 
 /** Contradictions between the parts of a plan, which the schema cannot see. */

@@ -1,0 +1,61 @@
+import { expect, test } from '@jest/globals';
+import type { PlanOptions, Times } from './draw-plan.ts';
+import { drawnKinds, type Plan } from './plan.ts';
+import { requireValidPlan } from './read-plan.ts';
+import { requestedPlan } from './requested-plan.ts';
+
+const slow: Times = { heartbeatMs: 1_000, electionMs: [4_000, 9_000] };
+const base: PlanOptions = { seed: 77, nodes: 3, durationMs: 60_000, kinds: drawnKinds, rate: 100 };
+const all = { namesKinds: false, givesTime: true };
+const named = { namesKinds: true, givesTime: true };
+const kindsIn = ({ schedule }: Plan) => new Set(schedule.map(({ fault }) => fault.kind));
+const needsOf = ({ coverage }: Plan) => coverage.map(({ name }) => name);
+
+test.each([
+  ['the default times', undefined, 2_000],
+  ['a slow system', slow, 20_000],
+])('with %s a named kind without room is demanded, and the suggested time has it', (_, times, durationMs) => {
+  const wanted: PlanOptions = { ...base, kinds: ['pause', 'kill'], times, durationMs };
+  const { plan, notes } = requestedPlan(wanted, named);
+  expect(kindsIn(plan)).not.toContain('pause');
+  expect(needsOf(plan)).toContain('fault:pause');
+  const seconds = Number(/--time (\d+)/.exec(notes.join())?.[1]);
+  for (const seed of [77, 78, 79]) {
+    const longer = requestedPlan({ ...wanted, seed, durationMs: seconds * 1_000 }, named);
+    expect([kindsIn(longer.plan), longer.notes]).toEqual([new Set(wanted.kinds), []]);
+  }
+});
+
+test('a short run of all kinds demands only its own faults, unless it has none', () => {
+  const short = requestedPlan({ ...base, durationMs: 5_000 }, all);
+  expect(needsOf(short.plan)).not.toContain('fault:fall-behind');
+  expect(short.notes).toEqual([expect.stringContaining('--time')]);
+  const { plan } = requestedPlan({ ...base, durationMs: 3_000, times: slow }, all);
+  expect(plan.schedule).toEqual([]);
+  expect(needsOf(plan)).toContain('fault:partition');
+});
+
+test('the default time is lengthened for a slow system only, to the plan that this --time gives', () => {
+  expect(requestedPlan(base, { ...all, givesTime: false })).toMatchObject({
+    plan: { durationMs: 60_000 },
+    notes: [],
+  });
+  const { plan, notes } = requestedPlan({ ...base, times: slow }, { ...all, givesTime: false });
+  expect(kindsIn(plan)).toEqual(new Set(drawnKinds));
+  expect(notes).toEqual([expect.stringContaining(`${plan.durationMs / 1_000} s`)]);
+  expect(requestedPlan({ ...base, times: slow, durationMs: plan.durationMs }, all).plan).toEqual(plan);
+});
+
+test('a named kind that needs more nodes is refused', () => {
+  expect(() => requestedPlan({ ...base, nodes: 2, kinds: ['kill', 'fall-behind'] }, named)).toThrow(
+    /fall-behind needs 3 /,
+  );
+});
+
+test('the check before a run names the field that breaks the schema, or contradicts another', () => {
+  const { plan } = requestedPlan(base, all);
+  expect(() => requireValidPlan(plan)).not.toThrow();
+  const schedule = plan.schedule.map((step) => ({ ...step, afterMs: -1 }));
+  expect(() => requireValidPlan({ ...plan, schedule })).toThrow('schedule.0.afterMs');
+  expect(() => requireValidPlan({ ...plan, heartbeatMs: 500 })).toThrow('heartbeatMs');
+});
