@@ -11,6 +11,8 @@ const heardWithinNs = 5e7;
 const lastingNs = 1e9;
 const linesMax = 3;
 const lettersMax = 200;
+/** Of a longer line only the beginning is read: the lab's time, the node's own, and the text that is shown. */
+const lineLengthMax = 1_000;
 
 /** Whether a node printed anything but its trace. */
 export function hasOwnLines(log: string): boolean {
@@ -28,7 +30,8 @@ export function printedAt(logs: NodeLogs, node: NodeId, atNs: number): readonly 
   let to = endOf(log, atNs + heardWithinNs);
   while (to > 0 && found.length < linesMax) {
     const from = log.lastIndexOf('\n', to - 1) + 1;
-    const [, seconds, text = ''] = /^ *(\d+\.\d{3}) s {2}(.*)$/s.exec(log.slice(from, to)) ?? [];
+    const line = log.slice(from, Math.min(to, from + lineLengthMax));
+    const [, seconds, text = ''] = /^ *(\d+\.\d{3}) s {2}(.*)$/s.exec(line) ?? [];
     if (seconds !== undefined && Number(seconds) * 1e9 < atNs - lastingNs) break;
     if (!notOwn.test(text)) found.unshift(text.replace(timeOfDay, '').slice(0, lettersMax));
     to = from - 1;

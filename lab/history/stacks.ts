@@ -7,6 +7,8 @@
 export const stacksMark = '[raft-lab] sends SIGQUIT, since the node stood still although nothing held it';
 
 const waitsMax = 4;
+/** No line of a stack is longer. Longer ones are cut, which bounds the backtracking of the patterns below. */
+const lineLengthMax = 1_000;
 
 interface Language {
   readonly name: string;
@@ -51,7 +53,12 @@ interface Wait {
 export function waitsIn(log: string): readonly string[] {
   const at = log.lastIndexOf(stacksMark);
   if (at < 0) return [];
-  const stacks = log.slice(at).replaceAll(/^ *\d+\.\d{3} s {2}/gm, '');
+  const stacks = log
+    .slice(at)
+    // Everything at which `^` begins a line.
+    .split(/\r?\n|[\r\u2028\u2029]/)
+    .map((line) => line.slice(0, lineLengthMax).replace(/^ *\d+\.\d{3} s {2}/, ''))
+    .join('\n');
   const folder = goFolder.exec(stacks)?.[1];
   const isOwn = (file: string): boolean =>
     !notOwn.test(file) && !(folder === undefined ? goPackages.test(file) : file.startsWith(folder));
@@ -84,7 +91,7 @@ function shortened(file = ''): string {
 
 /** Go tells the time of a wait from the first minute on. */
 function minutesOf(wait: Wait | undefined): number {
-  return Number(/(\d+) minutes/.exec(wait?.state ?? '')?.[1] ?? 0);
+  return Number(/\b(\d+) minutes/.exec(wait?.state ?? '')?.[1] ?? 0);
 }
 
 /** In a deadlock, one that waits for anything but the lock may be the one that holds it. */

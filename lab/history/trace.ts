@@ -82,11 +82,16 @@ export function traceProblem(value: Readonly<Record<string, unknown>>): string |
             : (content === undefined && kind === 'names or nothing') ||
               (Array.isArray(content) && content.every((name) => typeof name === 'string'));
     if (!fits) {
-      const instead = content === undefined ? 'is missing' : `is ${JSON.stringify(content)}`;
+      const instead = content === undefined ? 'is missing' : `is ${JSON.stringify(content, withoutNested)}`;
       return `"${field}" ${instead}, and has to be ${described[kind]}`;
     }
   }
   return undefined;
+}
+
+/** `JSON.stringify` overflows the stack on a deeply nested value. */
+function withoutNested(key: string, value: unknown): unknown {
+  return key !== '' && typeof value === 'object' && value !== null ? '…' : value;
 }
 
 const described = {
@@ -111,11 +116,13 @@ export function readTrace(log: string, onProblem?: (at: number, problem: string)
   let at = 0;
   let timeNs = 0;
   let stamp = '';
+  let begins = -1;
   for (let from = 0; from < log.length;) {
     const end = log.indexOf('\n', from);
     const to = end < 0 ? log.length : end;
     at += 1;
-    const begins = log.indexOf(mark, from);
+    // Searching again from each line before the mark would take quadratic time.
+    if (begins < from) begins = log.indexOf(mark, from);
     // None is left.
     if (begins < 0) break;
     if (begins < to) {
@@ -124,7 +131,7 @@ export function readTrace(log: string, onProblem?: (at: number, problem: string)
         stamp = log.slice(from, begins);
         timeNs = Math.round(Number.parseFloat(stamp) * 1e9) || 0;
       }
-      const line = parseJson(log.slice(begins, to)) as Record<string, unknown> | undefined;
+      const line = objectIn(log.slice(begins, to));
       const problem = line !== undefined ? traceProblem(line) : isCutShort(log, to) ? undefined : mixed;
       if (problem !== undefined) onProblem?.(at, problem);
       else if (line !== undefined) traceLines.push({ line: line as unknown as TraceLine, at, timeNs });
@@ -132,6 +139,11 @@ export function readTrace(log: string, onProblem?: (at: number, problem: string)
     from = to + 1;
   }
   return traceLines;
+}
+
+/** A failed parse costs an exception, and a log may have a million lines that only begin like JSON. */
+function objectIn(text: string): Record<string, unknown> | undefined {
+  return text.trimEnd().endsWith('}') ? (parseJson(text) as Record<string, unknown> | undefined) : undefined;
 }
 
 const mixed = 'it is no JSON; perhaps two threads print at once, and their lines are mixed';

@@ -1,0 +1,15 @@
+/** Judges the stored run in a folder, writes its reports, and prints the CPU seconds of that, without loading the lab. */
+import { join } from 'node:path';
+import { storedInfo } from '../lab/cli/report.ts';
+import { readHistory } from '../lab/history/read-history.ts';
+import { readStoredPlan } from '../lab/plan/read-plan-file.ts';
+import { judgeAndReport } from '../lab/stored-run/stored-run.ts';
+
+const [directory = ''] = process.argv.slice(2);
+const plan = await readStoredPlan(join(directory, 'plan.json'));
+const { events } = await readHistory(join(directory, 'history.jsonl'));
+const info = await storedInfo(directory, events);
+const before = process.cpuUsage();
+await judgeAndReport({ plan, history: events }, info);
+const { user, system } = process.cpuUsage(before);
+process.stdout.write(`${(user + system) / 1e6}\n`);

@@ -1,0 +1,43 @@
+/**
+ * `make bench-logs`: the CPU time to judge a stored run and write its reports, with node logs of two sizes. Exit code 1 if ten
+ * times the size takes more than twelve times as long. Arguments: the larger size of all logs together in MiB, and part of a
+ * shape's name.
+ */
+import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { largeLogs } from '../lab/history/testdata/large-logs.ts';
+import { home, median, run, temporaryDirectory } from './session.ts';
+
+const [mebibytes = '64', only = ''] = process.argv.slice(2);
+const sizeRatio = 10;
+const timeRatioMax = 12;
+const repeats = 3;
+const nodes = ['n1', 'n2', 'n3'];
+/** A run that failed, so that its report quotes the logs. */
+const storedRun = join(home, 'docs/released/testdata/6d462f2c/runs/sim-stale-read');
+const judge = fileURLToPath(new URL('judge-run.ts', import.meta.url));
+const directory = temporaryDirectory('raft-lab-bench-logs');
+
+function cpuSeconds(logOf: (bytes: number, node: string) => string, bytes: number): number {
+  cpSync(storedRun, directory, { recursive: true });
+  // With the simulator's own finding in it, the cause would not be looked for in the traces.
+  rmSync(join(directory, 'results.json'));
+  mkdirSync(join(directory, 'nodes'), { recursive: true });
+  for (const node of nodes)
+    writeFileSync(join(directory, 'nodes', `${node}.log`), logOf(bytes / nodes.length, node));
+  const measure = (): number => Number(run(process.execPath, [...process.execArgv, judge, directory]));
+  return median(Array.from({ length: repeats }, measure));
+}
+
+const row = (shape: string, ...figures: string[]): void =>
+  void process.stdout.write(`${shape.padEnd(40)}${figures.map((figure) => figure.padStart(10)).join('')}\n`);
+
+const bytes = Number(mebibytes) * 2 ** 20;
+row('CPU seconds', `${Number(mebibytes) / sizeRatio} MiB`, `${mebibytes} MiB`, 'ratio');
+for (const [shape, logOf] of Object.entries(largeLogs).filter(([name]) => name.includes(only))) {
+  const small = cpuSeconds(logOf, bytes / sizeRatio);
+  const large = cpuSeconds(logOf, bytes);
+  row(shape, small.toFixed(2), large.toFixed(2), (large / small).toFixed(1));
+  if (!(large / small <= timeRatioMax)) process.exitCode = 1;
+}

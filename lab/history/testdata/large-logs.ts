@@ -1,0 +1,60 @@
+/** Logs of any size in the shapes that are hard to read in linear time. For the tests and for `make bench-logs`. */
+import { stacksMark } from '../stacks.ts';
+
+const stamped = (text: string): string => `    1.000 s  ${text}\n`;
+/** At time 0: the rules of Raft are not checked on a trace that lags behind the statuses of its run. */
+const trace = (raft: string, fields: object): string => `    0.000 s  ${JSON.stringify({ raft, ...fields })}\n`;
+const vote = (term: number): string => trace('vote', { term, vote: 'n2' });
+const repeated = (bytes: number, text: string): string => text.repeat(Math.ceil(bytes / text.length));
+
+/** Joins the parts for 1, 2, 3 and so on, until the log has the size. */
+function numbered(bytes: number, part: (number: number) => string): string {
+  const parts: string[] = [];
+  for (let size = 0; size < bytes; size += parts.at(-1)?.length ?? 0) parts.push(part(parts.length + 1));
+  return parts.join('');
+}
+
+/** An entry, from the append to the apply. n2 is the leader. */
+function entry(node: string, index: number, term: number): string {
+  return [
+    trace('append', { index, term, command: `put k ${index}` }),
+    node === 'n2' ? '' : trace('ack', { term, index }),
+    trace('commit', { term, index, entryTerm: term }),
+    trace('apply', { index, command: `put k ${index}` }),
+  ].join('');
+}
+
+const elected = (node: string, term: number): string => vote(term) + (node === 'n2' ? trace('leader', { term }) : '');
+const config = trace('config', { index: 0, voters: ['n1', 'n2', 'n3'], outgoing: [] });
+/** About the size of `entry`. All nodes need the same number of entries, whatever their role. */
+const entryBytes = 300;
+const entries = (bytes: number, part: (index: number) => string): string =>
+  Array.from({ length: Math.ceil(bytes / entryBytes) }, (_, i) => part(i + 1)).join('');
+
+const firstTerm = (node: string): string => elected(node, 1) + entries(1_000 * entryBytes, (index) => entry(node, index, 1));
+
+/** By shape: the log of the node n1, n2 or n3, of about this many bytes. */
+export const largeLogs = {
+  'debug lines before a trace line': (bytes) => repeated(bytes, stamped('{"level":"debug","msg":"tick"}')) + vote(1),
+  'one line without an end': (bytes) => stamped(repeated(bytes, '1 ')).trimEnd(),
+  'lines without a time': (bytes) => repeated(bytes, 'tick\n') + vote(1),
+  'near misses of trace lines': (bytes) => repeated(bytes, stamped('{"raft" {"raft":"vote","term":')) + vote(1),
+  goroutines: (bytes) =>
+    stamped(stacksMark) +
+    numbered(bytes, (n) => [`goroutine ${n} [select]:`, 'main.f()', `\t/src/raft.go:${n % 100}`, ''].map(stamped).join('')),
+  'near misses of stacks': (bytes) =>
+    stamped(stacksMark) + stamped(repeated(bytes / 2, 'goroutine 1 \r')) + stamped(repeated(bytes / 2, '\tat f\r')),
+  'a long goroutine state': (bytes) =>
+    stamped(stacksMark) +
+    [1, 2].map((n) => `goroutine ${n} [select ${repeated(bytes / 2, '1')}]:\n\t/src/raft.go:${n}\n\n`).join(''),
+  'a trace of one term': (bytes, node) => elected(node, 1) + entries(bytes, (index) => entry(node, index, 1)),
+  'a trace with a leader per 1,000 entries': (bytes, node) =>
+    entries(bytes, (index) => {
+      const term = Math.ceil(index / 1_000);
+      return (index % 1_000 === 1 ? elected(node, term) : '') + entry(node, index, term);
+    }),
+  'a trace of failed elections': (bytes, node) => firstTerm(node) + numbered(bytes, (n) => vote(n + 1)),
+  'a trace that repeats its vote': (bytes, node) => firstTerm(node) + repeated(bytes, vote(2)),
+  'a trace that repeats its configuration': (bytes, node) =>
+    elected(node, 1) + entries(bytes / 1.3, (index) => config + entry(node, index, 1)),
+} satisfies Record<string, (bytes: number, node: string) => string>;
