@@ -9,7 +9,13 @@ import type { TracedLeadership, TracedCluster, Vote } from './traced-cluster.ts'
 export function lookAtElections(cluster: TracedCluster, report: Report): void {
   const { votes, leaderships } = cluster;
   const byTerm = Map.groupBy(votes, ({ term }) => term);
-  for (const ofTerm of byTerm.values()) for (const vote of ofTerm) lookAtVote(vote, ofTerm, report);
+  for (const ofTerm of byTerm.values()) {
+    const ownVotes = Map.groupBy(
+      ofTerm.filter(({ node, candidate }) => node === candidate),
+      ({ node }) => node,
+    );
+    for (const vote of ofTerm) lookAtVote(vote, ownVotes.get(vote.candidate)?.[0], report);
+  }
   const first = new Map<number, TracedLeadership>();
   for (const leadership of leaderships) {
     const { node, term } = leadership;
@@ -27,10 +33,10 @@ export function lookAtElections(cluster: TracedCluster, report: Report): void {
     report(broken, leadership, proof);
 }
 
-function lookAtVote(vote: Vote, ofTerm: readonly Vote[], report: Report): void {
+/** @param candidature the candidate's first vote for itself in that term */
+function lookAtVote(vote: Vote, candidature: Vote | undefined, report: Report): void {
   const { node, term, candidate, last, event } = vote;
   if (node === candidate || event.line.raft === 'start') return;
-  const candidature = ofTerm.find((own) => own.node === candidate && own.candidate === candidate);
   if (candidature === undefined) return;
   report(judgeVote(term, candidate, candidature.last, last), vote, [candidature, vote]);
 }

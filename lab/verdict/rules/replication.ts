@@ -7,11 +7,28 @@ export function lookAtReplication(cluster: TracedCluster, report: Report): void 
   lookAtEntries(cluster, report);
   for (const mark of cluster.replacements) lookAtReplacement(mark, cluster, report);
   for (const mark of cluster.acknowledgements) lookAtAcknowledgement(mark, cluster, report);
+  const highest = highestCommits(cluster.commits);
   for (const mark of cluster.commits) {
-    if (mark.isLeader) lookAtLeadersCommit(mark, cluster, report);
-    else lookAtFollowersCommit(mark, cluster, report);
+    const { inEarlierTerms, byLeaders } = highest.get(mark.term) ?? nothingCommitted;
+    if (mark.isLeader) lookAtLeadersCommit(mark, inEarlierTerms, cluster, report);
+    else lookAtFollowersCommit(mark, byLeaders, cluster, report);
   }
   for (const leadership of cluster.leaderships) lookAtLeadersLog(leadership, cluster, report);
+}
+
+/** The highest commit index of any node before a term, and of any leader up to and including it. */
+const nothingCommitted = { inEarlierTerms: -1, byLeaders: -1 };
+
+/** By term. */
+function highestCommits(commits: readonly LogMark[]): ReadonlyMap<number, typeof nothingCommitted> {
+  const highest = new Map<number, typeof nothingCommitted>();
+  let { inEarlierTerms, byLeaders } = nothingCommitted;
+  for (const [term, marks] of [...Map.groupBy(commits, (mark) => mark.term)].toSorted(([a], [b]) => a - b)) {
+    for (const { index, isLeader } of marks) if (isLeader) byLeaders = Math.max(byLeaders, index);
+    highest.set(term, { inEarlierTerms, byLeaders });
+    for (const { index } of marks) inEarlierTerms = Math.max(inEarlierTerms, index);
+  }
+  return highest;
 }
 
 function lookAtEntries(cluster: TracedCluster, report: Report): void {
@@ -73,12 +90,17 @@ function lookAtAcknowledgement(mark: LogMark, cluster: TracedCluster, report: Re
   report({ rule: 'acknowledges-the-leaders', says }, mark, [leader, mark]);
 }
 
-function lookAtLeadersCommit(mark: LogMark, cluster: TracedCluster, report: Report): void {
+function lookAtLeadersCommit(
+  mark: LogMark,
+  inEarlierTerms: number,
+  cluster: TracedCluster,
+  report: Report,
+): void {
   const { term, index, entryTerm = 0, voting, before } = mark;
   const entry = { index, term: entryTerm };
   if (entryTerm < term) {
     // An earlier leader may have committed it.
-    if (cluster.commits.some((other) => other.term < term && other.index >= index)) return;
+    if (inEarlierTerms >= index) return;
     report(judgeCommitOfTerm(term, entry), mark, [mark]);
     return;
   }
@@ -87,14 +109,17 @@ function lookAtLeadersCommit(mark: LogMark, cluster: TracedCluster, report: Repo
   report(judgeCommit(entry, votings, hasIt, 'had in that term'), mark, [mark]);
 }
 
-function lookAtFollowersCommit(mark: LogMark, cluster: TracedCluster, report: Report): void {
+function lookAtFollowersCommit(
+  mark: LogMark,
+  byLeaders: number,
+  cluster: TracedCluster,
+  report: Report,
+): void {
   const { term, index } = mark;
   const rule = 'follower-commit';
   // A leader tells that something is committed before it tells its followers. The first configuration needs
   // none.
-  const isKnown =
-    term === 0 ||
-    cluster.commits.some((other) => other.isLeader && other.term <= term && other.index >= index);
+  const isKnown = term === 0 || byLeaders >= index;
   if (!isKnown) {
     const says = `called entries up to ${index} committed in term ${term}, and no leader ever had`;
     report({ rule, says }, mark, [mark]);

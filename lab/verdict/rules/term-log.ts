@@ -40,12 +40,14 @@ export class TermLog {
     // Index 0 has term 0; elsewhere that says that nobody knows.
     if (index === this.#base.index) return this.#base.term > 0 || index === 0 ? this.#base.term : undefined;
     if (index < this.#base.index || index > this.#last) return undefined;
-    // Most questions are about the end.
-    for (let at = this.#runs.length - 1; at >= 0; at -= 1) {
-      const run = this.#runs[at];
-      if (run !== undefined && run.index <= index) return run.term;
+    // A binary search for the number of runs that begin at or before the index.
+    let [low, high] = [0, this.#runs.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if ((this.#runs[middle]?.index ?? Infinity) <= index) low = middle + 1;
+      else high = middle;
     }
-    return undefined;
+    return this.#runs[low - 1]?.term;
   }
 
   append(term: number): void {

@@ -66,6 +66,10 @@ export class TracedCluster {
   readonly applied = new Map<number, AppliedCommand>();
   /** By term and node: how far it had that term's entries while it was in that term. */
   readonly #held = new Map<number, Map<NodeId, number>>();
+  /** By term: its only leadership, or undefined if it has several. */
+  readonly #leaders = new Map<number, TracedLeadership | undefined>();
+  /** The term and the node of each of `replacements`. */
+  readonly #replacing = new Set<string>();
 
   /** Takes in a line of a node, after the node's own `TracedNode` has. */
   hear(traced: TracedNode, event: TraceEvent): void {
@@ -108,12 +112,18 @@ export class TracedCluster {
       case 'vote':
         this.#votes(traced, line.vote, event);
         return;
-      case 'leader':
-        this.leaderships.push({
-          ...{ node, event, term: line.term, log: log.copy() },
+      case 'leader': {
+        const leadership = {
+          node,
+          event,
+          term: line.term,
+          log: log.copy(),
           votings: new Set([traced.voting]),
-        });
+        };
+        this.leaderships.push(leadership);
+        this.#leaders.set(line.term, this.#leaders.has(line.term) ? undefined : leadership);
         return;
+      }
       case 'config':
         if (isLeader) this.leaderships.at(-1)?.votings.add(traced.voting);
         return;
@@ -127,8 +137,7 @@ export class TracedCluster {
 
   /** The only node that says it led a term; undefined if there are several. */
   leaderOf(term: number): TracedLeadership | undefined {
-    const [leader, ...others] = this.leaderships.filter((leadership) => leadership.term === term);
-    return others.length === 0 ? leader : undefined;
+    return this.#leaders.get(term);
   }
 
   /** How far a node had a term's entries while it was in that term. */
@@ -147,7 +156,8 @@ export class TracedCluster {
   }
 
   #replaced({ node, term, log }: TracedNode, index: number, event: TraceEvent): void {
-    if (this.replacements.some((other) => other.node === node && other.term === term)) return;
+    if (this.#replacing.has(`${term} ${node}`)) return;
+    this.#replacing.add(`${term} ${node}`);
     this.replacements.push({ node, event, term, index, entryTerm: log.termAt(index) });
   }
 
