@@ -43,15 +43,12 @@ export async function layCopy(to: string, fill: (half: string) => Promise<unknow
   await rename(half, to);
 }
 
-/**
- * Some builds close folders, as Go does with its modules, and so do some archives. Open them again, to read and to
- * remove them.
- */
-export async function openFolders(directory: string | Buffer): Promise<void> {
-  const entries = await readdir(directory, { encoding: 'buffer', withFileTypes: true }).catch(() => []);
+/** Some builds close folders, as Go does with its modules. Open them again, to read and to remove them. */
+export async function openFolders(directory: string): Promise<void> {
+  const entries = await readdir(directory, { withFileTypes: true }).catch(() => []);
   for (const entry of entries) {
     if (!entry.isDirectory()) continue;
-    const folder = Buffer.concat([Buffer.from(directory), Buffer.from('/'), entry.name]);
+    const folder = join(directory, entry.name);
     await chmod(folder, 0o755);
     await openFolders(folder);
   }

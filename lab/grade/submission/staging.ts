@@ -6,7 +6,6 @@ import { dirname, join } from 'node:path';
 import { makeFolder } from '../../make-folder.ts';
 import { FolderError, type FolderEntry } from '../../read-folder.ts';
 import { contentDigest } from './content-digest.ts';
-import { openFolders } from './copy-submission.ts';
 import { submissionLimits } from './submission.ts';
 
 export interface StagedFile {
@@ -40,7 +39,6 @@ export async function stageOnce(
     });
     return to;
   } finally {
-    await openFolders(scratch);
     await rm(scratch, { recursive: true, force: true });
   }
 }

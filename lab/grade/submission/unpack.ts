@@ -10,7 +10,6 @@ import { diskUseOf } from '../../cluster/process/disk-bytes.ts';
 import { LabError } from '../../lab-error.ts';
 import { FolderError, type FolderEntry } from '../../read-folder.ts';
 import { contentDigest } from './content-digest.ts';
-import { openFolders } from './copy-submission.ts';
 import { stemOf } from './file-names.ts';
 import { withUsableNames } from './legacy-names.ts';
 import { stageOnce } from './staging.ts';
@@ -80,8 +79,6 @@ export async function unpack(directory: string, archive: FolderEntry, staging: s
     await mkdir(raw);
     try {
       await run(await tool.command(path, raw, join(scratch, 'patched.zip')), tool, name, raw);
-      // A zip that PowerShell made has folders which only root could enter.
-      await openFolders(scratch);
       return await withUsableNames(raw, join(scratch, 'renamed'));
     } catch (cause) {
       if (!(cause instanceof FolderError)) throw cause;

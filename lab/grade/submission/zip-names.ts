@@ -1,6 +1,7 @@
 /**
  * `unzip` converts the names in a zip from Windows from one Western code page to another. That destroys every other
- * encoding, UTF-8 included, and can give two files one name. It leaves names alone if the zip claims to come from NTFS.
+ * encoding, UTF-8 included, and can give two files one name. It also turns a name that ends in a backslash into
+ * a folder that only root can enter. It leaves names alone if the zip claims to come from NTFS.
  */
 import { isAscii } from 'node:buffer';
 import { copyFile, chmod, open, type FileHandle } from 'node:fs/promises';
@@ -52,7 +53,8 @@ function patchHeaders(directory: Buffer): boolean {
   ) {
     const length = (field: number): number => directory.readUInt16LE(at + header.lengths + 2 * field);
     const name = directory.subarray(at + header.bytes, at + header.bytes + length(0));
-    if (!isAscii(name) && windowsSystems.includes(directory.readUInt8(at + header.system))) {
+    const isConverted = !isAscii(name) || name.includes('\\');
+    if (isConverted && windowsSystems.includes(directory.readUInt8(at + header.system))) {
       directory.writeUInt16LE(unconverted, at + header.madeBy);
       isChanged = true;
     }
