@@ -13,13 +13,13 @@ export class UsageError extends Error {
 
 export const usage = `porcupine-ts check FILE --model MODEL [options]
 
-Decides whether a recorded history is linearizable. FILE - is standard input.
+Decides whether a recorded history is linearizable. FILE may be gzip; - is standard input.
 
   --model MODEL    ${Object.keys(catalogue).join(', ')}
   --format FORMAT  jsonl, edn, txt for Jepsen's history.txt and its log, or html for a picture by Porcupine;
                    by default as the file begins.
                    The model etcd has its own, a FILE for each client.
-  --keyed          values are [key value]
+  --keyed          values are [key value]; a cas is [key [old new]] or [key old new]
   --initial VALUE  what registers hold at first, such as 0 or '"a"'; for multi-register '{"x": 0}'
   --json           the whole result as JSON
   --html OUT       writes an interactive picture

@@ -1,4 +1,4 @@
-/** Remarks on an illegal history that would be right if it was read in another way. */
+/** Remarks on a history that would have another verdict if it was read in another way. */
 import { withInitial } from '../formats/catalogue.ts';
 import type { Operation } from '../operation.ts';
 import type { CheckResult } from '../result.ts';
@@ -42,6 +42,18 @@ export function hintsOn(
     );
   }
   return hints;
+}
+
+/** @param check of the same history in another order. */
+export function timeOrderHint(
+  { verdict }: CheckResult,
+  { inTimeOrder }: ReadHistory,
+  check: (history: readonly Operation[]) => CheckResult,
+): string | undefined {
+  const inTime = verdict === 'undecided' ? undefined : inTimeOrder?.();
+  const other = inTime === undefined ? verdict : check(inTime).verdict;
+  if (other === verdict) return undefined;
+  return `This rests on the order of the lines, which their times contradict: by their times the history is ${other}. If the times are right, sort the lines by them.`;
 }
 
 /** Whether an answer has a value that nobody had begun to write by then. */

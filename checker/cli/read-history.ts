@@ -7,8 +7,8 @@ import { EventReader, formatOf, notRead } from '../formats/event-reader.ts';
 import { RecordingOrder } from '../formats/recording-order.ts';
 import { HistoryError, type Operation } from '../operation.ts';
 import type { Arguments } from './arguments.ts';
-
-export type Chunks = AsyncIterable<Uint8Array>;
+import { withKeyedHint } from './keyed-hint.ts';
+import { type Chunks, unpacked } from './unpack.ts';
 
 /** Larger pieces are read no faster. */
 const pieceBytes = 1 << 22;
@@ -24,13 +24,16 @@ export interface ReadHistory {
   readonly remarks: readonly string[];
   /** The same in another order, if the lines leave it open. */
   readonly inOtherOrder?: () => readonly Operation[] | undefined;
+  /** The same in the order of its times, if these contradict the lines. */
+  readonly inTimeOrder?: () => readonly Operation[] | undefined;
 }
 
 /** The text of a file in pieces, or of standard input. */
 function piecesOf(file: string, standardInput: Chunks): AsyncGenerator<string> {
-  return file === '-'
-    ? decodePieces(standardInput, 'standard input')
-    : decodePieces(createReadStream(file, { highWaterMark: pieceBytes }) as Chunks, file);
+  const name = file === '-' ? 'standard input' : file;
+  const chunks =
+    file === '-' ? standardInput : (createReadStream(file, { highWaterMark: pieceBytes }) as Chunks);
+  return decodePieces(unpacked(chunks, name), name);
 }
 
 /** Reads a history of events, in the words of a model. */
@@ -47,7 +50,11 @@ export async function readHistory(
     reader ??= new EventReader({ format: format ?? formatOf(file, piece), hasKeys: keyed }, (event) => {
       if (reader?.hasWholeOperations === true) order.times.push(event.time);
       else order.add(event.process, event.time, event.index);
-      pairing.add(event);
+      try {
+        pairing.add(event);
+      } catch (error) {
+        throw withKeyedHint(error, event, words, keyed);
+      }
     });
     reader.add(piece);
   }
@@ -59,20 +66,28 @@ export async function readHistory(
   if (unread.size > 0) {
     remarks.push(`${notRead(unread)} What tells objects apart must have the name "key".`);
   }
+  if (reader.timeRemark !== undefined) remarks.push(reader.timeRemark);
   const history = pairing.operations;
+  // An operation that never ended has no event at its end.
+  const timeOf = (event: number) => times[event] ?? event;
+  const inTime = () =>
+    history.map((each) => ({ ...each, call: timeOf(each.call), return: timeOf(each.return) }));
   if (!reader.hasWholeOperations) {
+    if (!order.isConfirmed && (reader.mayHaveOtherTime || times.some((time) => time !== undefined))) {
+      remarks.push(
+        'The order of the lines was taken as the order of the events. If it is not, give every event its time in a field called "time".',
+      );
+    }
     if (!order.isJoined) {
       const inOtherOrder = () => order.withEarlyCalls(history);
-      return { history, timeOf: (position) => times[position], names, remarks, inOtherOrder };
+      const inTimeOrder = () => (order.isContradictedBy(history) ? inTime() : undefined);
+      return { history, timeOf: (position) => times[position], names, remarks, inOtherOrder, inTimeOrder };
     }
     remarks.push(
       'The file has the logs of several clients, one after the other: their times tell the order.',
     );
   }
-  // An operation that never ended has no event at its end.
-  const timeOf = (event: number) => times[event] ?? event;
-  const inTime = history.map((each) => ({ ...each, call: timeOf(each.call), return: timeOf(each.return) }));
-  return { history: inTime, timeOf: (position) => position, names, remarks };
+  return { history: inTime(), timeOf: (position) => position, names, remarks };
 }
 
 /** Reads requests as etcd records them. Their positions are times. */

@@ -8,9 +8,10 @@ import type { CheckResult, Verdict, Wording } from '../result.ts';
 import { timeLimit } from '../time-limit.ts';
 import { drawHistory } from '../visualize/draw.ts';
 import { type Arguments, parseArguments, usage, UsageError } from './arguments.ts';
-import { type Chunks, readHistory, type ReadHistory, readRequests } from './read-history.ts';
-import { hintsOn } from './hints.ts';
+import { readHistory, type ReadHistory, readRequests } from './read-history.ts';
+import { hintsOn, timeOrderHint } from './hints.ts';
 import { asChecked, asJson, asText, wordingOf } from './result-text.ts';
+import type { Chunks } from './unpack.ts';
 
 export interface Streams {
   readonly standardInput: Chunks;
@@ -79,6 +80,8 @@ async function check(options: Arguments, { standardInput, print, complain }: Str
   const checkAgain = (history: ReadHistory['history']) =>
     checkOperations(subject.model, history, limitsOf(options));
   for (const hint of hintsOn(result, options, read, checkAgain)) complain(`${hint}\n`);
+  const byTime = timeOrderHint(result, read, checkAgain);
+  if (byTime !== undefined) complain(`${byTime}\n`);
   return exitCodes[result.verdict];
 }
 

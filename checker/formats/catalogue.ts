@@ -137,7 +137,8 @@ function fromTo(value: unknown, call: RecordedCall): { readonly from: unknown; r
     readonly from?: unknown;
     readonly to?: unknown;
   };
-  if (from === undefined || to === undefined) throw unknownCall(call, 'cas from one value to another');
+  if (from === undefined || to === undefined || (Array.isArray(value) && value.length > 2))
+    throw unknownCall(call, 'cas from one value to another, as [old new]');
   return { from: scalar(from, call), to: scalar(to, call) };
 }
 

@@ -2,6 +2,7 @@
  * The text of a file that somebody saved: UTF-8, or UTF-16 with a byte-order mark. Bytes of any other encoding
  * would become other letters, or all the same one, so they are refused.
  */
+import { packingOf } from './packing.ts';
 
 /** The bytes are no text that can be read for certain. The message names the file, the line and the mend. */
 export class TextError extends Error {
@@ -40,6 +41,12 @@ class FileDecoder {
 
   /** @param stream whether more bytes may come, so that the last character need not be whole. */
   decode(bytes: Uint8Array, stream: boolean): string {
+    const packing = this.#decoder === undefined ? packingOf(bytes) : undefined;
+    if (packing !== undefined) {
+      throw new TextError(
+        `${this.#name} is no text: it is packed with ${packing.name}. Unpack it first, with "${packing.command}".`,
+      );
+    }
     this.#decoder ??= new TextDecoder(encodingOf(bytes), { fatal: true });
     const { encoding } = this.#decoder;
     const zero = encoding === 'utf-8' ? bytes.indexOf(0) : -1;

@@ -11,6 +11,7 @@ import { PorcupinePicture } from './porcupine-picture.ts';
 import type { Records } from './records.ts';
 import { TextColumns } from './text-columns.ts';
 import { nanosecondsOf, numberIn } from './time.ts';
+import { mayBeTime, startAndEndIn, TimeField, unitOf } from './time-field.ts';
 
 const notations = {
   jsonl: () => new DataReader('json'),
@@ -28,7 +29,7 @@ export function formatOf(name: string, beginning: string): Format {
   if (/^[\s[{]*[:;#(]/.test(beginning)) return 'edn';
   if (/^\s*</.test(beginning)) return 'html';
   if (/^\s*[^\s{[]/.test(beginning) && /\s:(invoke|ok|fail|info)\s+:/.test(beginning)) return 'txt';
-  return name.endsWith('.edn') && !/^[\s[{]*"[^"]*"\s*:/.test(beginning) ? 'edn' : 'jsonl';
+  return /\.edn(\.gz)?$/.test(name) && !/^[\s[{]*"[^"]*"\s*:/.test(beginning) ? 'edn' : 'jsonl';
 }
 
 /** A `HistoryEvent` with all that its line says; `undefined` stands for a field that is not there. */
@@ -57,11 +58,6 @@ const fields = new Set([
 ]);
 /** Other names for a key. */
 const likeKey = /^k(ey)?$/i;
-/** The times of a line that was written when its operation was over. */
-const bothTimes = [
-  ['start', 'end'],
-  ['call', 'return'],
-] as const;
 const forms =
   'A history has a line for each call and for each answer, such as {"process": 3, "type": "invoke", "f": "write", "value": 1}, or for each operation, with its "start" and "end".';
 
@@ -75,7 +71,11 @@ export class EventReader {
   readonly #numbers = new Map<string, number>();
   #hasBegun = false;
   /** The names of both times, if each line is a whole operation. */
-  #times: (typeof bothTimes)[number] | undefined;
+  #times: ReturnType<typeof startAndEndIn>;
+  #unit = 1;
+  /** Stands in for `time` if the first event has none. */
+  #timeField: TimeField | undefined;
+  #mayHaveUnreadTime = false;
 
   /** @param take is called with each event of a client; its errors are given the line. */
   constructor({ format, hasKeys = false }: ReadOptions, take: (event: ReadEvent) => void) {
@@ -97,6 +97,16 @@ export class EventReader {
   /** Whether each line is a whole operation. Then their order says nothing, and only their times do. */
   get hasWholeOperations(): boolean {
     return this.#times !== undefined;
+  }
+
+  /** Whether a field other than `time` may hold the time, be it read or not. */
+  get mayHaveOtherTime(): boolean {
+    return this.#timeField !== undefined || this.#mayHaveUnreadTime;
+  }
+
+  /** Says which field was taken for `time`, or why not. */
+  get timeRemark(): string | undefined {
+    return this.#timeField?.remark;
   }
 
   /** The names of clients by the numbers that stand for them. */
@@ -122,7 +132,8 @@ export class EventReader {
     const event = data as Readonly<Record<string, unknown>>;
     if (observers.has(event.process)) return;
     if (!this.#hasBegun && event.type !== 'invoke') {
-      this.#times = bothTimes.find((names) => names.every((name) => name in event));
+      this.#times = startAndEndIn(event);
+      this.#unit = unitOf(this.#times?.[0] ?? '');
     }
     if (this.#times === undefined) {
       this.#readEvent(event);
@@ -131,8 +142,12 @@ export class EventReader {
     const { [this.#times[0]]: start, [this.#times[1]]: end, ...operation } = event;
     if (nanosecondsOf(start) === undefined) throw bad(`it has no time as its ${this.#times[0]}`);
     const isOver = end !== undefined && end !== null;
-    this.#readEvent({ ...operation, type: 'invoke', time: start });
-    this.#readEvent({ type: isOver ? 'ok' : 'info', ...operation, time: isOver ? end : start });
+    const scaled = (time: unknown): unknown => {
+      const number = numberIn(time);
+      return number === undefined ? time : number * this.#unit;
+    };
+    this.#readEvent({ ...operation, type: 'invoke', time: scaled(start) });
+    this.#readEvent({ type: isOver ? 'ok' : 'info', ...operation, time: scaled(isOver ? end : start) });
   };
 
   #readEvent(event: Readonly<Record<string, unknown>>): void {
@@ -152,16 +167,25 @@ export class EventReader {
     const client = this.#numberOf(process, type);
     if (client === undefined) return;
     if (typeof f !== 'string') throw bad('its f is no name');
+    const ownTime = nanosecondsOf(time);
+    if (!this.#hasBegun && ownTime === undefined)
+      this.#timeField = TimeField.of(event, (name) => !fields.has(name));
     this.#addUnread(event);
-    const common = { process: client, type, f, time: nanosecondsOf(time), index: numberIn(index) } as const;
+    const atTime =
+      this.#timeField === undefined ? ownTime : this.#timeField.read(event, client, this.#records.line);
+    const common = { process: client, type, f, time: atTime, index: numberIn(index) } as const;
     this.#hasBegun = true;
     this.#take(
-      this.#hasKeys ? { ...common, ...keyAndValue(value) } : { ...common, value, key: this.#keyOf(event) },
+      this.#hasKeys ? { ...common, ...keyed(f, value) } : { ...common, value, key: this.#keyOf(event) },
     );
   }
 
-  #addUnread(event: object): void {
-    for (const name in event) if (!fields.has(name)) this.unread.add(name);
+  #addUnread(event: Readonly<Record<string, unknown>>): void {
+    for (const name in event) {
+      if (fields.has(name) || name === this.#timeField?.name) continue;
+      this.unread.add(name);
+      this.#mayHaveUnreadTime ||= mayBeTime(event[name]);
+    }
   }
 
   #numberOf(process: unknown, type: ReadEvent['type']): number | undefined {
@@ -199,7 +223,19 @@ function bad(problem: string): HistoryError {
   return new HistoryError('bad-format', `${problem}.`);
 }
 
-function keyAndValue(pair: unknown): Pick<ReadEvent, 'key' | 'value'> {
-  if (!Array.isArray(pair) || pair.length !== 2) throw bad('its value is not [key value]');
-  return { key: keyText(pair[0]), value: pair[1] as unknown };
+function keyed(f: string, value: unknown): Pick<ReadEvent, 'key' | 'value'> {
+  const parts = keyAndValue(f, value);
+  if (parts !== undefined) return parts;
+  const form = f === 'cas' ? '[key [old new]] or [key old new]' : '[key value]';
+  throw bad(`its value is not ${form}. If the values have no keys, leave out --keyed`);
+}
+
+/** Takes `[key value]` apart, and the `[key old new]` of a compare-and-set; `undefined` for any other value. */
+export function keyAndValue(
+  f: string,
+  parts: unknown,
+): { readonly key: string; readonly value: unknown } | undefined {
+  if (!Array.isArray(parts)) return undefined;
+  if (parts.length === 2) return { key: keyText(parts[0]), value: parts[1] as unknown };
+  return parts.length === 3 && f === 'cas' ? { key: keyText(parts[0]), value: parts.slice(1) } : undefined;
 }

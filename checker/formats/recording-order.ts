@@ -63,6 +63,24 @@ export class RecordingOrder {
     });
   }
 
+  /** Whether every event has a time, or an index that confirms the order of the lines. */
+  get isConfirmed(): boolean {
+    return this.#isIndexed || this.#isTimed;
+  }
+
+  /**
+   * Whether an operation ended before a line above its call was written: more than a call that was written down late, and
+   * what buffered logs of several clients look like in one file.
+   */
+  isContradictedBy(history: readonly Operation[]): boolean {
+    if (this.#isIndexed || !this.#isTimed) return false;
+    let [line, latest] = [0, -Infinity];
+    return history.some(({ call, return: end }) => {
+      for (; line < call; line++) latest = Math.max(latest, this.times[line] ?? latest);
+      return (this.times[end] ?? Infinity) < latest;
+    });
+  }
+
   /**
    * Whether these are logs of several clients, one after the other: no process of one is in another, and their
    * times overlap. Then only the times tell the order.

@@ -2,8 +2,9 @@
 import { inWords } from '../in-words.ts';
 import { HistoryError } from '../operation.ts';
 
-/** ISO 8601, also with a blank for the T, a comma, or no zone. */
-const date = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:[.,](\d+))?\s*(?:Z|([+-]\d\d)(?::?(\d\d))?)?$/i;
+/** ISO 8601, also without separators, seconds or zone, with a blank for the T, and with the zone's name as Go and Java add it. */
+const date =
+  /^(\d{4})[-/]?(\d\d)[-/]?(\d\d)[T ](\d\d):?(\d\d)(?::?(\d\d)(?:[.,](\d+))?)?\s*(?:Z|UTC|([+-]\d\d)(?::?(\d\d))?(?: [A-Z]{3,5})?)?(?:\[[\w/+-]+\])?$/i;
 const [nanosecondsInSecond, nanosecondsInMillisecond] = [1e9, 1e6];
 
 /**
@@ -13,15 +14,24 @@ const [nanosecondsInSecond, nanosecondsInMillisecond] = [1e9, 1e6];
 export function nanosecondsOf(time: unknown): number | undefined {
   const number = numberIn(time);
   if (number !== undefined || time === undefined || time === null || time === '') return number;
-  const [, day, clock, fraction = '0', hours = '+00', minutes = '00'] =
-    date.exec(typeof time === 'string' ? time : '') ?? [];
-  const milliseconds = Date.parse(`${day}T${clock}${hours}:${minutes}`);
-  if (Number.isNaN(milliseconds)) {
+  const nanoseconds = dateIn(time);
+  if (nanoseconds === undefined) {
     throw new HistoryError(
       'bad-format',
       `its time is ${inWords(time)}: it must be a number, or a date such as 2026-03-01T12:00:05.250Z.`,
     );
   }
+  return nanoseconds;
+}
+
+/** A date as nanoseconds since 1970; `undefined` if the value is none. */
+export function dateIn(value: unknown): number | undefined {
+  const parts = typeof value === 'string' ? date.exec(value) : null;
+  if (parts === null) return undefined;
+  const [, year, month, day, hour, minute, second = '00', fraction = '0', hours = '+00', minutes = '00'] =
+    parts;
+  const milliseconds = Date.parse(`${year}-${month}-${day}T${hour}:${minute}:${second}${hours}:${minutes}`);
+  if (Number.isNaN(milliseconds)) return undefined;
   return milliseconds * nanosecondsInMillisecond + Number(`0.${fraction}`) * nanosecondsInSecond;
 }
 

@@ -1,5 +1,5 @@
-import { existsSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import type { Command } from 'commander';
 import { readHistory } from '../history/read-history.ts';
 import { labCommand } from '../lab-command.ts';
@@ -25,7 +25,8 @@ export function defineCheck(command: Command, finish: (exitCode: number) => void
         finish(Number(process.exitCode));
         return;
       }
-      const directory = path.replace(/[/\\]history\.jsonl$/, '');
+      const directory = path.replace(/[/\\]history\.jsonl(\.gz)?$/, '');
+      refusePacked(directory);
       refuseForeign(directory);
       const plan = await readStoredPlan(join(directory, 'plan.json'));
       const { events, note, rest } = await readHistory(join(directory, 'history.jsonl'));
@@ -35,9 +36,38 @@ export function defineCheck(command: Command, finish: (exitCode: number) => void
     });
 }
 
+const packedName = /\.(gz|tgz|zip|zst|xz|bz2|lz4|7z|tar)$/i;
+/** A single history in gzip is no run: `--model` reads it as it is. */
+const gzippedHistory = /(?<!\.tar)\.gz$/i;
+
+/** A run is judged in its folder, and its reports are written there. So it must be unpacked, with all its records. */
+function refusePacked(run: string): void {
+  if (
+    packedName.test(run) &&
+    !gzippedHistory.test(run) &&
+    statSync(run, { throwIfNoEntry: false })?.isFile() === true
+  )
+    throw usage(`${run} is packed. Unpack it, and check the run's folder, or a history with --model.`);
+  const packed = [run, join(run, 'nodes')].flatMap((folder) => {
+    const names = existsSync(folder) && statSync(folder).isDirectory() ? readdirSync(folder) : [];
+    const isRecord = (name: string) => /^(plan\.json|.+\.(jsonl|log))$/.test(name) && !names.includes(name);
+    return names
+      .filter((name) => packedName.test(name) && isRecord(name.replace(packedName, '')))
+      .map((name) => join(folder, name));
+  });
+  const isRun =
+    existsSync(join(run, 'plan.json')) || packed.some((path) => basename(path).startsWith('plan.json'));
+  if (isRun && packed.length > 0)
+    throw usage(
+      `The run has packed files. Unpack them, such as with gunzip, and check again: ${packed.map(shellWord).join(' ')}`,
+    );
+}
+
 /** Jepsen and Maelstrom have a `store/latest` too. */
 function refuseForeign(run: string): void {
-  const history = ['history.jsonl', 'history.edn', 'history.txt', '.']
+  const history = ['history.jsonl', 'history.edn', 'history.txt']
+    .flatMap((name) => [name, `${name}.gz`])
+    .concat('.')
     .map((name) => join(run, name))
     .find((path) => statSync(path, { throwIfNoEntry: false })?.isFile());
   if (history === undefined || existsSync(join(run, 'plan.json'))) return;
