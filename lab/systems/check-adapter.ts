@@ -50,7 +50,7 @@ export function checkAdapter(adapter: Partial<Adapter> | undefined, name: string
     throw usage(
       `${name} provides no complete "adapter": it lacks ${missing.join(', ')}. docs/adapter.md has one to begin with.`,
     );
-  const wire = typeof adapter?.wire === 'object' && adapter.wire !== null ? wireOptions : wireName;
+  const wire = typeof adapter?.wire === 'object' ? wireOptions : wireName;
   const issues = optionalFields.extend({ wire: wire.optional() }).safeParse(adapter).error?.issues ?? [];
   if (issues.length === 0) return adapter as Adapter;
   const lines = issues.map(({ path, message }) => {

@@ -66,7 +66,8 @@ export async function spawnCommand(command: Command): Promise<SpawnedCommand> {
     stream.on('data', (chunk: Buffer) => {
       if (descriptor === 3) {
         progress += chunk.toString();
-        return prepared.resolve(undefined);
+        prepared.resolve(undefined);
+        return;
       }
       output = (output + chunk.subarray(-outputKeptCharacters).toString()).slice(-outputKeptCharacters);
       onOutput?.(chunk);

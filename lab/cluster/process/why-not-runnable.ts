@@ -19,7 +19,7 @@ const architectures: Readonly<Record<number, NodeJS.Architecture>> = {
 
 /** The cause and the fix, as a clause; undefined if the directory can be a command's working directory. */
 export async function whyNotEnterable(directory: string): Promise<string | undefined> {
-  const found = await stat(directory).catch((error: NodeJS.ErrnoException) => error.code);
+  const found = await stat(directory).catch((error: unknown) => (error as NodeJS.ErrnoException).code);
   if (found === 'ENOENT' || found === 'ENOTDIR')
     return `the working directory ${directory} does not exist; run the command from a directory that does`;
   if (typeof found === 'object' && !found.isDirectory())
