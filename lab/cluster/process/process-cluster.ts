@@ -97,7 +97,9 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
     peerBytesSent: async () => sentBytes(options.nodes, topology, (await proxy?.traffic()) ?? new Map()),
     playedPeersOf: (node) => new Map([...topology.peerAddresses].filter(([peer]) => peer !== node)),
     async remove(supervisors) {
-      await Promise.allSettled(supervisors.map((supervisor) => supervisor.kill()));
+      const kills = await Promise.allSettled(supervisors.map((supervisor) => supervisor.kill()));
+      // A second error for the same node would hide the one from its start. The watchdog tries once more.
+      if (kills.some(({ status }) => status === 'rejected')) return;
       // Also those that a service started with a node's environment.
       await killMarked(`RAFT_CLUSTER_TOKEN=${token}`);
     },

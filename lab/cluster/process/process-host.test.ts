@@ -1,4 +1,4 @@
-import { describe, expect, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
 import { spawn } from 'node:child_process';
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -117,6 +117,22 @@ test('a node that its command only asks a service to start is refused: signals w
     expect(node.exits).toEqual([]);
   } finally {
     service.kill();
+  }
+});
+
+test('a node that may not be signalled fails its start, and not the disposal as well', async () => {
+  const node = await loneNode(['sh', '-c', `echo $$ > pids; exec ${echoCommand}`]);
+  const kill = jest.spyOn(process, 'kill').mockImplementation(() => {
+    throw Object.assign(new Error('kill EPERM'), { code: 'EPERM' });
+  });
+  try {
+    await expect(node.cluster.start('n1')).rejects.toMatchObject({ code: 'environment' });
+    const pid = Number(await readFile(join(node.directory, 'pids'), 'utf8'));
+    await node[Symbol.asyncDispose]();
+    // The watchdog has no mock.
+    expect(statesOf([pid])).toEqual([]);
+  } finally {
+    kill.mockRestore();
   }
 });
 
