@@ -29,6 +29,8 @@ export interface ConductOptions extends RunOptions {
   readonly conductor?: HandConductor;
   /** In a replay: the recorded run, and the targets of its steps. */
   readonly replayed?: { readonly run: string; readonly pins: Pins };
+  /** Whether the run may pass without its disk faults, because the user did not ask for them by name. */
+  readonly diskFaultsOptional?: boolean;
   /** Remarks for the run's reader that are known before it begins. */
   readonly notes?: readonly string[];
 }
@@ -50,18 +52,20 @@ export async function conductRun(options: ConductOptions): Promise<number> {
   if (outcome.failure?.code === 'usage') throw outcome.failure;
   // The logs of the nodes are whole when nothing is left of them.
   await removedWithin(outcome);
+  // Judging blocks the event loop, so a handler would delay a signal until the verdict. Nothing is left to clean up.
+  interrupt[Symbol.dispose]();
   const folder = join(out, directory.runId);
   return await report(
     { plan, history: outcome.history, rest: outcome.rest },
     {
       json,
       ...(options.shrink && {
-        shrink: (judgement) =>
-          smallTestOfRun(
-            judgement,
-            { ...chosen, env },
-            { file: join(folder, 'small-test.json'), record, signal: interrupt.signal, say },
-          ),
+        shrink: async (judgement, onError) => {
+          using again = interruptSignal();
+          const signal = AbortSignal.any([interrupt.signal, again.signal]);
+          const file = join(folder, 'small-test.json');
+          return await smallTestOfRun(judgement, { ...chosen, env }, { file, record, signal, say, onError });
+        },
       }),
       info: {
         runId: directory.runId,
@@ -102,7 +106,7 @@ async function watched(
   directory: RunDirectory,
   signal: AbortSignal,
 ): Promise<RunOutcome> {
-  const { plan, env, firstPort, keepGoing, replayed, conductor } = options;
+  const { plan, env, firstPort, keepGoing, replayed, conductor, diskFaultsOptional = false } = options;
   const progress = new Progress();
   progress.isOpenEnded = conductor !== undefined;
   // The screen covers the message about the interrupt, so it shows the interrupt itself.
@@ -121,6 +125,7 @@ async function watched(
       clusterOptions: { env, ...(firstPort === undefined ? {} : { firstPort }) },
       signal: conductor === undefined ? signal : finishing(conductor, signal),
       keepGoing,
+      diskFaultsOptional,
       ...(conductor === undefined ? {} : { conductor }),
       ...(replayed === undefined ? {} : { pins: replayed.pins }),
       onEvent: (event) => progress.see(event),

@@ -25,7 +25,7 @@ describe('in processes', () => {
   );
 
   test('the reference node passes in its own protocol, which the lab cannot read', async () => {
-    const results = await decided('power-cut.yaml', '--cluster', 'process', '--env', 'RAFT_RPC=off');
+    const results = await decided('deposed-leader.yaml', '--cluster', 'process', '--env', 'RAFT_RPC=off');
     expect(troubles(results)).toEqual([]);
   });
 

@@ -2,6 +2,7 @@ import { existsSync, realpathSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { Option, type Command } from 'commander';
 import { readHistory } from '../history/read-history.ts';
+import { setupOf } from '../history/setup.ts';
 import { pinsOf, pinsSomething, type Pins } from '../nemesis/pins.ts';
 import type { Plan } from '../plan/plan.ts';
 import { readStoredPlan } from '../plan/read-plan-file.ts';
@@ -30,9 +31,9 @@ export function defineReplay(command: Command, finish: (exitCode: number) => voi
 
 async function replay(named: string, options: ReplayOptions): Promise<number> {
   const run = directoryOf(named);
-  const { plan, pins } = await readRecorded(run);
+  const { plan, pins, diskFaultsOptional } = await readRecorded(run);
   const { choice, env } = chosenNode(run, await readNodeRecord(run), options);
-  return conductRun({ ...options, env, plan, choice, replayed: { run, pins } });
+  return conductRun({ ...options, env, plan, choice, diskFaultsOptional, replayed: { run, pins } });
 }
 
 /** The run's own directory, since `latest` is soon another one. */
@@ -42,8 +43,15 @@ function directoryOf(run: string): string {
   return relative(process.cwd(), realpathSync(run)) || '.';
 }
 
-/** The plan, and the targets of its steps. */
-async function readRecorded(run: string): Promise<{ readonly plan: Plan; readonly pins: Pins }> {
+interface RecordedRun {
+  readonly plan: Plan;
+  /** The targets of its steps. */
+  readonly pins: Pins;
+  /** Whether it could pass without its disk faults, and did not inject them. */
+  readonly diskFaultsOptional: boolean;
+}
+
+async function readRecorded(run: string): Promise<RecordedRun> {
   const planFile = join(run, 'plan.json');
   if (!existsSync(planFile))
     throw usage(`${run} is no directory of a run: it has no plan.json. Name one, such as store/latest.`);
@@ -54,7 +62,8 @@ async function readRecorded(run: string): Promise<{ readonly plan: Plan; readonl
       `${run} is too long to be replayed with this memory. Give it more: NODE_OPTIONS=--max-old-space-size=${rest.mebibytesNeeded}`,
     );
   const pins = pinsOf(events);
-  if (plan.schedule.length === 0 || pinsSomething(pins)) return { plan, pins };
+  const diskFaultsOptional = setupOf(events).skippedDiskFaults?.required === false;
+  if (plan.schedule.length === 0 || pinsSomething(pins)) return { plan, pins, diskFaultsOptional };
   throw usage(
     `${run} has no targets to replay: none of its faults came in force before it ended. "${labCommand} test --plan ${planFile}" runs the plan again.`,
   );

@@ -1,5 +1,8 @@
 import type { HistoryEvent } from '../history/history.ts';
+import { setupOf } from '../history/setup.ts';
+import { fallbackId } from '../nemesis/disks.ts';
 import type { Pins } from '../nemesis/pins.ts';
+import { concernsDisks } from '../plan/plan.ts';
 
 /** How many remarks a note spells out. */
 const remarksMax = 5;
@@ -8,11 +11,16 @@ const remarksMax = 5;
  * A replay's remarks on itself: the steps whose targets differ from the recorded ones, or have another role.
  */
 export function replayNotes(run: string, pins: Pins, history: readonly HistoryEvent[]): string[] {
+  const { skippedDiskFaults } = setupOf(history);
   const remarks: string[] = [];
   let pinned = 0;
+  /** Disk faults that this machine cannot inject, and the kills in their place. The verdict reports them. */
+  const uncounted = new Set<string>();
   for (const event of history) {
     if (event.process !== 'nemesis') continue;
-    const { step, stage, reason } = event.value;
+    const { step, stage, fault, reason } = event.value;
+    if (skippedDiskFaults !== undefined && concernsDisks(fault)) uncounted.add(step).add(fallbackId(step));
+    if (uncounted.has(step)) continue;
     const pin = pins.get(step);
     if (stage === 'in-force' && pin !== undefined) pinned += 1;
     if (stage === 'in-force' && pin === undefined)
@@ -21,9 +29,9 @@ export function replayNotes(run: string, pins: Pins, history: readonly HistoryEv
       remarks.push(`step ${step} was skipped: ${reason ?? 'no reason was given'}`);
     if (stage === 'begins' && reason !== undefined) remarks.push(`step ${step}: ${reason}`);
   }
-  const recorded = [...pins.values()].filter(({ kind }) => kind === 'resolved').length;
+  const recorded = [...pins].filter(([step, { kind }]) => kind === 'resolved' && !uncounted.has(step)).length;
   return [
-    `A replay of ${run}: ${pinned} of the ${recorded} faults that came in force there did so here, each with the same targets.`,
+    `A replay of ${run}: ${pinned} of the ${recorded} faults that came in force there did so here, each with the same targets${uncounted.size > 0 ? ' (not counting disk faults)' : ''}.`,
     ...(remarks.length === 0 ? [] : [`${sentenceOf(firstOf(remarks))}.`]),
   ];
 }

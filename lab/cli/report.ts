@@ -25,8 +25,11 @@ export interface ReportOptions {
   /** Given if more is known of a run than its history shows; otherwise the history is judged. */
   readonly judgement?: Judgement;
   readonly info: UnjudgedInfo;
-  /** Makes a small test of a failure. The reports are written before, and once more with it. */
-  readonly shrink?: (judgement: Judgement) => Promise<SmallTestInfo | undefined>;
+  /** Makes a small test of a failure. The reports are written before, and once more with it or with its error. */
+  readonly shrink?: (
+    judgement: Judgement,
+    onError: (sentence: string) => void,
+  ) => Promise<SmallTestInfo | undefined>;
 }
 
 /** Judges a run, writes its reports beside its history, prints the verdict, and returns the exit code. */
@@ -43,9 +46,11 @@ export async function report(run: Run, { json, info, shrink, ...given }: ReportO
   const publicReports = judgement.cause && reportsInWords(reportsOfRule(judgement.cause.rule));
   let whole: RunInfo = { ...info, durationsMs, notes, ...(publicReports && { known: publicReports }) };
   let results = await writeOrSay(judgement, whole);
-  const smallTest = judgement.verdict === 'fail' ? await shrink?.(judgement) : undefined;
-  if (smallTest !== undefined) {
-    whole = { ...whole, smallTest };
+  const errors: string[] = [];
+  const smallTest =
+    judgement.verdict === 'fail' ? await shrink?.(judgement, (error) => errors.push(error)) : undefined;
+  if (smallTest !== undefined || errors.length > 0) {
+    whole = { ...whole, notes: [...notes, ...errors], ...(smallTest && { smallTest }) };
     results = await writeOrSay(judgement, whole);
   }
   const { columns, isTTY } = process.stdout;

@@ -75,7 +75,8 @@ async function test(options: TestOptions): Promise<number> {
 
 async function testOnce(options: TestOptions): Promise<number> {
   const { nodes, rate, concurrency, nemesis, plan: file, seed = drawnSeed() } = options;
-  const leftOut = nemesis === drawnKinds && file === undefined ? await notPromised(options.speaks) : [];
+  const isDefaultPlan = nemesis === drawnKinds && file === undefined;
+  const leftOut = isDefaultPlan ? await notPromised(options.speaks) : [];
   const kinds = nemesis.filter((kind) => !leftOut.includes(kind));
   const wanted: PlanOptions = {
     ...{ seed, nodes, durationMs: options.time * 1_000, kinds, rate },
@@ -90,5 +91,5 @@ async function testOnce(options: TestOptions): Promise<number> {
     notes.push(
       `The system does not promise to keep writes when the power fails, so the plan has no ${leftOut.join(' and no ')}; --nemesis asks for them by name.`,
     );
-  return conductRun({ ...options, plan, choice: options, notes });
+  return conductRun({ ...options, plan, choice: options, notes, diskFaultsOptional: isDefaultPlan });
 }

@@ -75,7 +75,7 @@ export type LinkRule = z.infer<typeof linkRule>;
 
 /**
  * A step of the plan passes through `begins` → `in-force` → `ends` → `over`, or `failed` if the lab could not
- * do it (the lab's failure), or `skipped` if its target did not exist at the time. From `in-force` on,
+ * do it (the lab's failure), or `skipped` if it had no target or cannot be injected. From `in-force` on,
  * `nodes` are those killed, paused or slowed, and `rules` the faults of the links.
  */
 export const nemesisEventSchema = z.strictObject({
@@ -177,7 +177,22 @@ const aboutRun = <F extends string, Value extends z.ZodRawShape>(f: F, value: Va
   z.strictObject({ ...observer, f: z.literal(f), value: z.strictObject(value) });
 const aboutNode = <F extends string, Value extends z.ZodRawShape>(f: F, value: Value) =>
   z.strictObject({ ...observer, f: z.literal(f), node, value: z.strictObject(value) });
+const skip = { reason: z.string(), remedy: z.string() };
 export const observerEventSchema = z.discriminatedUnion('f', [
+  /** The proxy of the cluster, and what the cluster cannot do. Written once, unless there is nothing to record. */
+  aboutRun('setup', {
+    proxy: z
+      .strictObject({
+        name: z.enum(['toxiproxy', 'built-in']),
+        version: z.string().optional(),
+        image: z.string().optional(),
+        reason: z.string().optional(),
+      })
+      .optional(),
+    captureSkipped: z.strictObject(skip).optional(),
+    /** The plan has disk faults that cannot be injected. If they are `required`, the run cannot pass. */
+    skippedDiskFaults: z.strictObject({ ...skip, required: z.boolean() }).optional(),
+  }),
   /**
    * Every answer of every poll. `life` counts the node's starts in this run, from 1. `asked` is when the poll
    * was sent; `time` is when it was answered.

@@ -7,6 +7,7 @@ import { createRunDirectory, keepPlan } from '../stored-run/run-directory.ts';
 import { judgeAndReport, runInto } from '../stored-run/stored-run.ts';
 import { pinsOf, pinsSomething } from '../nemesis/pins.ts';
 import type { Plan } from '../plan/plan.ts';
+import { skipLines } from '../report/skips.ts';
 import type { Conductor } from '../run/phases.ts';
 import type { RunOutcome } from '../run/run.ts';
 import { RunHistory } from './run-history.ts';
@@ -41,6 +42,7 @@ export async function openRun(settings: NodeSettings, plan: Plan): Promise<OpenR
       }),
     async finish({ history, rest, durationsMs, removed }, played) {
       // The logs of the nodes are whole when nothing is left of them.
+      // The caller awaits the removal too, and reports its failure.
       await removed.catch(() => undefined);
       if (played !== plan) await keepPlan(path, played);
       const recorded = { plan: played, history, rest };
@@ -56,9 +58,20 @@ export async function openRun(settings: NodeSettings, plan: Plan): Promise<OpenR
         command: labCommand,
         replay: `${labCommand} ${again}`,
       });
+      warnOfSkips(judgement.skipped);
       return new RunHistory(recorded, judgement, info);
     },
   };
+}
+
+const warned = new Set<string>();
+
+/** A green test shows no message, so skips go to standard error: each once per test file. */
+function warnOfSkips(skipped: RunHistory['skipped']): void {
+  for (const line of skipLines(skipped)) {
+    if (!warned.has(line)) process.stderr.write(`raft-lab: ${line}\n`);
+    warned.add(line);
+  }
 }
 
 const nameCharactersMax = 60;

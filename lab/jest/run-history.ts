@@ -3,7 +3,7 @@ import type { RunInfo } from '../report/run-info.ts';
 import type { HistoryEvent } from '../history/history.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Run } from '../verdict/facts/facts.ts';
-import type { PropertyResult } from '../verdict/property.ts';
+import type { PropertyResult, SkippedCheck } from '../verdict/property.ts';
 import type { Judgement, OverallVerdict } from '../verdict/verdict.ts';
 
 /** A run that is over: its history, its verdict, and its folder. */
@@ -26,6 +26,11 @@ export class RunHistory implements Run {
     return this.judgement.verdict;
   }
 
+  /** The faults, properties and sub-checks that the verdict does not cover, each with a reason and a remedy. */
+  get skipped(): readonly SkippedCheck[] {
+    return this.judgement.skipped;
+  }
+
   /** The run's folder, with its plan, its history and its reports. */
   get directory(): string {
     return this.info.directory;
@@ -36,7 +41,7 @@ export class RunHistory implements Run {
   }
 
   /**
-   * The verdict of one property, by its name in docs/results.md; undefined if the run gave no occasion for it.
+   * The verdict of one property, by its name in docs/results.md; undefined if it was `skipped`.
    */
   property(name: string): PropertyResult | undefined {
     return this.judgement.properties.find((property) => property.name === name);

@@ -88,8 +88,8 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /**
-   * SIGKILL, and the target loses all that it had not flushed to its disk, if the machine has disks for it
-   * (docs/plan.md); `restart` brings the target back.
+   * SIGKILL, and the target loses all that it had not flushed to its disk; `restart` brings the target back. Rejects
+   * with a `LabError` `environment` if the machine has no disks for it (docs/plan.md).
    */
   cutPower(target: Targets): Promise<InForce> {
     return this.inflict({ kind: 'power-cut', target: targetOf(target) });

@@ -1,40 +1,34 @@
-/**
- * Disks that lose their power, stall or fail. If the lab has no disks of its own for the nodes, the step says
- * why.
- */
+/** Disks that lose their power, stall or fail. The runner skips these faults if the cluster has no such disks. */
 import type { Fault } from '../plan/plan.ts';
 import { endedBy, kill } from './kill.ts';
 import type { Nemesis } from './nemesis.ts';
 import { nodeFault } from './node-fault.ts';
 
-function onDisks<F extends Fault>(fault: Nemesis<F>): Nemesis<F> {
-  return {
-    ...fault,
-    async begin(resolved, context) {
-      await fault.begin(resolved, context);
-      const { steadyPower } = context.control;
-      return steadyPower === undefined ? undefined : { nodes: resolved.nodes, remark: steadyPower };
-    },
-  };
-}
-
-/** A kill, after which the disks have lost all unflushed writes. If they cannot lose any, it is only a kill. */
-export const powerCut = onDisks(endedBy((node, { control }) => control.cutPower(node)));
+/** A kill, after which the disks have lost all unflushed writes. */
+export const powerCut = endedBy((node, { control }) => control.cutPower(node));
 
 /** A power cut during the stall shows promises that a node made before its disk had the data. */
-export const stalledDisk = onDisks(
-  nodeFault<Extract<Fault, { kind: 'stalled-disk' }>>(
-    (node, { control }) => control.stallDisk(node),
-    (node, { control }) => control.resumeDisk(node),
-  ),
+export const stalledDisk = nodeFault<Extract<Fault, { kind: 'stalled-disk' }>>(
+  (node, { control }) => control.stallDisk(node),
+  (node, { control }) => control.resumeDisk(node),
 );
 
 /** A node must not acknowledge data that its disk refused. In the end it starts again with the flushed data. */
 export const failingDisk: Nemesis<Extract<Fault, { kind: 'failing-disk' }>> = {
-  ...onDisks(nodeFault((node, { control }, { fault }) => control.failDisk(node, fault.how))),
+  ...nodeFault((node, { control }, { fault }) => control.failDisk(node, fault.how)),
   async end(resolved, context) {
     const restart = { ...resolved, fault: { kind: 'kill', target: resolved.fault.target } } as const;
     await kill.begin(restart, context);
     await kill.end(restart, context);
   },
 };
+
+/** The part of a disk fault that needs no special disk: a kill, if the fault ends its nodes. */
+export function fallbackFor({ kind, target }: Fault): Fault | undefined {
+  return kind === 'stalled-disk' ? undefined : { kind: 'kill', target };
+}
+
+/** The id under which the history records the fallback of a step. */
+export function fallbackId(step: string): string {
+  return `${step}, as kill`;
+}

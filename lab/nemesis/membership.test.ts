@@ -107,7 +107,6 @@ function granting(leaders: readonly string[] = ['n1'], refusals = 0) {
       stallDisk: unused,
       resumeDisk: unused,
       failDisk: unused,
-      steadyPower: undefined,
       pause: unused,
       resume: unused,
       start: (node) => Promise.resolve(void started.push(node)),

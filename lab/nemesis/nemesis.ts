@@ -36,8 +36,6 @@ export interface View {
 export interface NodeControl {
   kill(node: NodeId): Promise<void>;
   cutPower(node: NodeId): Promise<void>;
-  /** Why disks keep unflushed writes when the power is cut, as a clause; undefined if they lose it. */
-  readonly steadyPower: string | undefined;
   /** Until `resumeDisk`, or until the node ends. */
   stallDisk(node: NodeId): Promise<void>;
   resumeDisk(node: NodeId): Promise<void>;
@@ -117,8 +115,6 @@ export interface AimedFault<F extends Fault = Fault> {
 export interface Onset {
   readonly nodes: readonly NodeId[];
   readonly givenUp?: string;
-  /** How the fault differs from the planned one. */
-  readonly remark?: string;
 }
 
 export interface Nemesis<F extends Fault = Fault> {

@@ -2,7 +2,8 @@
  * The targets of an earlier run, for a replay: each step has the same nodes again, whichever node leads now.
  */
 import type { HistoryEvent } from '../history/history.ts';
-import type { Fault } from '../plan/plan.ts';
+import { concernsDisks, type Fault } from '../plan/plan.ts';
+import { fallbackId } from './disks.ts';
 import { skipped, type Resolution, type AimedFault, type View } from './nemesis.ts';
 
 /**
@@ -19,15 +20,23 @@ export function turnOf(step: string, turn: number): string {
 export function pinsOf(history: readonly HistoryEvent[]): Pins {
   const pins = new Map<string, Resolution>();
   const turns = new Map<string, number>();
+  const fallbacks = new Set<string>();
   for (const event of history) {
-    if (event.process !== 'nemesis') continue;
-    const { step, stage, nodes, rules, reason } = event.value;
+    if (event.process !== 'nemesis' || fallbacks.has(event.value.step)) continue;
+    const { step, stage, fault, nodes, rules, reason } = event.value;
     if (stage === 'in-force') {
       const turn = (turns.get(step) ?? 0) + 1;
       turns.set(step, turn);
       pins.set(turnOf(step, turn), { kind: 'resolved', nodes, rules });
     }
-    if (stage === 'skipped') pins.set(step, skipped(reason ?? 'no reason was given'));
+    if (stage !== 'skipped') continue;
+    // A disk fault that had targets was skipped because of the machine. Later steps may name its nodes.
+    const hadTargets = concernsDisks(fault) && nodes.length > 0;
+    if (hadTargets) fallbacks.add(fallbackId(step));
+    pins.set(
+      step,
+      hadTargets ? { kind: 'resolved', nodes, rules } : skipped(reason ?? 'no reason was given'),
+    );
   }
   return pins;
 }

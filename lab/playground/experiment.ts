@@ -1,5 +1,6 @@
 /** A simulated cluster that is driven by hand. The same setup and the same acts give the same run. */
 import { registersMonitor } from '@raft-lab/workloads';
+import { LabError, messageOf } from '../lab-error.ts';
 import type { NodeId, LinkRule } from '../links/links.ts';
 import { isClientEvent } from '../history/operations.ts';
 import type { HistoryEvent } from '../history/history.ts';
@@ -56,6 +57,8 @@ export class Experiment {
   nowNs = 0;
   /** Acts still to come, in a copy of an earlier experiment. */
   readonly #ahead: TimedAct[];
+  /** The error of an action that `runTo` has not thrown yet. */
+  #failure: Error | undefined;
   readonly #cluster: SimCluster;
   readonly #stage: Stage;
   readonly #clients: Clients;
@@ -113,6 +116,7 @@ export class Experiment {
     return this.#digest.hash;
   }
 
+  /** @throws Error once for an action that could not be carried out */
   async runTo(untilNs: number): Promise<void> {
     const { clock } = this.#cluster;
     for (let next = this.#ahead[0]; next !== undefined; next = this.#ahead[0]) {
@@ -125,13 +129,20 @@ export class Experiment {
     }
     await clock.runTo(untilNs);
     this.nowNs = Math.max(this.nowNs, untilNs);
+    const failure = this.#failure;
+    this.#failure = undefined;
+    if (failure !== undefined) throw failure;
   }
 
   /** Does it now. The consequences are seen when time goes on. */
   do(act: Act): void {
     this.acts.push({ atMs: this.nowNs / nsPerMs, act });
-    // A request that was refused is on record, and a link that cannot be cut is cut already.
-    this.#carryOut(act).catch(() => undefined);
+    this.#carryOut(act).catch((error: unknown) => {
+      // The links refuse to cut what is cut already, and to heal what is whole.
+      const isRepeated = error instanceof LabError && error.code === 'links';
+      if (!isRepeated && !this.#ended.signal.aborted)
+        this.#failure ??= new Error(`the action "${act.do}" failed: ${messageOf(error)}`, { cause: error });
+    });
   }
 
   /** A copy that is the same up to a time, and open from there on. */

@@ -9,6 +9,7 @@ import type { RunInfo } from './run-info.ts';
 import { packedData } from './packed-data.ts';
 import { propertyCards } from './property-cards.ts';
 import type { Results } from './results.ts';
+import { describeProxy } from './skips.ts';
 import { storySection } from './story-section.ts';
 import { coverageTable, faultTable, latencyTable, planDetails } from './tables.ts';
 import { timelineData } from './timeline-data.ts';
@@ -66,7 +67,7 @@ function pageHeader(judgement: Judgement, results: Results, info: RunInfo, story
 }
 
 function runFacts(
-  { operations, okPerSecond, cluster, seed, nodes, node, durationsMs }: Results,
+  { operations, okPerSecond, cluster, proxy, seed, nodes, node, durationsMs }: Results,
   info: RunInfo,
 ): string {
   const facts: [string, string][] = [
@@ -74,6 +75,7 @@ function runFacts(
       'cluster',
       `${nodes} nodes in ${cluster === 'docker' ? 'containers' : cluster === 'sim' ? 'the simulator' : 'processes'}`,
     ],
+    ...(proxy === null ? [] : [['proxy', describeProxy(proxy)] satisfies [string, string]]),
     ['node', node],
     ['seed', String(seed)],
     ['operations', `${operations.ok} ok, ${operations.fail} refused, ${operations.info} unknown`],

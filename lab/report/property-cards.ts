@@ -1,10 +1,12 @@
 /** The properties on the page: broken or undecided ones with their evidence, and the rest in lines to unfold. */
+import { describeExamined } from '../check-outcome.ts';
 import { escaped } from '../escape.ts';
 import type { HistoryEvent, NodeId } from '../history/history.ts';
 import type { Facts } from '../verdict/facts/facts.ts';
 import type { Evidence, PropertyResult } from '../verdict/property.ts';
 import { promiseOf, type Judgement } from '../verdict/verdict.ts';
 import { listed, seconds } from '../verdict/words.ts';
+import { groupSkips } from './skips.ts';
 
 const words: Readonly<Record<PropertyResult['verdict'], string>> = {
   pass: '✓ holds',
@@ -13,7 +15,7 @@ const words: Readonly<Record<PropertyResult['verdict'], string>> = {
 };
 
 /** @returns the parts above and below the timeline */
-export function propertyCards({ facts, properties, notJudged }: Judgement, hasLogs: boolean) {
+export function propertyCards({ facts, properties, skipped }: Judgement, hasLogs: boolean) {
   const having = (verdict: PropertyResult['verdict']): readonly PropertyResult[] =>
     properties.filter((property) => property.verdict === verdict);
   const [broken, undecided, held] = [having('fail'), having('undecided'), having('pass')];
@@ -28,14 +30,11 @@ export function propertyCards({ facts, properties, notJudged }: Judgement, hasLo
         : `<details><summary>${others.length} more</summary>${others.join('\n')}</details>`;
     return section(verdict, name, words[verdict], promiseOf(name), `${first}\n${more}`);
   };
-  const ticks = [
-    ...held.map(({ name }) => `<span><b>✓</b> ${escaped(name)}</span>`),
-    ...notJudged.map(({ name }) => `<span class="soft">– ${escaped(name)}, not judged</span>`),
-  ];
-  const rest = line('pass', ticks.join(' '), [
-    ...held.map(quiet),
-    ...notJudged.map(({ name, notJudged: why }) => section('idle', name, '– not judged', why)),
-  ]);
+  const ticks = held.map(({ name }) => `<span><b>✓</b> ${escaped(name)}</span>`);
+  const rest = [
+    ...(held.length === 0 ? [] : [line('pass', ticks.join(' '), held.map(quiet))]),
+    ...(skipped.length === 0 ? [] : [skipList(skipped, broken.length === 0)]),
+  ].join('\n');
   if (broken.length > 0) {
     const why = facts.phases.has('recover') ? '' : ', since the run ended before the cluster was healed';
     const names = undecided.map(({ name }) => escaped(name)).join(', ');
@@ -51,8 +50,22 @@ export function propertyCards({ facts, properties, notJudged }: Judgement, hasLo
     : { first: `<h2>What is not decided</h2>${undecided.map(card).join('\n')}`, rest };
 }
 
-function quiet({ name, verdict, evidence }: PropertyResult): string {
-  const summaries = evidence.map(({ summary }) => `<p class="small">${escaped(summary)}</p>`).join('\n');
+function skipList(skipped: Judgement['skipped'], isOpen: boolean): string {
+  const items = groupSkips(skipped).map(
+    ({ names, why }) => `<li><b>${escaped(names)}</b><br><span class="soft">${escaped(why)}</span></li>`,
+  );
+  const count = skipped.length === 1 ? '1 check' : `${skipped.length} checks`;
+  return `<details class="line skipped"${isOpen ? ' open' : ''}><summary><b>–</b> ${count} skipped</summary><ul class="skips">${items.join('')}</ul></details>`;
+}
+
+function quiet(result: PropertyResult): string {
+  const { name, verdict, evidence } = result;
+  const summaries = [
+    ...evidence.map(({ summary }) => summary),
+    ...(result.verdict === 'pass' ? [`Examined ${describeExamined(result.examined)}.`] : []),
+  ]
+    .map((text) => `<p class="small">${escaped(text)}</p>`)
+    .join('\n');
   return section(verdict, name, words[verdict], promiseOf(name), summaries);
 }
 

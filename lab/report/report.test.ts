@@ -83,7 +83,7 @@ describe('junit.xml', () => {
 
   test('what could not be judged is skipped, with the reason', () => {
     expect(renderJunit(judgement, results)).toContain(
-      '<skipped message="no node lists the feature &quot;snapshot&quot;"/>',
+      '<skipped message="no node lists the feature &quot;snapshot&quot;. Implement it',
     );
   });
 
@@ -118,7 +118,7 @@ describe('junit.xml', () => {
 
   test('counts', () => {
     expect(renderJunit(judgement, results)).toMatch(
-      /<testsuites name="raft-lab" tests="14" failures="1" errors="2" skipped="4"/,
+      /<testsuites name="raft-lab" tests="20" failures="1" errors="2" skipped="10"/,
     );
   });
 });

@@ -1,6 +1,7 @@
 /** `results.json`: the verdict and its numbers, for machines. `docs/results.md` is the prose. */
 import type { Operation } from '../history/operations.ts';
 import type { Cause } from '../verdict/cause/cause.ts';
+import { responseTimesDuringFaults } from '../verdict/starvation.ts';
 import type { Judgement } from '../verdict/verdict.ts';
 import type { RunInfo } from './run-info.ts';
 
@@ -12,10 +13,7 @@ export function renderResults(judgement: Judgement, info: RunInfo) {
     operations.filter((operation) => operation.outcome === outcome).length;
   const working = phases.get('faults');
   const workedSeconds = working === undefined ? 0 : (working.toNs - working.fromNs) / 1e9;
-  const answered = operations.filter(
-    ({ outcome, endNs }) =>
-      outcome === 'ok' && working !== undefined && endNs >= working.fromNs && endNs <= working.toNs,
-  );
+  const answered = responseTimesDuringFaults(judgement.facts);
   return {
     version: 1 as const,
     run: info.runId,
@@ -23,6 +21,8 @@ export function renderResults(judgement: Judgement, info: RunInfo) {
     exitCode: judgement.exitCode,
     seed: plan.seed,
     cluster: info.cluster,
+    /** The proxy that injected the network faults; null in the simulator, and if the run did not record it. */
+    proxy: judgement.facts.proxy ?? null,
     /** How many voters there were in the beginning. */
     nodes: plan.voters.length,
     node: info.node,
@@ -30,7 +30,14 @@ export function renderResults(judgement: Judgement, info: RunInfo) {
     properties: judgement.properties,
     /** The rule that was probably broken first; null if it is not known. */
     cause: causeInShort(judgement),
-    notJudged: judgement.notJudged.map(({ name, notJudged }) => ({ name, reason: notJudged })),
+    notJudged: judgement.notJudged.map(({ name, notJudged, remedy, kind }) => ({
+      name,
+      reason: notJudged,
+      remedy,
+      kind,
+    })),
+    /** Everything that was not checked: faults, properties and sub-checks. */
+    skipped: judgement.skipped,
     coverage: judgement.coverage,
     /** Answered operations a second, while clients and faults were at work. */
     okPerSecond: workedSeconds > 0 ? Math.round(answered.length / workedSeconds) : 0,

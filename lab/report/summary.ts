@@ -10,6 +10,7 @@ import type { Language } from '../story/text.ts';
 import { harmless, headline } from './headline.ts';
 import { nextCommand, type RunInfo } from './run-info.ts';
 import type { Results } from './results.ts';
+import { describeProxy, groupSkips } from './skips.ts';
 
 export interface SummaryOptions {
   readonly colour: boolean;
@@ -58,6 +59,8 @@ export function renderSummary(
     properties.map(({ name }) => name).join(', ');
   const failed = having('fail');
   const undecided = having('undecided');
+  // Beside a failure, the sub-checks that were skipped are left to the report.
+  const skipped = judgement.skipped.filter(({ name }) => failed.length === 0 || !name.includes('/'));
   const story = tellStory(judgement);
   const toldLines = (sentence: Story): string[] => {
     const { headline: first, steps, beside } = storyLines(sentence, language);
@@ -99,12 +102,13 @@ export function renderSummary(
       ? wrapped(`  ${paint('yellow', '?')} `, names(undecided), columns, 4)
       : undecided.flatMap((property) => [...propertyLines(property, paint, columns), ''])),
     ...wrapped(`  ${paint('green', '✓')} `, names(having('pass')), columns, 4),
-    ...judgement.notJudged.flatMap(({ name, notJudged }) =>
-      wrapped(`  ${paint('dim', '–')} `, `${name} was not judged: ${notJudged}`, columns, 4),
+    ...groupSkips(skipped).flatMap(({ names: skippedNames, why }) =>
+      wrapped(`  ${paint('yellow', '– skipped')} `, `${skippedNames}: ${why}`, columns, factWidth),
     ),
     '',
     ...fact('answered', operationsLine(results)),
     ...fact('latency', latencyLine(results)),
+    ...fact('proxy', results.proxy === null ? '' : describeProxy(results.proxy)),
     ...(story === undefined ? [] : notes),
     command('report', `${info.directory}/report.html`),
     command('again', `${info.command} check ${info.directory}`),

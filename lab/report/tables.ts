@@ -21,7 +21,7 @@ export function coverageTable({ coverage }: Results): string {
   const rows = coverage.map(({ name, needed, seen, notJudged }) => [
     cell(`<code>${escaped(name)}</code> <small>${escaped(meaningOfNeed(name) ?? '')}</small>`),
     number(needed),
-    notJudged === undefined ? number(seen, seen < needed) : number(`not judged: ${escaped(notJudged)}`),
+    notJudged === undefined ? number(seen, seen < needed) : number('skipped'),
   ]);
   const head = `<th>what</th>${numberHead('needed')}${numberHead('seen')}`;
   return `<section><h2>What had to be seen</h2>${table(head, rows)}</section>`;

@@ -1,7 +1,8 @@
 /** Drives a run by hand: a test begins and ends the faults. Its actions become the run's plan. */
-import { usage } from '../lab-error.ts';
+import { describeSkip, withoutDiskFaults } from '../check-outcome.ts';
+import { LabError, usage } from '../lab-error.ts';
 import type { NodeId } from '../links/links.ts';
-import { faultSchema, type Fault, type Plan, type Step } from '../plan/plan.ts';
+import { concernsDisks, faultSchema, stallMsMax, type Fault, type Plan, type Step } from '../plan/plan.ts';
 import { contradictions, stepNeeds } from '../plan/read-plan.ts';
 import { isDoneBefore } from './is-done-before.ts';
 import type { NemesisRunner } from './nemesis-runner.ts';
@@ -102,13 +103,18 @@ export class HandConductor implements Conductor {
   }
 
   /**
-   * Puts a fault in force. Rejects with a `LabError` `usage` if it makes no sense, and with an error if it has
-   * no target.
+   * Puts a fault in force. Rejects with a `LabError` `usage` if it makes no sense, with a `LabError` `environment`
+   * if the cluster cannot inject it, and with an error if it has no target.
    */
   async strike(wanted: Fault): Promise<InForce> {
     const { clock, recorder, signal } = this.stage;
     this.#strikes += 1;
-    const step: Step = { id: `h${this.#strikes}`, afterMs: 0, fault: parsed(wanted), forMs: forMsMax };
+    const step: Step = {
+      id: `h${this.#strikes}`,
+      afterMs: 0,
+      fault: parsed(wanted),
+      forMs: longestMs(wanted),
+    };
     this.#refuse(step);
     const ending = new AbortController();
     const inForce = Promise.withResolvers<readonly NodeId[]>();
@@ -162,7 +168,7 @@ export class HandConductor implements Conductor {
       .map(({ id, fault, beganNs, endedNs }): Step => {
         const afterMs = Math.max(0, Math.floor((beganNs - from) / 1e6));
         const untilMs = Math.min(durationMs, Math.floor(((endedNs ?? to ?? from) - from) / 1e6));
-        return { id, afterMs, fault, forMs: untilMs - afterMs };
+        return { id, afterMs, fault, forMs: Math.min(untilMs - afterMs, longestMs(fault)) };
       })
       // Clients saw nothing of faults that ended before they began.
       .filter(({ forMs }) => forMs > 0)
@@ -173,7 +179,17 @@ export class HandConductor implements Conductor {
   #refuse(step: Step): void {
     const [wrong] = contradictions({ ...this.#plan, durationMs: forMsMax, schedule: [step] });
     if (wrong !== undefined) throw usage(wrong.message);
+    const { steadyPower } = this.stage.cluster;
+    if (steadyPower !== undefined && concernsDisks(step.fault))
+      throw new LabError(
+        'environment',
+        `${step.fault.kind} was skipped: ${describeSkip(withoutDiskFaults(steadyPower))}`,
+      );
   }
+}
+
+function longestMs({ kind }: Fault): number {
+  return kind === 'stalled-disk' ? stallMsMax : forMsMax;
 }
 
 function parsed(fault: Fault): Fault {

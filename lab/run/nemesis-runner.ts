@@ -1,12 +1,14 @@
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
-import { possibleVoters } from '../history/configurations.ts';
+import { withoutDiskFaults } from '../check-outcome.ts';
 import type { NemesisEvent, NodeId } from '../history/history.ts';
 import { LabError, messageOf } from '../lab-error.ts';
+import { fallbackFor, fallbackId } from '../nemesis/disks.ts';
 import { nemesisFor } from '../nemesis/nemeses.ts';
 import type { Context, Resolution, AimedFault, View } from '../nemesis/nemesis.ts';
 import { pinnedFault, pinnedRemark, resolvePinned, turnOf, type Pins } from '../nemesis/pins.ts';
 import { needsOfFault } from '../plan/needs-of-fault.ts';
-import { disturbs, type Fault, type Step } from '../plan/plan.ts';
+import { concernsDisks, disturbs, type Fault, type Step } from '../plan/plan.ts';
+import { viewOf } from './nemesis-view.ts';
 import { ScheduleTime } from './schedule-time.ts';
 import type { Stage } from './stage.ts';
 
@@ -92,20 +94,8 @@ export class NemesisRunner {
    * put in force or taken back.
    */
   async runStep(step: Step, beganNs: number, signal: AbortSignal): Promise<void> {
-    const { cluster, keeper, plan } = this.stage;
+    const { cluster, plan } = this.stage;
     const random = seededRandom(forkSeed(plan.seed, `step-${step.id}`));
-    const sleep = (ms: number) => this.stage.sleep(ms, signal);
-    const context: Context = {
-      links: cluster.links,
-      control: keeper,
-      ...this.#actors,
-      view: () => this.#view(),
-      snapshotEntries: plan.snapshotEntries,
-      random,
-      sleep,
-    };
-    const nemesis = nemesisFor(step.fault);
-
     await this.#untilDue(step, beganNs, signal);
     if (step.when !== undefined) await this.#untilCondition(step.when, signal);
     if (signal.aborted) return;
@@ -117,8 +107,44 @@ export class NemesisRunner {
       return;
     }
     const found: AimedFault = { step: step.id, fault, nodes: resolution.nodes, rules: resolution.rules };
-    this.#say('begins', found, pin === undefined ? undefined : pinnedRemark(step.fault, found, this.#view()));
+    // Later steps may name these nodes, also if this one is skipped.
     this.#struck.set(step.id, found.nodes);
+    const remark = pin === undefined ? undefined : pinnedRemark(step.fault, found, this.#view());
+    if (cluster.steadyPower === undefined || !concernsDisks(fault))
+      return this.#inject(step, found, remark, random, signal);
+    this.#say('skipped', found, withoutDiskFaults(cluster.steadyPower).reason);
+    const fallback = fallbackFor(fault);
+    if (fallback === undefined) return;
+    const id = fallbackId(step.id);
+    await this.#inject(
+      { ...step, id, fault: fallback },
+      { ...found, step: id, fault: fallback },
+      remark,
+      random,
+      signal,
+    );
+  }
+
+  /** Injects a fault whose targets are resolved, and lifts it when its step is over. */
+  async #inject(
+    step: Step,
+    found: AimedFault,
+    remark: string | undefined,
+    random: Random,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { cluster, keeper, plan } = this.stage;
+    const context: Context = {
+      links: cluster.links,
+      control: keeper,
+      ...this.#actors,
+      view: () => this.#view(),
+      snapshotEntries: plan.snapshotEntries,
+      random,
+      sleep: (ms) => this.stage.sleep(ms, signal),
+    };
+    const nemesis = nemesisFor(step.fault);
+    this.#say('begins', found, remark);
     const begun = await this.#orFail(found, nemesis.begin(found, context));
     const resolved: AimedFault = { ...found, nodes: begun?.nodes ?? found.nodes };
     this.#struck.set(step.id, resolved.nodes);
@@ -128,7 +154,7 @@ export class NemesisRunner {
       await this.#orFail(resolved, nemesis.end(resolved, context));
       return;
     }
-    this.#say('in-force', resolved, begun?.remark);
+    this.#say('in-force', resolved);
     if (step.anewEveryMs !== undefined)
       await this.#whileShifting(step, step.anewEveryMs, resolved, random, signal);
     else if (nemesis.isDone === undefined) await this.stage.sleep(step.forMs, signal);
@@ -233,27 +259,7 @@ export class NemesisRunner {
   }
 
   #view(): View {
-    const { plan, keeper, observer, configurations } = this.stage;
-    const { possible } = configurations;
-    const members = possible.flatMap(({ voters, learners }) => [...voters, ...learners]);
-    const { started, running } = keeper;
-    // A voter that another step has removed comes back with that step.
-    const outsiders = plan.nodes.filter((node) => !plan.voters.includes(node));
-    const spares = outsiders.filter((node) => !members.includes(node));
-    return {
-      nodes: started,
-      running,
-      leader: observer.leader,
-      possible,
-      voters: possibleVoters(possible),
-      spares: [
-        ...spares.filter((node) => !started.includes(node)),
-        ...spares.filter((node) => running.includes(node)),
-      ],
-      guests: outsiders.filter((node) => members.includes(node)),
-      struckBy: (step) => this.#struck.get(step),
-      status: (node) => observer.status(node),
-    };
+    return viewOf(this.stage, this.#struck);
   }
 
   #say(

@@ -107,10 +107,6 @@ export class NodeKeeper implements NodeControl {
     this.#recorder.observe({ f: 'life', node, value: { life, state: 'up' } });
   }
 
-  get steadyPower(): string | undefined {
-    return this.#cluster.steadyPower;
-  }
-
   kill(node: NodeId): Promise<void> {
     return this.#end(node, () => this.#cluster.kill(node));
   }

@@ -88,6 +88,7 @@ export class Progress {
       case 'lab-failure':
         this.alarms.push(event.value.message);
         return;
+      case 'setup':
       case 'bad-status':
       case 'bad-answer':
       case 'lag':

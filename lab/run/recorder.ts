@@ -27,9 +27,10 @@ export class Recorder {
   readonly #clockNs: () => number;
   readonly #beganNs: number;
 
-  constructor(clockNs: () => number, sink: HistorySink) {
+  /** @param beganNs the reading of the clock at which the history's time is 0 */
+  constructor(clockNs: () => number, sink: HistorySink, beganNs = clockNs()) {
     this.#clockNs = clockNs;
-    this.#beganNs = clockNs();
+    this.#beganNs = beganNs;
     this.#sink = sink;
   }
 

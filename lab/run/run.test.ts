@@ -33,6 +33,20 @@ test('a cluster is told the time as the history counts it, so that its logs agre
   expect(told).toBe(2.5e9);
 });
 
+test('a cluster is given the exact origin of the history’s clock', async () => {
+  const readings: number[] = [];
+  await run({
+    ...settings,
+    createCluster: ({ timeNs, originNs = 0n }) => {
+      readings.push(timeNs?.() ?? NaN, Number(process.hrtime.bigint() - originNs), timeNs?.() ?? NaN);
+      return Promise.reject(new LabError('environment', 'there is no cluster'));
+    },
+  });
+  const [before = NaN, between, after = NaN] = readings;
+  expect(between).toBeGreaterThanOrEqual(before);
+  expect(between).toBeLessThanOrEqual(after);
+});
+
 test('nobody waits for a cluster that is still made after Ctrl-C, and it is removed once it is there', async () => {
   const interrupt = new AbortController();
   const making = Promise.withResolvers<OwnCluster>();

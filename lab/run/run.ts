@@ -4,7 +4,8 @@
  * history alone.
  */
 import { registersMonitor, type LiveViolation } from '@raft-lab/workloads';
-import type { Clock, ClusterOptions } from '../cluster/cluster.ts';
+import { withoutDiskFaults } from '../check-outcome.ts';
+import type { Clock, Cluster, ClusterOptions } from '../cluster/cluster.ts';
 import { completed, type CreateOwnCluster } from '../cluster/own-cluster.ts';
 import type { HistoryEvent } from '../history/history.ts';
 import type { Rest, StoredHistory } from '../history/read-history.ts';
@@ -24,6 +25,7 @@ export interface RunSettings extends PhaseSettings {
   readonly clusterOptions: Omit<
     ClusterOptions,
     | 'timeNs'
+    | 'originNs'
     | 'nodes'
     | 'voters'
     | 'heartbeatMs'
@@ -38,6 +40,8 @@ export interface RunSettings extends PhaseSettings {
   readonly signal: AbortSignal;
   /** Whether the run goes on after an answer that no order explains; else it heals and stops there. */
   readonly keepGoing?: boolean;
+  /** Whether the run may pass if the cluster cannot inject the plan's disk faults. By default it is then undecided. */
+  readonly diskFaultsOptional?: boolean;
   /** Sees every event as it is recorded. */
   readonly onEvent?: (event: HistoryEvent) => void;
   /**
@@ -75,7 +79,11 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
   const stopWith = (reason: LabError | string) => stopping.abort(reason);
   const signal = AbortSignal.any([settings.signal, stopping.signal]);
   const sink = settings.openHistory(stopWith);
-  const recorder = new Recorder(() => virtualClock?.nowNs() ?? Number(process.hrtime.bigint()), sink);
+  const originNs = process.hrtime.bigint();
+  const recorder =
+    virtualClock === undefined
+      ? new Recorder(() => Number(process.hrtime.bigint() - originNs), sink, 0)
+      : new Recorder(() => virtualClock.nowNs(), sink);
   if (settings.onEvent !== undefined) recorder.onEvent(settings.onEvent);
   let stoppedBy: LiveViolation | undefined;
   if (settings.keepGoing !== true) {
@@ -96,6 +104,7 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
     const creating = settings.createCluster({
       ...settings.clusterOptions,
       timeNs: () => recorder.timeNs(),
+      ...(virtualClock === undefined && { originNs }),
       nodes: plan.nodes,
       voters: plan.voters,
       heartbeatMs: plan.heartbeatMs,
@@ -110,6 +119,7 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
       const own = await creating;
       void own.failure?.then(stopWith);
       stage = new Stage({ plan, cluster: completed(own), recorder, signal, stopWith });
+      recordSetup(recorder, stage.cluster, settings);
       await carryOut(stage, durationsMs, settings);
     } else {
       removed = creating.then(
@@ -144,6 +154,23 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
     endedSince: typeof reason === 'string' && stoppedBy === undefined ? reason : undefined,
     removed,
   };
+}
+
+function recordSetup(
+  recorder: Recorder,
+  { proxy, captureSkipped, steadyPower }: Cluster,
+  { plan, diskFaultsOptional = false }: RunSettings,
+): void {
+  const skipsDiskFaults =
+    steadyPower !== undefined && plan.schedule.some(({ fault }) => concernsDisks(fault));
+  const value = {
+    ...(proxy && { proxy }),
+    ...(captureSkipped && { captureSkipped }),
+    ...(skipsDiskFaults && {
+      skippedDiskFaults: { ...withoutDiskFaults(steadyPower), required: !diskFaultsOptional },
+    }),
+  };
+  if (Object.keys(value).length > 0) recorder.observe({ f: 'setup', value });
 }
 
 /**

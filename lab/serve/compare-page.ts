@@ -1,8 +1,9 @@
 /** Two judged runs side by side. */
+import { describeSkip } from '../check-outcome.ts';
 import { escaped } from '../escape.ts';
 import { badge } from './outcome.ts';
 import { servedPage } from './page-shell.ts';
-import type { ResultsExcerpt } from './stored-runs.ts';
+import { skipsOf, type ResultsExcerpt } from './stored-runs.ts';
 
 export interface JudgedRun {
   readonly id: string;
@@ -40,7 +41,9 @@ function rowsOf(one: ResultsExcerpt, other: ResultsExcerpt): Row[] {
     escaped(String(of(one))),
     escaped(String(of(other))),
   ];
-  const properties = namesIn(one, other, ({ properties: all }) => all.map(({ name }) => name));
+  const properties = namesIn(one, other, (results) =>
+    [...results.properties, ...skipsOf(results)].map(({ name }) => name),
+  );
   const kinds = namesIn(one, other, ({ latencyMs }) => Object.keys(latencyMs));
   const faults = namesIn(one, other, ({ plan }) => Object.keys(plan.faults));
   return [
@@ -66,9 +69,11 @@ function namesIn(
 }
 
 /** The evidence belongs to the run, so two failures of one property differ. */
-function propertyOf({ properties }: ResultsExcerpt, wanted: string): string {
-  const property = properties.find(({ name }) => name === wanted);
-  if (property === undefined) return 'not judged';
+function propertyOf(results: ResultsExcerpt, wanted: string): string {
+  const skip = skipsOf(results).find(({ name }) => name === wanted);
+  if (skip !== undefined) return `<b>skipped</b> ${escaped(describeSkip(skip))}`;
+  const property = results.properties.find(({ name }) => name === wanted);
+  if (property === undefined) return '–';
   const [first] = property.evidence;
   const says = property.verdict === 'pass' || first === undefined ? '' : ` ${escaped(first.summary)}`;
   return `<b class="word ${property.verdict}">${property.verdict}</b>${says}`;

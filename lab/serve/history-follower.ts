@@ -1,6 +1,7 @@
 import { open } from 'node:fs/promises';
 import type { HistoryEvent } from '../history/history.ts';
 import { LabError } from '../lab-error.ts';
+import { ifPresent } from '../stored-run/if-present.ts';
 
 const lineFeed = 0x0a;
 const chunkBytes = 2 ** 20;
@@ -24,7 +25,7 @@ export function followHistory(file: string, see: (event: HistoryEvent) => void):
     }
   };
   return async () => {
-    const handle = await open(file).catch(() => undefined);
+    const handle = await ifPresent(open(file));
     if (handle === undefined) return;
     try {
       let buffer = Buffer.allocUnsafe(chunkBytes);

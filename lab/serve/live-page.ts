@@ -16,7 +16,7 @@ export function livePage(id: string, node: string, plan: Plan, isDriven: boolean
     [
       `<header class="row"><h1>${escaped(title)}</h1><span class="soft">${escaped(id)}, seed ${plan.seed}</span><a href="/">All runs</a></header>`,
       '<main>',
-      '<p class="panel outcome" role="status" id="outcome"></p>',
+      '<div class="panel outcome" role="status" id="outcome"></div>',
       '<p class="notice" role="alert" id="problem"></p>',
       '<div class="stage">',
       '<div class="ring" id="ring"></div>',

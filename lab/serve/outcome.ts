@@ -3,8 +3,9 @@ import { join } from 'node:path';
 import { labCommand } from '../lab-command.ts';
 import { escaped } from '../escape.ts';
 import { headline } from '../report/headline.ts';
+import { skipLines } from '../report/skips.ts';
 import { shellWord } from '../shell-word.ts';
-import type { RunState, StoredRun } from './stored-runs.ts';
+import { skipsOf, type RunState, type StoredRun } from './stored-runs.ts';
 
 /** Of the states that are called otherwise on a page. */
 const words: Readonly<Record<string, string>> = { running: 'runs', 'broken-off': 'broken off' };
@@ -34,10 +35,21 @@ export function finding(store: string, { id, state }: StoredRun): string {
   }
 }
 
+/** The skipped checks of a run. Their reasons and remedies unfold. */
+export function skipsHtml(state: RunState): string {
+  const skipped = state.kind === 'judged' ? skipsOf(state.results) : [];
+  if (skipped.length === 0) return '';
+  const lines = skipLines(skipped).map((line) => `<p>${escaped(line)}</p>`);
+  const names = skipped.map(({ name }) => name).filter((name) => !name.includes('/'));
+  const more = skipped.length - names.length;
+  const summary = [...names, ...(more > 0 ? [`${more} of the sub-checks`] : [])].join(', ');
+  return `<details class="soft"><summary>skipped: ${escaped(summary)}</summary>${lines.join('')}</details>`;
+}
+
 /** For the page of a run that may have ended while it was looked at. */
 export function outcomeOf(store: string, run: StoredRun | undefined): string {
   if (run === undefined) return 'The folder of this run is gone.';
   if (run.state.kind === 'running') return '';
   const report = run.state.kind === 'judged' ? ' <a href="report.html">Open the report</a>' : '';
-  return `${badge(run.state)} ${escaped(finding(store, run))}${report}`;
+  return `${badge(run.state)} ${escaped(finding(store, run))}${report}${skipsHtml(run.state)}`;
 }

@@ -2,7 +2,7 @@
 import { basename, resolve } from 'node:path';
 import { labCommand } from '../lab-command.ts';
 import { escaped } from '../escape.ts';
-import { badge, finding } from './outcome.ts';
+import { badge, finding, skipsHtml } from './outcome.ts';
 import { servedPage } from './page-shell.ts';
 import type { StoredRun } from './stored-runs.ts';
 
@@ -70,14 +70,15 @@ function row(store: string, run: StoredRun): string {
   const name = escaped(id);
   const isJudged = state.kind === 'judged';
   // A run that passed has no finding.
-  const text = isJudged && state.results.verdict === 'pass' ? '' : finding(store, run);
+  const text =
+    escaped(isJudged && state.results.verdict === 'pass' ? '' : finding(store, run)) + skipsHtml(state);
   return [
     `<tbody class="run"><tr><td>${isJudged ? `<input type="checkbox" name="run" value="${name}" aria-label="compare ${name}">` : ''}</td>`,
     `<td>${badge(state)}</td>`,
     `<td><a href="/runs/${encodeURIComponent(id)}/">${name}</a></td>`,
     ...facts(run).map((fact) => `<td>${escaped(fact)}</td>`),
     '</tr>',
-    text === '' ? '' : `<tr class="finding soft"><td></td><td colspan="6">${escaped(text)}</td></tr>`,
+    text === '' ? '' : `<tr class="finding soft"><td></td><td colspan="6">${text}</td></tr>`,
     '</tbody>',
   ].join('');
 }

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { smallRun } from '../report/testdata/small-run.ts';
 import type { ButtonAct } from './acts.ts';
 import { startServer, type PageServer } from './server.ts';
-import { requireStore } from './stored-runs.ts';
+import { requireStore, runOf } from './stored-runs.ts';
 import { keepJudgedRun, keepRun } from './testdata/small-store.ts';
 
 let store: string;
@@ -140,4 +140,17 @@ test('a wrong folder is refused with advice', async () => {
   await expect(startServer({ store, port })).rejects.toThrow(
     /^port \d+ cannot be used: .*EADDRINUSE.*--port/,
   );
+});
+
+test('the list and the comparison show the skipped checks with their remedies', async () => {
+  for (const path of ['/', '/compare?run=1-calm&run=2-stale'])
+    expect((await ask(path)).text).toMatch(/skipped.*&quot;snapshot&quot;\. Implement it/);
+});
+
+test('results that cannot be read are damaged, not a run in progress', async () => {
+  await keepRun(store, '5-unreadable', smallRun({ stale: false }));
+  // A folder in its place cannot be read, not even by root.
+  await mkdir(join(store, '5-unreadable/results.json'));
+  expect((await runOf(store, '5-unreadable'))?.state.kind).toBe('damaged');
+  await rm(join(store, '5-unreadable'), { recursive: true });
 });

@@ -5,10 +5,12 @@ import * as z from 'zod';
 import { labCommand } from '../lab-command.ts';
 import { messageOf, usage } from '../lab-error.ts';
 import { shellWord } from '../shell-word.ts';
+import { ifPresent } from '../stored-run/if-present.ts';
 
 const count = z.int().min(0);
 const answers = z.object({ ok: count, fail: count, info: count });
 const verdict = z.enum(['pass', 'fail', 'undecided', 'error']);
+const skip = z.object({ name: z.string(), reason: z.string(), remedy: z.string().default('') });
 
 /** The part of `results.json` (docs/results.md) that is shown of a run. */
 const resultsSchema = z.object({
@@ -26,12 +28,19 @@ const resultsSchema = z.object({
       evidence: z.array(z.object({ summary: z.string() })),
     }),
   ),
+  /** Results that were written before `skipped` existed have only `notJudged`. */
+  skipped: z.array(skip).optional(),
+  notJudged: z.array(skip).default([]),
   okPerSecond: z.number(),
   latencyMs: z.record(z.string(), z.object({ p50: z.number(), p99: z.number() })),
   durationsMs: z.object({ run: z.number() }),
   plan: z.object({ faults: z.record(z.string(), count) }),
 });
 export type ResultsExcerpt = z.infer<typeof resultsSchema>;
+
+export function skipsOf({ skipped, notJudged }: ResultsExcerpt): ResultsExcerpt['notJudged'] {
+  return skipped ?? notJudged;
+}
 
 export type RunState =
   | { readonly kind: 'judged'; readonly results: ResultsExcerpt }
@@ -86,12 +95,12 @@ async function isRun(folder: string): Promise<boolean> {
 }
 
 async function stateOf(folder: string): Promise<RunState> {
-  const text = await readFile(join(folder, 'results.json'), 'utf8').catch(() => undefined);
-  if (text === undefined) {
-    const { mtimeMs } = await stat(join(folder, 'history.jsonl')).catch(() => stat(folder));
-    return { kind: Date.now() - mtimeMs > silentMsMax ? 'broken-off' : 'running' };
-  }
   try {
+    const text = await ifPresent(readFile(join(folder, 'results.json'), 'utf8'));
+    if (text === undefined) {
+      const { mtimeMs } = await stat(join(folder, 'history.jsonl')).catch(() => stat(folder));
+      return { kind: Date.now() - mtimeMs > silentMsMax ? 'broken-off' : 'running' };
+    }
     const read = resultsSchema.safeParse(JSON.parse(text));
     if (read.success) return { kind: 'judged', results: read.data };
     const [issue] = read.error.issues;

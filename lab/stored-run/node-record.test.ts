@@ -1,5 +1,8 @@
+import { mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { choiceOf, nodeRecord, testedNode } from './node-record.ts';
+import { choiceOf, nodeFile, nodeRecord, readNodeRecord, testedNode } from './node-record.ts';
 
 const inFolder = { cmd: ['python3', 'node.py'], directory: '/home/ann/raft' } as const;
 
@@ -12,4 +15,15 @@ test.each([
   const record = nodeRecord(choice, { kind }, {});
   expect(choiceOf(record)).toEqual({ cluster: kind, ...choice });
   expect(testedNode(record)).toBe(words);
+});
+
+test('a record that cannot be read is an error, and an absent one is not', async () => {
+  const run = await mkdtemp(join(tmpdir(), 'raft-lab-record-'));
+  try {
+    expect(await readNodeRecord(run)).toBeUndefined();
+    await mkdir(join(run, nodeFile));
+    await expect(readNodeRecord(run)).rejects.toMatchObject({ code: 'usage' });
+  } finally {
+    await rm(run, { recursive: true });
+  }
 });

@@ -6,9 +6,10 @@
 import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import * as z from 'zod';
-import { usage } from '../lab-error.ts';
+import { messageOf, usage } from '../lab-error.ts';
 import { systemNames } from '../systems/systems.ts';
 import { argvOf, type ChosenCluster, type NodeChoice } from '../cluster/choose-cluster.ts';
+import { ifPresent } from './if-present.ts';
 
 export const nodeFile = 'node.json';
 
@@ -122,11 +123,13 @@ function nodeChoiceOf({ cluster, node }: Pick<NodeRecord, 'cluster' | 'node'>): 
 
 /**
  * The record of a stored run; undefined if there is none, as in folders of earlier versions.
- * @throws LabError `usage` if it is not as the lab wrote it
+ * @throws LabError `usage` if it cannot be read, or is not as the lab wrote it
  */
 export async function readNodeRecord(directory: string): Promise<NodeRecord | undefined> {
   const file = join(directory, nodeFile);
-  const text = await readFile(file, 'utf8').catch(() => undefined);
+  const text = await ifPresent(readFile(file, 'utf8')).catch((error: unknown) => {
+    throw usage(`${file} cannot be read: ${messageOf(error)}. Make it readable, or remove it.`);
+  });
   if (text === undefined) return undefined;
   try {
     return nodeRecordSchema.parse(JSON.parse(text));

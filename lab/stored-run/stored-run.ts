@@ -15,6 +15,7 @@ import { messagesFile, readMessages, type MessageLine } from '../history/message
 import { hasOwnLines } from '../history/own-lines.ts';
 import { readTrace, type TraceEvent } from '../history/trace.ts';
 import { messageOf } from '../lab-error.ts';
+import { ifPresent } from './if-present.ts';
 import { brokenLawIn, readStoredResults } from './stored-results.ts';
 
 type OwnSettings = 'createCluster' | 'clusterOptions' | 'lacking' | 'isStuck' | 'openHistory';
@@ -81,11 +82,9 @@ async function readRecords(directory: string, history: readonly HistoryEvent[]) 
   const unread: string[] = [];
   const within = async <T>(name: string, reading: Promise<T>): Promise<T | undefined> => {
     try {
-      return await reading;
+      return await ifPresent(reading);
     } catch (error) {
-      // Only a file that does not exist was not recorded.
-      if ((error as NodeJS.ErrnoException).code !== 'ENOENT')
-        unread.push(`${name} cannot be read: ${messageOf(error)}`);
+      unread.push(`${name} cannot be read: ${messageOf(error)}`);
       return undefined;
     }
   };

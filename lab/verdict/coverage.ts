@@ -11,9 +11,9 @@
  * | `change:<kind>` | changes of the configuration of this kind (`facts/changes.ts`) that were committed while operations were open |
  * | `snapshot-installs`, `snapshot-installs:joiner` | snapshots that brought a node up to date, by its own count or its trace; at a node outside the first configuration |
  *
- * A need that depends on a feature which no node lists is not judged.
+ * A need is skipped if it depends on a feature that no node lists, or on disk faults that the cluster cannot inject.
  */
-import { conclude } from '../check-outcome.ts';
+import { conclude, describeSkip } from '../check-outcome.ts';
 import type { NodeId } from '../history/history.ts';
 import { hasWritten, type Operation } from '../history/operations.ts';
 import { needsOfFault } from '../plan/needs-of-fault.ts';
@@ -21,8 +21,10 @@ import type { Fault } from '../plan/plan.ts';
 import { factsOf, type Facts, type Run } from './facts/facts.ts';
 import type { Span } from './facts/periods.ts';
 import { strikes, type StepTimes } from './facts/steps.ts';
-import { describeNeed, lackingFor } from './needs.ts';
-import { doubt, notApplicable, property } from './property.ts';
+import { describeNeed, lackingFor, skippedDiskNeeds } from './needs.ts';
+import { doubt, notApplicable, property, type Finding, type SkippedCheck } from './property.ts';
+import { starvation } from './starvation.ts';
+import { listed } from './words.ts';
 
 export interface CoverageCount {
   readonly name: string;
@@ -36,12 +38,13 @@ export interface CoverageCount {
 
 export const coverage = property('coverage', 'coverage', (facts) => {
   const counts = coverageCounts(facts);
-  if (counts.length === 0)
+  const uninjected = uninjectedFaults(facts);
+  if (counts.length === 0 && uninjected.length === 0)
     return notApplicable({
       reason: 'the plan names nothing that must be seen',
       remedy: 'List requirements under "coverage" in the plan (docs/plan.md).',
     });
-  const findings = counts.filter(isLacking).map(({ name, needed, seen }) => {
+  const unmet = counts.filter(isLacking).map(({ name, needed, seen }) => {
     const skipped = facts.steps
       .filter(({ fault, last }) => last.value.stage === 'skipped' && wouldShow(fault, name))
       .map(({ last }) => last);
@@ -54,19 +57,30 @@ export const coverage = property('coverage', 'coverage', (facts) => {
       skipped.map(({ index }) => index),
     );
   });
-  const skippedChecks = counts.flatMap(({ name, notJudged: reason, remedy = '' }) =>
-    reason === undefined ? [] : [{ name, reason, remedy }],
-  );
   const unmeetable = {
     reason: 'none of the requirements of the plan can be met here',
     remedy: 'Use a plan whose faults these nodes and this machine support.',
   };
-  return {
-    findings,
-    skippedChecks,
-    ...conclude({ requirements: counts.length - skippedChecks.length }, unmeetable),
-  };
+  const findings = [...uninjected, ...[starvation(facts) ?? []].flat(), ...unmet];
+  const requirements = counts.filter(({ notJudged }) => notJudged === undefined).length;
+  return { findings, ...conclude({ requirements }, unmeetable) };
 });
+
+/** The user asked for disk faults by name, so the run has not done its job without them. */
+function uninjectedFaults(facts: Facts): Finding[] {
+  const { skippedDiskFaults } = facts;
+  if (skippedDiskFaults?.required !== true) return [];
+  const names = listed(skippedDiskNeeds(facts).map(({ name }) => name));
+  return [doubt('coverage', `The plan asks for ${names}, but ${describeSkip(skippedDiskFaults)}`)];
+}
+
+/** The faults and needs of the plan that were skipped because of the machine or the nodes' features. */
+export function skippedNeeds(facts: Facts, counts: readonly CoverageCount[]): SkippedCheck[] {
+  const needs = counts.flatMap(({ name, notJudged: reason, remedy = '' }) =>
+    reason === undefined ? [] : [{ name, reason, remedy }],
+  );
+  return [...new Map([...skippedDiskNeeds(facts), ...needs].map((need) => [need.name, need])).values()];
+}
 
 export function isLacking({ needed, seen, notJudged }: CoverageCount): boolean {
   return notJudged === undefined && seen < needed;

@@ -51,3 +51,44 @@ test('a violation counts on either side of a gap', () => {
   expect(judged([gap, ...twice])).toMatchObject({ verdict: 'fail' });
   expect(judged([...twice, gap])).toMatchObject({ verdict: 'fail' });
 });
+
+test('a cluster that cannot capture gives the reason and the remedy of the skip', () => {
+  const captureSkipped = { reason: 'the containers cannot reach this machine', remedy: 'Use processes.' };
+  const run = new RunBuilder()
+    .observe(0, { f: 'setup', value: { captureSkipped } })
+    .status(1, 'n1', { features: ['rpc'] });
+  expect(messages(run.build())).toMatchObject({
+    notJudged: captureSkipped.reason,
+    remedy: captureSkipped.remedy,
+  });
+});
+
+test('a write acknowledged half a millisecond before its commit fails only if the clocks had one origin', () => {
+  const vote = { type: 'RequestVote', term: 1, lastLogIndex: 0, lastLogTerm: 0 } as const;
+  const entries = [{ term: 1, command: '"c1-1"' }];
+  const append = {
+    type: 'AppendEntries',
+    term: 1,
+    prevLogIndex: 0,
+    prevLogTerm: 0,
+    leaderCommit: 0,
+    entries,
+  } as const;
+  const lines: MessageLine[] = [
+    { time: 1e6, id: 1, from: 'n1', to: 'n2', call: vote },
+    { time: 2e6, re: 1, answer: { term: 1, voteGranted: true } },
+    { time: 11e6, id: 2, from: 'n1', to: 'n2', call: append },
+    { time: 20.5e6, re: 2, answer: { term: 1, success: true } },
+  ];
+  const run = new RunBuilder()
+    .status(1, 'n1', { features: ['rpc'] })
+    .write('c1-1', { process: 0, from: 10, to: 20 });
+  expect(messages({ ...run.build(), messages: lines })).toMatchObject({
+    verdict: 'pass',
+    examined: { responses: 1 },
+  });
+  run.observe(0, { f: 'setup', value: { proxy: { name: 'built-in' } } });
+  expect(messages({ ...run.build(), messages: lines })).toMatchObject({
+    evidence: [{ rule: 'answered-when-committed' }],
+  });
+});

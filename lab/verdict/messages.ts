@@ -20,13 +20,19 @@ import { seconds } from './words.ts';
 export const messages = property('messages', 'safety', (facts) => {
   const { messages: passed = [], features, plan, played = [] } = facts;
   if (!features.has('rpc')) return notApplicable({ ...withoutFeature('rpc'), remedy: useRpc });
+  if (facts.captureSkipped !== undefined) return { skipped: facts.captureSkipped };
   const first = { voters: plan.voters.toSorted(), outgoing: [] };
   const events = [...endsOf(facts), ...configurationsTold(facts)].toSorted((a, b) => a.timeNs - b.timeNs);
   const promises = [...toldClients(facts), ...toldOperator(facts)].filter(
     ({ node }) => !played.includes(node),
   );
-  const { breaches, compared } = comparePromises(passed, promises, (fromNs, toNs) =>
-    configurationsBetween(facts, fromNs, toNs),
+  // Runs that name their proxy gave it the exact origin of the history's clock.
+  const clockErrorNs = facts.proxy === undefined ? undefined : 0;
+  const { breaches, compared } = comparePromises(
+    passed,
+    promises,
+    (fromNs, toNs) => configurationsBetween(facts, fromNs, toNs),
+    clockErrorNs,
   );
   const findingsOf = (all: readonly HeardBreach[]): Finding[] =>
     all.filter(({ node }) => !played.includes(node)).map(violationOf);

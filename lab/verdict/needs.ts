@@ -1,8 +1,10 @@
 /** The needs that a plan may have (`coverage.ts` lists them): their meanings, and the features they take. */
 import type { Skip } from '../check-outcome.ts';
 import { cutWords, shapeWords } from '../plan/describe-fault.ts';
+import { concernsDisks } from '../plan/plan.ts';
 import type { Facts } from './facts/facts.ts';
 import { lagWithin } from '../history/hold-ups.ts';
+import type { SkippedCheck } from './property.ts';
 import { withoutFeature, withoutStatusFields } from './skips.ts';
 
 const meanings = new Map([
@@ -52,9 +54,19 @@ const featuresNeeded: readonly (readonly [beginning: string, features: readonly 
   ['snapshot-installs', ['snapshot']],
 ];
 
-/** Why these nodes cannot meet a need; undefined if they can, or if their features are unknown. */
+/** The disk faults of the plan that the cluster could not inject, under the names of their needs. */
+export function skippedDiskNeeds({ plan, skippedDiskFaults }: Facts): SkippedCheck[] {
+  if (skippedDiskFaults === undefined) return [];
+  const { reason, remedy } = skippedDiskFaults;
+  const kinds = new Set(plan.schedule.flatMap(({ fault }) => (concernsDisks(fault) ? [fault.kind] : [])));
+  return [...kinds].toSorted().map((kind) => ({ name: `fault:${kind}`, reason, remedy }));
+}
+
+/** Why these nodes or this machine cannot meet a need; undefined if they can, or if their features are unknown. */
 export function lackingFor(facts: Facts, need: string): Skip | undefined {
   const { polls, features, phases } = facts;
+  const diskFault = skippedDiskNeeds(facts).find(({ name }) => name === need);
+  if (diskFault !== undefined) return diskFault;
   if (polls.length === 0) return undefined;
   if (need === 'deposed-leaders') {
     // A leader may well step down before another one writes; but if the lab stood still, the reason is

@@ -40,8 +40,14 @@ interface VotersPromise extends RequestTimes {
 
 export type OperatorPromise = TransferPromise | VotersPromise;
 
-/** Clocks of two processes differ by less. */
-const sameMomentNs = 1e6;
+/** The error of message times that were stamped with an estimate of the history's clock. */
+const estimatedClockErrorNs = 1e6;
+
+/** The captured log, and the error of its times against those of the responses. */
+interface Capture {
+  readonly heard: HeardEntries;
+  readonly errorNs: number;
+}
 
 /**
  * Returns the violations, and how many responses could be compared with a captured message.
@@ -49,25 +55,28 @@ const sameMomentNs = 1e6;
  * @param promised the answers, in any order
  * @param configurationsBetween every configuration that may have been in force at some time between two. A leader may
  *   have counted by the one that it was about to leave.
+ * @param errorNs 0 if messages and responses were stamped with the same clock
  */
 export function comparePromises(
   messages: readonly MessageLine[],
   promised: readonly (ClientPromise | OperatorPromise)[],
   configurationsBetween: (fromNs: number, toNs: number) => VoterSets,
+  errorNs = estimatedClockErrorNs,
 ): { readonly breaches: readonly HeardBreach[]; readonly compared: number } {
   const values = promised.flatMap((one) => ('value' in one ? [one.value] : []));
   const heard = new HeardEntries(messages, new Set(values));
+  const capture = { heard, errorNs };
   const times = Map.groupBy(values, (value) => value);
   const judge = (one: ClientPromise | OperatorPromise): HeardBreach | undefined => {
     if (one.timeNs > heard.untilNs) return undefined;
-    if ('successor' in one) return judgeTransfer(heard, one);
-    const configurations = configurationsBetween(one.askedNs, one.timeNs + sameMomentNs);
+    if ('successor' in one) return judgeTransfer(capture, one);
+    const configurations = configurationsBetween(one.askedNs, one.timeNs + errorNs);
     // The voters before the change may decide it, or those after it.
-    if ('voters' in one) return judgeChange(heard, one, [...configurations, one]);
-    if (one.outcome === 'ok') return judgeWrite(heard, one, configurations);
+    if ('voters' in one) return judgeChange(capture, one, [...configurations, one]);
+    if (one.outcome === 'ok') return judgeWrite(capture, one, configurations);
     // If two requests write one value, the entry may be that of the other request.
     return one.outcome === 'fail' && times.get(one.value)?.length === 1
-      ? judgeRefusal(heard, one)
+      ? judgeRefusal(capture, one)
       : undefined;
   };
   const isCompared = (one: ClientPromise | OperatorPromise): boolean => {
@@ -96,7 +105,7 @@ export function owedAnswers(
 ): readonly WriteRequest[] {
   const heard = new HeardEntries(messages, new Set(open.map(({ value }) => value)));
   return open.filter((asked) => {
-    const entries = entriesOf(heard, asked).filter(
+    const entries = entriesOf({ heard, errorNs: estimatedClockErrorNs }, asked).filter(
       ({ term }) => asked.request !== undefined || heard.leaderOf(term) === asked.node,
     );
     return entries.length > 0 && entries.every(({ index }) => heard.isDecided(asked.node, index));
@@ -104,34 +113,37 @@ export function owedAnswers(
 }
 
 /** Without the entries from before, which other requests have made. */
-function entriesOf(heard: HeardEntries, { value, askedNs, request }: WriteRequest): readonly SentEntry[] {
+function entriesOf(
+  { heard, errorNs }: Capture,
+  { value, askedNs, request }: WriteRequest,
+): readonly SentEntry[] {
   const entries = heard.writing(value);
-  return request === undefined ? entries.filter(since(askedNs)) : entries;
+  return request === undefined ? entries.filter(since(askedNs - errorNs)) : entries;
 }
 
 const since =
-  (askedNs: number) =>
+  (fromNs: number) =>
   ({ timeNs }: SentEntry): boolean =>
-    timeNs >= askedNs - sameMomentNs;
+    timeNs >= fromNs;
 
 function judgeWrite(
-  heard: HeardEntries,
+  capture: Capture,
   promised: ClientPromise,
   configurations: VoterSets,
 ): HeardBreach | undefined {
   const { node, value, timeNs, comparedNs = Infinity } = promised;
-  const entries = entriesOf(heard, promised);
+  const entries = entriesOf(capture, promised);
   const [first] = entries;
   if (first === undefined || first.timeNs >= comparedNs) return undefined;
-  if (isAnyCommitted(heard, entries, timeNs, configurations)) return undefined;
+  if (isAnyCommitted(capture, entries, timeNs, configurations)) return undefined;
   const seen = `${node} said that ${value} is written, when no majority had acknowledged ${inWords(entries)}`;
   return { rule: 'answered-when-committed', node, timeNs, seen };
 }
 
-function judgeRefusal(heard: HeardEntries, promised: ClientPromise): HeardBreach | undefined {
+function judgeRefusal({ heard, errorNs }: Capture, promised: ClientPromise): HeardBreach | undefined {
   const { node, value, askedNs } = promised;
   const entries = heard.writing(value);
-  if (!entries.every(since(askedNs))) return undefined;
+  if (!entries.every(since(askedNs - errorNs))) return undefined;
   const committedNs = Math.min(...entries.map((entry) => heard.committedNs(entry)));
   if (committedNs === Infinity) return undefined;
   const seen = `${node} refused to write ${value}, and it was committed with ${inWords(entries)}`;
@@ -139,39 +151,40 @@ function judgeRefusal(heard: HeardEntries, promised: ClientPromise): HeardBreach
 }
 
 function judgeChange(
-  heard: HeardEntries,
+  capture: Capture,
   { node, voters, askedNs, timeNs }: VotersPromise,
   configurations: VoterSets,
 ): HeardBreach | undefined {
+  const { heard, errorNs } = capture;
   const entries = heard.changingTo(voters);
   // A configuration that somebody asked for before may be in force already.
-  const begun = entries.filter(since(askedNs)).some((entry) => entry.timeNs <= timeNs + sameMomentNs);
-  if (!begun || isAnyCommitted(heard, entries, timeNs, configurations)) return undefined;
+  const begun = entries.filter(since(askedNs - errorNs)).some((entry) => entry.timeNs <= timeNs + errorNs);
+  if (!begun || isAnyCommitted(capture, entries, timeNs, configurations)) return undefined;
   const seen = `${node} said that the voters are ${voters.join(', ')}, when no majority had acknowledged ${inWords(entries)}`;
   return { rule: 'done-when-said', node, timeNs, seen };
 }
 
 /** The successor has to call an election, and that is heard before the old leader can know of it. */
 function judgeTransfer(
-  heard: HeardEntries,
+  { heard, errorNs }: Capture,
   { node, successor, timeNs }: TransferPromise,
 ): HeardBreach | undefined {
   const term = heard.ledBy(node, timeNs);
   if (term === undefined || successor === node) return undefined;
   const [next, ...others] = heard.beyond(term);
-  const inTime = others.filter((later) => later.timeNs <= timeNs + sameMomentNs);
+  const inTime = others.filter((later) => later.timeNs <= timeNs + errorNs);
   if ([next, ...inTime].some((later) => later?.node === successor)) return undefined;
   const seen = `${node}, the leader of term ${term}, said that ${successor} leads, which had called no election since`;
   return { rule: 'done-when-said', node, timeNs, seen };
 }
 
 function isAnyCommitted(
-  heard: HeardEntries,
+  { heard, errorNs }: Capture,
   entries: readonly SentEntry[],
   timeNs: number,
   configurations: VoterSets,
 ): boolean {
-  return entries.some((entry) => heard.isCommitted(entry, timeNs + sameMomentNs, configurations));
+  return entries.some((entry) => heard.isCommitted(entry, timeNs + errorNs, configurations));
 }
 
 function inWords([entry]: readonly SentEntry[]): string {

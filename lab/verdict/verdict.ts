@@ -3,17 +3,18 @@ import { alive } from './alive.ts';
 import { answers } from './answers.ts';
 import { available } from './available.ts';
 import { budget } from './budget.ts';
+import { bypassed, findBypass, withBypass } from './bypass.ts';
 import { causeByLaw, withLaw } from './broken-law.ts';
 import { causeOf, type Cause } from './cause/cause.ts';
 import { compaction } from './compaction.ts';
-import { coverage, coverageCounts, type CoverageCount } from './coverage.ts';
+import { coverage, coverageCounts, skippedNeeds, type CoverageCount } from './coverage.ts';
 import { everyVoterCounts } from './every-voter-counts.ts';
 import { labFailure } from './lab-failure.ts';
 import { linearizable } from './linearizable.ts';
 import { messages } from './messages.ts';
 import { membership } from './membership/membership.ts';
 import { factsOf, type Facts, type Run } from './facts/facts.ts';
-import type { UnjudgedProperty, Property, PropertyResult, SkippedCheck } from './property.ts';
+import type { Evidence, UnjudgedProperty, Property, PropertyResult, SkippedCheck } from './property.ts';
 import { quorum } from './quorum.ts';
 import { recovers } from './recovers.ts';
 import { statusPromises } from './status/status-promises.ts';
@@ -35,6 +36,8 @@ export interface Judgement {
   /** Everything that was not checked: the properties in `notJudged`, sub-checks, and faults. */
   readonly skipped: readonly SkippedCheck[];
   readonly coverage: readonly CoverageCount[];
+  /** The proof that the nodes communicated without the lab's links, if there is one. */
+  readonly bypass?: Evidence;
   /** Why, as far as that can be said. Also of a run that passed: then a rule was broken, and no harm was seen. */
   readonly cause: Cause | undefined;
 }
@@ -83,7 +86,10 @@ export function judge(run: Run): Judgement {
   const facts = factsOf(run);
   const { brokenLaw, history } = run;
   const answers = Object.values(properties).map(([property]) => property(facts));
-  const results = brokenLaw === undefined ? answers : withLaw(brokenLaw, answers, history);
+  const bypass = findBypass(facts);
+  const linked = bypass === undefined ? answers : withBypass(bypass, answers);
+  const results = brokenLaw === undefined ? linked : withLaw(brokenLaw, linked, history);
+  const counts = coverageCounts(facts);
   const judged = results.filter((result) => 'verdict' in result);
   const notJudged = results.filter((result) => 'notJudged' in result);
   return {
@@ -92,10 +98,15 @@ export function judge(run: Run): Judgement {
     properties: judged,
     notJudged,
     skipped: [
+      ...skippedNeeds(facts, counts),
       ...notJudged.map(({ name, notJudged: reason, remedy }) => ({ name, reason, remedy })),
       ...judged.flatMap(({ skipped = [] }) => skipped),
     ],
-    coverage: coverageCounts(facts),
+    coverage:
+      bypass === undefined
+        ? counts
+        : counts.map((count) => ({ ...count, notJudged: bypassed.reason, remedy: bypassed.remedy })),
+    ...(bypass && { bypass }),
     cause: (brokenLaw && causeByLaw(brokenLaw)) ?? causeOf(facts, judged),
   };
 }

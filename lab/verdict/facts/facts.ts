@@ -6,6 +6,7 @@ import type { Rest } from '../../history/read-history.ts';
 import { pairOperations, type Operation } from '../../history/operations.ts';
 import type { MessageLine } from '../../history/messages.ts';
 import type { NodeLogs } from '../../history/own-lines.ts';
+import { setupOf, type RunSetup } from '../../history/setup.ts';
 import type { Traces } from '../../history/trace.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { BrokenLaw } from '../law.ts';
@@ -34,7 +35,7 @@ export interface Run {
   readonly brokenLaw?: BrokenLaw | undefined;
 }
 
-export interface Facts extends Run, HoldUps {
+export interface Facts extends Run, HoldUps, RunSetup {
   /** The time of the last line. */
   readonly endNs: number;
   readonly operations: readonly Operation[];
@@ -78,8 +79,10 @@ export function factsOf(run: Run): Facts {
   const goals = goalsOf(history);
   const periods = periodsOf(plan, history);
   const finalConfigurations = possibleAt(periods, phases.get('final-reads')?.fromNs ?? Infinity);
+  const setup = setupOf(history);
   return {
     ...run,
+    ...setup,
     endNs,
     operations: pairOperations(history),
     phases,
@@ -87,7 +90,7 @@ export function factsOf(run: Run): Facts {
     polls,
     pollsByNode: Map.groupBy(polls, ({ node }) => node),
     features: new Set(polls.flatMap(({ status }) => status.features)),
-    steps: stepsOf(history, endNs),
+    steps: stepsOf(history, endNs, setup.skippedDiskFaults === undefined),
     goals,
     tries: goals.flatMap(({ tries }) => tries),
     committed: committedChanges(goals),

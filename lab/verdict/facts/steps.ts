@@ -1,6 +1,6 @@
 /** The times and the nodes of each step of the plan. */
 import type { HistoryEvent, LinkRule, NemesisEvent, NodeId } from '../../history/history.ts';
-import { disturbs, type Fault } from '../../plan/plan.ts';
+import { concernsDisks, disturbs, type Fault } from '../../plan/plan.ts';
 import type { Span } from './periods.ts';
 
 export interface StepTimes {
@@ -19,7 +19,12 @@ export interface StepTimes {
   readonly last: NemesisEvent;
 }
 
-export function stepsOf(history: readonly HistoryEvent[], endNs: number): StepTimes[] {
+/** @param hasDiskFaults false if the cluster could not inject them, whatever the lines of their steps say */
+export function stepsOf(
+  history: readonly HistoryEvent[],
+  endNs: number,
+  hasDiskFaults: boolean,
+): StepTimes[] {
   const lines = history.filter((event) => event.process === 'nemesis');
   return [...Map.groupBy(lines, ({ value }) => value.step)].flatMap(([step, events]) => {
     const at = (stage: NemesisEvent['value']['stage']): NemesisEvent | undefined =>
@@ -27,6 +32,7 @@ export function stepsOf(history: readonly HistoryEvent[], endNs: number): StepTi
     const [first, last, inForce] = [events[0], events.at(-1), at('in-force')];
     if (first === undefined || last === undefined) return [];
     const { fault, nodes, rules } = (inForce ?? last).value;
+    if (!hasDiskFaults && concernsDisks(fault) && inForce !== undefined) return [];
     const timeOf = (event: NemesisEvent | undefined): number => event?.time ?? endNs;
     const endsNs = timeOf(at('ends'));
     const isDeadly = fault.kind === 'kill' || fault.kind === 'power-cut';

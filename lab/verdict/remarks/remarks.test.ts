@@ -75,18 +75,6 @@ test('a remark changes no verdict', () => {
   expect(judge(remarkable)).toMatchObject({ verdict, exitCode });
 });
 
-test('power cuts that were only kills are remarked upon, and others are not', () => {
-  const fault = { kind: 'power-cut', target: 'all' } as const;
-  const runWith = (reason?: string) =>
-    new RunBuilder()
-      .stage(900, 'dark', 'in-force', fault, { ...(reason === undefined ? {} : { reason }) })
-      .build();
-  expect(remarksOn(runWith())).toEqual([]);
-  expect(remarksOn(runWith('the lab does not run as root'))).toEqual([
-    'Power cuts were off: the lab does not run as root. The nodes were killed instead, which does not show whether they call fsync.',
-  ]);
-});
-
 test('a node that stood still is remarked upon, with the line at which it waits, and changes no verdict', () => {
   const run = runOf({ answerMs: 8 });
   const log = `${stacksMark}\ngoroutine 7 gp=0x1 m=nil [chan send]:\nraft.apply()\n\t/home/ann/raft/raft.go:147 +0x1\n`;

@@ -3,11 +3,12 @@ import { lagWithin } from '../../history/hold-ups.ts';
 import type { Facts } from '../facts/facts.ts';
 import { standstillsIn } from '../standstills.ts';
 import { listed, nsPerMs, seconds } from '../words.ts';
+import { applyOrder } from './apply-order.ts';
 import { fewAnswers } from './few-answers.ts';
 import { worthOf } from './worth.ts';
 
 export function remarksOn(facts: Facts): string[] {
-  return [standstill, steadyPower, fewAnswers, needlessElections, worthOf]
+  return [applyOrder, standstill, fewAnswers, needlessElections, worthOf]
     .map((remark) => remark(facts))
     .filter((remark) => remark !== undefined);
 }
@@ -18,16 +19,6 @@ function standstill(facts: Facts): string | undefined {
   if (first === undefined) return undefined;
   const { node, fromNs, waits } = first;
   return `${node} stood still from ${seconds(fromNs)} on, although nothing held it. It waited here: ${waits.join(', ')}.`;
-}
-
-/** Without power cuts a run does not show whether the nodes flush their disks. */
-function steadyPower({ history }: Facts): string | undefined {
-  const reason = history
-    .filter((event) => event.process === 'nemesis')
-    .find(({ f, value }) => f === 'power-cut' && value.stage === 'in-force' && value.reason !== undefined)
-    ?.value.reason;
-  if (reason === undefined) return undefined;
-  return `Power cuts were off: ${reason}. The nodes were killed instead, which does not show whether they call fsync.`;
 }
 
 /** After this many election timeouts the consequences of a fault are over. */

@@ -4,6 +4,7 @@ import { features, type Feature } from '../../history/features.ts';
 import { drawPlan } from '../../plan/draw-plan.ts';
 import { faultKinds, type Plan } from '../../plan/plan.ts';
 import type { Facts } from '../facts/facts.ts';
+import { responseTimesDuringFaults, starvation } from '../starvation.ts';
 import { chanceWithin } from './chance.ts';
 import figures from './measured-power.json' with { type: 'json' };
 
@@ -11,6 +12,10 @@ import figures from './measured-power.json' with { type: 'json' };
 export const measuredPower: readonly (readonly [mutant: string, caughtAfter: readonly (number | null)[]])[] =
   Object.entries(figures);
 const votersMeasured = 5;
+/** A third of the rate of requests in the measured runs. Faults cost even a healthy cluster almost half. */
+const responsesPerSecondMin = 400 / 3;
+/** In the measured runs, starting the nodes and the checks after the faults take this long at most. */
+const overheadSeconds = 10;
 /** These features change the reports, and not the mistakes that a run shows. */
 const ofNoMatter: readonly Feature[] = ['trace', 'rpc'];
 /** A further run is worth its minute if it shows this many more mistakes. */
@@ -33,15 +38,30 @@ export function worthwhileRuns(): number {
   return runs;
 }
 
-export function worthOf({ plan, features: listed, endNs }: Facts): string | undefined {
+export function worthOf(facts: Facts): string | undefined {
+  const { plan, features: listed, endNs } = facts;
   if (
     measuredPower.length === 0 ||
     !isDrawnByDefault(plan) ||
     !features.every((one) => ofNoMatter.includes(one) || listed.has(one))
   )
     return undefined;
-  const mistakesExpected = Math.round(expectedShown(1, endNs / 1e9));
+  const weakness = weaknessOf(facts);
+  if (weakness !== undefined) return `This run finds fewer bugs than docs/power.md reports: ${weakness}.`;
+  // A run that took longer than planned has injected no more faults.
+  const mistakesExpected = Math.round(
+    expectedShown(1, Math.min(endNs / 1e9, plan.durationMs / 1_000 + overheadSeconds)),
+  );
   return `Of ${measuredPower.length} known mistakes a run like this one shows about ${mistakesExpected} (docs/power.md). --thorough looks for more.`;
+}
+
+/** Why the measured figures do not apply to this run. */
+function weaknessOf(facts: Facts): string | undefined {
+  const rate = responseTimesDuringFaults(facts).length / (facts.plan.durationMs / 1_000);
+  if (rate < responsesPerSecondMin)
+    return `only ${Math.round(rate)} operations a second succeeded during the faults`;
+  if (starvation(facts) !== undefined) return 'the cluster was unavailable for most of the faults';
+  return facts.skippedDiskFaults && 'without disk faults it cannot show, for example, a missing fsync';
 }
 
 function isDrawnByDefault(plan: Plan): boolean {

@@ -1,0 +1,34 @@
+import { possibleVoters } from '../history/configurations.ts';
+import type { NodeId } from '../history/history.ts';
+import type { View } from '../nemesis/nemesis.ts';
+import type { Stage } from './stage.ts';
+
+/**
+ * The current state of the cluster, from which a fault chooses its targets.
+ * @param targets the nodes of each step that has begun, by its id
+ */
+export function viewOf(
+  { plan, keeper, observer, configurations }: Stage,
+  targets: ReadonlyMap<string, readonly NodeId[]>,
+): View {
+  const { possible } = configurations;
+  const members = possible.flatMap(({ voters, learners }) => [...voters, ...learners]);
+  const { started, running } = keeper;
+  // A voter that another step has removed comes back with that step.
+  const outsiders = plan.nodes.filter((node) => !plan.voters.includes(node));
+  const spares = outsiders.filter((node) => !members.includes(node));
+  return {
+    nodes: started,
+    running,
+    leader: observer.leader,
+    possible,
+    voters: possibleVoters(possible),
+    spares: [
+      ...spares.filter((node) => !started.includes(node)),
+      ...spares.filter((node) => running.includes(node)),
+    ],
+    guests: outsiders.filter((node) => members.includes(node)),
+    struckBy: (step) => targets.get(step),
+    status: (node) => observer.status(node),
+  };
+}

@@ -1,0 +1,127 @@
+/** Runs on a cluster that cannot inject disk faults, as without root, in virtual time. */
+import { describe, expect, test } from '@jest/globals';
+import type { HistoryEvent } from '../history/history.ts';
+import { pinsOf } from '../nemesis/pins.ts';
+import { drawPlan } from '../plan/draw-plan.ts';
+import type { Plan } from '../plan/plan.ts';
+import { stepNeeds } from '../plan/read-plan.ts';
+import { timelineData } from '../report/timeline-data.ts';
+import { HandConductor } from '../run/hand-conductor.ts';
+import { run, type RunSettings } from '../run/run.ts';
+import { judge } from '../verdict/verdict.ts';
+import { realConditions } from './world/conditions.ts';
+import { SimCluster } from './world/sim-cluster.ts';
+
+const schedule: Plan['schedule'] = [
+  { id: 'stall', afterMs: 500, forMs: 300, fault: { kind: 'stalled-disk', target: 'leader' } },
+  { id: 'cut', afterMs: 600, forMs: 300, fault: { kind: 'power-cut', target: 'like:stall' } },
+  { id: 'full', afterMs: 2_000, forMs: 300, fault: { kind: 'failing-disk', target: 'n2', how: 'full' } },
+];
+const base = drawPlan({ seed: 1, nodes: 3, durationMs: 3_000, kinds: [], rate: 40 });
+const plan: Plan = { ...base, schedule, coverage: stepNeeds(schedule) };
+const diskFaults = ['fault:failing-disk', 'fault:power-cut', 'fault:stalled-disk'];
+const noRoot = 'the lab does not run as root';
+
+async function historyOf(settings: Partial<RunSettings>, hasDisks = false): Promise<readonly HistoryEvent[]> {
+  await using cluster = new SimCluster({ ...plan, conditions: realConditions, isLawful: true });
+  if (!hasDisks) Object.assign(cluster, { steadyPower: noRoot });
+  const { history } = await run({
+    plan,
+    createCluster: () => Promise.resolve(cluster),
+    clusterOptions: {
+      runId: 'run',
+      source: { kind: 'command', argv: ['core'] },
+      logDirectory: '',
+      env: {},
+      readyTimeoutMs: 10_000,
+    },
+    openHistory: () => ({ append: () => undefined, close: () => Promise.resolve() }),
+    signal: new AbortController().signal,
+    virtualClock: cluster.clock,
+    ...settings,
+  });
+  return history;
+}
+
+const atStage = (history: readonly HistoryEvent[], stage: string) =>
+  history.filter((event) => event.process === 'nemesis').filter(({ value }) => value.stage === stage);
+const skippedFaults = (run: Parameters<typeof judge>[0]) =>
+  judge(run).skipped.filter(({ name }) => name.startsWith('fault:'));
+
+test('a test can stall a disk where that is possible', async () => {
+  const conductor = new HandConductor(base);
+  const finished = historyOf({ plan: base, conductor }, true);
+  await conductor.staged;
+  await conductor.work(base.workload);
+  await conductor.strike({ kind: 'stalled-disk', target: 'n1' }).finally(() => conductor.finish());
+  expect(atStage(await finished, 'in-force')).toMatchObject([{ f: 'stalled-disk' }]);
+});
+
+describe('disk faults that cannot be injected', () => {
+  test('are recorded as skipped, and the kills in their place as kills', async () => {
+    const history = await historyOf({});
+    expect(atStage(history, 'skipped').map(({ value }) => value.step)).toEqual(['stall', 'cut', 'full']);
+    expect(atStage(history, 'in-force').map(({ f }) => f)).toEqual(['kill', 'kill']);
+    const { facts, properties, coverage } = judge({ plan, history });
+    expect(coverage.filter(({ seen }) => seen === 0).map(({ name }) => name)).toEqual(diskFaults);
+    expect(timelineData(facts, properties).faults.map(({ name }) => name)).toEqual(['kill', 'kill']);
+  });
+
+  test('leave the run undecided, also if its plan has no coverage', async () => {
+    const history = await historyOf({});
+    expect(judge({ plan, history })).toMatchObject({
+      verdict: 'undecided',
+      facts: { skippedDiskFaults: { required: true } },
+    });
+    expect(judge({ plan: { ...plan, coverage: [] }, history })).toMatchObject({ verdict: 'undecided' });
+  });
+
+  test('are listed beside a pass if they are optional', async () => {
+    const history = await historyOf({ diskFaultsOptional: true });
+    expect(judge({ plan, history })).toMatchObject({ verdict: 'pass' });
+    expect(skippedFaults({ plan, history })).toEqual(
+      diskFaults.map((name) => ({
+        name,
+        reason: expect.stringContaining(noRoot),
+        remedy: expect.stringContaining('sudo'),
+      })),
+    );
+  });
+
+  test('keep their targets in a replay, and are injected where that is possible', async () => {
+    const history = await historyOf({});
+    const targets = atStage(history, 'skipped').map(({ f, value }) => [f, value.nodes]);
+    const replayed = await historyOf({ pins: pinsOf(history) }, true);
+    expect(atStage(replayed, 'in-force').map(({ f, value }) => [f, value.nodes])).toEqual(targets);
+    expect(skippedFaults({ plan, history: replayed })).toEqual([]);
+    expect(judge({ plan, history: replayed })).toMatchObject({ verdict: 'pass' });
+  });
+
+  test('are not counted in a history that recorded them as in force, with the cause', async () => {
+    const history = (await historyOf({}, true)).map((event) =>
+      event.process === 'nemesis' && event.value.stage === 'in-force'
+        ? { ...event, value: { ...event.value, reason: noRoot } }
+        : event,
+    );
+    const { verdict, coverage } = judge({ plan, history });
+    expect(verdict).toBe('pass');
+    expect(coverage.filter(({ seen }) => seen === 0).map(({ name }) => name)).toEqual(diskFaults);
+    expect(skippedFaults({ plan, history }).map(({ name }) => name)).toEqual(diskFaults);
+  });
+
+  test.each(schedule.map(({ fault }) => fault))('reject when a test asks for $kind', async (fault) => {
+    const conductor = new HandConductor(base);
+    const finished = historyOf({ plan: base, conductor });
+    await conductor.staged;
+    try {
+      await expect(conductor.strike({ ...fault, target: 'n1' })).rejects.toMatchObject({
+        code: 'environment',
+        message: expect.stringMatching(/root.*sudo/),
+      });
+    } finally {
+      const working = conductor.work(base.workload);
+      conductor.finish();
+      await Promise.all([working, finished]);
+    }
+  });
+});

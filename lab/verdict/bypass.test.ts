@@ -1,0 +1,78 @@
+import { describe, expect, test } from '@jest/globals';
+import { cutBetween, RunBuilder } from './testdata/run-builder.ts';
+import { judge } from './verdict.ts';
+
+const isolate = { kind: 'partition', shape: 'isolate', target: 'n1', cut: 'close' } as const;
+
+/** n1 is cut off from 1 s to 3 s, and acknowledges a write meanwhile. */
+function runWith(peerBytesSent: Record<string, number>): RunBuilder {
+  const run = new RunBuilder({ coverage: [{ name: 'fault:partition', atLeast: 1 }] })
+    .allUp(1)
+    .phase(10, 'faults')
+    .step(1_000, 3_000, 's', isolate, { nodes: ['n1'], rules: cutBetween(['n1'], ['n2', 'n3']) })
+    .write('v', { process: 0, node: 'n1', from: 1_500, to: 1_510 })
+    .phase(5_000, 'stop');
+  for (const ms of [20, 5_010]) run.observe(ms, { f: 'usage', value: { peerBytesSent, diskBytes: {} } });
+  return run;
+}
+
+const silent = () => runWith({ n1: 0, n2: 0, n3: 0 });
+const talking = () => runWith({ n1: 900, n2: 900, n3: 900 });
+const readAt = (run: RunBuilder, node: string, from: number) =>
+  run.read('v', { process: 1, node, from, to: from + 10 });
+const elected = (run: RunBuilder) =>
+  run.status(500, 'n1', { role: 'leader', leader: 'n1' }).status(510, 'n2', { leader: 'n1' });
+/** The leader n1 commits from 5 to 9 during the partition, and n2 then reports `commitIndex`. */
+const followed = (run: RunBuilder, commitIndex: number) =>
+  run
+    .status(1_100, 'n1', { role: 'leader', leader: 'n1', commitIndex: 5, lastLogIndex: 6 })
+    .status(2_000, 'n2', { leader: 'n1', commitIndex })
+    .status(2_100, 'n1', { role: 'leader', leader: 'n1', commitIndex: 9, lastLogIndex: 9 });
+
+describe.each([
+  ['elect a leader without a byte on any link', elected(silent())],
+  ['replicate a value without a byte on any link', readAt(silent(), 'n2', 4_000)],
+  ['follow a leader that alone sends no byte', elected(runWith({ n1: 0, n2: 900, n3: 900 }))],
+  ['use the links, but replicate a value across a partition', readAt(talking(), 'n2', 2_000)],
+  ['use the links, but commit across a partition', followed(talking(), 8)],
+])('nodes that %s', (_, run) => {
+  const judgement = judge(run.build());
+
+  test('are an error of the set-up, and no property accuses them', () => {
+    expect(judgement).toMatchObject({ verdict: 'error', exitCode: 4 });
+    const failed = judgement.properties.filter(({ verdict }) => verdict === 'fail');
+    expect(failed).toMatchObject([
+      { name: 'lab', evidence: [{ summary: expect.stringContaining('RAFT_PEERS') }] },
+    ]);
+  });
+
+  test('have not been tested under partitions', () => {
+    expect(judgement.notJudged.map(({ name }) => name)).toEqual(
+      expect.arrayContaining(['quorum', 'available', 'coverage']),
+    );
+    expect(judgement.coverage).toMatchObject([{ notJudged: expect.stringContaining('bypass') }]);
+  });
+});
+
+test.each([
+  ['never tell each other anything', readAt(silent(), 'n1', 2_000)],
+  ['replicate the value after the heal', readAt(elected(talking()), 'n2', 4_000)],
+  ['know only what the leader had before the partition', followed(talking(), 6)],
+  [
+    'learn the value from a compare-and-set',
+    readAt(
+      talking().cas('v', 'w', false, { process: 2, node: 'n2', from: 1_600, to: 1_610, outcome: 'fail' }),
+      'n2',
+      2_000,
+    ),
+  ],
+])('nodes that %s still fail for a write without a quorum', (_, run) => {
+  const { properties, exitCode, bypass } = judge(run.build());
+  expect(properties.find(({ name }) => name === 'quorum')?.verdict).toBe('fail');
+  expect({ exitCode, bypass }).toEqual({ exitCode: 1, bypass: undefined });
+});
+
+test('a stale read is a violation with or without the links', () => {
+  const run = elected(silent()).read(null, { process: 1, from: 4_000, to: 4_010 });
+  expect(judge(run.build())).toMatchObject({ verdict: 'fail', exitCode: 1 });
+});
