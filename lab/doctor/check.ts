@@ -19,9 +19,16 @@ export interface Check {
   readonly triesAnyway?: true;
   /**
    * Returns when the node keeps the point. Throws `Mismatch` when it does not, and `NotTriedError` when that
-   * cannot be told.
+   * cannot be told. Its evidence is every response that it got, unless it returns its own.
    */
-  readonly run: (nodes: ExaminedNodes) => Promise<void> | void;
+  readonly run: (nodes: ExaminedNodes) => Promise<Evidence> | Promise<void> | Evidence;
+}
+
+/** What a check has examined, for `conclude`. With no count above zero the check is skipped. */
+export interface Evidence {
+  readonly counts: Readonly<Record<string, number>>;
+  /** The reason for that skip. */
+  readonly ifNone?: string;
 }
 
 /** Checks of one section of the contract, and what else they have in common. */

@@ -2,11 +2,13 @@ import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { describe, expect, test } from '@jest/globals';
+import { NodeStartError } from '../cluster/cluster.ts';
 import { catalogue } from './catalogue.ts';
 import { connectionChecks } from './checks/connections.ts';
+import { followerChecks } from './checks/followers.ts';
 import { examine, type ExamineOptions } from './examine.ts';
 import { exitCodeOf, type CheckFinding } from './finding.ts';
-import { plantedFaults } from './testdata/faults.ts';
+import { plantedFaults, problem, refusing } from './testdata/faults.ts';
 import { FaultyCluster } from './testdata/faulty-cluster.ts';
 import { liberties } from './testdata/liberties.ts';
 
@@ -16,8 +18,11 @@ async function findingsOf(cluster: FaultyCluster, options?: ExamineOptions): Pro
   return findings;
 }
 
-/** Without a network. */
-const isTried = ({ check }: CheckFinding): boolean => !connectionChecks.some(({ name }) => name === check);
+/** The simulator has no network, and the reference node forwards writes instead of refusing them. */
+const notApplicable = [...connectionChecks.map(({ name }) => name), 'refusal-names-the-leader'];
+const isTried = ({ check }: CheckFinding): boolean => !notApplicable.includes(check);
+const passedIn = (findings: readonly CheckFinding[]): string[] =>
+  findings.flatMap(({ outcome, check }) => (outcome === 'pass' ? check : []));
 
 describe('finds nothing wrong with a node that', () => {
   test.each(Object.entries({ 'is the reference node': {}, ...liberties }))('%s', async (_name, liberty) => {
@@ -75,6 +80,50 @@ describe('a node that', () => {
   });
 });
 
+describe('no check passes without evidence:', () => {
+  test('a node that never starts passes none', async () => {
+    await using cluster = new FaultyCluster({
+      start: (node) => new NodeStartError(node, 'exited', 'it ended', ''),
+    });
+    expect(passedIn(await findingsOf(cluster))).toEqual([]);
+  });
+
+  test('a node that serves only /status passes no check of its errors', async () => {
+    await using cluster = new FaultyCluster({
+      reply: (request, obeyed) =>
+        request.path === '/status' ? obeyed() : { status: 500, headers: {}, body: '' },
+    });
+    expect(passedIn(await findingsOf(cluster)).filter((name) => !/status/.test(name))).toEqual([
+      ...['starts', 'one-leader', 'sigterm-ends-it', 'calls-are-answered', 'content-type-of-answers'],
+    ]);
+  });
+
+  test('followers that only say "maybe" pass no check of followers', async () => {
+    await using cluster: FaultyCluster = new FaultyCluster({
+      reply: (request, obeyed, node) =>
+        request.path === '/status' || node === cluster.leader ? obeyed() : problem('maybe', 'who knows'),
+    });
+    const findings = await findingsOf(cluster, { checks: followerChecks });
+    expect(findings).toMatchObject(
+      followerChecks.map(() => ({ cause: 'no-evidence', remedy: expect.any(String) })),
+    );
+  });
+
+  test('the name in a refusal is checked only if there is a refusal', async () => {
+    const checks = followerChecks.filter(({ name }) => name === 'refusal-names-the-leader');
+    await using forwards = new FaultyCluster();
+    expect(await findingsOf(forwards, { checks })).toMatchObject([
+      { outcome: 'not-tried', cause: 'no-evidence' },
+    ]);
+    await using refuses = new FaultyCluster({
+      reply: refusing((_, leader) => problem('not-leader', '', { leader })),
+    });
+    expect(await findingsOf(refuses, { checks })).toMatchObject([
+      { outcome: 'pass', examined: { refusals: 2 } },
+    ]);
+  });
+});
+
 describe('an examination', () => {
   test('goes on when the lab fails, and says so', async () => {
     await using cluster = new FaultyCluster();
@@ -100,7 +149,7 @@ describe('an examination', () => {
     });
     const findings = await findingsOf(cluster);
     const notTried = findings.flatMap((one) => (one.outcome === 'not-tried' ? [one] : []));
-    expect(notTried.at(-1)).toMatchObject({
+    expect(notTried.findLast(({ cause }) => cause !== 'no-evidence')).toMatchObject({
       cause: 'earlier-failure',
       reason: expect.stringMatching(/^2\d calls have waited in vain so far, 5 s each$/),
     });

@@ -1,4 +1,5 @@
 /** The doctor's finding about one point of the contract. */
+import type { Examined } from '../check-outcome.ts';
 import type { Exchange } from './exchange.ts';
 
 interface Point {
@@ -12,6 +13,7 @@ interface Point {
 
 export interface PassedCheck extends Point {
   readonly outcome: 'pass';
+  readonly examined: Examined;
 }
 
 export interface FailedCheck extends Point {
@@ -29,20 +31,24 @@ export interface FailedCheck extends Point {
 /**
  * Why a check was not tried: the node does not list the `feature`, or leaves out an expected field
  * (`unreported`); an `earlier-failure` stands in the way; this kind of cluster offers no way (`impossible`);
- * or the `lab` failed.
+ * the node did nothing that the check is about (`no-evidence`); or the `lab` failed.
  */
-export type NotTriedCause = 'feature' | 'unreported' | 'earlier-failure' | 'impossible' | 'lab';
+export type NotTriedCause =
+  'feature' | 'unreported' | 'earlier-failure' | 'impossible' | 'no-evidence' | 'lab';
 
 export interface UntriedCheck extends Point {
   readonly outcome: 'not-tried';
   readonly cause: NotTriedCause;
   readonly reason: string;
+  readonly remedy: string;
 }
 
 export type CheckFinding = PassedCheck | FailedCheck | UntriedCheck;
 
-/** 0: nothing fails. 1: something does. 4: nothing does, but the lab could not try everything. */
-export function exitCodeOf(findings: readonly CheckFinding[]): 0 | 1 | 4 {
+/** 0: nothing fails. 1: something does. Nothing does, but checks were kept from running: 3 by the node, 4 by the lab. */
+export function exitCodeOf(findings: readonly CheckFinding[]): 0 | 1 | 3 | 4 {
   if (findings.some(({ outcome }) => outcome === 'fail')) return 1;
-  return findings.some((finding) => finding.outcome === 'not-tried' && finding.cause === 'lab') ? 4 : 0;
+  const causes = findings.flatMap((finding) => (finding.outcome === 'not-tried' ? finding.cause : []));
+  if (causes.includes('lab')) return 4;
+  return causes.includes('earlier-failure') || causes.length === findings.length ? 3 : 0;
 }

@@ -1,8 +1,9 @@
 /** Tries one check on a node and words the finding. */
-import type { Check } from './check.ts';
+import { conclude } from '../check-outcome.ts';
+import type { Check, Evidence } from './check.ts';
 import { featuresIn } from './exchange.ts';
 import { problemTypeOf } from './expectations.ts';
-import type { FailedCheck, CheckFinding, UntriedCheck } from './finding.ts';
+import type { FailedCheck, CheckFinding, NotTriedCause, UntriedCheck } from './finding.ts';
 import { Mismatch, NotTriedError } from './mismatch.ts';
 import type { ExaminedNodes } from './examined-nodes.ts';
 
@@ -28,8 +29,17 @@ export async function judge(nodes: ExaminedNodes, check: Check): Promise<CheckFi
   return blame(check, finding, nodes, `${silent} no longer answers GET /status`, output);
 }
 
+const remedies: Readonly<Record<NotTriedCause, string>> = {
+  feature: 'The feature is optional: implement it and list it in /status.',
+  unreported: 'The fields are optional: report them in /status.',
+  'earlier-failure': 'Fix that first, and run the doctor again.',
+  impossible: 'Run the nodes as processes or in containers.',
+  'no-evidence': 'There is nothing to fix if the other checks pass.',
+  lab: 'Run the doctor again; this says nothing about the node.',
+};
+
 export function notTried(check: Check, { why, message }: NotTriedError): UntriedCheck {
-  return { ...point(check), outcome: 'not-tried', cause: why, reason: message };
+  return { ...point(check), outcome: 'not-tried', cause: why, reason: message, remedy: remedies[why] };
 }
 
 /** How often a check is tried while a node answers `maybe`: a busy machine is reason enough for that. */
@@ -42,8 +52,14 @@ async function judgeAlone(nodes: ExaminedNodes, check: Check, tries = 1): Promis
     if (feature !== undefined && !featuresIn(await nodes.statuses()).includes(feature)) {
       return notTried(check, new NotTriedError('feature', `not all nodes list the feature ${feature}`));
     }
-    await withinLimit(nodes, check);
-    return { ...point(check), outcome: 'pass' };
+    const before = nodes.records.responses;
+    const own = await withinLimit(nodes, check);
+    const { counts, ifNone = 'no node responded' } = own ?? {
+      counts: { responses: nodes.records.responses - before },
+    };
+    const outcome = conclude(counts, { reason: ifNone, remedy: remedies['no-evidence'] });
+    if ('examined' in outcome) return { ...point(check), outcome: 'pass', ...outcome };
+    return { ...point(check), outcome: 'not-tried', cause: 'no-evidence', ...outcome.skipped };
   } catch (error) {
     if (!(error instanceof Mismatch)) return notTried(check, NotTriedError.from(error));
     const last = error.exchanges.at(-1);
@@ -53,7 +69,7 @@ async function judgeAlone(nodes: ExaminedNodes, check: Check, tries = 1): Promis
 }
 
 /** The steps of a check have limits of their own; this one only makes sure. */
-async function withinLimit(nodes: ExaminedNodes, check: Check): Promise<void> {
+async function withinLimit(nodes: ExaminedNodes, check: Check): Promise<Evidence | undefined> {
   const { checkMs } = nodes.limits;
   const over = new AbortController();
   const limit = nodes.cluster.clock.sleep(checkMs, over.signal).then(
@@ -63,7 +79,8 @@ async function withinLimit(nodes: ExaminedNodes, check: Check): Promise<void> {
     () => undefined,
   );
   try {
-    await Promise.race([check.run(nodes), limit]);
+    const own = await Promise.race([check.run(nodes), limit]);
+    return typeof own === 'object' ? own : undefined;
   } finally {
     over.abort();
   }

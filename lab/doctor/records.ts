@@ -29,6 +29,12 @@ export class Records {
   answerInOtherType: Exchange | undefined;
   /** Calls to which no whole answer came in time. */
   timeouts = 0;
+  responses = 0;
+  /** The responses that `answerInOtherType` and `refusalInOtherType` were looked for in. */
+  jsonResponses = 0;
+  problemResponses = 0;
+  /** Values of `/status` that were compared with an earlier one of the same node. */
+  comparisons = 0;
   readonly #ofCheck: Exchange[] = [];
   readonly #latest = new Map<
     NodeId,
@@ -51,11 +57,14 @@ export class Records {
       if (outcome.code === 'timeout') this.timeouts += 1;
       return;
     }
+    this.responses += 1;
     const type = (outcome.answer.headers['content-type'] ?? '').split(';')[0]?.trim().toLowerCase();
     if (outcome.answer.status === 200 && jsonObjectOf(exchange) !== undefined) {
+      this.jsonResponses += 1;
       if (type !== 'application/json') this.answerInOtherType ??= exchange;
-    } else if (problemTypeOf(exchange) !== undefined && type !== 'application/problem+json') {
-      this.refusalInOtherType ??= exchange;
+    } else if (problemTypeOf(exchange) !== undefined) {
+      this.problemResponses += 1;
+      if (type !== 'application/problem+json') this.refusalInOtherType ??= exchange;
     }
   }
 
@@ -73,8 +82,9 @@ export class Records {
       const before = jsonObjectOf(latest.exchange) ?? {};
       for (const field of latest.isOfThisIncarnation ? growing.inAnIncarnation : growing.forEver) {
         const [was, is] = [before[field], status[field]];
-        if (typeof was !== 'number' || typeof is !== 'number' || is >= was) continue;
-        this.stepsBack.push({ field, before: latest.exchange, after: exchange });
+        if (typeof was !== 'number' || typeof is !== 'number') continue;
+        this.comparisons += 1;
+        if (is < was) this.stepsBack.push({ field, before: latest.exchange, after: exchange });
       }
     }
     this.#latest.set(node, { exchange, isOfThisIncarnation: true });

@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { examinedOf } from '../rules/testdata/examined.ts';
 import type { Exchange } from './exchange.ts';
 import type { CheckFinding } from './finding.ts';
 import {
@@ -21,13 +22,15 @@ const exchange: Exchange = {
   },
   outcome: { kind: 'none', code: 'timeout', message: 'no whole answer' },
 };
-const passed: CheckFinding = { ...point, check: 'one', outcome: 'pass' };
+const examined = examinedOf({ responses: 1 });
+const passed: CheckFinding = { ...point, check: 'one', outcome: 'pass', examined };
 const untried: CheckFinding = {
   ...point,
   check: 'two',
   outcome: 'not-tried',
   cause: 'feature',
   reason: 'not listed',
+  remedy: 'List it.',
 };
 const labFailed: CheckFinding = { ...untried, cause: 'lab', reason: 'the lab failed: no disk' };
 const failed: CheckFinding = {
@@ -47,7 +50,7 @@ describe('findings as text', () => {
     const text = [...findings.map(renderFinding), renderSummary(findings)].join('\n');
     expect(text.split('\n').slice(0, 10)).toEqual([
       'ok   one',
-      '-    two  (not tried: not listed)',
+      'skip two  (not listed. List it.)',
       'FAIL three',
       '     contract  A point of the contract.',
       '               docs/contract.md#values',
@@ -63,7 +66,7 @@ describe('findings as text', () => {
     expect(text).not.toContain('first line');
     expect(text).not.toContain('secret');
     expect(text.trimEnd().split('\n').at(-1)).toBe(
-      '1 ok, 1 failed, 1 not tried. Begin with the first failure, three: later ones often follow from it.',
+      '1 ok, 1 failed, 1 skipped. Begin with the first failure, three: later ones often follow from it.',
     );
   });
 
@@ -79,13 +82,20 @@ test('findings as JSON keep all fields and say the exit code', () => {
   expect(JSON.parse(findingsToJson([passed, untried]))).toMatchObject({ exitCode: 0 });
 });
 
-const passOf = (check: string): CheckFinding => ({ ...point, check, outcome: 'pass' });
+test('checks that the node kept from running leave the result undecided', () => {
+  const blocked: CheckFinding = { ...untried, cause: 'earlier-failure' };
+  expect(JSON.parse(findingsToJson([passed, blocked]))).toMatchObject({ exitCode: 3 });
+  expect(JSON.parse(findingsToJson([untried]))).toMatchObject({ exitCode: 3 });
+});
+
+const passOf = (check: string): CheckFinding => ({ ...point, check, outcome: 'pass', examined });
 const untriedFor = (check: string, reason: string): CheckFinding => ({
   ...point,
   check,
   outcome: 'not-tried',
   cause: 'feature',
   reason,
+  remedy: 'Do so.',
 });
 
 // eslint-disable-next-line @typescript-eslint/require-await -- findings come as they are found
@@ -112,10 +122,10 @@ test('checks that were not tried for one reason make one line', async () => {
   expect(lines).toEqual([
     'ok   a',
     'ok   b',
-    '-    c, d, e, f, g and 2 more  (not tried: not up)',
-    '-    j  (not tried: not listed)',
+    'skip c, d, e, f, g and 2 more  (not up. Do so.)',
+    'skip j  (not listed. Do so.)',
     'ok   k',
-    '-    l, m  (not tried: not listed)',
+    'skip l, m  (not listed. Do so.)',
   ]);
   expect(all).toEqual(findings);
 });

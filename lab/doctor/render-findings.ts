@@ -1,8 +1,9 @@
 /** Findings as text for a terminal, and as JSON for programs. Pure. */
+import { describeSkip } from '../check-outcome.ts';
 import { failureLines, failureOf } from './failure.ts';
 import { exitCodeOf, type CheckFinding, type UntriedCheck } from './finding.ts';
 
-const mark = { pass: 'ok  ', fail: 'FAIL', 'not-tried': '-   ' } as const;
+const mark = { pass: 'ok  ', fail: 'FAIL', 'not-tried': 'skip' } as const;
 
 /** One finding: a line, and for a failure the expected answer, the actual one, and advice. */
 export function renderFinding(finding: CheckFinding): string {
@@ -12,7 +13,7 @@ export function renderFinding(finding: CheckFinding): string {
     case 'pass':
       return line;
     case 'not-tried':
-      return `${line}  (not tried: ${finding.reason})`;
+      return `${line}  (${describeSkip(finding)})`;
     case 'fail':
       return [line, ...failureLines(failureOf(finding), finding.says)].join('\n     ');
   }
@@ -55,13 +56,15 @@ export function renderTogether(findings: readonly [CheckFinding, ...CheckFinding
 export function renderSummary(findings: readonly CheckFinding[], test = 'raft-lab test'): string {
   const count = (outcome: CheckFinding['outcome']): number =>
     findings.filter((finding) => finding.outcome === outcome).length;
-  const counts = `${count('pass')} ok, ${count('fail')} failed, ${count('not-tried')} not tried`;
+  const counts = `${count('pass')} ok, ${count('fail')} failed, ${count('not-tried')} skipped`;
   const [first] = findings.filter(({ outcome }) => outcome === 'fail');
   switch (exitCodeOf(findings)) {
     case 0:
       return `${counts}. The node keeps the contract as far as it was tried; now disturb it: ${test}`;
     case 1:
       return `${counts}. Begin with the first failure, ${first?.check}: later ones often follow from it.`;
+    case 3:
+      return `${counts}. Undecided: the node kept checks from running; the reasons are above.`;
     case 4:
       return `${counts}. The lab itself failed; this says nothing about the node.`;
   }

@@ -32,5 +32,6 @@ export const callsAreAnswered: Check = {
         `"success" for a heartbeat of ${leader} in term ${term + 1}`,
         answer === undefined ? `no answer within ${limits.callMs} ms` : JSON.stringify(answer),
       );
+    return { counts: { peerMessages: 1 } };
   },
 };

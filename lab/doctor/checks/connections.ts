@@ -51,7 +51,7 @@ export const connectionChecks = inSection({ section: 'connections' }, [
       for (let call = 0; call < 5; call += 1) calls.push(await ask(agent, url, nodes.limits.callMs));
       const broken = calls.find(({ problem }) => problem !== undefined)?.problem;
       const reused = calls.filter(({ isReused }) => isReused).length;
-      if (broken === undefined && reused === calls.length - 1) return;
+      if (broken === undefined && reused === calls.length - 1) return { counts: { responses: calls.length } };
       throw new Mismatch(
         '5 requests on one connection, one after the other',
         broken ?? `the connection was kept ${reused} times out of ${calls.length - 1}`,
@@ -69,7 +69,7 @@ export const connectionChecks = inSection({ section: 'connections' }, [
       const agent = cleanup.adopt(new Agent(options), (one) => one.destroy());
       const calls = Array.from({ length: connectionsMin }, () => ask(agent, url, nodes.limits.callMs * 2));
       const problems = (await Promise.all(calls)).flatMap(({ problem }) => problem ?? []);
-      if (problems.length === 0) return;
+      if (problems.length === 0) return { counts: { connections: calls.length } };
       throw new Mismatch(
         `${connectionsMin} connections, each answered and then left open`,
         `${connectionsMin - problems.length} answered; the others: ${problems[0]}`,

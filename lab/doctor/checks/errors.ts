@@ -138,8 +138,10 @@ export const contentTypeChecks: readonly Check[] = [
     section: 'registers',
     hint: 'Set the header on every answer.',
     triesAnyway: true,
-    run: ({ records }) =>
-      hasNo(records.answerInOtherType, 'application/json on every answer of 200 with JSON'),
+    run: ({ records }) => {
+      hasNo(records.answerInOtherType, 'application/json on every answer of 200 with JSON');
+      return { counts: { responses: records.jsonResponses }, ifNone: 'no node responded with 200 and JSON' };
+    },
   },
   {
     name: 'content-type-of-problems',
@@ -147,7 +149,13 @@ export const contentTypeChecks: readonly Check[] = [
     section: 'errors',
     hint: 'Set the header wherever you answer with a problem type.',
     triesAnyway: true,
-    run: ({ records }) => hasNo(records.refusalInOtherType, 'application/problem+json on every problem'),
+    run: ({ records }) => {
+      hasNo(records.refusalInOtherType, 'application/problem+json on every problem');
+      return {
+        counts: { responses: records.problemResponses },
+        ifNone: 'no node responded with a problem type',
+      };
+    },
   },
 ];
 

@@ -1,6 +1,6 @@
 /** Nodes that do not lead forward calls, or refuse them truthfully. */
 import { cas, read, write } from '../asks.ts';
-import type { Check } from '../check.ts';
+import type { Check, Evidence } from '../check.ts';
 import { answerOf, jsonObjectOf, type Exchange } from '../exchange.ts';
 import { holds, problemTypeOf, refused, swapped, written } from '../expectations.ts';
 import { Mismatch } from '../mismatch.ts';
@@ -20,6 +20,12 @@ function forwards(nodes: ExaminedNodes, exchange: Exchange): boolean {
   throw new Mismatch('"leader": a node’s name or null', `"leader": ${JSON.stringify(name)}`, [exchange]);
 }
 
+/** `maybe` promises nothing, so it is evidence of nothing. */
+function definite(exchanges: readonly Exchange[]): Evidence {
+  const responses = exchanges.filter((exchange) => problemTypeOf(exchange) !== 'maybe').length;
+  return { counts: { responses }, ifNone: 'every response of a follower was "maybe"' };
+}
+
 const hint =
   'Forward to the leader and pass its answer on, or answer 503 {"type":"not-leader","leader":"n2"}. Never serve a read from a follower’s memory.';
 
@@ -30,13 +36,16 @@ export const followerChecks: readonly Check[] = [
     section: 'asking-a-node-that-does-not-lead',
     hint,
     run: async (nodes) => {
-      await nodes.leader();
+      const leader = await nodes.leader();
+      const seen: Exchange[] = [];
       for (const node of nodes.names) {
         const key = nodes.freshKey();
         const exchange = await nodes.ask(node, write(key, 'one'));
+        if (node !== leader) seen.push(exchange);
         if (!forwards(nodes, exchange)) continue;
         await nodes.expect(read(key), holds('one'), [exchange]);
       }
+      return definite(seen);
     },
   },
   {
@@ -45,13 +54,18 @@ export const followerChecks: readonly Check[] = [
     section: 'outcomes',
     hint: 'Refuse with 503 only what was certainly not appended anywhere; once it was passed on or appended, and its fate is unknown, answer 504 maybe.',
     run: async (nodes) => {
+      const counts = { refusals: 0, forwardedWrites: 0 };
       for (const node of await nodes.followers()) {
         const key = nodes.freshKey();
         const exchange = await nodes.ask(node, write(key, 'refused'));
         const type = problemTypeOf(exchange);
-        if (type !== 'not-leader' && type !== 'no-leader') continue;
-        await nodes.expect(read(key), holds(null), [exchange]);
+        // A follower that forwards has no refusals. Its response is compared with the register just the same.
+        const isForwarded = answerOf(exchange)?.status === 200;
+        if (!isForwarded && type !== 'not-leader' && type !== 'no-leader') continue;
+        await nodes.expect(read(key), holds(isForwarded ? 'refused' : null), [exchange]);
+        counts[isForwarded ? 'forwardedWrites' : 'refusals'] += 1;
       }
+      return { counts, ifNone: 'no follower refused or forwarded a write' };
     },
   },
   {
@@ -62,14 +76,17 @@ export const followerChecks: readonly Check[] = [
     run: async (nodes) => {
       const followers = await nodes.followers();
       const key = nodes.freshKey();
+      const seen: Exchange[] = [];
       for (let round = 1; round <= readRounds; round += 1) {
         const value = `round-${round}`;
         const acknowledged = await nodes.expect(write(key, value), written);
         for (const node of followers) {
           const exchange = await nodes.ask(node, read(key));
           if (forwards(nodes, exchange)) holds(value)(exchange, [acknowledged]);
+          seen.push(exchange);
         }
       }
+      return definite(seen);
     },
   },
   {
@@ -78,14 +95,17 @@ export const followerChecks: readonly Check[] = [
     section: 'asking-a-node-that-does-not-lead',
     hint,
     run: async (nodes) => {
+      const seen: Exchange[] = [];
       for (const node of await nodes.followers()) {
         const key = nodes.freshKey();
         const exchange = await nodes.ask(node, cas(key, null, 'one'));
+        seen.push(exchange);
         if (forwards(nodes, exchange)) swapped(exchange);
         else if (problemTypeOf(exchange) !== 'maybe') {
           await nodes.expect(read(key), holds(null), [exchange]);
         }
       }
+      return definite(seen);
     },
   },
   {
@@ -95,14 +115,19 @@ export const followerChecks: readonly Check[] = [
     hint: 'Name the node that you hear heartbeats from in this term, by its name in RAFT_PEERS, and null when there is none.',
     run: async (nodes) => {
       const leader = await nodes.leader();
+      let refusals = 0;
       for (const node of nodes.othersThan(leader)) {
         const answer = await nodes.ask(node, write(nodes.freshKey(), 'one'));
         const name = jsonObjectOf(answer)?.leader;
-        if (problemTypeOf(answer) !== 'not-leader' || name === null || name === leader) continue;
+        if (problemTypeOf(answer) !== 'not-leader') continue;
+        refusals += 1;
+        if (name === null || name === leader) continue;
         // Leadership may have moved in between; then the refusal was right when it was given.
-        if ((await nodes.leader()) !== leader) return;
+        if ((await nodes.leader()) !== leader)
+          return { counts: {}, ifNone: 'the leader changed during the check' };
         throw new Mismatch(`${leader}, which leads, or null`, `"leader": ${JSON.stringify(name)}`, [answer]);
       }
+      return { counts: { refusals }, ifNone: 'no follower refused a write with not-leader' };
     },
   },
 ];

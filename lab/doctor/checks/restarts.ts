@@ -93,6 +93,7 @@ export const restartChecks: readonly Check[] = [
       } finally {
         await nodes.restart([node]);
       }
+      return { counts: { stops: 1 } };
     },
   },
   {

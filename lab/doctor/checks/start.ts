@@ -17,6 +17,7 @@ export const nodesStart: Check = {
         output: start.output,
       });
     }
+    return { counts: { starts: nodes.starts.size } };
   },
 };
 

@@ -156,7 +156,11 @@ export const statusNeverGoesBack: Check = {
   triesAnyway: true,
   run: ({ records }) => {
     const [step] = records.stepsBack;
-    if (step === undefined) return;
+    if (step === undefined)
+      return {
+        counts: { comparisons: records.comparisons },
+        ifNone: 'no node reported a term or an index twice',
+      };
     throw new Mismatch(`${step.field} at least as high as before`, describeOutcome(step.after), [
       step.before,
       step.after,
