@@ -1,16 +1,19 @@
-import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Option, type Command } from 'commander';
 import { chooseNode, requireReadable } from '../course/choose-node.ts';
 import { labCommand } from '../lab-command.ts';
 import { LabError, usage } from '../lab-error.ts';
+import { openOutput } from '../make-folder.ts';
+import { openOutputFile } from '../open-output-file.ts';
 import { drawnSeed } from '../plan/draw-plan.ts';
+import { replaceFile } from '../replace-file.ts';
 import { brokenAnswers, exitCodeOf } from '../rules/answers.ts';
 import { answersPage } from '../rules/answers-page.ts';
 import type { RuleAnswer } from '../rules/ask-question.ts';
 import { NodeNotAskable } from '../rules/learn-from.ts';
 import { nodesAtATime, askNode, clusterToAsk } from '../rules/ask-node.ts';
 import { LoneNodes, type LoneNode } from '../rules/lone-nodes.ts';
+import type { Question } from '../rules/question.ts';
 import { chosenQuestions } from '../rules/questions/questions.ts';
 import {
   answersToJson,
@@ -23,16 +26,17 @@ import {
   questionToJson,
 } from '../rules/render-answers.ts';
 import { shellWord } from '../shell-word.ts';
-import { playDrawn, type DrawnResult, type DrawnOptions } from '../small-test/play-drawn.ts';
+import { playDrawn, summaryOf, type DrawnResult, type DrawnOptions } from '../small-test/play-drawn.ts';
 import { writeSmallTest } from '../small-test/small-test.ts';
 import { nodeRecord } from '../stored-run/node-record.ts';
 import { requireWire } from '../systems/systems.ts';
 import { interruptSignal } from './interrupt.ts';
-import { duration, numberOption, seedMax } from './option-values.ts';
+import { clusterOption, duration, numberOption, seedMax } from './option-values.ts';
 import { addNodeOptions, addSpeaksOption, sameNode, type NodeOptions } from './run-options.ts';
 import { say } from './say.ts';
 
 interface RulesOptions extends NodeOptions {
+  readonly cluster: 'auto' | 'docker' | 'process';
   readonly only?: string;
   readonly list: boolean;
   readonly for?: number;
@@ -40,6 +44,8 @@ interface RulesOptions extends NodeOptions {
   readonly out: string;
   readonly json: boolean;
 }
+
+const resultFiles = ['rules.html', 'rules.json', 'junit.xml'] as const;
 
 export function defineRules(command: Command, finish: (exitCode: number) => void): void {
   addSpeaksOption(addNodeOptions(command, 'ask'))
@@ -57,6 +63,7 @@ export function defineRules(command: Command, finish: (exitCode: number) => void
         [0, seedMax],
       ),
     )
+    .addOption(clusterOption())
     .option('--out <directory>', 'where rules.html, rules.json and junit.xml are kept', 'store/rules')
     .option('--json', 'print the answers as JSON on standard output', false)
     .action(async (options: RulesOptions) => finish(await rules(options)));
@@ -78,14 +85,19 @@ async function rules(options: RulesOptions): Promise<number> {
   // Steps of a known number are played at once.
   const questions =
     options.seed === undefined || options.only !== undefined ? chosenQuestions(options.only) : [];
+  await openOutput(options.out);
+  for (const name of [...resultFiles, ...(options.for === undefined ? [] : ['small-test.json'])])
+    await openOutputFile(join(options.out, name), '--out');
   using interrupt = interruptSignal();
-  const choice = { ...options, cluster: clusterToAsk(options.image) };
+  const choice = { ...options, cluster: clusterToAsk(options.image, options.cluster) };
   const chosen = await chooseNode(choice, say, interrupt.signal);
   requireReadable(chosen);
-  const again = [labCommand, 'rules', ...sameNode(options, options.env)].join(' ');
+  const cluster = options.cluster === 'auto' ? [] : ['--cluster', options.cluster];
+  const again = [labCommand, 'rules', ...sameNode(options, options.env), ...cluster].join(' ');
   const began = performance.now();
   const node = { ...chosen, env: options.env };
   const answers: RuleAnswer[] = [];
+  let isAskable = true;
   try {
     if (questions.length > 0)
       for await (const answer of askNode(node, { questions, signal: interrupt.signal })) {
@@ -95,12 +107,14 @@ async function rules(options: RulesOptions): Promise<number> {
   } catch (error) {
     if (!(error instanceof NodeNotAskable)) throw error;
     tell(renderNotAskable(error));
-    return 3;
+    // The result files of an earlier run must not stand for this one.
+    answers.push(...notRun(questions, answers, error));
+    isAskable = false;
   }
   if (interrupt.signal.aborted) throw new LabError('interrupted', 'interrupted before all rules were asked');
   // A rule that is known to be broken would only be found again.
   const drawn =
-    options.for === undefined || brokenAnswers(answers).length > 0
+    options.for === undefined || !isAskable || brokenAnswers(answers).length > 0
       ? undefined
       : await playFor(node, options.for, {
           firstSeed: options.seed ?? drawnSeed(),
@@ -109,23 +123,32 @@ async function rules(options: RulesOptions): Promise<number> {
         });
   const plays = drawn?.plays;
   const { cmd, course, image, mutant } = options;
-  await mkdir(options.out, { recursive: true });
   const files = {
     'rules.html': answersPage(answers, cmd ?? course ?? image ?? mutant ?? 'the reference node', plays),
     'rules.json': answersToJson(answers, plays),
     'junit.xml': answersToJunit(answers, performance.now() - began, plays),
   };
-  for (const [name, text] of Object.entries(files)) await writeFile(join(options.out, name), text);
+  for (const name of resultFiles) await replaceFile(join(options.out, name), files[name]);
   const smallTestFile = join(options.out, 'small-test.json');
   if (drawn?.found !== undefined) await writeSmallTest(smallTestFile, drawn.found);
   if (options.json) process.stdout.write(files['rules.json']);
-  else {
+  else if (isAskable) {
     if (answers.length > 0) tell(`\n${renderAnswers(answers, again)}`);
     if (plays !== undefined)
       tell(`\n${renderDrawn(plays, `${labCommand} again ${shellWord(smallTestFile)}`)}`);
     tell(`Page: ${join(options.out, 'rules.html')}`);
   }
   return exitCodeOf(answers, plays);
+}
+
+function notRun(
+  questions: readonly Question[],
+  answers: readonly RuleAnswer[],
+  { why: seen, wasBusy }: NodeNotAskable,
+): RuleAnswer[] {
+  const result = { ms: 0, conversation: [], outcome: 'not-set-up', step: 'n1 runs', seen, wasBusy } as const;
+  const left = questions.filter(({ name }) => !answers.some(({ question }) => question.name === name));
+  return left.map((question) => ({ question, ...result }));
 }
 
 /** Until the time is over, the node shows a mistake, or the user has seen enough. */
@@ -141,6 +164,6 @@ async function playFor(
     return await playDrawn(nodes, { ...options, atATime: nodesAtATime(node), signal });
   } catch (error) {
     if (!(error instanceof NodeNotAskable)) throw error;
-    return { plays: { held: 0, undecided: [error.message], failure: undefined }, found: undefined };
+    return { plays: summaryOf({ passed: [], undecided: [error.message] }), found: undefined };
   }
 }

@@ -1,5 +1,5 @@
 /** The rules of Raft within a test, asked of a real node. */
-import { expect, test } from '@jest/globals';
+import { expect, jest, test } from '@jest/globals';
 import { chosenQuestions } from '../rules/questions/questions.ts';
 import { askRules } from './index.ts';
 
@@ -32,6 +32,22 @@ test(
   async () => {
     const asked = askRules({ command: `node -e "throw new Error('no disk')"`, only: '5.4.1' });
     await expect(asked).rejects.toThrow(/could not be asked: n1 ended with exit code 1.*no disk/s);
+  },
+  limitMs,
+);
+
+test(
+  'without a disk that can lose its power, a node that never flushes is skipped aloud and does not pass',
+  async () => {
+    const printed = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
+    const answers = await askRules({ mutant: 'never-flushes', only: 'log-survives-restart' });
+    const text = printed.mock.calls.map(([chunk]) => String(chunk)).join('');
+    printed.mockRestore();
+    expect(() => expect(answers).toAnswerEveryRule()).toThrow();
+    // As root the power is cut, and the node fails.
+    const skipped = answers.verdict === 'broken' ? [] : ['log-survives-restart'];
+    expect(answers.skipped.map(({ name }) => name)).toEqual(skipped);
+    for (const { remedy } of answers.skipped) expect(text).toContain(remedy);
   },
   limitMs,
 );

@@ -1,4 +1,5 @@
 /** The rules of Raft within a test: one real node is asked each of them, while the lab plays its peers. */
+import type { Skip } from '../check-outcome.ts';
 import { chooseNode, requireReadable } from '../course/choose-node.ts';
 import { usage } from '../lab-error.ts';
 import { exitCodeOf } from '../rules/answers.ts';
@@ -7,13 +8,13 @@ import { NodeNotAskable } from '../rules/learn-from.ts';
 import { askNode, clusterToAsk } from '../rules/ask-node.ts';
 import type { LoneNode } from '../rules/lone-nodes.ts';
 import { chosenQuestions } from '../rules/questions/questions.ts';
-import { renderAnswers, renderNotAskable } from '../rules/render-answers.ts';
+import { renderAnswers, renderNotAskable, renderSkipped } from '../rules/render-answers.ts';
 import { choiceFrom, type NodeSettings } from './settings.ts';
 import { outOfTime } from './test-time.ts';
 
 export interface RulesSettings extends Pick<
   NodeSettings,
-  'command' | 'course' | 'hint' | 'image' | 'mutant' | 'speaks' | 'env'
+  'cluster' | 'command' | 'course' | 'hint' | 'image' | 'mutant' | 'speaks' | 'env'
 > {
   /** A section of the paper ("5.4"), a rule or a question by its name. All of them by default. */
   readonly only?: string;
@@ -34,6 +35,13 @@ export class RuleAnswers {
     return ({ 0: 'kept', 1: 'broken', 3: 'undecided' } as const)[exitCodeOf(this.#answers)];
   }
 
+  /** The test cases that did not run. They fail `toAnswerEveryRule` only if no other one ran. */
+  get skipped(): readonly (Skip & { readonly name: string })[] {
+    return this.#answers.flatMap((answer) =>
+      answer.outcome === 'not-asked' ? { name: answer.question.name, ...answer.skipped } : [],
+    );
+  }
+
   toString(): string {
     return renderAnswers(this.#answers, this.#again);
   }
@@ -46,6 +54,8 @@ export async function askRules({ only, ...settings }: RulesSettings = {}): Promi
   await withLoneNode(settings, async (node, signal) => {
     for await (const answer of askNode(node, { questions, signal })) answers.push(answer);
   });
+  // Jest prints nothing for a test that passes.
+  for (const paragraph of renderSkipped(answers)) process.stderr.write(`askRules: ${paragraph}\n`);
   return new RuleAnswers(answers, 'npx raft-lab rules');
 }
 
@@ -55,7 +65,7 @@ export async function withLoneNode<Result>(
   work: (node: LoneNode, signal: AbortSignal) => Promise<Result>,
 ): Promise<Result> {
   using time = outOfTime();
-  const choice = choiceFrom({ ...node, cluster: clusterToAsk(node.image) });
+  const choice = choiceFrom({ ...node, cluster: clusterToAsk(node.image, node.cluster) });
   const chosen = await chooseNode(choice, (line) => process.stderr.write(`${line}\n`));
   requireReadable(chosen);
   try {

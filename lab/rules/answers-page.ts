@@ -1,12 +1,21 @@
 /** All answers as a page: for each broken rule the conversation that shows it, drawn and in words. */
+import { describeExamined } from '../check-outcome.ts';
 import { diagramCss } from '../diagram/colours.ts';
 import { drawKey, keyCss } from '../diagram/key.ts';
 import { escaped } from '../escape.ts';
 import { htmlPage } from '../report/html-page.ts';
-import { brokenAnswers, mistakeIn, mistakeInSteps, type DrawnPlays, type MistakeInWords } from './answers.ts';
+import {
+  brokenAnswers,
+  exitCodeOf,
+  mistakeIn,
+  mistakeInSteps,
+  type DrawnPlays,
+  type MistakeInWords,
+} from './answers.ts';
 import type { RuleAnswer } from './ask-question.ts';
 import { drawConversation } from './draw-conversation.ts';
-import { renderConversation } from './render-answers.ts';
+import { diskStepsName, renderConversation, stepsName } from './render-answers.ts';
+import { skippedCases, type SkippedCases } from './skipped-cases.ts';
 
 const css = [
   'main{max-width:60rem;margin:auto;padding:1rem}',
@@ -14,6 +23,7 @@ const css = [
   'section{border:1px solid var(--line);border-left:4px solid var(--failed);border-radius:6px;padding:1rem;margin:1rem 0;overflow-x:auto}',
   'dl{display:grid;grid-template-columns:max-content 1fr;gap:.2rem 1rem}dt{color:var(--soft)}dd{margin:0}',
   'pre{font-size:12px;overflow-x:auto}table{border-collapse:collapse;width:100%}td{padding:.15rem .6rem .15rem 0;vertical-align:top}',
+  'section.skip{border-left-color:var(--undecided)}.open{color:var(--undecided);font-weight:600;white-space:nowrap}',
   '.broken{color:var(--failed)}svg{max-width:100%;height:auto}',
 ].join('\n');
 
@@ -22,39 +32,81 @@ export function answersPage(answers: readonly RuleAnswer[], node: string, drawn?
   const failure = drawn?.failure;
   const mistakes = [...broken.map(mistakeIn), ...(failure === undefined ? [] : [mistakeInSteps(failure)])];
   const kept = answers.filter(({ outcome }) => outcome === 'kept').length;
+  const skips = [...skippedCases(answers), ...skippedSteps(drawn)];
   return htmlPage(`Rules of Raft: ${node}`, [diagramCss, keyCss, css].join('\n'), [
     '<main>',
-    `<h1>${headlineOf(broken.length, failure !== undefined)}</h1>`,
-    `<p class="soft">${escaped(node)}: one real node, whose peers the lab played. ${kept} of ${answers.length} questions were answered rightly.</p>`,
-    ...(drawn === undefined
-      ? []
-      : [`<p class="soft">Drawn steps showed no mistake ${drawn.held} times.</p>`]),
+    `<h1>${headlineOf(answers, drawn, skips)}</h1>`,
+    `<p class="soft">${escaped(node)}: one real node, whose peers the lab played. ${kept} of ${answers.length} test cases passed.</p>`,
+    ...(drawn !== undefined && 'examined' in drawn
+      ? [
+          `<p class="soft">Drawn steps showed no mistake ${drawn.held} times (${describeExamined(drawn.examined)}).</p>`,
+        ]
+      : []),
     ...(mistakes.length === 0 ? [] : [drawKey('en', ['messages'])]),
     ...mistakes.map(section),
+    ...skips.map(skipSection),
     '<table>',
-    ...answers.map(({ outcome, question }) => {
-      const word = {
-        kept: 'ok',
-        broken: question.isAdvice === true ? 'hint' : 'broken',
-        'not-set-up': 'not set up',
-        'not-asked': 'not asked',
-      };
-      return `<tr><td class="${outcome === 'broken' ? 'broken' : 'soft'}">${word[outcome]}</td><td class="soft">${escaped(question.source)}</td><td>${escaped(question.says)}</td></tr>`;
-    }),
+    ...answers.map(row),
     '</table>',
     '</main>',
   ]);
 }
 
-function headlineOf(broken: number, isWrongInSteps: boolean): string {
+function skippedSteps(drawn: DrawnPlays | undefined): readonly SkippedCases[] {
+  if (drawn === undefined || drawn.failure !== undefined) return [];
+  return [
+    ...('skipped' in drawn ? [{ names: [stepsName], skipped: drawn.skipped }] : []),
+    ...(drawn.skippedDiskSteps === undefined
+      ? []
+      : [{ names: [diskStepsName], skipped: drawn.skippedDiskSteps }]),
+  ];
+}
+
+function headlineOf(
+  answers: readonly RuleAnswer[],
+  drawn: DrawnPlays | undefined,
+  skips: readonly SkippedCases[],
+): string {
+  const broken = brokenAnswers(answers).length;
   if (broken > 0) return `${broken} ${broken === 1 ? 'question shows' : 'questions show'} a broken rule`;
-  return isWrongInSteps ? 'Drawn steps show a mistake' : 'Every rule that was asked is kept';
+  if (drawn?.failure !== undefined) return 'Drawn steps show a mistake';
+  if (exitCodeOf(answers, drawn) !== 0) return 'Undecided: no violation was seen, but test cases did not run';
+  const skipped = skips.flatMap(({ names }) => names).length;
+  return skipped === 0 ? 'Every rule that was asked is kept' : `No violation was seen; ${skipped} skipped`;
+}
+
+function skipSection({ names, skipped: { reason, remedy } }: SkippedCases): string {
+  const rows = Object.entries({ reason, remedy, cases: names.join(', ') });
+  return `<section class="skip"><h2>${names.length} skipped</h2>${definitions(rows)}</section>`;
+}
+
+function definitions(rows: MistakeInWords['rows']): string {
+  return `<dl>${rows.map(([label, text]) => `<dt>${label}</dt><dd>${escaped(text)}</dd>`).join('')}</dl>`;
+}
+
+function row(answer: RuleAnswer): string {
+  const { name, source, says } = answer.question;
+  const [style, word, detail] = cellsOf(answer);
+  return `<tr><td class="${style}">${word}</td><td class="soft">${escaped(source)}</td><td>${escaped(says)}<br><small class="soft">${escaped(`${name}: ${detail}`)}</small></td></tr>`;
+}
+
+function cellsOf(answer: RuleAnswer): readonly [style: string, word: string, detail: string] {
+  switch (answer.outcome) {
+    case 'kept':
+      return ['soft', 'ok', `examined ${describeExamined(answer.examined)}`];
+    case 'broken':
+      return ['broken', answer.question.isAdvice === true ? 'hint' : 'broken', answer.seen];
+    case 'not-set-up':
+      return ['open', 'not set up', `${answer.step}; ${answer.seen}`];
+    case 'not-asked':
+      return ['open', 'skipped', answer.skipped.reason];
+  }
 }
 
 function section({ name, says, rows, conversation }: MistakeInWords): string {
   return [
     `<section id="${name}"><h2>${escaped(says)}</h2>`,
-    `<dl>${rows.map(([label, text]) => `<dt>${label}</dt><dd>${escaped(text)}</dd>`).join('')}</dl>`,
+    definitions(rows),
     drawConversation(conversation, 'broken'),
     `<pre>${escaped(renderConversation(conversation).join('\n'))}</pre></section>`,
   ].join('\n');

@@ -1,4 +1,5 @@
 /** Sums up the answers to all questions, and the plays of drawn steps that follow them. */
+import type { CheckOutcome, Skip } from '../check-outcome.ts';
 import { ruleInWords, type RaftRuleName } from '../verdict/rules/raft-rules.ts';
 import type { RuleAnswer } from './ask-question.ts';
 import type { Utterance } from './conversation.ts';
@@ -7,14 +8,17 @@ import { reportsInWords, reportsOf } from './reports.ts';
 
 export type BrokenAnswer = Extract<RuleAnswer, { outcome: 'broken' }>;
 
-export interface DrawnPlays {
+/** The result of a fuzz run. It has `examined` if a play passed. */
+export type DrawnPlays = CheckOutcome & {
   /** The number of plays without a mistake. */
   readonly held: number;
   /** Why others say nothing, for example since the machine was too busy. */
   readonly undecided: readonly string[];
   /** The last play, if the node is wrong. */
   readonly failure: DrawnFailure | undefined;
-}
+  /** Why no step with a power cut or a disk fault was generated. */
+  readonly skippedDiskSteps?: Skip | undefined;
+};
 
 interface DrawnFailure extends Pick<BrokenAnswer, 'expected' | 'seen' | 'conversation'> {
   /** Draws the same steps again. */
@@ -62,9 +66,12 @@ export function brokenAnswers(answers: readonly RuleAnswer[]): readonly BrokenAn
 
 /**
  * As in docs/results.md, a broken rule is a violation. A question that could not be asked is undecided, and
- * so are drawn steps if none came to an end.
+ * so are drawn steps if none came to an end, and a selection of which every test case was skipped.
  */
 export function exitCodeOf(answers: readonly RuleAnswer[], drawn?: DrawnPlays): 0 | 1 | 3 {
   if (brokenAnswers(answers).length > 0 || drawn?.failure !== undefined) return 1;
-  return answers.some(({ outcome }) => outcome === 'not-set-up') || drawn?.held === 0 ? 3 : 0;
+  if (answers.some(({ outcome }) => outcome === 'not-set-up')) return 3;
+  if (drawn !== undefined && 'skipped' in drawn) return 3;
+  const hasRun = answers.some(({ outcome }) => outcome !== 'not-asked');
+  return hasRun || (answers.length === 0 && drawn !== undefined) ? 0 : 3;
 }

@@ -20,8 +20,12 @@ export function nodesAtATime({ kind }: Pick<LoneNode, 'kind'>): number {
   return nodesPerCore[kind] * availableParallelism();
 }
 
-/** The default kind of cluster: processes start sooner, and only Linux has them. */
-export function clusterToAsk(image: string | undefined): 'process' | 'docker' {
+/** The kind of cluster. By default processes, which start sooner; only Linux has them. */
+export function clusterToAsk(
+  image: string | undefined,
+  wanted: 'auto' | 'process' | 'docker' = 'auto',
+): 'process' | 'docker' {
+  if (wanted !== 'auto') return wanted;
   return image === undefined && process.platform === 'linux' ? 'process' : 'docker';
 }
 

@@ -6,6 +6,8 @@ import { compareWithLog, mayContradictLog } from './compare-with-log.ts';
 import type { Utterance } from './conversation.ts';
 import {
   RuleBreach,
+  ifSilent,
+  leaveToScene,
   isSilence,
   notApplicable,
   NotSetUp,
@@ -138,12 +140,14 @@ async function askOnce(question: Question, options: SceneOptions): Promise<RuleA
     await scene.requireResponsive();
     return { ...ended(), ...resultOf(scene) };
   } catch (error) {
-    if (error instanceof Skipped) ownResult = skippedCase(error);
+    if (error instanceof Skipped) {
+      scene.evidence.noteGap(error);
+      ownResult = resultOf(scene);
+    }
     // A node that lacks what it has acknowledged may not be elected, for example.
     const isOpen = error instanceof NotSetUp || error instanceof Skipped;
     const explained = isOpen ? await scene.judgePromises().catch((broken: unknown) => broken) : undefined;
-    // The first rule that was seen broken explains every later error.
-    const cause = scene.judge.breach ?? explained ?? error;
+    const cause = scene.judge.causeOf(explained ?? error);
     if (cause instanceof RuleBreach) {
       const { expected, seen, rule = question.rule } = cause;
       const isAside = ownResult !== undefined && rule !== question.rule;
@@ -158,18 +162,15 @@ async function askOnce(question: Question, options: SceneOptions): Promise<RuleA
       const { step, seen, owed } = cause;
       return { ...ended(), outcome: 'not-set-up', step, seen, owed, wasBusy: scene.time.wasBusy };
     }
-    if (cause instanceof Skipped) return { ...ended(), ...skippedCase(cause) };
+    if (cause instanceof Skipped) return { ...ended(), ...resultOf(scene) };
     if (cause instanceof Untranslatable) return { ...ended(), ...skippedCase(notApplicable(cause.message)) };
     throw cause;
   }
 }
 
-function resultOf({ disk, evidence }: Scene): CaseResult {
-  if (disk.missedFault !== undefined)
-    return skippedCase({ skip: disk.missedFault, skipCause: 'disk-faults' });
-  const outcome = evidence.conclude();
-  if ('skipped' in outcome) return skippedCase({ skip: outcome.skipped, skipCause: 'no-evidence' });
-  return { outcome: 'kept', ...outcome };
+function resultOf({ evidence }: Scene): CaseResult {
+  const examined = evidence.conclude();
+  return examined instanceof Skipped ? skippedCase(examined) : { outcome: 'kept', examined };
 }
 
 /** A step that a right node takes was open twice, and the node did not take it. A busy machine excuses it. */
@@ -186,10 +187,13 @@ export function holdAgainstNode(answer: RuleAnswer): RuleAnswer {
 async function standsStill(scene: Scene): Promise<boolean> {
   if (scene.mayEnd) return false;
   await scene.cluster.resumeDisk(realNode);
-  const status = scene.time.repeated(() => scene.client.operate('GET', '/status').catch(() => undefined));
+  const status = scene.time.repeated(() => scene.client.operate('GET', '/status').catch(ifSilent));
   // A rule that is seen broken meanwhile ends the scene, and shows again in the next one.
   return status.then(
     (answer) => answer === undefined,
-    () => false,
+    (error: unknown) => {
+      leaveToScene(error);
+      return false;
+    },
   );
 }

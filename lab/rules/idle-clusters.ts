@@ -11,12 +11,20 @@ export class IdleClusters implements AsyncDisposable {
   readonly #open: OpenCluster;
   readonly #idle: { readonly cluster: Cluster; readonly settings: string }[] = [];
 
+  readonly #uses = new Set<Promise<unknown>>();
+
   constructor(open: OpenCluster) {
     this.#open = open;
   }
 
   /** Calls `use` with a cluster that no one else has, and keeps it afterwards. */
-  async use<T>(wanted: SceneSettings, use: (cluster: Cluster) => Promise<T>): Promise<T> {
+  use<T>(wanted: SceneSettings, use: (cluster: Cluster) => Promise<T>): Promise<T> {
+    const using = this.#use(wanted, use).finally(() => this.#uses.delete(using));
+    this.#uses.add(using);
+    return using;
+  }
+
+  async #use<T>(wanted: SceneSettings, use: (cluster: Cluster) => Promise<T>): Promise<T> {
     const settings = JSON.stringify(wanted);
     const place = this.#idle.findIndex((idle) => idle.settings === settings);
     const [kept] = this.#idle.splice(Math.max(0, place), 1);
@@ -32,6 +40,8 @@ export class IdleClusters implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    // After an error in one use, the others may still be running.
+    await Promise.allSettled(this.#uses);
     await Promise.all(this.#idle.splice(0).map(({ cluster }) => cluster[Symbol.asyncDispose]()));
   }
 }

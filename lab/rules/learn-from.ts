@@ -34,7 +34,7 @@ export async function learnFrom<T>(
     scene.features = features;
     return await learnIn(scene);
   } catch (error) {
-    const cause = scene.judge.breach ?? error;
+    const cause = scene.judge.causeOf(error);
     if (!(cause instanceof NotSetUp || cause instanceof RuleBreach || isSilence(cause))) throw cause;
     const features = isSilence(cause) ? undefined : scene.features;
     throw new NodeNotAskable(cause, scene.judge.conversation.lines, scene.time.wasBusy, features);

@@ -5,7 +5,7 @@ import type { Position } from '../verdict/rules/term-log.ts';
 import { endOf, isAppend, isVoteRequest } from './calls.ts';
 import { answerInWords } from './conversation.ts';
 import { onlyVotesOf } from './fates.ts';
-import { RuleBreach, NotSetUp } from './outcome.ts';
+import { RuleBreach, ifSilent, NotSetUp } from './outcome.ts';
 import type { PlayedLeader } from './played-leader.ts';
 import type { PlayedLog } from './played-log.ts';
 import type { CallMatcher } from './scene-peers.ts';
@@ -40,7 +40,7 @@ export async function hastyAnswer<T>(
   if (inTime !== undefined) return inTime;
   const [, timeoutMs] = scene.settings.electionMs;
   // A node that waits for its disk may answer nothing at all.
-  const other = scene.client.operate('GET', '/status', { timeoutMs }).catch(() => undefined);
+  const other = scene.client.operate('GET', '/status', { timeoutMs }).catch(ifSilent);
   return Promise.race([answer, other.then(() => undefined)]);
 }
 

@@ -13,7 +13,7 @@ import { answerInWords } from './conversation.ts';
 import { allAnswered, onlyAppendsTo } from './fates.ts';
 import { insistOnMembers } from './members.ts';
 import { getVote, handsOver, hastyAnswer, hearHeartbeats } from './moves.ts';
-import { RuleBreach, comesAbout, isSilence, notApplicable, NotSetUp } from './outcome.ts';
+import { RuleBreach, comesAbout, isSilence, notApplicable, noEvidence, NotSetUp } from './outcome.ts';
 import type { PlayedLeader } from './played-leader.ts';
 import { outcomeInWords, valueIn } from './scene-client.ts';
 import type { CallMatcher } from './scene-peers.ts';
@@ -47,6 +47,12 @@ export function notAcknowledge(outcome: Outcome | undefined, why: string, rule?:
     throw new RuleBreach('no answer of 200 yet', `the write was answered 200 ${why}`, rule);
 }
 
+/** As `notAcknowledge`. A write that the node rejected was never at risk, so the test case is skipped. */
+export function leaveOpen(outcome: Outcome | undefined, why: string): void {
+  notAcknowledge(outcome, why);
+  if (outcome?.type === 'fail') throw noEvidence(`n1 rejected the write (${outcome.error})`);
+}
+
 /**
  * Throws `RuleBreach` if the node, which leads, tells a client that its write has taken effect. It has sent the entry, and
  * gone on, before it counts as right.
@@ -67,6 +73,8 @@ export async function notAcknowledgeYet(
   notAcknowledge(answered, why);
   if (answered?.type === 'fail')
     throw new NotSetUp('n1 takes a write as leader', `it answered ${outcomeInWords(answered)}`);
+  // A write may time out without having been sent to anyone.
+  await sent;
 }
 
 /** The node leads, and commits no write that only `holders` get. They answer heartbeats as all others do. */

@@ -97,6 +97,11 @@ export function isSilence(error: unknown): error is EndpointError | NodeStartErr
   return error instanceof EndpointError || error instanceof NodeStartError;
 }
 
+/** For `catch`: turns the node's silence into undefined. Any other error is the lab's, and is passed on. */
+export function ifSilent(error: unknown): undefined {
+  if (!isSilence(error)) throw error;
+}
+
 /** Whether a step comes about. Other errors than `NotSetUp` are passed on. */
 export async function comesAbout(step: Promise<unknown>): Promise<boolean> {
   try {

@@ -1,4 +1,5 @@
 /** Answers as text for a terminal, as JSON, and as JUnit. Pure. */
+import { describeExamined, describeSkip, type Skip } from '../check-outcome.ts';
 import { junitXml, type TestCase } from '../report/junit-xml.ts';
 import { ruleInWords } from '../verdict/rules/raft-rules.ts';
 import {
@@ -14,6 +15,7 @@ import type { Utterance } from './conversation.ts';
 import type { NodeNotAskable } from './learn-from.ts';
 import type { Question } from './question.ts';
 import { reportsInWords } from './reports.ts';
+import { skippedCases } from './skipped-cases.ts';
 
 const linesShown = 14;
 const msPerSecond = 1_000;
@@ -35,7 +37,7 @@ export function renderAnswerLine({ outcome, question }: RuleAnswer): string {
   return `${mark}  ${question.source.padEnd(sourceWidth)}  ${question.says}`;
 }
 
-const marks = { kept: 'ok  ', broken: 'FAIL', 'not-set-up': '?   ', 'not-asked': '-   ' } as const;
+const marks = { kept: 'ok  ', broken: 'FAIL', 'not-set-up': '?   ', 'not-asked': 'skip' } as const;
 const sourceWidth = 24;
 
 /**
@@ -63,11 +65,31 @@ export function renderAnswers(answers: readonly RuleAnswer[], command: string): 
       ([why, alike]) => `?     ${alike.map(({ question }) => question.name).join(', ')}: ${why}`,
     ),
     ...advice.map(({ question, seen }) => `hint  ${question.says} ${seen}.`),
-    `${count('kept')} rules kept, ${broken.length} broken, ${unclear.length} not set up, ${count('not-asked')} not asked`,
+    ...renderSkipped(answers),
+    `${count('kept')} rules kept, ${broken.length} broken, ${unclear.length} not set up, ${count('not-asked')} skipped`,
   ].join('\n\n');
 }
 
 const labelWidth = 10;
+const namesShown = 4;
+
+/** A paragraph for each reason. */
+export function renderSkipped(answers: readonly RuleAnswer[]): readonly string[] {
+  return skippedCases(answers).map(({ names, skipped }) => {
+    const more = names.length - namesShown;
+    return renderSkip(
+      `${names.slice(0, namesShown).join(', ')}${more > 0 ? ` and ${more} more` : ''}`,
+      skipped,
+    );
+  });
+}
+
+export function renderSkip(what: string, { reason, remedy }: Skip): string {
+  const rows = Object.entries({ reason, remedy });
+  return [`skip  ${what}`, ...rows.map(([label, text]) => `      ${label.padEnd(labelWidth)}${text}`)].join(
+    '\n',
+  );
+}
 
 /** @param again the command that shows it again */
 function renderMistake({ says, rows, conversation }: MistakeInWords, again: string): string {
@@ -80,13 +102,23 @@ function renderMistake({ says, rows, conversation }: MistakeInWords, again: stri
 }
 
 const undecidedShown = 3;
+export const stepsName = 'drawn-steps';
+export const diskStepsName = 'drawn-steps-with-disk-faults';
 
 /** @param again plays the steps that showed a mistake again */
-export function renderDrawn({ held, undecided, failure }: DrawnPlays, again: string): string {
+export function renderDrawn(drawn: DrawnPlays, again: string): string {
+  const { held, undecided, failure, skippedDiskSteps } = drawn;
   const doubts = undecided.slice(0, undecidedShown).map((why) => `?     ${why}`);
   const count = `drawn steps: ${held} ${held === 1 ? 'play' : 'plays'} without a mistake, ${undecided.length} undecided`;
-  if (failure === undefined) return [...doubts, count].join('\n');
-  return `${renderMistake(mistakeInSteps(failure), again)}\n\n${count}, and one that shows a mistake`;
+  if (failure !== undefined)
+    return `${renderMistake(mistakeInSteps(failure), again)}\n\n${count}, and one that shows a mistake`;
+  return [
+    ...doubts,
+    ...(skippedDiskSteps === undefined ? [] : [renderSkip(diskStepsName, skippedDiskSteps)]),
+    ...('skipped' in drawn
+      ? [renderSkip(stepsName, drawn.skipped), count]
+      : [`${count} (${describeExamined(drawn.examined)})`]),
+  ].join('\n');
 }
 
 interface Line extends Omit<Utterance, 'from' | 'to'> {
@@ -155,21 +187,24 @@ export function answersToJunit(answers: readonly RuleAnswer[], ms: number, drawn
       case 'not-set-up':
         return { name, outcome: 'error', type: 'not-set-up', message: `${answer.step}; ${answer.seen}` };
       case 'not-asked':
-        return { name, outcome: 'skipped', message: answer.why };
+        return { name, outcome: 'skipped', message: describeSkip(answer.skipped) };
     }
   });
   if (drawn !== undefined) cases.push(caseOf(drawn));
+  if (drawn?.skippedDiskSteps !== undefined)
+    cases.push({ name: diskStepsName, outcome: 'skipped', message: describeSkip(drawn.skippedDiskSteps) });
   return junitXml('raft-lab rules', ms, [{ name: 'raft-lab rules', ms, cases }]);
 }
 
-function caseOf({ held, undecided, failure }: DrawnPlays): TestCase {
-  const name = 'drawn-steps';
+function caseOf(drawn: DrawnPlays): TestCase {
+  const name = stepsName;
+  const { failure } = drawn;
   if (failure !== undefined) {
     const { rule, expected, seen, conversation } = failure;
     const message = `${mistakeInSteps(failure).says} Expected: ${expected} Seen: ${seen}`;
     const text = renderConversation(conversation).join('\n');
     return { name, outcome: 'failure', type: rule ?? name, message, text };
   }
-  if (held > 0) return { name, outcome: 'passed' };
-  return { name, outcome: 'error', type: 'undecided', message: undecided[0] ?? 'none came to its end' };
+  if ('examined' in drawn) return { name, outcome: 'passed' };
+  return { name, outcome: 'error', type: 'undecided', message: describeSkip(drawn.skipped) };
 }

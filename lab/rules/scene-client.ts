@@ -4,6 +4,7 @@ import type { NodeId } from '../links/links.ts';
 import type { Outcome } from '../run/client/outcome.ts';
 import { registerClient, type RegisterClient } from '../run/client/register-client.ts';
 import type { EndpointAnswer } from '../systems/endpoint.ts';
+import { ifSilent } from './outcome.ts';
 import type { SceneBasics } from './scene-peers.ts';
 import { realNode } from './scene-settings.ts';
 
@@ -51,7 +52,7 @@ export class SceneClient {
   /** Asks the leading node to hand over. Resolves with undefined if no answer comes in time. */
   askToHandOver(to: NodeId, timeoutMs = limitMs): Promise<EndpointAnswer | undefined> {
     const request = { body: { to }, timeoutMs, wish: { successor: to } };
-    return this.operate('POST', '/leader', request).catch(() => undefined);
+    return this.operate('POST', '/leader', request).catch(ifSilent);
   }
 
   /** Asks the leading node for a configuration. Resolves with the status, or with undefined if no answer comes in time. */
@@ -67,7 +68,7 @@ export class SceneClient {
       timeoutMs,
       wish: { voters },
     };
-    return (await this.operate('PUT', '/membership', request).catch(() => undefined))?.status;
+    return (await this.operate('PUT', '/membership', request).catch(ifSilent))?.status;
   }
 
   /** A call of the contract that is none of the registers'. */

@@ -1,5 +1,5 @@
 /** Injects disk faults into the node of a scene, and records when this machine could not inject one. */
-import { withoutDiskFaults, type Skip } from '../check-outcome.ts';
+import { withoutDiskFaults } from '../check-outcome.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { Skipped } from './outcome.ts';
 import type { SceneEvidence } from './scene-evidence.ts';
@@ -14,8 +14,6 @@ interface DiskSurroundings {
 }
 
 export class SceneDisk {
-  /** Set once a fault was needed and could not be injected. The scene may still fail, but it cannot pass. */
-  missedFault: Skip | undefined;
   readonly #scene: DiskSurroundings;
 
   constructor(scene: DiskSurroundings) {
@@ -26,14 +24,20 @@ export class SceneDisk {
     return this.#scene.cluster.steadyPower === undefined;
   }
 
-  /** Ends the node. A disk that cannot fail keeps unflushed data, so this is then only a kill. */
+  /** Ends the node. Its disk keeps unflushed data. */
+  async kill(): Promise<void> {
+    this.#scene.judge.event('n1 is killed, and started again');
+    this.#scene.evidence.injected('kills');
+    await this.#scene.cluster.kill(realNode);
+  }
+
+  /** Ends the node, and its disk loses unflushed data. If disks cannot fail here, this is only a kill. */
   async cutPower(): Promise<void> {
     const { cluster, judge, evidence, labSyncsWrites } = this.#scene;
-    judge.event(
-      this.canFail ? 'n1 loses its power, and is started again' : 'n1 is killed, and started again',
-    );
     if (!labSyncsWrites) this.#noteIfMissed();
-    evidence.injected(this.canFail ? 'powerCuts' : 'kills');
+    if (!this.canFail) return this.kill();
+    judge.event('n1 loses its power, and is started again');
+    evidence.injected('powerCuts');
     await cluster.cutPower(realNode);
   }
 
@@ -70,12 +74,14 @@ export class SceneDisk {
 
   #requireFaults(): void {
     const missed = this.#noteIfMissed();
-    if (missed !== undefined) throw new Skipped('disk-faults', missed);
+    if (missed !== undefined) throw missed;
   }
 
-  #noteIfMissed(): Skip | undefined {
+  #noteIfMissed(): Skipped | undefined {
     const { steadyPower } = this.#scene.cluster;
-    if (steadyPower !== undefined) this.missedFault = withoutDiskFaults(steadyPower);
-    return this.missedFault;
+    if (steadyPower === undefined) return undefined;
+    const missed = new Skipped('disk-faults', withoutDiskFaults(steadyPower));
+    this.#scene.evidence.noteGap(missed);
+    return missed;
   }
 }

@@ -1,5 +1,6 @@
 /** Counts what a scene has observed of the node, and tells whether the node outlived its last input. */
-import { conclude, type CheckOutcome } from '../check-outcome.ts';
+import { conclude, type Examined } from '../check-outcome.ts';
+import { Skipped } from './outcome.ts';
 
 type Fault = 'kills' | 'powerCuts' | 'diskFaults';
 
@@ -11,6 +12,7 @@ export class SceneEvidence {
   #inputs = 0;
   /** The node has shown a sign of life after this many inputs. */
   #aliveAfter = -1;
+  #gap: Skipped | undefined;
 
   /**
    * Whether the node has sent anything since its last input. A node may reject a message by ignoring it, so silence
@@ -60,15 +62,23 @@ export class SceneEvidence {
     this.#faults[fault] = (this.#faults[fault] ?? 0) + 1;
   }
 
+  /** Something that the scene needs did not happen. The scene goes on and may still fail, but it cannot pass. */
+  noteGap(gap: Skipped): void {
+    // No other try, and no change to the node, makes up for a missing disk fault.
+    if (this.#gap === undefined || gap.skipCause === 'disk-faults') this.#gap = gap;
+  }
+
   /** For a scene without a violation. Faults are no evidence by themselves. */
-  conclude(): CheckOutcome {
+  conclude(): Examined | Skipped {
+    if (this.#gap !== undefined) return this.#gap;
     const observed = { peerMessages: this.#messages, clientResponses: this.#responses };
-    return conclude(
+    const outcome = conclude(
       { ...observed, ...(this.#messages + this.#responses > 0 && this.#faults) },
       {
         reason: 'the node sent no message and responded to no client',
         remedy: 'Check that it exchanges messages with its peers as docs/rpc.md describes.',
       },
     );
+    return 'skipped' in outcome ? new Skipped('no-evidence', outcome.skipped) : outcome.examined;
   }
 }

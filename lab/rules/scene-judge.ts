@@ -1,5 +1,6 @@
 /** Hears all that is said in a scene, keeps it as evidence, and holds it against the rules that always apply. */
 import type { Answer, Call } from '../history/rpc.ts';
+import { LabError } from '../lab-error.ts';
 import type { NodeId } from '../links/links.ts';
 import { NodeMessages } from '../verdict/rules/node-messages.ts';
 import type { Voting } from '../verdict/rules/quorums.ts';
@@ -53,6 +54,11 @@ export class SceneJudge {
   /** Throws the first rule that was seen broken, if there is one. */
   throwBreach(): void {
     if (this.breach !== undefined) throw this.breach;
+  }
+
+  /** The first violation explains every later error, except a failure of the lab, which may have caused it. */
+  causeOf(error: unknown): unknown {
+    return error instanceof LabError ? error : (this.breach ?? error);
   }
 
   /** @returns hears the answer of the node */

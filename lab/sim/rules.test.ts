@@ -69,7 +69,10 @@ test('a right node gives its vote also if the request comes late', async () => {
     },
   }));
   const answers = await askInVirtualTime({ seed: 1, questions });
-  expect(answers.map(({ outcome }) => outcome)).toEqual(questions.map(() => 'kept'));
+  // This one has to reach the node within one election.
+  expect(answers.filter(({ outcome }) => outcome !== 'kept')).toMatchObject([
+    { question: { name: 'candidate-gives-pre-votes' }, skipCause: 'no-evidence' },
+  ]);
 });
 
 test.each([

@@ -4,10 +4,11 @@ import { largeValue } from '../commands.ts';
 import { allAnswered, lostTo } from '../fates.ts';
 import { campaigns, emptyLog, follow, getVote, hastyAnswer, restartAlone } from '../moves.ts';
 import * as must from '../must.ts';
-import { RuleBreach } from '../outcome.ts';
+import { RuleBreach, noEvidence } from '../outcome.ts';
 import type { PlayedLeader } from '../played-leader.ts';
 import type { PlayedLog } from '../played-log.ts';
 import type { WrittenQuestions } from '../question.ts';
+import { wasSent } from '../scene-client.ts';
 import type { Scene } from '../scene.ts';
 
 /** The last of the entries that every log begins with. */
@@ -231,13 +232,14 @@ export const appends: WrittenQuestions = {
     says: 'A follower passes a command on, and appends it only when its leader sends it.',
     async ask(scene) {
       const leader = await follow(scene, 'one');
-      await scene.time.within(scene.client.write('x', 'two'), 3 * scene.heartbeatMs);
+      const outcome = await scene.time.within(scene.client.write('x', 'two'), 3 * scene.heartbeatMs);
       const { lastLogIndex } = await campaigns(scene, leader.term);
       if (lastLogIndex !== leader.lastIndex)
         throw new RuleBreach(
           `a log that ends at ${leader.lastIndex}, as its leader has sent it`,
           `the log of n1 ends at ${lastLogIndex}, after a client asked it for a write`,
         );
+      if (!wasSent(outcome)) throw noEvidence('n1 accepts no client connection while it follows');
     },
   },
   'candidate-tells-its-log': {

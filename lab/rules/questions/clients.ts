@@ -3,7 +3,7 @@ import type { Outcome } from '../../run/client/outcome.ts';
 import { carriesEntries } from '../calls.ts';
 import { allAnswered, onlyAppendsTo } from '../fates.ts';
 import * as must from '../must.ts';
-import { RuleBreach, NotSetUp } from '../outcome.ts';
+import { RuleBreach, noEvidence, NotSetUp } from '../outcome.ts';
 import type { WrittenQuestions } from '../question.ts';
 import { outcomeInWords } from '../scene-client.ts';
 import type { Scene } from '../scene.ts';
@@ -47,9 +47,13 @@ export const clients: WrittenQuestions = {
     async ask(scene) {
       const { write, at } = await loseLeadership(scene);
       const next = scene.lead('n3', scene.peers.latestLog.copy(at)).write('x', 'two');
-      await next.send(at, next.lastIndex, next.lastIndex);
-      await next.send(next.lastIndex, next.lastIndex, next.lastIndex);
+      const responses = [
+        await next.send(at, next.lastIndex, next.lastIndex),
+        await next.send(next.lastIndex, next.lastIndex, next.lastIndex),
+      ];
       must.notAcknowledge(await write, 'although another entry was committed in its place');
+      if (!responses.some((response) => response?.success === true))
+        throw noEvidence('n1 did not accept the entry that replaces the write');
     },
   },
   'repeated-request-once': {

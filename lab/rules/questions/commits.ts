@@ -3,10 +3,10 @@ import type { LogEntry } from '../../history/rpc.ts';
 import type { NodeId } from '../../links/links.ts';
 import { carriesEntries, endOf, isAppend } from '../calls.ts';
 import { largeValue } from '../commands.ts';
-import { onlyAppendsTo, type Fate } from '../fates.ts';
+import { onlyAppendsTo, type Fate, type FateOfCalls } from '../fates.ts';
 import { emptyLog, follow, hastyAnswer, hearHeartbeats, waitedMs } from '../moves.ts';
 import * as must from '../must.ts';
-import { notApplicable } from '../outcome.ts';
+import { noEvidence, notApplicable } from '../outcome.ts';
 import type { WrittenQuestions } from '../question.ts';
 import type { Scene } from '../scene.ts';
 
@@ -43,16 +43,24 @@ export const commits: WrittenQuestions = {
     async ask(scene) {
       await scene.letLeadAndCommit();
       // Entries are lost on their way, and so the followers refuse those behind them.
-      scene.peers.fate = (to, call) => {
-        if (!carriesEntries(call) || !isAppend(call)) return 'answered';
-        return scene.peers.follower(to).log.precedes(call) ? 'lost' : 'held';
-      };
+      let refusals = 0;
+      const losing =
+        (refused: Fate): FateOfCalls =>
+        (to, call) => {
+          if (!isAppend(call)) return 'answered';
+          const isRefused = !scene.peers.follower(to).log.precedes(call);
+          if (isRefused) refusals += 1;
+          return !carriesEntries(call) ? 'answered' : isRefused ? refused : 'lost';
+        };
+      scene.peers.fate = losing('held');
       const writes = ['one', 'two', 'three'].map((value) => scene.client.write('x', value));
       await scene.time.wait(scene.heartbeatMs / 4);
+      scene.peers.fate = losing('answered');
       scene.peers.release();
       const why = 'although its followers have refused all entries that they got';
       await must.notAcknowledgeYet(scene, 'y', 'one', why);
       must.notAcknowledge(await hastyAnswer(scene, Promise.race(writes), 0), why);
+      if (refusals === 0) throw notApplicable('n1 sends no append behind one that is not acknowledged');
     },
   },
   'earlier-terms-not-counted': {
@@ -114,7 +122,7 @@ export const commits: WrittenQuestions = {
       const write = scene.client.write('y', 'two');
       await scene.peers.hear('n1 leads again, and sends a write', carriesEntries);
       scene.peers.release();
-      must.notAcknowledge(
+      must.leaveOpen(
         await hastyAnswer(scene, write),
         'by acknowledgements that its followers gave in an earlier term',
       );
@@ -163,7 +171,7 @@ export const commits: WrittenQuestions = {
       await scene.time.wait(scene.heartbeatMs / 2);
       scene.peers.release();
       await scene.time.within(first, waitedMs);
-      must.notAcknowledge(await hastyAnswer(scene, second), 'by the acknowledgements of the write before it');
+      must.leaveOpen(await hastyAnswer(scene, second), 'by the acknowledgements of the write before it');
     },
   },
 };
@@ -191,5 +199,5 @@ async function leadAgain(scene: Scene, fate: (to: NodeId) => Fate): Promise<void
   await next.send(committed.last.index);
   await next.send(next.lastIndex);
   scene.peers.fate = onlyAppendsTo();
-  await scene.letLead();
+  if ((await scene.letLead()) < next.term) scene.evidence.noteGap(noEvidence('n1 was not deposed by n4'));
 }

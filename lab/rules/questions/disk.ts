@@ -23,6 +23,7 @@ export const disk: WrittenQuestions = {
       const vote = askForVote(scene, 'n2', scene.peers.newTerm());
       must.notVote(await hastyAnswer(scene, vote), 'while its disk takes nothing');
       await scene.disk.resume();
+      await getVote(scene, 'n3');
     },
   },
   'acknowledgement-waits-for-disk': {
@@ -31,7 +32,7 @@ export const disk: WrittenQuestions = {
     reports: ['cloud-software-foundation/c5#263, 2014', 'yugabyte/yugabyte-db#32875, 2026'],
     ...onFailingDisk,
     async ask(scene) {
-      const leader = await follow(scene);
+      const leader = await follow(scene, 'two');
       await scene.disk.stall();
       leader.write('x', 'one');
       const before = leader.lastIndex - 1;
@@ -69,7 +70,7 @@ export const disk: WrittenQuestions = {
       scene.peers.fate = onlyAppendsTo('n2', 'n3');
       await scene.disk.stall();
       const write = scene.client.write('x', 'one');
-      must.notAcknowledge(
+      must.leaveOpen(
         await hastyAnswer(scene, write),
         'when n2 and n3 have it, and its own disk takes nothing',
       );
@@ -115,7 +116,7 @@ export const disk: WrittenQuestions = {
     reports: ['rostamlabs/rostam#94, 2026'],
     ...onFailingDisk,
     async ask(scene) {
-      const leader = await follow(scene);
+      const leader = await follow(scene, 'two');
       scene.mayEnd = true;
       await scene.disk.refuseWrites();
       leader.write('x', 'one');

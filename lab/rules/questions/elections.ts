@@ -1,9 +1,9 @@
 /** How a node comes to lead, and when it tries (Raft §5.2). */
 import { isCampaign, isPreVote, isVoteRequest } from '../calls.ts';
 import { allAnswered, onlyVotesOf, votesRefused, type FateOfCalls } from '../fates.ts';
-import { askForVote, askForVoteIn, callsElection, campaigns, follow } from '../moves.ts';
+import { askForVote, askForVoteIn, callsElection, campaigns, follow, getVote } from '../moves.ts';
 import * as must from '../must.ts';
-import { RuleBreach, notApplicable, NotSetUp } from '../outcome.ts';
+import { RuleBreach, noEvidence, notApplicable, NotSetUp } from '../outcome.ts';
 import type { WrittenQuestions } from '../question.ts';
 import type { Scene } from '../scene.ts';
 
@@ -116,6 +116,7 @@ export const elections: WrittenQuestions = {
       scene.peers.fate = onlyVotesOf();
       const campaign = async (): Promise<number> => (await callsElection(scene)).term;
       await askForVoteIn(scene, campaign, ['n2'], { last: (term) => ({ index: 9, term: term - 1 }) });
+      await getVote(scene, 'n4');
     },
   },
   'elections-are-repeated': {
@@ -199,18 +200,19 @@ export const elections: WrittenQuestions = {
       await scene.time.wait(quietElections * longest);
       const wasLate = (atMs: number): boolean =>
         leader.wasSilentFor(shortest / 2, { fromMs: atMs - 2 * longest, toMs: atMs });
-      const calls = scene.peers.heard
-        .slice(since)
-        .filter(({ call, atMs }) => isCampaign(call) && !wasLate(atMs));
-      const rounds = calls.filter(
+      const calls = scene.peers.heard.slice(since).filter(({ call }) => isCampaign(call));
+      const allRounds = calls.filter(
         ({ atMs }, at) => at === 0 || atMs - (calls[at - 1]?.atMs ?? 0) > scene.heartbeatMs,
       );
+      const rounds = allRounds.filter(({ atMs }) => !wasLate(atMs));
       // A node that waits for a processor may miss a heartbeat now and then, and is right to call an election.
       if (rounds.length >= quietElections / 2)
         throw new RuleBreach(
           'no election while n2 sends a heartbeat every 50 ms',
           `n1 called ${rounds.length} within ${quietElections * longest} ms`,
         );
+      if (allRounds.length >= quietElections / 2)
+        throw noEvidence('n1 called elections, but the lab had sent its heartbeats late');
     },
   },
   'silence-brings-election': {

@@ -4,7 +4,7 @@ import { entryFor } from '../commands.ts';
 import { allAnswered, allLost, lostTo, onlyAppendsTo } from '../fates.ts';
 import { emptyLog, follow, hearHeartbeats } from '../moves.ts';
 import * as must from '../must.ts';
-import { RuleBreach } from '../outcome.ts';
+import { RuleBreach, noEvidence } from '../outcome.ts';
 import type { WrittenQuestions } from '../question.ts';
 
 const stepDownElections = 4;
@@ -128,8 +128,9 @@ export const leaders: WrittenQuestions = {
       await scene.commit('y', 'one');
       const { type } = await late;
       // A leader that nobody acknowledged anything may have been replaced, and the write with it.
-      if (type !== 'fail' && scene.peers.latestLog.last.term === term)
-        await must.hold(scene, 'x', 'two', 'which is committed, late as it was');
+      if (type === 'fail' || scene.peers.latestLog.last.term !== term)
+        throw noEvidence('n1 lost its leadership, or rejected the write, before it could be committed');
+      await must.hold(scene, 'x', 'two', 'which is committed, late as it was');
     },
   },
   'writes-need-no-heartbeat': {
@@ -172,11 +173,12 @@ export const leaders: WrittenQuestions = {
           .slice(since)
           .flatMap(({ to, call }) => (to === 'n5' && isAppend(call) ? endOf(call) : [])),
       );
-      if (Math.min(heartbeats, portions.size) > entriesBehind / 2 && !scene.time.wasBusy)
-        throw new RuleBreach(
-          `the ${entriesBehind} entries that n5 lacks, as fast as it takes them`,
-          `n1 needs the time of ${heartbeats} heartbeats for them`,
-        );
+      if (Math.min(heartbeats, portions.size) <= entriesBehind / 2) return;
+      if (scene.time.wasBusy) throw noEvidence('n5 caught up slowly, but the machine was overloaded');
+      throw new RuleBreach(
+        `the ${entriesBehind} entries that n5 lacks, as fast as it takes them`,
+        `n1 needs the time of ${heartbeats} heartbeats for them`,
+      );
     },
   },
   'minority-does-not-matter': {

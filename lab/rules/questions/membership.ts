@@ -2,11 +2,12 @@
 import type { Call, Configuration, LogEntry } from '../../history/rpc.ts';
 import type { NodeId } from '../../links/links.ts';
 import { isAppend, isCampaign, ownConfigurationsIn } from '../calls.ts';
+import { changesMembership } from '../controls.ts';
 import { allAnswered, allLost, lostTo, onlyAppendsTo, onlyVotesOf } from '../fates.ts';
 import { changeMembers, commitChange, five, four, replicateConfiguration } from '../members.ts';
-import { callsElection, campaigns, follow, restartAlone, voteRequest } from '../moves.ts';
+import { callsElection, campaigns, follow, getVote, restartAlone, voteRequest } from '../moves.ts';
 import * as must from '../must.ts';
-import { RuleBreach, notApplicable, NotSetUp } from '../outcome.ts';
+import { RuleBreach, noEvidence, notApplicable, NotSetUp } from '../outcome.ts';
 import { needing, type WrittenQuestions } from '../question.ts';
 import type { Scene } from '../scene.ts';
 
@@ -44,6 +45,8 @@ export const membership: WrittenQuestions = needing(['membership'], {
           'no change yet',
           `n1 begins a change with entry ${begun}, and no entry of term ${term} is committed`,
         );
+      await scene.served(() => scene.client.write('y', 'one'));
+      await changesMembership(scene);
     },
   },
   'one-change-at-a-time': {
@@ -142,7 +145,10 @@ export const membership: WrittenQuestions = needing(['membership'], {
       scene.peers.fate = lostTo(newcomer);
       await changeMembers(scene, 2 * scene.settings.electionMs[1], [...five, newcomer]);
       const early = [...sentConfigurations(scene, term)].find(([, { voters }]) => voters.includes(newcomer));
-      if (early === undefined) return;
+      if (early === undefined) {
+        if (scene.peers.heard.some(({ to }) => to === newcomer)) return;
+        throw noEvidence(`n1 did not begin to add ${newcomer}: it sent it nothing`);
+      }
       if (scene.cluster.promotesLearners === true)
         throw notApplicable('its operators decide when a learner begins to vote');
       throw new RuleBreach(
@@ -162,6 +168,7 @@ export const membership: WrittenQuestions = needing(['membership'], {
       const request = voteRequest(leader.term + 1, leader.log.last);
       const answer = await scene.peers.call('n3', request, scene.settings.electionMs[0]);
       must.notVote(answer, 'while its leader n2 sends heartbeats');
+      await getVote(scene, 'n4');
     },
   },
   'removed-leader-leaves': {

@@ -1,12 +1,11 @@
 /** Snapshots that the node takes, and sends to others (Raft §7). */
-import { statusSchema } from '../../history/history.ts';
 import type { Call } from '../../history/rpc.ts';
-import { parseJson } from '../../parse-json.ts';
+import { takesSnapshot } from '../controls.ts';
 import { allAnswered, allLost, lostTo, once } from '../fates.ts';
 import { five } from '../members.ts';
 import { emptyLog, restartAlone } from '../moves.ts';
 import * as must from '../must.ts';
-import { RuleBreach } from '../outcome.ts';
+import { RuleBreach, notApplicable } from '../outcome.ts';
 import type { PlayedLeader } from '../played-leader.ts';
 import type { WrittenQuestions } from '../question.ts';
 import type { Scene } from '../scene.ts';
@@ -56,6 +55,8 @@ export const ownSnapshots: WrittenQuestions = {
         `a snapshot, or the entries from ${end + 1} on`,
         `n1 sent neither to n5 for ${scene.time.patienceMs} ms`,
       ]);
+      if (scene.peers.follower('n5').installed === undefined)
+        throw notApplicable('n1 kept the entries that n5 lacked, and sent these');
     },
   },
   'lost-snapshot-sent-again': {
@@ -82,7 +83,8 @@ export const ownSnapshots: WrittenQuestions = {
     cluster: { snapshotEntries: 8 },
     async ask(scene) {
       const { leader, call } = await hearSnapshot(scene);
-      if (call.type !== 'InstallSnapshot' || call.lastIncludedIndex > leader.lastIndex) return;
+      if (call.type !== 'InstallSnapshot' || call.lastIncludedIndex > leader.lastIndex)
+        throw notApplicable('the snapshot of n1 ends with an entry of its own term');
       if (call.lastIncludedTerm !== leader.term)
         throw new RuleBreach(
           `the term ${leader.term} of entry ${call.lastIncludedIndex}`,
@@ -102,6 +104,7 @@ export const ownSnapshots: WrittenQuestions = {
       const joint = { voters: five.slice(0, 3), learners: [], joint: { outgoing: five } };
       leader.append({ term: leader.term, configuration: joint });
       await fillLog(scene, leader);
+      await takesSnapshot(scene);
       scene.leaveAlone();
       // Elected, it would rightly go on to the next configuration.
       scene.peers.fate = allLost;
@@ -117,6 +120,7 @@ export const ownSnapshots: WrittenQuestions = {
     cluster: { snapshotEntries: 8, powerCuts: true },
     async ask(scene) {
       await fillLog(scene, scene.lead('n2').writeOnce());
+      await takesSnapshot(scene);
       await restartAlone(scene);
       await scene.letLeadAndCommit('x', 'two');
       await scene.commit('x', 'once', 'c1/1');
@@ -134,9 +138,11 @@ export const ownSnapshots: WrittenQuestions = {
       const leader = scene.lead('n2');
       await fillLog(scene, leader);
       await leader.write('y', 'one', 'two').commit();
-      const { body } = await scene.client.operate('GET', '/status');
-      const end =
-        statusSchema.pick({ snapshotIndex: true }).safeParse(parseJson(body)).data?.snapshotIndex ?? 0;
+      const end = await takesSnapshot(scene);
+      if (end === 0)
+        scene.evidence.noteGap(
+          notApplicable('n1 does not say where its snapshot ends', 'Report snapshotIndex in /status.'),
+        );
       for (const [at, peer] of ['n3', 'n4', 'n5'].entries())
         scene.peers.follower(peer).log.clear(leader.log.since(1).slice(0, end - 1 + at));
       const term = await scene.letLead();
@@ -156,6 +162,7 @@ export const ownSnapshots: WrittenQuestions = {
     async ask(scene) {
       const leader = scene.lead('n2');
       await fillLog(scene, leader);
+      await takesSnapshot(scene);
       await leader.write('y', 'one').replicate();
       const first = scene.commands.first.length + 1;
       await leader.send(first, first + 1);
@@ -174,6 +181,7 @@ export const ownSnapshots: WrittenQuestions = {
       }
       await leader.replicateCommitted();
       await scene.time.wait(2 * scene.heartbeatMs);
+      await takesSnapshot(scene);
       await restartAlone(scene);
       await scene.letLeadAndCommit('z', 'one');
       await must.hold(scene, 'x', 'two', 'the last committed write before the restart');

@@ -5,7 +5,7 @@ import { allAnswered, allLost } from '../fates.ts';
 import { commitChange } from '../members.ts';
 import { hastyAnswer } from '../moves.ts';
 import * as must from '../must.ts';
-import { RuleBreach, notApplicable } from '../outcome.ts';
+import { RuleBreach, noEvidence, notApplicable } from '../outcome.ts';
 import type { WrittenQuestions } from '../question.ts';
 import type { Scene } from '../scene.ts';
 import { afterLeasesMs, depose, followUnawares, wide } from './reads.ts';
@@ -69,7 +69,8 @@ export const readIndexes: WrittenQuestions = {
       scene.peers.release();
       await first;
       const named = await second;
-      if (named !== undefined && named < index)
+      if (named === undefined) throw noEvidence('n1 named no read index for the second request');
+      if (named < index)
         throw new RuleBreach(`an index from ${index} on, where x = two is committed`, `n1 names ${named}`);
     },
   },

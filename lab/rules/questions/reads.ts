@@ -2,14 +2,15 @@
 import type { NodeId } from '../../links/links.ts';
 import type { Outcome } from '../../run/client/outcome.ts';
 import { carriesEntries, isAppend, isHeartbeat } from '../calls.ts';
+import { servesReads } from '../controls.ts';
 import { allAnswered, onlyAppendsTo } from '../fates.ts';
 import { replicateConfiguration } from '../members.ts';
 import { follow, hastyAnswer, hearHeartbeats, tellsToLead } from '../moves.ts';
 import * as must from '../must.ts';
-import { RuleBreach, notApplicable } from '../outcome.ts';
+import { RuleBreach, noEvidence, notApplicable } from '../outcome.ts';
 import type { PlayedLeader } from '../played-leader.ts';
 import type { WrittenQuestions } from '../question.ts';
-import { outcomeInWords, valueIn } from '../scene-client.ts';
+import { outcomeInWords, valueIn, wasSent } from '../scene-client.ts';
 import { realNode } from '../scene-settings.ts';
 import type { Scene } from '../scene.ts';
 
@@ -32,11 +33,17 @@ export async function depose(
   scene.judge.event('n2 is elected by the others, and x = two is committed');
 }
 
-/** Throws `RuleBreach` if the node answers x = one, although x = two was committed since. */
-async function mustNotReadOld(scene: Scene, why: string): Promise<void> {
+/** Throws `RuleBreach` if the node returns an earlier value of x, although x = two was committed since. */
+async function mustNotReadOld(
+  scene: Scene,
+  why: string,
+  earlier: readonly (string | null)[] = ['one', null],
+): Promise<void> {
   const outcome = await hastyAnswer(scene, scene.client.read('x'), readMs);
-  if (valueIn(outcome) === 'one')
-    throw new RuleBreach('no answer, or the value two', `n1 answers "one" ${why}`);
+  const value = valueIn(outcome);
+  if (value !== undefined && earlier.includes(value))
+    throw new RuleBreach('no answer, or the value two', `n1 answers ${JSON.stringify(value)} ${why}`);
+  if (!wasSent(outcome)) scene.evidence.noteGap(noEvidence('n1 did not accept the connection of the read'));
 }
 
 /** The followers' answers to earlier heartbeats arrive while the read waits. */
@@ -45,6 +52,7 @@ async function mustNotCountOldAnswers(scene: Scene): Promise<void> {
     mustNotReadOld(scene, 'by answers that were given before the read came'),
     scene.time.wait(scene.heartbeatMs / 2).then(() => scene.peers.release()),
   ]);
+  await servesReads(scene);
 }
 
 export const reads: WrittenQuestions = {
@@ -58,6 +66,7 @@ export const reads: WrittenQuestions = {
       await scene.letLeadAndCommit('x', 'one');
       await depose(scene);
       await mustNotReadOld(scene, 'although it was deposed, and x = two was written');
+      await servesReads(scene);
     },
   },
   'old-answers-confirm-nothing': {
@@ -115,6 +124,7 @@ export const reads: WrittenQuestions = {
         mustNotReadOld(scene, 'as it wakes, although it was deposed, and x = two was written'),
         wakes(),
       ]);
+      await servesReads(scene);
     },
   },
   'learners-confirm-nothing': {
@@ -132,6 +142,7 @@ export const reads: WrittenQuestions = {
       await mustNotReadOld(scene, why);
       const written = await hastyAnswer(scene, scene.client.write('y', 'two'));
       must.notAcknowledge(written, why, 'committed-on-quorum');
+      await servesReads(scene);
     },
   },
   'later-reads-wait-for-themselves': {
@@ -168,6 +179,7 @@ export const reads: WrittenQuestions = {
           `n1 answers one of them, and another with ${outcomeInWords(refused)}`,
           'leader-serves',
         );
+      if (refused !== undefined) throw noEvidence(`n1 did not serve the reads (${outcomeInWords(refused)})`);
     },
   },
   'no-read-before-own-entry': {
@@ -181,6 +193,7 @@ export const reads: WrittenQuestions = {
       scene.peers.fate = onlyAppendsTo();
       await scene.letLead();
       await mustNotReadOld(scene, 'although x = two was committed before it was elected');
+      await servesReads(scene);
     },
   },
   'follower-does-not-read-alone': {
@@ -228,7 +241,7 @@ export const reads: WrittenQuestions = {
       // The node knows its new leader, and has none of its entries.
       await leader.send(0, 0);
       await Promise.all([
-        mustNotReadOld(scene, 'which n2 never committed; n3 has another entry in that place'),
+        mustNotReadOld(scene, 'which n2 never committed; n3 has another entry in that place', ['one']),
         asksForReadIndex(scene),
       ]);
     },

@@ -1,7 +1,7 @@
 /** A snapshot comes in pieces, and something happens between two of them (Raft, figure 13). */
 import { forgetLeader } from '../moves.ts';
 import * as must from '../must.ts';
-import { RuleBreach, NotSetUp } from '../outcome.ts';
+import { RuleBreach, notApplicable, NotSetUp } from '../outcome.ts';
 import { needing, type WrittenQuestions } from '../question.ts';
 import {
   install,
@@ -56,8 +56,9 @@ export const snapshotPieces: WrittenQuestions = needing(['snapshot'], {
       const answer = await scene.time.repeated(() => sendSnapshot(scene, leader));
       if (answer === undefined)
         throw new RuleBreach(`an answer to ${leader.name}, which still leads`, 'n1 gives none');
-      // Without pre-votes it is in a later term by now.
-      if (answer.term === leader.term) await mustGoOn(leader, 'after a snapshot that came slowly');
+      if (answer.term !== leader.term)
+        throw notApplicable('n1 asks for no pre-votes, so its time-out has ended the term of its leader');
+      await mustGoOn(leader, 'after a snapshot that came slowly');
     },
   },
   'snapshot-begins-anew-after-restart': {

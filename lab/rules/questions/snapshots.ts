@@ -4,7 +4,7 @@ import { allLost } from '../fates.ts';
 import { four } from '../members.ts';
 import { askForVote, emptyLog, forgetLeader, getVote } from '../moves.ts';
 import * as must from '../must.ts';
-import { RuleBreach } from '../outcome.ts';
+import { RuleBreach, noEvidence } from '../outcome.ts';
 import { needing, type WrittenQuestions } from '../question.ts';
 import {
   install,
@@ -108,8 +108,10 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
       await sendSnapshot(scene, leader, 1);
       // The leader's heartbeats would tell the node the term again.
       scene.leaveAlone();
-      await scene.time.within(sendSnapshot(scene, leader), scene.settings.electionMs[0]);
+      const installing = sendSnapshot(scene, leader);
+      await scene.time.within(installing, scene.settings.electionMs[0]);
       await askForVote(scene, 'n3', leader.term - 1, leader.log.last);
+      if ((await installing) === undefined) throw noEvidence('n1 did not respond to the snapshot');
     },
   },
   'snapshot-counts-for-votes': {

@@ -2,11 +2,12 @@
 import type { Answer } from '../../history/rpc.ts';
 import type { NodeId } from '../../links/links.ts';
 import { carriesEntries, isPreVote, isVoteRequest } from '../calls.ts';
+import { transfersLeadership } from '../controls.ts';
 import { lostTo } from '../fates.ts';
-import { changeMembers, commitChange, four } from '../members.ts';
+import { commitChange, four, insistOnMembers } from '../members.ts';
 import { askForVote, follow, handsOver, tellsToLead } from '../moves.ts';
 import * as must from '../must.ts';
-import { RuleBreach } from '../outcome.ts';
+import { RuleBreach, noEvidence } from '../outcome.ts';
 import { needing, type WrittenQuestions } from '../question.ts';
 import type { Scene } from '../scene.ts';
 
@@ -65,6 +66,7 @@ export const transfers: WrittenQuestions = needing(['transfer'], {
       scene.peers.fate = (to, call) => (to === 'n3' && carriesEntries(call) ? 'lost' : 'answered');
       await scene.client.write('x', 'one');
       await mustNotHandOver(scene, 'n3', `which lacks entry ${scene.peers.latestLog.last.index}`);
+      await transfersLeadership(scene);
     },
   },
   'hands-over-to-voter': {
@@ -77,6 +79,7 @@ export const transfers: WrittenQuestions = needing(['transfer'], {
       await commitChange(scene, 'removes n5', four);
       await mustNotHandOver(scene, 'n5', 'which was removed');
       await mustNotHandOver(scene, 'n5', 'when n3 is to lead', 'n3');
+      await transfersLeadership(scene);
     },
   },
   'serves-after-successor-left': {
@@ -89,8 +92,9 @@ export const transfers: WrittenQuestions = needing(['transfer'], {
       await scene.letLeadAndCommit();
       scene.peers.fate = lostTo('n5');
       await scene.time.within(scene.client.askToHandOver('n5'), 2 * scene.settings.electionMs[1]);
-      await changeMembers(scene, scene.time.patienceMs, four);
+      const status = await insistOnMembers(scene, four);
       await must.serve(scene, 'since n5, which was to lead, is removed');
+      if (status !== 200) throw noEvidence(`n1 did not remove n5 (${status ?? 'no response'})`);
     },
   },
 });

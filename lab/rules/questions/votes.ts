@@ -21,7 +21,7 @@ import {
   waitedMs,
 } from '../moves.ts';
 import * as must from '../must.ts';
-import { RuleBreach, notApplicable } from '../outcome.ts';
+import { RuleBreach, noEvidence, notApplicable } from '../outcome.ts';
 import type { WrittenQuestions } from '../question.ts';
 import type { Scene } from '../scene.ts';
 
@@ -80,6 +80,7 @@ export const votes: WrittenQuestions = {
     async ask(scene) {
       const lose = async (): Promise<number> => leadAndLeave(scene, (await campaigns(scene)).term);
       await askForVoteIn(scene, lose, candidatesInTurn, { pauseMs: scene.heartbeatMs });
+      await getVote(scene, 'n4');
     },
   },
   'vote-given-again': {
@@ -94,6 +95,7 @@ export const votes: WrittenQuestions = {
           'the vote again, since the first answer may have been lost',
           `n1 answers ${answerInWords(answer)}`,
         );
+      if (answer === undefined) throw noEvidence('n1 did not respond to the repeated request in time');
     },
   },
   'newer-last-term-wins': {
@@ -156,6 +158,10 @@ export const votes: WrittenQuestions = {
       const { index, term } = await withTwoEntries(scene);
       const answer = await askForPreVote(scene, { index: index - 1, term });
       must.notVote(answer, 'whose log lacks an entry, before its election');
+      const givesPreVote = async (): Promise<boolean> =>
+        (await askForPreVote(scene, { index, term }))?.voteGranted === true;
+      if (!(await scene.time.succeeds(givesPreVote)))
+        throw noEvidence('n1 gives no pre-vote to a candidate with an equal log either');
     },
   },
   'candidate-gives-pre-votes': {
@@ -167,13 +173,16 @@ export const votes: WrittenQuestions = {
       await requirePreVotes(scene);
       const last = await withTwoEntries(scene);
       scene.peers.fate = (_, call) => (isPreVote(call) ? 'answered' : 'lost');
-      const isGranted = await scene.time.succeeds(async () => {
+      const response = await scene.time.repeated(async () => {
         const { term } = await callsElection(scene);
         const answer = await askForPreVote(scene, last, term);
+        if (answer?.voteGranted === true) return 'granted';
         // On a busy machine the node may be in a later term by now.
-        return answer?.voteGranted === true || (answer?.term ?? 0) > term;
+        return (answer?.term ?? 0) > term ? 'too-late' : undefined;
       });
-      if (!isGranted) throw new RuleBreach('a pre-vote for n3, whose log is the same', 'n1 gives none');
+      if (response === undefined)
+        throw new RuleBreach('a pre-vote for n3, whose log is the same', 'n1 gives none');
+      if (response === 'too-late') throw noEvidence('n1 was in a later term when the request arrived');
     },
   },
   'pre-votes-keep-nobody-quiet': {

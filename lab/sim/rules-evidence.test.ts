@@ -1,0 +1,193 @@
+/** No test case passes without evidence: a node that does nothing, or a machine that injects nothing, gets no pass. */
+import { describe, expect, test } from '@jest/globals';
+import type { Message } from '@raft-lab/node/core/messages.ts';
+import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
+import { hears, says } from '@raft-lab/node/mutants/wrong-core.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import { LabError } from '../lab-error.ts';
+import { mutantNamed } from '../mutants.ts';
+import { exitCodeOf } from '../rules/answers.ts';
+import type { RuleAnswer } from '../rules/ask-question.ts';
+import { ask } from '../rules/ask.ts';
+import { needsDiskFaults, type Question } from '../rules/question.ts';
+import { chosenQuestions, questions } from '../rules/questions/questions.ts';
+import type { EndpointRequest } from '../systems/endpoint.ts';
+import { loneSimulatedNode } from './rules.ts';
+import { withoutRoot } from './testdata/without-root.ts';
+
+interface Setup {
+  readonly mutant?: Mutant;
+  readonly change?: (cluster: Cluster) => Cluster;
+  readonly labSyncsWrites?: boolean;
+}
+
+async function run(cases: readonly Question[], { mutant, change, labSyncsWrites }: Setup) {
+  const openSimulated = loneSimulatedNode({ seed: 1, mutant });
+  const open: typeof openSimulated = async (settings) => {
+    const cluster = await openSimulated(settings);
+    return change?.(cluster) ?? cluster;
+  };
+  const answers: RuleAnswer[] = [];
+  for await (const answer of ask({ questions: cases, open, labSyncsWrites })) answers.push(answer);
+  return answers;
+}
+
+const namesOf = (answers: readonly RuleAnswer[], outcome: RuleAnswer['outcome']): string[] =>
+  answers.flatMap((answer) => (answer.outcome === outcome ? answer.question.name : [])).toSorted();
+const named = (...names: readonly string[]): Question[] => names.flatMap((name) => chosenQuestions(name));
+
+/** What a node stops doing once a test case begins. The lab learns its commands before, so that every case runs. */
+interface Defect {
+  /** Changes a message of the node; null drops it. */
+  readonly sends?: (message: Message) => Message | null;
+  /** From such a message on, the node handles none. */
+  readonly hangsAt?: (message: Message, term: number) => boolean;
+  readonly rejects?: (request: EndpointRequest) => boolean;
+}
+
+const unsupported = { status: 501, headers: {}, body: '{"type":"unsupported"}' };
+
+function runWithDefect(cases: readonly Question[], { sends, hangsAt, rejects }: Defect) {
+  let [isActive, hangs] = [false, false];
+  const parts =
+    hangsAt === undefined
+      ? says((outgoing) => {
+          const message = isActive && sends !== undefined ? sends(outgoing.message) : outgoing.message;
+          return message && { ...outgoing, message };
+        })
+      : hears((message, node) => {
+          hangs ||= isActive && hangsAt(message, node.status.term);
+          return hangs ? null : message;
+        });
+  const change = (cluster: Cluster): Cluster => {
+    const endpoint = cluster.endpoint.bind(cluster);
+    cluster.endpoint = (node, entrance) => ({
+      send: (request) =>
+        isActive && rejects?.(request) === true
+          ? Promise.resolve(unsupported)
+          : endpoint(node, entrance).send(request),
+    });
+    return cluster;
+  };
+  const activating = cases.map((question): Question => ({
+    ...question,
+    ask(scene) {
+      [isActive, hangs] = [true, false];
+      // A shorter wait for what never comes keeps this test fast.
+      Object.assign(scene.time, { patienceMs: 3 * scene.settings.electionMs[1] });
+      return question.ask(scene);
+    },
+  }));
+  return run(activating, { mutant: { name: 'defective', parts }, change });
+}
+
+function refusal(message: Message): Message | null {
+  if (message.kind === 'vote') return { ...message, granted: false };
+  return message.kind === 'append-reject' || message.kind === 'stale' ? message : null;
+}
+
+describe('no test case passes for a node that', () => {
+  const allButStatus = ({ path }: EndpointRequest): boolean => path !== '/status';
+
+  test.each<[string, Defect]>([
+    ['serves /status, and sends nothing to its peers', { sends: () => null, rejects: allButStatus }],
+    ['refuses everything', { sends: refusal, rejects: allButStatus }],
+  ])('%s', async (_, defect) => {
+    const answers = await runWithDefect(questions, defect);
+    expect(answers).toHaveLength(questions.length);
+    expect(namesOf(answers, 'kept')).toEqual([]);
+  });
+});
+
+test.each<[string, Defect, readonly string[]]>([
+  [
+    'hangs at a message of an earlier term',
+    { hangsAt: (message, term) => 'term' in message && message.term < term },
+    ['old-leader-refused', 'snapshot-of-old-leader-refused'],
+  ],
+  [
+    'never votes',
+    { sends: (message) => (message.kind === 'vote' ? { ...message, granted: false } : message) },
+    [
+      ...['vote-waits-for-disk', 'leader-defended', 'pre-vote-for-newer-logs'],
+      ...['candidate-votes-for-itself-only', 'own-vote-remembered-under-a-leader'],
+    ],
+  ],
+  [
+    'acknowledges no entry',
+    { sends: (message) => (message.kind === 'append-ack' && message.matched > 0 ? null : message) },
+    ['acknowledgement-waits-for-disk', 'refused-write-not-acknowledged'],
+  ],
+  [
+    'serves no reads',
+    { rejects: ({ method, path }) => method === 'GET' && path.startsWith('/registers/') },
+    [
+      ...['read-confirms-leadership', 'old-answers-confirm-nothing', 'old-answers-end-with-leadership'],
+      ...['sleeper-reads-nothing-old', 'learners-confirm-nothing', 'no-read-before-own-entry'],
+      'later-reads-wait-for-themselves',
+    ],
+  ],
+  [
+    'rejects every membership change',
+    { rejects: ({ method, path }) => method === 'PUT' && path === '/membership' },
+    ['change-needs-own-entry', 'newcomer-catches-up-first', 'serves-after-successor-left'],
+  ],
+  [
+    'rejects every leadership transfer',
+    { rejects: ({ path }) => path === '/leader' },
+    ['hands-over-whole-log', 'hands-over-to-voter'],
+  ],
+])('a node that %s passes no test case that depends on it', async (_, defect, names) => {
+  const cases = questions.filter(({ name }) => names.includes(name));
+  expect(cases).toHaveLength(names.length);
+  expect(namesOf(await runWithDefect(cases, defect), 'kept')).toEqual([]);
+});
+
+test('a node that takes no snapshot passes no test case about its own snapshots', async () => {
+  const cases = named(
+    ...['lagging-follower-brought-back', 'snapshot-keeps-configuration', 'own-snapshot-keeps-sessions'],
+    ...['followers-at-snapshot-end-go-on', 'entries-behind-own-snapshot-stay'],
+    'own-snapshot-and-log-make-state',
+  ).map((question) => ({ ...question, cluster: { ...question.cluster, snapshotEntries: 1_000 } }));
+  const answers = await runWithDefect(cases, { rejects: ({ path }) => path === '/snapshot' });
+  expect(namesOf(answers, 'not-asked')).toEqual(cases.map(({ name }) => name).toSorted());
+});
+
+describe('on a machine without disk faults', () => {
+  const withDisks = questions.filter(({ cluster }) => cluster?.powerCuts === true);
+  const needing = (labSyncsWrites: boolean): string[] =>
+    questions.flatMap((one) => (needsDiskFaults(one, labSyncsWrites) ? one.name : [])).toSorted();
+
+  test('a node that never flushes passes no test case that needs one', async () => {
+    const answers = await run(withDisks, { mutant: mutantNamed('never-flushes'), change: withoutRoot });
+    expect(namesOf(answers, 'not-asked')).toEqual(needing(false));
+    expect(namesOf(answers, 'kept')).toEqual([]);
+    for (const answer of answers)
+      expect(answer).toMatchObject({
+        skipCause: 'disk-faults',
+        skipped: { reason: expect.stringContaining('no root'), remedy: expect.stringContaining('root') },
+      });
+    expect(exitCodeOf(answers)).toBe(3);
+  });
+
+  test('a node that loses its vote in a kill still fails', async () => {
+    const setup = { mutant: mutantNamed('forgets-vote'), change: withoutRoot };
+    expect(await run(named('vote-survives-restart'), setup)).toMatchObject([{ outcome: 'broken' }]);
+  });
+
+  test('a kill replaces a power cut if the lab does the flush, but not a disk that stalls', async () => {
+    const answers = await run(withDisks, { change: withoutRoot, labSyncsWrites: true });
+    expect(namesOf(answers, 'not-asked')).toEqual(needing(true));
+    expect(answers.find(({ question }) => question.name === 'log-survives-restart')).toMatchObject({
+      outcome: 'kept',
+      examined: { kills: 1 },
+    });
+  });
+});
+
+test('peers that cannot be simulated are a failure of the lab', async () => {
+  const error = new LabError('environment', 'the peers cannot listen');
+  const change = (cluster: Cluster): Cluster =>
+    Object.assign(cluster, { playPeers: () => Promise.reject(error) });
+  await expect(run(named('one-vote'), { change })).rejects.toBe(error);
+});
