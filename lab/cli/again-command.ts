@@ -1,9 +1,14 @@
+import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { chooseNode, requireReadable } from '../course/choose-node.ts';
+import { usage } from '../lab-error.ts';
+import { openOutputFile } from '../open-output-file.ts';
 import { replaceFile } from '../replace-file.ts';
 import { NodeNotAskable } from '../rules/learn-from.ts';
 import { clusterToAsk } from '../rules/ask-node.ts';
 import { renderNotAskable } from '../rules/render-answers.ts';
+import { absentPeers } from '../small-test/absent-peers.ts';
+import { questionNamed } from '../small-test/ask-again.ts';
 import { playAgain, timesUsual } from '../small-test/play-again.ts';
 import {
   exitCodeOfPlays,
@@ -14,13 +19,14 @@ import {
 } from '../small-test/render.ts';
 import { readSmallTest, type SmallTest } from '../small-test/small-test.ts';
 import type { Play } from '../small-test/runner.ts';
-import { chosenNode } from './chosen-node.ts';
+import { chosenNode, type NamedNode } from './chosen-node.ts';
 import { interruptSignal } from './interrupt.ts';
-import { numberOption } from './option-values.ts';
+import { clusterOption, numberOption } from './option-values.ts';
 import { addNodeOptions, addSpeaksOption, type NodeOptions } from './run-options.ts';
 import { say } from './say.ts';
 
 interface AgainOptions extends NodeOptions {
+  readonly cluster: 'auto' | 'docker' | 'process';
   readonly times: number;
   readonly junit?: string;
 }
@@ -32,36 +38,49 @@ export function defineAgain(command: Command, finish: (exitCode: number) => void
     .addOption(
       numberOption('--times <count>', 'how often each is played, side by side', [1, 100], timesUsual),
     )
+    .addOption(clusterOption())
     .option('--junit <file>', 'write the results for a CI system as well')
     .action(async (files: readonly string[], options: AgainOptions) => finish(await again(files, options)));
 }
 
 async function again(files: readonly string[], options: AgainOptions): Promise<number> {
   // A mistake in the last file shows before the first is played.
-  const tests = await Promise.all(files.map(async (file) => ({ file, test: await readSmallTest(file) })));
+  const tests = await Promise.all(files.map((file) => prepare(file, options)));
+  const { junit } = options;
+  if (junit !== undefined && files.some((file) => resolve(file) === resolve(junit)))
+    throw usage(`--junit would overwrite the small test ${junit}. Name another file.`);
+  if (junit !== undefined) await openOutputFile(junit, '--junit');
   using interrupt = interruptSignal();
   const played: PlayedFile[] = [];
-  for (const { file, test } of tests) {
+  for (const { file, test, node } of tests) {
     process.stdout.write(`${file}\n${renderSteps(test)}\n`);
+    for (const { message } of absentPeers(test.voters, test.steps)) say(`Note: ${message}.`);
+    if (node.notice !== undefined) say(node.notice);
     const began = performance.now();
-    const play = await playFile(file, test, options, interrupt.signal);
+    const play = await playFile(test, node, options, interrupt.signal);
     const ms = performance.now() - began;
     played.push({ file, play, ms });
     process.stdout.write(`${renderPlay(play, ms)}\n`);
     if (interrupt.signal.aborted) break;
   }
-  if (options.junit !== undefined) await replaceFile(options.junit, playsToJunit(played));
+  if (junit !== undefined)
+    await replaceFile(junit, playsToJunit(played), 'Make room, or name another place with --junit.');
   return exitCodeOfPlays(played);
 }
 
+async function prepare(file: string, options: AgainOptions) {
+  const test = await readSmallTest(file);
+  for (const step of test.steps) if (step.do === 'question') questionNamed(step.name);
+  return { file, test, node: chosenNode(file, test.node, options) };
+}
+
 async function playFile(
-  file: string,
   test: SmallTest,
-  { times, ...options }: AgainOptions,
+  { choice, env }: NamedNode,
+  { times, cluster }: AgainOptions,
   signal: AbortSignal,
 ): Promise<Play> {
-  const { choice, env } = chosenNode(file, test.node, options);
-  const node = await chooseNode({ ...choice, cluster: clusterToAsk(choice.image) }, say, signal);
+  const node = await chooseNode({ ...choice, cluster: clusterToAsk(choice.image, cluster) }, say, signal);
   requireReadable(node);
   try {
     return await playAgain(test, { ...node, env }, { times, signal });

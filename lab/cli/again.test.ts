@@ -1,8 +1,9 @@
 /** Small tests from the command line, played to real processes. */
-import { readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test as inTurn } from '@jest/globals';
 import { smallTest, writeSmallTest } from '../small-test/small-test.ts';
+import { nodeRecord } from '../stored-run/node-record.ts';
 import { brief, directory, folder, latest, raftLab } from './testdata/command-line.ts';
 
 const test = inTurn.concurrent;
@@ -43,6 +44,50 @@ test('a file that names no node, and one of another format, are refused', async 
   await writeFile(other, '{}');
   const refused = await raftLab(['again', other]);
   expect(refused).toMatchObject({ exitCode: 64, stderr: expect.stringContaining('is no small test') });
+});
+
+test('a file from another machine is refused with the way out, and its command is shown before it runs', async () => {
+  const withNodeIn = async (name: string, place: string): ReturnType<typeof raftLab> => {
+    const file = join(directory, name);
+    const node = nodeRecord({ cmd: 'no-such-program --flag', directory: place }, { kind: 'process' }, {});
+    await writeSmallTest(file, { ...forgotten, node });
+    return raftLab(['again', file]);
+  };
+  const elsewhere = join(directory, 'elsewhere');
+  expect(await withNodeIn('foreign.json', elsewhere)).toMatchObject({
+    exitCode: 64,
+    stderr: expect.stringContaining(`${elsewhere}, which is not here; name yours with --cmd`),
+  });
+  expect((await withNodeIn('local.json', directory)).stderr).toContain('no-such-program --flag');
+});
+
+test('a place that cannot take the results is refused before any node starts', async () => {
+  const cwd = await folder();
+  await writeFile(join(cwd, 'file'), '');
+  await mkdir(join(cwd, 'out/rules.json'), { recursive: true });
+  await writeSmallTest(join(cwd, 'test.json'), forgotten);
+  const failed = { name: 'one-vote', outcome: 'broken', isAdvice: false };
+  await writeFile(join(cwd, 'rules.json'), JSON.stringify({ answers: [failed] }));
+  for (const args of [
+    ['rules', '--out', 'file'],
+    ['rules', '--out', 'out'],
+    ['again', 'test.json', '--junit', 'file/junit.xml'],
+    ['again', 'test.json', '--junit', 'out'],
+    ['shrink', '.', '--out', 'out'],
+  ])
+    expect(await raftLab([...args, '--cmd', 'no-such-program'], cwd)).toMatchObject({
+      exitCode: 64,
+      stdout: '',
+      stderr: expect.stringMatching(new RegExp(`nothing can be kept in .* with ${args.at(-2)}`)),
+    });
+});
+
+test('the results of a node that does not start replace those of the run before', async () => {
+  const cwd = await folder();
+  await writeFile(join(cwd, 'junit.xml'), 'an earlier pass');
+  const { exitCode } = await raftLab(['rules', '--only', 'one-vote', '--cmd', 'false', '--out', '.'], cwd);
+  expect(exitCode).toBe(3);
+  expect(await readFile(join(cwd, 'junit.xml'), 'utf8')).toContain('errors="1"');
 });
 
 test(

@@ -6,6 +6,7 @@ import { chooseNode, requireReadable } from '../course/choose-node.ts';
 import { readHistory } from '../history/read-history.ts';
 import { labCommand } from '../lab-command.ts';
 import { usage } from '../lab-error.ts';
+import { openOutputFile } from '../open-output-file.ts';
 import { parseJson } from '../parse-json.ts';
 import { readText } from '../read-text.ts';
 import { shellWord } from '../shell-word.ts';
@@ -20,11 +21,12 @@ import { nodeRecord, readNodeRecord } from '../stored-run/node-record.ts';
 import { judgeStored } from '../stored-run/stored-run.ts';
 import { chosenNode } from './chosen-node.ts';
 import { interruptSignal } from './interrupt.ts';
-import { duration } from './option-values.ts';
+import { clusterOption, duration } from './option-values.ts';
 import { addNodeOptions, addSpeaksOption, type NodeOptions } from './run-options.ts';
 import { say } from './say.ts';
 
 interface ShrinkOptions extends NodeOptions {
+  readonly cluster: 'auto' | 'docker' | 'process';
   readonly out: string;
   readonly for: number;
 }
@@ -40,6 +42,7 @@ export function defineShrink(command: Command, finish: (exitCode: number) => voi
       'shrink it with',
     ),
   )
+    .addOption(clusterOption())
     .option('--out <file>', 'the small test', 'my-bug.json')
     .addOption(
       new Option('--for <time>', 'give up after 30s, 5m, 1h').argParser(duration).default(120_000, '2m'),
@@ -53,9 +56,15 @@ async function shrink(run: string, options: ShrinkOptions): Promise<number> {
   // Resolve `latest`: the next run will point it elsewhere.
   const folder = realpathSync(run);
   const { events: history } = await readHistory(join(folder, 'history.jsonl'));
-  const { choice, env } = chosenNode(run, await readNodeRecord(folder), options);
+  const { choice, env, notice } = chosenNode(run, await readNodeRecord(folder), options);
+  await openOutputFile(options.out, '--out');
+  if (notice !== undefined) say(notice);
   using interrupt = interruptSignal();
-  const node = await chooseNode({ ...choice, cluster: clusterToAsk(choice.image) }, say, interrupt.signal);
+  const node = await chooseNode(
+    { ...choice, cluster: clusterToAsk(choice.image, options.cluster) },
+    say,
+    interrupt.signal,
+  );
   requireReadable(node);
   const judgement = await judgeStored({ plan, history }, folder);
   try {
@@ -108,9 +117,12 @@ async function shrinkAnswers(folder: string, options: ShrinkOptions): Promise<nu
     say('No small test was made: no question failed.');
     return undecidedExitCode;
   }
+  await openOutputFile(options.out, '--out');
   const { cmd, course, image, mutant, env } = options;
   const isNamed = (cmd ?? course ?? image ?? mutant) !== undefined;
-  const record = isNamed ? nodeRecord(options, { kind: clusterToAsk(image) }, env) : undefined;
+  const record = isNamed
+    ? nodeRecord(options, { kind: clusterToAsk(image, options.cluster) }, env)
+    : undefined;
   await keep(questionTest(failed.name, failed.seen ?? '', record), 'A failed question:', options);
   return 0;
 }

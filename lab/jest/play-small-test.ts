@@ -1,4 +1,5 @@
 /** A small test within a test: a mistake that was found once stays mended. */
+import type { Skip } from '../check-outcome.ts';
 import { playAgain } from '../small-test/play-again.ts';
 import { renderPlay, renderSteps } from '../small-test/render.ts';
 import { readSmallTest, type SmallTest } from '../small-test/small-test.ts';
@@ -17,6 +18,11 @@ export class SmallTestResult {
 
   get verdict(): Play['outcome'] {
     return this.#play.outcome;
+  }
+
+  /** Why a step could not run, if so. The verdict is then `undecided`, which fails `toPassSmallTest`. */
+  get skipped(): Skip | undefined {
+    return this.#play.outcome === 'undecided' ? this.#play.skipped : undefined;
   }
 
   toString(): string {

@@ -7,7 +7,7 @@ import type { LoneNode } from '../rules/lone-nodes.ts';
 import type { Question } from '../rules/question.ts';
 import { questions } from '../rules/questions/questions.ts';
 import type { RaftRuleName } from '../verdict/rules/raft-rules.ts';
-import type { Play } from './runner.ts';
+import { skippedPlay, type Play } from './runner.ts';
 
 export function questionNamed(name: string): Question {
   const found = questions.find((question) => question.name === name);
@@ -22,7 +22,7 @@ export async function askAgain(name: string, node: LoneNode, signal?: AbortSigna
     const { ms, conversation } = answer;
     switch (answer.outcome) {
       case 'kept':
-        return { ms, conversation, outcome: 'kept' };
+        return { ms, conversation, outcome: 'kept', examined: answer.examined };
       case 'broken': {
         const { rule: mistake, seen } = answer;
         return { ms, conversation, outcome: 'broken', mistake, seen, steps: 1, isProved: true };
@@ -30,6 +30,7 @@ export async function askAgain(name: string, node: LoneNode, signal?: AbortSigna
       case 'not-set-up':
         return { ms, conversation, outcome: 'undecided', why: `${answer.step}; ${answer.seen}` };
       case 'not-asked':
+        if (answer.skipCause !== 'node') return { ms, conversation, ...skippedPlay(answer.skipped) };
         throw usage(`the question "${name}" does not concern this node: ${answer.why}.`);
     }
   }

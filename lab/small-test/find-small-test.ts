@@ -1,7 +1,7 @@
 /** From a failed run to a small test: what each node went through is tried, the end of it first. */
 import type { FailedRun } from './failed-run.ts';
 import { shrink, type FailingSteps, type ShrinkOptions } from './shrink.ts';
-import type { PlayedTest } from './small-test.ts';
+import { votersMin, type PlayedTest } from './small-test.ts';
 import type { Play } from './runner.ts';
 import { stepsOfRun } from './steps-of-run.ts';
 import { missingFeature, type Step } from './steps.ts';
@@ -29,7 +29,6 @@ const rounds: readonly { readonly length: number; readonly without?: 1; readonly
 const shift = 2 / 3;
 /** The node soon has a snapshot, also if the run was long. */
 const snapshotEntries = 8;
-const votersMin = 3;
 
 export function* candidatesOf(run: FailedRun): Iterable<Candidate> {
   const { voters } = run.facts.plan;

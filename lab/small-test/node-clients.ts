@@ -1,5 +1,6 @@
 /** Clients of the node in a small test. Their requests and answers are kept for the checker. */
 import { largeValue } from '../rules/commands.ts';
+import { ifSilent } from '../rules/outcome.ts';
 import { valueIn } from '../rules/scene-client.ts';
 import { realNode } from '../rules/scene-settings.ts';
 import type { Outcome } from '../run/client/outcome.ts';
@@ -117,7 +118,9 @@ export class NodeClients {
   /** A request that has to wait does not hold up the next steps. Its answer counts when it comes. */
   async #awaitAnswer<T>(request: Promise<T>, { open }: OpenFlag = {}): Promise<T | undefined> {
     const { scene, lesson } = this.#peers;
-    const answer = request.catch(() => undefined);
+    const answer = request.catch(ifSilent);
+    // An error of an open request is thrown by `finish`.
+    answer.catch(() => undefined);
     this.#requests.push(answer);
     if (open === true) return undefined;
     return scene.time.within(answer, this.#expectsAnswer() ? answersWithinMs : lesson.paceMs);

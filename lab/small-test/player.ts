@@ -1,5 +1,6 @@
 /** Takes the steps of a small test: one real node, its clients, and peers that are right. */
 import { NodeStartError, type NodeExit } from '../cluster/cluster.ts';
+import { comesAbout, leaveToScene } from '../rules/outcome.ts';
 import { heartbeatMs, realNode } from '../rules/scene-settings.ts';
 import { outputLines, type Scene } from '../rules/scene.ts';
 import { changeByNode, changeByPeer, lookAtVoters } from './change-members.ts';
@@ -86,6 +87,7 @@ export class Player {
     await peers.append([], 'all');
     peers.retire();
     scene.judge.isLearning = false;
+    scene.evidence.reset();
   }
 
   #take(step: Step): Promise<unknown> | undefined {
@@ -216,9 +218,9 @@ export class Player {
     }
     peers.successor = undefined;
     const isTold = (): boolean => peers.successor === peer;
-    const timeoutNow = scene.time
-      .until('n1 tells its successor', isTold, { withinMs })
-      .catch(() => undefined);
+    const timeoutNow = comesAbout(scene.time.until('n1 tells its successor', isTold, { withinMs })).catch(
+      leaveToScene,
+    );
     await scene.time.within(Promise.race([transfer, timeoutNow]), withinMs);
     if (isTold() && fails !== true) {
       elections.isLeading = false;
@@ -228,12 +230,11 @@ export class Player {
   }
 
   async #restart(power: boolean): Promise<void> {
-    const { cluster, judge } = this.scene;
-    judge.event(power ? 'n1 loses its power, and is started again' : 'n1 is killed, and started again');
+    const { cluster, judge, disk } = this.scene;
     this.elections.isLeading = false;
     // A process that waits for its disk may go on for a moment before it ends.
     this.peers.disk.works();
-    await (power ? cluster.cutPower(realNode) : cluster.kill(realNode));
+    await (power ? disk.cutPower() : disk.kill());
     judge.messages.restarted();
     if (this.peers.leader !== undefined) this.peers.leader.hasRestarted = true;
     try {
@@ -247,11 +248,8 @@ export class Player {
   }
 
   async #stall(): Promise<void> {
-    // Some machines have no disks that can stall, and one that stalls already does not begin anew.
-    if (this.scene.cluster.steadyPower !== undefined || this.peers.disk.isStalled) return;
-    this.scene.judge.event('the disk of n1 takes nothing any more');
-    await this.scene.cluster.stallDisk(realNode);
-    this.peers.disk.stall();
+    // A disk that stalls already does not begin anew.
+    if (!this.peers.disk.isStalled && (await this.scene.disk.tryStall())) this.peers.disk.stall();
   }
 
   async #sleep(): Promise<void> {

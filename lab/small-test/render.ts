@@ -1,6 +1,7 @@
 /** A small test and its result as text for a terminal, and as JUnit. Pure. */
+import { describeExamined, describeSkip } from '../check-outcome.ts';
 import { junitXml, type TestCase } from '../report/junit-xml.ts';
-import { renderConversation } from '../rules/render-answers.ts';
+import { renderConversation, renderSkip } from '../rules/render-answers.ts';
 import { ruleInWords } from '../verdict/rules/raft-rules.ts';
 import { ruleOf, type PlayedTest } from './small-test.ts';
 import type { Play } from './runner.ts';
@@ -19,7 +20,7 @@ export function renderPlay(play: Play, ms: number): string {
   const took = `(${(ms / msPerSecond).toFixed(1)} s)`;
   switch (play.outcome) {
     case 'kept':
-      return `ok    n1 did what a right node does ${took}`;
+      return `ok    n1 did what a right node does ${took}\n      examined ${describeExamined(play.examined)}`;
     case 'broken': {
       const rule = ruleOf(play.mistake);
       return [
@@ -29,6 +30,8 @@ export function renderPlay(play: Play, ms: number): string {
       ].join('\n');
     }
     case 'undecided':
+      if (play.skipped !== undefined)
+        return renderSkip(`no violation was seen, but this is no pass ${took}`, play.skipped);
       return `?     it could not be played to its end: ${play.why} ${took}`;
   }
 }
@@ -49,6 +52,8 @@ export function playsToJunit(played: readonly PlayedFile[]): string {
   const ms = played.reduce((sum, one) => sum + one.ms, 0);
   const cases = played.map(({ file: name, play }): TestCase => {
     if (play.outcome === 'kept') return { name, outcome: 'passed' };
+    if (play.outcome === 'undecided' && play.skipped !== undefined)
+      return { name, outcome: 'skipped', message: describeSkip(play.skipped) };
     if (play.outcome === 'undecided') return { name, outcome: 'error', type: 'undecided', message: play.why };
     const text = renderConversation(play.conversation).join('\n');
     return { name, outcome: 'failure', type: play.mistake, message: play.seen, text };

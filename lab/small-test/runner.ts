@@ -1,12 +1,13 @@
 /** Plays small tests, each to a fresh node with an empty disk. */
+import type { Examined, Skip } from '../check-outcome.ts';
 import type { Feature } from '../history/features.ts';
 import { usage } from '../lab-error.ts';
 import type { Utterance } from '../rules/conversation.ts';
 import { IdleClusters, type OpenCluster } from '../rules/idle-clusters.ts';
 import { inSpiteOfLoad, NodeNotAskable } from '../rules/learn-from.ts';
-import { RuleBreach, isSilence, NotSetUp } from '../rules/outcome.ts';
+import { RuleBreach, isSilence, NotSetUp, Skipped } from '../rules/outcome.ts';
 import { usualSettings, type SceneSettings } from '../rules/scene-settings.ts';
-import { Scene } from '../rules/scene.ts';
+import { Scene, type SceneOptions } from '../rules/scene.ts';
 import { conclude } from './conclusion.ts';
 import { teach, type Lesson, type Supply } from './lesson.ts';
 import { Player } from './player.ts';
@@ -15,7 +16,7 @@ import type { Mistake, PlayedTest } from './small-test.ts';
 import { missingFeature, needsPowerCuts, type Step } from './steps.ts';
 
 export type Play = { readonly ms: number; readonly conversation: readonly Utterance[] } & (
-  | { readonly outcome: 'kept' }
+  | { readonly outcome: 'kept'; readonly examined: Examined }
   | {
       readonly outcome: 'broken';
       readonly mistake: Mistake;
@@ -25,8 +26,17 @@ export type Play = { readonly ms: number; readonly conversation: readonly Uttera
       /** Whether the order in which the lab heard the messages does not matter. */
       readonly isProved: boolean;
     }
-  | { readonly outcome: 'undecided'; readonly why: string }
+  | {
+      readonly outcome: 'undecided';
+      readonly why: string;
+      /** Given if a part of the test could not run at all, so that another try would end the same. */
+      readonly skipped?: Skip;
+    }
 );
+
+export function skippedPlay(skipped: Skip) {
+  return { outcome: 'undecided', why: skipped.reason, skipped } as const;
+}
 
 /** Leaders without a majority may lead on until the longest of them, and their leases end with the shortest. */
 const electionMs = [300, 600] as const;
@@ -47,6 +57,8 @@ export interface Opener {
   readonly open: OpenCluster;
   /** How often the lab has stood still. */
   readonly standstills?: number;
+  /** As in `LoneNode`. */
+  readonly labSyncsWrites?: boolean | undefined;
 }
 
 /** Why no test can begin with one. */
@@ -87,10 +99,11 @@ export class SmallTestRunner implements AsyncDisposable {
       const before = this.#opener.standstills;
       const play = await this.#clusters.use(settings, (cluster) => {
         if (powerCuts) this.steadyPower = cluster.steadyPower;
-        return playOnce({ cluster, settings }, lesson, steps, signal);
+        const { labSyncsWrites } = this.#opener;
+        return playOnce({ cluster, settings, labSyncsWrites }, lesson, steps, signal);
       });
       if (play.outcome === 'kept' && !isWhole)
-        return { ...play, outcome: 'undecided', why: 'n1 commits too few writes in a row to play its peers' };
+        return undecided(play, 'n1 commits too few writes in a row to play its peers');
       // The lab then hears many messages at once, and perhaps not in the order in which they were sent.
       if (play.outcome !== 'broken' || play.isProved || this.#opener.standstills === before) return play;
     }
@@ -103,7 +116,13 @@ export class SmallTestRunner implements AsyncDisposable {
     if (first.outcome !== 'broken' || first.isProved) return first;
     const second = await this.play(test, signal);
     if (second.outcome !== 'kept') return second;
-    return { ...second, outcome: 'undecided', why: `it showed only once that ${first.seen}` };
+    return undecided(second, `it showed only once that ${first.seen}`);
+  }
+
+  /** Why disks cannot fail on this machine; undefined if they can. */
+  async probeDisks(): Promise<string | undefined> {
+    const settings = { ...usualSettings, powerCuts: true };
+    return this.#clusters.use(settings, ({ steadyPower }) => Promise.resolve(steadyPower));
   }
 
   /** The features that the node lists in its status. */
@@ -141,6 +160,10 @@ export class SmallTestRunner implements AsyncDisposable {
   }
 }
 
+function undecided({ ms, conversation }: Play, why: string): Play {
+  return { ms, conversation, outcome: 'undecided', why };
+}
+
 function requireFeatures(steps: readonly Step[], { features }: Lesson): void {
   for (const [at, step] of steps.entries()) {
     const feature = missingFeature(step, features);
@@ -152,12 +175,12 @@ function requireFeatures(steps: readonly Step[], { features }: Lesson): void {
 }
 
 async function playOnce(
-  { cluster, settings }: Pick<Scene, 'cluster' | 'settings'>,
+  options: Omit<SceneOptions, 'commands' | 'features'>,
   lesson: Lesson,
   steps: readonly Step[],
   signal?: AbortSignal,
 ): Promise<Play> {
-  await using scene = new Scene({ cluster, settings, commands: lesson, features: lesson.features });
+  await using scene = new Scene({ ...options, commands: lesson, features: lesson.features });
   const player = new Player(scene, lesson);
   const breakOff = (): void => scene.time.end();
   signal?.addEventListener('abort', breakOff, { once: true });
@@ -176,12 +199,11 @@ async function playOnce(
     taken += 1;
     await conclude(player);
     scene.judge.throwBreach();
-    // Without a disk that loses data the steps were not really tried, so this is no pass.
-    if (settings.powerCuts && cluster.steadyPower !== undefined)
-      return { ...ended(), outcome: 'undecided', why: `the disk cannot stall here: ${cluster.steadyPower}` };
-    return { ...ended(), outcome: 'kept' };
+    const examined = scene.evidence.conclude();
+    if (examined instanceof Skipped) return { ...ended(), ...skippedPlay(examined.skip) };
+    return { ...ended(), outcome: 'kept', examined };
   } catch (error) {
-    const cause = scene.judge.breach ?? error;
+    const cause = scene.judge.causeOf(error);
     if (cause instanceof RuleBreach) {
       const isProved = cause instanceof ProvedMistake;
       // A line that is none of docs/rpc.md breaks no rule of Raft.

@@ -1,4 +1,5 @@
 /** Makes a small test of a failed run, with the node that was tested in it. */
+import { describeSkip, withoutDiskFaults } from '../check-outcome.ts';
 import { askNode, nodesAtATime } from '../rules/ask-node.ts';
 import { LoneNodes, type LoneNode } from '../rules/lone-nodes.ts';
 import { usualSettings } from '../rules/scene-settings.ts';
@@ -8,7 +9,7 @@ import { failedQuestion, questionNamed } from './ask-again.ts';
 import { failedRun, type FailedRun } from './failed-run.ts';
 import { candidatesOf, findSmallTest, type FailingCandidate } from './find-small-test.ts';
 import { supplyFor } from './lesson.ts';
-import { smallTest, type SmallTest } from './small-test.ts';
+import { smallTest, votersMin, type SmallTest } from './small-test.ts';
 import { SmallTestRunner } from './runner.ts';
 
 export type ShrunkRun =
@@ -49,7 +50,7 @@ export async function shrinkRun(
   const over = AbortSignal.any([signal, AbortSignal.timeout(searchMs)]);
   // The rest of the time is for questions, of which each takes seconds.
   const enough = AbortSignal.any([signal, AbortSignal.timeout(stepsShare * searchMs)]);
-  const found = await fewestSteps(run, node, signal, enough);
+  const { found, steadyPower } = await fewestSteps(run, node, signal, enough);
   if (found !== undefined) {
     const { whole, play, ...rest } = found;
     return { test: smallTest({ ...rest, mistake: play.mistake, seen: play.seen, node: record }), whole };
@@ -60,9 +61,11 @@ export async function shrinkRun(
     over,
   );
   if (signal.aborted) return { whyNot: 'the search was interrupted' };
-  if (failed === undefined)
-    return { whyNot: over.aborted ? 'the time was over' : 'no node shows the mistake alone' };
-  return { test: questionTest(failed.question.name, failed.seen, record), whole: 0 };
+  if (failed !== undefined)
+    return { test: questionTest(failed.question.name, failed.seen, record), whole: 0 };
+  const whyNot = over.aborted ? 'the time was over' : 'no node shows the mistake alone';
+  if (steadyPower === undefined) return { whyNot };
+  return { whyNot: `${whyNot}, but ${describeSkip(withoutDiskFaults(steadyPower)).replace(/\.$/, '')}` };
 }
 
 async function fewestSteps(
@@ -70,7 +73,7 @@ async function fewestSteps(
   node: LoneNode,
   signal: AbortSignal,
   enough: AbortSignal,
-): Promise<FailingCandidate | undefined> {
+): Promise<{ readonly found: FailingCandidate | undefined; readonly steadyPower: string | undefined }> {
   const candidates = [...candidatesOf(run)];
   const supplies = candidates.map(({ steps }) => supplyFor(steps));
   await using nodes = await LoneNodes.prepare(node);
@@ -78,16 +81,19 @@ async function fewestSteps(
     pairs: Math.min(pairsMax, Math.max(...supplies.map(({ pairs }) => pairs))),
     requests: Math.max(...supplies.map(({ requests }) => requests)),
   });
-  return await findSmallTest(candidates, {
+  const found = await findSmallTest(candidates, {
     play: (test) => runner.play(test, signal),
     atATime: nodesAtATime(node),
     enough,
   });
+  return { found, steadyPower: runner.steadyPower };
 }
 
 /** A failed question as a small test. */
 export function questionTest(name: string, seen: string, node: NodeRecord | undefined): SmallTest {
   const { rule: mistake, cluster } = questionNamed(name);
-  const { voters, snapshotEntries } = { ...usualSettings, ...cluster };
+  const { snapshotEntries, ...settings } = { ...usualSettings, ...cluster };
+  // A test case sets up its own cluster, which may be smaller than the format allows.
+  const voters = Math.max(votersMin, settings.voters);
   return smallTest({ mistake, seen, voters, snapshotEntries, steps: [{ do: 'question', name }], node });
 }

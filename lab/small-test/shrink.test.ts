@@ -1,5 +1,6 @@
 /** From failed runs in virtual time to small tests. */
 import { expect, test } from '@jest/globals';
+import { examinedOf } from '../rules/testdata/examined.ts';
 import { mutantNamed } from '../mutants.ts';
 import { loneSimulatedNode } from '../sim/rules.ts';
 import { simulate } from '../sim/sim-run.ts';
@@ -45,7 +46,7 @@ const broken = (steps: number): BrokenPlay => ({
     steps,
   },
 });
-const kept: Play = { ms: 1, conversation: [], outcome: 'kept' };
+const kept: Play = { ms: 1, conversation: [], outcome: 'kept', examined: examinedOf({ peerMessages: 1 }) };
 const steps = (...all: Step['do'][]): readonly Step[] => all.map((name) => ({ do: name }) as Step);
 
 test('every step that is left is needed, and those after the mistake are not', async () => {

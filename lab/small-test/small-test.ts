@@ -2,14 +2,18 @@
 import * as z from 'zod';
 import { usage } from '../lab-error.ts';
 import { parseJson } from '../parse-json.ts';
+import { FileError, LocatedDocument } from '../plan/located-document.ts';
 import { readText } from '../read-text.ts';
 import { replaceFile } from '../replace-file.ts';
 import { nodeRecordSchema } from '../stored-run/node-record.ts';
 import { raftRuleNames, type RaftRuleName } from '../verdict/rules/raft-rules.ts';
+import { absentPeers } from './absent-peers.ts';
+import { jsonProblem } from './json-problem.ts';
 import { stepSchema, type Step } from './steps.ts';
 
 const format = 'raft-lab small test';
 const version = 1;
+export const votersMin = 3;
 
 /** Mistakes that no rule of Raft names: a contradiction between answers to clients, and the end of the process. */
 const otherMistakes = ['answers', 'runs-on', 'messages'] as const;
@@ -20,14 +24,14 @@ const mistakes: readonly string[] = [...otherMistakes, ...raftRuleNames];
 export const ruleOf = (mistake: Mistake): RaftRuleName | undefined =>
   raftRuleNames.find((rule) => rule === mistake);
 
-const smallTestSchema = z.strictObject({
+export const smallTestSchema = z.strictObject({
   format: z.literal(format),
-  version: z.literal(version),
+  version: z.literal(version, `is the number ${version}, without quotes`),
   /** The broken rule by its name in the lab. */
   mistake: z.custom<Mistake>((name) => typeof name === 'string' && mistakes.includes(name), 'no known rule'),
   /** The mistake of the node, in words. */
   seen: z.string(),
-  voters: z.int().min(3).max(6),
+  voters: z.int().min(votersMin).max(6),
   snapshotEntries: z.int().min(1),
   steps: z
     .array(stepSchema)
@@ -48,31 +52,42 @@ export interface PlayedTest extends Pick<SmallTest, 'voters' | 'snapshotEntries'
   readonly steps: readonly Step[];
 }
 
-const head = z.looseObject({ format: z.literal(format), version: z.int() });
 const mebibytesMax = 1;
+const advice = 'The format of a small test is described in docs/small-test-file.md.';
 
-/** @throws LabError `usage` that names the cause if this version of the lab cannot play the file */
+/** @throws LabError `usage` that names the line and the cause if this version of the lab cannot play the file */
 export async function readSmallTest(path: string): Promise<SmallTest> {
-  const value = parseJson(await readText(path, 'the small test', mebibytesMax));
-  const header = head.safeParse(value);
-  if (!header.success)
+  const text = await readText(path, 'the small test', mebibytesMax);
+  const syntaxError = jsonProblem(text);
+  if (syntaxError !== undefined) throw new FileError(path, [syntaxError], advice);
+  requireFormat(path, parseJson(text));
+  const document = new LocatedDocument(text, 'small test');
+  const read = document.parse(smallTestSchema);
+  if ('problems' in read) throw new FileError(path, read.problems, advice);
+  const { voters, steps, node } = read.data;
+  // The lab's own files name their node. Shrinking leaves peers in them that are no members any more.
+  const problems = absentPeers(voters, steps)
+    .filter(({ voidsStep }) => voidsStep || node === undefined)
+    .map(({ at, message }) => ({ line: document.lineOf(['steps', at]), message }));
+  if (problems.length > 0) throw new FileError(path, problems, advice);
+  return read.data;
+}
+
+function requireFormat(path: string, value: unknown): void {
+  if (!z.object({ format: z.literal(format) }).safeParse(value).success)
     throw usage(
       `${path} is no small test: such a file begins with { "format": "${format}", "version": ${version}.`,
     );
-  if (header.data.version > version)
+  const newer = z.object({ version: z.int().gt(version) }).safeParse(value).data;
+  if (newer !== undefined)
     throw usage(
-      `${path} is a small test of version ${header.data.version}, and this lab knows version ${version}. Use a newer lab.`,
+      `${path} is a small test of version ${newer.version}, and this lab knows version ${version}. Use a newer lab.`,
     );
-  const read = smallTestSchema.safeParse(value);
-  if (read.success) return read.data;
-  const [issue] = read.error.issues;
-  throw usage(
-    `${path}: ${issue?.path.map(String).join('.') ?? ''}: ${issue?.message} (docs/small-test-file.md).`,
-  );
 }
 
 export function smallTest(test: Omit<SmallTest, 'format' | 'version' | 'steps'> & PlayedTest): SmallTest {
   const { mistake, seen, voters, snapshotEntries, steps, node } = test;
+  const idle = absentPeers(voters, steps).flatMap(({ at, voidsStep }) => (voidsStep ? at : []));
   return {
     format,
     version,
@@ -80,7 +95,7 @@ export function smallTest(test: Omit<SmallTest, 'format' | 'version' | 'steps'> 
     seen,
     voters,
     snapshotEntries,
-    steps: [...steps],
+    steps: steps.filter((_, at) => !idle.includes(at)),
     ...(node && { node }),
   };
 }
