@@ -18,11 +18,15 @@ import { historyEventSchema } from '../../lab/history/history.ts';
 import { mutants } from '../../lab/mutants.ts';
 import { faultSchema, planSchema } from '../../lab/plan/plan.ts';
 import type { Results } from '../../lab/report/results.ts';
+import { chosenQuestions, questions } from '../../lab/rules/questions/questions.ts';
 import { pagesOf } from '../../lab/serve/pages.ts';
+import { smallTestSchema } from '../../lab/small-test/small-test.ts';
+import { stepSchema } from '../../lab/small-test/steps.ts';
 import { nodeRecordSchema } from '../../lab/stored-run/node-record.ts';
 import { raftRuleNames } from '../../lab/verdict/rules/raft-rules.ts';
 import { propertyNames } from '../../lab/verdict/verdict.ts';
 import { judgeAgain } from './judge-again.ts';
+import { rulesJson } from './rules-json.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 const read = (file: string): string => readFileSync(join(root, file), 'utf8');
@@ -65,15 +69,52 @@ export async function offeredNow(): Promise<readonly string[]> {
     ...of('journal.jsonl', [...fieldsOf(jobLineSchema), ...fieldsOf(classLineSchema)]),
     ...of('node.json', fieldsOf(nodeRecordSchema)),
     ...of('results.json', keysOf(await failedResults())),
+    ...of('small-test.json', smallTestFields()),
+    ...of('rules.json', keysOf(rulesJson)),
+    ...of(
+      'rules.json answers[].outcome =',
+      rulesJson.answers.map(({ outcome }) => outcome),
+    ),
     ...of('raft-lab.json', fieldsOf(manifestSchema)),
     ...of('rubric', fieldsOf(rubricFileSchema)),
     ...of('section of the contract', [...contractSections, ...formerSections.keys()]),
     ...of('feature', features),
     ...of('property', propertyNames),
     ...of('rule', raftRuleNames),
+    ...of(
+      'test case',
+      questions.map(({ name }) => name),
+    ),
+    ...raftRuleNames.flatMap((rule) => of(`rule ${rule} selects`, casesOf(rule))),
+    ...of('Jest matcher', matchers()),
     ...of('mutant', [...mutants.map(({ name }) => name), ...formerMutants.keys(), ...goneMutants]),
   ];
   return [...new Set(lines)].sort();
+}
+
+/** A rule that is only checked along the way has no test case, and selects none. */
+function casesOf(rule: string): string[] {
+  const isSelectable = questions.some((question) => question.rule === rule || question.name === rule);
+  return isSelectable ? chosenQuestions(rule).map(({ name }) => name) : [];
+}
+
+/** With the fields of each kind of step, as in `step ask: peer`. */
+function smallTestFields(): string[] {
+  const steps = stepSchema.options.flatMap((step) =>
+    fieldsOf(step).map((field) => `step ${step.shape.do.value}: ${field}`),
+  );
+  return [...fieldsOf(smallTestSchema).filter((field) => !/^(node\.|steps\[)/.test(field)), ...steps];
+}
+
+function matchers(): string[] {
+  const file = 'lab/jest/matchers.ts';
+  return ts
+    .createSourceFile(file, read(file), ts.ScriptTarget.Latest)
+    .statements.filter(ts.isInterfaceDeclaration)
+    .filter(({ name }) => name.text === 'RunMatchers')
+    .flatMap(({ members }) =>
+      members.flatMap(({ name }) => (name !== undefined && ts.isIdentifier(name) ? name.text : [])),
+    );
 }
 
 function exportsOf(file: string): string[] {
@@ -172,7 +213,7 @@ async function failedResults(): Promise<Results> {
 }
 
 /** Objects by kinds of operations and of faults have names of the run, not of the format. */
-const byKind = ['latencyMs', 'faults'];
+const byKind = ['examined', 'latencyMs', 'faults'];
 
 function keysOf(value: unknown, path = ''): string[] {
   if (Array.isArray(value)) return value.flatMap((one) => keysOf(one, `${path}[]`));

@@ -1,0 +1,33 @@
+/** A `rules.json` with every field that the lab may write. */
+import { withoutDiskFaults } from '../../lab/check-outcome.ts';
+import { skippedCase, type RuleAnswer } from '../../lab/rules/ask-question.ts';
+import type { Utterance } from '../../lab/rules/conversation.ts';
+import { chosenQuestions } from '../../lab/rules/questions/questions.ts';
+import { answersToJson } from '../../lab/rules/render-answers.ts';
+import { examinedOf } from '../../lab/rules/testdata/examined.ts';
+
+const line: Required<Utterance> = {
+  ...{ atMs: 0, from: 'n1', to: 'n2', says: '', kind: 'call', topic: 'election' },
+  ...{ isPreVote: true, isLost: true },
+};
+const evidence = { expected: '', seen: '', conversation: [line] };
+const passed = { outcome: 'kept', examined: examinedOf({ peerMessages: 1 }) } as const;
+const skip = withoutDiskFaults('');
+
+const answers = chosenQuestions('one-vote').flatMap((question): RuleAnswer[] => {
+  const { rule } = question;
+  const about = { question, ms: 0, conversation: [line] };
+  return [
+    { ...about, ...passed },
+    { ...about, ...evidence, outcome: 'broken', rule, isAside: true, ownResult: passed },
+    { ...about, outcome: 'not-set-up', step: '', seen: '', wasBusy: false, owed: rule },
+    { ...about, ...skippedCase({ skip, skipCause: 'disk-faults' }) },
+  ];
+});
+
+export const rulesJson = JSON.parse(
+  answersToJson(answers, {
+    ...{ held: 1, undecided: [], examined: passed.examined, skipped: skip, skippedDiskSteps: skip },
+    failure: { seed: 1, rule: 'one-vote-a-term', steps: [], ...evidence },
+  }),
+) as { readonly answers: readonly { readonly outcome: string }[] };
