@@ -16,6 +16,7 @@ import { judgeStored, type UnjudgedInfo } from '../stored-run/stored-run.ts';
 import { phasesOf, type Run } from '../verdict/facts/facts.ts';
 import { lateLines } from '../verdict/remarks/late-lines.ts';
 import { remarksOn } from '../verdict/remarks/remarks.ts';
+import { isPowerEstimate } from '../verdict/remarks/worth.ts';
 import type { Judgement } from '../verdict/verdict.ts';
 import { nsPerMs } from '../verdict/words.ts';
 
@@ -90,7 +91,8 @@ export async function storedInfo(directory: string, history: readonly HistoryEve
   if (stored === undefined) return brokenOffInfo(directory, history);
   const { run: runId, cluster, node, durationsMs, replay, notes, smallTest } = stored;
   return {
-    ...{ runId, cluster, node, directory, command: labCommand, durationsMs, notes },
+    ...{ runId, cluster, node, directory, command: labCommand, durationsMs },
+    notes: notes.filter((note) => !isPowerEstimate(note)),
     ...(replay !== null && { replay }),
     ...(smallTest !== null && { smallTest }),
   };

@@ -9,14 +9,14 @@ import { directory, folder, latest, lone, raftLab } from './testdata/command-lin
 const test = inTurn.concurrent;
 
 test.each<[string, string[], string]>([
-  ['say nothing to each other', ['--nemesis', 'none'], 'had sent no byte to any other node'],
+  ['say nothing to each other', ['--nemesis', 'none'], 'passed a link'],
   [
     'talk about nothing',
     ['--nemesis', 'partition', '--env', 'SHARED_FILE_NODE=chatters'],
-    'nothing came through from',
+    'they had been partitioned',
   ],
 ])(
-  'a run of three nodes that share a file and %s is a violation, however right their answers are',
+  'a run of three nodes that share a file and %s does not pass, however right their answers are',
   async (_name, options, reason) => {
     const command = `${process.execPath} ${join(import.meta.dirname, 'testdata/shared-file-node.mjs')}`;
     const about = ['--cluster', 'process', '--nodes', '3', '--time', '7', '--rate', '100', '--seed', '1'];
@@ -26,10 +26,9 @@ test.each<[string, string[], string]>([
       properties: { name: string; verdict: string }[];
     };
     const failed = properties.filter(({ verdict }) => verdict === 'fail').map(({ name }) => name);
-    expect(failed).toContain('quorum');
-    expect(failed).not.toContain('linearizable');
+    expect(failed).toEqual(['lab']);
     expect(stdout.replaceAll(/\s+/g, ' ')).toContain(reason);
-    expect(exitCode).toBe(1);
+    expect(exitCode).toBe(4);
   },
 );
 

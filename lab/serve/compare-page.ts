@@ -53,7 +53,7 @@ function rowsOf(one: ResultsExcerpt, other: ResultsExcerpt): Row[] {
     row('cluster', ({ cluster, nodes }) => `${nodes} × ${cluster}`),
     row('seed', ({ seed }) => seed),
     row('length', ({ durationsMs }) => `${Math.round(durationsMs.run / 1_000)} s`),
-    ...faults.map((name) => row(`faults: ${name}`, ({ plan }) => plan.faults[name] ?? 0)),
+    ...faults.map((name) => row(`planned faults: ${name}`, ({ plan }) => plan.faults[name] ?? 0)),
     row('answers a second', ({ okPerSecond }) => okPerSecond),
     row('ok, refused, unknown', ({ operations: { ok, fail, info } }) => `${ok}, ${fail}, ${info}`),
     ...kinds.map((name) => row(`${name}, median / 99 %`, ({ latencyMs }) => latencyWords(latencyMs[name]))),

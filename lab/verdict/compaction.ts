@@ -36,7 +36,7 @@ export const compaction = property('compaction', 'safety', (facts) => {
   const behind = leftBehind(facts);
   const back = behind.filter((one) => isBack(facts, one));
   const tooFew = {
-    reason: 'no node applied enough entries to need a snapshot',
+    reason: 'no node took a snapshot, and no log grew long enough to require one',
     remedy: 'Run longer, or with a higher --rate.',
   };
   // A log that is still within the bound without any snapshot says nothing about compaction.

@@ -100,8 +100,12 @@ let lastMs = performance.now();
 async function frame(nowMs) {
   const tookMs = nowMs - lastMs;
   lastMs = nowMs;
-  if (await player.frame(tookMs)) draw();
-  requestAnimationFrame(frame);
+  try {
+    if (await player.frame(tookMs)) draw();
+  } finally {
+    // The error of an action goes to the browser's console, and the page keeps running.
+    requestAnimationFrame(frame);
+  }
 }
 
 // Keys need an open experiment.

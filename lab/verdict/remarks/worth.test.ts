@@ -4,7 +4,7 @@ import { drawPlan } from '../../plan/draw-plan.ts';
 import { faultKinds } from '../../plan/plan.ts';
 import { RunBuilder } from '../testdata/run-builder.ts';
 import { chanceWithin } from './chance.ts';
-import { expectedShown, measuredPower, worthOf, worthwhileRuns } from './worth.ts';
+import { expectedShown, isPowerEstimate, measuredPower, worthOf, worthwhileRuns } from './worth.ts';
 
 test('the chance that some runs show the same mistake as others', () => {
   expect(chanceWithin(1, 2, 4)).toBeCloseTo(1 / 2);
@@ -67,4 +67,9 @@ test('a run with few responses, or without disk faults, claims no figure', () =>
     runOf(short).observe(2, { f: 'setup', value: { skippedDiskFaults } }),
   ];
   for (const run of weak) expect(worthOf(run.build())).toMatch(/^This run finds fewer bugs/);
+});
+
+test('both forms of the estimate are recognised among stored notes', () => {
+  const notes = [worthWith({}), worthOf(runOf(short, features, 30).build()), 'The run was interrupted.'];
+  expect(notes.map((note) => isPowerEstimate(note ?? ''))).toEqual([true, true, false]);
 });

@@ -55,9 +55,16 @@ export function worthOf(facts: Facts): string | undefined {
   return `Of ${measuredPower.length} known mistakes a run like this one shows about ${mistakesExpected} (docs/power.md). --thorough looks for more.`;
 }
 
+/** Whether a stored note is an estimate of detection power. Judging the run again replaces it. */
+export function isPowerEstimate(note: string): boolean {
+  return /^(Of \d+ known mistakes|This run finds fewer bugs) /.test(note);
+}
+
 /** Why the measured figures do not apply to this run. */
 function weaknessOf(facts: Facts): string | undefined {
-  const rate = responseTimesDuringFaults(facts).length / (facts.plan.durationMs / 1_000);
+  const { fromNs, toNs } = facts.phases.get('faults') ?? { fromNs: 0, toNs: 0 };
+  const seconds = Math.max((toNs - fromNs) / 1e9, facts.plan.durationMs / 1_000);
+  const rate = responseTimesDuringFaults(facts).length / seconds;
   if (rate < responsesPerSecondMin)
     return `only ${Math.round(rate)} operations a second succeeded during the faults`;
   if (starvation(facts) !== undefined) return 'the cluster was unavailable for most of the faults';

@@ -1,0 +1,57 @@
+/** Runs of real nodes in which the set-up, not the node, keeps something from being tested. */
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { referenceCommand, referenceNodeDirectory } from '../cluster/reference-node.ts';
+import { hasLoopDevices } from '../cluster/testdata/loop-devices.ts';
+import type { Results } from '../report/results.ts';
+import { folder, raftLab } from './testdata/command-line.ts';
+
+async function resultsOf(cwd: string, ...options: string[]): Promise<Results> {
+  const small = [
+    '--cluster',
+    'process',
+    '--nodes',
+    '3',
+    '--rate',
+    '100',
+    '--seed',
+    '1',
+    '--no-shrink',
+    '--json',
+  ];
+  return JSON.parse((await raftLab(['test', ...small, ...options], cwd)).stdout) as Results;
+}
+
+test.each([
+  ['all links', []],
+  ['the links for everything but a greeting', ['--env', 'LINKS_TOO=1']],
+])('a correct Raft that bypasses %s is an error of the set-up', async (_, options) => {
+  const cwd = await folder();
+  const [node, ...args] = referenceCommand(process.execPath, await referenceNodeDirectory(), undefined);
+  const scripts = args.filter((argument) => !argument.startsWith('--'));
+  const command = [node, join(import.meta.dirname, 'testdata/direct-dialer.mjs'), cwd, ...scripts].join(' ');
+  const { exitCode, properties, notJudged } = await resultsOf(
+    cwd,
+    '--cmd',
+    command,
+    '--time',
+    '7',
+    '--nemesis',
+    'partition',
+    ...options,
+  );
+  expect(properties.filter(({ verdict }) => verdict === 'fail').map(({ name }) => name)).toEqual(['lab']);
+  expect(notJudged.map(({ name }) => name)).toEqual(expect.arrayContaining(['quorum', 'coverage']));
+  expect(exitCode).toBe(4);
+});
+
+test('a node that never flushes does not pass a run that asks for power cuts', async () => {
+  const cwd = await folder();
+  const results = await resultsOf(cwd, '--mutant', 'never-flushes', '--time', '6', '--nemesis', 'power-cut');
+  expect(results.verdict).toBe(hasLoopDevices() ? 'fail' : 'undecided');
+  expect(results.skipped.some(({ name }) => name === 'fault:power-cut')).toBe(!hasLoopDevices());
+  expect(results.proxy).toMatchObject({ name: 'built-in' });
+  const { verdict, skipped, proxy } = results;
+  const checked = await raftLab(['check', 'store/latest', '--json'], cwd);
+  expect(JSON.parse(checked.stdout)).toMatchObject({ verdict, skipped, proxy });
+});
