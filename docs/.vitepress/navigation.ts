@@ -34,6 +34,7 @@ const groups: readonly (Readonly<Record<Language, string>> & { readonly pages: r
     pages: [
       'docs/course/instructor.md',
       'docs/grading.md',
+      'docs/submissions.md',
       'docs/grading-{machines,reference}.md',
       'docs/serve.md',
       'examples/{class*,hostile}/README.md',

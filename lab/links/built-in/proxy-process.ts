@@ -24,21 +24,8 @@ interface RecordOptions {
   readonly adapter?: { readonly wire?: KnownWire } | undefined;
   /** For the record of the messages. */
   readonly logDirectory: string;
-  /** Nanoseconds since the run began. Without it the run begins now. */
-  readonly timeNs?: () => number;
+  /** The value of `process.hrtime.bigint()` at which the run began. Default: now. */
   readonly originNs?: bigint | undefined;
-}
-
-const clockReadings = 100;
-
-/**
- * The time on the machine's monotonic clock at which `timeNs` was 0. A lab that loses the processor between reading the
- * two clocks gets too early a time. Then all messages would seem late, and a right leader would seem to answer before
- * its followers had acknowledged. So the clocks are read many times, and the latest result counts.
- */
-export function beginningOf(timeNs: () => number): bigint {
-  const read = (): bigint => process.hrtime.bigint() - BigInt(Math.round(timeNs()));
-  return Array.from({ length: clockReadings }, read).reduce((latest, ns) => (ns > latest ? ns : latest));
 }
 
 /** Our proxy, in a process and a process group of its own, so that a busy lab slows no link down. */
@@ -94,13 +81,12 @@ export class ProxyProcess implements AsyncDisposable {
 
   /** Has it record the messages between nodes, and returns it as the server that is to have these proxies. */
   async recording(options: RecordOptions, proxies: readonly DirectedProxy[]): Promise<ProxyServer> {
-    const { logDirectory, timeNs, voters, adapter } = options;
-    const beganNs = options.originNs ?? beginningOf(timeNs ?? (() => 0));
+    const { logDirectory, originNs = process.hrtime.bigint(), voters, adapter } = options;
     const between = proxies.filter(({ from }) => from !== 'clients');
     const toxiproxy = connectToxiproxy(this.url);
     await toxiproxy.api.post(`${this.url}/listening`, {
       path: join(logDirectory, messagesFile),
-      beganNs: String(beganNs),
+      beganNs: String(originNs),
       links: Object.fromEntries(between.map(({ from, to }) => [proxyNameOf({ from, to }), { from, to }])),
       voters,
       wire: spokenOnLinks(adapter?.wire),
