@@ -48,3 +48,11 @@ test.each([
 ])('coverage passes if the cluster %s', (_, run) => {
   expect(coverage(run.build())).toMatchObject({ verdict: 'pass' });
 });
+
+test('one slow recovery does not make a short run undecided', () => {
+  const run = new RunBuilder({ coverage: [{ name: 'operations-ok', atLeast: 30 }] })
+    .allUp(1)
+    .phase(10, 'faults');
+  for (const ms of every(50, 100, 4_000)) run.read(null, { process: 0, from: ms, to: ms + 1 });
+  expect(coverage(busy(run.phase(10_000, 'heal')).build())).toMatchObject({ verdict: 'pass' });
+});

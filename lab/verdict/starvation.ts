@@ -13,6 +13,8 @@ import { nsPerMs, seconds } from './words.ts';
 
 /** The share of the fault phase that unplanned outages may take. */
 const outageShareMax = 1 / 2;
+/** One slow recovery can fill half of a short run. Outages count once they last as long as this many recoveries. */
+const slowRecoveries = 2;
 /** The machine counts as overloaded if the lab stalled, or processes waited for a processor, for this share of a time. */
 const overloadShareMin = 1 / 4;
 
@@ -49,7 +51,7 @@ function shortfallIn(facts: Facts, phase: Span): string | undefined {
     .map((toNs, at) => ({ fromNs: times[at - 1] ?? phase.fromNs, toNs }))
     .filter((gap) => lengthOf(gap) > graceNs(facts) && lengthOf(gap) > graceNs(facts) + plannedNs(facts, gap))
     .reduce((sum, gap) => sum + lengthOf(gap), 0);
-  if (outageNs > outageShareMax * lengthOf(phase))
+  if (outageNs > Math.max(outageShareMax * lengthOf(phase), slowRecoveries * graceNs(facts)))
     return `no operation succeeded for ${seconds(outageNs)} of the ${seconds(lengthOf(phase))} in which they were injected`;
   // A plan that needs a single response may block the cluster from start to end.
   const needed = facts.plan.coverage.find(({ name }) => name === 'operations-ok')?.atLeast ?? 1;
