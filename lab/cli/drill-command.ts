@@ -1,5 +1,7 @@
 import type { Command } from 'commander';
+import { describeSkip, type Skip } from '../check-outcome.ts';
 import { chooseNode } from '../course/choose-node.ts';
+import { diskFaultItems, diskFaultNotice } from '../grade/disk-fault-items.ts';
 import { startDrill, type Drill, type ItemResult } from '../grade/drill/drill.ts';
 import {
   forgetMistake,
@@ -8,9 +10,18 @@ import {
   mistakesOf,
   type FoundMistake,
 } from '../grade/drill/mistakes.ts';
-import { itemKey, keepPassed, partsLeft, partsNotPassed, readPassed } from '../grade/drill/passed-items.ts';
+import {
+  itemKey,
+  keepPassed,
+  partsLeft,
+  partsNotPassed,
+  readPassed,
+  skippedIn,
+  skippedKey,
+} from '../grade/drill/passed-items.ts';
 import { courseRubric, defaultRubric, readRubric } from '../grade/rubric/read-rubric.ts';
 import type { Item, Part, Rubric } from '../grade/rubric/rubric.ts';
+import { probeDisks } from '../grade/work/probe-disks.ts';
 import { flag, labCommand } from '../lab-command.ts';
 import { LabError, usage } from '../lab-error.ts';
 import { NodeNotAskable } from '../rules/learn-from.ts';
@@ -78,7 +89,11 @@ async function drill(options: DrillOptions): Promise<number> {
     return 1;
   }
   const trial = startDrill(nodeUnderTest, out, interrupt.signal);
-  for (const part of partsLeft(rubric, passed, only)) {
+  const noDiskFaults = await announceSkips(partsLeft(rubric, passed, only), nodeUnderTest);
+  // Items that an earlier drill skipped would only be skipped again.
+  const carried = noDiskFaults === undefined || only !== undefined ? [] : skippedIn(passed);
+  const skips = new Map(noDiskFaults && carried.map((key) => [key, noDiskFaults]));
+  for (const part of partsLeft(rubric, new Set([...passed, ...carried]), only)) {
     const exitCode = await drillPart(trial, part, async (item, result) => {
       const hasPassed = result?.standing.state === 'earned';
       const file = mistakeFile(out, part, item);
@@ -93,6 +108,10 @@ async function drill(options: DrillOptions): Promise<number> {
         await keepQuestion(file, result.standing, record);
       if (hasPassed) passed.add(itemKey(part, item));
       else passed.delete(itemKey(part, item));
+      const skip = result?.standing.state === 'skipped' ? result.standing.skipped : undefined;
+      if (skip !== undefined) skips.set(itemKey(part, item), skip);
+      if (skip?.lacks === undefined) passed.delete(skippedKey(part, item));
+      else passed.add(skippedKey(part, item));
       await keepPassed(out, node, passed);
     });
     if (exitCode === 0) continue;
@@ -101,14 +120,34 @@ async function drill(options: DrillOptions): Promise<number> {
   }
 
   const skipped = partsNotPassed(rubric, passed);
-  if (only !== undefined && skipped.includes(only)) return undecidedExitCode;
+  if (skips.size > 0) tell(`\n${notTested(skips)}`);
+  if (only !== undefined && skipped.includes(only)) {
+    if (skips.size > 0) tell(`Nothing else in ${only} failed. The other parts:\n  ${again}`);
+    return undecidedExitCode;
+  }
   if (only === undefined) {
     tell(`\n${everythingHasPassed(skipped, goesOn)}`);
     tell(`Now all faults at random:\n  ${[labCommand, 'test', ...sameNode(choice, env)].join(' ')}`);
     // The next drill begins anew.
     await keepPassed(out, node, new Set());
   } else tell(`\nThe part ${only} has passed. The others:\n  ${again}`);
-  return 0;
+  return skips.size === 0 ? 0 : undecidedExitCode;
+}
+
+/** Names the items that need disk faults, if this machine has none, and returns why it has none. */
+async function announceSkips(parts: readonly Part[], node: LoneNode): Promise<Skip | undefined> {
+  const items = diskFaultItems(parts, node.labSyncsWrites === true);
+  const skip = items.length === 0 ? undefined : await probeDisks(node);
+  if (skip !== undefined) tell(diskFaultNotice(items, skip));
+  return skip;
+}
+
+/** @param skips by `part/item` */
+function notTested(skips: ReadonlyMap<string, Skip>): string {
+  const byReason = Map.groupBy(skips, ([, skip]) => describeSkip(skip));
+  return [...byReason]
+    .map(([why, items]) => `Not tested: ${listed(items.map(([key]) => key))}, because ${why}`)
+    .join('\n');
 }
 
 /** A mistake of an earlier drill is played again, which takes a second. */
@@ -201,6 +240,8 @@ function inWords(standing: ItemResult['standing']): string {
       return 'ok';
     case 'unsupported':
       return standing.why;
+    case 'skipped':
+      return `skipped: ${describeSkip(standing.skipped)}`;
     case 'lost':
       return 'NO';
     case 'not-graded':

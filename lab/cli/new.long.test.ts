@@ -33,7 +33,10 @@ for (const language of starters) {
       const patch = join(home, `examples/solved/${language}.patch`);
       expect(run(`cd my-${language} && git apply '${patch}'`)).toMatchObject({ status: 0, stderr: '' });
       for (const part of partsOf(language))
-        expect(drill(`${commands} --part ${part}`)).toContain(`The part ${part} has passed.`);
+        expect(drill(`${commands} --part ${part}`)).toMatch(
+          // Without root, the test cases with a power cut are skipped.
+          new RegExp(`The part ${part} has passed|Nothing else in ${part} failed`),
+        );
     },
   );
 }

@@ -1,8 +1,10 @@
 /** Grades one submission: its jobs one after another, done by the workforce and kept in the journal. */
 import { join } from 'node:path';
+import { describeSkip } from '../check-outcome.ts';
 import { againCommand, replayCommand } from '../lab-command.ts';
 import { questionsOf, type Rubric } from './rubric/rubric.ts';
-import { gradeOf } from './score/grade.ts';
+import { nextRetry } from './retries.ts';
+import { gradeOf, ungradedPoints } from './score/grade.ts';
 import { keepsCopy, markCopy, unmarkCopy } from './submission/kept-copies.ts';
 import { nameOf, isAttempted, type Submission, type SubmissionRecord } from './submission/submission.ts';
 import {
@@ -13,6 +15,7 @@ import {
   type JobOutcome,
   type SubmissionProgress,
 } from './work/job.ts';
+import { isOpen } from './work/attempts.ts';
 import type { Journal } from './work/journal.ts';
 import { buildLogOf, smallTestFile, type ClusterWish, type TaskFolders, type Task } from './work/task.ts';
 import type { TaskResult, Workforce } from './work/workforce.ts';
@@ -27,6 +30,8 @@ export interface Grading {
   readonly copies: string;
   readonly journal: Journal;
   readonly workforce: Pick<Workforce, 'do'>;
+  /** Whether the workforce can inject disk faults for this submission. By default it cannot. */
+  readonly hasDiskFaults?: (submission: SubmissionRecord) => boolean;
   readonly signal: AbortSignal;
   readonly say: (line: string) => void;
   /** Writes the outputs anew. */
@@ -38,6 +43,11 @@ export async function gradeSubmission(grading: Grading, submission: Submission, 
   const { rubric, journal, workforce, signal, say } = grading;
   const { id, digest, directory } = submission;
   const copy = join(grading.copies, `${id}-${digest}`);
+  // Root must not take over a copy that another user built: its programs would run as root.
+  const origin = `${digest} ${process.getuid?.() ?? 0}`;
+  /** The attempts of this call, by job. */
+  const made = new Map<string, number>();
+  const hasDiskFaults = grading.hasDiskFaults?.(submission) ?? false;
   const interrupted = (): boolean => signal.aborted;
   const places: TaskFolders = { source: directory, copy, outputs: grading.out };
 
@@ -46,7 +56,7 @@ export async function gradeSubmission(grading: Grading, submission: Submission, 
     if (job.kind !== 'prepare') return workforce.do(task, places, { attempt, rank });
     await unmarkCopy(copy);
     const result = await workforce.do(task, places, { attempt, rank });
-    if (outcomeOf(result)?.verdict === 'pass') await markCopy(copy, digest);
+    if (outcomeOf(result)?.verdict === 'pass') await markCopy(copy, origin);
     return result;
   };
 
@@ -56,7 +66,7 @@ export async function gradeSubmission(grading: Grading, submission: Submission, 
    */
   const whyNotBuilt = async (): Promise<string | undefined> => {
     let why: string | undefined;
-    for (let build = 1; !(await keepsCopy(copy, digest)); build += 1) {
+    for (let build = 1; !(await keepsCopy(copy, origin)); build += 1) {
       if (build > attemptsMax || interrupted()) return why ?? 'interrupted';
       const result = await perform({ kind: 'prepare' }, 0);
       // A queue would give the same answer to the next attempt.
@@ -69,7 +79,9 @@ export async function gradeSubmission(grading: Grading, submission: Submission, 
 
   while (!interrupted()) {
     const progress = journal.progressOf(submission);
-    const job = nextJob(rubric, submission, progress);
+    const job =
+      nextJob(rubric, submission, progress) ??
+      nextRetry(rubric, submission, progress, { made, hasDiskFaults });
     if (job === undefined) break;
     const lacking = job.kind === 'prepare' ? undefined : await whyNotBuilt();
     if (interrupted()) return;
@@ -82,14 +94,16 @@ export async function gradeSubmission(grading: Grading, submission: Submission, 
     const result = await perform(job, (progress.get(jobKey(job))?.attempts ?? 0) + 1);
     const outcome = outcomeOf(result);
     if (outcome === undefined) return;
+    made.set(jobKey(job), (made.get(jobKey(job)) ?? 0) + 1);
     await journal.done(submission, jobKey(job), outcome, result);
     await result.forget?.();
     say(`${id}  ${jobKey(job)}: ${inWords(outcome)} (${(result.ms / 1_000).toFixed(1)} s)`);
     await grading.write();
   }
   if (interrupted()) return;
-  const { earned, maximum } = gradeOf(rubric, submission, journal.progressOf(submission));
-  say(`${id}  graded: ${nameOf(submission)} has ${earned} of ${maximum} points`);
+  const grade = gradeOf(rubric, submission, journal.progressOf(submission));
+  const open = ungradedPoints(grade) === 0 ? '' : `, ${ungradedPoints(grade)} not graded`;
+  say(`${id}  graded: ${nameOf(submission)} has ${grade.earned} of ${grade.maximum} points${open}`);
 }
 
 /**
@@ -128,7 +142,7 @@ function taskOf(
     case 'contract':
       return { kind: 'contract', ...about };
     case 'rules':
-      return { kind: 'rules', questions: questionsOf(rubric), ...about };
+      return { kind: 'rules', questions: job.only ?? questionsOf(rubric), ...about };
     case 'plan': {
       const part = rubric.parts.find(({ name }) => name === job.part);
       if (part === undefined) throw new TypeError(`${jobKey(job)} is not in the rubric`);
@@ -168,10 +182,14 @@ function inWords(outcome: JobOutcome): string {
       return 'pass';
     case 'examined': {
       const failed = outcome.checks.filter((check) => check.outcome === 'fail').length;
-      return failed === 0 ? 'nothing found' : `${failed} checks failed`;
+      const open = outcome.checks.filter(isOpen).length;
+      const found = failed === 0 ? 'nothing found' : `${failed} checks failed`;
+      return open === 0 ? found : `${found}, ${open} skipped or undecided`;
     }
     case 'fail':
       return `fail, ${outcome.findings.map(({ property }) => property).join(', ')}`;
+    case 'skipped':
+      return `skipped, ${describeSkip(outcome.skipped)}`;
     case 'undecided':
       return `undecided, ${outcome.findings[0]?.summary ?? 'for no known reason'}`;
   }

@@ -8,6 +8,7 @@ import { isRoot } from '../cluster/process/own-user.ts';
 import { reachableWork } from './submission/reachable-folder.ts';
 import { beginGrading } from './work/journal.ts';
 import { startMachine } from './work/machine.ts';
+import { announceSkips } from './announce-skips.ts';
 import { classRubric, type ClassRubricOptions } from './class-rubric.ts';
 import { gradeSubmission, type Grading } from './grade-submission.ts';
 import { outputsIn } from './outputs/outputs.ts';
@@ -43,14 +44,12 @@ export async function grade(options: GradeOptions): Promise<readonly Grade[]> {
   const again = (one: Submission): number => Number(journal.wasGradedBefore(one));
   const waiting = [...submissions.toSorted((a, b) => again(a) - again(b)).entries()];
   await write();
+  const hasDiskFaults = await announceSkips({ cluster, rubric, submissions }, grades(), workforce, say);
+  const grading = { ...options, rubric, copies, journal, workforce, hasDiskFaults, write };
   await Promise.all(
     Array.from({ length: workers }, async () => {
       for (let next = waiting.shift(); next !== undefined; next = waiting.shift())
-        await gradeSubmission(
-          { ...options, rubric, copies, journal, workforce, write },
-          next[1],
-          next[0] + 1,
-        );
+        await gradeSubmission(grading, next[1], next[0] + 1);
     }),
   );
   // No worker is at work any more, even if the class was interrupted.

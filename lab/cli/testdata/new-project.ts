@@ -24,7 +24,8 @@ const undecided = 3;
 /** The drill's last words; as in a grade, an undecided one is done again. */
 export function drill(commands: string, attempts = 3): string {
   const { status, stdout } = run(commands);
-  return status === undecided && attempts > 1 ? drill(commands, attempts - 1) : stdout;
+  const isUndecided = status === undecided && !stdout.includes('Not tested:');
+  return isUndecided && attempts > 1 ? drill(commands, attempts - 1) : stdout;
 }
 
 /** Lays a project. Runs the commands that came with it: they name the first thing to do. Returns them. */

@@ -10,9 +10,10 @@ import { nodeRecord } from '../../stored-run/node-record.ts';
 import { createRunDirectory } from '../../stored-run/run-directory.ts';
 import type { ExitCode, Judgement } from '../../verdict/verdict.ts';
 import type { Item, Part, PlanItem, RulesItem } from '../rubric/rubric.ts';
-import { itemStanding, type ItemStanding } from '../score/item-standing.ts';
+import { itemStanding, testFor, type ItemStanding } from '../score/item-standing.ts';
 import { exitCodeFor } from '../score/judge-item.ts';
 import { askRules } from '../work/ask-rules.ts';
+import { decisiveOutcome } from '../work/attempts.ts';
 import { examineContract } from '../work/examine-contract.ts';
 import { attemptsMax, jobKey, type JobOutcome, type JobProgress } from '../work/job.ts';
 import type { NodeUnderTest } from '../work/node-under-test.ts';
@@ -24,6 +25,7 @@ const asWorded = { factor: 1 };
 
 export interface ItemResult {
   readonly standing: ItemStanding;
+  /** 0 if the drill goes on, as it does after a skipped item. */
   readonly exitCode: ExitCode;
   /** Only if the item is a run. */
   readonly judgement?: Judgement;
@@ -55,9 +57,17 @@ export function startDrill(node: NodeUnderTest, out: string, signal: AbortSignal
 
   /** The rules of one item alone, which takes seconds. */
   const ask = async ({ questions }: RulesItem): Promise<void> => {
-    const outcome = await askRules(node, questions, asWorded, signal);
-    if (outcome === undefined) progress.delete('rules');
-    else settle('rules', outcome);
+    progress.delete('rules');
+    let open = questions;
+    let all: JobOutcome | undefined;
+    for (let attempts = 1; open.length > 0 && attempts <= attemptsMax; attempts += 1) {
+      const outcome = await askRules(node, open, asWorded, signal);
+      if (outcome?.verdict !== 'examined') return;
+      all = decisiveOutcome(all ?? outcome, outcome);
+      const hasFailed = outcome.checks.some((check) => check.outcome === 'fail');
+      open = hasFailed ? [] : outcome.checks.flatMap(({ check, cause }) => (cause === 'lab' ? check : []));
+    }
+    if (all !== undefined) settle('rules', all);
   };
 
   const runOnce = async ({ name, judgedBy }: Part, item: PlanItem, plan: Plan) => {
@@ -79,7 +89,8 @@ export function startDrill(node: NodeUnderTest, out: string, signal: AbortSignal
       if (outcome.verdict === 'undecided' && outcome.cause === 'lab' && attempts < attemptsMax) continue;
       settle(jobKey(before.next), outcome, attempts);
       const standing = itemStanding(part.name, item, progress);
-      return { standing, exitCode: exitCodeFor(judgement, part.judgedBy), judgement };
+      const exitCode = standing.state === 'skipped' ? 0 : exitCodeFor(judgement, part.judgedBy);
+      return { standing, exitCode, judgement };
     }
   };
 
@@ -100,7 +111,7 @@ export function startDrill(node: NodeUnderTest, out: string, signal: AbortSignal
       const isExamined = progress.has('contract');
       if ((item.kind === 'contract' || !isExamined) && !(await examine(item))) return undefined;
       if (item.kind === 'rules' && lists('rpc')) await ask(item);
-      const planned = item.kind === 'rules' && !lists('rpc') ? item.otherwise : item;
+      const planned = testFor(item, lists('rpc') ? ['rpc'] : []);
       if (planned?.kind === 'plan') return run(part, { ...planned, seeds: planned.seeds.slice(0, 1) });
       const standing = itemStanding(part.name, item, progress);
       if (standing.state === 'pending') return undefined;

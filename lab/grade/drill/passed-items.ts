@@ -30,6 +30,14 @@ async function readAll(store: string): Promise<Readonly<Record<string, readonly 
 
 export const itemKey = (part: Part, item: Item): string => `${part.name}/${item.name}`;
 
+/** Marks an item that found nothing with kills in place of disk faults. It has not passed. */
+export const skippedKey = (part: Part, item: Item): string => `skipped:${itemKey(part, item)}`;
+
+/** The keys of the items that are marked as skipped. */
+export function skippedIn(marks: ReadonlySet<string>): string[] {
+  return [...marks].flatMap((mark) => /^skipped:(.*)/.exec(mark)?.[1] ?? []);
+}
+
 /**
  * The parts with the items that are left to do; with `only`, that part whole. The first item of all is always
  * done: if it does not hold, nothing else can.

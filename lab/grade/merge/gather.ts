@@ -6,7 +6,7 @@ import { notStored, LabError, messageOf, usage } from '../../lab-error.ts';
 import { contentOf, type GradedClass, type JobLine } from '../work/journal-lines.ts';
 import { outputsIn } from '../outputs/outputs.ts';
 import { gradeOf, type Grade } from '../score/grade.ts';
-import { decisiveOutcome } from '../work/job.ts';
+import { decisiveOutcome } from '../work/attempts.ts';
 import { buildLogOf } from '../work/task.ts';
 import { beginGrading, journalName, type Journal } from '../work/journal.ts';
 import { readSignedLines } from '../work/signed-lines.ts';

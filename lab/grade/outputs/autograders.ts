@@ -1,10 +1,21 @@
 /** A grade in the formats of Gradescope, PrairieLearn and Autolab. */
-import { scaledPoints, type Grade, type ItemGrade, type PartGrade } from '../score/grade.ts';
+import {
+  hasGradedItem,
+  isSkipped,
+  isUngraded,
+  itemsOf,
+  scaledPoints,
+  type Grade,
+  type ItemGrade,
+  type PartGrade,
+} from '../score/grade.ts';
 import { asText, gradeWords, states } from './standing-words.ts';
 
 /** `results.json` as Gradescope's autograder takes it. The shape is in `testdata/gradescope.schema.json`. */
 export function renderGradescope(grade: Grade): string {
-  const score = scaledPoints(grade);
+  // Gradescope adds points up, so staff can add those of skipped items later. A rerun there would skip them again.
+  const hasSkips = itemsOf(grade).some(isSkipped);
+  const score = hasSkips && hasGradedItem(grade) ? grade.earned : scaledPoints(grade);
   const tests = grade.parts.flatMap((part, at) =>
     part.items.map((item, i) => testOf(part, item, `${at + 1}.${i + 1}`)),
   );
@@ -30,13 +41,13 @@ export function renderGradescope(grade: Grade): string {
 
 function testOf(part: PartGrade, item: ItemGrade, number: string) {
   const { state } = item.standing;
-  const open = state === 'not-graded' || state === 'pending';
+  const open = isUngraded(item) || state === 'pending';
   return {
     number,
     name: `${part.name}: ${item.name}`,
     score: item.earned,
     // Items that could not be graded are out of the maximum too.
-    max_score: state === 'not-graded' ? 0 : item.points,
+    max_score: isUngraded(item) ? 0 : item.points,
     ...(open ? {} : { status: state === 'earned' ? 'passed' : 'failed' }),
     output: `${states[state].words}. ${asText(item)}`,
     output_format: 'text',
@@ -61,7 +72,7 @@ export function renderPrairieLearn(grade: Grade): string {
           name: `${part.name}: ${item.name}`,
           description: item.says,
           points: item.earned,
-          max_points: item.points,
+          max_points: isSkipped(item) ? 0 : item.points,
           message: states[item.standing.state].words,
           output: asText(item),
         })),

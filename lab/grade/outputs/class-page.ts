@@ -3,9 +3,10 @@ import { readFileSync } from 'node:fs';
 import { escaped } from '../../escape.ts';
 import { htmlPage } from '../../report/html-page.ts';
 import { joinedScript } from '../../report/page-script.ts';
-import type { Grade, ItemGrade, PartGrade } from '../score/grade.ts';
+import { isUngraded, ungradedPoints, type Grade, type ItemGrade, type PartGrade } from '../score/grade.ts';
 import type { WorkerNote } from '../work/workforce.ts';
-import { limitWords } from './standing-words.ts';
+import { limitWords, skippedWords } from './standing-words.ts';
+import { isComplete } from './summary.ts';
 import { underWaySection } from './under-way.ts';
 import { figure, isPending, shareClass, soFar } from './points.ts';
 
@@ -25,7 +26,7 @@ export interface ClassInfo {
 export function renderClassPage(grades: readonly Grade[], info: ClassInfo): string {
   const facts = [
     `${grades.length} ${grades.length === 1 ? 'submission' : 'submissions'}`,
-    ...(grades.every(({ finished }) => finished) ? ['all graded'] : []),
+    ...(grades.every(isComplete) ? ['all graded'] : []),
     info.cluster === 'docker' ? 'in containers' : 'in processes',
   ];
   const body = [
@@ -38,6 +39,7 @@ export function renderClassPage(grades: readonly Grade[], info: ClassInfo): stri
     ...underWaySection(grades, info.workers),
     ...mostLostSection(grades),
     '</div>',
+    ...skippedSection(grades),
     ...notGradedSection(grades),
     ...classTable(grades),
     `<footer><p>${limitWords(Math.max(1, ...grades.map(({ widening }) => widening)))}</p><p>The same for programs: <a href="grades.csv">grades.csv</a>, <a href="junit.xml">junit.xml</a>, and results for Gradescope, PrairieLearn and Autolab beside each submission’s page.</p></footer>`,
@@ -87,13 +89,23 @@ function lossLine({ part, item, lostBy, graded }: ReturnType<typeof mostLost>[nu
   ].join('');
 }
 
+/** A skip usually concerns the whole class, so each reason is given once. */
+function skippedSection(grades: readonly Grade[]): string[] {
+  const reasons = skippedWords(grades).map((line) => `<p>${escaped(line)}</p>`);
+  if (reasons.length === 0) return [];
+  return [
+    `<section class="begin doubt" id="skipped"><h2>Grading is incomplete</h2>${reasons.join('')}`,
+    '<p>These points are out of score and maximum. The same command grades them on a machine that can test them.</p></section>',
+  ];
+}
+
 /** The items that the lab could not decide, submission by submission. */
 function notGradedSection(grades: readonly Grade[]): string[] {
   const lines = grades.flatMap((grade) => grade.parts.flatMap((part) => linesOf(grade, part)));
   if (lines.length === 0) return [];
   return [
     `<details class="begin doubt" id="not-graded"><summary><h2>Not graded: ${lines.length} ${lines.length === 1 ? 'item' : 'items'}</h2></summary>`,
-    '<p>These points are out of score and maximum, since the lab or this machine is the reason. The same command tries none of them again; a new --out does.</p>',
+    '<p>These points are out of score and maximum, since the lab or this machine is the reason. The same command tries them again.</p>',
     `<ul>${lines.join('')}</ul></details>`,
   ];
 }
@@ -152,16 +164,16 @@ function row(grade: Grade): string {
 }
 
 function cell(grade: Grade, part: PartGrade): string {
-  const missing = part.points - part.maximum;
+  const missing = ungradedPoints(part);
   const title = missing > 0 ? ` title="${missing} points not graded"` : '';
   const mark = missing > 0 ? '<sup>?</sup>' : '';
-  return `<td class="part ${shareClass(part)}"${title}><a href="${partLink(grade, part.name)}">${soFar(part)}${mark}</a></td>`;
+  return `<td class="part ${shareClass(part)}"${title}><a href="${partLink(grade, part.name)}">${part.maximum === 0 ? '–' : soFar(part)}${mark}</a></td>`;
 }
 
 /** `reads` if the part lost points, and `reads.deposed` for an item that was tried and lost. */
 function lostIn({ name, items }: PartGrade): string[] {
   const isLost = (item: ItemGrade): boolean =>
-    !isPending(item) && item.standing.state !== 'earned' && item.standing.state !== 'not-graded';
+    !isPending(item) && item.standing.state !== 'earned' && !isUngraded(item);
   const lostItems = items.filter(({ standing }) => standing.state === 'lost');
   return [...(items.some(isLost) ? [name] : []), ...lostItems.map((item) => `${name}.${item.name}`)];
 }

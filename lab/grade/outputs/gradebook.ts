@@ -1,18 +1,19 @@
 /** `grades.csv`: a line for each submission, a column for each part. */
 import { stringify } from 'csv-stringify/sync';
-import type { Grade } from '../score/grade.ts';
+import { isSkipped, itemsOf, ungradedPoints, type Grade, type PartGrade } from '../score/grade.ts';
+import { skippedWords } from './standing-words.ts';
 
 export function renderGradebook(grades: readonly Grade[]): string {
   const parts = grades[0]?.parts.map(({ name }) => name) ?? [];
   const rows = grades.map((grade) => ({
     submission: grade.id,
     name: grade.name,
-    score: grade.earned,
+    score: scoreOf(grade),
     maximum: grade.maximum,
-    'not graded': grade.points - grade.maximum,
+    'not graded': ungradedPoints(grade),
     finished: grade.finished ? 'yes' : 'no',
-    ...Object.fromEntries(grade.parts.map(({ name, earned }) => [name, earned])),
-    note: grade.obstacle?.why ?? '',
+    ...Object.fromEntries(grade.parts.map((part) => [part.name, scoreOf(part)])),
+    note: grade.obstacle?.why ?? skippedWords([grade]).join(' '),
     digest: grade.digest,
   }));
   return stringify(rows, {
@@ -21,4 +22,9 @@ export function renderGradebook(grades: readonly Grade[]): string {
     // A name that begins with "=" must not become a formula in somebody's spreadsheet.
     escape_formulas: true,
   });
+}
+
+/** An empty cell if skips left nothing to earn: a gradebook would take 0 for a grade. */
+function scoreOf(graded: Grade | PartGrade): number | '' {
+  return graded.maximum === 0 && itemsOf(graded).some(isSkipped) ? '' : graded.earned;
 }

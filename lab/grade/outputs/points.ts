@@ -1,5 +1,5 @@
 /** Points as the pages show them: while an item has not had its turn, nothing is said by colour. */
-import { itemsOf, type Grade, type ItemGrade, type PartGrade } from '../score/grade.ts';
+import { itemsOf, ungradedPoints, type Grade, type ItemGrade, type PartGrade } from '../score/grade.ts';
 
 export function isPending({ standing }: ItemGrade): boolean {
   return standing.state === 'pending';
@@ -16,11 +16,12 @@ export function figure(graded: Grade | PartGrade): string {
   return `<b>${soFar(graded)}</b><i>/ ${graded.maximum}</i>`;
 }
 
-/** For a bar or a tint: the earned share; `open` before all is decided, `void` if nothing can be earned. */
+/** For a bar or a tint: the earned share; `open` before all is decided, `void` if nothing can be earned.
+ * `all` is never said while points are ungraded. */
 export function shareClass(graded: Grade | PartGrade): 'open' | 'void' | 'all' | 'some' | 'none' {
   const { earned, maximum } = graded;
   if (itemsOf(graded).some(isPending)) return 'open';
   if (maximum === 0) return 'void';
-  if (earned >= maximum) return 'all';
+  if (earned >= maximum && ungradedPoints(graded) === 0) return 'all';
   return earned > 0 ? 'some' : 'none';
 }

@@ -1,13 +1,23 @@
 /** How an item stands, in words and in lines of text. */
+import { describeExamined } from '../../check-outcome.ts';
 import type { JobFinding } from '../work/job.ts';
 import type { ItemEvidence } from '../score/item-standing.ts';
-import { scaledPoints, type Grade, type ItemGrade, type GradedStanding } from '../score/grade.ts';
+import { sumCounts } from '../score/sum-counts.ts';
+import {
+  isSkipped,
+  scaledPoints,
+  ungradedPoints,
+  type Grade,
+  type ItemGrade,
+  type GradedStanding,
+} from '../score/grade.ts';
 
 /** Each state in words, as a mark on the page, and as the outcome of a test case. */
 export const states = {
   earned: { words: 'earned', mark: '✓', outcome: 'passed' },
   lost: { words: 'lost', mark: '✗', outcome: 'failure' },
   'not-graded': { words: 'not graded', mark: '?', outcome: 'error' },
+  skipped: { words: 'skipped', mark: '?', outcome: 'skipped' },
   'not-attempted': { words: 'not attempted', mark: '–', outcome: 'skipped' },
   unsupported: { words: 'not supported', mark: '–', outcome: 'skipped' },
   'out-of-reach': { words: 'not tried', mark: '✗', outcome: 'failure' },
@@ -20,19 +30,34 @@ export function gradeWords(grade: Grade): string[] {
   return [
     `${grade.name}: ${earned} of ${maximum} points`,
     ...(grade.finished ? [] : ['Grading is not finished; more points may come.']),
-    ...(maximum < points ? [notGradedWords(grade)] : []),
+    ...(maximum < points ? notGradedWords(grade) : []),
     ...(obstacle === undefined ? [] : [obstacle.why, ...obstacle.details]),
     ...grade.selection,
     limitWords(grade.widening),
   ];
 }
 
-function notGradedWords(grade: Grade): string {
-  const { maximum, points } = grade;
+function notGradedWords(grade: Grade): string[] {
+  const open = `${ungradedPoints(grade)} points could not be graded through no fault of the submission.`;
+  const skipped = skippedWords([grade]);
+  if (skipped.length > 0) return [`${open} They are neither awarded nor deducted.`, ...skipped];
   const scaled = scaledPoints(grade);
-  if (scaled === undefined)
-    return 'Nothing could be graded, through no fault of the submission. Run the autograder again.';
-  return `${points - maximum} points could not be graded through no fault of the submission. The others stand for them: ${scaled} of ${points}.`;
+  if (scaled === undefined) return [`${open} Run the autograder again.`];
+  return [`${open} The others stand for them: ${scaled} of ${grade.points}.`];
+}
+
+/** A line for each reason why items were skipped: the items, the reason and the remedy. */
+export function skippedWords(grades: readonly Grade[]): string[] {
+  const skipped = grades.flatMap(({ parts }) =>
+    parts.flatMap((part) =>
+      part.items
+        .filter(isSkipped)
+        .map(({ name, standing }) => ({ name: `${part.name}/${name}`, why: whyOf(standing) })),
+    ),
+  );
+  return [...Map.groupBy(skipped, ({ why }) => why)].map(
+    ([why, items]) => `Skipped ${[...new Set(items.map(({ name }) => name))].join(', ')}. ${why}`,
+  );
 }
 
 export function whyOf(standing: GradedStanding): string {
@@ -44,12 +69,20 @@ export function evidenceOf(standing: GradedStanding): readonly ItemEvidence[] {
   return standing.state === 'earned' || standing.state === 'lost' ? standing.shown : [];
 }
 
+/** The evidence for earned points. Empty for runs that an earlier version of the lab graded. */
+export function examinedWords(standing: GradedStanding): string {
+  if (standing.state !== 'earned') return '';
+  const counts = describeExamined(sumCounts(standing.shown.map(({ examined }) => examined)));
+  const unchecked = new Set(standing.shown.flatMap((shown) => shown.unchecked ?? []));
+  return counts === '' ? '' : [`Examined ${counts}.`, ...unchecked].join('\n');
+}
+
 const detailsMax = 40;
 
 /** Everything that shows why, as plain text. */
 export function asText({ says, standing }: ItemGrade): string {
-  const lines = [says, whyOf(standing)];
-  for (const { findings, seed, run, replay, smallTest, remarks } of evidenceOf(standing)) {
+  const lines = [says, whyOf(standing) || examinedWords(standing)];
+  for (const { findings, seed, run, replay, smallTest, noSmallTest, remarks } of evidenceOf(standing)) {
     if (findings.length > 0) {
       lines.push('', ...findings.flatMap(findingLines));
       if (seed !== undefined) lines.push(`  with seed ${seed}`);
@@ -57,6 +90,7 @@ export function asText({ says, standing }: ItemGrade): string {
       if (replay !== undefined) lines.push(`  again: ${replay}`);
     }
     if (smallTest !== undefined) lines.push(...smallTestLines(smallTest));
+    if (noSmallTest !== undefined) lines.push('', noSmallTest);
     for (const { property, summary } of remarks)
       lines.push('', `Seen too, and no matter of this part: ${property}. ${summary}`);
   }

@@ -6,10 +6,10 @@ import { promiseOf } from '../../verdict/verdict.ts';
 import { linearizableWrites, promiseOfWrites } from '../score/linearizable-writes.ts';
 import type { JobFinding } from '../work/job.ts';
 import type { ItemEvidence } from '../score/item-standing.ts';
-import type { Grade, ItemGrade, PartGrade } from '../score/grade.ts';
+import { isUngraded, ungradedPoints, type Grade, type ItemGrade, type PartGrade } from '../score/grade.ts';
 import type { ClassInfo } from './class-page.ts';
 import { figure, isPending, shareClass, soFar } from './points.ts';
-import { limitWords, evidenceOf, states, whyOf } from './standing-words.ts';
+import { limitWords, evidenceOf, examinedWords, skippedWords, states, whyOf } from './standing-words.ts';
 
 const css = readFileSync(new URL('./page.css', import.meta.url), 'utf8');
 
@@ -18,6 +18,7 @@ export function renderSubmissionPage(grade: Grade, info: ClassInfo): string {
     pageHeader(grade, info),
     '<main>',
     ...begin(grade),
+    ...skippedSection(grade),
     ...selectionSection(grade),
     ...grade.parts.map((part) => partSection(part, grade)),
     `<footer><p>${limitWords(grade.widening)}</p><p>Points are earned by runs that pass. What could not be decided through the lab’s own fault counts neither way.</p><p>${lexicon}</p><p class="soft">submission ${escaped(grade.id)}, content ${grade.digest}</p></footer>`,
@@ -26,7 +27,7 @@ export function renderSubmissionPage(grade: Grade, info: ClassInfo): string {
 }
 
 function pageHeader(grade: Grade, { title, cluster }: ClassInfo): string {
-  const notGraded = grade.points - grade.maximum;
+  const notGraded = ungradedPoints(grade);
   const facts = [
     cluster === 'docker' ? 'in containers' : 'in processes',
     `${Math.round(grade.ms / 1_000)} s of tests`,
@@ -46,7 +47,7 @@ function pageHeader(grade: Grade, { title, cluster }: ClassInfo): string {
 /** One part in the strip: as wide as its points, filled as far as they are earned. */
 function segment(part: PartGrade): string {
   const { name, earned, maximum, points } = part;
-  const share = maximum === 0 ? 0 : Math.round((earned / maximum) * 100);
+  const share = Math.round((earned / points) * 100);
   return `<a href="#${escaped(name)}" class="${shareClass(part)}" style="flex-grow:${points};--share:${share}%"><span>${escaped(name)}</span><em>${soFar(part)} / ${maximum}</em></a>`;
 }
 
@@ -62,6 +63,14 @@ function begin({ obstacle, parts }: Grade): string[] {
   if (first === undefined) return [];
   return [
     `<section class="begin broken"><h2>Begin here</h2><p><a href="#${escaped(first.part.name)}">${escaped(first.part.name)}: ${escaped(first.item.name)}</a>. ${escaped(first.item.says)} Parts build on each other: later losses may follow from this.</p></section>`,
+  ];
+}
+
+function skippedSection(grade: Grade): string[] {
+  const skipped = skippedWords([grade]);
+  if (skipped.length === 0) return [];
+  return [
+    `<section class="begin doubt"><h2>Grading is incomplete</h2><p>${lines(skipped.join('\n'))}</p><p>These points are neither awarded nor deducted.</p></section>`,
   ];
 }
 
@@ -85,10 +94,14 @@ function partSection(part: PartGrade, grade: Grade): string {
 function itemBlock(item: ItemGrade, { obstacle }: Grade): string {
   const { standing, points, earned } = item;
   // The reason for everything that was not tried stands at the top of the page once.
-  const why = standing.state === 'out-of-reach' && obstacle !== undefined ? '' : whyOf(standing);
+  const why =
+    standing.state === 'out-of-reach' && obstacle !== undefined
+      ? ''
+      : whyOf(standing) || examinedWords(standing);
+  const score = isUngraded(item) ? '?' : earned;
   return [
     `<article class="item ${standing.state}">`,
-    `<div class="line"><span class="mark">${states[standing.state].mark}</span><span class="name">${escaped(item.name)}</span><span class="says">${escaped(item.says)}</span><span class="word">${states[standing.state].words}</span><span class="points">${isPending(item) ? '…' : earned} / ${points}</span></div>`,
+    `<div class="line"><span class="mark">${states[standing.state].mark}</span><span class="name">${escaped(item.name)}</span><span class="says">${escaped(item.says)}</span><span class="word">${states[standing.state].words}</span><span class="points">${isPending(item) ? '…' : score} / ${points}</span></div>`,
     ...(why === '' ? [] : [`<p class="why">${lines(why)}</p>`]),
     ...evidenceOf(standing).flatMap((evidence) => evidenceBlock(evidence, standing.state === 'lost')),
     '</article>',
@@ -99,6 +112,7 @@ function evidenceBlock(evidence: ItemEvidence, lost: boolean): string[] {
   const blocks = [
     ...(lost ? evidence.findings.map(findingBlock) : []),
     ...(evidence.smallTest === undefined ? [] : [smallTestBlock(evidence.smallTest)]),
+    ...(evidence.noSmallTest === undefined ? [] : [`<p class="remark">${lines(evidence.noSmallTest)}</p>`]),
     ...evidence.remarks.map(remarkBlock),
   ];
   if (blocks.length === 0) return [];

@@ -5,18 +5,22 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { WaitingError, Worker, type Processor } from 'bullmq';
+import { DelayedError, WaitingError, Worker, type Processor } from 'bullmq';
 import { Redis } from 'ioredis';
+import { describeSkip } from '../../check-outcome.ts';
 import { LabError, messageOf } from '../../lab-error.ts';
 import { isRoot } from '../../cluster/process/own-user.ts';
 import { ownTemporaryFolder } from '../../cluster/process/work-folder.ts';
+import { taskNeedsDiskFaults } from '../disk-fault-items.ts';
 import { clearOldCopies, keepsCopy, markCopy, unmarkCopy } from '../submission/kept-copies.ts';
 import { reachableWork } from '../submission/reachable-folder.ts';
 import { startMachine } from '../work/machine.ts';
-import type { WorkerAnswer, TaskFolders, Task } from '../work/task.ts';
+import { clusterFor } from '../work/node-under-test.ts';
+import type { ClusterWish, WorkerAnswer, TaskFolders, Task } from '../work/task.ts';
 import { parcelsIn, type Parcels } from './parcels.ts';
 import {
   queueName,
+  workersAt,
   workersKey,
   workerTellsEveryMs,
   type QueuedAnswer,
@@ -29,6 +33,8 @@ const silenceMsMax = 20_000;
 const lookForSilentEveryMs = 10_000;
 /** After this many lost workers, assume that the task kills them. */
 const lossesMax = 3;
+/** A task that this worker leaves to another one returns to the queue after this time. */
+const leaveForMs = 2_000;
 /** Tasks under way heal and stop first; a Redis that is away may keep them from saying so. */
 const closeWithinMs = 40_000;
 
@@ -57,8 +63,33 @@ export async function workForQueue({ url, name, processes, signal, say }: QueueW
   );
   const copies = await copiesOf(say);
 
+  const announced = new Set<ClusterWish>();
+  const lacksDiskFaults = async (cluster: ClusterWish): Promise<boolean> => {
+    const skip = await machine.whyNoDiskFaults(cluster);
+    if (skip === undefined || announced.has(cluster)) return skip !== undefined;
+    announced.add(cluster);
+    say(
+      `${name}, in the ${cluster} cluster: ${describeSkip(skip)} Tasks that need them go to a worker that can. Without one, their items are skipped.`,
+    );
+    return true;
+  };
+
+  const isForAnother = async (task: Task): Promise<boolean> => {
+    const cluster = clusterFor(task.submission, task.cluster);
+    if (!taskNeedsDiskFaults(task) || !(await lacksDiskFaults(cluster))) return false;
+    const workers = await workersAt(redis);
+    return workers.some((other) => other.name !== name && other.noDiskFaults?.[cluster] === undefined);
+  };
+
+  // Containers are probed with the first task that needs it, since a worker may have no engine.
+  await lacksDiskFaults('process');
+
   const work: Processor<QueuedTask, QueuedAnswer> = async (job, token, jobSignal) => {
     const { task } = job.data;
+    if (await isForAnother(task)) {
+      await job.moveToDelayed(Date.now() + leaveForMs, token);
+      throw new DelayedError();
+    }
     const own = join(folder, job.id ?? '');
     const copy = join(copies, `${task.submission.id}-${task.submission.digest}`);
     const places = { source: join(own, 'source'), copy, outputs: join(own, 'outputs') };

@@ -5,8 +5,8 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { Queue } from 'bullmq';
 import { Redis } from 'ioredis';
 import { eventually } from '../../cluster/testdata/eventually.ts';
-import { submission } from '../testdata/small-class.ts';
-import { queueName } from './queued-task.ts';
+import { noDisks, submission } from '../testdata/small-class.ts';
+import { queueName, workersKey } from './queued-task.ts';
 import { queueWorkforce } from './queue-workforce.ts';
 import { redisAt } from './redis.ts';
 import { password, RedisServer } from './testdata/redis-server.ts';
@@ -23,6 +23,26 @@ afterEach(async () => {
 });
 
 describeWithRedis('a queue', () => {
+  test.each([
+    ['no worker is there yet', [], undefined],
+    ['one of two workers has them', [noDisks, undefined], undefined],
+    ['no worker has them', [noDisks, noDisks], noDisks],
+  ])('knows whether disk faults are missing if %s', async (_, skips, expected) => {
+    await using server = await RedisServer.start();
+    const { signal } = new AbortController();
+    await using cleanup = new AsyncDisposableStack();
+    const redis = cleanup.adopt(new Redis(await redisAt(server.url, signal)), (client) =>
+      client.disconnect(),
+    );
+    for (const [at, skip] of skips.entries())
+      await redis.set(
+        `${workersKey}w${at}`,
+        JSON.stringify({ name: `w${at}`, noDiskFaults: { process: skip } }),
+      );
+    const workforce = cleanup.use(await queueWorkforce(server.url, signal, () => undefined));
+    expect(await workforce.whyNoDiskFaults('process')).toEqual(expected);
+  });
+
   test('takes a submission that Redis refused once, when its memory was full', async () => {
     await using server = await RedisServer.start();
     const connection = await redisAt(server.url, new AbortController().signal);

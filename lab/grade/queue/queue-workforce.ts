@@ -15,7 +15,7 @@ import { leftOut } from '../submission/read-submission.ts';
 import type { TaskFolders, Task } from '../work/task.ts';
 import type { TaskResult, TaskTurn, WorkerNote, Workforce } from '../work/workforce.ts';
 import { parcelsIn } from './parcels.ts';
-import { queueName, workersKey, type QueuedAnswer, type QueuedTask } from './queued-task.ts';
+import { queueName, workersAt, type QueuedAnswer, type QueuedTask } from './queued-task.ts';
 import { redisAt } from './redis.ts';
 
 /** A task takes seconds at least. */
@@ -58,11 +58,7 @@ export async function queueWorkforce(
   let workers: readonly WorkerNote[] = [];
 
   const readWorkers = async (): Promise<void> => {
-    const keys = await redis.keys(`${workersKey}*`);
-    const notes = keys.length === 0 ? [] : await redis.mget(keys);
-    workers = notes
-      .flatMap((note) => (note === null ? [] : [JSON.parse(note) as WorkerNote]))
-      .toSorted((a, b) => (a.name < b.name ? -1 : 1));
+    workers = await workersAt(redis);
   };
 
   /** A folder is packed once, for as long as Redis keeps the parcel. */
@@ -161,6 +157,10 @@ export async function queueWorkforce(
     say(`No worker is there yet. On each machine that is to help: ${labCommand} worker --queue ${url}`);
   return {
     do: (task, places, turn) => Promise.race([untilAnswered(task, places, turn), outOfPatience]),
+    whyNoDiskFaults(cluster) {
+      const skips = workers.map(({ noDiskFaults }) => noDiskFaults?.[cluster]);
+      return Promise.resolve(skips.includes(undefined) ? undefined : skips[0]);
+    },
     workers: () => workers,
     async [Symbol.asyncDispose]() {
       clearInterval(look);

@@ -1,14 +1,24 @@
 /** Tasks in the queue, and their answers. */
+import type { Redis } from 'ioredis';
 import { labVersion } from '../../lab-version.ts';
 import type { WorkerAnswer, Task } from '../work/task.ts';
-import type { TaskResult } from '../work/workforce.ts';
+import type { TaskResult, WorkerNote } from '../work/workforce.ts';
 
 /** Workers of another version would judge otherwise, and take none of its tasks. */
 export const queueName = `raft-lab-${labVersion()}`;
 
 /** Each worker keeps a note about itself under its own key. When the note has expired, the worker is gone. */
-export const workersKey = 'raft-lab:worker:';
+export const workersKey = `${queueName}:worker:`;
 export const workerTellsEveryMs = 5_000;
+
+/** The notes of the workers that are there, by name. */
+export async function workersAt(redis: Redis): Promise<WorkerNote[]> {
+  const keys = await redis.keys(`${workersKey}*`);
+  const notes = keys.length === 0 ? [] : await redis.mget(keys);
+  return notes
+    .flatMap((note) => (note === null ? [] : [JSON.parse(note) as WorkerNote]))
+    .toSorted((a, b) => (a.name < b.name ? -1 : 1));
+}
 
 export interface QueuedTask {
   readonly task: Task;

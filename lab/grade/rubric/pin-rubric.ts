@@ -5,7 +5,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { chosenQuestions, questions } from '../../rules/questions/questions.ts';
 import { propertyNames } from '../../verdict/verdict.ts';
-import { withDigest, type Item, type Part, type Rubric, type RulesItem } from './rubric.ts';
+import { judgesByAll, withDigest, type Item, type Part, type Rubric, type RulesItem } from './rubric.ts';
 
 /** @param earlier the rubrics by which the class was graded before, oldest first */
 export function pinRubric(rubric: Rubric, earlier: readonly Rubric[]): Rubric {
@@ -39,9 +39,8 @@ function checksOf({ parts }: Rubric): ReadonlyMap<string, readonly string[]> {
   return checks;
 }
 
-/** A part without `judgedBy` has all properties of its version. Only such a list has a reason to include `lab`. */
 function pinProperties(now: readonly string[], before: readonly string[]): readonly string[] {
-  return isDeepStrictEqual(now, propertyNames) && before.includes('lab') ? before : now;
+  return isDeepStrictEqual(now, propertyNames) && judgesByAll(before) ? before : now;
 }
 
 function pinItem(item: Item, before: readonly Item[]): Item {

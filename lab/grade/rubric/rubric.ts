@@ -171,6 +171,11 @@ export function withDigest({ title, buildSeconds, parts }: Omit<Rubric, 'digest'
   return { ...rubric, digest: hash('sha256', text).slice(0, digestLength) };
 }
 
+/** Whether a part has the default `judgedBy`, of any version of the lab. No other list has a reason to name `lab`. */
+export function judgesByAll(judgedBy: readonly string[]): boolean {
+  return judgedBy.includes('lab');
+}
+
 /** All questions that a node is asked, by their names. */
 export function questionsOf({ parts }: Pick<Rubric, 'parts'>): readonly string[] {
   const named = parts.flatMap(({ items }) =>

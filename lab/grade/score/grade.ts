@@ -68,7 +68,7 @@ function partGrade(
     const { name, says, points } = item;
     return { name, says, points, earned: standing.state === 'earned' ? points : 0, standing };
   });
-  const graded = items.filter(({ standing }) => standing.state !== 'not-graded');
+  const graded = items.filter((item) => !isUngraded(item));
   return {
     name: part.name,
     says: part.says,
@@ -80,21 +80,40 @@ function partGrade(
   };
 }
 
+/** Whether the item's points are out of both the score and the maximum. */
+export function isUngraded({ standing }: { readonly standing: GradedStanding }): boolean {
+  return standing.state === 'not-graded' || standing.state === 'skipped';
+}
+
+export function isSkipped({ standing }: ItemGrade): boolean {
+  return standing.state === 'skipped';
+}
+
 /** The items of a part, or of all parts. */
 export function itemsOf(graded: Grade | PartGrade): readonly ItemGrade[] {
   return 'parts' in graded ? graded.parts.flatMap((part) => part.items) : graded.items;
 }
 
+/** If the lab failed on more than this share of the points, the rest says too little about them. */
+const scaledShareMax = 0.5;
+
 /**
- * Points for systems that know only the rubric's total: the graded items stand for those that could not be
- * graded. Undefined if nothing is graded, be it that the lab failed before the first item.
+ * Points for systems that know only the rubric's total: the graded items stand for those on which the lab failed.
+ * Undefined if too little is graded, or if an item is skipped: nothing stands for what cannot be tested.
  */
 export function scaledPoints(graded: Grade | PartGrade): number | undefined {
-  const isGraded = itemsOf(graded).some(
-    ({ standing: { state } }) => state !== 'not-graded' && state !== 'pending',
-  );
   const { earned, maximum, points } = graded;
-  return isGraded ? rounded((earned / maximum) * points) : undefined;
+  if (!hasGradedItem(graded) || itemsOf(graded).some(isSkipped)) return undefined;
+  return points - maximum > scaledShareMax * points ? undefined : rounded((earned / maximum) * points);
+}
+
+export function hasGradedItem(graded: Grade | PartGrade): boolean {
+  return itemsOf(graded).some((item) => !isUngraded(item) && item.standing.state !== 'pending');
+}
+
+/** The points that are in neither the score nor the maximum. */
+export function ungradedPoints({ points, maximum }: Grade | PartGrade): number {
+  return rounded(points - maximum);
 }
 
 /** Points may be tenths, and 0.1 + 0.2 must not show as 0.30000000000000004. */

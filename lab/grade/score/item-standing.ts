@@ -1,14 +1,18 @@
+import { describeSkip } from '../../check-outcome.ts';
 import { failureLines } from '../../doctor/doctor.ts';
 import {
   finalOutcome,
   jobKey,
+  noEvidence,
   type CheckResult,
   type JobEvidence,
   type JobFinding,
+  type JobSkip,
   type Job,
   type SubmissionProgress,
 } from '../work/job.ts';
 import type { Item, PlanItem, RulesItem } from '../rubric/rubric.ts';
+import { sumCounts } from './sum-counts.ts';
 
 /** The evidence of one run or examination about an item. */
 export interface ItemEvidence extends JobEvidence {
@@ -19,13 +23,15 @@ export interface ItemEvidence extends JobEvidence {
 
 /**
  * How an item stands: `earned`; `lost`, with its evidence; `unsupported`, since the node does not list a
- * feature; `not-graded` through the lab's fault; or `pending`, with the job that comes next.
+ * feature; `not-graded` through the lab's fault; `skipped`, since the lab cannot test it here; or `pending`, with
+ * the job that comes next.
  */
 export type ItemStanding =
   | { readonly state: 'earned'; readonly shown: readonly ItemEvidence[] }
   | { readonly state: 'lost'; readonly why: string; readonly shown: readonly ItemEvidence[] }
   | { readonly state: 'unsupported'; readonly why: string }
   | { readonly state: 'not-graded'; readonly why: string }
+  | { readonly state: 'skipped'; readonly why: string; readonly skipped: JobSkip }
   | { readonly state: 'pending'; readonly next: Job | undefined };
 
 export function itemStanding(part: string, item: Item, progress: SubmissionProgress): ItemStanding {
@@ -36,20 +42,35 @@ export function itemStanding(part: string, item: Item, progress: SubmissionProgr
     const mine = checks.filter(({ section }) => item.sections.includes(section));
     return checksStanding(mine, failedChecksInWords);
   }
-  // Nodes that cannot be asked run the item's plan, if it has one.
-  const test = item.kind === 'rules' && !features.includes('rpc') ? item.otherwise : item;
+  const test = testFor(item, features);
   const lacking = test?.needs.filter((feature) => !features.includes(feature)) ?? ['rpc'];
   if (test === undefined || lacking.length > 0) return unsupported(lacking);
   return test.kind === 'rules' ? rulesStanding(test, progress) : planStanding(part, test, progress);
 }
 
+/** Nodes that do not list `rpc` run the item's plan, if it has one. */
+export function testFor<I extends Item>(item: I, features: readonly string[]): I | PlanItem | undefined {
+  return item.kind === 'rules' && !features.includes('rpc') ? item.otherwise : item;
+}
+
 function rulesStanding(item: RulesItem, progress: SubmissionProgress): ItemStanding {
+  if (item.questions.length === 0)
+    return skippedStanding({
+      reason: 'the item names only advice, which fails no node',
+      remedy: 'Name a rule with test cases in the rubric.',
+    });
   const outcome = finalOutcome(progress, 'rules');
   if (outcome === undefined) return { state: 'pending', next: { kind: 'rules' } };
   if (outcome.verdict !== 'examined')
     return { state: 'not-graded', why: outcome.findings[0]?.summary ?? 'The rules were not asked.' };
   const mine = outcome.checks.filter(({ check }) => item.questions.includes(check));
-  return checksStanding(mine, brokenRulesInWords);
+  const standing = checksStanding(mine, brokenRulesInWords);
+  const missing = item.questions.filter((name) => !mine.some(({ check }) => check === name));
+  if (missing.length === 0 || standing.state === 'lost') return standing;
+  return skippedStanding({
+    reason: `there is no result for ${missing.join(', ')}`,
+    remedy: 'If this version of the lab no longer has these test cases, add --regrade.',
+  });
 }
 
 function failedChecksInWords(failed: readonly CheckResult[]): string {
@@ -72,17 +93,27 @@ function checksStanding(mine: readonly CheckResult[], inWords: typeof failedChec
   }
   const untried = mine.filter(({ outcome }) => outcome === 'not-tried');
   const byLab = untried.find(({ cause }) => cause === 'lab');
-  if (byLab !== undefined) return { state: 'not-graded', why: `The doctor could not try ${byLab.check}.` };
+  const skipped = untried.find((check) => check.skipped !== undefined)?.skipped;
+  if (byLab !== undefined && skipped === undefined)
+    return { state: 'not-graded', why: `The lab could not decide ${byLab.check}: ${byLab.text}` };
   const blocked = untried.filter(({ cause }) => cause === 'earlier-failure');
-  if (blocked.length > 0)
+  if (blocked.length > 0 && byLab === undefined)
     return {
       state: 'lost',
       why: `An earlier failure stood in the way of ${blocked.map(({ check }) => check).join(', ')}.`,
       shown: [],
     };
-  if (!mine.some(({ outcome }) => outcome === 'pass'))
+  if (skipped !== undefined) return skippedStanding(skipped);
+  // The other checks that were not tried do not apply to this node.
+  const passed = mine.filter(({ outcome }) => outcome === 'pass');
+  if (passed.length === 0)
     return { state: 'unsupported', why: mine[0]?.text ?? 'The doctor has no check for this.' };
-  return { state: 'earned', shown: [] };
+  const examined = sumCounts([{ checks: passed.length }, ...passed.map((check) => check.examined)]);
+  return { state: 'earned', shown: [{ ...noEvidence, examined }] };
+}
+
+function skippedStanding(skipped: JobSkip): ItemStanding {
+  return { state: 'skipped', why: `Not tested: ${describeSkip(skipped)}`, skipped };
 }
 
 function findingOf({ check, says, text, failure }: CheckResult): JobFinding {
@@ -90,18 +121,24 @@ function findingOf({ check, says, text, failure }: CheckResult): JobFinding {
   return { property: check, summary: says, details: report.split('\n') };
 }
 
+/** One for each seed. */
+export function planJobs(part: string, { name, plan, seeds }: PlanItem): Extract<Job, { kind: 'plan' }>[] {
+  return seeds.map((seed) => ({ kind: 'plan', part, item: name, plan: { ...plan, seed } }));
+}
+
 function planStanding(part: string, item: PlanItem, progress: SubmissionProgress): ItemStanding {
   const passed: ItemEvidence[] = [];
   let doubt: string | undefined;
-  for (const seed of item.seeds) {
-    const job: Job = { kind: 'plan', part, item: item.name, plan: { ...item.plan, seed } };
+  let skipped: JobSkip | undefined;
+  for (const job of planJobs(part, item)) {
     const jobProgress = progress.get(jobKey(job));
     if (jobProgress?.settled !== true) return { state: 'pending', next: job };
     const { outcome, attempts } = jobProgress;
     if (outcome.verdict === 'examined') throw new TypeError(`${jobKey(job)} is no examination`);
     const { verdict: _, ...evidence } = outcome;
-    const shown = { ...evidence, seed };
+    const shown = { ...evidence, seed: job.plan.seed };
     if (outcome.verdict === 'pass') passed.push(shown);
+    else if (outcome.verdict === 'skipped') skipped ??= outcome.skipped;
     else if (outcome.verdict === 'fail')
       return { state: 'lost', why: 'A run did not pass.', shown: [...passed, shown] };
     else if (outcome.cause === 'node')
@@ -114,6 +151,7 @@ function planStanding(part: string, item: PlanItem, progress: SubmissionProgress
     else
       doubt ??= `Undecided through the lab's or the machine's fault (${runs(attempts)}): ${outcome.findings[0]?.summary ?? 'no reason is known'}`;
   }
+  if (skipped !== undefined) return skippedStanding(skipped);
   return doubt === undefined ? { state: 'earned', shown: passed } : { state: 'not-graded', why: doubt };
 }
 

@@ -1,7 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { factsOf } from '../../verdict/facts/facts.ts';
-import { judge } from '../../verdict/verdict.ts';
+import { judge, propertyNames } from '../../verdict/verdict.ts';
 import type { JobOutcome } from '../work/job.ts';
+import { noDisks } from '../testdata/small-class.ts';
 import { smallRun } from '../testdata/small-run.ts';
 import { exitCodeFor, judgeItem } from './judge-item.ts';
 import { linearizableWithoutReads } from './linearizable-writes.ts';
@@ -67,6 +68,7 @@ describe('an undecided run', () => {
       { labFailure: true },
       { lagMs: 300, coverage: lacking },
       { coverage: lacking },
+      { waitMs: 950, coverage: [{ name: 'operations-ok', atLeast: 1_000 }] },
     ] as const)
       expect(judged(wrong, writes)).toMatchObject({ verdict: 'undecided', cause: 'lab' });
   });
@@ -81,8 +83,60 @@ describe('an undecided run', () => {
       expect(judged(wrong, writes)).toMatchObject({ verdict: 'undecided', cause: 'node' });
   });
 
+  test('is the lab’s fault when a property is in doubt because of load, however short', () => {
+    const judgement = judge(smallRun());
+    const evidence = [{ summary: 'Late.', events: [], overloaded: true }] as const;
+    const late = { name: 'recovers', verdict: 'undecided', concern: 'liveness', evidence } as const;
+    const all = judgement.properties.map((one) => (one.name === late.name ? late : one));
+    expect(judgeItem({ ...judgement, properties: all }, writes, {})).toMatchObject({
+      verdict: 'undecided',
+      cause: 'lab',
+    });
+  });
+
   test('does not excuse a violation', () => {
     expect(judged({ labFailure: true, lost: true }, writes)).toMatchObject({ verdict: 'fail' });
+  });
+});
+
+describe('no points without evidence', () => {
+  const judgement = judge(smallRun());
+
+  test('a pass keeps what was examined', () => {
+    const outcome = judged({}, reads);
+    const kinds = outcome.verdict === 'pass' ? Object.keys(outcome.examined ?? {}) : [];
+    expect(kinds).toContainEqual(expect.stringContaining('linearizable'));
+  });
+
+  test.each([[['membership']], [['membership', 'coverage']]])(
+    'a part that is judged only by %j is skipped',
+    (judgedBy) => {
+      expect(judged({}, judgedBy).verdict).toBe('skipped');
+    },
+  );
+
+  test('a property that could not be checked skips the item if the rubric names it, and is reported otherwise', () => {
+    const gap = { name: 'messages', notJudged: 'a gap', remedy: 'Run again.', kind: 'not-checked' } as const;
+    const withGap = { ...judgement, notJudged: [gap] };
+    expect(judgeItem(withGap, [...reads, 'messages'], {})).toMatchObject({
+      verdict: 'skipped',
+      skipped: { remedy: gap.remedy },
+    });
+    expect(judgeItem(withGap, propertyNames, {})).toMatchObject({
+      verdict: 'pass',
+      unchecked: [expect.stringContaining('a gap')],
+    });
+  });
+
+  test.each([
+    [{}, { verdict: 'skipped', skipped: noDisks }],
+    [{ lost: true }, { verdict: 'fail' }],
+  ] as const)('a run without its disk faults is skipped, unless it fails: %j', (wrong, expected) => {
+    const { facts, ...rest } = judge(smallRun(wrong));
+    const skippedDiskFaults = { reason: noDisks.reason, remedy: noDisks.remedy, required: true };
+    expect(judgeItem({ ...rest, facts: { ...facts, skippedDiskFaults } }, writes, {})).toMatchObject(
+      expected,
+    );
   });
 });
 

@@ -1,9 +1,14 @@
 /** Judges a run for one item: only the properties of its part cost points. Pure. */
+import { conclude, describeSkip, type Skip } from '../../check-outcome.ts';
 import type { JobEvidence, JobFinding, JobOutcome } from '../work/job.ts';
+import { isOverloaded } from '../work/overload.ts';
 import { isLacking } from '../../verdict/coverage.ts';
 import type { UnjudgedProperty, PropertyResult } from '../../verdict/property.ts';
 import { overall, type ExitCode, type Judgement } from '../../verdict/verdict.ts';
+import { nsPerMs } from '../../verdict/words.ts';
+import { judgesByAll } from '../rubric/rubric.ts';
 import { linearizableWithoutReads, linearizableWrites } from './linearizable-writes.ts';
+import { sumCounts } from './sum-counts.ts';
 
 type RunPlace = Pick<JobEvidence, 'run' | 'replay'>;
 
@@ -32,35 +37,96 @@ export function judgeItem(judgement: Judgement, judgedBy: readonly string[], pla
     );
     return { verdict: 'fail', findings: explained(findings, judgement), ...about };
   }
+  // The contract has a submission talk through RAFT_PEERS only, and the calibration has shown that those links work.
+  if (judgement.bypass !== undefined) {
+    const { summary, details = [] } = judgement.bypass;
+    return { verdict: 'fail', findings: [{ property: 'links', summary, details: [...details] }], ...about };
+  }
   // A fault of the lab may have broken liveness too.
   const lab = properties.filter(({ concern, verdict }) => concern === 'lab' && verdict === 'fail');
   if (lab.length > 0) return { verdict: 'undecided', cause: 'lab', findings: lab.map(findingOf), ...about };
   const stuck = broken('liveness');
   if (stuck.length > 0)
     return { verdict: 'fail', findings: explained(stuck.map(findingOf), judgement), ...about };
+  const { skippedDiskFaults } = judgement.facts;
+  if (skippedDiskFaults !== undefined) {
+    const { reason, remedy } = skippedDiskFaults;
+    return { verdict: 'skipped', skipped: { reason, remedy, lacks: 'disk-faults' }, findings: [], ...about };
+  }
   const deciding = new Set([...mine, ...properties.filter(({ name }) => name === 'coverage')]);
   const doubts = [...deciding].filter(({ verdict }) => verdict !== 'pass');
-  if (doubts.length === 0) return { verdict: 'pass', findings: [], ...about };
-  return { verdict: 'undecided', cause: causeOf(judgement), findings: doubts.map(findingOf), ...about };
+  if (doubts.length > 0)
+    return {
+      verdict: 'undecided',
+      cause: causeOf(judgement, doubts),
+      findings: doubts.map(findingOf),
+      ...about,
+    };
+  const unjudged = 'notJudged' in writes ? [...judgement.notJudged, writes] : judgement.notJudged;
+  return { ...passOrSkip(mine, unjudged, judgedBy), findings: [], ...about };
+}
+
+const nothingApplies: Skip = {
+  reason: 'none of the properties that the part is judged by had anything to examine',
+  remedy: 'In the rubric, name a property in judgedBy that this plan exercises.',
+};
+
+/**
+ * A run without a violation or a doubt passes if its deciding properties examined something. A property that the
+ * rubric names must be checked if it applies. Of the default list, the unchecked ones are only reported.
+ */
+function passOrSkip(
+  mine: readonly PropertyResult[],
+  unjudged: readonly UnjudgedProperty[],
+  judgedBy: readonly string[],
+) {
+  const unchecked = unjudged
+    .filter(({ name, kind }) => kind === 'not-checked' && (judgedBy.includes(name) || name === 'coverage'))
+    .map(({ name, notJudged, remedy }) => ({
+      name,
+      reason: `${name} was not checked: ${notJudged}`,
+      remedy,
+    }));
+  const required = unchecked.find(({ name }) => name === 'coverage' || !judgesByAll(judgedBy));
+  if (required !== undefined)
+    return { verdict: 'skipped', skipped: { reason: required.reason, remedy: required.remedy } } as const;
+  // The properties `lab` and `coverage` are about the run, and not about the node.
+  const counts = mine.map((result) =>
+    result.verdict === 'pass' && (result.concern === 'safety' || result.concern === 'liveness')
+      ? Object.fromEntries(
+          Object.entries(result.examined).map(([kind, count]) => [`${kind} (${result.name})`, count]),
+        )
+      : undefined,
+  );
+  const outcome = conclude(sumCounts(counts), nothingApplies);
+  if ('skipped' in outcome) return { verdict: 'skipped', ...outcome } as const;
+  return {
+    verdict: 'pass',
+    ...outcome,
+    ...(unchecked.length > 0 && { unchecked: unchecked.map(describeSkip) }),
+  } as const;
 }
 
 /** The exit code of a run that is judged for one item, as docs/results.md words it. */
-export function exitCodeFor({ properties, facts }: Judgement, judgedBy: readonly string[]): ExitCode {
+export function exitCodeFor({ properties, facts, bypass }: Judgement, judgedBy: readonly string[]): ExitCode {
+  if (bypass !== undefined) return 1;
   const deciding = [...judgedBy, 'coverage', 'lab'];
   const results = [...properties, linearizableWithoutReads(facts)].filter((result) => 'verdict' in result);
   return overall(results.filter(({ name }) => deciding.includes(name))).exitCode;
 }
 
-/** Of a run. A node that did too little in the rest did not do it for want of time. */
-const standstillMax = 1 / 10;
-
 /**
- * Why a run says nothing. The lab is the cause when it stood still for long, or when a fault was not in force
+ * Why a run says nothing. The lab is the cause when its machine was overloaded, or when a fault was not in force
  * although a leader was there. The node is the cause when it left nothing to judge.
  */
-function causeOf({ facts, coverage }: Judgement): 'lab' | 'node' {
-  const stoodStillNs = facts.lags.reduce((sum, { fromNs, toNs }) => sum + toNs - fromNs, 0);
-  if (stoodStillNs > standstillMax * facts.endNs) return 'lab';
+function causeOf({ facts, coverage }: Judgement, doubts: readonly PropertyResult[]): 'lab' | 'node' {
+  if (doubts.some(({ evidence }) => evidence.some(({ overloaded }) => overloaded))) return 'lab';
+  const load = {
+    ms: facts.endNs / nsPerMs,
+    waitedMs: facts.processorWaits.reduce((sum, { ms }) => sum + ms, 0),
+    stalledMs: facts.lags.reduce((sum, { fromNs, toNs }) => sum + toNs - fromNs, 0) / nsPerMs,
+  };
+  if (isOverloaded(load)) return 'lab';
   if (facts.steps.some(({ last }) => last.value.stage === 'skipped')) return 'node';
   return coverage.filter(isLacking).some(({ name }) => name.startsWith('fault:')) ? 'lab' : 'node';
 }

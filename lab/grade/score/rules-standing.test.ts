@@ -66,6 +66,15 @@ describe('a node that lists rpc', () => {
   });
 });
 
+test.each([
+  ['only advice', []],
+  ['a test case without a result', ['one-vote', 'gone']],
+])('an item with %s earns no points, and loses none', (_, questions) => {
+  const part = { name: 'reads', says: 'Reads.', needs: [], judgedBy: [], items: [{ ...alone, questions }] };
+  const outcomes = { ...speaks, rules: asked('pass') };
+  expect(standing({ ...smallRubric, parts: [part] }, outcomes)).toMatchObject({ state: 'skipped' });
+});
+
 describe('a node that does not', () => {
   test('runs the plan beside them, seed by seed', () => {
     expect(next(withPlan, speaksNot)).toBe('reads/deposed/1');

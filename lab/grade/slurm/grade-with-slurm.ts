@@ -6,12 +6,17 @@ import { hash } from 'node:crypto';
 import { readdir, readFile, realpath } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Skip } from '../../check-outcome.ts';
+import { isRoot } from '../../cluster/process/own-user.ts';
 import { openOutput } from '../../make-folder.ts';
 import { shellWord } from '../../shell-word.ts';
+import { announceSkips } from '../announce-skips.ts';
 import { classRubric, type ClassRubricOptions } from '../class-rubric.ts';
 import type { GradedClass } from '../work/journal-lines.ts';
 import { gather, readGradedFolder, type GradedFolder } from '../merge/gather.ts';
-import type { Grade } from '../score/grade.ts';
+import { isSkipped, isUngraded, itemsOf, type Grade } from '../score/grade.ts';
+import { probeMachine } from '../work/probe-disks.ts';
+import type { ClusterWish } from '../work/task.ts';
 import { shareOf } from '../submission/share.ts';
 import { cancelJobs, openJobs, submitJobs, type OpenJob } from './job-array.ts';
 
@@ -71,9 +76,12 @@ export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Grad
   };
 
   /** The numbers of shares in which something is left to do. */
-  const unfinished = (grades: readonly Grade[]): readonly number[] =>
+  const unfinished = (
+    grades: readonly Grade[],
+    isOpen = (grade: Grade) => !grade.finished,
+  ): readonly number[] =>
     Array.from({ length: jobs }, (_, at) => at + 1).filter((number) =>
-      shareOf(grades, { number, of: jobs }).some(({ finished }) => !finished),
+      shareOf(grades, { number, of: jobs }).some(isOpen),
     );
 
   /** Shares may be divided otherwise than before. So each gets the known outcomes of its submissions. */
@@ -96,7 +104,12 @@ export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Grad
 
   // If an earlier call was killed, its jobs still run.
   const before = await untilEnded();
-  const open = unfinished(before);
+  const hasDiskFaults = await announceSkips(gradedClass, before, { whyNoDiskFaults }, say);
+  const able = new Set(gradedClass.submissions.filter(hasDiskFaults).map(({ id }) => id));
+  const isOpen = (grade: Grade): boolean =>
+    !grade.finished ||
+    itemsOf(grade).some((item) => isUngraded(item) && (!isSkipped(item) || able.has(grade.id)));
+  const open = unfinished(before, isOpen);
   if (open.length === 0 || isStopped()) return before;
   await handOver(open);
   await submit(open);
@@ -108,6 +121,11 @@ export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Grad
       `Share ${number}/${jobs} is not finished: its job failed, or its time was up. ${await lastWords(logOf(String(number)))}`,
     );
   return grades;
+}
+
+/** Jobs run as this user. Whether root or an engine can mount disks on a compute node, only the job finds out. */
+function whyNoDiskFaults(cluster: ClusterWish): Promise<Skip | undefined> {
+  return cluster === 'process' && !isRoot() ? probeMachine(cluster) : Promise.resolve(undefined);
 }
 
 function inWords(open: readonly OpenJob[], all: number): string {

@@ -1,4 +1,5 @@
 /** A rubric of three parts, and submissions whose outcomes a test chooses. */
+import { withoutDiskFaults } from '../../check-outcome.ts';
 import { drawPlan } from '../../plan/draw-plan.ts';
 import { attemptsMax, noEvidence, type CheckResult, type JobOutcome, type SubmissionProgress, type JobProgress } from '../work/job.ts';
 import type { Rubric } from '../rubric/rubric.ts';
@@ -65,6 +66,9 @@ export const undecided = (cause: 'lab' | 'node'): JobOutcome => ({
   findings: [{ property: 'coverage', summary: 'Saw nothing.', details: [] }],
   remarks: [],
 });
+
+export const noDisks = { ...withoutDiskFaults('not root'), lacks: 'disk-faults' } as const;
+export const skipped: JobOutcome = { verdict: 'skipped', skipped: noDisks, ...noEvidence };
 
 const checks: readonly (readonly [check: string, section: string])[] = [
   ['starts', 'readiness'],

@@ -9,6 +9,8 @@ export function smallRun(
     /** The last write that was acknowledged during the faults is nowhere afterwards. */
     readonly lost?: true;
     readonly lagMs?: number;
+    /** Processes wait for a processor this long in each second. */
+    readonly waitMs?: number;
     readonly skipped?: true;
     readonly coverage?: readonly { readonly name: string; readonly atLeast: number }[];
     readonly labFailure?: true;
@@ -35,6 +37,8 @@ export function smallRun(
     run.cutOff(from + 50, []);
   }
   if (wrong.lagMs !== undefined) run.lag(900, wrong.lagMs);
+  for (const ms of [1_000, 2_000])
+    if (wrong.waitMs !== undefined) run.observe(ms, { f: 'processor-wait', value: { ms: wrong.waitMs } });
   if (wrong.skipped === true)
     run.stage(500, 's1', 'skipped', { kind: 'kill', target: 'leader' }, { reason: 'nobody leads' });
   if (wrong.labFailure === true) run.observe(950, { f: 'lab-failure', value: { message: 'the disk is full' } });

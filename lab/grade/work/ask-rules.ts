@@ -1,5 +1,6 @@
 /** Asks a submission the rules of Raft, each of which is a check like the doctor's. */
-import type { RuleAnswer } from '../../rules/ask-question.ts';
+import { describeSkip } from '../../check-outcome.ts';
+import type { CaseResult, RuleAnswer } from '../../rules/ask-question.ts';
 import { NodeNotAskable } from '../../rules/learn-from.ts';
 import { askNode } from '../../rules/ask-node.ts';
 import { questions } from '../../rules/questions/questions.ts';
@@ -30,7 +31,7 @@ export async function askRules(
     if (!(error instanceof NodeNotAskable)) throw error;
     const text = renderNotAskable(error);
     const left = chosen.filter(({ name }) => !checks.some(({ check }) => check === name));
-    checks.push(...left.map((question) => notTried(question, 'earlier-failure', text)));
+    checks.push(...left.map((question) => notTried(question, causeOf(error), text)));
   }
   // In the order of the questions: a cause comes before its consequences.
   const place = ({ check }: CheckResult): number => chosen.findIndex(({ name }) => name === check);
@@ -42,12 +43,15 @@ function resultOf(answer: RuleAnswer): CheckResult {
   const { question, outcome } = answer;
   switch (outcome) {
     case 'kept':
-      return { ...aboutOf(question), outcome: 'pass', text: '' };
+    case 'not-asked':
+      return withoutViolation(question, answer);
     case 'broken': {
-      // It harms nobody in a cluster of nodes like this one, or another item has the points for it.
-      if (question.isAdvice === true || answer.isAside)
-        return { ...aboutOf(question), outcome: 'pass', text: answer.seen };
-      const { rule, expected, seen, conversation } = answer;
+      const { rule, expected, seen, conversation, ownResult } = answer;
+      // The violation is of another rule, for which another item has the points.
+      if (ownResult !== undefined) return withoutViolation(question, ownResult, seen);
+      // A second scenario found no harm in a cluster of nodes like this one.
+      if (question.isAdvice === true)
+        return { ...aboutOf(question), outcome: 'pass', text: seen, examined: { hints: 1 } };
       const lines = [
         ruleInWords(rule),
         `expected  ${expected}`,
@@ -59,13 +63,24 @@ function resultOf(answer: RuleAnswer): CheckResult {
     case 'not-set-up':
       return notTried(
         question,
-        // A busy machine costs nobody points.
-        answer.wasBusy ? 'lab' : 'earlier-failure',
+        causeOf(answer),
         `The situation did not come about: ${answer.step}; ${answer.seen}`,
       );
-    case 'not-asked':
-      return notTried(question, 'feature', `Not asked: ${answer.why}`);
   }
+}
+
+function withoutViolation(question: Question, result: CaseResult, text = ''): CheckResult {
+  if (result.outcome === 'kept')
+    return { ...aboutOf(question), outcome: 'pass', text, examined: result.examined };
+  const { skipped, skipCause } = result;
+  if (skipCause === 'node') return notTried(question, 'feature', `Not asked: ${skipped.reason}`);
+  const lacks = skipCause === 'disk-faults' ? { lacks: skipCause } : {};
+  return { ...notTried(question, skipCause, describeSkip(skipped)), skipped: { ...skipped, ...lacks } };
+}
+
+/** A busy machine costs nobody points. */
+function causeOf({ wasBusy }: { readonly wasBusy: boolean }): string {
+  return wasBusy ? 'lab' : 'earlier-failure';
 }
 
 function notTried(question: Question, cause: string, text: string): CheckResult {

@@ -15,9 +15,8 @@ import {
 } from '../../doctor/doctor.ts';
 import { labsFault, type CheckResult, type JobOutcome } from './job.ts';
 import { gradedClusterOptions, type NodeUnderTest } from './node-under-test.ts';
+import { despiteOverload, overloadWords, startLoadMeter, type Load, type TimedAttempt } from './overload.ts';
 import type { Widening } from './calibration.ts';
-
-const statusTimeoutMs = 2_000;
 
 /**
  * Lets the doctor go through sections of the contract, and notes the features that all nodes list. Resolves
@@ -31,6 +30,23 @@ export async function examineContract(
   sections = contractSections,
   leaderMs = defaultLimits.leaderMs,
 ): Promise<JobOutcome | undefined> {
+  const outcome = await despiteOverload((more) =>
+    examineOnce(node, { factor: factor * more, sections, leaderMs }, signal),
+  );
+  return outcome === 'overloaded' ? labsFault('contract', overloadWords('a check ran out of time')) : outcome;
+}
+
+interface Examination {
+  readonly factor: number;
+  readonly sections: readonly string[];
+  readonly leaderMs: number;
+}
+
+async function examineOnce(
+  node: NodeUnderTest,
+  { factor, sections, leaderMs }: Examination,
+  signal: AbortSignal,
+): Promise<TimedAttempt<JobOutcome | undefined>> {
   await using cleanup = new AsyncDisposableStack();
   const cluster = await clusterToExamine(cleanup, node, {
     ...gradedClusterOptions({ factor }),
@@ -40,12 +56,36 @@ export async function examineContract(
   const limits = Object.fromEntries(usualLimits.map(([name, ms]) => [name, ms * factor]));
   const checks = checksIn(sections);
   const findings: CheckFinding[] = [];
-  for await (const finding of examine(cluster, { limits, checks, signal })) findings.push(finding);
-  if (signal.aborted) return undefined;
+  const timeouts: Load[] = [];
+  using meter = startLoadMeter(cluster);
+  for await (const finding of examine(cluster, { limits, checks, signal })) {
+    const load = meter.lap();
+    findings.push(finding);
+    if (mayBeTimeout(finding, load.ms, Math.min(leaderMs, defaultLimits.callMs))) timeouts.push(load);
+  }
+  if (signal.aborted) return { result: undefined, timeouts: [] };
   const untried = findings.find((finding) => finding.outcome === 'not-tried' && finding.cause === 'lab');
   if (exitCodeOf(findings) === 4 && untried?.outcome === 'not-tried')
-    return labsFault(untried.check, untried.reason);
-  return { verdict: 'examined', checks: findings.map(resultOf), features: await listedFeatures(cluster) };
+    return { result: labsFault(untried.check, untried.reason), timeouts: [] };
+  const statuses = await statusesOf(cluster, factor);
+  // Without any status the node would seem to list no feature, and lose the items that need one.
+  if (statuses.every(({ outcome }) => outcome.kind === 'none' && outcome.code === 'timeout'))
+    timeouts.push(meter.lap());
+  const features = [...featuresIn(statuses.filter((answer) => jsonObjectOf(answer) !== undefined))];
+  return { result: { verdict: 'examined', checks: findings.map(resultOf), features }, timeouts };
+}
+
+const serverError = 500;
+
+/**
+ * A wrong response that came at once is wrong on any machine. A check may have lacked time if it waited as long as a
+ * limit, or if the node last said that it has no leader or does not know the outcome.
+ */
+function mayBeTimeout(finding: CheckFinding, ms: number, limitMs: number): boolean {
+  if (finding.outcome === 'pass') return false;
+  if (finding.outcome === 'not-tried') return ms >= limitMs;
+  const last = finding.exchanges.at(-1)?.outcome;
+  return ms >= limitMs || (last?.kind === 'answer' && last.answer.status > serverError);
 }
 
 function resultOf(finding: CheckFinding): CheckResult {
@@ -56,16 +96,17 @@ function resultOf(finding: CheckFinding): CheckResult {
     section: link.slice(link.indexOf('#') + 1),
     outcome,
     ...(finding.outcome === 'not-tried' ? { cause: finding.cause } : {}),
+    ...(finding.outcome === 'not-tried' && finding.cause === 'impossible'
+      ? { skipped: { reason: finding.reason, remedy: 'Grade in another kind of cluster (--cluster).' } }
+      : {}),
     text: renderFinding(finding),
     ...(finding.outcome === 'fail' ? { failure: failureOf(finding) } : {}),
   };
 }
 
-/** The features that all answering nodes list. */
-async function listedFeatures(cluster: Cluster): Promise<string[]> {
-  const request = { method: 'GET', path: '/status', timeoutMs: statusTimeoutMs } as const;
-  const answers = await Promise.all(
+function statusesOf(cluster: Cluster, factor: number) {
+  const request = { method: 'GET', path: '/status', timeoutMs: factor * defaultLimits.callMs } as const;
+  return Promise.all(
     cluster.nodes.map((node) => exchange(node, cluster.endpoint(node, 'observer'), request)),
   );
-  return [...featuresIn(answers.filter((answer) => jsonObjectOf(answer) !== undefined))];
 }

@@ -1,4 +1,4 @@
-/** The smallest thing that is graded: done once, kept in the journal, never done again. */
+/** The smallest thing that is graded: kept in the journal, and not done again once it is decided. */
 import * as z from 'zod';
 import { failureSchema } from '../../doctor/doctor.ts';
 import type { Plan } from '../../plan/plan.ts';
@@ -9,8 +9,8 @@ export type Job =
   | { readonly kind: 'prepare' }
   /** Lets the doctor examine it. */
   | { readonly kind: 'contract' }
-  /** Asks it the rules of Raft that the rubric names. */
-  | { readonly kind: 'rules' }
+  /** Runs the conformance cases that the rubric names or, in a retry, `only` those that are still open. */
+  | { readonly kind: 'rules'; readonly only?: readonly string[] }
   /** Runs a plan of the rubric with one seed. */
   | { readonly kind: 'plan'; readonly part: string; readonly item: string; readonly plan: Plan };
 
@@ -30,6 +30,18 @@ const findingSchema = z.strictObject({
 });
 export type JobFinding = z.infer<typeof findingSchema>;
 
+/** A `Skip` of `check-outcome.ts`. */
+const skipSchema = z.strictObject({
+  reason: z.string(),
+  remedy: z.string(),
+  /** Set if only a machine that can inject disk faults can do better. */
+  lacks: z.literal('disk-faults').optional(),
+});
+export type JobSkip = z.infer<typeof skipSchema>;
+
+/** An `Examined` of `check-outcome.ts`. Journals of earlier versions lack it. */
+const examinedSchema = z.record(z.string(), z.number()).readonly().optional();
+
 const checkSchema = z.strictObject({
   check: z.string(),
   section: z.string(),
@@ -37,6 +49,10 @@ const checkSchema = z.strictObject({
   outcome: z.enum(['pass', 'fail', 'not-tried']),
   /** Why it was not tried, as the doctor names the causes. */
   cause: z.string().optional(),
+  /** Set if it was not tried because the lab cannot test it here. */
+  skipped: skipSchema.optional(),
+  /** What a conformance case that passed has examined. */
+  examined: examinedSchema,
   /** The wrong behaviour of the node, if the check is a question that it failed. */
   seen: z.string().optional(),
   /** The report of it, for people. */
@@ -57,6 +73,12 @@ const evidence = {
   replay: z.string().optional(),
   /** The fewest steps that show the failure with one node. */
   smallTest: smallTestInfo.strict().optional(),
+  /** Why the search for those steps failed. */
+  noSmallTest: z.string().optional(),
+  /** What the deciding properties of a run that passed have examined. */
+  examined: examinedSchema,
+  /** Properties of such a run that could not be checked, each with the reason and the remedy. */
+  unchecked: z.array(z.string()).optional(),
 };
 
 export const outcomeSchema = z.discriminatedUnion('verdict', [
@@ -67,6 +89,8 @@ export const outcomeSchema = z.discriminatedUnion('verdict', [
    * little to be judged.
    */
   z.strictObject({ verdict: z.literal('undecided'), cause: z.enum(['lab', 'node']), ...evidence }),
+  /** The run found no violation, but did not test all that the item is about. */
+  z.strictObject({ verdict: z.literal('skipped'), skipped: skipSchema, ...evidence }),
   z.strictObject({
     verdict: z.literal('examined'),
     checks: z.array(checkSchema),
@@ -90,33 +114,12 @@ export function labsFault(property: string, summary: string): JobOutcome {
   return { verdict: 'undecided', cause: 'lab', findings: [{ property, summary, details: [] }], remarks: [] };
 }
 
-/**
- * Of two outcomes of one job the one that counts. A failure counts more than a pass, and a pass more than no
- * decision. Of equals, the later one counts.
- */
-export function decisiveOutcome(earlier: JobOutcome, later: JobOutcome): JobOutcome {
-  return weightOf(earlier) > weightOf(later) ? earlier : later;
-}
-
-function weightOf(outcome: JobOutcome): number {
-  switch (outcome.verdict) {
-    case 'undecided':
-      return 0;
-    case 'pass':
-      return 1;
-    case 'fail':
-      return 2;
-    case 'examined':
-      return 1 + outcome.checks.filter((check) => check.outcome === 'fail').length;
-  }
-}
-
-/** How often a job is done at most: again only while it is undecided, since a failure stands. */
+/** How often one grading tries a job that stays undecided. A failure stands, and is not tried again. */
 export const attemptsMax = 3;
 
 export interface JobProgress {
   readonly outcome: JobOutcome;
-  /** Whether it is not tried again. */
+  /** Whether the outcome counts for the grade. If it decides nothing, `retries.ts` may still try again. */
   readonly settled: boolean;
   readonly attempts: number;
   /** The time of all attempts together. */
@@ -128,7 +131,7 @@ export interface JobProgress {
 /** The outcomes of a submission's jobs, by key. */
 export type SubmissionProgress = ReadonlyMap<string, JobProgress>;
 
-/** The outcome of a job that is not tried again. */
+/** The outcome of a job that is settled. */
 export function finalOutcome(progress: SubmissionProgress, job: string): JobOutcome | undefined {
   const { settled, outcome } = progress.get(job) ?? {};
   return settled === true ? outcome : undefined;

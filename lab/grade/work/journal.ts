@@ -13,15 +13,8 @@ import { keyForJournal } from './journal-key.ts';
 import { contentOf, type GradedClass, type JobLine } from './journal-lines.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
 import { openSignedLines, type SignedLines } from './signed-lines.ts';
-import {
-  attemptsMax,
-  decisiveOutcome,
-  jobKey,
-  type JobOutcome,
-  type SubmissionProgress,
-  type JobProgress,
-  type Job,
-} from './job.ts';
+import { progressAfter } from './attempts.ts';
+import { jobKey, type JobOutcome, type SubmissionProgress, type Job } from './job.ts';
 import { takeOverUnsigned } from './unsigned-journal.ts';
 import type { TaskResult } from './workforce.ts';
 import { formerDigest } from '../rubric/former-digest.ts';
@@ -153,10 +146,9 @@ export class Journal implements AsyncDisposable {
   }
 
   progressOf(submission: SubmissionRecord): SubmissionProgress {
-    const progress = new Map<string, JobProgress>();
-    for (const line of this.jobsOf(submission.id))
-      if (this.counts(submission, line)) progress.set(line.job, withAttempt(progress.get(line.job), line));
-    return progress;
+    const lines = this.jobsOf(submission.id).filter((line) => this.counts(submission, line));
+    const byJob = Map.groupBy(lines, ({ job }) => job);
+    return new Map([...byJob].map(([job, attempts]) => [job, progressAfter(attempts)]));
   }
 
   /** Whether an earlier version of the submission was graded, or this one by another rubric. */
@@ -228,16 +220,4 @@ export class Journal implements AsyncDisposable {
       `Somebody else wrote into ${this.#path} while grading was at work: a submission, as it seems. It does not count. Grade this class in containers (--cluster docker).`,
     );
   }
-}
-
-function withAttempt(before: JobProgress | undefined, line: JobLine): JobProgress {
-  const outcome = before === undefined ? line.outcome : decisiveOutcome(before.outcome, line.outcome);
-  const attempts = (before?.attempts ?? 0) + 1;
-  return {
-    outcome,
-    settled: outcome.verdict !== 'undecided' || attempts >= attemptsMax,
-    attempts,
-    ms: (before?.ms ?? 0) + line.ms,
-    widening: Math.max(before?.widening ?? 1, line.widening),
-  };
 }

@@ -3,9 +3,11 @@
  * lab's own node.
  */
 import { join } from 'node:path';
+import type { Skip } from '../../check-outcome.ts';
 import { LabError } from '../../lab-error.ts';
 import { moduleBeside } from '../../module-beside.ts';
 import { wideningFor, type Widening } from './calibration.ts';
+import { probeMachine } from './probe-disks.ts';
 import type { ClusterWish, TaskFolders, Task } from './task.ts';
 import { WorkerProcess } from './worker-process.ts';
 import type { TaskResult, TaskTurn, Workforce, WorkerNote } from './workforce.ts';
@@ -32,6 +34,8 @@ export function startMachine({ name, processes: count, folder, over, say }: Mach
   /** Tasks that wait for a process, in the order of their arrival. */
   const waiting: ((worker: WorkerProcess) => void)[] = [];
   const measurements = new Map<ClusterWish, { readonly widening: Widening; readonly atMs: number }>();
+  const probes = new Map<ClusterWish, Promise<Skip | undefined>>();
+  const noDiskFaults: Partial<Record<ClusterWish, Skip>> = {};
   let measuring: Promise<void> | undefined;
   const isOver = (): boolean => over.aborted;
 
@@ -106,9 +110,16 @@ export function startMachine({ name, processes: count, folder, over, say }: Mach
         give(worker);
       }
     },
+    async whyNoDiskFaults(cluster: ClusterWish): Promise<Skip | undefined> {
+      const probe = probes.get(cluster) ?? probeMachine(cluster);
+      probes.set(cluster, probe);
+      const skip = await probe;
+      if (skip !== undefined) noDiskFaults[cluster] = skip;
+      return skip;
+    },
     workers(): readonly WorkerNote[] {
       const latest = [...measurements.values()].at(-1)?.widening;
-      return [{ name, processes: count, busy: count - free.length, measured: latest }];
+      return [{ name, processes: count, busy: count - free.length, measured: latest, noDiskFaults }];
     },
     async [Symbol.asyncDispose](): Promise<void> {
       await Promise.all(processes.map((worker) => worker[Symbol.asyncDispose]()));

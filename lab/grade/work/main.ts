@@ -8,6 +8,7 @@ import { fillRunDirectory } from '../../stored-run/run-directory.ts';
 import { runInto } from '../../stored-run/stored-run.ts';
 import { judge } from '../../verdict/verdict.ts';
 import { askRules } from './ask-rules.ts';
+import { ensureHome } from './build-environment.ts';
 import { examineContract } from './examine-contract.ts';
 import type { JobOutcome } from './job.ts';
 import { gradedClusterOptions, gradedNode, nodeUnderTest } from './node-under-test.ts';
@@ -33,6 +34,7 @@ process.on('message', (message) => {
 
 async function answerTo(order: Order, signal: AbortSignal): Promise<WorkerAnswer> {
   try {
+    await ensureHome();
     if (order.kind === 'calibrate') {
       const calibration = await calibrate(order, signal);
       return calibration === undefined ? { kind: 'stopped' } : { kind: 'calibration', calibration };

@@ -1,13 +1,14 @@
 import { randomBytes } from 'node:crypto';
 import { chooseCluster, type ChosenCluster, type NodeChoice } from '../../cluster/choose-cluster.ts';
 import { courseProgram } from '../../course/lay-course.ts';
+import type { LoneNode } from '../../rules/lone-nodes.ts';
 import type { SubmissionRecord, Manifest } from '../submission/submission.ts';
 import type { Widening } from './calibration.ts';
 import type { ClusterWish } from './task.ts';
 
 const readyTimeoutMs = 10_000;
 
-export interface NodeUnderTest extends ChosenCluster {
+export interface NodeUnderTest extends ChosenCluster, Pick<LoneNode, 'labSyncsWrites'> {
   readonly choice: NodeChoice;
   /** Environment variables of each node, beside the lab's own. */
   readonly env: Readonly<Record<string, string>>;
@@ -34,7 +35,7 @@ export async function nodeUnderTest(
   if (course !== undefined) {
     const cmd = [`./${courseProgram}`] as const;
     const image = cluster === 'docker' ? (manifest.buildImage ?? goImage) : undefined;
-    return gradedNode({ cluster, cmd, image, directory }, 'course');
+    return { ...(await gradedNode({ cluster, cmd, image, directory }, 'course')), labSyncsWrites: true };
   }
   if (cluster === 'process' && command !== undefined)
     return gradedNode({ cluster, cmd: command, directory }, [command].flat().join(' '));
@@ -67,4 +68,9 @@ export function clusterOf(manifest: Manifest, wish: ClusterWish): ClusterWish | 
   const contained = image !== undefined || dockerfile !== undefined;
   if (wish === 'docker') return contained ? 'docker' : undefined;
   return command === undefined ? 'docker' : 'process';
+}
+
+/** As `clusterOf`, and the wanted one for a submission that cannot run. */
+export function clusterFor({ manifest }: SubmissionRecord, wish: ClusterWish): ClusterWish {
+  return 'problem' in manifest ? wish : (clusterOf(manifest, wish) ?? wish);
 }

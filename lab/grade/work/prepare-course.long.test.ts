@@ -3,11 +3,13 @@ import { spawnSync } from 'node:child_process';
 import { cp, mkdir, mkdtemp, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { courseProgram } from '../../course/lay-course.ts';
+import { LabError } from '../../lab-error.ts';
 import { readFolder } from '../../read-folder.ts';
 import { contentDigest } from '../submission/content-digest.ts';
 import { submissionLimits } from '../submission/submission.ts';
+import { labsFault } from './job.ts';
 import { prepare } from './prepare.ts';
 
 const hasGo = spawnSync('go', ['version']).status === 0;
@@ -68,6 +70,27 @@ testWithGo(
     const outcome = await prepared();
     expect(outcome).toMatchObject({ verdict: 'fail', findings: [{ property: 'build' }] });
     expect(JSON.stringify(outcome)).toContain(`raft.go:${line}:`);
+  },
+  600_000,
+);
+
+testWithGo.each([
+  ['without a cache builds all the same', { GOCACHE: 'off' }, { verdict: 'pass' }],
+  ['that is broken costs no points', { GOROOT: '/nonexistent' }, { verdict: 'undecided', cause: 'lab' }],
+])(
+  'a Go %s',
+  async (_, variables, expected) => {
+    const replaced = jest.replaceProperty(process, 'env', { ...process.env, ...variables });
+    try {
+      // An error of the lab's becomes an undecided job in the worker.
+      const outcome = await prepared().catch((error: unknown) => {
+        if (!(error instanceof LabError)) throw error;
+        return labsFault('lab', error.message);
+      });
+      expect(outcome).toMatchObject(expected);
+    } finally {
+      replaced.restore();
+    }
   },
   600_000,
 );

@@ -1,7 +1,9 @@
 import { writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { makeFolder } from '../../make-folder.ts';
 import { buildLimits, type BuildEnd } from '../../cluster/build-watch.ts';
+import { whyGoFailed } from '../../course/go-environment.ts';
 import { layCourse } from '../../course/lay-course.ts';
 import { copySubmission, openFolders, removeLinks } from '../submission/copy-submission.ts';
 import { limitedCommand, whyNotStarted } from '../submission/limited-command.ts';
@@ -10,16 +12,37 @@ import { noEvidence, failedOutcome, labsFault, type JobOutcome } from './job.ts'
 import type { SubmissionRecord } from '../submission/submission.ts';
 import { LabError } from '../../lab-error.ts';
 import { clusterOf, goImage, imageOf, nodeUnderTest } from './node-under-test.ts';
+import { whyEngineFailed, whyNoSpace, whyNotInstalled, whyToolIsMissing } from './build-environment.ts';
+import { despiteOverload, overloadWords, startLoadMeter } from './overload.ts';
 import type { ClusterWish, TaskFolders, Task } from './task.ts';
 
 const outputLinesMax = 25;
+/** Errors of `spawn` that say nothing about the command. */
+const shortages = /\b(EAGAIN|ENOMEM|EMFILE|ENFILE)$/;
+
+type PrepareTask = Extract<Task, { kind: 'prepare' }>;
 
 /**
  * Copies the submission, builds it, and tries its command. A failure comes with the end of the build's
  * output.
  */
 export async function prepare(
-  task: Extract<Task, { kind: 'prepare' }>,
+  task: PrepareTask,
+  folders: TaskFolders,
+  signal: AbortSignal,
+): Promise<JobOutcome> {
+  const outcome = await despiteOverload(async (factor) => {
+    const buildSeconds = task.buildSeconds * factor;
+    using meter = startLoadMeter();
+    const result = await prepareOnce({ ...task, buildSeconds }, folders, signal);
+    const load = meter.lap();
+    return { result, timeouts: result.verdict === 'fail' && load.ms >= buildSeconds * 1_000 ? [load] : [] };
+  });
+  return outcome === 'overloaded' ? labsFault('build', overloadWords('the build ran out of time')) : outcome;
+}
+
+async function prepareOnce(
+  task: PrepareTask,
   { source, copy, outputs }: TaskFolders,
   signal: AbortSignal,
 ): Promise<JobOutcome> {
@@ -41,7 +64,12 @@ export async function prepare(
   /** Keeps the output. Resolves with undefined if the build succeeded. */
   const failureOf = async ({ problem, output }: BuildEnd, says: (problem: string) => string) => {
     await writeFile(logFile, output);
-    return problem === undefined ? undefined : failedOutcome('build', says(problem), lastLines(output));
+    if (problem === undefined) return undefined;
+    const ofGo = course === undefined ? undefined : whyGoFailed(output);
+    const ofTool = cluster === 'process' ? whyToolIsMissing(output, copy) : undefined;
+    const ofMachine = ofGo ?? ofTool ?? (await whyNoSpace([copy, tmpdir()]));
+    if (ofMachine !== undefined) return labsFault('build', ofMachine);
+    return failedOutcome('build', says(problem), lastLines(output));
   };
   let build = manifest.build;
   let end: BuildEnd | undefined;
@@ -49,7 +77,7 @@ export async function prepare(
     await copySubmission(source, copy, async (half) => {
       if (course === undefined) return;
       await removeLinks(half);
-      build = await layCourse(half, course);
+      build = await layCourse(half, course, { buildsHere: cluster === 'process' });
       // Go runs nothing of the student's while it builds, and has compiled its own packages for this user before.
       if (cluster === 'process') end = await limitedCommand(build, half, limits, signal);
     });
@@ -76,6 +104,8 @@ export async function prepare(
     if (failure !== undefined) return failure;
   }
   const built = await ownImage(task, copy, signal);
+  const ofEngine = built && whyEngineFailed(built);
+  if (ofEngine !== undefined) return labsFault('build', ofEngine);
   const failure =
     built && (await failureOf(built, (problem) => `Its image does not build, without a network: ${problem}`));
   if (failure !== undefined) return failure;
@@ -120,12 +150,16 @@ async function tryCommand(
   if (source.kind === 'image') return { verdict: 'pass', ...noEvidence };
   const problem = await whyNotStarted(source.argv, source.directory ?? copy);
   if (problem === undefined) return { verdict: 'pass', ...noEvidence };
+  if (shortages.test(problem))
+    return labsFault('start', `This machine cannot start another process (${problem}).`);
   const program = programOnPath(source.argv[0]);
   if (program !== undefined)
     return labsFault(
       'start',
       `The submission's user cannot start ${program} (${problem}): install it for everybody.`,
     );
+  const notInstalled = whyNotInstalled(source.argv[0], copy);
+  if (notInstalled !== undefined) return labsFault('start', notInstalled);
   return failedOutcome(
     'start',
     `Its command cannot be started: ${problem}, running ${source.argv.join(' ')}`,

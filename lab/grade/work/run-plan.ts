@@ -33,9 +33,18 @@ export async function runPlan(
   if (outcome.verdict === 'pass' && outcome.remarks.length === 0) await keepLittle(runDirectory);
   if (outcome.verdict !== 'fail' || again === undefined) return outcome;
   const file = join(runDirectory, smallTestFile);
-  const wish = { file, again, record, signal, say: () => undefined };
+  const errors: string[] = [];
+  const wish = {
+    file,
+    again,
+    record,
+    signal,
+    say: () => undefined,
+    onError: (why: string) => void errors.push(why),
+  };
   const smallTest = await smallTestOfRun(judgement, node, wish);
-  if (smallTest === undefined) return outcome;
+  if (smallTest === undefined)
+    return errors.length === 0 ? outcome : { ...outcome, noSmallTest: errors.join('\n') };
   await writeReports(judgement, { ...info, smallTest });
   return { ...outcome, smallTest };
 }

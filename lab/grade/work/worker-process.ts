@@ -1,6 +1,7 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { busyFactorMax } from '../../fair-limit.ts';
 import { messageOf } from '../../lab-error.ts';
 import { keyVariable } from './journal-key.ts';
 import type { WorkerAnswer, Order } from './task.ts';
@@ -80,7 +81,10 @@ export class WorkerProcess implements AsyncDisposable {
 function limitOf(order: Order): number {
   if (order.kind === 'calibrate') return allElseMs;
   const { task, widening } = order;
+  // A build or an examination that timed out under load is repeated with longer limits.
+  const withRepeat = 1 + busyFactorMax;
   // An image may take twice as long as a build, and comes after it.
-  if (task.kind === 'prepare') return 3_000 * task.buildSeconds + allElseMs;
+  if (task.kind === 'prepare') return withRepeat * 3_000 * task.buildSeconds + allElseMs;
+  if (task.kind === 'contract') return withRepeat * widening.factor * allElseMs;
   return (task.kind === 'plan' ? task.plan.durationMs : 0) + widening.factor * allElseMs;
 }

@@ -1,5 +1,6 @@
 /** The port behind which tasks are done: by this machine (`machine.ts`), or by others behind a queue. */
-import type { WorkerAnswer, TaskFolders, Task } from './task.ts';
+import type { Skip } from '../../check-outcome.ts';
+import type { ClusterWish, WorkerAnswer, TaskFolders, Task } from './task.ts';
 
 export interface Workforce extends AsyncDisposable {
   /**
@@ -9,6 +10,8 @@ export interface Workforce extends AsyncDisposable {
    * @throws LabError if this machine can do no task at all
    */
   do(task: Task, places: TaskFolders, turn: TaskTurn): Promise<TaskResult>;
+  /** Undefined if a worker can inject power cuts and disk faults, or if that is not known yet. */
+  whyNoDiskFaults(cluster: ClusterWish): Promise<Skip | undefined>;
   /** The workers that are at work now. */
   workers(): readonly WorkerNote[];
 }
@@ -35,4 +38,6 @@ export interface WorkerNote {
   readonly busy: number;
   /** The worker's calibration with the lab's own node; undefined before that. */
   readonly measured: { readonly factor: number; readonly says: string } | undefined;
+  /** The kinds of cluster in which it has found that it cannot inject disk faults. */
+  readonly noDiskFaults?: Readonly<Partial<Record<ClusterWish, Skip>>>;
 }

@@ -1,0 +1,69 @@
+/** A node that never flushes loses the points for a power cut where the machine has them, and is skipped elsewhere. */
+import { spawnSync } from 'node:child_process';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { parse } from 'csv-parse/sync';
+import { layClass } from '../grade/testdata/lay-class.ts';
+import { probeMachine } from '../grade/work/probe-disks.ts';
+
+const main = join(import.meta.dirname, 'main.ts');
+const powerCut = join(import.meta.dirname, '../grade/rubric/default/power-cut.yaml');
+const rubric = `version: 1
+title: Disks
+parts:
+  - name: persistence
+    says: Flushes.
+    judgedBy: [alive, linearizable]
+    items:
+      - { name: vote, points: 2, says: Keeps its vote., rules: [vote-survives-restart] }
+      - { name: dark, points: 3, says: Keeps its log., plan: ${JSON.stringify(powerCut)}, seeds: [1] }
+  - name: later
+    says: Votes.
+    items:
+      - { name: once, points: 1, says: Votes once., rules: [one-vote] }
+`;
+
+let directory: string;
+let hasDisks: boolean;
+beforeAll(async () => {
+  directory = await mkdtemp(join(tmpdir(), 'raft-lab-grade-power-'));
+  await layClass(directory, { eve: { name: 'Eve', mutant: 'never-flushes' } }, rubric);
+  hasDisks = (await probeMachine('process')) === undefined;
+});
+afterAll(() => rm(directory, { recursive: true, force: true }));
+
+function lab(...args: string[]) {
+  const all = [
+    '--conditions=raft-lab:source',
+    main,
+    ...args,
+    '--rubric',
+    'rubric.yaml',
+    '--cluster',
+    'process',
+  ];
+  const env = { ...process.env, XDG_STATE_HOME: directory };
+  return spawnSync(process.execPath, all, { cwd: directory, env, encoding: 'utf8' });
+}
+
+const announced = /persistence\/vote \(2[^]*persistence\/dark \(3/;
+
+test('grade gives it no points for persistence, and the same command runs nothing again', async () => {
+  const { status, stderr } = lab('grade', 'class', '-j', '1');
+  expect(announced.test(stderr.split('Calibrating')[0] ?? '')).toBe(!hasDisks);
+  expect(parse(await readFile(join(directory, 'grades/grades.csv')), { columns: true })).toMatchObject([
+    hasDisks ? { score: '1', maximum: '6', persistence: '0' } : { score: '1', maximum: '1', persistence: '' },
+  ]);
+  expect(status).toBe(hasDisks ? 0 : 3);
+  expect(lab('grade', 'class', '-j', '1').stderr).not.toContain('Calibrating');
+});
+
+test('drill stops at it, or skips it and goes on', () => {
+  const { status, stdout } = lab('drill', '--mutant', 'never-flushes');
+  expect(announced.test(stdout)).toBe(!hasDisks);
+  expect(stdout).not.toMatch(/Keeps its .* ok\n/);
+  expect(/once: .* ok\n/.test(stdout)).toBe(!hasDisks);
+  expect(status).toBe(hasDisks ? 1 : 3);
+});

@@ -1,0 +1,52 @@
+/** Before a grading starts: what it will have to skip. */
+import type { Skip } from '../check-outcome.ts';
+import { diskFaultItems, diskFaultNotice, isCourse, type DiskFaultItem } from './disk-fault-items.ts';
+import type { Rubric } from './rubric/rubric.ts';
+import type { Grade } from './score/grade.ts';
+import type { SubmissionRecord } from './submission/submission.ts';
+import type { GradedClass } from './work/journal-lines.ts';
+import { clusterFor } from './work/node-under-test.ts';
+import type { ClusterWish } from './work/task.ts';
+import type { Workforce } from './work/workforce.ts';
+
+/**
+ * Names the undecided items that need disk faults, if the workforce has none. A class without such items starts no probe.
+ * @param grades so far, in the order of the submissions
+ * @returns whether a submission can be tested with disk faults
+ */
+export async function announceSkips(
+  { rubric, submissions, cluster: wish }: GradedClass,
+  grades: readonly Grade[],
+  workforce: Pick<Workforce, 'whyNoDiskFaults'>,
+  say: (line: string) => void,
+): Promise<(submission: SubmissionRecord) => boolean> {
+  const needed = new Map<ClusterWish, Map<string, DiskFaultItem>>();
+  for (const [at, submission] of submissions.entries()) {
+    const cluster = clusterFor(submission, wish);
+    for (const item of openItems(rubric, submission, grades[at]))
+      needed.set(cluster, (needed.get(cluster) ?? new Map<string, DiskFaultItem>()).set(item.name, item));
+  }
+  const skips = new Map<ClusterWish, Skip>();
+  for (const [cluster, items] of needed) {
+    const skip = await workforce.whyNoDiskFaults(cluster);
+    if (skip === undefined) continue;
+    skips.set(cluster, skip);
+    say(diskFaultNotice([...items.values()], skip));
+  }
+  if (skips.size > 0)
+    say(
+      'Skipped points are neither awarded nor deducted. The same command grades them on a machine that can.',
+    );
+  return (submission) => !skips.has(clusterFor(submission, wish));
+}
+
+const openStates: readonly string[] = ['pending', 'skipped', 'not-graded'];
+
+function openItems(rubric: Rubric, submission: SubmissionRecord, grade: Grade | undefined): DiskFaultItem[] {
+  const open = (grade?.parts ?? []).flatMap((part) =>
+    part.items
+      .filter(({ standing }) => openStates.includes(standing.state))
+      .map(({ name }) => `${part.name}/${name}`),
+  );
+  return diskFaultItems(rubric.parts, isCourse(submission)).filter(({ name }) => open.includes(name));
+}

@@ -1,0 +1,62 @@
+/** Which items and tasks need power cuts or disk faults, and the notice for a machine that has none. Pure. */
+import { describeSkip, type Skip } from '../check-outcome.ts';
+import { concernsDisks, type Plan } from '../plan/plan.ts';
+import { needsDiskFaults } from '../rules/question.ts';
+import { questions } from '../rules/questions/questions.ts';
+import type { Item, Part } from './rubric/rubric.ts';
+import type { SubmissionRecord } from './submission/submission.ts';
+import type { Task } from './work/task.ts';
+
+function planNeedsThem({ schedule }: Plan): boolean {
+  return schedule.some(({ fault }) => concernsDisks(fault));
+}
+
+function casesNeedThem(names: readonly string[], labSyncsWrites: boolean): boolean {
+  return questions.some((one) => names.includes(one.name) && needsDiskFaults(one, labSyncsWrites));
+}
+
+/** Course code persists only through the lab's Persister, so a kill tests as much as a power cut (`LoneNode`). */
+export function isCourse({ manifest }: SubmissionRecord): boolean {
+  return 'course' in manifest && manifest.course !== undefined;
+}
+
+export function taskNeedsDiskFaults(task: Task): boolean {
+  if (task.kind === 'plan') return planNeedsThem(task.plan);
+  return task.kind === 'rules' && casesNeedThem(task.questions, isCourse(task.submission));
+}
+
+export interface DiskFaultItem {
+  /** `part/item`. */
+  readonly name: string;
+  readonly points: number;
+  /** Set if only one of the item's two tests needs disk faults. */
+  readonly onlyFor: 'nodes with rpc' | 'nodes without rpc' | undefined;
+}
+
+export function diskFaultItems(parts: readonly Part[], labSyncsWrites: boolean): DiskFaultItem[] {
+  const itemOf = (part: Part, item: Item): DiskFaultItem[] => {
+    if (item.kind === 'contract') return [];
+    const plan = item.kind === 'plan' ? item.plan : item.otherwise?.plan;
+    const byPlan = plan !== undefined && planNeedsThem(plan);
+    const byCases = item.kind === 'rules' && casesNeedThem(item.questions, labSyncsWrites);
+    if (!byPlan && !byCases) return [];
+    const isPartial = item.kind === 'rules' && plan !== undefined && byPlan !== byCases;
+    const onlyFor = byCases ? 'nodes with rpc' : 'nodes without rpc';
+    return [
+      { name: `${part.name}/${item.name}`, points: item.points, onlyFor: isPartial ? onlyFor : undefined },
+    ];
+  };
+  return parts.flatMap((part) => part.items.flatMap((item) => itemOf(part, item)));
+}
+
+export function diskFaultNotice(items: readonly DiskFaultItem[], skip: Skip): string {
+  const lines = items.map(({ name, points, onlyFor }) => {
+    const nodes = onlyFor === undefined ? '' : `, for ${onlyFor}`;
+    return `  ${name} (${points} ${points === 1 ? 'point' : 'points'}${nodes})`;
+  });
+  return [
+    `These items cannot be fully tested here, because ${describeSkip(skip)}`,
+    ...lines,
+    'They run with plain kills instead. A failure counts; otherwise the item is skipped.',
+  ].join('\n');
+}

@@ -1,0 +1,71 @@
+/** A skipped item gets neither points nor zero, in every output. */
+import { expect, test } from '@jest/globals';
+import { parse } from 'csv-parse/sync';
+import { parse as parseJunit } from 'junit2json';
+import { gradeOf } from '../score/grade.ts';
+import {
+  noDisks,
+  pass,
+  prepared,
+  progress,
+  skipped,
+  smallRubric,
+  submission,
+  undecided,
+} from '../testdata/small-class.ts';
+import { renderAll } from './outputs.ts';
+import { isComplete, summaryLines } from './summary.ts';
+
+const info = { title: 'Raft', cluster: 'process', workers: [] } as const;
+const examinedRun = { ...pass, examined: { operations: 700 } };
+const runs = { 'reads/deposed/1': examinedRun, 'reads/deposed/2': examinedRun };
+const outcomes = { ...prepared, ...runs, 'reads/fresh/1': skipped, 'once/retries/1': skipped };
+const grade = gradeOf(smallRubric, submission(), progress(outcomes));
+const files = renderAll([grade], info);
+const own = (name: string): string => files.get(`submissions/ada/${name}`) ?? '';
+const json = (text: string): unknown => JSON.parse(text);
+
+test('every output gives the reason and the remedy', () => {
+  for (const [name, text] of [...files, ['terminal', summaryLines([grade]).join('\n')] as const])
+    expect([name, text.includes(noDisks.reason), text.includes(noDisks.remedy)]).toEqual([name, true, true]);
+});
+
+test('the grading is incomplete', () => {
+  expect(isComplete(grade)).toBe(false);
+  expect(files.get('index.html')).not.toContain('all graded');
+});
+
+test('grades.csv leaves it out of score and maximum, and has no zero for a skipped part', () => {
+  expect(parse(files.get('grades.csv') ?? '', { columns: true })).toMatchObject([
+    { score: '7', maximum: '7', 'not graded': '5.5', reads: '4', once: '' },
+  ]);
+});
+
+test('autograders do not let other items stand for it', () => {
+  const results = json(own('results.json')) as { score: number; tests: { name: string }[] };
+  expect(results.score).toBe(7);
+  const fresh = results.tests.find(({ name }) => name === 'reads: fresh');
+  expect(fresh).toMatchObject({ score: 0, max_score: 0, tags: ['reads', 'skipped'] });
+  expect(fresh).not.toHaveProperty('status');
+  expect(json(own('prairielearn.json'))).toMatchObject({ gradable: false });
+  expect(json(own('prairielearn.json'))).not.toHaveProperty('score');
+  expect(json(own('autolab.txt').trim().split('\n').at(-1) ?? '')).toEqual({
+    scores: { contract: 3, reads: null, once: null },
+  });
+});
+
+test('JUnit counts it as skipped', async () => {
+  expect(await parseJunit(own('junit.xml'))).toMatchObject({ tests: 5, skipped: 2, failures: 0, errors: 0 });
+});
+
+test('earned points show what was examined', () => {
+  for (const name of ['index.html', 'results.json']) expect(own(name)).toContain('operations: 1,400');
+});
+
+test('a few graded items do not stand for a rubric on which the lab mostly failed', () => {
+  const never = [undecided('lab'), undecided('lab'), undecided('lab')];
+  const jobs = ['reads/deposed/1', 'reads/deposed/2', 'reads/fresh/1', 'once/retries/1'];
+  const all = { ...prepared, ...Object.fromEntries(jobs.map((job) => [job, never])) };
+  const results = renderAll([gradeOf(smallRubric, submission(), progress(all))], info);
+  expect(json(results.get('submissions/ada/results.json') ?? '')).not.toHaveProperty('score');
+});

@@ -1,0 +1,157 @@
+/** Items that are skipped or not graded, in this grading and the next one. The workforce is a mock. */
+import { mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { announceSkips } from './announce-skips.ts';
+import { gradeSubmission } from './grade-submission.ts';
+import type { Item, PlanItem, Rubric } from './rubric/rubric.ts';
+import { gradeOf, itemsOf } from './score/grade.ts';
+import {
+  examined,
+  fail,
+  noDisks,
+  pass,
+  skipped,
+  smallRubric,
+  submission,
+  undecided,
+} from './testdata/small-class.ts';
+import type { CheckResult, JobOutcome } from './work/job.ts';
+import { circumstancesOf, Journal } from './work/journal.ts';
+import type { Task } from './work/task.ts';
+import type { Workforce } from './work/workforce.ts';
+
+let out: string;
+beforeEach(async () => (out = await mkdtemp(join(tmpdir(), 'raft-lab-retries-'))));
+afterEach(() => rm(out, { recursive: true, force: true }));
+
+const quiet = smallRubric.parts[1]?.items[1] as PlanItem;
+const cut = { id: 'cut', afterMs: 100, fault: { kind: 'power-cut', target: 'all' }, forMs: 100 } as const;
+const about = { points: 1, says: 'Holds.', needs: [] };
+const diskCase = 'vote-survives-restart';
+const items: Item[] = [
+  { ...quiet, name: 'quiet' },
+  { ...quiet, name: 'dark', plan: { ...quiet.plan, schedule: [cut] } },
+  { kind: 'rules', name: 'votes', ...about, questions: ['one-vote'] },
+  { kind: 'rules', name: 'saved', ...about, questions: ['gap-refused', diskCase] },
+];
+const rubric: Rubric = { ...smallRubric, parts: [{ name: 'p', says: 'P.', needs: [], judgedBy: [], items }] };
+const ada = submission();
+
+interface Machine {
+  readonly hasDisks: boolean;
+  /** Outcomes that differ from those of a correct node, by plan item, test case or job. */
+  readonly plans?: Readonly<Record<string, () => JobOutcome>>;
+  readonly cases?: Readonly<Record<string, Partial<CheckResult>>>;
+  readonly prepare?: JobOutcome;
+}
+
+const nameOf = (task: Task): string =>
+  task.kind === 'plan'
+    ? (/p-(\w+)-/.exec(task.run)?.[1] ?? '')
+    : task.kind === 'rules'
+      ? task.questions.join()
+      : task.kind;
+
+function outcomeOn({ hasDisks, plans, cases, prepare = pass }: Machine, task: Task): JobOutcome {
+  if (task.kind === 'prepare') return prepare;
+  if (task.kind === 'contract') return examined({}, ['rpc']);
+  if (task.kind === 'plan')
+    return plans?.[nameOf(task)]?.() ?? (nameOf(task) === 'dark' && !hasDisks ? skipped : pass);
+  const checks = task.questions.map((check): CheckResult => {
+    const result =
+      check === diskCase && !hasDisks ? ({ outcome: 'not-tried', skipped: noDisks } as const) : {};
+    return { check, section: '', says: '', text: '', outcome: 'pass', ...result, ...cases?.[check] };
+  });
+  return { verdict: 'examined', checks, features: [] };
+}
+
+async function gradeOn(machine: Machine) {
+  const done: string[] = [];
+  const notices: string[] = [];
+  const workforce: Pick<Workforce, 'do' | 'whyNoDiskFaults'> = {
+    async do(task, { copy }) {
+      await mkdir(copy, { recursive: true });
+      done.push(nameOf(task));
+      return {
+        answer: { kind: 'outcome', outcome: outcomeOn(machine, task) },
+        ms: 1,
+        by: { worker: 'here', widening: 1 },
+      };
+    },
+    whyNoDiskFaults: () => Promise.resolve(machine.hasDisks ? undefined : noDisks),
+  };
+  const gradedClass = { rubric, cluster: 'process', submissions: [ada] } as const;
+  const say = (): void => undefined;
+  const path = join(out, 'journal.jsonl');
+  await using journal = await Journal.open({
+    path,
+    key: Buffer.alloc(32),
+    say,
+    circumstances: circumstancesOf(gradedClass),
+  });
+  const grade = () => gradeOf(rubric, ada, journal.progressOf(ada));
+  const hasDiskFaults = await announceSkips(gradedClass, [grade()], workforce, (line) => notices.push(line));
+  const rest = { out, copies: join(out, 'work'), signal: new AbortController().signal, say };
+  await gradeSubmission(
+    { ...gradedClass, ...rest, journal, workforce, hasDiskFaults, write: () => Promise.resolve() },
+    ada,
+    1,
+  );
+  const states = Object.fromEntries(itemsOf(grade()).map(({ name, standing }) => [name, standing.state]));
+  return { done, states, notice: notices.join('\n'), grade: grade() };
+}
+
+const allEarned = { quiet: 'earned', dark: 'earned', votes: 'earned', saved: 'earned' };
+
+test('without disk faults, the items that need them are announced, run once, and skipped', async () => {
+  const { done, states, notice, grade } = await gradeOn({ hasDisks: false });
+  expect(notice.match(/p\/\w+/g)).toEqual(['p/dark', 'p/saved']);
+  expect(notice).toContain(noDisks.reason);
+  expect(notice).toContain(noDisks.remedy);
+  expect(done).toEqual(['prepare', 'contract', 'quiet', 'dark', `gap-refused,one-vote,${diskCase}`]);
+  expect(states).toEqual({ ...allEarned, dark: 'skipped', saved: 'skipped' });
+  expect(grade).toMatchObject({ earned: 3.5, maximum: 3.5, points: 7 });
+  expect((await gradeOn({ hasDisks: false })).done).toEqual([]);
+});
+
+test('a machine with disk faults then grades just those', async () => {
+  await gradeOn({ hasDisks: false });
+  const { done, states, notice } = await gradeOn({ hasDisks: true, plans: { dark: () => fail } });
+  expect(done).toEqual([diskCase, 'dark']);
+  expect(states).toEqual({ ...allEarned, dark: 'lost' });
+  expect(notice).toBe('');
+  expect(await gradeOn({ hasDisks: false })).toMatchObject({ done: [], states, notice: '' });
+});
+
+test('a failure that a plain kill finds counts, and is final', async () => {
+  const machine = { plans: { dark: () => fail }, cases: { 'gap-refused': { outcome: 'fail' } } } as const;
+  const { states } = await gradeOn({ ...machine, hasDisks: false });
+  expect(states).toMatchObject({ dark: 'lost', saved: 'lost' });
+  expect((await gradeOn({ hasDisks: true })).done).toEqual([]);
+});
+
+test('a test case that load left undecided is repeated alone, also by the next grading', async () => {
+  const busy = await gradeOn({
+    hasDisks: true,
+    cases: { 'one-vote': { outcome: 'not-tried', cause: 'lab' } },
+  });
+  expect(busy.done.slice(-2)).toEqual(['one-vote', 'one-vote']);
+  expect(busy.states).toEqual({ ...allEarned, votes: 'not-graded' });
+  expect(await gradeOn({ hasDisks: true })).toMatchObject({ done: ['one-vote'], states: allEarned });
+});
+
+test('a submission that the machine could not build is graded once the machine is fixed', async () => {
+  const broken = await gradeOn({ hasDisks: true, prepare: undecided('lab') });
+  expect(broken).toMatchObject({ done: ['prepare', 'prepare', 'prepare'], grade: { maximum: 0 } });
+  expect((await gradeOn({ hasDisks: true })).states).toEqual(allEarned);
+});
+
+test('one idle run after two overloaded ones loses no points, and a second one does', async () => {
+  const causes = ['lab', 'lab'] as const;
+  let runs = 0;
+  const machine = { hasDisks: true, plans: { quiet: () => undecided(causes[runs++] ?? 'node') } };
+  expect((await gradeOn(machine)).states).toMatchObject({ quiet: 'not-graded' });
+  expect(await gradeOn(machine)).toMatchObject({ done: ['quiet'], states: { quiet: 'lost' } });
+});

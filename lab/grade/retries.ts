@@ -1,0 +1,71 @@
+/** Which jobs are worth another attempt, for items that are not graded or skipped. Pure. */
+import type { Item, Rubric } from './rubric/rubric.ts';
+import { gradeOf, isUngraded } from './score/grade.ts';
+import { planJobs, testFor } from './score/item-standing.ts';
+import type { SubmissionRecord } from './submission/submission.ts';
+import { isOpen } from './work/attempts.ts';
+import { attemptsMax, jobKey, type Job, type JobSkip, type SubmissionProgress } from './work/job.ts';
+
+export interface RetryBudget {
+  /** The attempts of this grading, by job. Those of earlier gradings do not count: the machine may be fixed. */
+  readonly made: ReadonlyMap<string, number>;
+  readonly hasDiskFaults: boolean;
+}
+
+/** The next job to repeat, once no job is pending. */
+export function nextRetry(
+  rubric: Rubric,
+  submission: SubmissionRecord,
+  progress: SubmissionProgress,
+  { made, hasDiskFaults }: RetryBudget,
+): Job | undefined {
+  /** Other obstacles may pass, but a machine without disk faults would only skip them again. */
+  const isWorthIt = (key: string, skipped: JobSkip | undefined): boolean =>
+    skipped?.lacks === undefined ? (made.get(key) ?? 0) < attemptsMax : hasDiskFaults && !made.has(key);
+
+  const isRepeated = (job: Job): boolean => {
+    const outcome = progress.get(jobKey(job))?.outcome;
+    if (outcome?.verdict === 'skipped') return isWorthIt(jobKey(job), outcome.skipped);
+    return outcome?.verdict === 'undecided' && outcome.cause === 'lab' && isWorthIt(jobKey(job), undefined);
+  };
+
+  const openChecks = (key: 'contract' | 'rules') => {
+    const outcome = progress.get(key)?.outcome;
+    const checks = outcome?.verdict === 'examined' ? outcome.checks : [];
+    return checks.filter((check) => isOpen(check) && isWorthIt(key, check.skipped));
+  };
+
+  const basic = ([{ kind: 'prepare' }, { kind: 'contract' }] as const).find(isRepeated);
+  if (basic !== undefined) return basic;
+
+  const tests = ungradedTests(rubric, submission, progress);
+  const sections = tests.flatMap(({ test }) => (test.kind === 'contract' ? test.sections : []));
+  if (openChecks('contract').some(({ section }) => sections.includes(section))) return { kind: 'contract' };
+
+  const cases = tests.flatMap(({ test }) => (test.kind === 'rules' ? test.questions : []));
+  if (cases.length > 0 && isRepeated({ kind: 'rules' })) return { kind: 'rules' };
+  const only = openChecks('rules').flatMap(({ check }) => (cases.includes(check) ? check : []));
+  if (only.length > 0) return { kind: 'rules', only };
+
+  return tests
+    .flatMap(({ part, test }) => (test.kind === 'plan' ? planJobs(part, test) : []))
+    .find(isRepeated);
+}
+
+/** An item that is lost stays lost, whatever is open in it. */
+function ungradedTests(
+  rubric: Rubric,
+  submission: SubmissionRecord,
+  progress: SubmissionProgress,
+): { readonly part: string; readonly test: Item }[] {
+  const contract = progress.get('contract')?.outcome;
+  if (contract?.verdict !== 'examined') return [];
+  const { parts } = gradeOf(rubric, submission, progress);
+  return rubric.parts.flatMap(({ name, items }, at) => {
+    const ungraded = parts[at]?.items.filter(isUngraded).map((item) => item.name) ?? [];
+    const tests = items.flatMap(
+      (item) => (ungraded.includes(item.name) && testFor(item, contract.features)) || [],
+    );
+    return tests.map((test) => ({ part: name, test }));
+  });
+}

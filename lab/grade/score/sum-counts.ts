@@ -1,0 +1,9 @@
+type Counts = Readonly<Record<string, number>>;
+
+/** Adds up, kind by kind, what several checks or runs have examined. */
+export function sumCounts(all: readonly (Counts | undefined)[]): Counts {
+  const sums = new Map<string, number>();
+  for (const [kind, count] of all.flatMap((counts) => Object.entries(counts ?? {})))
+    sums.set(kind, (sums.get(kind) ?? 0) + count);
+  return Object.fromEntries(sums);
+}

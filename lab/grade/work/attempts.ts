@@ -1,0 +1,50 @@
+/** Combines several attempts at one job into the outcome that counts. Pure. */
+import { attemptsMax, type CheckResult, type JobOutcome, type JobProgress } from './job.ts';
+
+type Attempt = Pick<JobProgress, 'outcome' | 'ms' | 'widening'>;
+
+/** A correct node can do too little in one run, by chance. It loses points only if that happens again. */
+const nodeDoubtsMin = 2;
+
+/** @param attempts in their order, at least one */
+export function progressAfter(attempts: readonly Attempt[]): JobProgress {
+  const outcomes = attempts.map(({ outcome }) => outcome);
+  const undecided = outcomes.filter((one) => one.verdict === 'undecided');
+  const byLab = undecided.filter(({ cause }) => cause === 'lab');
+  const decisive = outcomes.reduce(decisiveOutcome);
+  const isUnconfirmed = decisive.verdict === 'undecided' && undecided.length - byLab.length < nodeDoubtsMin;
+  return {
+    outcome: isUnconfirmed ? (byLab.at(-1) ?? decisive) : decisive,
+    settled: decisive.verdict !== 'undecided' || undecided.length >= attemptsMax,
+    attempts: attempts.length,
+    ms: attempts.reduce((sum, { ms }) => sum + ms, 0),
+    widening: Math.max(1, ...attempts.map(({ widening }) => widening)),
+  };
+}
+
+/**
+ * Of two outcomes of one job the one that counts. A failure counts more than a pass, and a pass more than no
+ * decision. Of equals, the later one counts. Examinations are combined check by check.
+ */
+export function decisiveOutcome(earlier: JobOutcome, later: JobOutcome): JobOutcome {
+  if (earlier.verdict !== 'examined' || later.verdict !== 'examined')
+    return weights[earlier.verdict] > weights[later.verdict] ? earlier : later;
+  const checks = new Map<string, CheckResult>();
+  for (const check of [...earlier.checks, ...later.checks]) {
+    const before = checks.get(check.check);
+    if (before === undefined || weightOf(check) >= weightOf(before)) checks.set(check.check, check);
+  }
+  const features = [...new Set([...earlier.features, ...later.features])];
+  return { verdict: 'examined', checks: [...checks.values()], features };
+}
+
+const weights = { undecided: 0, skipped: 0, pass: 1, examined: 1, fail: 2 };
+
+function weightOf(check: CheckResult): number {
+  return isOpen(check) ? 0 : { 'not-tried': 1, pass: 2, fail: 3 }[check.outcome];
+}
+
+/** Whether the lab or its machine kept a check from a result. */
+export function isOpen({ cause, skipped }: CheckResult): boolean {
+  return cause === 'lab' || skipped !== undefined;
+}

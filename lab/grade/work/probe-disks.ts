@@ -1,0 +1,28 @@
+/** Finds out whether this machine can inject power cuts and disk faults. Being root is not enough: in a container, root often cannot mount. */
+import { withoutDiskFaults, type Skip } from '../../check-outcome.ts';
+import { LabError } from '../../lab-error.ts';
+import { IdleClusters } from '../../rules/idle-clusters.ts';
+import { LoneNodes, type LoneNode } from '../../rules/lone-nodes.ts';
+import { usualSettings } from '../../rules/scene-settings.ts';
+import { gradedNode } from './node-under-test.ts';
+import type { ClusterWish } from './task.ts';
+
+/** Creates a cluster with a disk, and starts no node. Undefined if the disk was mounted. */
+export async function probeDisks(node: LoneNode): Promise<Skip | undefined> {
+  await using nodes = await LoneNodes.prepare(node);
+  await using clusters = new IdleClusters((settings) => nodes.open(settings));
+  const cause = await clusters.use({ ...usualSettings, powerCuts: true }, ({ steadyPower }) =>
+    Promise.resolve(steadyPower),
+  );
+  return cause === undefined ? undefined : withoutDiskFaults(cause);
+}
+
+/** The same with the lab's own node. Undefined also if there is no such cluster here: the jobs then report that. */
+export async function probeMachine(cluster: ClusterWish): Promise<Skip | undefined> {
+  try {
+    return await probeDisks(await gradedNode({ cluster }));
+  } catch (error) {
+    if (!(error instanceof LabError)) throw error;
+    return undefined;
+  }
+}
