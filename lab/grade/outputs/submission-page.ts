@@ -44,11 +44,11 @@ function pageHeader(grade: Grade, { title, cluster }: ClassInfo): string {
   ].join('\n');
 }
 
-/** One part in the strip: as wide as its points, filled as far as they are earned. */
+/** One part in the strip: as wide as its points, green as far as they are earned, and grey where they are not graded. */
 function segment(part: PartGrade): string {
   const { name, earned, maximum, points } = part;
-  const share = Math.round((earned / points) * 100);
-  return `<a href="#${escaped(name)}" class="${shareClass(part)}" style="flex-grow:${points};--share:${share}%"><span>${escaped(name)}</span><em>${soFar(part)} / ${maximum}</em></a>`;
+  const percent = (some: number): number => Math.round((some / points) * 100);
+  return `<a href="#${escaped(name)}" class="${shareClass(part)}" style="flex-grow:${points};--share:${percent(earned)}%;--graded:${percent(maximum)}%"><span>${escaped(name)}</span><em>${soFar(part)} / ${maximum}</em></a>`;
 }
 
 /** The first thing to mend. Parts build on each other, so later failures often follow from it. */
@@ -94,15 +94,16 @@ function partSection(part: PartGrade, grade: Grade): string {
 function itemBlock(item: ItemGrade, { obstacle }: Grade): string {
   const { standing, points, earned } = item;
   // The reason for everything that was not tried stands at the top of the page once.
-  const why =
-    standing.state === 'out-of-reach' && obstacle !== undefined
-      ? ''
-      : whyOf(standing) || examinedWords(standing);
+  const why = standing.state === 'out-of-reach' && obstacle !== undefined ? '' : whyOf(standing);
+  const examined = examinedWords(standing);
   const score = isUngraded(item) ? '?' : earned;
   return [
     `<article class="item ${standing.state}">`,
     `<div class="line"><span class="mark">${states[standing.state].mark}</span><span class="name">${escaped(item.name)}</span><span class="says">${escaped(item.says)}</span><span class="word">${states[standing.state].words}</span><span class="points">${isPending(item) ? '…' : score} / ${points}</span></div>`,
     ...(why === '' ? [] : [`<p class="why">${lines(why)}</p>`]),
+    ...(examined === ''
+      ? []
+      : [`<details class="why"><summary>What was examined</summary>${lines(examined)}</details>`]),
     ...evidenceOf(standing).flatMap((evidence) => evidenceBlock(evidence, standing.state === 'lost')),
     '</article>',
   ].join('\n');

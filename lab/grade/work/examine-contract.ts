@@ -97,8 +97,9 @@ function resultOf(finding: CheckFinding): CheckResult {
     outcome,
     ...(finding.outcome === 'not-tried' ? { cause: finding.cause } : {}),
     ...(finding.outcome === 'not-tried' && finding.cause === 'impossible'
-      ? { skipped: { reason: finding.reason, remedy: 'Grade in another kind of cluster (--cluster).' } }
+      ? { skipped: { reason: finding.reason, remedy: finding.remedy } }
       : {}),
+    ...(finding.outcome === 'pass' ? { examined: finding.examined } : {}),
     text: renderFinding(finding),
     ...(finding.outcome === 'fail' ? { failure: failureOf(finding) } : {}),
   };

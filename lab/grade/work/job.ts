@@ -51,7 +51,7 @@ const checkSchema = z.strictObject({
   cause: z.string().optional(),
   /** Set if it was not tried because the lab cannot test it here. */
   skipped: skipSchema.optional(),
-  /** What a conformance case that passed has examined. */
+  /** What a check that passed has examined. */
   examined: examinedSchema,
   /** The wrong behaviour of the node, if the check is a question that it failed. */
   seen: z.string().optional(),
