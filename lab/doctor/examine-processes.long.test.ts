@@ -55,7 +55,10 @@ describe('a program', () => {
     const findings = await findingsOf(referenceNode, 30_000, { callMs: 20_000, leaderMs: 60_000 });
     expect(failuresIn(findings)).toEqual([]);
     const untried = findings.filter((finding) => finding.outcome === 'not-tried');
-    expect(untried.filter(({ cause }) => cause !== 'feature')).toEqual([]);
+    // It forwards writes, and so refuses none.
+    expect(untried.filter(({ cause }) => cause !== 'feature')).toMatchObject([
+      { check: 'refusal-names-the-leader', cause: 'no-evidence' },
+    ]);
   });
 
   /** For programs that are hardly nodes. */

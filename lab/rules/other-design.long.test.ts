@@ -9,6 +9,8 @@ import type { Question } from './question.ts';
 import { renderAnswers } from './render-answers.ts';
 
 const limitMs = 600_000;
+/** The others need a feature that this node lacks, or root. */
+const passedMin = 95;
 const isThere = process.platform === 'linux' && spawnSync('python3', ['--version']).status === 0;
 if (!isThere)
   process.stderr.write(
@@ -20,13 +22,17 @@ if (!isThere)
   async (habit) => {
     const command = `python3 ${join(import.meta.dirname, 'testdata/other-design.py')} ${habit}`;
     const node = await chooseCluster({ cluster: 'process', cmd: command }, () => undefined);
+    let passed = 0;
     const broken = async (questions?: readonly Question[]): Promise<RuleAnswer[]> => {
       const found: RuleAnswer[] = [];
-      for await (const asked of askNode({ ...node, env: {} }, questions && { questions }))
+      for await (const asked of askNode({ ...node, env: {} }, questions && { questions })) {
+        if (asked.outcome === 'kept') passed += 1;
         if (asked.outcome === 'broken' && asked.question.isAdvice !== true) found.push(asked);
+      }
       return found;
     };
     const first = await broken();
+    expect(passed).toBeGreaterThan(passedMin);
     // On a busy machine a right node may be too late once. It has no reason to fail the same question again.
     const again = first.length === 0 ? [] : await broken(first.map(({ question }) => question));
     expect(again.map((asked) => renderAnswers([asked], 'raft-lab'))).toEqual([]);
