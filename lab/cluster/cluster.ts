@@ -46,7 +46,7 @@ export interface ClusterOptions {
   readonly timeNs?: () => number;
   /**
    * The value of `process.hrtime.bigint()` at which the history's time is 0. The proxy stamps captured messages
-   * relative to it, so that they can be ordered against responses. Default: when the links are created.
+   * relative to it, so that they can be ordered against responses. Without it, it is estimated from `timeNs`.
    */
   readonly originNs?: bigint | undefined;
   /** Additional environment of every node (`--env`). */

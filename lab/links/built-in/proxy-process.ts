@@ -24,7 +24,8 @@ interface RecordOptions {
   readonly adapter?: { readonly wire?: KnownWire } | undefined;
   /** For the record of the messages. */
   readonly logDirectory: string;
-  /** The value of `process.hrtime.bigint()` at which the run began. Default: now. */
+  readonly timeNs?: () => number;
+  /** The value of `process.hrtime.bigint()` at which `timeNs` was 0. */
   readonly originNs?: bigint | undefined;
 }
 
@@ -81,7 +82,8 @@ export class ProxyProcess implements AsyncDisposable {
 
   /** Has it record the messages between nodes, and returns it as the server that is to have these proxies. */
   async recording(options: RecordOptions, proxies: readonly DirectedProxy[]): Promise<ProxyServer> {
-    const { logDirectory, originNs = process.hrtime.bigint(), voters, adapter } = options;
+    const { logDirectory, timeNs, voters, adapter } = options;
+    const originNs = options.originNs ?? process.hrtime.bigint() - BigInt(Math.round(timeNs?.() ?? 0));
     const between = proxies.filter(({ from }) => from !== 'clients');
     const toxiproxy = connectToxiproxy(this.url);
     await toxiproxy.api.post(`${this.url}/listening`, {
