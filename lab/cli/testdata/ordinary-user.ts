@@ -1,0 +1,42 @@
+/** A copy of this checkout in which commands run without root, also if the tests run as root. */
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { isRoot } from '../../cluster/process/own-user.ts';
+
+const root = resolve(import.meta.dirname, '../../..');
+/** The account `nobody`. */
+const nobody = 65_534;
+
+export class OrdinaryUser implements Disposable {
+  readonly home = mkdtempSync(join(tmpdir(), 'raft-lab-user-'));
+  readonly checkout = join(this.home, 'raft-lab');
+
+  constructor() {
+    mkdirSync(this.checkout);
+    // tar keeps the modification times, so `make` does not install again.
+    const copy = '{ git ls-files -z -co --exclude-standard; printf "node_modules\\0"; } | tar -c --null -T - | tar -x -C "$0"';
+    execFileSync('bash', ['-o', 'pipefail', '-c', copy, this.checkout], { cwd: root });
+    if (isRoot()) execFileSync('chown', ['-R', `${nobody}:${nobody}`, this.home]);
+  }
+
+  /** @param gid the group to run in, if the tests run as root */
+  async run(line: string, gid = nobody): Promise<{ exitCode: number | null; stdout: string; stderr: string }> {
+    const { DOCKER_HOST, PATH } = process.env;
+    const child = spawn('sh', ['-c', line], {
+      cwd: this.checkout,
+      env: isRoot() ? { HOME: this.home, PATH: '/usr/local/bin:/usr/bin:/bin', DOCKER_HOST } : { HOME: this.home, PATH, DOCKER_HOST },
+      stdio: ['ignore', 'pipe', 'pipe'],
+      ...(isRoot() && { uid: nobody, gid }),
+    });
+    const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
+    return { exitCode: child.exitCode, stdout, stderr };
+  }
+
+  [Symbol.dispose](): void {
+    rmSync(this.home, { recursive: true, force: true });
+  }
+}
