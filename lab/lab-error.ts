@@ -34,6 +34,11 @@ export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
+/** If cleanup fails after another error, `using` throws a `SuppressedError`. This returns the error that came first. */
+export function firstCause(error: unknown): unknown {
+  return error instanceof SuppressedError ? firstCause(error.suppressed) : error;
+}
+
 /** @param what a clause, as "cannot write FILE"; @param advice what to do, in a sentence. */
 export function notStored(what: string, cause: unknown, advice: string): LabError {
   return new LabError('store', `${what}: ${messageOf(cause)}. ${advice}`, { cause });

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /** The command line. One file per command; the exit codes are those of docs/results.md. */
 import { Command, CommanderError } from 'commander';
-import { LabError } from '../lab-error.ts';
+import { firstCause, LabError } from '../lab-error.ts';
 import { labVersion } from '../lab-version.ts';
 import { labCommand, typedWith } from '../lab-command.ts';
 import { commands } from './commands.ts';
@@ -41,7 +41,8 @@ async function main(argv: readonly string[]): Promise<number> {
     const program = await buildProgram(argv, (code) => (exitCode = code));
     await program.parseAsync([...argv], { from: 'user' });
     return exitCode;
-  } catch (error) {
+  } catch (thrown) {
+    const error = firstCause(thrown);
     // Commander has printed the mistake already. A call for help is no mistake.
     if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : usageExitCode;
     if (error instanceof LabError) {

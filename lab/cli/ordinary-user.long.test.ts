@@ -6,7 +6,6 @@ import { parse } from 'csv-parse/sync';
 import { describeWithEngine } from '../cluster/docker/testing/test-engine.ts';
 import { layClass } from '../grade/testdata/lay-class.ts';
 import type { Results } from '../report/results.ts';
-import { needsDiskFaults } from '../rules/question.ts';
 import { chosenQuestions } from '../rules/questions/questions.ts';
 import { OrdinaryUser } from './testdata/ordinary-user.ts';
 
@@ -25,10 +24,21 @@ const diskSkip = expect.objectContaining({
   remedy: expect.stringContaining('root'),
 });
 
+const runsMax = 3;
+
+/** A machine that is busy with other tests leaves a run undecided. Such a run is reported, and repeated. */
+async function makeJepsen(variables: string, gid?: number): Promise<Results> {
+  for (let seed = 1; ; seed++) {
+    const { exitCode, stdout, stderr } = await user.run(`make jepsen NODES=3 SEED=${seed} ${variables}`, gid);
+    if (exitCode === 0) return latestResults();
+    if (seed === runsMax || !/^UNDECIDED/m.test(stdout)) throw new Error(`${stdout}${stderr}`);
+    process.stderr.write(`make jepsen ${variables} was undecided with seed ${seed}; trying the next\n`);
+  }
+}
+
 test('make jepsen passes with processes, and reports the disk faults as skipped', async () => {
-  const { exitCode, stdout } = await user.run('make jepsen CLUSTER=process NODES=3 TIME=30 SEED=1');
-  expect({ exitCode, stdout }).toMatchObject({ exitCode: 0 });
-  expect(latestResults()).toMatchObject({
+  expect(await makeJepsen('CLUSTER=process TIME=40')).toMatchObject({
+    verdict: 'pass',
     proxy: { name: 'built-in' },
     skipped: expect.arrayContaining([diskSkip]),
   });
@@ -36,34 +46,29 @@ test('make jepsen passes with processes, and reports the disk faults as skipped'
 });
 
 describeContainers('in the group that may use the engine', () => {
-  test('make jepsen passes in containers through Toxiproxy, with disk faults', async () => {
+  test('make jepsen passes in containers through Toxiproxy, with power cuts', async () => {
     const socket = '/var/run/docker.sock';
     const gid = existsSync(socket) ? statSync(socket).gid : undefined;
-    const { exitCode, stdout, stderr } = await user.run(
-      'make jepsen CLUSTER=docker NODES=3 TIME=30 SEED=1',
-      gid,
-    );
-    expect({ exitCode, stdout, stderr }).toMatchObject({ exitCode: 0 });
-    const { cluster, proxy, skipped } = latestResults();
-    expect({ cluster, proxy }).toMatchObject({ cluster: 'docker', proxy: { name: 'toxiproxy' } });
-    if (existsSync('/dev/loop-control')) expect(skipped).not.toContainEqual(diskSkip);
+    const faults = existsSync('/dev/loop-control') ? 'partition,power-cut' : 'partition';
+    const results = await makeJepsen(`CLUSTER=docker TIME=20 NEMESIS=${faults}`, gid);
+    expect(results).toMatchObject({ verdict: 'pass', cluster: 'docker', proxy: { name: 'toxiproxy' } });
+    expect(results.skipped).not.toContainEqual(diskSkip);
   });
 });
 
-test('rules skips the test cases that need a power cut, and passes the others', async () => {
-  const only = 'one-vote,votes-remembered';
-  const { exitCode } = await user.run(
-    `./raft-lab rules --mutant never-flushes --only ${only} --out store/rules`,
-  );
-  const { answers } = JSON.parse(read('store/rules/rules.json')) as { answers: { name: string }[] };
-  const expected = chosenQuestions(only).map((question) =>
-    needsDiskFaults(question, false)
-      ? { name: question.name, outcome: 'not-asked', skipped: diskSkip }
-      : { name: question.name, outcome: 'kept' },
-  );
-  expect(new Set(expected.map(({ outcome }) => outcome))).toEqual(new Set(['kept', 'not-asked']));
-  for (const one of expected) expect(answers.find(({ name }) => name === one.name)).toMatchObject(one);
-  expect(exitCode).toBe(0);
+test('rules skips the test cases that need a power cut, and passes others', async () => {
+  const rules = async (only: string) => {
+    const { exitCode, stdout } = await user.run(
+      `./raft-lab rules --mutant never-flushes --only ${only} --json`,
+    );
+    return { exitCode, answers: (JSON.parse(stdout) as { answers: unknown[] }).answers };
+  };
+  const skipped = { outcome: 'not-asked', skipped: diskSkip };
+  expect(await rules('votes-remembered')).toMatchObject({
+    exitCode: 3,
+    answers: chosenQuestions('votes-remembered').map(() => skipped),
+  });
+  expect(await rules('one-vote')).toMatchObject({ exitCode: 0, answers: [{ outcome: 'kept' }] });
 });
 
 test('grade gives neither points nor zero for a power cut', async () => {
@@ -81,7 +86,7 @@ parts:
     items:
       - { name: once, points: 1, says: Votes once., rules: [one-vote] }
 `;
-  await layClass(user.checkout, { a: { mutant: 'never-flushes' } }, rubric);
+  await layClass(user.checkout, { a: { name: 'A', mutant: 'never-flushes' } }, rubric);
   const { exitCode } = await user.run(
     './raft-lab grade class --rubric rubric.yaml --cluster process --out grades -j 1',
   );

@@ -52,7 +52,7 @@ export async function chooseCluster(choice: NodeChoice, say: (line: string) => v
   if (speaks === undefined) return chooseAmong(choice, say);
   if ((choice.cmd ?? choice.image) === undefined)
     throw usage('--speaks says how to speak to a node of yours: name it with --cmd or --image.');
-  const adapter = typeof speaks === 'string' ? await adapterFor(speaks) : speaks;
+  const adapter = await adapterFor(speaks);
   const chosen = await chooseAmong(choice, say);
   const name = typeof speaks === 'string' ? parse(speaks).name : chosen.name;
   return { ...chosen, name, create: (options) => chosen.create({ ...options, adapter }) };
