@@ -2,7 +2,7 @@ import { Option, type Command } from 'commander';
 import { drawPlan, drawnSeed, type PlanOptions } from '../plan/draw-plan.ts';
 import { type FaultKind, drawnKinds } from '../plan/plan.ts';
 import { readPlanFile } from '../plan/read-plan-file.ts';
-import { shortPlanRemark } from '../plan/short-plan.ts';
+import { requestedPlan } from '../plan/requested-plan.ts';
 import { usage } from '../lab-error.ts';
 import { notPromised, suiting } from '../systems/systems.ts';
 import { worthwhileRuns } from '../verdict/remarks/worth.ts';
@@ -28,6 +28,8 @@ interface TestOptions extends RunOptions {
   readonly seed?: number;
   readonly plan?: string;
   readonly thorough: boolean;
+  /** Whether `time` is the user's choice rather than the default. */
+  readonly givesTime: boolean;
 }
 
 export function defineTest(command: Command, finish: (exitCode: number) => void): void {
@@ -53,7 +55,9 @@ export function defineTest(command: Command, finish: (exitCode: number) => void)
     )
     .option('--plan <file>', 'run this plan (YAML or JSON) instead of a drawn one')
     .option('--thorough', 'go on with further seeds while they are likely to show more', false);
-  addRunOptions(command).action(async (options: TestOptions) => finish(await test(options)));
+  addRunOptions(command).action(async (options: Omit<TestOptions, 'givesTime'>) =>
+    finish(await test({ ...options, givesTime: command.getOptionValueSource('time') !== 'default' })),
+  );
 }
 
 async function test(options: TestOptions): Promise<number> {
@@ -83,10 +87,12 @@ async function testOnce(options: TestOptions): Promise<number> {
     ...(concurrency === undefined ? {} : { concurrency }),
     ...(await suiting(options.speaks)),
   };
-  const drawn = drawPlan(wanted);
-  const plan = file === undefined ? drawn : await readPlanFile(file, drawn);
-  const remark = file === undefined ? shortPlanRemark(wanted) : undefined;
-  const notes = remark === undefined ? [] : [remark];
+  const { plan, notes } =
+    file === undefined
+      ? requestedPlan(wanted, { namesKinds: !isDefaultPlan, givesTime: options.givesTime })
+      : { plan: await readPlanFile(file, drawPlan({ ...wanted, requiredKinds: [] })), notes: [] };
+  // Before the run too: its user may prefer to start again with another --time.
+  for (const note of notes) say(note);
   if (leftOut.length > 0)
     notes.push(
       `The system does not promise to keep writes when the power fails, so the plan has no ${leftOut.join(' and no ')}; --nemesis asks for them by name.`,

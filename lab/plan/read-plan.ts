@@ -64,7 +64,7 @@ export function stepNeeds(schedule: Plan['schedule']): Plan['coverage'] {
 }
 
 /**
- * The check before every run on a real cluster, wherever its plan came from.
+ * The check before a run on a real cluster, wherever its plan came from.
  * @throws LabError `usage` naming the first mistake
  */
 export function requireValidPlan(plan: Plan): void {

@@ -15,6 +15,7 @@ import { messagesFile, readMessages, type MessageLine } from '../history/message
 import { hasOwnLines } from '../history/own-lines.ts';
 import { readTrace, type TraceEvent } from '../history/trace.ts';
 import { messageOf } from '../lab-error.ts';
+import { requireValidPlan } from '../plan/read-plan.ts';
 import { ifPresent } from './if-present.ts';
 import { brokenLawIn, readStoredResults } from './stored-results.ts';
 
@@ -29,12 +30,14 @@ export interface StoredRunSettings extends Omit<RunSettings, OwnSettings> {
 export type UnjudgedInfo = Omit<RunInfo, 'durationsMs'> & Pick<RunOutcome, 'durationsMs'>;
 
 /** Runs a plan on the chosen cluster; the history and the output of the nodes go into the run's folder. */
-export function runInto(
+export async function runInto(
   directory: string,
   { create, source }: ChosenCluster,
   { clusterOptions, ...settings }: StoredRunSettings,
 ): Promise<RunOutcome> {
   const { plan } = settings;
+  // A replay follows its recording, also one of the simulator or of a release with fewer checks.
+  if (settings.pins === undefined) requireValidPlan(plan);
   return run({
     ...settings,
     createCluster: create,
