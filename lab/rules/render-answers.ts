@@ -60,12 +60,13 @@ export function renderAnswers(answers: readonly RuleAnswer[], command: string): 
     .filter(({ question }) => question.isAdvice === true);
   const unclear = answers.filter((answer) => answer.outcome === 'not-set-up');
   return [
+    // Failures come last, where the terminal stops.
+    ...renderSkipped(answers),
     ...blocks,
     ...[...Map.groupBy(unclear, ({ step, seen }) => `could not be set up: ${step}; ${seen}`)].map(
       ([why, alike]) => `?     ${alike.map(({ question }) => question.name).join(', ')}: ${why}`,
     ),
     ...advice.map(({ question, seen }) => `hint  ${question.says} ${seen}.`),
-    ...renderSkipped(answers),
     `${count('kept')} rules kept, ${broken.length} broken, ${unclear.length} not set up, ${count('not-asked')} skipped`,
   ].join('\n\n');
 }
@@ -73,29 +74,30 @@ export function renderAnswers(answers: readonly RuleAnswer[], command: string): 
 const labelWidth = 10;
 const namesShown = 4;
 
-/** A paragraph for each reason. */
+/** A paragraph for each remedy, with a line for each reason. */
 export function renderSkipped(answers: readonly RuleAnswer[]): readonly string[] {
-  return skippedCases(answers).map(({ names, skipped }) => {
+  return [...Map.groupBy(skippedCases(answers), ({ skipped }) => skipped.remedy)].map(([remedy, groups]) => {
+    const names = groups.flatMap((group) => group.names);
     const more = names.length - namesShown;
-    return renderSkip(
-      `${names.slice(0, namesShown).join(', ')}${more > 0 ? ` and ${more} more` : ''}`,
-      skipped,
-    );
+    const what = `${names.slice(0, namesShown).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+    const reasons = groups.map(({ skipped }) => skipped.reason);
+    return renderSkip(what, { reason: reasons.join(`\n      ${''.padEnd(labelWidth)}`), remedy });
   });
 }
 
 export function renderSkip(what: string, { reason, remedy }: Skip): string {
-  const rows = Object.entries({ reason, remedy });
-  return [`skip  ${what}`, ...rows.map(([label, text]) => `      ${label.padEnd(labelWidth)}${text}`)].join(
-    '\n',
-  );
+  return [`skip  ${what}`, ...Object.entries({ reason, remedy }).map(renderRow)].join('\n');
+}
+
+function renderRow([label, text]: readonly [string, string]): string {
+  return `      ${label.padEnd(labelWidth)}${text}`;
 }
 
 /** @param again the command that shows it again */
 function renderMistake({ says, rows, conversation }: MistakeInWords, again: string): string {
   return [
     `FAIL  ${says}`,
-    ...rows.map(([label, text]) => `      ${label.padEnd(labelWidth)}${text}`),
+    ...rows.map(renderRow),
     ...renderConversation(conversation).map((line) => `      ${line}`),
     `      again     ${again}`,
   ].join('\n');
