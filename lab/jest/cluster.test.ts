@@ -3,6 +3,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { hasLoopDevices } from '../cluster/testdata/loop-devices.ts';
 import { readPlan } from '../plan/read-plan.ts';
 import { runPlan, runWorkload, startCluster } from './index.ts';
 
@@ -27,6 +28,16 @@ const lone = (wrong?: string) => ({
 });
 
 describe('a cluster driven by hand', () => {
+  test('cuts the power, or rejects with the remedy if the machine cannot', async () => {
+    await using cluster = await startCluster(lone());
+    const outcome = await cluster.cutPower('all').catch((error: unknown) => error);
+    expect(outcome).toMatchObject(
+      hasLoopDevices()
+        ? { nodes: ['n1'] }
+        : { code: 'environment', message: expect.stringContaining('sudo') },
+    );
+  });
+
   test('has its faults on record, and leaves a plan that says what the test did', async () => {
     await using cluster = await startCluster({ nodes: 3, cluster: 'process', out, seed: 3 });
     expect(cluster.nodes).toEqual(['n1', 'n2', 'n3']);

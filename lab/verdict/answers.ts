@@ -3,7 +3,6 @@ import { conclude } from '../check-outcome.ts';
 import type { HistoryEvent } from '../history/history.ts';
 import type { Facts } from './facts/facts.ts';
 import { allOf, property, violation, type Finding } from './property.ts';
-import { runToTheEnd } from './skips.ts';
 import { nsPerMs, seconds } from './words.ts';
 
 /** How much of a bad body is shown. */
@@ -25,7 +24,7 @@ export const answers = property('answers', 'safety', (facts) => {
         ...conclude({ responses }, nothing('no operation succeeded')),
       },
     },
-    { reason: 'no node sent a successful response', remedy: runToTheEnd },
+    nothing('no node sent a successful response'),
   );
 });
 

@@ -45,7 +45,9 @@ export function withBypass(bypass: Evidence, results: readonly Result[]): readon
 
 export function findBypass(facts: Facts): Evidence | undefined {
   const flows = valueFlows(facts.operations);
-  const partitions = reachesOf(facts, []).filter(({ cuts }) => cuts.size > 0);
+  // Nodes that others added run without the lab's knowledge, and may relay around a partition.
+  const reaches = facts.plan.othersChangeVoters === true ? [] : reachesOf(facts, []);
+  const partitions = reaches.filter(({ cuts }) => cuts.size > 0);
   const proof =
     withoutBytes(facts, flows) ?? valueAcrossCut(partitions, flows) ?? commitAcrossCut(partitions, facts);
   return (
