@@ -31,6 +31,7 @@ export default {
       ignoreDependencies: ['pino', 'pure-rand'],
       ignoreBinaries: ['go', 'make', 'mkfifo', 'mount', 'openssl', 'redis-server', 'sinfo', 'umount'],
     },
+    tools: { entry: ['*.mjs'], ignoreBinaries: ['go'] },
     checker: { entry: ['cli/main.ts', 'workers/thread.ts', tests] },
     workloads: { entry: [tests] },
     node: { entry: [tests], includeEntryExports: true, ignoreBinaries: ['mount', 'umount'] },

@@ -21,7 +21,7 @@ test('scripts and binaries from a zip file made on Windows run', async () => {
   await writeFile(join(copy, 'bin/inner.sh'), 'cd bin\r\n./echo "é ok"\r\n');
   await writeFile(join(copy, 'bin/echo'), await readFile('/bin/echo'));
   await repairPrograms(copy);
-  expect(execFileSync('./run', { cwd: copy, encoding: 'utf8' })).toBe('é ok\n');
+  expect(execFileSync(join(copy, 'run'), { cwd: copy, encoding: 'utf8' })).toBe('é ok\n');
 });
 
 test('data, the body of other scripts, and the targets of links stay as they are', async () => {
