@@ -93,7 +93,7 @@ describe('no check passes without evidence:', () => {
       reply: (request, obeyed) =>
         request.path === '/status' ? obeyed() : { status: 500, headers: {}, body: '' },
     });
-    expect(passedIn(await findingsOf(cluster)).filter((name) => !/status/.test(name))).toEqual([
+    expect(passedIn(await findingsOf(cluster)).filter((name) => !name.includes('status'))).toEqual([
       ...['starts', 'one-leader', 'sigterm-ends-it', 'calls-are-answered', 'content-type-of-answers'],
     ]);
   });

@@ -10,16 +10,23 @@ export class SceneEvidence {
   #faults: Partial<Record<Fault, number>> = {};
   /** The number of inputs so far, heartbeats excepted. */
   #inputs = 0;
-  /** The node has shown a sign of life after this many inputs. */
-  #aliveAfter = -1;
+  /** The number of the last input that was a call of a peer. */
+  #lastCall = -1;
+  /** The node has called a peer after this many inputs. */
+  #calledAfter = -1;
+  /** The node has responded to a request that was sent after this many inputs. */
+  #respondedAfter = -1;
   #gap: Skipped | undefined;
 
   /**
-   * Whether the node has sent anything since its last input. A node may reject a message by ignoring it, so silence
-   * counts as a rejection only if this holds: a node that hangs is silent too.
+   * A node may reject a message by ignoring it, but a node that hangs is silent too.
+   * @returns tells whether the node has sent anything after all the inputs that it has been given by now
    */
-  get isResponsive(): boolean {
-    return this.#aliveAfter === this.#inputs;
+  watchForSignOfLife(): () => boolean {
+    const [inputs, lastCall] = [this.#inputs, this.#lastCall];
+    // Timers may go on in a node that no longer reads its messages, so an ignored call needs a later response.
+    return () =>
+      this.#respondedAfter >= lastCall && Math.max(this.#respondedAfter, this.#calledAfter) >= inputs;
   }
 
   /** Forgets what was counted while the scene was prepared. */
@@ -30,7 +37,7 @@ export class SceneEvidence {
   /** The node calls a peer. */
   nodeCalls(): void {
     this.#messages += 1;
-    this.#aliveAfter = this.#inputs;
+    this.#calledAfter = this.#inputs;
   }
 
   /** A peer responds to a call of the node. */
@@ -41,9 +48,10 @@ export class SceneEvidence {
   /** @returns to be called when the node responds */
   peerCalls(isHeartbeat: boolean): () => void {
     const inputs = isHeartbeat ? this.#inputs : (this.#inputs += 1);
+    if (!isHeartbeat) this.#lastCall = inputs;
     return () => {
       this.#messages += 1;
-      this.#aliveAfter = Math.max(this.#aliveAfter, inputs);
+      this.#respondedAfter = Math.max(this.#respondedAfter, inputs);
     };
   }
 
@@ -53,7 +61,7 @@ export class SceneEvidence {
     return (isServed) => {
       this.#responses += 1;
       // An HTTP server may turn requests away although the Raft behind it hangs.
-      if (isServed) this.#aliveAfter = Math.max(this.#aliveAfter, inputs);
+      if (isServed) this.#respondedAfter = Math.max(this.#respondedAfter, inputs);
     };
   }
 

@@ -7,7 +7,7 @@ import { isUpToDate } from '../verdict/rules/term-log.ts';
 import { isCampaign, isPreVote, logEndIn, showsLeader } from './calls.ts';
 import type { Commands } from './commands.ts';
 import { allAnswered } from './fates.ts';
-import { RuleBreach, NotSetUp, type OwedRule } from './outcome.ts';
+import { RuleBreach, comesAbout, NotSetUp, type OwedRule } from './outcome.ts';
 import { PlayedLeader } from './played-leader.ts';
 import { PlayedLog } from './played-log.ts';
 import { SceneClient, wasSent } from './scene-client.ts';
@@ -201,9 +201,13 @@ export class Scene implements AsyncDisposable {
 
   /** Throws `NotSetUp` if the node has been silent since its last input, and ignores a new leader too. */
   async requireResponsive(): Promise<void> {
-    if (this.mayEnd || this.isRemoved || this.evidence.isResponsive) return;
+    if (this.mayEnd || this.isRemoved) return;
+    const step = 'n1 still responds at the end of the test case';
+    const isAlive = this.evidence.watchForSignOfLife();
+    // Most nodes send something by themselves. A new leader could expose bugs that other test cases are about.
+    if (await comesAbout(this.time.until(step, isAlive, { withinMs: this.settings.electionMs[1] }))) return;
     this.lead('n2', this.peers.latestLog);
-    await this.time.until('n1 still responds at the end of the test case', () => this.evidence.isResponsive);
+    await this.time.until(step, isAlive);
   }
 
   /** The next scene in this cluster finds an empty disk. */

@@ -103,7 +103,12 @@ test.each<[string, Defect, readonly string[]]>([
   [
     'hangs at a message of an earlier term',
     { hangsAt: (message, term) => 'term' in message && message.term < term },
-    ['old-leader-refused', 'snapshot-of-old-leader-refused'],
+    [
+      'old-leader-refused',
+      'no-vote-for-older-term',
+      'candidate-ignores-earlier-leader',
+      'snapshot-of-old-leader-refused',
+    ],
   ],
   [
     'never votes',
