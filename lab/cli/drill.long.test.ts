@@ -45,7 +45,8 @@ let directory: string;
 beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), 'raft-lab-drill-'));
   await writeFile(join(directory, 'rubric.yaml'), rubric);
-  await writeFile(join(directory, 'quiet.yaml'), quiet);
+  // Several nodes that share a file bypass the links, which fails any run.
+  await writeFile(join(directory, 'quiet.yaml'), `nodes: [n1]\n${quiet}`);
   await writeFile(join(directory, 'alone.yaml'), alone);
 });
 afterAll(() => rm(directory, { recursive: true, force: true }));

@@ -63,9 +63,9 @@ function ungradedTests(
   const { parts } = gradeOf(rubric, submission, progress);
   return rubric.parts.flatMap(({ name, items }, at) => {
     const ungraded = parts[at]?.items.filter(isUngraded).map((item) => item.name) ?? [];
-    const tests = items.flatMap(
-      (item) => (ungraded.includes(item.name) && testFor(item, contract.features)) || [],
-    );
+    const tests = items
+      .filter((item) => ungraded.includes(item.name))
+      .flatMap((item) => testFor(item, contract.features) ?? []);
     return tests.map((test) => ({ part: name, test }));
   });
 }

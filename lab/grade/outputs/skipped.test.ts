@@ -4,6 +4,7 @@ import { parse } from 'csv-parse/sync';
 import { parse as parseJunit } from 'junit2json';
 import { gradeOf } from '../score/grade.ts';
 import {
+  fail,
   noDisks,
   pass,
   prepared,
@@ -60,6 +61,13 @@ test('JUnit counts it as skipped', async () => {
 
 test('earned points show what was examined', () => {
   for (const name of ['index.html', 'results.json']) expect(own(name)).toContain('operations: 1,400');
+});
+
+test('a lost item says why its reproducer is missing', () => {
+  const lost = { ...outcomes, 'reads/deposed/1': { ...fail, reproducerError: 'The search broke down.' } };
+  const all = renderAll([gradeOf(smallRubric, submission(), progress(lost))], info);
+  for (const name of ['index.html', 'results.json'])
+    expect(all.get(`submissions/ada/${name}`)).toContain('The search broke down.');
 });
 
 test('a few graded items do not stand for a rubric on which the lab mostly failed', () => {

@@ -82,7 +82,7 @@ const detailsMax = 40;
 /** Everything that shows why, as plain text. */
 export function asText({ says, standing }: ItemGrade): string {
   const lines = [says, whyOf(standing) || examinedWords(standing)];
-  for (const { findings, seed, run, replay, smallTest, noSmallTest, remarks } of evidenceOf(standing)) {
+  for (const { findings, seed, run, replay, smallTest, reproducerError, remarks } of evidenceOf(standing)) {
     if (findings.length > 0) {
       lines.push('', ...findings.flatMap(findingLines));
       if (seed !== undefined) lines.push(`  with seed ${seed}`);
@@ -90,7 +90,7 @@ export function asText({ says, standing }: ItemGrade): string {
       if (replay !== undefined) lines.push(`  again: ${replay}`);
     }
     if (smallTest !== undefined) lines.push(...smallTestLines(smallTest));
-    if (noSmallTest !== undefined) lines.push('', noSmallTest);
+    if (reproducerError !== undefined) lines.push('', reproducerError);
     for (const { property, summary } of remarks)
       lines.push('', `Seen too, and no matter of this part: ${property}. ${summary}`);
   }

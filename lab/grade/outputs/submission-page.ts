@@ -113,7 +113,9 @@ function evidenceBlock(evidence: ItemEvidence, lost: boolean): string[] {
   const blocks = [
     ...(lost ? evidence.findings.map(findingBlock) : []),
     ...(evidence.smallTest === undefined ? [] : [smallTestBlock(evidence.smallTest)]),
-    ...(evidence.noSmallTest === undefined ? [] : [`<p class="remark">${lines(evidence.noSmallTest)}</p>`]),
+    ...(evidence.reproducerError === undefined
+      ? []
+      : [`<p class="remark">${lines(evidence.reproducerError)}</p>`]),
     ...evidence.remarks.map(remarkBlock),
   ];
   if (blocks.length === 0) return [];

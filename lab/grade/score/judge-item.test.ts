@@ -140,6 +140,18 @@ describe('no points without evidence', () => {
   });
 });
 
+test('nodes that bypass the links fail, and are not tried again as a failure of the lab', () => {
+  const judgement = {
+    ...judge(smallRun({ labFailure: true })),
+    bypass: { summary: 'Bypassed.', events: [] },
+  };
+  expect(judgeItem(judgement, writes, {})).toMatchObject({
+    verdict: 'fail',
+    findings: [{ property: 'links' }],
+  });
+  expect(exitCodeFor(judgement, writes)).toBe(1);
+});
+
 test('the exit code is that of the properties that the item is judged by', () => {
   const exitCode = (wrong: Parameters<typeof smallRun>[0], judgedBy: readonly string[]) =>
     exitCodeFor(judge(smallRun(wrong)), judgedBy);

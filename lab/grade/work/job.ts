@@ -74,7 +74,7 @@ const evidence = {
   /** The fewest steps that show the failure with one node. */
   smallTest: smallTestInfo.strict().optional(),
   /** Why the search for those steps failed. */
-  noSmallTest: z.string().optional(),
+  reproducerError: z.string().optional(),
   /** What the deciding properties of a run that passed have examined. */
   examined: examinedSchema,
   /** Properties of such a run that could not be checked, each with the reason and the remedy. */

@@ -44,7 +44,7 @@ export async function runPlan(
   };
   const smallTest = await smallTestOfRun(judgement, node, wish);
   if (smallTest === undefined)
-    return errors.length === 0 ? outcome : { ...outcome, noSmallTest: errors.join('\n') };
+    return errors.length === 0 ? outcome : { ...outcome, reproducerError: errors.join('\n') };
   await writeReports(judgement, { ...info, smallTest });
   return { ...outcome, smallTest };
 }
