@@ -3,7 +3,7 @@ import type { NodeId } from '../links/links.ts';
 import { sceneNodes } from '../rules/scene-settings.ts';
 import type { Step } from './steps.ts';
 
-export interface AbsentPeer {
+interface AbsentPeer {
   /** The index of the step. */
   readonly at: number;
   readonly message: string;
