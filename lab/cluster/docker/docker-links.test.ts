@@ -42,7 +42,7 @@ test('Docker Desktop reaches the lab by name, also on Linux', () => {
 });
 
 test('the probe tells an open route from a firewall', async () => {
-  await using ports = await reservePorts(1);
+  using ports = await reservePorts(1);
   expect(await whyUnreachable(routeVia('127.0.0.1'), ports.first)).toBeUndefined();
 
   await using firewall = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
