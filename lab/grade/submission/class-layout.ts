@@ -88,8 +88,8 @@ async function signOfOneSubmission(folder: string, handIns: readonly HandIn[]): 
   const strangers = (await holders(handIns)).filter(
     ([{ name, kind }]) => !isOwn(name) && !isBackup(name) && (kind !== 'file' || sign !== raftName),
   );
-  // One more node beside a raft.go is more likely an earlier attempt than a class of two.
-  return strangers.length <= (sign === raftName ? 1 : 0) ? sign : undefined;
+  // One more node beside a course's Raft is more likely an earlier attempt than a class of two.
+  return strangers.length <= (sign === raftName || sign.startsWith('src/') ? 1 : 0) ? sign : undefined;
 }
 
 /** The class inside the only folder or archive, as GitHub Classroom and Gradescope deliver it. */

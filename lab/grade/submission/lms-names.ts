@@ -16,7 +16,7 @@ export interface Upload {
 const attempt = 'attempt|intento|poging|tentativ[aeo]|versuch|f[oö]rs[öø][gk]|尝试';
 
 const patterns: readonly (readonly [Upload['system'], RegExp])[] = [
-  ['Moodle', /^(?<student>.*_\d+)_assignsubmission_[a-z]+(?:_(?<file>.*))?$/s],
+  ['Moodle', /^(?<student>.+?)_assignsubmission_[a-z]+(?:_(?<file>.*))?$/s],
   [
     'Blackboard',
     new RegExp(
@@ -24,10 +24,10 @@ const patterns: readonly (readonly [Upload['system'], RegExp])[] = [
       'is',
     ),
   ],
-  // Anonymous grading leaves out the name.
+  // Anonymous grading leaves out the name, and may replace the user's number.
   [
     'Canvas',
-    /^(?:(?<student>.*?)_)??(?:late_)?(?<user>\d+)_(?:(?<uploaded>\d+)_(?<file>.+)|(?:text|link)\.html)$/is,
+    /^(?:(?<student>.*?)_)??(?:late_)?(?<user>anon_[a-z\d]{5}|\d+)_(?:(?<uploaded>\d+)_(?<file>.+)|(?:text|link)\.html)$/is,
   ],
 ];
 /** More nodes than this under one name from Canvas are those of several students. */
@@ -89,9 +89,11 @@ function canvasStudents(uploads: readonly Upload[]): ReadonlySet<string> {
     const isResubmitted =
       new Set(whole.map(nameBeforeResubmission)).size <= 1 &&
       new Set(whole.map(({ file }) => file)).size === whole.length;
+    // Such as the code and a report, each in an archive.
+    const isPair = whole.length <= 2 && whole.every(({ file }) => isCode(file));
     return (
       whole.length <= uploadsMax &&
-      (names.size > 1 || (isResubmitted && (whole.length > 0 || nodes.length <= 1)))
+      (names.size > 1 ? isPair || isResubmitted : isResubmitted && (whole.length > 0 || nodes.length <= 1))
     );
   };
   const byStudent = Map.groupBy(uploads, ({ student }) => student);

@@ -9,7 +9,7 @@ import { basename } from 'node:path';
 import { LabError } from '../../lab-error.ts';
 import { printableName } from '../../printable-name.ts';
 import { fileOf, type ClassEntry, type HandIn, type PassedOver } from './class-entries.ts';
-import { manifestName, someNames, stemOf } from './file-names.ts';
+import { isManifest, manifestName, someNames, stemOf } from './file-names.ts';
 import { gatherFiles } from './loose-files.ts';
 import { raftName } from './raft-sources.ts';
 import { haveSameFiles } from './same-files.ts';
@@ -44,6 +44,7 @@ export async function readSubmission(handIn: HandIn, staging: string): Promise<R
   const attempts: Attempt[] = [];
   for (const entries of attemptsOf(handIn)) attempts.push(await readAttempt(entries, staging));
   const chosen =
+    attempts.find(isDecisive) ??
     attempts.find(({ taken }) => taken !== undefined) ??
     attempts.find(({ isEmpty }) => !isEmpty) ??
     attempts[0];
@@ -72,6 +73,14 @@ export async function readSubmission(handIn: HandIn, staging: string): Promise<R
     passedOver,
     ...(selection.length > 0 && { selection }),
   };
+}
+
+/** Whether no older attempt may be graded in its place. */
+function isDecisive({ entry: { kind, upload }, used, taken, node }: Attempt): boolean {
+  // The lab cannot read it, and it may hold a newer node.
+  if (taken === undefined) return 'cause' in node && upload?.system === 'Blackboard';
+  // A manifest alone has no code to run.
+  return !(kind === 'file' && used.length === 1 && isManifest(upload?.file ?? ''));
 }
 
 /** The newest first, and a folder before the archive that it came from. Only Blackboard keeps attempts apart. */
