@@ -4,7 +4,7 @@ import {
   isSkipped,
   isUngraded,
   itemsOf,
-  scaledPoints,
+  pointsOfTotal,
   type Grade,
   type ItemGrade,
   type PartGrade,
@@ -14,8 +14,8 @@ import { asText, gradeWords, states } from './standing-words.ts';
 /** `results.json` as Gradescope's autograder takes it. The shape is in `testdata/gradescope.schema.json`. */
 export function renderGradescope(grade: Grade): string {
   // Gradescope adds points up, so staff can add those of skipped items later. A rerun there would skip them again.
-  const hasSkips = itemsOf(grade).some(isSkipped);
-  const score = hasSkips && hasGradedItem(grade) ? grade.earned : scaledPoints(grade);
+  const isFinal = hasGradedItem(grade) && itemsOf(grade).filter(isUngraded).every(isSkipped);
+  const score = isFinal ? grade.earned : undefined;
   const tests = grade.parts.flatMap((part, at) =>
     part.items.map((item, i) => testOf(part, item, `${at + 1}.${i + 1}`)),
   );
@@ -59,7 +59,7 @@ function testOf(part: PartGrade, item: ItemGrade, number: string) {
 
 /** `results.json` as PrairieLearn takes it from an external grader (docs/externalGrading.md in its repository). */
 export function renderPrairieLearn(grade: Grade): string {
-  const points = scaledPoints(grade);
+  const points = pointsOfTotal(grade);
   const results = {
     // An attempt that is not gradable does not count, so the student loses no points.
     gradable: points !== undefined,
@@ -90,6 +90,6 @@ export function renderAutolab(grade: Grade): string {
   const items = grade.parts.flatMap(({ name, items: some }) =>
     some.flatMap((item) => ['', `${name}: ${item.name}, ${states[item.standing.state].words}`, asText(item)]),
   );
-  const scores = Object.fromEntries(grade.parts.map((part) => [part.name, scaledPoints(part) ?? null]));
+  const scores = Object.fromEntries(grade.parts.map((part) => [part.name, pointsOfTotal(part) ?? null]));
   return [...gradeWords(grade), ...items, '', JSON.stringify({ scores }), ''].join('\n');
 }

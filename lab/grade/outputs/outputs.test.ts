@@ -21,7 +21,8 @@ const files = renderAll(grades, info);
 const text = (name: string): string => files.get(name) ?? '';
 
 describe('results.json', () => {
-  const begun = grades.filter(({ id }) => id !== 'waiting');
+  // The others have no score on purpose, so that Gradescope shows a failed autograder.
+  const begun = grades.filter(({ id, maximum, points }) => id !== 'waiting' && maximum === points);
   let valid: (data: unknown) => boolean;
   let complaints: () => unknown;
   beforeAll(async () => {
@@ -45,13 +46,14 @@ describe('results.json', () => {
     expect(valid({ ...data, tests: [{ ...data.tests[0], max_score: '3' }] })).toBe(false);
   });
 
-  test('adds up, and items that are not graded cost nothing of a fixed total', () => {
-    for (const { id, earned, maximum, points } of begun) {
+  test('adds up', () => {
+    expect(begun).toHaveLength(grades.length - 2);
+    for (const { id, earned, maximum } of begun) {
       const { score, tests } = JSON.parse(text(`submissions/${id}/results.json`)) as {
         score: number;
         tests: { score: number; max_score: number }[];
       };
-      expect(score).toBeCloseTo((earned / maximum) * points);
+      expect(score).toBeCloseTo(earned);
       expect(tests.reduce((sum, one) => sum + one.score, 0)).toBeCloseTo(earned);
       expect(tests.reduce((sum, one) => sum + one.max_score, 0)).toBeCloseTo(maximum);
     }
@@ -84,12 +86,9 @@ describe('a submission that the lab could not grade', () => {
   };
   const json = (text: string): unknown => JSON.parse(text);
 
-  test('has all points if the graded items earned all', () => {
-    expect(json(renderGradescope(without(1)))).toMatchObject({
-      score: whole.points,
-      output: expect.stringContaining('The others stand for them: 12.5 of 12.5.'),
-    });
-    expect(json(renderPrairieLearn(without(1)))).toMatchObject({ gradable: true, score: 1 });
+  test('has no score if a part was not graded, so that no points are given for it', () => {
+    expect(json(renderGradescope(without(1)))).not.toHaveProperty('score');
+    expect(json(renderPrairieLearn(without(1)))).toMatchObject({ gradable: false });
     expect(json(renderAutolab(without(1)).trim().split('\n').at(-1) ?? '')).toEqual({
       scores: { contract: null, reads: 6.5, once: 3 },
     });

@@ -5,7 +5,6 @@ import type { ItemEvidence } from '../score/item-standing.ts';
 import { sumCounts } from '../score/sum-counts.ts';
 import {
   isSkipped,
-  scaledPoints,
   ungradedPoints,
   type Grade,
   type ItemGrade,
@@ -41,9 +40,7 @@ function notGradedWords(grade: Grade): string[] {
   const open = `${ungradedPoints(grade)} points could not be graded through no fault of the submission.`;
   const skipped = skippedWords([grade]);
   if (skipped.length > 0) return [`${open} They are neither awarded nor deducted.`, ...skipped];
-  const scaled = scaledPoints(grade);
-  if (scaled === undefined) return [`${open} Run the autograder again.`];
-  return [`${open} The others stand for them: ${scaled} of ${grade.points}.`];
+  return [`${open} Run the autograder again.`];
 }
 
 /** A line for each reason why items were skipped: the items, the reason and the remedy. */

@@ -94,17 +94,12 @@ export function itemsOf(graded: Grade | PartGrade): readonly ItemGrade[] {
   return 'parts' in graded ? graded.parts.flatMap((part) => part.items) : graded.items;
 }
 
-/** If the lab failed on more than this share of the points, the rest says too little about them. */
-const scaledShareMax = 0.5;
-
 /**
- * Points for systems that know only the rubric's total: the graded items stand for those on which the lab failed.
- * Undefined if too little is graded, or if an item is skipped: nothing stands for what cannot be tested.
+ * Points for systems that know only the rubric's total; undefined if an item is not graded. The other items are not
+ * scaled up in its place: a submission could earn points by overloading the machine.
  */
-export function scaledPoints(graded: Grade | PartGrade): number | undefined {
-  const { earned, maximum, points } = graded;
-  if (!hasGradedItem(graded) || itemsOf(graded).some(isSkipped)) return undefined;
-  return points - maximum > scaledShareMax * points ? undefined : rounded((earned / maximum) * points);
+export function pointsOfTotal(graded: Grade | PartGrade): number | undefined {
+  return hasGradedItem(graded) && !itemsOf(graded).some(isUngraded) ? graded.earned : undefined;
 }
 
 export function hasGradedItem(graded: Grade | PartGrade): boolean {

@@ -10,11 +10,11 @@ const nodeDoubtsMin = 2;
 export function progressAfter(attempts: readonly Attempt[]): JobProgress {
   const outcomes = attempts.map(({ outcome }) => outcome);
   const undecided = outcomes.filter((one) => one.verdict === 'undecided');
-  const byLab = undecided.filter(({ cause }) => cause === 'lab');
+  const { lab = [], node = [] } = Object.groupBy(undecided, ({ cause }) => cause);
   const decisive = outcomes.reduce(decisiveOutcome);
-  const isUnconfirmed = decisive.verdict === 'undecided' && undecided.length - byLab.length < nodeDoubtsMin;
+  const doubt = (node.length < nodeDoubtsMin ? lab : node).at(-1) ?? decisive;
   return {
-    outcome: isUnconfirmed ? (byLab.at(-1) ?? decisive) : decisive,
+    outcome: decisive.verdict === 'undecided' ? doubt : decisive,
     settled: decisive.verdict !== 'undecided' || undecided.length >= attemptsMax,
     attempts: attempts.length,
     ms: attempts.reduce((sum, { ms }) => sum + ms, 0),

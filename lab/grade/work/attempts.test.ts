@@ -1,0 +1,13 @@
+import { expect, test } from '@jest/globals';
+import { undecided } from '../testdata/small-class.ts';
+import { progressAfter } from './attempts.ts';
+
+test.each([
+  [['node', 'node', 'lab'], 'node'],
+  [['lab', 'node', 'node'], 'node'],
+  [['lab', 'lab', 'node'], 'lab'],
+  [['node', 'lab', 'lab'], 'lab'],
+] as const)('undecided attempts caused by %j count against the %s, in any order', (causes, cause) => {
+  const attempts = causes.map((one) => ({ outcome: undecided(one), ms: 1, widening: 1 }));
+  expect(progressAfter(attempts)).toMatchObject({ settled: true, outcome: { cause } });
+});
