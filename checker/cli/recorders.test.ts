@@ -47,6 +47,15 @@ describe('the time of an event', () => {
     expect(await check('register', stale(stamp))).toEqual(ended(1, remarks));
   });
 
+  test.each(['ms', 'clock', 'epoch'])(
+    'is not in the field %s, which may be a latency, a counter or a term',
+    async (name) => {
+      const stamp: Stamp = (second) => ({ [name]: second });
+      expect((await check('register', correct(stamp))).code).toBe(1);
+      expect((await check('register', stale(stamp))).code).toBe(0);
+    },
+  );
+
   test.each<[string, Stamp]>([
     ['an unknown name', (s) => ({ zeit: s })],
     ['the name of a duration', (s) => ({ timeout_ms: s })],

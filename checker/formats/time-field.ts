@@ -39,6 +39,8 @@ function isOfTime(word: string): boolean {
 
 function isTimeName(name: string): boolean {
   const words = wordsOf(name);
+  // Alone, these more often name a latency, a logical clock or a term.
+  if (units.has(words.join()) || /^(clock|epoch)$/.test(words.join())) return false;
   return words.every(isOfTime) && words.some((word) => !qualifier.test(word));
 }
 
