@@ -76,3 +76,11 @@ test('a stale read is a violation with or without the links', () => {
   const run = elected(silent()).read(null, { process: 1, from: 4_000, to: 4_010 });
   expect(judge(run.build())).toMatchObject({ verdict: 'fail', exitCode: 1 });
 });
+
+test("a follower whose commit index is ahead of a new leader's shows no bypass", () => {
+  const run = talking()
+    .status(1_100, 'n1', { role: 'leader', leader: 'n1', commitIndex: 5 })
+    .status(2_000, 'n2', { leader: 'n1', commitIndex: 8 })
+    .status(2_100, 'n1', { role: 'leader', leader: 'n1', commitIndex: 9 });
+  expect(judge(run.build()).bypass).toBeUndefined();
+});

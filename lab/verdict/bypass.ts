@@ -162,7 +162,8 @@ function commitAcrossCut(partitions: readonly Reach[], { polls }: Facts): Eviden
       if (first?.status.role !== 'leader' || first.status.term !== term || last?.status.term !== term)
         continue;
       // The leader cannot have sent more before the partition than it had at its first status during it.
-      const sentMax = first.status.lastLogIndex ?? first.status.commitIndex ?? Infinity;
+      // Its commit index is no such bound: that of a new leader can be behind a follower's.
+      const sentMax = first.status.lastLogIndex ?? Infinity;
       const isNew = commitIndex > sentMax && commitIndex <= (last.status.commitIndex ?? 0);
       if (!isNew || isReachable(partition, [first.node], node)) continue;
       return {
