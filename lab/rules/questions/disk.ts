@@ -19,10 +19,12 @@ export const disk: WrittenQuestions = {
     reports: ['robustmq/robustmq#2039, 2026'],
     ...onFailingDisk,
     async ask(scene) {
-      await scene.disk.stall();
+      // If n1 won an election meanwhile, it could have an entry that n3 lacks, and would rightly refuse it.
+      await scene.peers.unheard(() => scene.disk.stall());
       const vote = askForVote(scene, 'n2', scene.peers.newTerm());
       must.notVote(await hastyAnswer(scene, vote), 'while its disk takes nothing');
       await scene.disk.resume();
+      await vote;
       await getVote(scene, 'n3');
     },
   },
