@@ -70,11 +70,12 @@ export async function whyUnreachable(
   const socket = connect(Number(entrance.port), entrance.hostname).on('error', () => undefined);
   try {
     await once(listener, 'connection', { signal: AbortSignal.timeout(timeoutMs) });
-    return undefined;
   } catch {
+    // The probe stays: Toxiproxy blocks on removing a proxy whose dial hangs.
     return `containers cannot connect to this machine at ${name}:${port}, probably because of a firewall`;
   } finally {
     socket.destroy();
-    await probe.remove();
   }
+  await probe.remove();
+  return undefined;
 }

@@ -1,8 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { signalTimeoutMs } from './kill-all.ts';
 import { livingProcesses, readStat, signalTo } from './proc.ts';
 
-/** How long the kernel may take to carry out a signal that cannot be refused. */
-const signalTimeoutMs = 5000;
 const pollIntervalMs = 5;
 const signalsBeforeLook = 3;
 
