@@ -99,7 +99,7 @@ describeInBrowser('the page of a class', () => {
     const renewed = page.waitForEvent('load');
     await page.clock.runFor(6_000);
     await renewed;
-    expect(await page.locator('header').innerText()).toContain('all graded');
+    expect(await page.locator('header').innerText()).toContain('finished, with items not graded');
     expect(await tableTop()).toBeCloseTo(Number(topBefore), 0);
     expect(await page.getByRole('status').innerText()).toBe('40 of 120');
     await page.keyboard.type('da');

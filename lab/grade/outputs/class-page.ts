@@ -26,7 +26,9 @@ export interface ClassInfo {
 export function renderClassPage(grades: readonly Grade[], info: ClassInfo): string {
   const facts = [
     `${grades.length} ${grades.length === 1 ? 'submission' : 'submissions'}`,
-    ...(grades.every(isComplete) ? ['all graded'] : []),
+    ...(grades.every(({ finished }) => finished)
+      ? [grades.every(isComplete) ? 'all graded' : 'finished, with items not graded']
+      : []),
     info.cluster === 'docker' ? 'in containers' : 'in processes',
   ];
   const body = [
