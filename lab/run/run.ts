@@ -79,11 +79,7 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
   const stopWith = (reason: LabError | string) => stopping.abort(reason);
   const signal = AbortSignal.any([settings.signal, stopping.signal]);
   const sink = settings.openHistory(stopWith);
-  const originNs = process.hrtime.bigint();
-  const recorder =
-    virtualClock === undefined
-      ? new Recorder(() => Number(process.hrtime.bigint() - originNs), sink, 0)
-      : new Recorder(() => virtualClock.nowNs(), sink);
+  const { recorder, originNs } = startRecorder(sink, virtualClock);
   if (settings.onEvent !== undefined) recorder.onEvent(settings.onEvent);
   let stoppedBy: LiveViolation | undefined;
   if (settings.keepGoing !== true) {
@@ -104,7 +100,7 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
     const creating = settings.createCluster({
       ...settings.clusterOptions,
       timeNs: () => recorder.timeNs(),
-      ...(virtualClock === undefined && { originNs }),
+      originNs,
       nodes: plan.nodes,
       voters: plan.voters,
       heartbeatMs: plan.heartbeatMs,
@@ -154,6 +150,16 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
     endedSince: typeof reason === 'string' && stoppedBy === undefined ? reason : undefined,
     removed,
   };
+}
+
+/** With a virtual clock it does not touch `process`, since the simulator also runs in a browser. */
+function startRecorder(
+  sink: HistorySink,
+  virtualClock: Clock | undefined,
+): { readonly recorder: Recorder; readonly originNs?: bigint } {
+  if (virtualClock !== undefined) return { recorder: new Recorder(() => virtualClock.nowNs(), sink) };
+  const originNs = process.hrtime.bigint();
+  return { recorder: new Recorder(() => Number(process.hrtime.bigint() - originNs), sink, 0), originNs };
 }
 
 function recordSetup(

@@ -103,6 +103,7 @@ export const ownSnapshots: WrittenQuestions = {
       await fillLog(scene, leader);
       const joint = { voters: five.slice(0, 3), learners: [], joint: { outgoing: five } };
       leader.append({ term: leader.term, configuration: joint });
+      scene.judge.messages.votings = [{ voters: joint.voters, outgoing: five }];
       await fillLog(scene, leader);
       await takesSnapshot(scene);
       scene.leaveAlone();
