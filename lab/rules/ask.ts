@@ -39,7 +39,8 @@ const askedAloneMax = 5;
 /** Yields the answer to each question as it comes. Throws a `LabError` if the node cannot be asked. */
 export async function* ask(options: AskOptions): AsyncGenerator<RuleAnswer> {
   const all = options.questions ?? questions;
-  const { atATime = 1, standstills = () => 0, labSyncsWrites } = options;
+  const { atATime = 1, standstills = () => 0, labSyncsWrites, signal } = options;
+  const isInterrupted = (): boolean => signal?.aborted === true;
   await using clusters = new IdleClusters(options.open);
   const learnIn = (settings: SceneSettings, wantsSnapshot: boolean): ReturnType<typeof learn> =>
     inSpiteOfLoad(
@@ -73,14 +74,18 @@ export async function* ask(options: AskOptions): AsyncGenerator<RuleAnswer> {
     ...wanted.slice(1).toSorted((one, other) => shapeOf(one).localeCompare(shapeOf(other))),
   ];
   const askNext = async (from: Question[], isAlone = atATime === 1): Promise<RuleAnswer | undefined> => {
-    const question = options.signal?.aborted === true ? undefined : from.shift();
+    const question = isInterrupted() ? undefined : from.shift();
     if (question === undefined) return undefined;
     const isBound = commands.hasOwnEntries && question.needs?.includes('snapshot') === true;
     const settings = { ...(isBound ? learning : usualSettings), ...question.cluster };
     return clusters.use(settings, async (cluster) => {
       const own = isBound ? await snapshotIn(cluster, settings) : commands;
-      const scene = { cluster, settings, commands: own, features, labSyncsWrites };
-      return askUntilSure(question, scene, standstills, isAlone);
+      const scene = { cluster, settings, commands: own, features, labSyncsWrites, signal };
+      const answer = await askUntilSure(question, scene, standstills, isAlone).catch((error: unknown) => {
+        if (!isInterrupted()) throw error;
+      });
+      // An interrupted test case has seen only a part of what the node does.
+      return isInterrupted() ? undefined : (answer ?? undefined);
     });
   };
   /** A service that has entries of its own may name its members in a snapshot, by numbers that only one cluster has. */

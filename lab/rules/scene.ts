@@ -21,6 +21,8 @@ import { SceneTime } from './scene-time.ts';
 export type SceneOptions = Pick<Scene, 'cluster' | 'settings' | 'commands' | 'features'> & {
   /** As in `LoneNode`. */
   readonly labSyncsWrites?: boolean | undefined;
+  /** Ends the scene early: its waits then reject with `SceneOver`. */
+  readonly signal?: AbortSignal | undefined;
 };
 
 export const outputLines = 3;
@@ -47,8 +49,9 @@ export class Scene implements AsyncDisposable {
   #leader: PlayedLeader | undefined;
   /** Whether a service that writes entries of its own when it starts has committed them. */
   #serves = false;
+  readonly #abortListener: Disposable | undefined;
 
-  constructor({ cluster, settings, commands, features, labSyncsWrites = false }: SceneOptions) {
+  constructor({ cluster, settings, commands, features, labSyncsWrites = false, signal }: SceneOptions) {
     this.cluster = cluster;
     this.settings = settings;
     this.commands = commands;
@@ -58,6 +61,10 @@ export class Scene implements AsyncDisposable {
     this.peers = new ScenePeers(this);
     this.client = new SceneClient(this);
     this.disk = new SceneDisk({ cluster, judge: this.judge, evidence: this.evidence, labSyncsWrites });
+    const end = (): void => this.time.end();
+    if (signal?.aborted === true) end();
+    signal?.addEventListener('abort', end);
+    this.#abortListener = signal && { [Symbol.dispose]: () => signal.removeEventListener('abort', end) };
   }
 
   /** The node and the voters beside it, at the beginning. */
@@ -212,6 +219,7 @@ export class Scene implements AsyncDisposable {
 
   /** The next scene in this cluster finds an empty disk. */
   async [Symbol.asyncDispose](): Promise<void> {
+    this.#abortListener?.[Symbol.dispose]();
     this.time.end();
     await this.peers[Symbol.asyncDispose]();
     await this.cluster.kill(realNode);

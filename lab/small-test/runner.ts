@@ -180,10 +180,8 @@ async function playOnce(
   steps: readonly Step[],
   signal?: AbortSignal,
 ): Promise<Play> {
-  await using scene = new Scene({ ...options, commands: lesson, features: lesson.features });
+  await using scene = new Scene({ ...options, commands: lesson, features: lesson.features, signal });
   const player = new Player(scene, lesson);
-  const breakOff = (): void => scene.time.end();
-  signal?.addEventListener('abort', breakOff, { once: true });
   let taken = 0;
   const ended = (): Pick<Play, 'ms' | 'conversation'> => ({
     ms: Math.round(scene.time.nowMs),
@@ -214,7 +212,5 @@ async function playOnce(
     if (cause instanceof NotSetUp || isSilence(cause))
       return { ...ended(), outcome: 'undecided', why: cause.message };
     throw cause;
-  } finally {
-    signal?.removeEventListener('abort', breakOff);
   }
 }
