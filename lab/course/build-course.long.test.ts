@@ -107,8 +107,10 @@ const minutes = 60_000;
     test(
       'without a home, the caches are temporary, also in grading',
       async () => {
-        process.env = { PATH: usual.PATH, TMPDIR: home };
-        expect(await goCaches()).toMatchObject({ GOCACHE: expect.stringContaining(home) });
+        process.env = { PATH: usual.PATH };
+        expect(await goCaches()).toMatchObject({
+          GOCACHE: expect.stringContaining(join(tmpdir(), 'raft-lab-go-')),
+        });
         // An empty cache would take a minute to fill.
         process.env.GOCACHE = GOCACHE;
         await expect(buildCourse(sample, program)).resolves.toBeUndefined();
