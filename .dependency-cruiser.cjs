@@ -1,40 +1,42 @@
-/** The house rules as data: who may import whom. `lab/architecture.test.ts` plants a violation of each and sees it reported. */
+/** The import rules. `docs/architecture.test.ts` violates each of them once and expects it to be reported. */
 
-/** The rooms of the lab: each may use those before it. Data runs from the plan to the run, its history, its verdict and its report; the last five are the doors. */
-const rooms = [
-  'plan',
-  'history',
-  'diagram',
-  'wires',
-  'links',
-  'systems',
+/** The folders of `lab`, lowest first. Each may import only the ones before it. */
+const layers = [
+  'support',
+  'formats',
   'cluster',
   'course',
-  'nemesis',
   'run',
-  'verdict',
-  'story',
-  'report',
-  'stored-run',
-  'doctor',
-  'rules',
-  'small-test',
+  'check',
+  'results',
+  'conformance',
   'sim',
-  'playground',
   'grade',
   'jest',
-  'serve',
   'cli',
 ];
-const looksOnlyDown = rooms.slice(0, -1).map((room, at) => ({
-  name: `lab-${room}-looks-only-down`,
-  from: { path: `^lab/${room}/`, pathNot: '\\.test\\.ts$' },
-  to: { path: `^lab/(${rooms.slice(at + 1).join('|')})/` },
-}));
+
+/** The same for the parts of a layer whose order matters. */
+const sublayers = {
+  formats: ['plan', 'history'],
+  cluster: ['protocols', 'proxy', 'network', 'adapters', 'process', 'docker'],
+  results: ['diagram', 'story', 'report', 'store', 'serve'],
+  conformance: ['api', 'harness', 'cases', 'steps', 'runner', 'reproducer', 'fuzz', 'shrink'],
+  sim: ['world', 'campaign', 'playground'],
+};
+
+function importsOnlyDownwards(parent, folders) {
+  return folders.slice(0, -1).map((folder, index) => ({
+    name: `${parent}/${folder}-imports-only-downwards`,
+    from: { path: `^${parent}/${folder}/`, pathNot: '\\.(test|conformance)\\.ts$' },
+    to: { path: `^${parent}/(${folders.slice(index + 1).join('|')})/` },
+  }));
+}
 
 module.exports = {
   forbidden: [
-    ...looksOnlyDown,
+    ...importsOnlyDownwards('lab', layers),
+    ...Object.entries(sublayers).flatMap(([layer, folders]) => importsOnlyDownwards(`lab/${layer}`, folders)),
     {
       name: 'no-cycles',
       from: {},
@@ -69,40 +71,40 @@ module.exports = {
       to: { pathNot: '^node/core/' },
     },
     {
-      name: 'lab-meets-node-only-in-sim',
+      name: 'only-sim-imports-node',
       from: { path: '^lab/', pathNot: '^lab/sim/' },
       to: { path: '^node/' },
     },
     {
-      name: 'engine-only-behind-the-docker-cluster',
+      name: 'docker-clients-only-in-the-docker-cluster',
       from: { path: '^lab/', pathNot: '^lab/cluster/docker/' },
       to: { path: 'node_modules/(testcontainers|dockerode)/' },
     },
     {
-      name: 'express-only-at-http-doors',
+      name: 'express-only-in-http-servers',
       from: {
         path: '^(lab|node)/',
-        pathNot: '^(node/http|lab/links/built-in|lab/serve)/|\\.test\\.ts$|/testdata/',
+        pathNot: '^(node/http|lab/cluster/proxy|lab/results/serve)/|\\.test\\.ts$|/testdata/',
       },
       to: { path: 'node_modules/express/' },
     },
     {
-      name: 'nemeses-know-only-the-port',
-      from: { path: '^lab/(nemesis|run)/' },
+      name: 'run-uses-only-the-cluster-interface',
+      from: { path: '^lab/run/' },
       to: { path: '^lab/cluster/(docker|process)/' },
     },
     {
       name: 'verdicts-never-touch-a-cluster',
-      from: { path: '^lab/(verdict|report|history)/', pathNot: '\\.test\\.ts$' },
-      to: { path: '^lab/(cluster|links|nemesis|run)/', pathNot: '^lab/links/links\\.ts$' },
+      from: { path: '^lab/(check|results/(report|story))/', pathNot: '\\.test\\.ts$' },
+      to: { path: '^lab/(cluster|run)/' },
     },
     {
       name: 'grades-never-touch-a-cluster',
       from: { path: '^lab/grade/(score|outputs)/', pathNot: '\\.test\\.ts$' },
-      to: { path: '^lab/(cluster|links|nemesis|run)/' },
+      to: { path: '^lab/(cluster|run)/' },
     },
     {
-      name: 'packages-have-one-door',
+      name: 'packages-have-one-entry-point',
       from: { path: '^(checker|workloads|node|lab)/' },
       to: {
         path: '^(checker|workloads|node|lab)/(?!index\\.ts$)',

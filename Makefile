@@ -55,7 +55,7 @@ sim-mutants: $(INSTALLED) ## break every rule of the core in virtual time until 
 
 .PHONY: power
 power: $(INSTALLED) ## measure which wrong nodes a default run catches from outside, and write docs/power.md; POWER_SEEDS= FIRST_SEED= RESUME=1
-	@$(RAFT_LAB) sim --power --seeds $(POWER_SEEDS) --first-seed $(or $(FIRST_SEED),2001) --table docs/power.md --figures lab/verdict/remarks/measured-power.json $(if $(RESUME),--resume)
+	@$(RAFT_LAB) sim --power --seeds $(POWER_SEEDS) --first-seed $(or $(FIRST_SEED),2001) --table docs/power.md --figures lab/check/notes/measured-power.json $(if $(RESUME),--resume)
 
 .PHONY: rules-power
 rules-power: $(INSTALLED) ## ask every wrong node the rules of Raft, and write docs/rules-power.md
@@ -71,7 +71,7 @@ mine: $(INSTALLED) ## look for faults after which a wrong node is noticed from o
 
 .PHONY: playground
 playground: $(INSTALLED) ## build docs/playground.html: the simulator in a page of its own, with scenes
-	@node --conditions=raft-lab:source lab/playground/main.ts docs
+	@node --conditions=raft-lab:source lab/sim/playground/main.ts docs
 
 .PHONY: site
 site: $(INSTALLED) ## build the documentation as a site that any web server can show, into store/site; SITE= for another folder
@@ -170,7 +170,7 @@ bench-logs: $(INSTALLED) ## measure how the time to check a run grows with its n
 
 .PHONY: bench-small-tests
 bench-small-tests: $(INSTALLED) ## make small tests of failed runs, and play each ten times to the wrong node and to right ones; goes on where it stopped
-	node --conditions=raft-lab:source bench/small-tests.ts
+	node --conditions=raft-lab:source bench/reproducers.ts
 
 .PHONY: golden
 golden: $(INSTALLED) ## rewrite what the core's scripts tell; commit the change only when every line of it is understood

@@ -23,7 +23,7 @@ export default {
         'examples/released/{run,etcd/serializable}.ts',
         'examples/starters/typescript/node.ts',
         'lab/cli/start.cjs',
-        'lab/{report,playground}/page/*.mjs',
+        'lab/{results/report,sim/playground}/page/*.mjs',
         'lab/**/main.ts',
         'lab/**/testdata/*.{ts,mjs}',
       ],

@@ -1,9 +1,9 @@
 /** Judges the stored run in a folder, writes its reports, and prints the CPU seconds of that, without loading the lab. */
 import { join } from 'node:path';
 import { storedInfo } from '../lab/cli/report.ts';
-import { readHistory } from '../lab/history/read-history.ts';
-import { readStoredPlan } from '../lab/plan/read-plan-file.ts';
-import { judgeAndReport } from '../lab/stored-run/stored-run.ts';
+import { readHistory } from '../lab/formats/history/read-history.ts';
+import { readStoredPlan } from '../lab/formats/plan/read-plan-file.ts';
+import { judgeAndReport } from '../lab/results/run-store/stored-run.ts';
 
 const [directory = ''] = process.argv.slice(2);
 const plan = await readStoredPlan(join(directory, 'plan.json'));

@@ -6,7 +6,7 @@
 import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { largeLogs } from '../lab/history/testdata/large-logs.ts';
+import { largeLogs } from '../lab/formats/history/testdata/large-logs.ts';
 import { home, median, run, temporaryDirectory } from './session.ts';
 
 const [mebibytes = '64', only = ''] = process.argv.slice(2);

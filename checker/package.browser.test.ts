@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { build } from 'esbuild';
 import type { Browser } from 'playwright-core';
-import { describeInBrowser, launchBrowser } from '../lab/report/testdata/browser.ts';
+import { describeInBrowser, launchBrowser } from '../lab/results/report/testdata/browser.ts';
 import { seededDraw } from './testing/draw.ts';
 import { simulate } from './testing/simulated-history.ts';
 import { casRegister, checkOperationsVerbose, drawHistory } from './index.ts';

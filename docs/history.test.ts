@@ -1,7 +1,11 @@
 /** Every example in history.md is a line that the lab itself would accept, and no kind of line lacks one. */
 import { expect, test } from '@jest/globals';
-import { historyEventSchema, observerEventSchema, operatorEventSchema } from '../lab/history/history.ts';
-import { faultSchema } from '../lab/plan/plan.ts';
+import {
+  historyEventSchema,
+  observerEventSchema,
+  operatorEventSchema,
+} from '../lab/formats/history/history.ts';
+import { faultSchema } from '../lab/formats/plan/plan.ts';
 import { fencesIn } from './testing/markdown.ts';
 
 const lines = fencesIn('history.md')

@@ -3,9 +3,9 @@ import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from '@jest/globals';
-import { mutants } from '../lab/mutants.ts';
-import { linkedIn } from '../lab/playground/link.ts';
-import { scenes } from '../lab/playground/scenes/scenes.ts';
+import { mutants } from '../lab/support/mutants.ts';
+import { linkedIn } from '../lab/sim/playground/link.ts';
+import { scenes } from '../lab/sim/playground/scenarios/scenarios.ts';
 import { anchorsIn, linksIn, pathsIn } from './testing/markdown.ts';
 
 const docs = fileURLToPath(new URL('.', import.meta.url));

@@ -3,15 +3,15 @@
  */
 import { globSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
-import { mutantNamed } from '../lab/mutants.ts';
-import type { Law } from '../lab/verdict/law.ts';
+import { mutantNamed } from '../lab/support/mutants.ts';
+import type { Law } from '../lab/check/invariants/law.ts';
 import { simDefaults } from '../lab/sim/sim-plan.ts';
 import { simulate } from '../lab/sim/sim-run.ts';
 import { findable, finderOf, rows, seedsMax } from './testing/mutants-page.ts';
 
 /** The rules that are judged for single turns of a node, and those that the simulator and others judge alike. */
 const root = new URL('../lab/', import.meta.url);
-const judges = ['sim/laws/turns/*.ts', 'verdict/rules/judge-*.ts'].flatMap((files) =>
+const judges = ['sim/invariants/turns/*.ts', 'check/invariants/judge-*.ts'].flatMap((files) =>
   globSync(files, { cwd: root }),
 );
 const sources = judges.map((file) => readFileSync(new URL(file, root), 'utf8'));

@@ -3,7 +3,7 @@
  * `mutants.long.test.ts` has them all.
  */
 import { describe, expect, test } from '@jest/globals';
-import { mutants } from '../lab/mutants.ts';
+import { mutants } from '../lab/support/mutants.ts';
 import { outOfReach } from '../lab/sim/campaign/out-of-reach.ts';
 import { findable, finderOf, misses, rows } from './testing/mutants-page.ts';
 

@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from '@jest/globals';
 import * as z from 'zod';
-import { statusSchema } from '../lab/history/history.ts';
+import { statusSchema } from '../lab/formats/history/history.ts';
 import { apiDocument, compileSchema, pointersOf, resolvePointer } from './testing/api-document.ts';
 
 interface MediaType {

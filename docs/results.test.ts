@@ -1,9 +1,9 @@
 /** The pages about results name every property, every field of results.json, and every exit code. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
-import { drawPlan } from '../lab/plan/draw-plan.ts';
-import { renderResults } from '../lab/report/results.ts';
-import { judge } from '../lab/verdict/verdict.ts';
+import { drawPlan } from '../lab/formats/plan/draw-plan.ts';
+import { renderResults } from '../lab/results/report/results.ts';
+import { judge } from '../lab/check/verdict.ts';
 
 const page = ['results.md', 'results-reference.md']
   .map((name) => readFileSync(new URL(name, import.meta.url), 'utf8'))

@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
-import { mutantNamed, mutants } from '../lab/mutants.ts';
-import { questions as all } from '../lab/rules/questions/questions.ts';
+import { mutantNamed, mutants } from '../lab/support/mutants.ts';
+import { questions as all } from '../lab/conformance/cases/all-cases.ts';
 import { askInVirtualTime } from '../lab/sim/rules.ts';
 
 const page = readFileSync(join(import.meta.dirname, 'rules-power.md'), 'utf8');

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Browser, Page } from 'playwright-core';
-import { barriersOn, describeInBrowser, launchBrowser } from '../lab/report/testdata/browser.ts';
+import { barriersOn, describeInBrowser, launchBrowser } from '../lab/results/report/testdata/browser.ts';
 
 const limitMs = 1_200_000;
 const playground = 'docs/playground/index.html';

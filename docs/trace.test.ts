@@ -1,7 +1,7 @@
 /** Every line that trace.md shows is one that the lab would accept, and no kind of line lacks one. */
 import { expect, test } from '@jest/globals';
 import { readFileSync } from 'node:fs';
-import { traceKinds, traceProblem } from '../lab/history/trace.ts';
+import { traceKinds, traceProblem } from '../lab/formats/history/trace.ts';
 
 const page = readFileSync(new URL('trace.md', import.meta.url), 'utf8');
 const lines = [...page.matchAll(/\{"raft":.*\}/g)].map(([line]) => line);

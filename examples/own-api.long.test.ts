@@ -101,7 +101,7 @@ testWith('go')('the same service answers every rule in the protocol of its libra
 testWith('go')('a small test shows what its library does wrong', () => {
   const service = join(store, 'service');
   expect(spawnSync('go', ['build', '-C', ownApi, '-o', service, '.']).status).toBe(0);
-  const page = readFileSync(join(root, 'docs/small-test-examples.md'), 'utf8').replaceAll(/^> ?/gm, '');
+  const page = readFileSync(join(root, 'docs/reproducer-examples.md'), 'utf8').replaceAll(/^> ?/gm, '');
   const [small = ''] = /^{[^`]*"behind"[^`]*^}/m.exec(page) ?? [];
   const file = join(store, 'stuck.json');
   writeFileSync(file, small);

@@ -2,9 +2,9 @@
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { anchorsIn } from '../docs/testing/markdown.ts';
-import { drawPlan } from '../lab/plan/draw-plan.ts';
-import { faultKinds } from '../lab/plan/plan.ts';
-import { readPlanFile } from '../lab/plan/read-plan-file.ts';
+import { drawPlan } from '../lab/formats/plan/draw-plan.ts';
+import { faultKinds } from '../lab/formats/plan/plan.ts';
+import { readPlanFile } from '../lab/formats/plan/read-plan-file.ts';
 import { releasedBugs } from './released/bugs.ts';
 
 describe.each(releasedBugs)('$name', ({ name, plan }) => {

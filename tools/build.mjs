@@ -20,8 +20,8 @@ const read = [
   'grade/outputs/page.css',
   'grade/rubric/course',
   'grade/rubric/default',
-  'report/page',
-  'serve/page',
+  'results/report/page',
+  'results/serve/page',
 ];
 
 function run(...argv) {

@@ -6,8 +6,8 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { MarkdownRenderer, SiteConfig } from 'vitepress';
-import { escaped } from '../../lab/escape.ts';
-import { htmlPage } from '../../lab/report/html-page.ts';
+import { escaped } from '../../lab/support/escape.ts';
+import { htmlPage } from '../../lab/results/report/html-page.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 

@@ -5,14 +5,14 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { assertions } from '@raft-lab/node/core/assert.ts';
-import { mutantNamed } from '../../lab/mutants.ts';
-import { playgroundPage } from '../../lab/playground/build-page.ts';
-import { renderHtml } from '../../lab/report/html.ts';
-import { renderResults } from '../../lab/report/results.ts';
-import type { RunInfo } from '../../lab/report/run-info.ts';
+import { mutantNamed } from '../../lab/support/mutants.ts';
+import { playgroundPage } from '../../lab/sim/playground/build-page.ts';
+import { renderHtml } from '../../lab/results/report/html.ts';
+import { renderResults } from '../../lab/results/report/results.ts';
+import type { RunInfo } from '../../lab/results/report/run-info.ts';
 import { simDefaults } from '../../lab/sim/sim-plan.ts';
 import { simulate } from '../../lab/sim/sim-run.ts';
-import { tellStory } from '../../lab/story/tell-story.ts';
+import { tellStory } from '../../lab/results/story/tell-story.ts';
 
 /** Wrong nodes; the source of each names a project in which its mistake was found. */
 const knownBugs = ['stale-reads', 'never-truncates', 'forgets-term', 'votes-twice'];

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { storedInfo } from '../../lab/cli/report.ts';
-import { readHistory } from '../../lab/history/read-history.ts';
-import { readStoredPlan } from '../../lab/plan/read-plan-file.ts';
-import { renderResults, type Results } from '../../lab/report/results.ts';
-import { judgeAndReport } from '../../lab/stored-run/stored-run.ts';
+import { readHistory } from '../../lab/formats/history/read-history.ts';
+import { readStoredPlan } from '../../lab/formats/plan/read-plan-file.ts';
+import { renderResults, type Results } from '../../lab/results/report/results.ts';
+import { judgeAndReport } from '../../lab/results/run-store/stored-run.ts';
 
 /** Judges a stored run as `raft-lab check` does, and writes the reports into its folder. */
 export async function judgeAgain(folder: string): Promise<Results> {

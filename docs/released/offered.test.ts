@@ -6,7 +6,7 @@ test('everything that was offered once is offered now, and everything offered no
   const once = offeredOnce();
   const now = await offeredNow();
   const missing = {
-    /** Keep it, or let its old name lead to it (lab/former-names.ts). */
+    /** Keep it, or let its old name lead to it (lab/support/former-names.ts). */
     now: once.filter((line) => !now.includes(line)),
     /** `make offered` adds it. */
     onTheList: now.filter((line) => !once.includes(line)),

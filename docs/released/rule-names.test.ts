@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { chosenQuestions } from '../../lab/rules/questions/questions.ts';
+import { chosenQuestions } from '../../lab/conformance/cases/all-cases.ts';
 
 // 6d462f2c is the first release with test cases. offered.txt pins the selections of the later ones.
 const casesByRule = JSON.parse(

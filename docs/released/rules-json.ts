@@ -1,10 +1,10 @@
 /** A `rules.json` with every field that the lab may write. */
-import { withoutDiskFaults } from '../../lab/check-outcome.ts';
-import { skippedCase, type RuleAnswer } from '../../lab/rules/ask-question.ts';
-import type { Utterance } from '../../lab/rules/conversation.ts';
-import { chosenQuestions } from '../../lab/rules/questions/questions.ts';
-import { answersToJson } from '../../lab/rules/render-answers.ts';
-import { examinedOf } from '../../lab/rules/testdata/examined.ts';
+import { withoutDiskFaults } from '../../lab/support/check-outcome.ts';
+import { skippedCase, type RuleAnswer } from '../../lab/conformance/runner/run-case.ts';
+import type { Utterance } from '../../lab/conformance/harness/transcript.ts';
+import { chosenQuestions } from '../../lab/conformance/cases/all-cases.ts';
+import { answersToJson } from '../../lab/conformance/report/render-results.ts';
+import { examinedOf } from '../../lab/conformance/testdata/examined.ts';
 
 const line: Required<Utterance> = {
   ...{ atMs: 0, from: 'n1', to: 'n2', says: '', kind: 'call', topic: 'election' },

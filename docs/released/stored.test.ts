@@ -12,9 +12,9 @@ import { readRubric } from '../../lab/grade/rubric/read-rubric.ts';
 import { findSubmissions } from '../../lab/grade/submission/find-submissions.ts';
 import { jobContents } from '../../lab/grade/work/journal.ts';
 import { keyVariable } from '../../lab/grade/work/journal-key.ts';
-import { drawPlan } from '../../lab/plan/draw-plan.ts';
-import { readPlan } from '../../lab/plan/read-plan.ts';
-import type { Results } from '../../lab/report/results.ts';
+import { drawPlan } from '../../lab/formats/plan/draw-plan.ts';
+import { readPlan } from '../../lab/formats/plan/read-plan.ts';
+import type { Results } from '../../lab/results/report/results.ts';
 import { judgeAgain } from './judge-again.ts';
 
 const stored = join(import.meta.dirname, 'testdata');

@@ -3,7 +3,7 @@
  * output that it must print.
  */
 import { STATUS_CODES } from 'node:http';
-import type { EndpointAnswer, EndpointRequest } from '../../lab/systems/endpoint.ts';
+import type { EndpointAnswer, EndpointRequest } from '../../lab/cluster/adapters/endpoint.ts';
 
 /** One command of a fence and the output below it. */
 export interface Step {

@@ -1,6 +1,6 @@
 /** The rows of `docs/mutants.md`, and their runs again. */
 import { readFileSync } from 'node:fs';
-import { mutantNamed } from '../../lab/mutants.ts';
+import { mutantNamed } from '../../lab/support/mutants.ts';
 import { outOfReach } from '../../lab/sim/campaign/out-of-reach.ts';
 import { simDefaults } from '../../lab/sim/sim-plan.ts';
 import { simulate } from '../../lab/sim/sim-run.ts';

@@ -7,9 +7,9 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { messageOf } from '../../lab/lab-error.ts';
-import type { Results } from '../../lab/report/results.ts';
-import { shellWord } from '../../lab/shell-word.ts';
+import { messageOf } from '../../lab/support/lab-error.ts';
+import type { Results } from '../../lab/results/report/results.ts';
+import { shellWord } from '../../lab/support/shell-word.ts';
 import { releasedBugs, type ReleasedBug } from './bugs.ts';
 
 process.chdir(resolve(import.meta.dirname, '../..'));

@@ -1,24 +1,24 @@
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { chooseNode, requireReadable } from '../course/choose-node.ts';
-import { usage } from '../lab-error.ts';
-import { openOutputFile } from '../open-output-file.ts';
-import { replaceFile } from '../replace-file.ts';
-import { NodeNotAskable } from '../rules/learn-from.ts';
-import { clusterToAsk } from '../rules/ask-node.ts';
-import { renderNotAskable } from '../rules/render-answers.ts';
-import { absentPeers } from '../small-test/absent-peers.ts';
-import { questionNamed } from '../small-test/ask-again.ts';
-import { playAgain, timesUsual } from '../small-test/play-again.ts';
+import { usage } from '../support/lab-error.ts';
+import { openOutputFile } from '../support/open-output-file.ts';
+import { replaceFile } from '../support/replace-file.ts';
+import { NodeNotAskable } from '../conformance/runner/learn-from.ts';
+import { clusterToAsk } from '../conformance/runner/test-node.ts';
+import { renderNotAskable } from '../conformance/report/render-results.ts';
+import { absentPeers } from '../conformance/steps/absent-peers.ts';
+import { questionNamed } from '../conformance/reproducer/replay-case.ts';
+import { playAgain, timesUsual } from '../conformance/reproducer/replay.ts';
 import {
   exitCodeOfPlays,
   playsToJunit,
   renderPlay,
   renderSteps,
   type PlayedFile,
-} from '../small-test/render.ts';
-import { readSmallTest, type SmallTest } from '../small-test/small-test.ts';
-import type { Play } from '../small-test/runner.ts';
+} from '../conformance/report/render-reproducer.ts';
+import { readSmallTest, type SmallTest } from '../conformance/reproducer/reproducer.ts';
+import type { Play } from '../conformance/steps/runner.ts';
 import { chosenNode, type NamedNode } from './chosen-node.ts';
 import { interruptSignal } from './interrupt.ts';
 import { clusterOption, numberOption } from './option-values.ts';

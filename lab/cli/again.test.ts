@@ -2,8 +2,8 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test as inTurn } from '@jest/globals';
-import { smallTest, writeSmallTest } from '../small-test/small-test.ts';
-import { nodeRecord } from '../stored-run/node-record.ts';
+import { smallTest, writeSmallTest } from '../conformance/reproducer/reproducer.ts';
+import { nodeRecord } from '../results/run-store/node-record.ts';
 import { brief, directory, folder, latest, raftLab } from './testdata/command-line.ts';
 
 const test = inTurn.concurrent;

@@ -1,11 +1,11 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { Command } from 'commander';
-import { readHistory } from '../history/read-history.ts';
-import { labCommand } from '../lab-command.ts';
-import { usage } from '../lab-error.ts';
-import { readStoredPlan } from '../plan/read-plan-file.ts';
-import { shellWord } from '../shell-word.ts';
+import { readHistory } from '../formats/history/read-history.ts';
+import { labCommand } from '../support/lab-command.ts';
+import { usage } from '../support/lab-error.ts';
+import { readStoredPlan } from '../formats/plan/read-plan-file.ts';
+import { shellWord } from '../support/shell-word.ts';
 import { report, storedInfo } from './report.ts';
 
 /** Then the words after it are those of `porcupine-ts check`. */

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
 import type { NodeChoice } from '../cluster/choose-cluster.ts';
-import { usage } from '../lab-error.ts';
-import { shellWord } from '../shell-word.ts';
-import { choiceOf, testedNode, type NodeRecord } from '../stored-run/node-record.ts';
+import { usage } from '../support/lab-error.ts';
+import { shellWord } from '../support/shell-word.ts';
+import { choiceOf, testedNode, type NodeRecord } from '../results/run-store/node-record.ts';
 import type { NodeOptions } from './run-options.ts';
 
 interface NodeFlags extends NodeOptions {

@@ -2,19 +2,19 @@
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { HandConductor } from '../run/hand-conductor.ts';
-import { messageOf } from '../lab-error.ts';
-import { pinsOf, pinsSomething, type Pins } from '../nemesis/pins.ts';
-import type { Plan } from '../plan/plan.ts';
+import { messageOf } from '../support/lab-error.ts';
+import { pinsOf, pinsSomething, type Pins } from '../run/nemesis/pins.ts';
+import type { Plan } from '../formats/plan/plan.ts';
 import type { RunOutcome } from '../run/run.ts';
 import type { ChosenCluster, NodeChoice } from '../cluster/choose-cluster.ts';
 import { chooseNode } from '../course/choose-node.ts';
-import { flag, labCommand } from '../lab-command.ts';
-import { nodeRecord, testedNode } from '../stored-run/node-record.ts';
+import { flag, labCommand } from '../support/lab-command.ts';
+import { nodeRecord, testedNode } from '../results/run-store/node-record.ts';
 import { Progress } from '../run/progress.ts';
-import { smallTestOfRun } from '../small-test/small-test-of-run.ts';
-import { createRunDirectory, keepPlan, type RunDirectory } from '../stored-run/run-directory.ts';
-import { runInto } from '../stored-run/stored-run.ts';
-import { shellWord } from '../shell-word.ts';
+import { smallTestOfRun } from '../conformance/shrink/reproducer-of-run.ts';
+import { createRunDirectory, keepPlan, type RunDirectory } from '../results/run-store/run-directory.ts';
+import { runInto } from '../results/run-store/stored-run.ts';
+import { shellWord } from '../support/shell-word.ts';
 import { interruptSignal } from './interrupt.ts';
 import { replayNotes } from './replay-notes.ts';
 import { report } from './report.ts';
@@ -187,9 +187,9 @@ async function showRun({ out, open, conductor }: ConductOptions, { runId }: RunD
   if (!open && conductor === undefined) return;
   try {
     // Pages take their time to load, and most runs need none.
-    const { startCompanion } = await import('../serve/companion.ts');
-    const { driveByHand } = await import('../serve/drive-by-hand.ts');
-    const { openBrowser } = await import('../serve/open-browser.ts');
+    const { startCompanion } = await import('../results/serve/companion.ts');
+    const { driveByHand } = await import('../results/serve/drive-by-hand.ts');
+    const { openBrowser } = await import('../results/serve/open-browser.ts');
     const drive = conductor && ((act: Parameters<typeof driveByHand>[1]) => driveByHand(conductor, act));
     const link = await startCompanion(resolve(out), runId, drive);
     say(`Live: ${link}`);

@@ -9,13 +9,13 @@ import {
   renderTogether,
   groupFindings,
   type CheckFinding,
-} from '../doctor/doctor.ts';
+} from '../conformance/api/doctor.ts';
 import { chooseNode } from '../course/choose-node.ts';
-import { suiting } from '../systems/systems.ts';
+import { suiting } from '../cluster/adapters/systems.ts';
 import { nodeInWords } from './node-in-words.ts';
 import { wrapLines } from './wrap-lines.ts';
 import { interruptSignal } from './interrupt.ts';
-import { labCommand } from '../lab-command.ts';
+import { labCommand } from '../support/lab-command.ts';
 import { clusterOption } from './option-values.ts';
 import { addNodeOptions, addSpeaksOption, sameNode, type NodeOptions } from './run-options.ts';
 import { say } from './say.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { referenceCommand, referenceNodeDirectory } from '../cluster/reference-node.ts';
 import { hasLoopDevices } from '../cluster/testdata/loop-devices.ts';
-import type { Results } from '../report/results.ts';
+import type { Results } from '../results/report/results.ts';
 import { folder, raftLab } from './testdata/command-line.ts';
 
 async function resultsOf(cwd: string, ...options: string[]): Promise<Results> {

@@ -13,7 +13,7 @@ import { eventually } from '../cluster/testdata/eventually.ts';
 import { hasInEnvironment, livingProcesses } from '../cluster/process/proc.ts';
 
 const main = join(import.meta.dirname, 'main.ts');
-const doctorNodes = join(import.meta.dirname, '../doctor/testdata');
+const doctorNodes = join(import.meta.dirname, '../conformance/api/testdata');
 const node = process.execPath;
 
 const classOf: Readonly<Record<string, unknown>> = {

@@ -1,6 +1,6 @@
 /** Additions to `--help`: examples that can be typed as they stand, and readable defaults. */
 import type { HelpConfiguration, Option } from 'commander';
-import { labCommand } from '../lab-command.ts';
+import { labCommand } from '../support/lab-command.ts';
 
 type Example = readonly [what: string, args: string];
 

@@ -1,9 +1,9 @@
 #!/usr/bin/env node
 /** The command line. One file per command; the exit codes are those of docs/results.md. */
 import { Command, CommanderError } from 'commander';
-import { firstCause, LabError } from '../lab-error.ts';
-import { labVersion } from '../lab-version.ts';
-import { labCommand, typedWith } from '../lab-command.ts';
+import { firstCause, LabError } from '../support/lab-error.ts';
+import { labVersion } from '../support/lab-version.ts';
+import { labCommand, typedWith } from '../support/lab-command.ts';
 import { commands } from './commands.ts';
 import { examplesOf, readableOptions } from './help.ts';
 

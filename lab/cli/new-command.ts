@@ -5,10 +5,10 @@ import { fileURLToPath } from 'node:url';
 import type { Command } from 'commander';
 import { argvOf } from '../cluster/choose-cluster.ts';
 import { imageFor } from '../cluster/image-for.ts';
-import { labCommand, nodeFlags } from '../lab-command.ts';
-import { messageOf, usage } from '../lab-error.ts';
-import { shellWord } from '../shell-word.ts';
-import { listed } from '../verdict/words.ts';
+import { labCommand, nodeFlags } from '../support/lab-command.ts';
+import { messageOf, usage } from '../support/lab-error.ts';
+import { shellWord } from '../support/shell-word.ts';
+import { listed } from '../check/words.ts';
 
 /** Beside the sources; the published package brings a copy along. */
 const starters = fileURLToPath(

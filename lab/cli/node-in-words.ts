@@ -1,5 +1,5 @@
 import type { ChosenCluster, NodeChoice } from '../cluster/choose-cluster.ts';
-import { labCommand } from '../lab-command.ts';
+import { labCommand } from '../support/lab-command.ts';
 
 /** Names the examined node; for the lab's own node, also says how to name another. */
 export function nodeInWords(

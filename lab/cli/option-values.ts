@@ -1,7 +1,7 @@
 /** Parsers of option values. A mistake is a usage error that names the flag and the values it takes. */
 import { Option } from 'commander';
-import { usage } from '../lab-error.ts';
-import { drawnKinds, whyNoFault, type FaultKind } from '../plan/plan.ts';
+import { usage } from '../support/lab-error.ts';
+import { drawnKinds, whyNoFault, type FaultKind } from '../formats/plan/plan.ts';
 
 /** Seeds are whole numbers up to this. */
 export const seedMax = 2 ** 32 - 1;

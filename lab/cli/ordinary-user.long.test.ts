@@ -5,8 +5,8 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { parse } from 'csv-parse/sync';
 import { describeWithEngine } from '../cluster/docker/testing/test-engine.ts';
 import { layClass } from '../grade/testdata/lay-class.ts';
-import type { Results } from '../report/results.ts';
-import { chosenQuestions } from '../rules/questions/questions.ts';
+import type { Results } from '../results/report/results.ts';
+import { chosenQuestions } from '../conformance/cases/all-cases.ts';
 import { OrdinaryUser } from './testdata/ordinary-user.ts';
 
 const describeContainers = await describeWithEngine();

@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
 import { HandConductor } from '../run/hand-conductor.ts';
-import { planByHand } from '../plan/plan-by-hand.ts';
-import { drawnSeed } from '../plan/draw-plan.ts';
-import { suiting } from '../systems/systems.ts';
+import { planByHand } from '../formats/plan/plan-by-hand.ts';
+import { drawnSeed } from '../formats/plan/draw-plan.ts';
+import { suiting } from '../cluster/adapters/systems.ts';
 import { conductRun } from './conduct-run.ts';
 import { clusterOption, numberOption, rateOption, type ClusterChoice } from './option-values.ts';
 import { addRunOptions, type RunOptions } from './run-options.ts';

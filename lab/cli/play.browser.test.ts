@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Browser, Page } from 'playwright-core';
-import { barriersOn, describeInBrowser, launchBrowser } from '../report/testdata/browser.ts';
+import { barriersOn, describeInBrowser, launchBrowser } from '../results/report/testdata/browser.ts';
 
 const main = join(import.meta.dirname, 'main.ts');
 /** For steps that take their time on a busy machine. */

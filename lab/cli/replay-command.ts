@@ -1,18 +1,18 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { Option, type Command } from 'commander';
-import { readHistory } from '../history/read-history.ts';
-import { setupOf } from '../history/setup.ts';
-import { pinsOf, pinsSomething, type Pins } from '../nemesis/pins.ts';
-import type { Plan } from '../plan/plan.ts';
-import { readStoredPlan } from '../plan/read-plan-file.ts';
+import { readHistory } from '../formats/history/read-history.ts';
+import { setupOf } from '../formats/history/setup.ts';
+import { pinsOf, pinsSomething, type Pins } from '../run/nemesis/pins.ts';
+import type { Plan } from '../formats/plan/plan.ts';
+import { readStoredPlan } from '../formats/plan/read-plan-file.ts';
 import { conductRun } from './conduct-run.ts';
-import { labCommand } from '../lab-command.ts';
-import { readNodeRecord } from '../stored-run/node-record.ts';
+import { labCommand } from '../support/lab-command.ts';
+import { readNodeRecord } from '../results/run-store/node-record.ts';
 import { chosenNode } from './chosen-node.ts';
 import { clusterKinds, type ClusterChoice } from './option-values.ts';
 import { addRunOptions, type RunOptions } from './run-options.ts';
-import { usage } from '../lab-error.ts';
+import { usage } from '../support/lab-error.ts';
 
 interface ReplayOptions extends RunOptions {
   readonly cluster?: ClusterChoice;

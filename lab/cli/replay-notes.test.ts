@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import type { Resolution } from '../nemesis/nemesis.ts';
-import type { Fault } from '../plan/plan.ts';
-import { RunBuilder } from '../verdict/testdata/run-builder.ts';
+import type { Resolution } from '../run/nemesis/nemesis.ts';
+import type { Fault } from '../formats/plan/plan.ts';
+import { RunBuilder } from '../check/testdata/run-builder.ts';
 import { replayNotes } from './replay-notes.ts';
 
 const kill: Fault = { kind: 'kill', target: 'leader' };

@@ -1,8 +1,8 @@
-import type { HistoryEvent } from '../history/history.ts';
-import { setupOf } from '../history/setup.ts';
-import { fallbackId } from '../nemesis/disks.ts';
-import type { Pins } from '../nemesis/pins.ts';
-import { concernsDisks } from '../plan/plan.ts';
+import type { HistoryEvent } from '../formats/history/history.ts';
+import { setupOf } from '../formats/history/setup.ts';
+import { fallbackId } from '../run/nemesis/disks.ts';
+import type { Pins } from '../run/nemesis/pins.ts';
+import { concernsDisks } from '../formats/plan/plan.ts';
 
 /** How many remarks a note spells out. */
 const remarksMax = 5;

@@ -4,9 +4,9 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test as inTurn } from '@jest/globals';
-import { readHistory } from '../history/read-history.ts';
-import { pinsOf, type Pins } from '../nemesis/pins.ts';
-import { drawPlan } from '../plan/draw-plan.ts';
+import { readHistory } from '../formats/history/read-history.ts';
+import { pinsOf, type Pins } from '../run/nemesis/pins.ts';
+import { drawPlan } from '../formats/plan/draw-plan.ts';
 
 /** Tests run side by side: each has a run of its own. */
 const test = inTurn.concurrent;

@@ -1,24 +1,24 @@
 /** The last step of every command that judges a run: verdict, files, last screen, exit code. */
 import { realpath } from 'node:fs/promises';
 import { basename, relative } from 'node:path';
-import type { HistoryEvent } from '../history/history.ts';
-import { LabError } from '../lab-error.ts';
-import { pinsOf, pinsSomething } from '../nemesis/pins.ts';
-import { renderResults, type Results } from '../report/results.ts';
-import type { RunInfo, SmallTestInfo } from '../report/run-info.ts';
-import { renderSummary } from '../report/summary.ts';
-import { writeReports } from '../report/write-reports.ts';
-import { reportsInWords, reportsOfRule } from '../rules/reports.ts';
-import { labCommand } from '../lab-command.ts';
-import { readNodeRecord, testedNode } from '../stored-run/node-record.ts';
-import { readStoredResults } from '../stored-run/stored-results.ts';
-import { judgeStored, type UnjudgedInfo } from '../stored-run/stored-run.ts';
-import { phasesOf, type Run } from '../verdict/facts/facts.ts';
-import { lateLines } from '../verdict/remarks/late-lines.ts';
-import { remarksOn } from '../verdict/remarks/remarks.ts';
-import { isPowerEstimate } from '../verdict/remarks/worth.ts';
-import type { Judgement } from '../verdict/verdict.ts';
-import { nsPerMs } from '../verdict/words.ts';
+import type { HistoryEvent } from '../formats/history/history.ts';
+import { LabError } from '../support/lab-error.ts';
+import { pinsOf, pinsSomething } from '../run/nemesis/pins.ts';
+import { renderResults, type Results } from '../results/report/results.ts';
+import type { RunInfo, SmallTestInfo } from '../results/report/run-info.ts';
+import { renderSummary } from '../results/report/summary.ts';
+import { writeReports } from '../results/report/write-reports.ts';
+import { reportsInWords, reportsOfRule } from '../conformance/report/bug-reports.ts';
+import { labCommand } from '../support/lab-command.ts';
+import { readNodeRecord, testedNode } from '../results/run-store/node-record.ts';
+import { readStoredResults } from '../results/run-store/stored-results.ts';
+import { judgeStored, type UnjudgedInfo } from '../results/run-store/stored-run.ts';
+import { phasesOf, type Run } from '../check/facts/facts.ts';
+import { lateLines } from '../check/notes/late-lines.ts';
+import { remarksOn } from '../check/notes/notes.ts';
+import { isPowerEstimate } from '../check/notes/worth.ts';
+import type { Judgement } from '../check/verdict.ts';
+import { nsPerMs } from '../check/words.ts';
 
 export interface ReportOptions {
   /** Print `results.json` instead of the last screen. */

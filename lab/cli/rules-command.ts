@@ -1,20 +1,20 @@
 import { join } from 'node:path';
 import { Option, type Command } from 'commander';
 import { chooseNode, requireReadable } from '../course/choose-node.ts';
-import { labCommand } from '../lab-command.ts';
-import { LabError, usage } from '../lab-error.ts';
-import { openOutput } from '../make-folder.ts';
-import { openOutputFile } from '../open-output-file.ts';
-import { drawnSeed } from '../plan/draw-plan.ts';
-import { replaceFile } from '../replace-file.ts';
-import { brokenAnswers, exitCodeOf } from '../rules/answers.ts';
-import { answersPage } from '../rules/answers-page.ts';
-import type { RuleAnswer } from '../rules/ask-question.ts';
-import { NodeNotAskable } from '../rules/learn-from.ts';
-import { nodesAtATime, askNode, clusterToAsk } from '../rules/ask-node.ts';
-import { LoneNodes, type LoneNode } from '../rules/lone-nodes.ts';
-import type { Question } from '../rules/question.ts';
-import { chosenQuestions } from '../rules/questions/questions.ts';
+import { labCommand } from '../support/lab-command.ts';
+import { LabError, usage } from '../support/lab-error.ts';
+import { openOutput } from '../support/make-folder.ts';
+import { openOutputFile } from '../support/open-output-file.ts';
+import { drawnSeed } from '../formats/plan/draw-plan.ts';
+import { replaceFile } from '../support/replace-file.ts';
+import { brokenAnswers, exitCodeOf } from '../conformance/runner/suite-result.ts';
+import { answersPage } from '../conformance/report/html.ts';
+import type { RuleAnswer } from '../conformance/runner/run-case.ts';
+import { NodeNotAskable } from '../conformance/runner/learn-from.ts';
+import { nodesAtATime, askNode, clusterToAsk } from '../conformance/runner/test-node.ts';
+import { LoneNodes, type LoneNode } from '../conformance/runner/lone-nodes.ts';
+import type { Question } from '../conformance/harness/test-case.ts';
+import { chosenQuestions } from '../conformance/cases/all-cases.ts';
 import {
   answersToJson,
   answersToJunit,
@@ -24,12 +24,12 @@ import {
   renderNotAskable,
   renderQuestions,
   questionToJson,
-} from '../rules/render-answers.ts';
-import { shellWord } from '../shell-word.ts';
-import { playDrawn, summaryOf, type DrawnResult, type DrawnOptions } from '../small-test/play-drawn.ts';
-import { writeSmallTest } from '../small-test/small-test.ts';
-import { nodeRecord } from '../stored-run/node-record.ts';
-import { requireWire } from '../systems/systems.ts';
+} from '../conformance/report/render-results.ts';
+import { shellWord } from '../support/shell-word.ts';
+import { playDrawn, summaryOf, type DrawnResult, type DrawnOptions } from '../conformance/fuzz/fuzz.ts';
+import { writeSmallTest } from '../conformance/reproducer/reproducer.ts';
+import { nodeRecord } from '../results/run-store/node-record.ts';
+import { requireWire } from '../cluster/adapters/systems.ts';
 import { interruptSignal } from './interrupt.ts';
 import { clusterOption, duration, numberOption, seedMax } from './option-values.ts';
 import { addNodeOptions, addSpeaksOption, sameNode, type NodeOptions } from './run-options.ts';

@@ -1,9 +1,9 @@
 /** Options that `test` and `replay` share: the node under test, and how the run is kept and shown. */
 import type { Command } from 'commander';
 import type { NodeChoice } from '../cluster/choose-cluster.ts';
-import { flag, nodeFlags } from '../lab-command.ts';
-import { systemNames } from '../systems/systems.ts';
-import { isSecret } from '../stored-run/node-record.ts';
+import { flag, nodeFlags } from '../support/lab-command.ts';
+import { systemNames } from '../cluster/adapters/systems.ts';
+import { isSecret } from '../results/run-store/node-record.ts';
 import { environmentEntry, numberOption } from './option-values.ts';
 
 export interface NodeOptions {
@@ -75,7 +75,7 @@ export function addRunOptions(command: Command): Command {
       'go on after an answer that no order explains, or when the cluster has stopped serving',
       false,
     )
-    .option('--no-shrink', 'make no small test of a failure (docs/small-tests.md)')
+    .option('--no-shrink', 'make no small test of a failure (docs/reproducers.md)')
     .option('--open', 'show the run in a browser while it goes on', false)
     .option('--json', 'print results.json on standard output, and progress on standard error', false);
 }

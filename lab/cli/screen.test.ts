@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { expect, test } from '@jest/globals';
-import type { Fault } from '../plan/plan.ts';
-import { RunBuilder } from '../verdict/testdata/run-builder.ts';
+import type { Fault } from '../formats/plan/plan.ts';
+import { RunBuilder } from '../check/testdata/run-builder.ts';
 import { Progress } from '../run/progress.ts';
 import { frame } from './screen.ts';
 

@@ -1,8 +1,8 @@
 import { styleText } from 'node:util';
 import { createLogUpdate } from 'log-update';
-import type { Phase } from '../history/history.ts';
-import { describeFault } from '../plan/describe-fault.ts';
-import type { Plan, Step } from '../plan/plan.ts';
+import type { Phase } from '../formats/history/history.ts';
+import { describeFault } from '../formats/plan/describe-fault.ts';
+import type { Plan, Step } from '../formats/plan/plan.ts';
 import { phaseWords, type Progress } from '../run/progress.ts';
 
 /** Shows a run's progress until it is closed. */

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
-import { shellWord } from '../shell-word.ts';
-import { labCommand } from '../lab-command.ts';
+import { shellWord } from '../support/shell-word.ts';
+import { labCommand } from '../support/lab-command.ts';
 import { numberOption } from './option-values.ts';
 import { say } from './say.ts';
 
@@ -20,9 +20,9 @@ export function defineServe(command: Command): void {
 }
 
 async function serve(store = 'store', { port, open }: ServeOptions): Promise<void> {
-  const { requireStore, runsOf } = await import('../serve/stored-runs.ts');
-  const { startServer } = await import('../serve/server.ts');
-  const { openBrowser } = await import('../serve/open-browser.ts');
+  const { requireStore, runsOf } = await import('../results/serve/stored-runs.ts');
+  const { startServer } = await import('../results/serve/server.ts');
+  const { openBrowser } = await import('../results/serve/open-browser.ts');
   await requireStore(store);
   await using server = await startServer({ store, port });
   const { length } = await runsOf(store);

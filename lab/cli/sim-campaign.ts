@@ -1,11 +1,11 @@
 /** The forms of `raft-lab sim` that make many runs: what each prints and keeps, and its exit code. */
 import { join } from 'node:path';
-import { labCommand } from '../lab-command.ts';
-import { usage } from '../lab-error.ts';
-import { openOutput } from '../make-folder.ts';
-import { mutants } from '../mutants.ts';
-import { describeFault } from '../plan/describe-fault.ts';
-import { replaceFile } from '../replace-file.ts';
+import { labCommand } from '../support/lab-command.ts';
+import { usage } from '../support/lab-error.ts';
+import { openOutput } from '../support/make-folder.ts';
+import { mutants } from '../support/mutants.ts';
+import { describeFault } from '../formats/plan/describe-fault.ts';
+import { replaceFile } from '../support/replace-file.ts';
 import { runCampaign, type CampaignResult } from '../sim/campaign/campaign.ts';
 import { mineScenes, type MinedPlan } from '../sim/campaign/mine.ts';
 import { runMutantBank, type MutantBank } from '../sim/campaign/mutant-bank.ts';

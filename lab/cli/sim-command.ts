@@ -1,7 +1,7 @@
 /** `raft-lab sim`: the reference core in virtual time, seed after seed. */
 import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
-import { mutantNamed } from '../mutants.ts';
+import { mutantNamed } from '../support/mutants.ts';
 import { simDefaults } from '../sim/sim-plan.ts';
 import { numberOption, rateOption, seedMax } from './option-values.ts';
 import { msPerSecond, type SimCommandOptions } from './sim-options.ts';

@@ -1,6 +1,6 @@
 /** The options of `raft-lab sim`. */
 import { simDefaults, type SimRunOptions } from '../sim/sim-plan.ts';
-import { labCommand } from '../lab-command.ts';
+import { labCommand } from '../support/lab-command.ts';
 
 export interface SimCommandOptions {
   readonly seeds: number;

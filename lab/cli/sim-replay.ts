@@ -1,12 +1,12 @@
 import { join } from 'node:path';
-import { mutantNamed } from '../mutants.ts';
+import { mutantNamed } from '../support/mutants.ts';
 import { Overheard } from '../sim/overheard.ts';
 import { simulate } from '../sim/sim-run.ts';
-import { labCommand } from '../lab-command.ts';
+import { labCommand } from '../support/lab-command.ts';
 import { report } from './report.ts';
 import { msPerSecond, replayCommand, runOptions, type SimCommandOptions } from './sim-options.ts';
-import { replaceFile } from '../replace-file.ts';
-import { createRunDirectory } from '../stored-run/run-directory.ts';
+import { replaceFile } from '../support/replace-file.ts';
+import { createRunDirectory } from '../results/run-store/run-directory.ts';
 
 /** Runs one seed, and keeps and reports it like a run of any other cluster. */
 export async function replay(options: SimCommandOptions, seed: number): Promise<number> {

@@ -1,11 +1,11 @@
 import { Option, type Command } from 'commander';
-import { drawPlan, drawnSeed, type PlanOptions } from '../plan/draw-plan.ts';
-import { type FaultKind, drawnKinds } from '../plan/plan.ts';
-import { readPlanFile } from '../plan/read-plan-file.ts';
-import { requestedPlan } from '../plan/requested-plan.ts';
-import { usage } from '../lab-error.ts';
-import { notPromised, suiting } from '../systems/systems.ts';
-import { worthwhileRuns } from '../verdict/remarks/worth.ts';
+import { drawPlan, drawnSeed, type PlanOptions } from '../formats/plan/draw-plan.ts';
+import { type FaultKind, drawnKinds } from '../formats/plan/plan.ts';
+import { readPlanFile } from '../formats/plan/read-plan-file.ts';
+import { requestedPlan } from '../formats/plan/requested-plan.ts';
+import { usage } from '../support/lab-error.ts';
+import { notPromised, suiting } from '../cluster/adapters/systems.ts';
+import { worthwhileRuns } from '../check/notes/worth.ts';
 import { conductRun } from './conduct-run.ts';
 import {
   clusterOption,

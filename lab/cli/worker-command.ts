@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
 import type { Command } from 'commander';
-import { usage } from '../lab-error.ts';
+import { usage } from '../support/lab-error.ts';
 import { interruptSignal } from './interrupt.ts';
 import { numberOption } from './option-values.ts';
 import { say } from './say.ts';

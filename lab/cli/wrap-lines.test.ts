@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { labCommand } from '../lab-command.ts';
+import { labCommand } from '../support/lab-command.ts';
 import { wrapLines } from './wrap-lines.ts';
 
 const narrow = { isTTY: true, columns: 30 };

@@ -1,5 +1,5 @@
 import wrapAnsi from 'wrap-ansi';
-import { labCommand } from '../lab-command.ts';
+import { labCommand } from '../support/lab-command.ts';
 
 /** Lines that are indented further than this go on at the left edge. */
 const indentMax = 20;

@@ -3,11 +3,11 @@ import { parse } from 'node:path';
 import { parseArgsStringToArgv } from 'string-argv';
 import type { ClusterKind, CreateCluster, NodeSource } from './cluster.ts';
 import { createProcessCluster } from './process/process-cluster.ts';
-import { LabError, usage } from '../lab-error.ts';
-import { shellWord } from '../shell-word.ts';
+import { LabError, usage } from '../support/lab-error.ts';
+import { shellWord } from '../support/shell-word.ts';
 import { imageFor } from './image-for.ts';
-import type { Adapter } from '../systems/adapter.ts';
-import { adapterFor } from '../systems/systems.ts';
+import type { Adapter } from './adapters/adapter.ts';
+import { adapterFor } from './adapters/systems.ts';
 import { referenceCommand, referenceNodeDirectory } from './reference-node.ts';
 
 type Command = string | readonly [string, ...string[]];

@@ -3,12 +3,12 @@
  * the clients know this file and nothing behind it. `cluster.conformance.ts` holds the cases that every
  * implementation passes.
  */
-import type { Skip } from '../check-outcome.ts';
-import type { LabError } from '../lab-error.ts';
-import type { Links, NodeId } from '../links/links.ts';
-import type { DiskFailure } from '../plan/plan.ts';
-import type { Adapter } from '../systems/adapter.ts';
-import type { Endpoint } from '../systems/endpoint.ts';
+import type { Skip } from '../support/check-outcome.ts';
+import type { LabError } from '../support/lab-error.ts';
+import type { Links, NodeId } from './network/links.ts';
+import type { DiskFailure } from '../formats/plan/plan.ts';
+import type { Adapter } from './adapters/adapter.ts';
+import type { Endpoint } from './adapters/endpoint.ts';
 import type { PeerEvents, PlayedPeers } from './played-peers.ts';
 
 export type ClusterKind = 'docker' | 'process' | 'sim';

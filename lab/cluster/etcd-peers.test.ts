@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, test } from '@jest/globals';
-import type { Call } from '../history/rpc.ts';
-import { writeMessage } from '../wires/etcd/raftpb.ts';
+import type { Call } from '../formats/history/rpc.ts';
+import { writeMessage } from './protocols/etcd/raftpb.ts';
 import { openEtcdPeers } from './etcd-peers.ts';
 
 const appResp = 4;

@@ -4,13 +4,13 @@
  */
 import { Agent, createServer, get, request, type IncomingMessage, type ServerResponse } from 'node:http';
 import { isDeepStrictEqual } from 'node:util';
-import { messageOf } from '../lab-error.ts';
-import type { Answer, Call } from '../history/rpc.ts';
-import type { NodeId } from '../links/links.ts';
-import { frameAt, frameOf, nobody } from '../wires/etcd/framings.ts';
-import { readAnswer, readCall, writeAnswer, writeCall } from '../wires/etcd/messages.ts';
-import { PlayedMembers } from '../wires/etcd/played-members.ts';
-import { readMessage, writeMessage, type Message } from '../wires/etcd/raftpb.ts';
+import { messageOf } from '../support/lab-error.ts';
+import type { Answer, Call } from '../formats/history/rpc.ts';
+import type { NodeId } from './network/links.ts';
+import { frameAt, frameOf, nobody } from './protocols/etcd/framings.ts';
+import { readAnswer, readCall, writeAnswer, writeCall } from './protocols/etcd/messages.ts';
+import { PlayedMembers } from './protocols/etcd/played-members.ts';
+import { readMessage, writeMessage, type Message } from './protocols/etcd/raftpb.ts';
 import {
   openEach,
   type PeerAddresses,

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
-import { EndpointError, type EndpointRequest } from '../systems/endpoint.ts';
+import { EndpointError, type EndpointRequest } from './adapters/endpoint.ts';
 import { HttpEndpoint } from './http-endpoint.ts';
 import { eventually } from './testdata/eventually.ts';
 

@@ -5,7 +5,7 @@ import {
   type EndpointAnswer,
   type EndpointErrorCode,
   type EndpointRequest,
-} from '../systems/endpoint.ts';
+} from './adapters/endpoint.ts';
 
 /** Connections that one endpoint keeps to its node; requests beyond them wait for one to become free. */
 const connectionsMax = 256;

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Adapter, Seat } from '../systems/adapter.ts';
+import type { Adapter, Seat } from './adapters/adapter.ts';
 import type { ClusterOptions } from './cluster.ts';
 import { hostsOf, launchOf } from './launch.ts';
 

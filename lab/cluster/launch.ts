@@ -1,6 +1,6 @@
-import type { NodeId } from '../links/links.ts';
-import type { Launch, Seat } from '../systems/adapter.ts';
-import { launchByContract } from '../systems/contract.ts';
+import type { NodeId } from './network/links.ts';
+import type { Launch, Seat } from './adapters/adapter.ts';
+import { launchByContract } from './adapters/contract.ts';
 import type { ClusterOptions } from './cluster.ts';
 
 /** A node's own addresses and directory, and its address for each peer. */

@@ -11,9 +11,9 @@
  */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { messageOf } from '../lab-error.ts';
-import type { NodeId } from '../links/links.ts';
-import { stallMsMax, type DiskFailure } from '../plan/plan.ts';
+import { messageOf } from '../support/lab-error.ts';
+import type { NodeId } from './network/links.ts';
+import { stallMsMax, type DiskFailure } from '../formats/plan/plan.ts';
 import { diskBytesMax } from './disk-limit.ts';
 
 /**

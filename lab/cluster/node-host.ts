@@ -1,7 +1,7 @@
 /**
  * Starts a node and keeps its files: the differences between a cluster of processes and one of containers.
  */
-import type { LabError } from '../lab-error.ts';
+import type { LabError } from '../support/lab-error.ts';
 import type { NodeExit } from './cluster.ts';
 
 /** The contract gives a node this long between SIGTERM and SIGKILL. */

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { LabError } from '../lab-error.ts';
+import { LabError } from '../support/lab-error.ts';
 import type { NodeEnd } from './node-host.ts';
 import type { NodeLog } from './node-log.ts';
 import { NodeSupervisor } from './node-supervisor.ts';

@@ -1,8 +1,8 @@
-import type { LabError } from '../lab-error.ts';
-import type { NodeId } from '../links/links.ts';
-import type { DiskFailure } from '../plan/plan.ts';
+import type { LabError } from '../support/lab-error.ts';
+import type { NodeId } from './network/links.ts';
+import type { DiskFailure } from '../formats/plan/plan.ts';
 import { NodeStartError, type NodeExit } from './cluster.ts';
-import type { Endpoint } from '../systems/endpoint.ts';
+import type { Endpoint } from './adapters/endpoint.ts';
 import type { LoopDisk } from './loop-disk.ts';
 import type { Incarnation, NodeEnd, NodeHost } from './node-host.ts';
 import type { NodeLog } from './node-log.ts';

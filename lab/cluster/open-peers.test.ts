@@ -4,10 +4,10 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import type { Answer, Call } from '../history/rpc.ts';
+import type { Answer, Call } from '../formats/history/rpc.ts';
 import { reservePorts } from './process/ports.ts';
 import type { PeerEvents } from './played-peers.ts';
-import type { KnownWire } from '../wires/wire-for.ts';
+import type { KnownWire } from './protocols/wire-for.ts';
 import { openPeers } from './open-peers.ts';
 
 const vote: Call = { type: 'RequestVote', term: 3, lastLogIndex: 2, lastLogTerm: 1, transfer: false };

@@ -1,7 +1,7 @@
 /** Peers that speak the protocol of the node's library. */
-import type { Answer, Call } from '../history/rpc.ts';
-import type { NodeId } from '../links/links.ts';
-import { wireFor, type KnownWire } from '../wires/wire-for.ts';
+import type { Answer, Call } from '../formats/history/rpc.ts';
+import type { NodeId } from './network/links.ts';
+import { wireFor, type KnownWire } from './protocols/wire-for.ts';
 import type { PeerAddresses, PeerEvents, PeersCluster, PlayedPeers } from './played-peers.ts';
 import { openTcpPeers } from './tcp-peers.ts';
 

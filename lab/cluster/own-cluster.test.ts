@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Endpoint } from '../systems/endpoint.ts';
+import type { Endpoint } from './adapters/endpoint.ts';
 import { completed, type OwnCluster } from './own-cluster.ts';
 
 /** The methods of a cluster of the first release that today's lacks. */

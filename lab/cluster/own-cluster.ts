@@ -1,6 +1,6 @@
 /** Clusters that users of the library bring. Those written for the first release lack methods that came later. */
 import type { Cluster, ClusterOptions, Entrance } from './cluster.ts';
-import type { Endpoint } from '../systems/endpoint.ts';
+import type { Endpoint } from './adapters/endpoint.ts';
 
 type Later = 'endpoint' | 'steadyPower' | 'cutPower' | 'stallDisk' | 'resumeDisk' | 'failDisk' | 'log';
 

@@ -1,9 +1,9 @@
 /** The lab in the place of all peers of one node: they call the node, and answer its calls. */
 import { once } from 'node:events';
 import type { Server } from 'node:net';
-import { parseAddress } from '../links/built-in/address.ts';
-import type { NodeId } from '../links/links.ts';
-import type { Answer, Call } from '../history/rpc.ts';
+import { parseAddress } from './proxy/address.ts';
+import type { NodeId } from './network/links.ts';
+import type { Answer, Call } from '../formats/history/rpc.ts';
 
 export interface PeerEvents {
   /**

@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { hash } from 'node:crypto';
-import { mutantNamed } from '../mutants.ts';
+import { mutantNamed } from '../support/mutants.ts';
 import { bundle } from './bundle.ts';
 import { ownTemporaryFolder } from './process/work-folder.ts';
 

@@ -1,10 +1,10 @@
-import type { LabError } from '../lab-error.ts';
-import type { Links, NodeId } from '../links/links.ts';
-import type { Launch, Seat } from '../systems/adapter.ts';
-import type { Endpoint } from '../systems/endpoint.ts';
-import { hasHeardLeader, Joins, type ProcessControl } from '../systems/joins.ts';
-import { SpokenEndpoint } from '../systems/spoken-endpoint.ts';
-import type { DiskFailure } from '../plan/plan.ts';
+import type { LabError } from '../support/lab-error.ts';
+import type { Links, NodeId } from './network/links.ts';
+import type { Launch, Seat } from './adapters/adapter.ts';
+import type { Endpoint } from './adapters/endpoint.ts';
+import { hasHeardLeader, Joins, type ProcessControl } from './adapters/joins.ts';
+import { SpokenEndpoint } from './adapters/spoken-endpoint.ts';
+import type { DiskFailure } from '../formats/plan/plan.ts';
 import type { Cluster, ClusterKind, ClusterOptions, Entrance, NodeExit } from './cluster.ts';
 import { watchDisks } from './disk-limit.ts';
 import { HttpEndpoint } from './http-endpoint.ts';

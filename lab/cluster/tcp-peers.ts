@@ -1,13 +1,13 @@
 /** Peers over TCP, for a node that is a process or a container. */
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import * as tls from 'node:tls';
-import { messageOf } from '../lab-error.ts';
-import { parseAddress } from '../links/built-in/address.ts';
-import type { NodeId } from '../links/links.ts';
+import { messageOf } from '../support/lab-error.ts';
+import { parseAddress } from './proxy/address.ts';
+import type { NodeId } from './network/links.ts';
 import { openEach, type PeerAddresses, type PeerEvents, type PlayedPeer } from './played-peers.ts';
-import type { Answer, Call } from '../history/rpc.ts';
-import { rpcLines } from '../wires/rpc-lines.ts';
-import type { Wire, WireConnection } from '../wires/wire.ts';
+import type { Answer, Call } from '../formats/history/rpc.ts';
+import { rpcLines } from './protocols/rpc-lines.ts';
+import type { Wire, WireConnection } from './protocols/wire.ts';
 
 /** Resolves when the lab listens in the place of every peer. */
 export function openTcpPeers(addresses: PeerAddresses, events: PeerEvents, wire: Wire = rpcLines) {

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { EndpointError, type Endpoint } from '../systems/endpoint.ts';
+import { EndpointError, type Endpoint } from './adapters/endpoint.ts';
 import { untilReady } from './until-ready.ts';
 
 test('a node that was not ready in time is told by what it last answered, not by the poll that its deadline cut short', async () => {

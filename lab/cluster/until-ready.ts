@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { NodeId } from '../links/links.ts';
+import type { NodeId } from './network/links.ts';
 import { NodeStartError } from './cluster.ts';
-import { EndpointError, type Endpoint, type EndpointAnswer } from '../systems/endpoint.ts';
-import { messageOf } from '../lab-error.ts';
-import { busyFactorMax, fairLimitMs } from '../fair-limit.ts';
-import { parseJson } from '../parse-json.ts';
+import { EndpointError, type Endpoint, type EndpointAnswer } from './adapters/endpoint.ts';
+import { messageOf } from '../support/lab-error.ts';
+import { busyFactorMax, fairLimitMs } from '../support/fair-limit.ts';
+import { parseJson } from '../support/parse-json.ts';
 import { processorWaitMs } from './process/proc.ts';
 
 const pollIntervalMs = 50;

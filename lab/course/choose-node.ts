@@ -8,7 +8,7 @@ import { parse } from 'yaml';
 import * as z from 'zod';
 import { chooseCluster, type ChosenCluster, type NodeChoice } from '../cluster/choose-cluster.ts';
 import { Watchdog } from '../cluster/watchdog/watchdog.ts';
-import { LabError, usage, messageOf } from '../lab-error.ts';
+import { LabError, usage, messageOf } from '../support/lab-error.ts';
 import { buildCourse } from './build-course.ts';
 import type { Hints } from './overlay.ts';
 

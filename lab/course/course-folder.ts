@@ -2,8 +2,8 @@
 import { existsSync } from 'node:fs';
 import { readdir, readFile, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
-import { usage } from '../lab-error.ts';
-import { shellWord } from '../shell-word.ts';
+import { usage } from '../support/lab-error.ts';
+import { shellWord } from '../support/shell-word.ts';
 import { importsOf, isUnwritten, packageOf } from './go-source.ts';
 
 export interface CourseFolder {

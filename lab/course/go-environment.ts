@@ -2,8 +2,8 @@
 import { access, constants } from 'node:fs/promises';
 import { isAbsolute, join } from 'node:path';
 import { ownTemporaryFolder } from '../cluster/process/work-folder.ts';
-import { LabError, messageOf } from '../lab-error.ts';
-import { makeFolder } from '../make-folder.ts';
+import { LabError, messageOf } from '../support/lab-error.ts';
+import { makeFolder } from '../support/make-folder.ts';
 import { runGo } from './go-tool.ts';
 
 /**

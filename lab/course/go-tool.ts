@@ -1,6 +1,6 @@
 /** Runs the Go that is installed. */
 import { spawn } from 'node:child_process';
-import { LabError } from '../lab-error.ts';
+import { LabError } from '../support/lab-error.ts';
 
 interface GoEnd {
   readonly code: number | null;

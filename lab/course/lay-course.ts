@@ -4,8 +4,8 @@
  */
 import { rm, writeFile } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
-import { makeFolder } from '../make-folder.ts';
-import { shellWord } from '../shell-word.ts';
+import { makeFolder } from '../support/make-folder.ts';
+import { shellWord } from '../support/shell-word.ts';
 import { readCourseFolder } from './course-folder.ts';
 import { goCaches } from './go-environment.ts';
 import { needsC, ownSettings, staticWithC } from './go-tool.ts';

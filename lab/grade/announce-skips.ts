@@ -1,5 +1,5 @@
 /** Before a grading starts: what it will have to skip. */
-import type { Skip } from '../check-outcome.ts';
+import type { Skip } from '../support/check-outcome.ts';
 import { diskFaultItems, diskFaultNotice, isCourse, type DiskFaultItem } from './disk-fault-items.ts';
 import type { Rubric } from './rubric/rubric.ts';
 import type { Grade } from './score/grade.ts';

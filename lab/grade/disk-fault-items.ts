@@ -1,8 +1,8 @@
 /** Which items and tasks need power cuts or disk faults, and the notice for a machine that has none. Pure. */
-import { describeSkip, type Skip } from '../check-outcome.ts';
-import { concernsDisks, type Plan } from '../plan/plan.ts';
-import { needsDiskFaults } from '../rules/question.ts';
-import { questions } from '../rules/questions/questions.ts';
+import { describeSkip, type Skip } from '../support/check-outcome.ts';
+import { concernsDisks, type Plan } from '../formats/plan/plan.ts';
+import { needsDiskFaults } from '../conformance/harness/test-case.ts';
+import { questions } from '../conformance/cases/all-cases.ts';
 import type { Item, Part } from './rubric/rubric.ts';
 import type { SubmissionRecord } from './submission/submission.ts';
 import type { Task } from './work/task.ts';

@@ -1,7 +1,7 @@
 /** Grades one submission: its jobs one after another, done by the workforce and kept in the journal. */
 import { join } from 'node:path';
-import { describeSkip } from '../check-outcome.ts';
-import { againCommand, replayCommand } from '../lab-command.ts';
+import { describeSkip } from '../support/check-outcome.ts';
+import { againCommand, replayCommand } from '../support/lab-command.ts';
 import { questionsOf, type Rubric } from './rubric/rubric.ts';
 import { nextRetry } from './retries.ts';
 import { gradeOf, ungradedPoints } from './score/grade.ts';

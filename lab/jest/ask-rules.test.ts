@@ -1,6 +1,6 @@
 /** The rules of Raft within a test, asked of a real node. */
 import { expect, jest, test } from '@jest/globals';
-import { chosenQuestions } from '../rules/questions/questions.ts';
+import { chosenQuestions } from '../conformance/cases/all-cases.ts';
 import { askRules } from './index.ts';
 
 const limitMs = 600_000;

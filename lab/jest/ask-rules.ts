@@ -1,14 +1,14 @@
 /** The rules of Raft within a test: one real node is asked each of them, while the lab plays its peers. */
-import type { Skip } from '../check-outcome.ts';
+import type { Skip } from '../support/check-outcome.ts';
 import { chooseNode, requireReadable } from '../course/choose-node.ts';
-import { usage } from '../lab-error.ts';
-import { exitCodeOf } from '../rules/answers.ts';
-import type { RuleAnswer } from '../rules/ask-question.ts';
-import { NodeNotAskable } from '../rules/learn-from.ts';
-import { askNode, clusterToAsk } from '../rules/ask-node.ts';
-import type { LoneNode } from '../rules/lone-nodes.ts';
-import { chosenQuestions } from '../rules/questions/questions.ts';
-import { renderAnswers, renderNotAskable, renderSkipped } from '../rules/render-answers.ts';
+import { usage } from '../support/lab-error.ts';
+import { exitCodeOf } from '../conformance/runner/suite-result.ts';
+import type { RuleAnswer } from '../conformance/runner/run-case.ts';
+import { NodeNotAskable } from '../conformance/runner/learn-from.ts';
+import { askNode, clusterToAsk } from '../conformance/runner/test-node.ts';
+import type { LoneNode } from '../conformance/runner/lone-nodes.ts';
+import { chosenQuestions } from '../conformance/cases/all-cases.ts';
+import { renderAnswers, renderNotAskable, renderSkipped } from '../conformance/report/render-results.ts';
 import { choiceFrom, type NodeSettings } from './settings.ts';
 import { outOfTime } from './test-time.ts';
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { hasLoopDevices } from '../cluster/testdata/loop-devices.ts';
-import { readPlan } from '../plan/read-plan.ts';
+import { readPlan } from '../formats/plan/read-plan.ts';
 import { runPlan, runWorkload, startCluster } from './index.ts';
 
 const loneNode = join(import.meta.dirname, '../cli/testdata/lone-node.mjs');

@@ -1,9 +1,9 @@
 /** A run in words, for the message of a failed expectation: the reader of a CI log has nothing else. */
-import { describeFault } from '../plan/describe-fault.ts';
-import { storyText } from '../story/story-lines.ts';
-import { tellStory } from '../story/tell-story.ts';
-import type { PropertyResult } from '../verdict/property.ts';
-import { seconds } from '../verdict/words.ts';
+import { describeFault } from '../formats/plan/describe-fault.ts';
+import { storyText } from '../results/story/story-lines.ts';
+import { tellStory } from '../results/story/tell-story.ts';
+import type { PropertyResult } from '../check/property.ts';
+import { seconds } from '../check/words.ts';
 import type { RunHistory } from './run-history.ts';
 
 const evidenceMax = 2;

@@ -1,14 +1,14 @@
 /**
  * The lab within a Jest test: start a cluster, cause faults by hand or from a plan, and check the history.
  */
-import '../needs-node.ts';
+import '../support/needs-node.ts';
 import './matchers.ts';
 import './matcher-types.ts';
 
-export type { HistoryEvent } from '../history/history.ts';
-export { LabError, type LabErrorCode } from '../lab-error.ts';
-export type { Fault, Plan } from '../plan/plan.ts';
-export type { PropertyResult } from '../verdict/property.ts';
+export type { HistoryEvent } from '../formats/history/history.ts';
+export { LabError, type LabErrorCode } from '../support/lab-error.ts';
+export type { Fault, Plan } from '../formats/plan/plan.ts';
+export type { PropertyResult } from '../check/property.ts';
 export { askRules, type RuleAnswers, type RulesSettings } from './ask-rules.ts';
 export { playSmallTest, type SmallTestResult } from './play-small-test.ts';
 export type { InForce } from '../run/hand-conductor.ts';

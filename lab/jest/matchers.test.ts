@@ -1,10 +1,10 @@
 /** Every expectation, in each of its three answers, under `.not` as well, with the message of its failure. */
 import { describe, expect, test } from '@jest/globals';
-import type { Fault } from '../plan/plan.ts';
-import { smallRunInfo } from '../report/testdata/small-run.ts';
-import type { Run } from '../verdict/facts/facts.ts';
-import { cutBetween, RunBuilder } from '../verdict/testdata/run-builder.ts';
-import { judge } from '../verdict/verdict.ts';
+import type { Fault } from '../formats/plan/plan.ts';
+import { smallRunInfo } from '../results/report/testdata/small-run.ts';
+import type { Run } from '../check/facts/facts.ts';
+import { cutBetween, RunBuilder } from '../check/testdata/run-builder.ts';
+import { judge } from '../check/verdict.ts';
 import './index.ts';
 import { RunHistory } from './run-history.ts';
 

@@ -1,9 +1,9 @@
 /** The matchers for a history. */
 import { expect } from '@jest/globals';
-import { usage } from '../lab-error.ts';
-import { doubt, requiredProperty, type PropertyResult } from '../verdict/property.ts';
-import { recoversFrom } from '../verdict/recovers.ts';
-import { twoLeaders } from '../verdict/status/one-leader.ts';
+import { usage } from '../support/lab-error.ts';
+import { doubt, requiredProperty, type PropertyResult } from '../check/property.ts';
+import { recoversFrom } from '../check/properties/recovers.ts';
+import { twoLeaders } from '../check/properties/status/one-leader.ts';
 import { RuleAnswers } from './ask-rules.ts';
 import { describeFailure } from './describe-failure.ts';
 import { SmallTestResult } from './play-small-test.ts';

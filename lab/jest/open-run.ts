@@ -2,12 +2,12 @@
 import { join, relative } from 'node:path';
 import { expect } from '@jest/globals';
 import { chooseNode } from '../course/choose-node.ts';
-import { nodeRecord } from '../stored-run/node-record.ts';
-import { createRunDirectory, keepPlan } from '../stored-run/run-directory.ts';
-import { judgeAndReport, runInto } from '../stored-run/stored-run.ts';
-import { pinsOf, pinsSomething } from '../nemesis/pins.ts';
-import type { Plan } from '../plan/plan.ts';
-import { skipLines } from '../report/skips.ts';
+import { nodeRecord } from '../results/run-store/node-record.ts';
+import { createRunDirectory, keepPlan } from '../results/run-store/run-directory.ts';
+import { judgeAndReport, runInto } from '../results/run-store/stored-run.ts';
+import { pinsOf, pinsSomething } from '../run/nemesis/pins.ts';
+import type { Plan } from '../formats/plan/plan.ts';
+import { skipLines } from '../results/report/skips.ts';
 import type { Conductor } from '../run/phases.ts';
 import type { RunOutcome } from '../run/run.ts';
 import { RunHistory } from './run-history.ts';

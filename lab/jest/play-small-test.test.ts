@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { smallTest, writeSmallTest } from '../small-test/small-test.ts';
+import { smallTest, writeSmallTest } from '../conformance/reproducer/reproducer.ts';
 import { playSmallTest } from './index.ts';
 
 test('a mended node passes, and one with the mistake is told its steps', async () => {

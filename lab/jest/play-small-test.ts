@@ -1,9 +1,9 @@
 /** A small test within a test: a mistake that was found once stays mended. */
-import type { Skip } from '../check-outcome.ts';
-import { playAgain } from '../small-test/play-again.ts';
-import { renderPlay, renderSteps } from '../small-test/render.ts';
-import { readSmallTest, type SmallTest } from '../small-test/small-test.ts';
-import type { Play } from '../small-test/runner.ts';
+import type { Skip } from '../support/check-outcome.ts';
+import { playAgain } from '../conformance/reproducer/replay.ts';
+import { renderPlay, renderSteps } from '../conformance/report/render-reproducer.ts';
+import { readSmallTest, type SmallTest } from '../conformance/reproducer/reproducer.ts';
+import type { Play } from '../conformance/steps/runner.ts';
 import { withLoneNode, type RulesSettings } from './ask-rules.ts';
 
 /** The result of a small test, for `toPassSmallTest`. */

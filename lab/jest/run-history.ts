@@ -1,10 +1,10 @@
 import { join } from 'node:path';
-import type { RunInfo } from '../report/run-info.ts';
-import type { HistoryEvent } from '../history/history.ts';
-import type { Plan } from '../plan/plan.ts';
-import type { Run } from '../verdict/facts/facts.ts';
-import type { PropertyResult, SkippedCheck } from '../verdict/property.ts';
-import type { Judgement, OverallVerdict } from '../verdict/verdict.ts';
+import type { RunInfo } from '../results/report/run-info.ts';
+import type { HistoryEvent } from '../formats/history/history.ts';
+import type { Plan } from '../formats/plan/plan.ts';
+import type { Run } from '../check/facts/facts.ts';
+import type { PropertyResult, SkippedCheck } from '../check/property.ts';
+import type { Judgement, OverallVerdict } from '../check/verdict.ts';
 
 /** A run that is over: its history, its verdict, and its folder. */
 export class RunHistory implements Run {

@@ -1,6 +1,6 @@
-import { suiting } from '../systems/systems.ts';
-import { drawPlan, drawnSeed } from '../plan/draw-plan.ts';
-import { readPlanFile } from '../plan/read-plan-file.ts';
+import { suiting } from '../cluster/adapters/systems.ts';
+import { drawPlan, drawnSeed } from '../formats/plan/draw-plan.ts';
+import { readPlanFile } from '../formats/plan/read-plan-file.ts';
 import { openRun } from './open-run.ts';
 import type { RunHistory } from './run-history.ts';
 import type { NodeSettings } from './settings.ts';

@@ -1,10 +1,10 @@
-import type { Plan } from '../plan/plan.ts';
+import type { Plan } from '../formats/plan/plan.ts';
 import type { RunHistory } from './run-history.ts';
 import { RunOver } from '../run/run-over.ts';
 import { backstageOf } from './start-cluster.ts';
 import type { TestCluster } from './test-cluster.ts';
 import { outOfTime, requireTime } from './test-time.ts';
-import { usage } from '../lab-error.ts';
+import { usage } from '../support/lab-error.ts';
 
 export interface WorkloadSettings {
   /** How long clients work. Default 5,000, or as long as `during` takes; given both, the longer. */

@@ -1,7 +1,7 @@
 /** A test's settings for the node and its cluster. */
 import type { NodeChoice } from '../cluster/choose-cluster.ts';
-import { usage } from '../lab-error.ts';
-import type { Adapter } from '../systems/adapter.ts';
+import { usage } from '../support/lab-error.ts';
+import type { Adapter } from '../cluster/adapters/adapter.ts';
 
 /**
  * The node, and the kind of its cluster. With none of `command`, `course`, `image` and `mutant` it is the reference node.

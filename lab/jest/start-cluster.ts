@@ -1,15 +1,15 @@
-import { drawnSeed } from '../plan/draw-plan.ts';
-import type { Plan } from '../plan/plan.ts';
+import { drawnSeed } from '../formats/plan/draw-plan.ts';
+import type { Plan } from '../formats/plan/plan.ts';
 import type { RunOutcome } from '../run/run.ts';
-import { suiting } from '../systems/systems.ts';
+import { suiting } from '../cluster/adapters/systems.ts';
 import { HandConductor } from '../run/hand-conductor.ts';
 import { openRun, type OpenRun } from './open-run.ts';
-import { planByHand } from '../plan/plan-by-hand.ts';
+import { planByHand } from '../formats/plan/plan-by-hand.ts';
 import type { NodeSettings } from './settings.ts';
 import { describeFailure } from './describe-failure.ts';
 import { TestCluster } from './test-cluster.ts';
 import { outOfTime } from './test-time.ts';
-import { usage } from '../lab-error.ts';
+import { usage } from '../support/lab-error.ts';
 
 export interface ClusterSettings extends NodeSettings {
   /** How many nodes: n1, n2, … Default 3. */

@@ -1,7 +1,7 @@
-import type { CutKind, NodeId } from '../links/links.ts';
-import type { Fault } from '../plan/plan.ts';
+import type { CutKind, NodeId } from '../cluster/network/links.ts';
+import type { Fault } from '../formats/plan/plan.ts';
 import type { HandConductor, InForce } from '../run/hand-conductor.ts';
-import { usage } from '../lab-error.ts';
+import { usage } from '../support/lab-error.ts';
 
 /** `leader`, `followers:1`, `n2`, …: the targets of docs/plan.md, or names of nodes. */
 export type Targets = string | readonly NodeId[];

@@ -2,7 +2,7 @@
  * The time that Jest gives the running test. A run takes longer than Jest's default of five seconds, and
  * Jest's own message does not help. So a run ends itself shortly before, and says which limit to set.
  */
-import { LabError, usage } from '../lab-error.ts';
+import { LabError, usage } from '../support/lab-error.ts';
 
 interface JestState {
   readonly currentlyRunningTest?: { readonly startedAt?: number | null; readonly timeout?: number } | null;

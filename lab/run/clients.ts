@@ -17,9 +17,9 @@ import {
   type OperationResult,
   type RegisterClient,
 } from './client/register-client.ts';
-import type { NodeId } from '../links/links.ts';
-import type { Users } from '../nemesis/nemesis.ts';
-import type { Plan } from '../plan/plan.ts';
+import type { NodeId } from '../cluster/network/links.ts';
+import type { Users } from './nemesis/nemesis.ts';
+import type { Plan } from '../formats/plan/plan.ts';
 import type { Stage } from './stage.ts';
 
 /** How long a client waits before it looks again for a node that the lab does not hold down. */

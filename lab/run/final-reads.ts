@@ -1,7 +1,7 @@
-import { busyFactorMax } from '../fair-limit.ts';
-import { possibleVoters } from '../history/configurations.ts';
-import type { LinkRule, NodeId } from '../links/links.ts';
-import { largestMinority } from '../nemesis/targets.ts';
+import { busyFactorMax } from '../support/fair-limit.ts';
+import { possibleVoters } from '../formats/history/configurations.ts';
+import type { LinkRule, NodeId } from '../cluster/network/links.ts';
+import { largestMinority } from './nemesis/targets.ts';
 import type { Clients } from './clients.ts';
 import type { Operator } from './operator.ts';
 import type { Stage } from './stage.ts';

@@ -1,9 +1,16 @@
 /** Drives a run by hand: a test begins and ends the faults. Its actions become the run's plan. */
-import { describeSkip, withoutDiskFaults } from '../check-outcome.ts';
-import { LabError, usage } from '../lab-error.ts';
-import type { NodeId } from '../links/links.ts';
-import { concernsDisks, faultSchema, stallMsMax, type Fault, type Plan, type Step } from '../plan/plan.ts';
-import { contradictions, stepNeeds } from '../plan/read-plan.ts';
+import { describeSkip, withoutDiskFaults } from '../support/check-outcome.ts';
+import { LabError, usage } from '../support/lab-error.ts';
+import type { NodeId } from '../cluster/network/links.ts';
+import {
+  concernsDisks,
+  faultSchema,
+  stallMsMax,
+  type Fault,
+  type Plan,
+  type Step,
+} from '../formats/plan/plan.ts';
+import { contradictions, stepNeeds } from '../formats/plan/read-plan.ts';
 import { isDoneBefore } from './is-done-before.ts';
 import type { NemesisRunner } from './nemesis-runner.ts';
 import type { Conductor } from './phases.ts';

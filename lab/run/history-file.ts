@@ -1,6 +1,6 @@
 import { createWriteStream } from 'node:fs';
-import { readHistory } from '../history/read-history.ts';
-import { notStored, type LabError } from '../lab-error.ts';
+import { readHistory } from '../formats/history/read-history.ts';
+import { notStored, type LabError } from '../support/lab-error.ts';
 import type { HistorySink } from './recorder.ts';
 
 /**

@@ -1,6 +1,6 @@
-import { possibleVoters } from '../history/configurations.ts';
-import type { NodeId } from '../history/history.ts';
-import type { View } from '../nemesis/nemesis.ts';
+import { possibleVoters } from '../formats/history/configurations.ts';
+import type { NodeId } from '../formats/history/history.ts';
+import type { View } from './nemesis/nemesis.ts';
 import type { Stage } from './stage.ts';
 
 /**

@@ -1,9 +1,9 @@
 import { NodeStartError, type Cluster } from '../cluster/cluster.ts';
-import type { NodeId } from '../links/links.ts';
-import type { NodeControl } from '../nemesis/nemesis.ts';
+import type { NodeId } from '../cluster/network/links.ts';
+import type { NodeControl } from './nemesis/nemesis.ts';
 import { isDoneBefore } from './is-done-before.ts';
 import type { Recorder } from './recorder.ts';
-import type { DiskFailure } from '../plan/plan.ts';
+import type { DiskFailure } from '../formats/plan/plan.ts';
 
 /**
  * `down` is the lab's doing; `lost` is the node's own: it ended by itself, or did not start, and is not

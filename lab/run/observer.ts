@@ -1,10 +1,10 @@
-import { EndpointError } from '../systems/endpoint.ts';
+import { EndpointError } from '../cluster/adapters/endpoint.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import type { Feature } from '../history/features.ts';
-import { waitsToldEveryMs } from '../history/hold-ups.ts';
-import { statusSchema, type Status } from '../history/history.ts';
-import type { NodeId } from '../links/links.ts';
-import { parseJson } from '../parse-json.ts';
+import type { Feature } from '../formats/history/features.ts';
+import { waitsToldEveryMs } from '../formats/history/hold-ups.ts';
+import { statusSchema, type Status } from '../formats/history/history.ts';
+import type { NodeId } from '../cluster/network/links.ts';
+import { parseJson } from '../support/parse-json.ts';
 import type { NodeKeeper } from './node-keeper.ts';
 import type { Recorder } from './recorder.ts';
 

@@ -4,11 +4,11 @@ import {
   type Endpoint,
   type EndpointAnswer,
   type EndpointRequest,
-} from '../systems/endpoint.ts';
+} from '../cluster/adapters/endpoint.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import type { OperatorEvent } from '../history/history.ts';
-import { editOf } from '../nemesis/edit.ts';
-import { drawPlan } from '../plan/draw-plan.ts';
+import type { OperatorEvent } from '../formats/history/history.ts';
+import { editOf } from './nemesis/edit.ts';
+import { drawPlan } from '../formats/plan/draw-plan.ts';
 import { Operator } from './operator.ts';
 import { Recorder } from './recorder.ts';
 import { Stage } from './stage.ts';

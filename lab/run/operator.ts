@@ -4,10 +4,10 @@ import {
   type ClusterOutcome,
   type TaggedMembership,
 } from './client/cluster-client.ts';
-import { isSameMembership } from '../history/configurations.ts';
-import type { Membership, NodeId } from '../history/history.ts';
-import { edited, type Edit } from '../nemesis/edit.ts';
-import type { RequestOutcome, ClusterOperator } from '../nemesis/nemesis.ts';
+import { isSameMembership } from '../formats/history/configurations.ts';
+import type { Membership, NodeId } from '../formats/history/history.ts';
+import { edited, type Edit } from './nemesis/edit.ts';
+import type { RequestOutcome, ClusterOperator } from './nemesis/nemesis.ts';
 import type { RecordedEvent, Without } from './recorder.ts';
 import type { Stage } from './stage.ts';
 

@@ -2,13 +2,13 @@
  * Leads a run through its phases: clients and faults, healing, recovery, and every key read once more with
  * each voter needed in turn.
  */
-import { busyFactorMax } from '../fair-limit.ts';
-import { possibleVoters } from '../history/configurations.ts';
-import type { HistoryEvent } from '../history/history.ts';
-import { hasWritten, isClientEvent } from '../history/operations.ts';
-import { LabError, messageOf } from '../lab-error.ts';
-import type { Pins } from '../nemesis/pins.ts';
-import type { Plan } from '../plan/plan.ts';
+import { busyFactorMax } from '../support/fair-limit.ts';
+import { possibleVoters } from '../formats/history/configurations.ts';
+import type { HistoryEvent } from '../formats/history/history.ts';
+import { hasWritten, isClientEvent } from '../formats/history/operations.ts';
+import { LabError, messageOf } from '../support/lab-error.ts';
+import type { Pins } from './nemesis/pins.ts';
+import type { Plan } from '../formats/plan/plan.ts';
 import { Clients } from './clients.ts';
 import { finalReads } from './final-reads.ts';
 import { NemesisRunner } from './nemesis-runner.ts';

@@ -1,6 +1,6 @@
 /** A run's progress at one moment: a fold over its events. */
-import type { HistoryEvent, NemesisEvent, Phase } from '../history/history.ts';
-import { describeFault } from '../plan/describe-fault.ts';
+import type { HistoryEvent, NemesisEvent, Phase } from '../formats/history/history.ts';
+import { describeFault } from '../formats/plan/describe-fault.ts';
 
 /** The phases, in words. */
 export const phaseWords: Readonly<Record<Phase, string>> = {

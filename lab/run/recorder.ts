@@ -1,6 +1,6 @@
 /** Writes a run's history, alone. It gives every event its index and its time, on one monotonic clock. */
-import type { StoredHistory } from '../history/read-history.ts';
-import type { HistoryEvent, Phase } from '../history/history.ts';
+import type { StoredHistory } from '../formats/history/read-history.ts';
+import type { HistoryEvent, Phase } from '../formats/history/history.ts';
 
 export type Without<E, K extends PropertyKey> = E extends unknown ? Omit<E, K> : never;
 export type RecordedEvent = Without<HistoryEvent, 'index' | 'time'>;

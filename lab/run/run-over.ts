@@ -1,4 +1,4 @@
-import { LabError } from '../lab-error.ts';
+import { LabError } from '../support/lab-error.ts';
 
 /**
  * The test used a cluster after its run had ended: by a violation, a lost node, or the end of its workload.

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { OwnCluster } from '../cluster/own-cluster.ts';
-import { LabError } from '../lab-error.ts';
-import { drawPlan } from '../plan/draw-plan.ts';
+import { LabError } from '../support/lab-error.ts';
+import { drawPlan } from '../formats/plan/draw-plan.ts';
 import { run, type RunSettings } from './run.ts';
 
 const settings: Omit<RunSettings, 'createCluster'> = {

@@ -4,14 +4,14 @@
  * history alone.
  */
 import { registersMonitor, type LiveViolation } from '@raft-lab/workloads';
-import { withoutDiskFaults } from '../check-outcome.ts';
+import { withoutDiskFaults } from '../support/check-outcome.ts';
 import type { Clock, Cluster, ClusterOptions } from '../cluster/cluster.ts';
 import { completed, type CreateOwnCluster } from '../cluster/own-cluster.ts';
-import type { HistoryEvent } from '../history/history.ts';
-import type { Rest, StoredHistory } from '../history/read-history.ts';
-import { isClientEvent } from '../history/operations.ts';
-import { LabError } from '../lab-error.ts';
-import { concernsDisks, type Plan } from '../plan/plan.ts';
+import type { HistoryEvent } from '../formats/history/history.ts';
+import type { Rest, StoredHistory } from '../formats/history/read-history.ts';
+import { isClientEvent } from '../formats/history/operations.ts';
+import { LabError } from '../support/lab-error.ts';
+import { concernsDisks, type Plan } from '../formats/plan/plan.ts';
 import { isDoneBefore } from './is-done-before.ts';
 import { watchLoopLag } from './loop-lag.ts';
 import { carryOut, type PhaseSettings } from './phases.ts';

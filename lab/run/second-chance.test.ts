@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { Cluster } from '../cluster/cluster.ts';
-import type { NemesisEvent } from '../history/history.ts';
-import { drawPlan } from '../plan/draw-plan.ts';
+import type { NemesisEvent } from '../formats/history/history.ts';
+import { drawPlan } from '../formats/plan/draw-plan.ts';
 import { NemesisRunner } from './nemesis-runner.ts';
 import { Recorder } from './recorder.ts';
 import { Stage } from './stage.ts';

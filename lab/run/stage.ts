@@ -1,9 +1,9 @@
 /** The stage that all parts of a run share: its cluster, its record, and the lab's knowledge of the nodes. */
 import type { Clock, Cluster } from '../cluster/cluster.ts';
-import { Configurations, isQuorum } from '../history/configurations.ts';
-import { hadTime, holdUpsOf, waitsToldEveryMs, type HoldUps, type Lag } from '../history/hold-ups.ts';
-import type { LabError } from '../lab-error.ts';
-import type { Plan } from '../plan/plan.ts';
+import { Configurations, isQuorum } from '../formats/history/configurations.ts';
+import { hadTime, holdUpsOf, waitsToldEveryMs, type HoldUps, type Lag } from '../formats/history/hold-ups.ts';
+import type { LabError } from '../support/lab-error.ts';
+import type { Plan } from '../formats/plan/plan.ts';
 import { NodeKeeper } from './node-keeper.ts';
 import { Observer } from './observer.ts';
 import type { Recorder } from './recorder.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { RunBuilder } from '../verdict/testdata/run-builder.ts';
+import { RunBuilder } from '../check/testdata/run-builder.ts';
 import { stillNodes } from './still-nodes.ts';
 
 const pause = { kind: 'pause', target: 'leader' } as const;

@@ -1,7 +1,7 @@
-import type { HistoryEvent, NodeId } from '../history/history.ts';
-import { hadTime, holdUpsOf } from '../history/hold-ups.ts';
-import { isClientEvent } from '../history/operations.ts';
-import { holdsUp } from '../plan/plan.ts';
+import type { HistoryEvent, NodeId } from '../formats/history/history.ts';
+import { hadTime, holdUpsOf } from '../formats/history/hold-ups.ts';
+import { isClientEvent } from '../formats/history/operations.ts';
+import { holdsUp } from '../formats/plan/plan.ts';
 
 /** A node is asked for its status ten times a second. */
 const stillMsMin = 3_000;

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test as inTurn } from '@jest/globals';
 import { checkRegisters } from '@raft-lab/workloads';
-import type { HistoryEvent } from '../history/history.ts';
-import { isClientEvent } from '../history/operations.ts';
+import type { HistoryEvent } from '../formats/history/history.ts';
+import { isClientEvent } from '../formats/history/operations.ts';
 
 /** Tests run side by side: each has a store of its own. */
 const test = inTurn.concurrent;

@@ -2,8 +2,8 @@
 import { expect, test } from '@jest/globals';
 import { seededRandom } from '@raft-lab/workloads';
 import type { PeerEvents } from '../cluster/played-peers.ts';
-import { ask } from '../rules/ask.ts';
-import { renderAnswers } from '../rules/render-answers.ts';
+import { ask } from '../conformance/runner/run-suite.ts';
+import { renderAnswers } from '../conformance/report/render-results.ts';
 import { realConditions } from './world/conditions.ts';
 import { SimCluster } from './world/sim-cluster.ts';
 

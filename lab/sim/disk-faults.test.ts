@@ -1,14 +1,14 @@
 /** Runs on a cluster that cannot inject disk faults, as without root, in virtual time. */
 import { describe, expect, test } from '@jest/globals';
-import type { HistoryEvent } from '../history/history.ts';
-import { pinsOf } from '../nemesis/pins.ts';
-import { drawPlan } from '../plan/draw-plan.ts';
-import type { Plan } from '../plan/plan.ts';
-import { stepNeeds } from '../plan/read-plan.ts';
-import { timelineData } from '../report/timeline-data.ts';
+import type { HistoryEvent } from '../formats/history/history.ts';
+import { pinsOf } from '../run/nemesis/pins.ts';
+import { drawPlan } from '../formats/plan/draw-plan.ts';
+import type { Plan } from '../formats/plan/plan.ts';
+import { stepNeeds } from '../formats/plan/read-plan.ts';
+import { timelineData } from '../results/report/timeline-data.ts';
 import { HandConductor } from '../run/hand-conductor.ts';
 import { run, type RunSettings } from '../run/run.ts';
-import { judge } from '../verdict/verdict.ts';
+import { judge } from '../check/verdict.ts';
 import { realConditions } from './world/conditions.ts';
 import { SimCluster } from './world/sim-cluster.ts';
 

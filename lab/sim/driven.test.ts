@@ -1,6 +1,6 @@
 /** Drives a simulated cluster step by step, looks at it, and changes its rules. */
 import { expect, test } from '@jest/globals';
-import type { Law } from '../verdict/law.ts';
+import type { Law } from '../check/invariants/law.ts';
 import { nsPerMs } from './world/virtual-time.ts';
 import { SimCluster } from './world/sim-cluster.ts';
 import { drawSimRun } from './sim-plan.ts';

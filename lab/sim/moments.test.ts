@@ -1,6 +1,6 @@
 /** A past moment looks the same as when it was the present. */
 import { expect, test } from '@jest/globals';
-import type { Moment } from '../diagram/moment.ts';
+import type { Moment } from '../results/diagram/moment.ts';
 import { Moments } from './moments.ts';
 import { simulate } from './sim-run.ts';
 

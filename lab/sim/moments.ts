@@ -11,8 +11,8 @@ import {
   type NodeRole,
   type Passage,
   type Stretch,
-} from '../diagram/moment.ts';
-import { Standings } from '../diagram/standings.ts';
+} from '../results/diagram/moment.ts';
+import { Standings } from '../results/diagram/standings.ts';
 import { entryInWords, messageInWords } from './in-words.ts';
 import type { WorldEvent } from './world/world-event.ts';
 

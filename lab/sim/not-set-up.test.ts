@@ -3,10 +3,10 @@ import { expect, test } from '@jest/globals';
 import type { Message } from '@raft-lab/node/core/messages.ts';
 import type { Mutation } from '@raft-lab/node/mutants/mutant.ts';
 import { hears, says } from '@raft-lab/node/mutants/wrong-core.ts';
-import { exitCodeOf } from '../rules/answers.ts';
-import { ask } from '../rules/ask.ts';
-import type { RuleAnswer } from '../rules/ask-question.ts';
-import { questions } from '../rules/questions/questions.ts';
+import { exitCodeOf } from '../conformance/runner/suite-result.ts';
+import { ask } from '../conformance/runner/run-suite.ts';
+import type { RuleAnswer } from '../conformance/runner/run-case.ts';
+import { questions } from '../conformance/cases/all-cases.ts';
 import { loneSimulatedNode } from './rules.ts';
 
 const ignoresLargeEntries: Mutation = { parts: hears((message) => (isLarge(message) ? null : message)) };

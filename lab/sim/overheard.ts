@@ -3,9 +3,9 @@ import type { Message } from '@raft-lab/node/core/messages.ts';
 import { RpcCodec } from '@raft-lab/node/transport/rpc/codec.ts';
 import { MalformedLine } from '@raft-lab/node/transport/rpc/fields.ts';
 import type { RpcLine } from '@raft-lab/node/transport/rpc/lines.ts';
-import type { NodeId } from '../history/history.ts';
-import { shortAnswer, shortCall, type MessageLine } from '../history/messages.ts';
-import { isCall, type Call } from '../history/rpc.ts';
+import type { NodeId } from '../formats/history/history.ts';
+import { shortAnswer, shortCall, type MessageLine } from '../formats/history/messages.ts';
+import { isCall, type Call } from '../formats/history/rpc.ts';
 import type { WorldEvent } from './world/world-event.ts';
 
 interface UnderWay {

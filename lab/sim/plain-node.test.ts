@@ -1,7 +1,7 @@
 /** The lab asks a node for no more than its status promises. */
 import { expect, test } from '@jest/globals';
-import { mutantNamed } from '../mutants.ts';
-import type { Step } from '../plan/plan.ts';
+import { mutantNamed } from '../support/mutants.ts';
+import type { Step } from '../formats/plan/plan.ts';
 import { simulate } from './sim-run.ts';
 import type { SimCluster } from './world/sim-cluster.ts';
 

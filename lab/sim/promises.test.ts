@@ -6,11 +6,11 @@ import { Raft } from '@raft-lab/node/core/raft.ts';
 import type { RaftStatus } from '@raft-lab/node/core/status.ts';
 import type { ChangeParts, Mutant } from '@raft-lab/node/mutants/mutant.ts';
 import { withCore } from '@raft-lab/node/mutants/wrong-core.ts';
-import { mutantNamed } from '../mutants.ts';
-import { carriesEntries } from '../rules/calls.ts';
-import { changeMembers } from '../rules/members.ts';
-import { chosenQuestions } from '../rules/questions/questions.ts';
-import type { Scene } from '../rules/scene.ts';
+import { mutantNamed } from '../support/mutants.ts';
+import { carriesEntries } from '../conformance/harness/calls.ts';
+import { changeMembers } from '../conformance/harness/members.ts';
+import { chosenQuestions } from '../conformance/cases/all-cases.ts';
+import type { Scene } from '../conformance/harness/harness.ts';
 import { askInVirtualTime } from './rules.ts';
 
 /** The rule that the node breaks in a scene which checks nothing by itself. */

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { ask } from '../rules/ask.ts';
-import type { Question } from '../rules/question.ts';
+import { ask } from '../conformance/runner/run-suite.ts';
+import type { Question } from '../conformance/harness/test-case.ts';
 import { loneSimulatedNode } from './rules.ts';
 
 test('an interrupt ends the running test case, which is neither repeated nor reported', async () => {

@@ -1,7 +1,7 @@
 /** Asks the reference node, or a wrong one, the rules of Raft in virtual time: the whole list takes seconds. */
 import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
-import type { RuleAnswer } from '../rules/ask-question.ts';
-import { ask, type AskOptions } from '../rules/ask.ts';
+import type { RuleAnswer } from '../conformance/runner/run-case.ts';
+import { ask, type AskOptions } from '../conformance/runner/run-suite.ts';
 import { realConditions } from './world/conditions.ts';
 import { SimCluster } from './world/sim-cluster.ts';
 

@@ -1,6 +1,6 @@
 /** Wrong nodes are found from seeds, and the same seed finds them again. */
 import { expect, test } from '@jest/globals';
-import { mutantNamed } from '../mutants.ts';
+import { mutantNamed } from '../support/mutants.ts';
 import { simulate } from './sim-run.ts';
 
 const short = { nodes: 5, durationMs: 12_000, rate: 40 };

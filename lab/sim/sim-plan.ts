@@ -1,7 +1,7 @@
 /** Draws from one seed the plan of a run in virtual time, and how bad its world is. */
 import { forkSeed, seededRandom } from '@raft-lab/workloads';
-import { drawPlan } from '../plan/draw-plan.ts';
-import { drawnKinds, type Plan } from '../plan/plan.ts';
+import { drawPlan } from '../formats/plan/draw-plan.ts';
+import { drawnKinds, type Plan } from '../formats/plan/plan.ts';
 import { drawConditions, realConditions, type Conditions } from './world/conditions.ts';
 
 export interface SimRunOptions {

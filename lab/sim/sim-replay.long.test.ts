@@ -5,8 +5,8 @@
 import { expect, test } from '@jest/globals';
 import { SimCluster } from './world/sim-cluster.ts';
 import { drawSimRun } from './sim-plan.ts';
-import { pinsOf, type Pins } from '../nemesis/pins.ts';
-import { drawPlan } from '../plan/draw-plan.ts';
+import { pinsOf, type Pins } from '../run/nemesis/pins.ts';
+import { drawPlan } from '../formats/plan/draw-plan.ts';
 import { run } from '../run/run.ts';
 
 const options = { seed: 11, nodes: 5, durationMs: 12_000, rate: 40 };

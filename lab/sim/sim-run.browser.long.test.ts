@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { build } from 'esbuild';
 import type { Browser } from 'playwright-core';
-import { describeInBrowser, launchBrowser } from '../report/testdata/browser.ts';
+import { describeInBrowser, launchBrowser } from '../results/report/testdata/browser.ts';
 import { simulate, type SimOutcome } from './sim-run.ts';
 
 /**

@@ -1,12 +1,12 @@
 /** One run in virtual time, from a seed to a verdict, with the runner and the properties of every cluster. */
-import { LabError } from '../lab-error.ts';
-import type { HistoryEvent, NodeId } from '../history/history.ts';
-import type { TraceEvent, TraceLine } from '../history/trace.ts';
-import type { Plan } from '../plan/plan.ts';
-import { isClientEvent } from '../history/operations.ts';
+import { LabError } from '../support/lab-error.ts';
+import type { HistoryEvent, NodeId } from '../formats/history/history.ts';
+import type { TraceEvent, TraceLine } from '../formats/history/trace.ts';
+import type { Plan } from '../formats/plan/plan.ts';
+import { isClientEvent } from '../formats/history/operations.ts';
 import { run } from '../run/run.ts';
-import { judge, type ExitCode, type Judgement, type OverallVerdict } from '../verdict/verdict.ts';
-import type { PropertyResult } from '../verdict/property.ts';
+import { judge, type ExitCode, type Judgement, type OverallVerdict } from '../check/verdict.ts';
+import type { PropertyResult } from '../check/property.ts';
 import type { Counts } from './counters.ts';
 import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
 import { SimCluster } from './world/sim-cluster.ts';

@@ -1,6 +1,6 @@
 /** Each question about a rare situation finds the node that is wrong in no other. */
 import { expect, test } from '@jest/globals';
-import { chosenQuestions } from '../rules/questions/questions.ts';
+import { chosenQuestions } from '../conformance/cases/all-cases.ts';
 import { askInVirtualTime } from './rules.ts';
 import { asksOneAtATime, situations } from './testdata/situations.ts';
 

@@ -1,8 +1,8 @@
 /** How single steps change a whole run, in virtual time. */
 import { expect, test } from '@jest/globals';
-import type { HistoryEvent } from '../history/history.ts';
-import { isClientEvent } from '../history/operations.ts';
-import type { Fault, Step } from '../plan/plan.ts';
+import type { HistoryEvent } from '../formats/history/history.ts';
+import { isClientEvent } from '../formats/history/operations.ts';
+import type { Fault, Step } from '../formats/plan/plan.ts';
 import { simulate } from './sim-run.ts';
 
 async function runWith(...faults: readonly Fault[]) {

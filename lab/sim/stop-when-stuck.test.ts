@@ -3,9 +3,9 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { drawPlan } from '../plan/draw-plan.ts';
-import { runInto } from '../stored-run/stored-run.ts';
-import { judge } from '../verdict/verdict.ts';
+import { drawPlan } from '../formats/plan/draw-plan.ts';
+import { runInto } from '../results/run-store/stored-run.ts';
+import { judge } from '../check/verdict.ts';
 import { realConditions } from './world/conditions.ts';
 import { SimCluster } from './world/sim-cluster.ts';
 

@@ -8,16 +8,16 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { assertions } from '@raft-lab/node/core/assert.ts';
-import { mutantNamed } from '../mutants.ts';
-import type { Judgement } from '../verdict/verdict.ts';
-import { markSigns, type StoryStep, type Story } from '../story/story.ts';
-import { storyLines } from '../story/story-lines.ts';
-import { tellStory } from '../story/tell-story.ts';
-import { recorded } from '../story/testdata/recorded.ts';
+import { mutantNamed } from '../support/mutants.ts';
+import type { Judgement } from '../check/verdict.ts';
+import { markSigns, type StoryStep, type Story } from '../results/story/story.ts';
+import { storyLines } from '../results/story/story-lines.ts';
+import { tellStory } from '../results/story/tell-story.ts';
+import { recorded } from '../results/story/testdata/recorded.ts';
 import { simDefaults } from './sim-plan.ts';
 import { simulate } from './sim-run.ts';
 
-const testdata = join(import.meta.dirname, '../story/testdata');
+const testdata = join(import.meta.dirname, '../results/story/testdata');
 
 // As anybody's node, which has no assertions of the reference's.
 beforeAll(() => void (assertions.areOn = false));

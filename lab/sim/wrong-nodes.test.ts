@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { mutationsByTheme } from '@raft-lab/node/mutants/mutants.ts';
-import listed from '../mutants.json' with { type: 'json' };
+import listed from '../support/mutants.json' with { type: 'json' };
 
 test('the list of mutants has each wrong node, by theme', () => {
   const names = (themes: Readonly<Record<string, object>>): unknown[] =>

@@ -1,4 +1,4 @@
-/** The wrong nodes as code, by their names. `lab/mutants.json` says what each does. */
+/** The wrong nodes as code, by their names. `lab/support/mutants.json` says what each does. */
 import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
 import { mutants } from '@raft-lab/node/mutants/mutants.ts';
 

@@ -1,6 +1,6 @@
 /**
  * A wrong node: the reference node with one mutation. Processes and the simulator run it alike.
- * `lab/mutants.json` says of each what it does, and which text forbids it.
+ * `lab/support/mutants.json` says of each what it does, and which text forbids it.
  */
 import type { Rules } from '../core/rules.ts';
 import type { Composition } from '../runtime/composition.ts';

@@ -1,7 +1,11 @@
 /** The picture as a reader uses it. */
 import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
 import type { Browser, Page } from 'playwright-core';
-import { barriersOn, describeInBrowser, launchBrowser } from '../../../lab/report/testdata/browser.ts';
+import {
+  barriersOn,
+  describeInBrowser,
+  launchBrowser,
+} from '../../../lab/results/report/testdata/browser.ts';
 import { checkOperationsVerbose } from '../../check.ts';
 import { register, type RegisterInput, type RegisterOutput } from '../../models/register.ts';
 import type { Operation } from '../../operation.ts';

@@ -6,11 +6,11 @@ import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { chooseNode } from '../../course/choose-node.ts';
-import { replaceFile } from '../../replace-file.ts';
-import { brokenAnswers } from '../../rules/answers.ts';
-import type { RuleAnswer } from '../../rules/ask-question.ts';
-import { askNode } from '../../rules/ask-node.ts';
-import { renderAnswers } from '../../rules/render-answers.ts';
+import { replaceFile } from '../../support/replace-file.ts';
+import { brokenAnswers } from '../../conformance/runner/suite-result.ts';
+import type { RuleAnswer } from '../../conformance/runner/run-case.ts';
+import { askNode } from '../../conformance/runner/test-node.ts';
+import { renderAnswers } from '../../conformance/report/render-results.ts';
 import { interruptSignal } from '../interrupt.ts';
 import { readResults } from '../read-results.ts';
 import { say } from '../say.ts';
@@ -40,7 +40,7 @@ const busyLoop = 'const end = Date.now() + 600_000; while (Date.now() < end);';
 
 const otherDesign = (habit: string): RightNode => ({
   name: `other-design ${habit}`.trimEnd(),
-  cmd: `python3 ${join(root, 'lab/rules/testdata/other-design.py')} ${habit}`,
+  cmd: `python3 ${join(root, 'lab/conformance/testdata/other-design.py')} ${habit}`,
 });
 
 const { values } = parseArgs({

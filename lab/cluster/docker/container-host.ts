@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import { LabError, messageOf, usage } from '../../lab-error.ts';
+import { LabError, messageOf, usage } from '../../support/lab-error.ts';
 import { NodeStartError } from '../cluster.ts';
 import type { Incarnation, NodeHost } from '../node-host.ts';
 import type { Guest } from '../supervised-cluster.ts';

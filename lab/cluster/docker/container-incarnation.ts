@@ -1,7 +1,7 @@
 /** Kills, stops and pauses a running container through dockerode, which Testcontainers has no calls for. */
 import { text } from 'node:stream/consumers';
 import type Docker from 'dockerode';
-import { LabError } from '../../lab-error.ts';
+import { LabError } from '../../support/lab-error.ts';
 import { stopLimitMs, type Incarnation } from '../node-host.ts';
 import type { ContainerEnd } from './container-output.ts';
 import { engineStatus, tolerate } from './engine.ts';

@@ -3,7 +3,7 @@ import { Writable, type Readable } from 'node:stream';
 import { json } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type Docker from 'dockerode';
-import { retry } from '../../retry.ts';
+import { retry } from '../../support/retry.ts';
 import type { NodeEnd } from '../node-host.ts';
 import { dial, engineStatus } from './engine.ts';
 

@@ -4,9 +4,9 @@
  * network with ports published on this machine's own interface.
  */
 import { randomBytes } from 'node:crypto';
-import type { NodeId } from '../../links/links.ts';
-import { LabError, messageOf, usage } from '../../lab-error.ts';
-import { moduleBeside } from '../../module-beside.ts';
+import type { NodeId } from '../network/links.ts';
+import { LabError, messageOf, usage } from '../../support/lab-error.ts';
+import { moduleBeside } from '../../support/module-beside.ts';
 import type { CreateCluster } from '../cluster.ts';
 import { runningNodes, speaksRpc } from '../launch.ts';
 import { noDisks } from '../loop-disk.ts';

@@ -5,7 +5,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test as inTurn } from '@jest/globals';
-import { LabError } from '../../lab-error.ts';
+import { LabError } from '../../support/lab-error.ts';
 import { NodeStartError, type ClusterOptions, type NodeSource } from '../cluster.ts';
 import { eventually } from '../testdata/eventually.ts';
 import { createDockerCluster } from './docker-cluster.ts';

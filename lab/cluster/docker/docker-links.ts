@@ -1,10 +1,10 @@
 /** The links between containers. Toxiproxy injects all network faults; only faults on single messages need more. */
-import { describeSkip, type Skip } from '../../check-outcome.ts';
-import { LabError } from '../../lab-error.ts';
-import { ProxyProcess } from '../../links/built-in/proxy-process.ts';
-import type { Flow, NodeId } from '../../links/links.ts';
-import type { DirectedProxy } from '../../links/toxics-of.ts';
-import { ToxiproxyLinks, type ProxyServer } from '../../links/toxiproxy-links.ts';
+import { describeSkip, type Skip } from '../../support/check-outcome.ts';
+import { LabError } from '../../support/lab-error.ts';
+import { ProxyProcess } from '../proxy/proxy-process.ts';
+import type { Flow, NodeId } from '../network/links.ts';
+import type { DirectedProxy } from '../network/toxics-of.ts';
+import { ToxiproxyLinks, type ProxyServer } from '../network/toxiproxy-links.ts';
 import type { ClusterOptions } from '../cluster.ts';
 import { speaksRpc } from '../launch.ts';
 import { reservePorts } from '../process/ports.ts';

@@ -1,7 +1,7 @@
 /** The container engine: whether one answers, and the one client through which this folder speaks to it. */
 import { promisify } from 'node:util';
 import Docker from 'dockerode';
-import { LabError } from '../../lab-error.ts';
+import { LabError } from '../../support/lab-error.ts';
 
 /** An engine on this machine answers within milliseconds; one behind `DOCKER_HOST` gets two seconds. */
 const answerLimitMs = 2_000;

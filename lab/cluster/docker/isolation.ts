@@ -1,6 +1,6 @@
 /** Finds engines that accept the lab's limits and do not enforce them. */
 import type Docker from 'dockerode';
-import { LabError } from '../../lab-error.ts';
+import { LabError } from '../../support/lab-error.ts';
 import type { ShowLine } from './images/pull-image.ts';
 import { VolumeSizes } from './volume-sizes.ts';
 

@@ -1,7 +1,7 @@
 /** How Toxiproxy's container reaches the lab's machine, where messages are captured and peers are simulated. */
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
-import { messageOf } from '../../lab-error.ts';
+import { messageOf } from '../../support/lab-error.ts';
 import type { LabNetworks } from './networks.ts';
 import { trialPort } from './ports.ts';
 import type { StartedToxiproxy } from './toxiproxy-container.ts';

@@ -1,7 +1,7 @@
 /** The labels of everything that a run creates: the run, and the session that Testcontainers' reaper watches. */
 import type Docker from 'dockerode';
 import { getContainerRuntimeClient, getReaper, LABEL_TESTCONTAINERS_SESSION_ID } from 'testcontainers';
-import { LabError } from '../../lab-error.ts';
+import { LabError } from '../../support/lab-error.ts';
 import { runLabel } from './engine.ts';
 import { hasImage } from './images/pull-image.ts';
 

@@ -4,8 +4,8 @@
  */
 import { readFile } from 'node:fs/promises';
 import type Docker from 'dockerode';
-import type { NodeId } from '../../links/links.ts';
-import { LabError } from '../../lab-error.ts';
+import type { NodeId } from '../network/links.ts';
+import { LabError } from '../../support/lab-error.ts';
 import type { ClusterOptions } from '../cluster.ts';
 import { runningNodes } from '../launch.ts';
 import { freeSubnets, parseCidr, parseRoutes, type AddressRange, type Subnet } from './subnets.ts';

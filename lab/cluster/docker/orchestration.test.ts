@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { GenericContainer, type StartedTestContainer } from 'testcontainers';
 import { createDockerCluster } from '../../index.ts';
-import { connectToxiproxy } from '../../links/toxiproxy-client.ts';
+import { connectToxiproxy } from '../network/toxiproxy-client.ts';
 import type { Cluster } from '../cluster.ts';
 import { optionsOf } from '../testdata/options.ts';
 import { openEngine } from './engine.ts';

@@ -1,8 +1,8 @@
 import type Docker from 'dockerode';
 import { getContainerRuntimeClient, Wait } from 'testcontainers';
 import type { Toxiproxy } from 'toxiproxy-node-client';
-import { LabError, messageOf } from '../../lab-error.ts';
-import { connectToxiproxy } from '../../links/toxiproxy-client.ts';
+import { LabError, messageOf } from '../../support/lab-error.ts';
+import { connectToxiproxy } from '../network/toxiproxy-client.ts';
 import type { ContainerEnd, OutputSink } from './container-output.ts';
 import { LabContainer } from './lab-container.ts';
 import type { LabNetworks } from './networks.ts';

@@ -1,8 +1,8 @@
 /** Disks that can lose their power, mounted over the directories of the nodes' volumes. */
 import { dirname, join } from 'node:path';
 import type Docker from 'dockerode';
-import { messageOf } from '../../lab-error.ts';
-import type { NodeId } from '../../links/links.ts';
+import { messageOf } from '../../support/lab-error.ts';
+import type { NodeId } from '../network/links.ts';
 import { insertDisks, LoopDisk, noDisks, type NodeDisks } from '../loop-disk.ts';
 import { openEngineShell } from './engine-shell.ts';
 import { makeDirectoryScript } from './node-volume.ts';

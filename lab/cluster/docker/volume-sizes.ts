@@ -1,7 +1,7 @@
 /** The sizes of volumes, as the engine adds them up: the one way that works with every engine. */
 import type Docker from 'dockerode';
 import * as z from 'zod';
-import { retry } from '../../retry.ts';
+import { retry } from '../../support/retry.ts';
 import { dial } from './engine.ts';
 
 /** Some engines refuse to add up for two callers at a time. The other caller is soon done. */

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { LabError } from '../../lab-error.ts';
+import { LabError } from '../../support/lab-error.ts';
 import { hasInEnvironment, programNameOf, signalTo, type ProcessStat } from './proc.ts';
 import { ProcessSearch } from './process-search.ts';
 

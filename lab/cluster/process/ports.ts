@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
-import { LabError } from '../../lab-error.ts';
-import { lockName } from '../../lock-name.ts';
+import { LabError } from '../../support/lab-error.ts';
+import { lockName } from '../../support/lock-name.ts';
 import { outgoingPorts, type OutgoingPorts } from './proc.ts';
 
 /** Ports are locked in blocks of this many, so that runs with different needs notice each other. */

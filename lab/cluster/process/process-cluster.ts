@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto';
 import { chmod, chown, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { usage } from '../../lab-error.ts';
-import { ProxyProcess } from '../../links/built-in/proxy-process.ts';
-import type { Traffic } from '../../links/built-in/toxic.ts';
-import type { NodeId } from '../../links/links.ts';
-import { proxyNameOf, ToxiproxyLinks } from '../../links/toxiproxy-links.ts';
-import { undisturbedLinks } from '../../links/undisturbed-links.ts';
+import { usage } from '../../support/lab-error.ts';
+import { ProxyProcess } from '../proxy/proxy-process.ts';
+import type { Traffic } from '../proxy/toxic.ts';
+import type { NodeId } from '../network/links.ts';
+import { proxyNameOf, ToxiproxyLinks } from '../network/toxiproxy-links.ts';
+import { undisturbedLinks } from '../network/undisturbed-links.ts';
 import type { ClusterOptions, Entrance } from '../cluster.ts';
 import { runningNodes } from '../launch.ts';
 import { insertDisks, LoopDisk, noDisks, ownShell, type NodeDisks } from '../loop-disk.ts';

@@ -1,8 +1,8 @@
 import { readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { stacksMark } from '../../history/stacks.ts';
-import { LabError, messageOf, usage } from '../../lab-error.ts';
+import { stacksMark } from '../../formats/history/stacks.ts';
+import { LabError, messageOf, usage } from '../../support/lab-error.ts';
 import { stopLimitMs, type Incarnation, type NodeEnd, type NodeHost } from '../node-host.ts';
 import type { Guest } from '../supervised-cluster.ts';
 import type { Watchdog } from '../watchdog/watchdog.ts';

@@ -1,5 +1,5 @@
-import type { NodeId } from '../../links/links.ts';
-import type { DirectedProxy } from '../../links/toxics-of.ts';
+import type { NodeId } from '../network/links.ts';
+import type { DirectedProxy } from '../network/toxics-of.ts';
 import type { PortRange } from './ports.ts';
 
 /** The addresses of a cluster of processes. Pure. */

@@ -1,7 +1,7 @@
 /** Explains why a command did not start. The kernel says only ENOENT or EACCES, each for several causes. */
 import { access, constants, open, stat } from 'node:fs/promises';
 import { basename, delimiter, resolve } from 'node:path';
-import { shellWord } from '../../shell-word.ts';
+import { shellWord } from '../../support/shell-word.ts';
 
 /** Enough for a shebang line, and for the name of a binary's loader. */
 const headBytes = 4_096;

@@ -1,6 +1,6 @@
 /** The cases of `cluster.conformance.ts` on the nodes' disks. */
 import { expect, test } from '@jest/globals';
-import { EndpointError } from '../../systems/endpoint.ts';
+import { EndpointError } from '../adapters/endpoint.ts';
 import { lostRequestTimeoutMs, type Trial } from '../testdata/echo-client.ts';
 import { eventually } from '../testdata/eventually.ts';
 

@@ -1,7 +1,7 @@
 /** The cases of `cluster.conformance.ts` on faults of the links. */
 import { expect, test } from '@jest/globals';
-import type { CutKind, Flow, LinkRule } from '../../links/links.ts';
-import { EndpointError } from '../../systems/endpoint.ts';
+import type { CutKind, Flow, LinkRule } from '../network/links.ts';
+import { EndpointError } from '../adapters/endpoint.ts';
 import { lostRequestTimeoutMs, silenceMs, type Trial } from '../testdata/echo-client.ts';
 import { eventually } from '../testdata/eventually.ts';
 

@@ -4,7 +4,7 @@
  * signals.
  */
 import { createInterface } from 'node:readline';
-import { parseJson } from '../../parse-json.ts';
+import { parseJson } from '../../support/parse-json.ts';
 import { clear, type Leftover, type WatchdogMessage } from './clear.ts';
 
 /** The watchdog ends after this time, even if it has not finished. */

@@ -1,7 +1,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { LabError } from '../../lab-error.ts';
-import { moduleBeside } from '../../module-beside.ts';
+import { LabError } from '../../support/lab-error.ts';
+import { moduleBeside } from '../../support/module-beside.ts';
 import type { Leftover, WatchdogMessage } from './clear.ts';
 
 /** A busy machine takes its time to start a process. */

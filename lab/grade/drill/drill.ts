@@ -3,12 +3,12 @@
  * stands.
  */
 import { join } from 'node:path';
-import { replayCommand } from '../../lab-command.ts';
-import { LabError } from '../../lab-error.ts';
-import type { Plan } from '../../plan/plan.ts';
-import { nodeRecord } from '../../stored-run/node-record.ts';
-import { createRunDirectory } from '../../stored-run/run-directory.ts';
-import type { ExitCode, Judgement } from '../../verdict/verdict.ts';
+import { replayCommand } from '../../support/lab-command.ts';
+import { LabError } from '../../support/lab-error.ts';
+import type { Plan } from '../../formats/plan/plan.ts';
+import { nodeRecord } from '../../results/run-store/node-record.ts';
+import { createRunDirectory } from '../../results/run-store/run-directory.ts';
+import type { ExitCode, Judgement } from '../../check/verdict.ts';
 import type { Item, Part, PlanItem, RulesItem } from '../rubric/rubric.ts';
 import { itemStanding, testFor, type ItemStanding } from '../score/item-standing.ts';
 import { exitCodeFor } from '../score/judge-item.ts';

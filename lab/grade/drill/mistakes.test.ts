@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { nodeRecord } from '../../stored-run/node-record.ts';
+import { nodeRecord } from '../../results/run-store/node-record.ts';
 import { forgetMistake, keepQuestion, mistakesOf } from './mistakes.ts';
 
 test('a failed question is asked again for the same node alone', async () => {

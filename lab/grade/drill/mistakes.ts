@@ -4,9 +4,9 @@
  */
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { questionTest } from '../../small-test/shrink-run.ts';
-import { readSmallTest, writeSmallTest, type SmallTest } from '../../small-test/small-test.ts';
-import type { NodeRecord } from '../../stored-run/node-record.ts';
+import { questionTest } from '../../conformance/shrink/shrink-run.ts';
+import { readSmallTest, writeSmallTest, type SmallTest } from '../../conformance/reproducer/reproducer.ts';
+import type { NodeRecord } from '../../results/run-store/node-record.ts';
 import type { Item, Part } from '../rubric/rubric.ts';
 import type { ItemStanding } from '../score/item-standing.ts';
 

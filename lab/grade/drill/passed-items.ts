@@ -2,8 +2,8 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
-import { usage } from '../../lab-error.ts';
-import { replaceFile } from '../../replace-file.ts';
+import { usage } from '../../support/lab-error.ts';
+import { replaceFile } from '../../support/replace-file.ts';
 import type { Item, Part, Rubric } from '../rubric/rubric.ts';
 
 const passedSchema = z.record(z.string(), z.array(z.string()));

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { replayCommand } from '../../lab-command.ts';
-import { notStored, LabError, messageOf, usage } from '../../lab-error.ts';
+import { replayCommand } from '../../support/lab-command.ts';
+import { notStored, LabError, messageOf, usage } from '../../support/lab-error.ts';
 import { contentOf, type GradedClass, type JobLine } from '../work/journal-lines.ts';
 import { outputsIn } from '../outputs/outputs.ts';
 import { gradeOf, type Grade } from '../score/grade.ts';

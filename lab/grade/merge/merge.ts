@@ -1,7 +1,7 @@
 /** `raft-lab grade merge`: the folders of several gradings become one class. Their journals are all it needs. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { usage } from '../../lab-error.ts';
+import { usage } from '../../support/lab-error.ts';
 import type { GradedClass } from '../work/journal-lines.ts';
 import type { Grade } from '../score/grade.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';

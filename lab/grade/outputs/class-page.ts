@@ -1,8 +1,8 @@
 /** The page of the class: the points of each submission, and the items that the instructor should look at. */
 import { readFileSync } from 'node:fs';
-import { escaped } from '../../escape.ts';
-import { htmlPage } from '../../report/html-page.ts';
-import { joinedScript } from '../../report/page-script.ts';
+import { escaped } from '../../support/escape.ts';
+import { htmlPage } from '../../results/report/html-page.ts';
+import { joinedScript } from '../../results/report/page-script.ts';
 import { isUngraded, ungradedPoints, type Grade, type ItemGrade, type PartGrade } from '../score/grade.ts';
 import type { WorkerNote } from '../work/workforce.ts';
 import { limitWords, skippedWords } from './standing-words.ts';

@@ -2,7 +2,7 @@
  * JUnit XML: each item is a test case. Lost points are a failure, a fault of the lab is an error, and items
  * that were not tried are skipped.
  */
-import { junitXml, type TestCase, type TestSuite } from '../../report/junit-xml.ts';
+import { junitXml, type TestCase, type TestSuite } from '../../results/report/junit-xml.ts';
 import type { Grade, ItemGrade } from '../score/grade.ts';
 import type { ClassInfo } from './class-page.ts';
 import { asText, states, whyOf } from './standing-words.ts';

@@ -1,6 +1,6 @@
 /** All outputs of a grading, written anew after each change. Each file is replaced whole. */
 import { join } from 'node:path';
-import { replaceFile } from '../../replace-file.ts';
+import { replaceFile } from '../../support/replace-file.ts';
 import type { Grade } from '../score/grade.ts';
 import { renderAutolab, renderGradescope, renderPrairieLearn } from './autograders.ts';
 import { renderClassPage, type ClassInfo } from './class-page.ts';

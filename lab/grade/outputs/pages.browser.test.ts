@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Browser, Page } from 'playwright-core';
-import { barriersOn, describeInBrowser, launchBrowser } from '../../report/testdata/browser.ts';
+import { barriersOn, describeInBrowser, launchBrowser } from '../../results/report/testdata/browser.ts';
 import { smallClass } from '../testdata/small-class.ts';
 import { outputsIn } from './outputs.ts';
 

@@ -1,5 +1,5 @@
 /** How an item stands, in words and in lines of text. */
-import { describeExamined } from '../../check-outcome.ts';
+import { describeExamined } from '../../support/check-outcome.ts';
 import type { JobFinding } from '../work/job.ts';
 import type { ItemEvidence } from '../score/item-standing.ts';
 import { sumCounts } from '../score/sum-counts.ts';

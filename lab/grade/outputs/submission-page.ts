@@ -1,8 +1,8 @@
 /** The page of one submission: its points, the items that lost some, and the evidence. */
 import { readFileSync } from 'node:fs';
-import { escaped } from '../../escape.ts';
-import { htmlPage, lexicon } from '../../report/html-page.ts';
-import { promiseOf } from '../../verdict/verdict.ts';
+import { escaped } from '../../support/escape.ts';
+import { htmlPage, lexicon } from '../../results/report/html-page.ts';
+import { promiseOf } from '../../check/verdict.ts';
 import { linearizableWrites, promiseOfWrites } from '../score/linearizable-writes.ts';
 import type { JobFinding } from '../work/job.ts';
 import type { ItemEvidence } from '../score/item-standing.ts';

@@ -1,5 +1,5 @@
 /** While a class is being graded: how far it is, how long the rest will take, and the workers. */
-import { escaped } from '../../escape.ts';
+import { escaped } from '../../support/escape.ts';
 import { pointsOf } from '../rubric/rubric.ts';
 import { itemsOf, type Grade } from '../score/grade.ts';
 import type { WorkerNote } from '../work/workforce.ts';

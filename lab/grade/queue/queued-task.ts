@@ -1,6 +1,6 @@
 /** Tasks in the queue, and their answers. */
 import type { Redis } from 'ioredis';
-import { labVersion } from '../../lab-version.ts';
+import { labVersion } from '../../support/lab-version.ts';
 import type { WorkerAnswer, Task } from '../work/task.ts';
 import type { TaskResult, WorkerNote } from '../work/workforce.ts';
 

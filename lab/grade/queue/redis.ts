@@ -1,6 +1,6 @@
 /** The way to Redis, for the grader and its workers alike. */
 import { Redis } from 'ioredis';
-import { LabError, messageOf, usage } from '../../lab-error.ts';
+import { LabError, messageOf, usage } from '../../support/lab-error.ts';
 
 type RedisAddress = ReturnType<typeof addressIn> & { readonly password?: string };
 

@@ -1,7 +1,7 @@
 /** A student who has finished one part of MIT's course is not told that the next one is missing. */
 import { expect, test } from '@jest/globals';
-import { questions } from '../../rules/questions/questions.ts';
-import type { Question } from '../../rules/question.ts';
+import { questions } from '../../conformance/cases/all-cases.ts';
+import type { Question } from '../../conformance/harness/test-case.ts';
 import { courseRubric, readRubric } from './read-rubric.ts';
 import type { Part } from './rubric.ts';
 

@@ -4,8 +4,8 @@
  */
 import { hash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import { formerSections } from '../../former-names.ts';
-import type { Plan } from '../../plan/plan.ts';
+import { formerSections } from '../../support/former-names.ts';
+import type { Plan } from '../../formats/plan/plan.ts';
 import type { Item, Rubric } from './rubric.ts';
 
 const sections = [

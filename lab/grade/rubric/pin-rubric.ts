@@ -3,8 +3,8 @@
  * with which its grading began: finished grades stay, and late submissions are tested like the others. Pure.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { chosenQuestions, questions } from '../../rules/questions/questions.ts';
-import { propertyNames } from '../../verdict/verdict.ts';
+import { chosenQuestions, questions } from '../../conformance/cases/all-cases.ts';
+import { propertyNames } from '../../check/verdict.ts';
 import { judgesByAll, withDigest, type Item, type Part, type Rubric, type RulesItem } from './rubric.ts';
 
 /** @param earlier the rubrics by which the class was graded before, oldest first */

@@ -2,8 +2,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { contractSections } from '../../doctor/doctor.ts';
-import { FileError } from '../../plan/located-document.ts';
+import { contractSections } from '../../conformance/api/doctor.ts';
+import { FileError } from '../../formats/plan/located-document.ts';
 import { courseRubric, readRubric } from './read-rubric.ts';
 import { rubricPoints } from './rubric.ts';
 

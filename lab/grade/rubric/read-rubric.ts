@@ -1,11 +1,11 @@
 import { dirname, join, resolve } from 'node:path';
-import { contractSections } from '../../doctor/doctor.ts';
-import { drawPlan } from '../../plan/draw-plan.ts';
-import { documentMebibytesMax, FileError, LocatedDocument } from '../../plan/located-document.ts';
-import type { Plan } from '../../plan/plan.ts';
-import { readPlanFile } from '../../plan/read-plan-file.ts';
-import { readText } from '../../read-text.ts';
-import { chosenQuestions } from '../../rules/questions/questions.ts';
+import { contractSections } from '../../conformance/api/doctor.ts';
+import { drawPlan } from '../../formats/plan/draw-plan.ts';
+import { documentMebibytesMax, FileError, LocatedDocument } from '../../formats/plan/located-document.ts';
+import type { Plan } from '../../formats/plan/plan.ts';
+import { readPlanFile } from '../../formats/plan/read-plan-file.ts';
+import { readText } from '../../support/read-text.ts';
+import { chosenQuestions } from '../../conformance/cases/all-cases.ts';
 import {
   rubricFileSchema,
   withDigest,

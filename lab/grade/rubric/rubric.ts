@@ -1,12 +1,12 @@
 /** A rubric as plain data: parts, in the order in which they build on each other, and their items. */
 import { hash } from 'node:crypto';
 import * as z from 'zod';
-import { contractSections, features } from '../../doctor/doctor.ts';
-import { formerSections } from '../../former-names.ts';
-import { messageOf } from '../../lab-error.ts';
-import { planSchema } from '../../plan/plan.ts';
-import { chosenQuestions } from '../../rules/questions/questions.ts';
-import { propertyNames } from '../../verdict/verdict.ts';
+import { contractSections, features } from '../../conformance/api/doctor.ts';
+import { formerSections } from '../../support/former-names.ts';
+import { messageOf } from '../../support/lab-error.ts';
+import { planSchema } from '../../formats/plan/plan.ts';
+import { chosenQuestions } from '../../conformance/cases/all-cases.ts';
+import { propertyNames } from '../../check/verdict.ts';
 import { linearizableWrites } from '../score/linearizable-writes.ts';
 
 const name = z

@@ -1,5 +1,5 @@
-import { describeSkip } from '../../check-outcome.ts';
-import { failureLines } from '../../doctor/doctor.ts';
+import { describeSkip } from '../../support/check-outcome.ts';
+import { failureLines } from '../../conformance/api/doctor.ts';
 import {
   finalOutcome,
   jobKey,

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { factsOf } from '../../verdict/facts/facts.ts';
-import { judge, propertyNames } from '../../verdict/verdict.ts';
+import { factsOf } from '../../check/facts/facts.ts';
+import { judge, propertyNames } from '../../check/verdict.ts';
 import type { JobOutcome } from '../work/job.ts';
 import { noDisks } from '../testdata/small-class.ts';
 import { smallRun } from '../testdata/small-run.ts';

@@ -1,11 +1,11 @@
 /** Judges a run for one item: only the properties of its part cost points. Pure. */
-import { conclude, describeSkip, type Skip } from '../../check-outcome.ts';
+import { conclude, describeSkip, type Skip } from '../../support/check-outcome.ts';
 import type { JobEvidence, JobFinding, JobOutcome } from '../work/job.ts';
 import { isOverloaded } from '../work/overload.ts';
-import { isLacking } from '../../verdict/coverage.ts';
-import type { UnjudgedProperty, PropertyResult } from '../../verdict/property.ts';
-import { overall, type ExitCode, type Judgement } from '../../verdict/verdict.ts';
-import { nsPerMs } from '../../verdict/words.ts';
+import { isLacking } from '../../check/properties/coverage.ts';
+import type { UnjudgedProperty, PropertyResult } from '../../check/property.ts';
+import { overall, type ExitCode, type Judgement } from '../../check/verdict.ts';
+import { nsPerMs } from '../../check/words.ts';
 import { judgesByAll } from '../rubric/rubric.ts';
 import { linearizableWithoutReads, linearizableWrites } from './linearizable-writes.ts';
 import { sumCounts } from './sum-counts.ts';

@@ -1,6 +1,6 @@
-import { pairOperations } from '../../history/operations.ts';
-import { linearizable } from '../../verdict/linearizable.ts';
-import type { Property } from '../../verdict/property.ts';
+import { pairOperations } from '../../formats/history/operations.ts';
+import { linearizable } from '../../check/properties/linearizable.ts';
+import type { Property } from '../../check/property.ts';
 
 export const linearizableWrites = 'linearizable-writes';
 export const promiseOfWrites = 'Writes, compare-and-sets and the reads at the end fit one order.';

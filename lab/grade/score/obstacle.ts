@@ -1,4 +1,4 @@
-import { failureLines } from '../../doctor/doctor.ts';
+import { failureLines } from '../../conformance/api/doctor.ts';
 import { finalOutcome, type JobOutcome, type SubmissionProgress } from '../work/job.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
 

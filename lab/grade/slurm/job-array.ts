@@ -2,7 +2,7 @@
 import { execFile, type ExecFileException } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { LabError } from '../../lab-error.ts';
+import { LabError } from '../../support/lab-error.ts';
 
 /** A controller that is started anew does not answer for a while. squeue waits some seconds too. */
 const attemptsMax = 5;

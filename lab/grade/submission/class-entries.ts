@@ -2,9 +2,9 @@
 import { existsSync } from 'node:fs';
 import { lstat, readdir, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { LabError, messageOf } from '../../lab-error.ts';
-import { printableName } from '../../printable-name.ts';
-import type { FolderEntry } from '../../read-folder.ts';
+import { LabError, messageOf } from '../../support/lab-error.ts';
+import { printableName } from '../../support/printable-name.ts';
+import type { FolderEntry } from '../../support/read-folder.ts';
 import { isArchive, isClutter, isManifest, stemOf } from './file-names.ts';
 import { uploadsAmong, type Upload } from './lms-names.ts';
 import { isGoFile, isRaftFile, readGoFile } from './raft-sources.ts';

@@ -2,8 +2,8 @@
 import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { usage } from '../../lab-error.ts';
-import { FolderError } from '../../read-folder.ts';
+import { usage } from '../../support/lab-error.ts';
+import { FolderError } from '../../support/read-folder.ts';
 import {
   entryAt,
   fileOf,

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { constants } from 'node:fs';
 import { open, readlink } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { FolderEntry } from '../../read-folder.ts';
+import type { FolderEntry } from '../../support/read-folder.ts';
 
 const digestLength = 16;
 

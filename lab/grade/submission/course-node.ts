@@ -1,7 +1,7 @@
 /** Makes a submission of a Raft for a course, which has no manifest. */
 import { hash } from 'node:crypto';
 import { basename, dirname, join } from 'node:path';
-import { readFolder, type FolderEntry } from '../../read-folder.ts';
+import { readFolder, type FolderEntry } from '../../support/read-folder.ts';
 import { contentDigest } from './content-digest.ts';
 import { intendedName } from './file-names.ts';
 import { hasTinyKvModule, type Candidate } from './find-node.ts';

@@ -1,6 +1,6 @@
 /** Finds and ranks the places in a folder that could hold the student's node. */
 import { basename, dirname, join } from 'node:path';
-import type { FolderEntry } from '../../read-folder.ts';
+import type { FolderEntry } from '../../support/read-folder.ts';
 import { intendedName, isArchive, isBackup, isClutter, isManifest, manifestName } from './file-names.ts';
 import {
   declaresRaft,

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { contentDigest } from './content-digest.ts';
-import { readFolder } from '../../read-folder.ts';
+import { readFolder } from '../../support/read-folder.ts';
 import { findSubmissions } from './find-submissions.ts';
 import { isLeftOut } from './read-submission.ts';
 import { submissionLimits, type Submission } from './submission.ts';

@@ -1,6 +1,6 @@
 import { join, relative, resolve } from 'node:path';
-import { usage } from '../../lab-error.ts';
-import { inParallel } from '../../links/in-parallel.ts';
+import { usage } from '../../support/lab-error.ts';
+import { inParallel } from '../../cluster/network/in-parallel.ts';
 import type { HandIn, PassedOver } from './class-entries.ts';
 import { layoutOf } from './class-layout.ts';
 import { looseKey } from './file-names.ts';

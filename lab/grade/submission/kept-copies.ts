@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { readdir, readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { replaceFile } from '../../replace-file.ts';
+import { replaceFile } from '../../support/replace-file.ts';
 
 /**
  * Says from which parcel or submission a copy is. It is written when the copy is whole and built, and whenever

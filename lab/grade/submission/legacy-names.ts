@@ -2,7 +2,7 @@
 import { isUtf8 } from 'node:buffer';
 import { mkdir, readdir, rename } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { FolderError } from '../../read-folder.ts';
+import { FolderError } from '../../support/read-folder.ts';
 
 interface Leaf {
   /** Relative to the archive's root, as bytes. */

@@ -4,7 +4,7 @@
  */
 import { readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import type { FolderEntry } from '../../read-folder.ts';
+import type { FolderEntry } from '../../support/read-folder.ts';
 import { intendedName } from './file-names.ts';
 
 export const raftName = 'raft.go';

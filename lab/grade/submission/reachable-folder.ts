@@ -10,7 +10,7 @@ import { delimiter, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { newOwnUser } from '../../cluster/process/own-user.ts';
 import { makeWorkFolder, ownTemporaryFolder } from '../../cluster/process/work-folder.ts';
-import { LabError, messageOf, usage } from '../../lab-error.ts';
+import { LabError, messageOf, usage } from '../../support/lab-error.ts';
 
 const run = promisify(execFile);
 const printClosed = 'for folder; do cd "$folder" 2>/dev/null || printf "%s\\n" "$folder"; done';

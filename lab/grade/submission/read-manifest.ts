@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { decodeText, TextError } from 'porcupine-ts';
-import { LocatedDocument, problemLines } from '../../plan/located-document.ts';
-import type { FolderEntry } from '../../read-folder.ts';
+import { LocatedDocument, problemLines } from '../../formats/plan/located-document.ts';
+import type { FolderEntry } from '../../support/read-folder.ts';
 import { manifestSchema, type Submission } from './submission.ts';
 
 /** Two lines are usual. */

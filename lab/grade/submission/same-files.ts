@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { readFolder } from '../../read-folder.ts';
+import { readFolder } from '../../support/read-folder.ts';
 import { contentDigest } from './content-digest.ts';
 import { isClutter } from './file-names.ts';
 import { submissionLimits } from './submission.ts';

@@ -1,7 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { readFolder } from '../../read-folder.ts';
+import { readFolder } from '../../support/read-folder.ts';
 import { contentDigest } from './content-digest.ts';
 import { submissionLimits } from './submission.ts';
 import { classFolder, manifest, raftGo, zipOf, type Files } from './testdata/class-folder.ts';

@@ -1,7 +1,7 @@
 /** Selects the node in a folder that was handed in, looking into its archives, and records what it left aside. */
 import { basename, dirname, join } from 'node:path';
-import { LabError, messageOf } from '../../lab-error.ts';
-import { FolderError, readFolder, type FolderEntry } from '../../read-folder.ts';
+import { LabError, messageOf } from '../../support/lab-error.ts';
+import { FolderError, readFolder, type FolderEntry } from '../../support/read-folder.ts';
 import { courseNode } from './course-node.ts';
 import { contentDigest } from './content-digest.ts';
 import { isLeftOut, manifestName, someNames } from './file-names.ts';

@@ -1,4 +1,4 @@
-import { usage } from '../../lab-error.ts';
+import { usage } from '../../support/lab-error.ts';
 
 /** One machine's part of a class: `2/8` is the second of eight. */
 export interface Share {

@@ -3,8 +3,8 @@ import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { chmod, copyFile, mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { makeFolder } from '../../make-folder.ts';
-import { FolderError, type FolderEntry } from '../../read-folder.ts';
+import { makeFolder } from '../../support/make-folder.ts';
+import { FolderError, type FolderEntry } from '../../support/read-folder.ts';
 import { contentDigest } from './content-digest.ts';
 import { submissionLimits } from './submission.ts';
 

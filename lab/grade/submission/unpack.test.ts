@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { readdir, rm, symlink, writeFile } from 'node:fs/promises';
 import { expect, test } from '@jest/globals';
-import { readFolder } from '../../read-folder.ts';
+import { readFolder } from '../../support/read-folder.ts';
 import { readClass } from './find-submissions.ts';
 import { submissionLimits } from './submission.ts';
 import { classFolder, raftGo, takenIn, zipOf } from './testdata/class-folder.ts';

@@ -1,6 +1,6 @@
 /** A rubric of three parts, and submissions whose outcomes a test chooses. */
-import { withoutDiskFaults } from '../../check-outcome.ts';
-import { drawPlan } from '../../plan/draw-plan.ts';
+import { withoutDiskFaults } from '../../support/check-outcome.ts';
+import { drawPlan } from '../../formats/plan/draw-plan.ts';
 import { attemptsMax, noEvidence, type CheckResult, type JobOutcome, type SubmissionProgress, type JobProgress } from '../work/job.ts';
 import type { Rubric } from '../rubric/rubric.ts';
 import { gradeOf, type Grade } from '../score/grade.ts';

@@ -1,5 +1,5 @@
-import { RunBuilder } from '../../verdict/testdata/run-builder.ts';
-import type { Run } from '../../verdict/facts/facts.ts';
+import { RunBuilder } from '../../check/testdata/run-builder.ts';
+import type { Run } from '../../check/facts/facts.ts';
 
 /** Writes on one key for two seconds and reads beside them, with the mistakes that a test wants. */
 export function smallRun(

@@ -1,12 +1,12 @@
 /** Asks a submission the rules of Raft, each of which is a check like the doctor's. */
-import { describeSkip } from '../../check-outcome.ts';
-import type { CaseResult, RuleAnswer } from '../../rules/ask-question.ts';
-import { NodeNotAskable } from '../../rules/learn-from.ts';
-import { askNode } from '../../rules/ask-node.ts';
-import { questions } from '../../rules/questions/questions.ts';
-import type { Question } from '../../rules/question.ts';
-import { renderConversation, renderNotAskable } from '../../rules/render-answers.ts';
-import { ruleInWords } from '../../verdict/rules/raft-rules.ts';
+import { describeSkip } from '../../support/check-outcome.ts';
+import type { CaseResult, RuleAnswer } from '../../conformance/runner/run-case.ts';
+import { NodeNotAskable } from '../../conformance/runner/learn-from.ts';
+import { askNode } from '../../conformance/runner/test-node.ts';
+import { questions } from '../../conformance/cases/all-cases.ts';
+import type { Question } from '../../conformance/harness/test-case.ts';
+import { renderConversation, renderNotAskable } from '../../conformance/report/render-results.ts';
+import { ruleInWords } from '../../check/invariants/catalogue.ts';
 import type { Widening } from './calibration.ts';
 import type { CheckResult, JobOutcome } from './job.ts';
 import { gradedClusterOptions, type NodeUnderTest } from './node-under-test.ts';

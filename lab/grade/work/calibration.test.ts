@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { contradictions } from '../../plan/read-plan.ts';
-import { RunBuilder } from '../../verdict/testdata/run-builder.ts';
+import { contradictions } from '../../formats/plan/read-plan.ts';
+import { RunBuilder } from '../../check/testdata/run-builder.ts';
 import { calibrationOf, calibrationPlan, widenedPlan, wideningFor } from './calibration.ts';
 
 const fast = { startMs: 1_500, silenceMs: 300, lagMs: 0 };

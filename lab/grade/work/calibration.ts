@@ -2,9 +2,9 @@
  * How slow this machine is, measured with the lab's own node, and by how much all time limits widen for it.
  */
 import * as z from 'zod';
-import { drawPlan } from '../../plan/draw-plan.ts';
-import type { Plan } from '../../plan/plan.ts';
-import type { Facts } from '../../verdict/facts/facts.ts';
+import { drawPlan } from '../../formats/plan/draw-plan.ts';
+import type { Plan } from '../../formats/plan/plan.ts';
+import type { Facts } from '../../check/facts/facts.ts';
 
 export const calibrationSchema = z.strictObject({
   /** From the beginning until every node was up. */

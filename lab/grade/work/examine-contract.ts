@@ -12,7 +12,7 @@ import {
   jsonObjectOf,
   renderFinding,
   type CheckFinding,
-} from '../../doctor/doctor.ts';
+} from '../../conformance/api/doctor.ts';
 import { labsFault, type CheckResult, type JobOutcome } from './job.ts';
 import { gradedClusterOptions, type NodeUnderTest } from './node-under-test.ts';
 import { despiteOverload, overloadWords, startLoadMeter, type Load, type TimedAttempt } from './overload.ts';

@@ -1,8 +1,8 @@
 /** The smallest thing that is graded: kept in the journal, and not done again once it is decided. */
 import * as z from 'zod';
-import { failureSchema } from '../../doctor/doctor.ts';
-import type { Plan } from '../../plan/plan.ts';
-import { smallTestInfo } from '../../report/run-info.ts';
+import { failureSchema } from '../../conformance/api/doctor.ts';
+import type { Plan } from '../../formats/plan/plan.ts';
+import { smallTestInfo } from '../../results/report/run-info.ts';
 
 export type Job =
   /** Copies the submission and builds it. */

@@ -4,7 +4,7 @@ import { link, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { notStored, usage } from '../../lab-error.ts';
+import { notStored, usage } from '../../support/lab-error.ts';
 import { readSignedLines } from './signed-lines.ts';
 
 const keyBytes = 32;

@@ -1,6 +1,6 @@
 /** The two kinds of lines in a journal: the class that is graded, and a job that is done. */
 import * as z from 'zod';
-import type { Failure } from '../../doctor/doctor.ts';
+import type { Failure } from '../../conformance/api/doctor.ts';
 import { outcomeSchema } from './job.ts';
 import { rubricSchema } from '../rubric/rubric.ts';
 import { submissionRecordSchema } from '../submission/submission.ts';

@@ -3,9 +3,9 @@
  * lab's own node.
  */
 import { join } from 'node:path';
-import type { Skip } from '../../check-outcome.ts';
-import { LabError } from '../../lab-error.ts';
-import { moduleBeside } from '../../module-beside.ts';
+import type { Skip } from '../../support/check-outcome.ts';
+import { LabError } from '../../support/lab-error.ts';
+import { moduleBeside } from '../../support/module-beside.ts';
 import { wideningFor, type Widening } from './calibration.ts';
 import { probeMachine } from './probe-disks.ts';
 import type { ClusterWish, TaskFolders, Task } from './task.ts';

@@ -3,10 +3,10 @@
  * submission, and the process ends when the lab is gone.
  */
 import { rm } from 'node:fs/promises';
-import { LabError, messageOf } from '../../lab-error.ts';
-import { fillRunDirectory } from '../../stored-run/run-directory.ts';
-import { runInto } from '../../stored-run/stored-run.ts';
-import { judge } from '../../verdict/verdict.ts';
+import { LabError, messageOf } from '../../support/lab-error.ts';
+import { fillRunDirectory } from '../../results/run-store/run-directory.ts';
+import { runInto } from '../../results/run-store/stored-run.ts';
+import { judge } from '../../check/verdict.ts';
 import { askRules } from './ask-rules.ts';
 import { ensureHome } from './build-environment.ts';
 import { examineContract } from './examine-contract.ts';

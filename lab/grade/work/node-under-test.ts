@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { chooseCluster, type ChosenCluster, type NodeChoice } from '../../cluster/choose-cluster.ts';
 import { courseProgram } from '../../course/lay-course.ts';
-import type { LoneNode } from '../../rules/lone-nodes.ts';
+import type { LoneNode } from '../../conformance/runner/lone-nodes.ts';
 import type { SubmissionRecord, Manifest } from '../submission/submission.ts';
 import type { Widening } from './calibration.ts';
 import type { ClusterWish } from './task.ts';

@@ -1,7 +1,7 @@
 /** An overloaded machine costs no points. The nodes are simulated, and so are the waits for a processor. */
 import { describe, expect, test } from '@jest/globals';
 import { NodeStartError, type Cluster } from '../../cluster/cluster.ts';
-import { FaultyCluster, type Fault } from '../../doctor/testdata/faulty-cluster.ts';
+import { FaultyCluster, type Fault } from '../../conformance/api/testdata/faulty-cluster.ts';
 import { itemStanding } from '../score/item-standing.ts';
 import { examined, progress } from '../testdata/small-class.ts';
 import { askRules } from './ask-rules.ts';

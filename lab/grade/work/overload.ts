@@ -1,7 +1,7 @@
 /** Tells whether the machine may be the reason that a step of a job ran out of time. */
 import type { Cluster } from '../../cluster/cluster.ts';
 import { processorWaitMs } from '../../cluster/process/proc.ts';
-import { busyFactorMax } from '../../fair-limit.ts';
+import { busyFactorMax } from '../../support/fair-limit.ts';
 import { watchLoopLag } from '../../run/loop-lag.ts';
 
 /** What the machine took from an interval of `ms`. */

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { makeFolder } from '../../make-folder.ts';
+import { makeFolder } from '../../support/make-folder.ts';
 import { buildLimits, type BuildEnd } from '../../cluster/build-watch.ts';
 import { whyGoFailed } from '../../course/go-environment.ts';
 import { layCourse } from '../../course/lay-course.ts';
@@ -10,7 +10,7 @@ import { limitedCommand, whyNotStarted } from '../submission/limited-command.ts'
 import { programOnPath } from '../submission/reachable-folder.ts';
 import { noEvidence, failedOutcome, labsFault, type JobOutcome } from './job.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
-import { LabError } from '../../lab-error.ts';
+import { LabError } from '../../support/lab-error.ts';
 import { clusterOf, goImage, imageOf, nodeUnderTest } from './node-under-test.ts';
 import { whyEngineFailed, whyNoSpace, whyNotInstalled, whyToolIsMissing } from './build-environment.ts';
 import { despiteOverload, overloadWords, startLoadMeter } from './overload.ts';

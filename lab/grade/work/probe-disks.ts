@@ -1,9 +1,9 @@
 /** Finds out whether this machine can inject power cuts and disk faults. Being root is not enough: in a container, root often cannot mount. */
-import { withoutDiskFaults, type Skip } from '../../check-outcome.ts';
-import { LabError } from '../../lab-error.ts';
-import { IdleClusters } from '../../rules/idle-clusters.ts';
-import { LoneNodes, type LoneNode } from '../../rules/lone-nodes.ts';
-import { usualSettings } from '../../rules/scene-settings.ts';
+import { withoutDiskFaults, type Skip } from '../../support/check-outcome.ts';
+import { LabError } from '../../support/lab-error.ts';
+import { IdleClusters } from '../../conformance/runner/idle-clusters.ts';
+import { LoneNodes, type LoneNode } from '../../conformance/runner/lone-nodes.ts';
+import { usualSettings } from '../../conformance/harness/settings.ts';
 import { gradedNode } from './node-under-test.ts';
 import type { ClusterWish } from './task.ts';
 

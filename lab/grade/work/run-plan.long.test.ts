@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { CreateCluster } from '../../cluster/cluster.ts';
-import { LabError } from '../../lab-error.ts';
+import { LabError } from '../../support/lab-error.ts';
 import { defaultRubric, readRubric } from '../rubric/read-rubric.ts';
 import { submission } from '../testdata/small-class.ts';
 import { wideningFor } from './calibration.ts';

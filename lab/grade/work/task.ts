@@ -1,7 +1,7 @@
 /** A task of grading and its answer: plain data, which may travel to another machine. */
 import { join } from 'node:path';
 import type { ClusterKind } from '../../cluster/cluster.ts';
-import type { Plan } from '../../plan/plan.ts';
+import type { Plan } from '../../formats/plan/plan.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
 import type { Calibration, Widening } from './calibration.ts';
 import type { JobOutcome } from './job.ts';

@@ -5,10 +5,10 @@
 import { copyFile, readFile, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import * as z from 'zod';
-import { formerSections } from '../../former-names.ts';
-import { notStored, usage } from '../../lab-error.ts';
-import { parseJson } from '../../parse-json.ts';
-import { replaceFile } from '../../replace-file.ts';
+import { formerSections } from '../../support/former-names.ts';
+import { notStored, usage } from '../../support/lab-error.ts';
+import { parseJson } from '../../support/parse-json.ts';
+import { replaceFile } from '../../support/replace-file.ts';
 import { calibrationSchema, wideningFor } from './calibration.ts';
 import type { JobOutcome } from './job.ts';
 import { contentOf, jobLineSchema, type JobLine } from './journal-lines.ts';

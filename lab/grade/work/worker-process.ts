@@ -1,8 +1,8 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { busyFactorMax } from '../../fair-limit.ts';
-import { messageOf } from '../../lab-error.ts';
+import { busyFactorMax } from '../../support/fair-limit.ts';
+import { messageOf } from '../../support/lab-error.ts';
 import { keyVariable } from './journal-key.ts';
 import type { WorkerAnswer, Order } from './task.ts';
 

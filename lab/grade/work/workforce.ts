@@ -1,5 +1,5 @@
 /** The port behind which tasks are done: by this machine (`machine.ts`), or by others behind a queue. */
-import type { Skip } from '../../check-outcome.ts';
+import type { Skip } from '../../support/check-outcome.ts';
 import type { ClusterWish, WorkerAnswer, TaskFolders, Task } from './task.ts';
 
 export interface Workforce extends AsyncDisposable {

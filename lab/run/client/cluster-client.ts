@@ -4,9 +4,13 @@ import {
   type Endpoint,
   type EndpointAnswer,
   type EndpointRequest,
-} from '../../systems/endpoint.ts';
-import { membershipAnswerSchema, type Membership, type MembershipAnswer } from '../../history/history.ts';
-import { parseJson } from '../../parse-json.ts';
+} from '../../cluster/adapters/endpoint.ts';
+import {
+  membershipAnswerSchema,
+  type Membership,
+  type MembershipAnswer,
+} from '../../formats/history/history.ts';
+import { parseJson } from '../../support/parse-json.ts';
 import { outcomeOfError, outcomeOfProblem } from './outcome.ts';
 
 /** `fail`: it did not happen and never will. `info`: it may have, or may yet. */

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { RegisterRequest } from '@raft-lab/workloads';
-import { EndpointError } from '../../systems/endpoint.ts';
+import { EndpointError } from '../../cluster/adapters/endpoint.ts';
 import { outcomeOfAnswer, outcomeOfError } from './outcome.ts';
 
 const read: RegisterRequest = { f: 'read', key: 'x' };

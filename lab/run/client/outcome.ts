@@ -4,9 +4,9 @@
  */
 import type { RegisterRequest } from '@raft-lab/workloads';
 import * as z from 'zod';
-import type { EndpointAnswer, EndpointError } from '../../systems/endpoint.ts';
-import { parseJson } from '../../parse-json.ts';
-import { isProblemType, statusOfProblem } from '../../systems/problem-types.ts';
+import type { EndpointAnswer, EndpointError } from '../../cluster/adapters/endpoint.ts';
+import { parseJson } from '../../support/parse-json.ts';
+import { isProblemType, statusOfProblem } from '../../cluster/adapters/problem-types.ts';
 
 export type Outcome =
   /** The operation happened, with this answer. */

@@ -5,7 +5,7 @@ import {
   type Endpoint,
   type EndpointAnswer,
   type EndpointRequest,
-} from '../../systems/endpoint.ts';
+} from '../../cluster/adapters/endpoint.ts';
 import { registerClient, type Approach } from './register-client.ts';
 
 type Scripted = EndpointAnswer | EndpointError;

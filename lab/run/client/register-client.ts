@@ -1,8 +1,8 @@
 /** One operation on a register, from its first attempt to its outcome. */
 import type { RegisterRequest } from '@raft-lab/workloads';
-import { EndpointError, type Endpoint, type EndpointRequest } from '../../systems/endpoint.ts';
-import type { Attempt } from '../../history/history.ts';
-import type { NodeId } from '../../links/links.ts';
+import { EndpointError, type Endpoint, type EndpointRequest } from '../../cluster/adapters/endpoint.ts';
+import type { Attempt } from '../../formats/history/history.ts';
+import type { NodeId } from '../../cluster/network/links.ts';
 import { outcomeOfAnswer, outcomeOfError, type Outcome } from './outcome.ts';
 
 /** The nodes that an operation asks, and its limits. */

@@ -1,5 +1,5 @@
 /** Many runs in virtual time, and their common result. */
-import type { ExitCode } from '../../verdict/verdict.ts';
+import type { ExitCode } from '../../check/verdict.ts';
 import { addCounts, counterNames, zeroCounts, type CounterName } from '../counters.ts';
 import type { SeedSummary } from './seed-summary.ts';
 import { inSeeds, Workers, type ManyRuns } from './workers.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { contradictions } from '../../plan/read-plan.ts';
+import { contradictions } from '../../formats/plan/read-plan.ts';
 import { mineScenes } from './mine.ts';
 
 test('a scene has the faults that are needed, and no other', async () => {

@@ -5,9 +5,9 @@
  * left out that is not needed for it.
  */
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
-import { cards } from '../../plan/cards.ts';
-import { drawPlan, movedTo, scheduleOf } from '../../plan/draw-plan.ts';
-import { faultKinds, stepNamed, targetsOf, type Plan, type Step } from '../../plan/plan.ts';
+import { cards } from '../../formats/plan/cards.ts';
+import { drawPlan, movedTo, scheduleOf } from '../../formats/plan/draw-plan.ts';
+import { faultKinds, stepNamed, targetsOf, type Plan, type Step } from '../../formats/plan/plan.ts';
 import { drawSimRun } from '../sim-plan.ts';
 import type { FirstFinding } from '../sim-run.ts';
 import { hasFailed, inSeeds, Workers, type ManyRuns, type RunOrder } from './workers.ts';

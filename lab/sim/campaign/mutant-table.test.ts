@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { mutants, type NamedMutant } from '../../mutants.ts';
+import { mutants, type NamedMutant } from '../../support/mutants.ts';
 import { outOfReach } from './out-of-reach.ts';
 import { mutantTable } from './mutant-table.ts';
 

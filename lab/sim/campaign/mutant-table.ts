@@ -1,5 +1,5 @@
 /** The page of mutants: which are caught, and how soon. */
-import type { NamedMutant } from '../../mutants.ts';
+import type { NamedMutant } from '../../support/mutants.ts';
 import { markdownPage, markdownTable, type Block } from './markdown-table.ts';
 import type { MutantBank } from './mutant-bank.ts';
 import { outOfReach } from './out-of-reach.ts';

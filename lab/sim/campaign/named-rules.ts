@@ -2,9 +2,9 @@
  * Which rule the lab names for each mutant, when it fails a run of the default plans as a black box: from the
  * node's own lines, and without them.
  */
-import { mutants, type NamedMutant } from '../../mutants.ts';
-import type { Cause } from '../../verdict/cause/cause.ts';
-import { raftRules } from '../../verdict/rules/raft-rules.ts';
+import { mutants, type NamedMutant } from '../../support/mutants.ts';
+import type { Cause } from '../../check/diagnosis/cause.ts';
+import { raftRules } from '../../check/invariants/catalogue.ts';
 import { markdownTable, type Block } from './markdown-table.ts';
 import { unseenBy } from './out-of-reach.ts';
 import type { SeedSummary } from './seed-summary.ts';

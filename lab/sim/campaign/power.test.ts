@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { mutants, type NamedMutant } from '../../mutants.ts';
-import { measuredPower } from '../../verdict/remarks/worth.ts';
+import { mutants, type NamedMutant } from '../../support/mutants.ts';
+import { measuredPower } from '../../check/notes/worth.ts';
 import { unseenBy } from './out-of-reach.ts';
 import { powerFigures, powerTable, type Power, type PowerRun } from './power.ts';
 

@@ -2,8 +2,8 @@
  * The power of a default run: which mutants it catches when each is a black box, judged by clients' answers
  * and statuses. The reference runs beside them, and must never be caught.
  */
-import type { NamedMutant } from '../../mutants.ts';
-import { chanceWithin } from '../../verdict/remarks/chance.ts';
+import type { NamedMutant } from '../../support/mutants.ts';
+import { chanceWithin } from '../../check/notes/chance.ts';
 import type { FirstFinding } from '../sim-run.ts';
 import { markdownPage, markdownTable } from './markdown-table.ts';
 import { unseenBy } from './out-of-reach.ts';

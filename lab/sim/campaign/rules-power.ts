@@ -1,10 +1,15 @@
 /** Which mutants the rules find when each of them is asked all, in virtual time. */
-import type { NamedMutant } from '../../mutants.ts';
-import { cards } from '../../plan/cards.ts';
-import { brokenAnswers } from '../../rules/answers.ts';
-import { questions } from '../../rules/questions/questions.ts';
-import { reportsInMarkdown } from '../../rules/reports.ts';
-import { raftRuleNames, raftRules, ruleInWords, type RaftRuleName } from '../../verdict/rules/raft-rules.ts';
+import type { NamedMutant } from '../../support/mutants.ts';
+import { cards } from '../../formats/plan/cards.ts';
+import { brokenAnswers } from '../../conformance/runner/suite-result.ts';
+import { questions } from '../../conformance/cases/all-cases.ts';
+import { reportsInMarkdown } from '../../conformance/report/bug-reports.ts';
+import {
+  raftRuleNames,
+  raftRules,
+  ruleInWords,
+  type RaftRuleName,
+} from '../../check/invariants/catalogue.ts';
 import { askInVirtualTime } from '../rules.ts';
 import { markdownPage, markdownTable, type Block } from './markdown-table.ts';
 import { unseenBy } from './out-of-reach.ts';

@@ -1,8 +1,8 @@
 /** The summary of one run that a campaign keeps. */
-import { hintFrom } from '../../verdict/cause/cause.ts';
-import type { Law } from '../../verdict/law.ts';
+import { hintFrom } from '../../check/diagnosis/cause.ts';
+import type { Law } from '../../check/invariants/law.ts';
 import { assertions } from '@raft-lab/node/core/assert.ts';
-import { mutantNamed } from '../../mutants.ts';
+import { mutantNamed } from '../../support/mutants.ts';
 import type { SimRunOptions } from '../sim-plan.ts';
 import { simulate } from '../sim-run.ts';
 import type { WorldEvent } from '../world/world-event.ts';

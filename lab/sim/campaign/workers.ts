@@ -1,9 +1,9 @@
 /** Runs seeds in worker threads, one at a time in each. */
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
-import { LabError } from '../../lab-error.ts';
-import { moduleBeside } from '../../module-beside.ts';
-import { mutantNamed, mutants, type NamedMutant } from '../../mutants.ts';
+import { LabError } from '../../support/lab-error.ts';
+import { moduleBeside } from '../../support/module-beside.ts';
+import { mutantNamed, mutants, type NamedMutant } from '../../support/mutants.ts';
 import type { SimRunOptions } from '../sim-plan.ts';
 import type { SeedSummary, SeedTask } from './seed-summary.ts';
 

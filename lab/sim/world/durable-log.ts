@@ -5,7 +5,7 @@
 import type { HardState, Position } from '@raft-lab/node/core/entry.ts';
 import { readRecords, type LogRecord } from '@raft-lab/node/storage/records.ts';
 import { StorageError } from '@raft-lab/node/storage/storage.ts';
-import { TermLog } from '../../verdict/rules/term-log.ts';
+import { TermLog } from '../../check/invariants/term-log.ts';
 import { SimDirectory, SimFile } from './sim-files.ts';
 
 export class DurableLog {

@@ -10,11 +10,11 @@ import type { RaftOptions, RecoveredState, Timing } from '@raft-lab/node/core/st
 import type { RaftStatus } from '@raft-lab/node/core/status.ts';
 import type { Composition } from '@raft-lab/node/runtime/composition.ts';
 import type { Core, StateMachine } from '@raft-lab/node/runtime/driver.ts';
-import type { NodeId } from '../../links/links.ts';
-import { judgeApplying } from '../../verdict/rules/judge-commits.ts';
-import { TurnJudge } from '../laws/turns/turn-judge.ts';
-import { termOf } from '../laws/turns/turn.ts';
-import { ShadowLog } from '../laws/shadow-log.ts';
+import type { NodeId } from '../../cluster/network/links.ts';
+import { judgeApplying } from '../../check/invariants/judge-commits.ts';
+import { TurnJudge } from '../invariants/turns/turn-judge.ts';
+import { termOf } from '../invariants/turns/turn.ts';
+import { ShadowLog } from '../invariants/shadow-log.ts';
 import { nsPerMs } from './virtual-time.ts';
 import type { World } from './world.ts';
 

@@ -6,11 +6,11 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { Registers } from '@raft-lab/node/registers/registers.ts';
 import type { NodeExit } from '../../cluster/cluster.ts';
-import type { EndpointAnswer, EndpointRequest } from '../../systems/endpoint.ts';
-import type { CutKind, Flow, LinkRule } from '../../links/links.ts';
+import type { EndpointAnswer, EndpointRequest } from '../../cluster/adapters/endpoint.ts';
+import type { CutKind, Flow, LinkRule } from '../../cluster/network/links.ts';
 import { drawConditions, type Conditions } from './conditions.ts';
 import { SimCluster } from './sim-cluster.ts';
-import { mutantNamed } from '../../mutants.ts';
+import { mutantNamed } from '../../support/mutants.ts';
 
 const cutKinds: readonly CutKind[] = ['close', 'black-hole', 'hold'];
 /** Virtual time costs nothing, so wait long: an event that has not come by then will not. */

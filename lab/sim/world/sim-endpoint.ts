@@ -7,7 +7,7 @@ import {
   type EndpointAnswer,
   type EndpointErrorCode,
   type EndpointRequest,
-} from '../../systems/endpoint.ts';
+} from '../../cluster/adapters/endpoint.ts';
 import { share } from './conditions.ts';
 import type { Parcel } from './sim-flow.ts';
 import type { SimLinks } from './sim-links.ts';

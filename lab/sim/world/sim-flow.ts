@@ -3,7 +3,7 @@
  * unless somebody lets them overtake.
  */
 import type { Random } from '@raft-lab/workloads';
-import type { LinkEffect } from '../../links/links.ts';
+import type { LinkEffect } from '../../cluster/network/links.ts';
 import { nsPerMs, type VirtualTime } from './virtual-time.ts';
 
 /** `refused`: there is no connection, and the sender knows it. */

@@ -1,7 +1,7 @@
 /** The links of a simulated cluster: one flow for each direction between any two ends. */
 import { forkSeed, seededRandom } from '@raft-lab/workloads';
-import { LabError } from '../../lab-error.ts';
-import type { LinkEnd, LinkRule, Links } from '../../links/links.ts';
+import { LabError } from '../../support/lab-error.ts';
+import type { LinkEnd, LinkRule, Links } from '../../cluster/network/links.ts';
 import { SimFlow } from './sim-flow.ts';
 import type { Surroundings } from './surroundings.ts';
 

@@ -7,8 +7,8 @@ import type { Message } from '@raft-lab/node/core/messages.ts';
 import type { RecoveredState } from '@raft-lab/node/core/state.ts';
 import type { RaftStatus } from '@raft-lab/node/core/status.ts';
 import type { TraceLine } from '@raft-lab/node/runtime/trace.ts';
-import type { Flow, NodeId } from '../../links/links.ts';
-import type { Law } from '../../verdict/law.ts';
+import type { Flow, NodeId } from '../../cluster/network/links.ts';
+import type { Law } from '../../check/invariants/law.ts';
 
 /**
  * Why a message does not arrive: the network drops it, its link is cut, or its receiver does not run or was

@@ -9,7 +9,7 @@ import { dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { promisify } from 'node:util';
 import type Docker from 'dockerode';
-import { LabError, messageOf } from '../../../lab-error.ts';
+import { LabError, messageOf } from '../../../support/lab-error.ts';
 import { followImage } from './image-stream.ts';
 import { hasImage, pullImage, type ShowLine } from './pull-image.ts';
 

@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import { LabError, messageOf } from '../../../lab-error.ts';
+import { LabError, messageOf } from '../../../support/lab-error.ts';
 import { followImage } from './image-stream.ts';
 
 export interface Build {

@@ -2,7 +2,7 @@
  * Prepares every image of a run in containers, so that later runs need neither a registry nor Go:
  * `node --conditions=raft-lab:source lab/cluster/docker/images/main.ts`
  */
-import { LabError } from '../../../lab-error.ts';
+import { LabError } from '../../../support/lab-error.ts';
 import { requireEngine } from '../engine.ts';
 import { prepareNodeImage } from './lab-images.ts';
 import { prepareProxyImage } from './proxy-image.ts';

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { LabError } from '../../../lab-error.ts';
+import { LabError } from '../../../support/lab-error.ts';
 import { chooseProxyImage, type ProxySources } from './proxy-image.ts';
 
 let checkout: string;

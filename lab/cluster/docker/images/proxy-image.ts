@@ -8,7 +8,7 @@ import { readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type Docker from 'dockerode';
-import { messageOf } from '../../../lab-error.ts';
+import { messageOf } from '../../../support/lab-error.ts';
 import { bundle } from '../../bundle.ts';
 import type { ProxyInfo } from '../../cluster.ts';
 import { reaperImage } from '../labels.ts';
@@ -129,7 +129,7 @@ export function proxySources(engine: Docker, progress: ShowLine): ProxySources {
       const workspace = checkout();
       const folder = '.cache/links-proxy';
       const sources = join(workspace, 'lab');
-      await bundle({ main: join(sources, 'links/built-in/main.ts') }, sources, join(workspace, folder));
+      await bundle({ main: join(sources, 'cluster/proxy/main.ts') }, sources, join(workspace, folder));
       const dockerfile = 'docker/offline/links.Dockerfile';
       const image = { repository: 'raft-lab/links', workspace, dockerfile, files: [`${folder}/main.cjs`] };
       return prepareCheckoutImage(engine, image, progress);

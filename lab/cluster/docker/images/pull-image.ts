@@ -1,7 +1,7 @@
 import type Docker from 'dockerode';
 import { engineStatus } from '../engine.ts';
 import { followImage } from './image-stream.ts';
-import { LabError, messageOf } from '../../../lab-error.ts';
+import { LabError, messageOf } from '../../../support/lab-error.ts';
 
 /** Shows the user a line while images are prepared. */
 export type ShowLine = (line: string) => void;

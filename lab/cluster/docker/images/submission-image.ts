@@ -2,7 +2,7 @@
 import { lstat, readdir, rm } from 'node:fs/promises';
 import { join, normalize, relative } from 'node:path';
 import type Docker from 'dockerode';
-import { messageOf } from '../../../lab-error.ts';
+import { messageOf } from '../../../support/lab-error.ts';
 import { BuildWatch, type BuildEnd, type BuildLimits } from '../../build-watch.ts';
 import type { DiskUse } from '../../process/disk-bytes.ts';
 import { requireEngine } from '../engine.ts';

@@ -1,7 +1,7 @@
 /** For tests that need a container engine. Without one they are skipped, and say so aloud. */
 import { describe } from '@jest/globals';
 import type Docker from 'dockerode';
-import { LabError } from '../../../lab-error.ts';
+import { LabError } from '../../../support/lab-error.ts';
 import { requireEngine } from '../engine.ts';
 import { prepareCheckoutImage } from '../images/lab-images.ts';
 import { prepareProxyImage } from '../images/proxy-image.ts';

@@ -39,7 +39,7 @@ func (o *applyOrder) admits(index, applied int, isStrict bool) bool {
 	return index == applied+1
 }
 
-// printWarning prints the line that lab/verdict/remarks/apply-order.ts reads.
+// printWarning prints the line that lab/check/notes/apply-order.ts reads.
 func printWarning(problem string) { fmt.Printf("warning: %s\n", problem) }
 
 // exitWith ends the node in the words of Go's runtime, which the lab quotes in its verdict.

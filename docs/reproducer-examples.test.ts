@@ -1,0 +1,39 @@
+/** The small tests on the page show their mistake, and a right node passes them. */
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { mutantNamed } from '../lab/support/mutants.ts';
+import { loneSimulatedNode } from '../lab/sim/rules.ts';
+import { readSmallTest } from '../lab/conformance/reproducer/reproducer.ts';
+import { SmallTestRunner } from '../lab/conformance/steps/runner.ts';
+import { supplyFor } from '../lab/conformance/steps/lesson.ts';
+
+let folder: string;
+beforeAll(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'raft-lab-examples-'));
+});
+afterAll(() => rm(folder, { recursive: true }));
+
+test('the small tests in the examples of issues', async () => {
+  const page = await readFile(join(import.meta.dirname, 'reproducer-examples.md'), 'utf8');
+  const files = [...page.replaceAll(/^> ?/gm, '').matchAll(/^```json\n(.*?)^```/gms)].map(([, text]) => text);
+  const found: string[] = [];
+  for (const text of files) {
+    const file = join(folder, 'small.json');
+    await writeFile(file, text ?? '');
+    const small = await readSmallTest(file);
+    for (const mutant of ['always-truncates', 'stale-reads', 'never-truncates', undefined]) {
+      const node = { seed: 1, mutant: mutant === undefined ? undefined : mutantNamed(mutant) };
+      await using runner = new SmallTestRunner({ open: loneSimulatedNode(node) }, supplyFor(small.steps));
+      const play = await runner.play(small);
+      if (play.outcome !== 'kept')
+        found.push(`${mutant}: ${'mistake' in play ? play.mistake : play.outcome}`);
+    }
+  }
+  expect(found).toEqual([
+    'always-truncates: log-matching',
+    'stale-reads: answers',
+    'never-truncates: log-matching',
+  ]);
+});

@@ -1,0 +1,176 @@
+/**
+ * Detects nodes that communicate without the lab's links, for example because they dial addresses that their peers
+ * advertise. Network faults then have no effect, so the run can neither accuse the nodes of ignoring a partition nor claim
+ * to have tested one. The proof is always a node that knows something which the links cannot have carried to it.
+ */
+import type { NodeId } from '../formats/history/history.ts';
+import { valueToWrite, type Operation } from '../formats/history/operations.ts';
+import { peerBytesSent } from './properties/budget.ts';
+import { lastLineOf, nodeOf, nodesAsked } from './describe-operation.ts';
+import type { Facts } from './facts/facts.ts';
+import type { Poll } from './facts/polls.ts';
+import { mayTell, reached, reachesOf, type Reach } from './facts/reach.ts';
+import { skippedProperty, type Evidence, type PropertyResult, type UnjudgedProperty } from './property.ts';
+import { listed, seconds } from './words.ts';
+
+export const bypassed = {
+  reason: 'the nodes bypass the links of the lab, so network faults had no effect',
+  remedy:
+    'Make the nodes dial only the addresses that the lab gives them (RAFT_PEERS, or the peers of an adapter), not addresses that they advertise or discover, and let them share no files.',
+};
+
+/** Properties that assume that the links carry all traffic between the nodes. */
+const needingLinks = [
+  'quorum',
+  'messages',
+  'available',
+  'membership',
+  'every-voter-counts',
+  'budget',
+  'coverage',
+];
+
+type Result = PropertyResult | UnjudgedProperty;
+
+/** Reports the bypass as a failure of the set-up, and skips the properties that depend on the links. */
+export function withBypass(bypass: Evidence, results: readonly Result[]): readonly Result[] {
+  return results.map((result): Result => {
+    const { name } = result;
+    if (needingLinks.includes(name)) return skippedProperty(name, bypassed, 'not-checked');
+    if (name !== 'lab') return result;
+    const others = 'verdict' in result && result.verdict === 'fail' ? result.evidence : [];
+    return { name, verdict: 'fail', concern: 'lab', evidence: [bypass, ...others] };
+  });
+}
+
+export function findBypass(facts: Facts): Evidence | undefined {
+  const flows = valueFlows(facts.operations);
+  // Nodes that others added run without the lab's knowledge, and may relay around a partition.
+  const reaches = facts.plan.othersChangeVoters === true ? [] : reachesOf(facts, []);
+  const partitions = reaches.filter(({ cuts }) => cuts.size > 0);
+  const proof =
+    withoutBytes(facts, flows) ?? valueAcrossCut(partitions, flows) ?? commitAcrossCut(partitions, facts);
+  return (
+    proof && {
+      ...proof,
+      summary: `The nodes bypass the links of the lab: ${proof.summary}. ${bypassed.remedy}`,
+    }
+  );
+}
+
+/** A read of a value that only one write can have told the cluster. */
+interface ValueFlow {
+  readonly write: Operation;
+  /** Every node that the write was sent to. */
+  readonly sources: readonly NodeId[];
+  readonly read: Operation;
+}
+
+/** The reads that were answered by a node to which the write was never sent. */
+function valueFlows(operations: readonly Operation[]): ValueFlow[] {
+  const writes = Map.groupBy(operations, valueToWrite);
+  // A compare-and-set also tells a node the value that it expects.
+  const comparisons = Map.groupBy(operations, ({ invoke }) =>
+    invoke.type === 'invoke' && invoke.f === 'cas' ? invoke.value.from : undefined,
+  );
+  return operations.flatMap((read) => {
+    const { completion } = read;
+    if (completion?.type !== 'ok' || completion.f !== 'read' || completion.value === null) return [];
+    const [write, other] = writes.get(completion.value) ?? [];
+    if (write?.completion === undefined || other !== undefined || write.startNs > read.endNs) return [];
+    if ((comparisons.get(completion.value)?.[0]?.startNs ?? Infinity) < read.endNs) return [];
+    const sources = [...new Set([...nodesAsked(write).map(({ node }) => node), nodeOf(write)])];
+    return sources.includes(completion.node) ? [] : [{ write, sources, read }];
+  });
+}
+
+function flowEvidence({ write, sources, read }: ValueFlow, although: string): Evidence {
+  return {
+    summary: `at ${seconds(read.endNs)} ${nodeOf(read)} returned a value that was written only to ${listed(sources)}, although ${although}`,
+    events: [write.invoke.index, lastLineOf(read)],
+  };
+}
+
+/** Another node learned something from a node that never sent a byte through a link. */
+function withoutBytes(facts: Facts, flows: readonly ValueFlow[]): Evidence | undefined {
+  const sent = peerBytesSent(facts);
+  if (sent === undefined) return undefined;
+  const isSilent = (node: NodeId): boolean => sent.bytes.get(node) === 0;
+  // Bytes are counted some time before their line is written: after the previous count, or after the run has stopped.
+  const countedAfter =
+    facts.history.findLast(
+      ({ f, value, index }) => index < sent.index && (f === 'usage' || (f === 'phase' && value === 'stop')),
+    )?.index ?? 0;
+  const flow = flows.find(({ sources, read }) => sources.every(isSilent) && lastLineOf(read) < countedAfter);
+  if (flow !== undefined) return flowEvidence(flow, `no byte from ${listed(flow.sources)} passed a link`);
+  const leaderships = new Set(
+    facts.polls
+      .filter(({ status }) => status.role === 'leader')
+      .map(({ node, status }) => `${node} ${status.term}`),
+  );
+  const follower = facts.polls.find(
+    ({ node, index, status: { leader, term } }) =>
+      leader !== null &&
+      leader !== node &&
+      isSilent(leader) &&
+      leaderships.has(`${leader} ${term}`) &&
+      index < countedAfter,
+  );
+  if (follower === undefined) return undefined;
+  const { node, answeredNs, index, status } = follower;
+  return {
+    summary: `at ${seconds(answeredNs)} ${node} knew that ${status.leader} leads term ${status.term}, although no byte from ${status.leader} passed a link`,
+    events: [index, sent.index],
+  };
+}
+
+function isReachable(partition: Reach, from: readonly NodeId[], to: NodeId): boolean {
+  return reached(partition, from, (one, other) => mayTell(partition, one, other)).has(to);
+}
+
+/** A value was written on one side of a partition, and read on the other before it was healed. */
+function valueAcrossCut(partitions: readonly Reach[], flows: readonly ValueFlow[]): Evidence | undefined {
+  const byStart = flows.toSorted((a, b) => a.write.startNs - b.write.startNs);
+  let at = 0;
+  for (const flow of byStart) {
+    const { write, sources, read } = flow;
+    while ((partitions[at]?.toNs ?? Infinity) <= write.startNs) at += 1;
+    const partition = partitions[at];
+    if (partition === undefined) break;
+    const isWithin = partition.fromNs < write.startNs && read.endNs < partition.toNs;
+    if (isWithin && !isReachable(partition, sources, nodeOf(read)))
+      return flowEvidence(
+        flow,
+        `they had been partitioned since ${seconds(partition.fromNs)}, before that write`,
+      );
+  }
+  return undefined;
+}
+
+/** A follower's commit index kept up with a leader that could not reach it. This needs no read at a follower. */
+function commitAcrossCut(partitions: readonly Reach[], { polls }: Facts): Evidence | undefined {
+  let at = 0;
+  for (const partition of partitions) {
+    const during: Poll[] = [];
+    for (let poll = polls[at]; poll !== undefined && poll.answeredNs < partition.toNs; poll = polls[++at])
+      if (poll.askedNs > partition.fromNs) during.push(poll);
+    const byNode = Map.groupBy(during, ({ node }) => node);
+    for (const { node, index, answeredNs, status } of during) {
+      const { leader, term, commitIndex = 0 } = status;
+      const leading = byNode.get(leader ?? node) ?? [];
+      const [first, last] = [leading[0], leading.at(-1)];
+      if (first?.status.role !== 'leader' || first.status.term !== term || last?.status.term !== term)
+        continue;
+      // The leader cannot have sent more before the partition than it had at its first status during it.
+      // Its commit index is no such bound: that of a new leader can be behind a follower's.
+      const sentMax = first.status.lastLogIndex ?? Infinity;
+      const isNew = commitIndex > sentMax && commitIndex <= (last.status.commitIndex ?? 0);
+      if (!isNew || isReachable(partition, [first.node], node)) continue;
+      return {
+        summary: `at ${seconds(answeredNs)} ${node} reported commit index ${commitIndex} from its leader ${first.node}, which had only ${sentMax} when they were partitioned at ${seconds(partition.fromNs)}`,
+        events: [first.index, index].toSorted((a, b) => a - b),
+      };
+    }
+  }
+  return undefined;
+}

@@ -1,0 +1,93 @@
+/** Hints for a failure whose nodes tell nothing but their status. */
+import { expect, test } from '@jest/globals';
+import type { Status } from '../../formats/history/history.ts';
+import type { MessageLine } from '../../formats/history/messages.ts';
+import { factsOf, type Facts } from '../facts/facts.ts';
+import { RunBuilder } from '../testdata/run-builder.ts';
+import { judge } from '../verdict.ts';
+
+const ruleNamed = (run: RunBuilder): string | undefined => {
+  const facts: Facts = run.phase(20_000, 'stop').build();
+  return judge(facts).cause?.rule;
+};
+const applied = (index: number, hash: string, snapshotIndex = 0) => ({
+  ...{ appliedIndex: index, commitIndex: index, lastLogIndex: index, appliedHash: hash, snapshotIndex },
+});
+
+test('different hashes mean different logs, unless a state goes back to a snapshot', () => {
+  const run = () => new RunBuilder().allUp(1).phase(2, 'faults').status(100, 'n1', applied(5, 'a'));
+  expect(ruleNamed(run().status(200, 'n2', applied(5, 'b')))).toBe('committed-never-changes');
+  expect(ruleNamed(run().status(200, 'n2', applied(5, 'b', 3)))).toBe('equal-applied-hash');
+  expect(ruleNamed(run().status(200, 'n2', applied(5, 'b', 5)))).toBe('snapshots-are-whole');
+  expect(ruleNamed(run().status(200, 'n2', applied(5, 'a', 5)))).toBeUndefined();
+});
+
+test('hashes differ because a log was forgotten, if most nodes come back without what they had applied', () => {
+  const restarted = (...behind: string[]) => {
+    const run = new RunBuilder().allUp(1).phase(2, 'faults');
+    const nodes = ['n1', 'n2', 'n3'] as const;
+    for (const node of nodes) run.status(100, node, applied(5, 'a', 3));
+    for (const node of nodes) run.life(200, node, 'down', 1).life(300, node, 'up', 2);
+    for (const node of nodes)
+      run.status(400, node, applied(behind.includes(node) ? 4 : 5, behind.includes(node) ? 'c' : 'a', 3), {
+        life: 2,
+      });
+    return run.status(500, 'n1', applied(5, 'b', 3), { life: 2 });
+  };
+  expect(ruleNamed(restarted('n1', 'n2'))).toBe('log-remembered');
+  // A power cut may take one node's last entry, which the others have on disk.
+  expect(ruleNamed(restarted('n1'))).toBe('equal-applied-hash');
+});
+
+/** n1 leads, and n2 answers a read that misses the newest write. */
+function oldRead(after: Partial<Status>): RunBuilder {
+  const leads = { role: 'leader', leader: 'n1' } as const;
+  return new RunBuilder()
+    .allUp(1)
+    .phase(2, 'faults')
+    .write('old', { process: 1, from: 10, to: 20, node: 'n1' })
+    .status(30, 'n1', { ...leads, ...applied(1, 'a') })
+    .status(31, 'n2', { leader: 'n2', ...applied(1, 'a') })
+    .write('new', { process: 2, from: 40, to: 50, node: 'n1' })
+    .status(60, 'n1', { ...leads, ...applied(2, 'b') })
+    .status(61, 'n2', { leader: 'n2', ...after })
+    .read('old', { process: 3, from: 70, to: 80, node: 'n2' })
+    .status(90, 'n2', { leader: 'n2', ...after });
+}
+
+test('a read came too early if its node had not applied the missed write', () => {
+  expect(ruleNamed(oldRead(applied(1, 'a')))).toBe('reads-wait-for-applying');
+});
+
+test('a read that misses a write which its node had applied is the fault of the snapshot', () => {
+  expect(ruleNamed(oldRead({ ...applied(2, 'b', 2), snapshotsInstalled: 1 }))).toBe('snapshots-are-whole');
+  expect(ruleNamed(oldRead(applied(2, 'b')))).toBeUndefined();
+});
+
+test('an operation that took effect against its answer was refused wrongly, or done twice', () => {
+  const run = (outcome: 'fail' | 'info') =>
+    new RunBuilder()
+      .allUp(1)
+      .phase(2, 'faults')
+      .write('new', { process: 1, from: 10, to: 20, node: 'n1', outcome, error: '503 no-leader' })
+      .read('new', { process: 2, from: 30, to: 40, node: 'n2' });
+  expect(ruleNamed(run('fail'))).toBe('no-means-never');
+  expect(ruleNamed(run('info'))).toBeUndefined();
+});
+
+test('of the rules that messages show broken, the first one is the cause', () => {
+  const append = { term: 1, prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 };
+  const call = { type: 'RequestVote', term: 2, lastLogIndex: 0, lastLogTerm: 0 } as const;
+  const messages: readonly MessageLine[] = [
+    { time: 0, id: 0, from: 'n1', to: 'n2', call: { type: 'AppendEntries', ...append } },
+    { time: 1, id: 1, from: 'n1', to: 'n2', call },
+    { time: 2, re: 1, answer: { term: 2, voteGranted: true } },
+    { time: 3, id: 2, from: 'n3', to: 'n2', call },
+    { time: 4, re: 2, answer: { term: 2, voteGranted: true } },
+  ];
+  const { plan, history } = new RunBuilder().status(1, 'n1', { features: ['rpc'] }).build();
+  expect(judge(factsOf({ plan, history, messages })).cause).toMatchObject({
+    rule: 'elected-by-quorum',
+    deed: { node: 'n1', atNs: 0 },
+  });
+});

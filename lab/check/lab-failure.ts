@@ -1,0 +1,42 @@
+/** Failures of the lab or its environment: never blamed on a node, and never passed over. */
+import { conclude } from '../support/check-outcome.ts';
+import type { Facts } from './facts/facts.ts';
+import { doubt, property, type Finding } from './property.ts';
+import { runToTheEnd } from './skips.ts';
+import { seconds } from './words.ts';
+
+export const labFailure = property('lab', 'lab', (facts) => ({
+  findings: failuresIn(facts),
+  ...conclude({ events: facts.history.length }, { reason: 'the history is empty', remedy: runToTheEnd }),
+}));
+
+function failuresIn({ history, unread = [], rest }: Facts): Finding[] {
+  return [
+    ...history.flatMap((event): Finding[] => {
+      const failed = (summary: string): Finding[] => [
+        { verdict: 'fail', concern: 'lab', evidence: { summary, events: [event.index] } },
+      ];
+      if (event.f === 'lab-failure')
+        return failed(`The lab failed at ${seconds(event.time)}: ${event.value.message}`);
+      if (event.process !== 'nemesis' || event.value.stage !== 'failed') return [];
+      const { step, reason = 'no reason given' } = event.value;
+      return failed(
+        `The lab could not carry out step ${step} (${event.f}) at ${seconds(event.time)}: ${reason}`,
+      );
+    }),
+    ...unread.map((record) =>
+      doubt(
+        'lab',
+        `${record}. It may show a broken rule: restore it and run "raft-lab check" again, or run the test again.`,
+      ),
+    ),
+    ...(rest === undefined
+      ? []
+      : [
+          doubt(
+            'lab',
+            `The history is too long for the memory: only its first ${history.length} events were judged, and of the ${rest.events} after them only the answers to clients. Judge all of it with NODE_OPTIONS=--max-old-space-size=${rest.mebibytesNeeded} raft-lab check`,
+          ),
+        ]),
+  ];
+}

@@ -1,0 +1,12 @@
+import { expect, test } from '@jest/globals';
+import { hasOwnLines } from '../../formats/history/own-lines.ts';
+import { applyOrder } from './apply-order.ts';
+
+test('a warning of the course bridge becomes a note that names the node and the entry', () => {
+  const log = '   1.250 s  warning: applyCh delivered entry 7 after index 7\n';
+  // Logs without lines of the node's own are not passed to the verdict.
+  expect(hasOwnLines(log)).toBe(true);
+  const logs = new Map([['n1', '   1.000 s  applyCh is open\n']]);
+  expect(applyOrder({ logs })).toBeUndefined();
+  expect(applyOrder({ logs: logs.set('n2', log) })).toMatch(/n2.*entry 7/);
+});

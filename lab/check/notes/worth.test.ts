@@ -1,0 +1,75 @@
+import { expect, test } from '@jest/globals';
+import { features } from '../../formats/history/features.ts';
+import { drawPlan } from '../../formats/plan/draw-plan.ts';
+import { faultKinds } from '../../formats/plan/plan.ts';
+import { RunBuilder } from '../testdata/run-builder.ts';
+import { chanceWithin } from './chance.ts';
+import { expectedShown, isPowerEstimate, measuredPower, worthOf, worthwhileRuns } from './worth.ts';
+
+test('the chance that some runs show the same mistake as others', () => {
+  expect(chanceWithin(1, 2, 4)).toBeCloseTo(1 / 2);
+  // All but one of the six pairs of runs have one that caught it.
+  expect(chanceWithin(2, 2, 4)).toBeCloseTo(5 / 6);
+  expect(chanceWithin(3, 2, 4)).toBe(1);
+  expect(chanceWithin(3, 0, 4)).toBe(0);
+  expect(chanceWithin(9, 1, 4)).toBe(1);
+});
+
+test('more runs, and longer ones, show more', () => {
+  expect(measuredPower.length).toBeGreaterThan(0);
+  expect(expectedShown(1, 20)).toBeLessThan(expectedShown(1, 200));
+  expect(expectedShown(1, 200)).toBeLessThan(expectedShown(2, 200));
+  expect(worthwhileRuns()).toBeGreaterThanOrEqual(1);
+});
+
+const drawn = { seed: 4, nodes: 5, durationMs: 60_000, kinds: faultKinds, rate: 400 };
+/** A run whose faults last as planned, with this many responses a second during them. */
+function runOf(options: Partial<typeof drawn>, listed: readonly string[] = features, rate = 150): RunBuilder {
+  const run = new RunBuilder(drawPlan({ ...drawn, ...options }));
+  const { durationMs } = run.plan;
+  for (let ms = 100; ms < durationMs; ms += 1_000 / rate)
+    run.read(null, { process: 0, from: ms, to: ms + 1 });
+  return run
+    .allUp(1)
+    .status(10, 'n1', { features: [...listed] })
+    .phase(100, 'faults')
+    .phase(durationMs + 100, 'heal');
+}
+const worthWith = (options: Partial<typeof drawn>, listed?: readonly string[]) =>
+  worthOf(
+    runOf({ durationMs: 5_000, ...options }, listed)
+      .phase(12_000, 'stop')
+      .build(),
+  );
+
+test('a pass of a default run is told with its worth, and no other run', () => {
+  const shown = Math.round(expectedShown(1, 12));
+  expect(worthWith({})).toContain(
+    `Of ${measuredPower.length} known mistakes a run like this one shows about ${shown}`,
+  );
+  expect(worthWith({ nodes: 3 })).toBeUndefined();
+  expect(worthWith({ kinds: ['kill'] })).toBeUndefined();
+  expect(worthWith({}, ['snapshot'])).toBeUndefined();
+});
+
+const short = { durationMs: 5_000 };
+
+test('a run that took long to end claims no more than its faults can show', () => {
+  expect(worthOf(runOf(short).phase(70_000, 'stop').build())).toContain(
+    `about ${Math.round(expectedShown(1, 15))} `,
+  );
+});
+
+test('a run with few responses, or without disk faults, claims no figure', () => {
+  const skippedDiskFaults = { reason: 'no root', remedy: 'Use sudo.', required: false };
+  const weak = [
+    runOf(short, features, 30),
+    runOf(short).observe(2, { f: 'setup', value: { skippedDiskFaults } }),
+  ];
+  for (const run of weak) expect(worthOf(run.build())).toMatch(/^This run finds fewer bugs/);
+});
+
+test('both forms of the estimate are recognised among stored notes', () => {
+  const notes = [worthWith({}), worthOf(runOf(short, features, 30).build()), 'The run was interrupted.'];
+  expect(notes.map((note) => isPowerEstimate(note ?? ''))).toEqual([true, true, false]);
+});

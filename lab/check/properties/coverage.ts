@@ -1,0 +1,211 @@
+/**
+ * A fault that did not bite proves nothing. The plan names its needs; a run that misses one of them is undecided.
+ *
+ * | need | counts |
+ * | --- | --- |
+ * | `operations-ok` | operations that were answered |
+ * | `elections` | changes of leader (a later term with a leader) seen while operations were in flight |
+ * | `deposed-leaders` | leaders that were asked for a key after their successor had acknowledged a write to it |
+ * | `fault:<kind>` | steps of this kind whose fault was in force while operations were open |
+ * | `fault:partition:<cut>`, `fault:partition:<shape>` | the same, for one way of cutting or one shape |
+ * | `change:<kind>` | changes of the configuration of this kind (`facts/changes.ts`) that were committed while operations were open |
+ * | `snapshot-installs`, `snapshot-installs:joiner` | snapshots that brought a node up to date, by its own count or its trace; at a node outside the first configuration |
+ *
+ * A need is skipped if it depends on a feature that no node lists, or on disk faults that the cluster cannot inject.
+ */
+import { conclude, describeSkip } from '../../support/check-outcome.ts';
+import type { NodeId } from '../../formats/history/history.ts';
+import { hasWritten, type Operation } from '../../formats/history/operations.ts';
+import { needsOfFault } from '../../formats/plan/needs-of-fault.ts';
+import type { Fault } from '../../formats/plan/plan.ts';
+import { factsOf, type Facts, type Run } from '../facts/facts.ts';
+import type { Span } from '../facts/periods.ts';
+import { strikes, type StepTimes } from '../facts/steps.ts';
+import { describeNeed, lackingFor, skippedDiskNeeds } from '../needs.ts';
+import { doubt, notApplicable, property, type Finding, type SkippedCheck } from '../property.ts';
+import { starvation } from '../starvation.ts';
+import { listed } from '../words.ts';
+
+export interface CoverageCount {
+  readonly name: string;
+  readonly needed: number;
+  readonly seen: number;
+  /** The reason why this does not count, if the nodes lack a feature for it. */
+  readonly notJudged?: string;
+  /** How to make it count; present with `notJudged`. */
+  readonly remedy?: string;
+}
+
+export const coverage = property('coverage', 'coverage', (facts) => {
+  const counts = coverageCounts(facts);
+  const uninjected = uninjectedFaults(facts);
+  if (counts.length === 0 && uninjected.length === 0)
+    return notApplicable({
+      reason: 'the plan names nothing that must be seen',
+      remedy: 'List requirements under "coverage" in the plan (docs/plan.md).',
+    });
+  const unmet = counts.filter(isLacking).map(({ name, needed, seen }) => {
+    const skipped = facts.steps
+      .filter(({ fault, last }) => last.value.stage === 'skipped' && wouldShow(fault, name))
+      .map(({ last }) => last);
+    const because = skipped.map(
+      ({ value }) => ` Step ${value.step} was skipped: ${value.reason ?? 'no reason given'}.`,
+    );
+    return doubt(
+      'coverage',
+      `Expected to see ${describeNeed(name)} at least ${times(needed)}, saw it ${times(seen)}.${because.join('')} A longer run, or another seed, would decide it.`,
+      skipped.map(({ index }) => index),
+    );
+  });
+  const unmeetable = {
+    reason: 'none of the requirements of the plan can be met here',
+    remedy: 'Use a plan whose faults these nodes and this machine support.',
+  };
+  const findings = [...uninjected, ...[starvation(facts) ?? []].flat(), ...unmet];
+  const requirements = counts.filter(({ notJudged }) => notJudged === undefined).length;
+  return { findings, ...conclude({ requirements }, unmeetable) };
+});
+
+/** The user asked for disk faults by name, so the run has not done its job without them. */
+function uninjectedFaults(facts: Facts): Finding[] {
+  const { skippedDiskFaults } = facts;
+  if (skippedDiskFaults?.required !== true) return [];
+  const names = listed(skippedDiskNeeds(facts).map(({ name }) => name));
+  return [doubt('coverage', `The plan asks for ${names}, but ${describeSkip(skippedDiskFaults)}`)];
+}
+
+/** The faults and needs of the plan that were skipped because of the machine or the nodes' features. */
+export function skippedNeeds(facts: Facts, counts: readonly CoverageCount[]): SkippedCheck[] {
+  const needs = counts.flatMap(({ name, notJudged: reason, remedy = '' }) =>
+    reason === undefined ? [] : [{ name, reason, remedy }],
+  );
+  return [...new Map([...skippedDiskNeeds(facts), ...needs].map((need) => [need.name, need])).values()];
+}
+
+export function isLacking({ needed, seen, notJudged }: CoverageCount): boolean {
+  return notJudged === undefined && seen < needed;
+}
+
+/** The needs of the plan, by name, that this history does not show. */
+export function unseenNeeds(run: Run): string[] {
+  return coverageCounts(factsOf(run))
+    .filter(isLacking)
+    .map(({ name }) => name);
+}
+
+/** Whether a skipped step could have met the need. */
+function wouldShow(fault: Fault, need: string): boolean {
+  if (need.startsWith('change:')) return fault.kind === 'membership';
+  if (need.startsWith('snapshot-installs'))
+    return fault.kind === 'membership' || fault.kind === 'fall-behind';
+  return needsOfFault(fault).includes(need);
+}
+
+/** How often each thing that the plan demands was seen. */
+export function coverageCounts(facts: Facts): CoverageCount[] {
+  const counts = seenCounts(facts);
+  return facts.plan.coverage.map(({ name, atLeast }) => {
+    const count = { name, needed: atLeast, seen: counts.get(name) ?? 0 };
+    const skip = isLacking(count) ? lackingFor(facts, name) : undefined;
+    return skip === undefined ? count : { ...count, notJudged: skip.reason, remedy: skip.remedy };
+  });
+}
+
+/** Everything that was seen, demanded or not. */
+export function seenCounts(facts: Facts): ReadonlyMap<string, number> {
+  const { plan, operations, committed, steps } = facts;
+  const installs = snapshotInstalls(facts);
+  const ofJoiners = installs.filter(({ node }) => !plan.voters.includes(node));
+  const counts = new Map<string, number>([
+    ['operations-ok', operations.filter(({ outcome }) => outcome === 'ok').length],
+    ['elections', electionsUnderLoad(facts)],
+    ['deposed-leaders', deposedLeaders(facts)],
+    ['snapshot-installs', sum(installs.map(({ count }) => count))],
+    ['snapshot-installs:joiner', sum(ofJoiners.map(({ count }) => count))],
+  ]);
+  const occurrences = [
+    ...committed
+      .filter((change) => operations.some((operation) => isOpenDuring(operation, change)))
+      .flatMap(({ kinds }) => kinds.map((kind) => `change:${kind}`)),
+    ...strikes(steps)
+      .filter((step) => hasBitten(step, operations))
+      .flatMap(({ fault }) => needsOfFault(fault).filter((name) => name.startsWith('fault:'))),
+  ];
+  for (const name of occurrences) counts.set(name, (counts.get(name) ?? 0) + 1);
+  return counts;
+}
+
+function times(count: number): string {
+  if (count === 0) return 'never';
+  return count === 1 ? 'once' : `${count} times`;
+}
+
+function isOpenDuring({ startNs, endNs }: Operation, { fromNs, toNs }: Span): boolean {
+  return startNs <= toNs && endNs >= fromNs;
+}
+
+function electionsUnderLoad({ polls, operations }: Facts): number {
+  let changes = 0;
+  let lastLeader: { readonly term: number; readonly seenNs: number } | undefined;
+  for (const { status, answeredNs } of polls) {
+    const { role, term } = status;
+    if (role !== 'leader' || (lastLeader !== undefined && term < lastLeader.term)) continue;
+    const since = lastLeader !== undefined && term > lastLeader.term ? lastLeader.seenNs : undefined;
+    if (
+      since !== undefined &&
+      operations.some((operation) => isOpenDuring(operation, { fromNs: since, toNs: answeredNs }))
+    )
+      changes += 1;
+    lastLeader = { term, seenNs: answeredNs };
+  }
+  return changes;
+}
+
+function deposedLeaders({ polls, operations }: Facts): number {
+  const leaders = polls.filter(({ status }) => status.role === 'leader');
+  const unaware = leaders.filter(({ node, askedNs, status }) => {
+    const successor = leaders.find((other) => other.status.term > status.term);
+    if (successor === undefined || successor.answeredNs > askedNs) return false;
+    const meanwhile = operations.filter(({ startNs }) => startNs > successor.answeredNs && startNs < askedNs);
+    const writes = meanwhile.filter(({ completion }) => hasWritten(completion));
+    return meanwhile.some(
+      ({ f, key, invoke, startNs }) =>
+        f === 'read' &&
+        invoke.node === node &&
+        writes.some((write) => write.key === key && write.endNs < startNs),
+    );
+  });
+  return new Set(unaware.map(({ status }) => status.term)).size;
+}
+
+/** The snapshots that brought each node up to date, by its status or, if it ended too soon, its lines. */
+function snapshotInstalls({
+  history,
+  traces = new Map(),
+}: Facts): { readonly node: NodeId; readonly count: number }[] {
+  // The nodes' own count begins anew with each life.
+  const most = new Map<string, Map<number, number>>();
+  for (const event of history) {
+    if (event.f !== 'status') continue;
+    const { life, status } = event.value;
+    const ofNode = most.get(event.node) ?? new Map<number, number>();
+    most.set(event.node, ofNode.set(life, Math.max(ofNode.get(life) ?? 0, status.snapshotsInstalled ?? 0)));
+  }
+  return [...most].map(([node, lives]) => {
+    const installLines = traces.get(node)?.filter(({ line }) => line.raft === 'install').length ?? 0;
+    return { node, count: Math.max(installLines, sum([...lives.values()])) };
+  });
+}
+
+function sum(counts: readonly number[]): number {
+  return counts.reduce((total, count) => total + count, 0);
+}
+
+/** Whether an operation was open across the fault; if the fault hits clients, at one of its nodes. */
+function hasBitten(step: StepTimes & Span, operations: readonly Operation[]): boolean {
+  const isAtClients = step.fault.kind === 'lost-requests' || step.fault.kind === 'lost-answers';
+  return operations.some(
+    (operation) =>
+      isOpenDuring(operation, step) && (!isAtClients || step.nodes.includes(operation.invoke.node)),
+  );
+}

@@ -1,0 +1,94 @@
+import { expect, test } from '@jest/globals';
+import type { MessageLine } from '../../formats/history/messages.ts';
+import { factsOf } from '../facts/facts.ts';
+import { messages } from './messages.ts';
+import { RunBuilder } from '../testdata/run-builder.ts';
+
+/** n2 votes for two candidates in one term. */
+const twice: readonly MessageLine[] = ['n1', 'n3'].flatMap((candidate, at): MessageLine[] => {
+  const call = { type: 'RequestVote', term: 1, lastLogIndex: 0, lastLogTerm: 0 } as const;
+  return [
+    { time: 2 * at, id: at, from: candidate, to: 'n2', call },
+    { time: 2 * at + 1, re: at, answer: { term: 1, voteGranted: true } },
+  ];
+});
+
+test('a node is judged by its messages, unless the lab plays it', () => {
+  const { plan, history } = new RunBuilder({ nodes: ['n1', 'n2', 'n3'] })
+    .status(1, 'n1', { features: ['rpc'] })
+    .build();
+  expect(messages(factsOf({ plan, history, messages: twice }))).toMatchObject({ verdict: 'fail' });
+  const played = ['n2', 'n3'];
+  expect(messages(factsOf({ plan, history, messages: twice, played }))).not.toMatchObject({
+    verdict: 'fail',
+  });
+});
+
+const gap = { time: 2e9, unheard: 'between n1 and n2: another protocol' };
+const oneVote = twice.slice(0, 2);
+const judged = (lines: readonly MessageLine[]) =>
+  messages({ ...new RunBuilder().status(1, 'n1', { features: ['rpc'] }).build(), messages: lines });
+
+test('a pass counts the calls, and lists responses that could not be compared as skipped', () => {
+  expect(judged(oneVote)).toMatchObject({
+    verdict: 'pass',
+    examined: { calls: 1 },
+    skipped: [{ name: 'messages/responses' }],
+  });
+});
+
+test.each([
+  ['before', [gap, ...oneVote], 'line 1'],
+  ['after', [...oneVote, gap], 'line 3'],
+])('a gap %s the first message is a skip that says where and why', (_, lines, where) => {
+  expect(judged(lines)).toMatchObject({
+    kind: 'not-checked',
+    notJudged: expect.stringContaining(`${where}: ${gap.unheard}`),
+  });
+});
+
+test('a violation counts on either side of a gap', () => {
+  expect(judged([gap, ...twice])).toMatchObject({ verdict: 'fail' });
+  expect(judged([...twice, gap])).toMatchObject({ verdict: 'fail' });
+});
+
+test('a cluster that cannot capture gives the reason and the remedy of the skip', () => {
+  const captureSkipped = { reason: 'the containers cannot reach this machine', remedy: 'Use processes.' };
+  const run = new RunBuilder()
+    .observe(0, { f: 'setup', value: { captureSkipped } })
+    .status(1, 'n1', { features: ['rpc'] });
+  expect(messages(run.build())).toMatchObject({
+    notJudged: captureSkipped.reason,
+    remedy: captureSkipped.remedy,
+  });
+});
+
+test('a write acknowledged half a millisecond before its commit fails only if the clocks had one origin', () => {
+  const vote = { type: 'RequestVote', term: 1, lastLogIndex: 0, lastLogTerm: 0 } as const;
+  const entries = [{ term: 1, command: '"c1-1"' }];
+  const append = {
+    type: 'AppendEntries',
+    term: 1,
+    prevLogIndex: 0,
+    prevLogTerm: 0,
+    leaderCommit: 0,
+    entries,
+  } as const;
+  const lines: MessageLine[] = [
+    { time: 1e6, id: 1, from: 'n1', to: 'n2', call: vote },
+    { time: 2e6, re: 1, answer: { term: 1, voteGranted: true } },
+    { time: 11e6, id: 2, from: 'n1', to: 'n2', call: append },
+    { time: 20.5e6, re: 2, answer: { term: 1, success: true } },
+  ];
+  const run = new RunBuilder()
+    .status(1, 'n1', { features: ['rpc'] })
+    .write('c1-1', { process: 0, from: 10, to: 20 });
+  expect(messages({ ...run.build(), messages: lines })).toMatchObject({
+    verdict: 'pass',
+    examined: { responses: 1 },
+  });
+  run.observe(0, { f: 'setup', value: { proxy: { name: 'built-in' } } });
+  expect(messages({ ...run.build(), messages: lines })).toMatchObject({
+    evidence: [{ rule: 'answered-when-committed' }],
+  });
+});

@@ -1,0 +1,57 @@
+/** After recovery every voter applies the highest commit reported before the final reads. */
+import { conclude } from '../../../support/check-outcome.ts';
+import type { Facts } from '../../facts/facts.ts';
+import { doubt, late, type Check } from '../../property.ts';
+import { runToTheEnd, withoutStatusFields } from '../../skips.ts';
+import { nsPerMs, seconds } from '../../words.ts';
+
+export function behindCommit(facts: Facts): Check {
+  const { plan, polls, pollsByNode, phases, finalVoters, tries } = facts;
+  const recover = phases.get('recover');
+  if (recover === undefined)
+    return {
+      findings: [],
+      skipped: { reason: 'the run ended before the cluster was healed', remedy: runToTheEnd },
+    };
+  const commitOf = ({ status }: (typeof polls)[number]): number => status.commitIndex ?? -1;
+  const [highest] = polls
+    .filter(({ answeredNs }) => answeredNs <= recover.toNs)
+    .toSorted((a, b) => commitOf(b) - commitOf(a));
+  const unreported = withoutStatusFields('commitIndex with appliedIndex');
+  if (highest?.status.commitIndex === undefined) return { findings: [], skipped: unreported };
+  const { commitIndex } = highest.status;
+  // A voter that joined by the last change of the configuration had to catch up from then on only.
+  const changedNs = Math.max(0, ...tries.map(({ invoke, completion }) => (completion ?? invoke).time));
+  const fromNs = Math.max(recover.fromNs, highest.answeredNs, changedNs);
+  const reached = new Set<string>();
+  const findings = finalVoters.flatMap((voter) => {
+    const answers = (pollsByNode.get(voter) ?? []).filter(({ askedNs }) => askedNs >= recover.fromNs);
+    const last = answers.at(-1);
+    if (last?.status.appliedIndex === undefined) return [];
+    if (answers.some(({ status }) => (status.appliedIndex ?? 0) >= commitIndex)) {
+      reached.add(voter);
+      return [];
+    }
+    const hadNs = last.askedNs - fromNs;
+    const events = [highest.index, last.index].toSorted((a, b) => a - b);
+    const lag = `${voter} had applied only ${last.status.appliedIndex} at ${seconds(last.answeredNs)}, while ${highest.node} had reported commit ${commitIndex} at ${seconds(highest.answeredNs)}`;
+    const limitNs = plan.recoverWithinMs * nsPerMs;
+    if (hadNs < limitNs)
+      return [
+        doubt(
+          'liveness',
+          `${lag}; the run ended ${seconds(Math.max(0, hadNs))} later, too early to tell whether ${voter} catches up. A longer run would decide it.`,
+          events,
+        ),
+      ];
+    const summary = `Expected every voter to apply what is committed within ${seconds(limitNs)} after healing, but ${lag}.`;
+    return [late(facts, { fromNs, toNs: last.answeredNs }, limitNs, { summary, events })];
+  });
+  const uncompared = polls.some(({ status }) => status.appliedIndex !== undefined)
+    ? {
+        reason: 'nothing was committed, or no voter answered GET /status after the heal',
+        remedy: runToTheEnd,
+      }
+    : unreported;
+  return { findings, ...conclude({ voters: commitIndex > 0 ? reached.size : 0 }, uncompared) };
+}

@@ -1,0 +1,361 @@
+import { describe, expect, test } from '@jest/globals';
+import type { Status } from '../../../formats/history/history.ts';
+import type { Facts } from '../../facts/facts.ts';
+import { RunBuilder } from '../../testdata/run-builder.ts';
+import { statusPromises } from './status-promises.ts';
+
+const leads = (term: number) => ({ role: 'leader' as const, term });
+
+function reasons(run: Facts): string[] {
+  const result = statusPromises(run);
+  return 'evidence' in result && result.verdict === 'fail'
+    ? result.evidence.map(({ summary }) => summary)
+    : [];
+}
+
+describe('one leader a term', () => {
+  const base = () => new RunBuilder().allUp(1);
+
+  test('two nodes that each say so twice fail', () => {
+    const run = base()
+      .status(10, 'n1', leads(3))
+      .status(20, 'n1', leads(3))
+      .status(30, 'n2', leads(3))
+      .status(40, 'n2', leads(3))
+      .build();
+    expect(statusPromises(run)).toMatchObject({ verdict: 'fail', concern: 'safety' });
+    expect(reasons(run)).toEqual([
+      'Expected at most one leader in a term, but n1 and n2 all claimed to lead term 3: n1 said so at 0.010 s and 0.020 s and n2 said so at 0.030 s and 0.040 s.',
+    ]);
+  });
+
+  test('a claim that was made once does not count', () => {
+    const run = base()
+      .status(10, 'n1', leads(3))
+      .status(20, 'n1', leads(3))
+      .status(30, 'n2', leads(3))
+      .status(40, 'n2', leads(4))
+      .build();
+    expect(statusPromises(run)).toMatchObject({ verdict: 'pass' });
+  });
+
+  test('two answers that are not consecutive do not agree', () => {
+    const run = base()
+      .status(10, 'n1', leads(3))
+      .status(20, 'n1', leads(3))
+      .status(30, 'n2', leads(3))
+      .status(40, 'n2', { role: 'follower', term: 3 })
+      .status(50, 'n2', leads(3))
+      .build();
+    expect(statusPromises(run)).toMatchObject({ verdict: 'pass' });
+  });
+
+  test('answers of two lives do not agree', () => {
+    const run = base()
+      .status(10, 'n1', leads(3))
+      .status(20, 'n1', leads(3))
+      .status(30, 'n2', leads(3))
+      .life(32, 'n2', 'down', 1)
+      .life(35, 'n2', 'up', 2)
+      .status(40, 'n2', leads(3), { life: 2 })
+      .build();
+    expect(statusPromises(run)).toMatchObject({ verdict: 'pass' });
+  });
+
+  test('a deposed leader that still claims its old term is no second leader', () => {
+    const run = base();
+    for (let at = 10; at < 100; at += 10) run.status(at, 'n1', leads(3)).status(at + 1, 'n2', leads(4));
+    expect(statusPromises(run.build())).toMatchObject({ verdict: 'pass' });
+  });
+});
+
+describe('values that never go back', () => {
+  const base = () => new RunBuilder().allUp(1);
+
+  test.each(['term', 'commitIndex', 'appliedIndex', 'snapshotIndex'] as const)(
+    '%s of a living process',
+    (field) => {
+      const run = base()
+        .status(10, 'n1', { [field]: 9 })
+        .status(20, 'n1', { [field]: 8 })
+        .build();
+      expect(reasons(run)).toEqual([
+        expect.stringContaining(`Expected ${field} of n1 never to go back, while a process lives`),
+      ]);
+    },
+  );
+
+  test.each(['term', 'snapshotIndex'] as const)('%s across a restart', (field) => {
+    const run = base()
+      .status(10, 'n1', { [field]: 9 })
+      .life(12, 'n1', 'down', 1)
+      .life(15, 'n1', 'up', 2)
+      .status(20, 'n1', { [field]: 8 }, { life: 2 })
+      .build();
+    expect(reasons(run)).toEqual([expect.stringContaining('not even across a restart')]);
+  });
+
+  test.each(['commitIndex', 'appliedIndex'] as const)('%s may, across a restart', (field) => {
+    const run = base()
+      .status(10, 'n1', { [field]: 9 })
+      .life(12, 'n1', 'down', 1)
+      .life(15, 'n1', 'up', 2)
+      .status(20, 'n1', { [field]: 0 }, { life: 2 })
+      .build();
+    expect(statusPromises(run)).toMatchObject({ verdict: 'pass' });
+  });
+
+  test('an answer that overtook another is not held against it', () => {
+    const run = base()
+      .status(30, 'n1', { commitIndex: 9 }, { asked: 20 })
+      .status(40, 'n1', { commitIndex: 8 }, { asked: 10 })
+      .build();
+    expect(statusPromises(run)).toMatchObject({ verdict: 'pass' });
+  });
+
+  test('a poll that was under way while the node was restarted belongs to neither life', () => {
+    const run = base()
+      .status(10, 'n1', { commitIndex: 9 })
+      .life(12, 'n1', 'down', 1)
+      .status(14, 'n1', { commitIndex: 0 }, { asked: 11 })
+      .status(15, 'n1', { commitIndex: 0 }, { asked: 14 })
+      .life(16, 'n1', 'up', 2)
+      .status(18, 'n1', { commitIndex: 1 }, { asked: 15, life: 1 })
+      .build();
+    expect(statusPromises(run)).toMatchObject({ verdict: 'pass' });
+  });
+
+  test('the log may shrink, but not below the commit index', () => {
+    const shrinks = (to: number) =>
+      base()
+        .status(10, 'n1', { commitIndex: 5, lastLogIndex: 9 })
+        .status(20, 'n1', { commitIndex: 5, lastLogIndex: to })
+        .build();
+    expect(statusPromises(shrinks(5))).toMatchObject({ verdict: 'pass' });
+    expect(reasons(shrinks(4))).toEqual([
+      expect.stringContaining('its lastLogIndex was 4 although it had said that 5 is committed'),
+    ]);
+  });
+});
+
+describe('equal hashes', () => {
+  const base = () => new RunBuilder().allUp(1);
+  const applied = (appliedHash: string, appliedIndex = 7) => ({ appliedIndex, appliedHash });
+
+  test('different hashes at one index fail, during any fault and at any distance', () => {
+    const run = base()
+      .status(10, 'n1', applied('aa'))
+      .write('a', { process: 0, from: 105, to: 525 })
+      .cutOff(105, ['n3'])
+      .status(520, 'n2', applied('bb'));
+    expect(statusPromises(run.build())).toMatchObject({ verdict: 'fail', concern: 'safety' });
+    expect(reasons(run.build())).toEqual([
+      expect.stringContaining('n1 had aa (at 0.010 s) and n2 had bb (at 0.520 s)'),
+    ]);
+  });
+
+  test('two nodes that have parted are named once, by the first answers that show it', () => {
+    const run = base();
+    for (let at = 5; at < 50; at += 1)
+      run
+        .status(at * 10, 'n1', applied(`a${at}`, at))
+        .status(at * 10 + 1, 'n2', applied(at < 9 ? `a${at}` : 'b', at));
+    expect(reasons(run.build())).toEqual([expect.stringContaining('n1 had a9 (at 0.090 s)')]);
+  });
+
+  test('a restarted node that applies the same again agrees with itself', () => {
+    const restarted = (appliedHash: string) =>
+      base()
+        .status(10, 'n1', applied('aa'))
+        .status(11, 'n1', applied('ab', 8))
+        .life(12, 'n1', 'down', 1)
+        .life(15, 'n1', 'up', 2)
+        .status(20, 'n1', applied(appliedHash), { life: 2 })
+        .build();
+    expect(statusPromises(restarted('aa'))).toMatchObject({ verdict: 'pass' });
+    expect(statusPromises(restarted('cc'))).toMatchObject({ verdict: 'fail' });
+  });
+
+  test('a pass says whether anything was compared', () => {
+    const compared = base().status(110, 'n1', applied('aa')).status(120, 'n2', applied('aa')).build();
+    expect(statusPromises(compared)).toMatchObject({ examined: { hashes: 1 } });
+    const alone = base().status(110, 'n1', applied('aa')).status(120, 'n1', applied('aa')).build();
+    expect(statusPromises(alone).skipped?.map(({ name }) => name)).toContain('status-promises/equal-hashes');
+  });
+});
+
+describe('applied reaches the highest commit', () => {
+  const base = () =>
+    new RunBuilder()
+      .allUp(1)
+      .status(90, 'n1', { commitIndex: 50, appliedIndex: 50 })
+      .phase(100, 'recover')
+      .status(150, 'n1', { commitIndex: 50, appliedIndex: 50 })
+      .status(150, 'n2', { commitIndex: 50, appliedIndex: 50 });
+
+  test('passes once every voter has been there', () => {
+    const run = base().status(160, 'n3', { appliedIndex: 50 }).phase(170, 'final-reads').phase(200, 'stop');
+    expect(statusPromises(run.build())).toMatchObject({ verdict: 'pass' });
+  });
+
+  test('a voter that stays behind did not recover', () => {
+    const run = base()
+      .phase(170, 'final-reads')
+      .status(5_200, 'n3', { appliedIndex: 49 })
+      .phase(6_000, 'stop');
+    expect(statusPromises(run.build())).toMatchObject({ verdict: 'fail', concern: 'liveness' });
+  });
+
+  test('one that had too little time is undecided, and so is one measured while the lab stood still', () => {
+    const short = base()
+      .phase(170, 'final-reads')
+      .status(4_000, 'n3', { appliedIndex: 49 })
+      .phase(4_100, 'stop');
+    expect(statusPromises(short.build())).toMatchObject({ verdict: 'undecided' });
+    const lagged = base().lag(3_000, 200).phase(170, 'final-reads').status(6_000, 'n3', { appliedIndex: 49 });
+    expect(statusPromises(lagged.build())).toMatchObject({ verdict: 'undecided' });
+  });
+
+  test('a voter that is cut off need not have the commits of the final reads', () => {
+    const run = base()
+      .status(160, 'n3', { appliedIndex: 50 })
+      .phase(170, 'final-reads')
+      .status(9_000, 'n1', { commitIndex: 90, appliedIndex: 90 })
+      .status(9_000, 'n3', { appliedIndex: 50 })
+      .phase(9_100, 'stop');
+    expect(statusPromises(run.build())).toMatchObject({ verdict: 'pass' });
+  });
+});
+
+test('a run in which nobody answered is undecided', () => {
+  expect(statusPromises(new RunBuilder().allUp(1).build())).toMatchObject({ verdict: 'undecided' });
+});
+
+describe('configurations at quiet', () => {
+  const known = (voters: string[], configIndex: number, appliedIndex = 9) => ({
+    voters,
+    learners: [],
+    configIndex,
+    commitIndex: 9,
+    appliedIndex,
+  });
+  const three = ['n1', 'n2', 'n3'];
+  const quiet = () => new RunBuilder().allUp(1).phase(10, 'recover');
+
+  test('voters that have applied as much know the same one', () => {
+    const run = quiet()
+      .status(20, 'n1', known(three, 4))
+      .status(20, 'n2', known(['n1', 'n2'], 7))
+      .build();
+    expect(statusPromises(run)).toMatchObject({ verdict: 'fail', concern: 'safety' });
+    expect(reasons(run)[0]).toContain(
+      'to know the same configuration, but n1 said at 0.020 s: voters n1, n2 and n3',
+    );
+  });
+
+  test('early statuses do not count, nor those of a voter that is still behind', () => {
+    const late = quiet()
+      .status(20, 'n1', known(three, 4))
+      .status(20, 'n2', known(['n1', 'n2'], 2))
+      .status(40, 'n2', known(three, 4))
+      .build();
+    expect(reasons(late)).toEqual([]);
+    const behind = quiet()
+      .status(20, 'n1', known(three, 4))
+      .status(20, 'n2', known(['n1', 'n2'], 2, 3))
+      .build();
+    expect(reasons(behind)).toEqual([]);
+  });
+
+  test('a removed node may know an older one', () => {
+    const run = new RunBuilder()
+      .allUp(1)
+      .change(2, 3, { from: three, to: ['n1', 'n2'] })
+      .phase(10, 'recover')
+      .status(20, 'n1', known(['n1', 'n2'], 7))
+      .status(20, 'n3', known(three, 4))
+      .build();
+    expect(reasons(run)).toEqual([]);
+  });
+});
+
+describe('configurations at any time', () => {
+  const at = (configIndex: number, commitIndex: number, voters: string[], learners: string[] = []) => ({
+    configIndex,
+    commitIndex,
+    voters,
+    learners,
+  });
+  const two = ['n1', 'n2'];
+  const three = ['n1', 'n2', 'n3'];
+  const told = (one: Partial<Status>, other: Partial<Status>) =>
+    statusPromises(new RunBuilder().allUp(1).status(10, 'n1', one).status(900, 'n2', other).build());
+
+  test('one that is committed has the same members at every node', () => {
+    const result = told(at(7, 7, three), at(7, 30, two));
+    expect(result).toMatchObject({ verdict: 'fail', concern: 'safety' });
+    expect(JSON.stringify(result)).toContain(
+      'Expected the configuration at index 7 to be the same at every node',
+    );
+    expect(told(at(7, 7, two, ['n3']), at(7, 30, two))).toMatchObject({ verdict: 'fail' });
+    expect(told(at(7, 7, three), at(7, 30, three.toReversed()))).toMatchObject({ verdict: 'pass' });
+  });
+
+  test('one that is in force and not committed may give way to another leader’s', () => {
+    expect(told(at(7, 6, three), at(7, 30, two))).toMatchObject({ verdict: 'undecided' });
+  });
+
+  test('a node goes by the latest that it has applied', () => {
+    const knows = (appliedIndex: number, configIndex: number) => ({
+      ...at(configIndex, 9, two),
+      features: ['snapshot' as const],
+      appliedIndex,
+    });
+    const run = (...statuses: readonly Partial<Status>[]) => {
+      const built = new RunBuilder().allUp(1).status(10, 'n1', at(7, 7, three));
+      for (const [i, status] of statuses.entries()) built.status(20 + 10 * i, 'n2', status);
+      return statusPromises(built.build());
+    };
+    const forgetful = run(knows(8, 4), knows(9, 4));
+    expect(forgetful).toMatchObject({ verdict: 'fail', concern: 'safety' });
+    expect(JSON.stringify(forgetful)).toContain(
+      'Expected n2 to know the configuration at index 7, which n1 called committed at 0.010 s: it had applied everything up to 8 at 0.020 s, and went by the one at index 4 at 0.030 s.',
+    );
+    expect(run(knows(6, 4), knows(9, 4))).toMatchObject({ verdict: 'pass' });
+    const numberedByLab = { ...knows(8, 4), features: [] };
+    expect(run(numberedByLab, numberedByLab)).toMatchObject({ verdict: 'pass' });
+    expect(run(knows(8, 4), { ...knows(9, 7), voters: three })).toMatchObject({ verdict: 'pass' });
+  });
+
+  test('a node that waits to be added has none yet', () => {
+    expect(told(at(0, 0, []), at(0, 30, three))).toMatchObject({ verdict: 'undecided' });
+  });
+});
+
+describe('a removed leader', () => {
+  const nodes = ['n1', 'n2', 'n3'];
+  /** The lab was told that the configuration at index 10 is in force. */
+  const removed = { ...leads(3), voters: ['n2', 'n3'], configIndex: 10, commitIndex: 10 };
+  const saying = (status: Partial<Status>, untilMs: number, everyMs = 100) => {
+    const run = new RunBuilder().allUp(1).change(2, 9, { from: nodes, to: ['n2', 'n3'] });
+    for (let ms = 10; ms <= untilMs; ms += everyMs) run.status(ms, 'n1', status);
+    return reasons(run.build());
+  };
+
+  test('leaves within a second, or fails', () => {
+    expect(saying(removed, 1_000)).toEqual([]);
+    expect(saying(removed, 1_300)).toEqual([
+      'Expected n1 to leave once its removal is committed, but from 0.010 s to 1.11 s it said that it leads, and that the configuration at index 10, without it, is committed.',
+    ]);
+  });
+
+  test('may lead on until its removal is committed, while it is a voter, and if it stood still', () => {
+    expect(saying({ ...removed, commitIndex: 9 }, 3_000)).toEqual([]);
+    expect(saying({ ...removed, voters: ['n1', 'n2'] }, 3_000)).toEqual([]);
+    expect(saying(removed, 3_000, 700)).toEqual([]);
+  });
+
+  test('may lead on in a joint configuration, whose old half its status does not name', () => {
+    expect(saying({ ...removed, configIndex: 8 }, 3_000)).toEqual([]);
+  });
+});

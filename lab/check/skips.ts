@@ -1,0 +1,39 @@
+/** Reasons and remedies that several checks share. Reports list checks with the same reason together. */
+import type { Skip } from '../support/check-outcome.ts';
+import type { Facts } from './facts/facts.ts';
+
+export const runToTheEnd = 'Fix what ended the run early, and run it again.';
+
+export const voterSetUnknown: Skip = {
+  reason: 'others than the lab changed the configuration, so it does not know what a majority was',
+  remedy: 'Use a plan without othersChangeVoters.',
+};
+
+export function withoutFeature(feature: string): Skip {
+  return {
+    reason: `no node lists the feature "${feature}"`,
+    remedy: 'Implement it, and list it in GET /status (docs/contract.md).',
+  };
+}
+
+export function withoutStatusFields(fields: string): Skip {
+  return {
+    reason: `the nodes do not report ${fields}`,
+    remedy: 'Report it in GET /status (docs/contract.md).',
+  };
+}
+
+/** Why the run requested no membership change; undefined if it did. */
+export function withoutChanges({ goals, polls, features }: Facts): Skip | undefined {
+  if (goals.length > 0) return undefined;
+  if (polls.length > 0 && !features.has('membership')) return withoutFeature('membership');
+  return {
+    reason: 'no other configuration was asked for in this run',
+    remedy: 'Add membership faults to the plan, or run longer.',
+  };
+}
+
+/** For a check that needs a particular kind of membership change. */
+export function withoutChange(facts: Facts, reason: string): Skip {
+  return withoutChanges(facts) ?? { reason, remedy: 'Run longer, or add such a change to the plan.' };
+}

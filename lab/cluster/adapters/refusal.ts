@@ -1,0 +1,15 @@
+import type { NodeId } from '../network/links.ts';
+import type { ProblemType } from './problem-types.ts';
+
+/** An adapter is certain that a request did not happen, and never will. */
+export class Refusal extends Error {
+  override readonly name = 'Refusal';
+  readonly type: ProblemType;
+  readonly leader: NodeId | undefined;
+
+  constructor(type: ProblemType, message: string, leader?: NodeId) {
+    super(message);
+    this.type = type;
+    this.leader = leader;
+  }
+}

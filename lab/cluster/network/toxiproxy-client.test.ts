@@ -1,0 +1,26 @@
+import { execFile } from 'node:child_process';
+import { once } from 'node:events';
+import { createServer, type AddressInfo } from 'node:net';
+import { promisify } from 'node:util';
+import { expect, test } from '@jest/globals';
+
+test("calls to the proxy bypass the machine's HTTP proxy", async () => {
+  let connections = 0;
+  await using httpProxy = createServer((socket) => {
+    connections += 1;
+    socket.end('HTTP/1.1 502 Bad Gateway\r\ncontent-length: 0\r\n\r\n').resume();
+  }).listen(0, '127.0.0.1');
+  await once(httpProxy, 'listening');
+  const script = `
+    const { ProxyProcess } = await import(${JSON.stringify(new URL('../proxy/proxy-process.ts', import.meta.url).href)});
+    await using proxy = await ProxyProcess.start();
+    console.log((await proxy.traffic()).size);`;
+  // Node reads these variables when it starts.
+  const env = {
+    NODE_USE_ENV_PROXY: '1',
+    http_proxy: `http://127.0.0.1:${(httpProxy.address() as AddressInfo).port}`,
+  };
+  const node = ['--conditions=raft-lab:source', '--input-type=module', '--eval', script];
+  const { stdout } = await promisify(execFile)(process.execPath, node, { env });
+  expect({ stdout, connections }).toEqual({ stdout: '0\n', connections: 0 });
+});

@@ -1,0 +1,175 @@
+/**
+ * The calls of `docs/rpc.md` as messages of etcd, and back. Members send messages one way, so an answer belongs to a
+ * call by its type and its place in the log.
+ */
+import type { Answer, Call, InstallSnapshot, LogEntry } from '../../../formats/history/rpc.ts';
+import type { Entry, Message } from './raftpb.ts';
+
+/** The numbers of `MessageType`. */
+export const types = {
+  ...{ app: 3, appResp: 4, vote: 5, voteResp: 6, snap: 7, heartbeat: 8, heartbeatResp: 9 },
+  ...{ timeoutNow: 14, readIndex: 15, readIndexResp: 16, preVote: 17, preVoteResp: 18 },
+};
+/** With this a candidate says that its leader has chosen it. */
+const transfer = Buffer.from('CampaignTransfer');
+const logBeginning = { prevLogIndex: 0, prevLogTerm: 0 };
+
+/** As much of the call that a message answers as the answer alone tells. */
+export function callAnsweredBy({ type, term }: Message): Call | undefined {
+  switch (type) {
+    case types.voteResp:
+      return { type: 'RequestVote', term, lastLogIndex: 0, lastLogTerm: 0 };
+    case types.appResp:
+      return { type: 'AppendEntries', term, ...logBeginning, entries: [{ term }], leaderCommit: 0 };
+    case types.heartbeatResp:
+      return { type: 'AppendEntries', term, ...logBeginning, entries: [], leaderCommit: 0 };
+    default:
+      return undefined;
+  }
+}
+
+/** @param isHeartbeat whether the leader only shows that it is there */
+export function writeCall(call: Call, isHeartbeat: boolean): Partial<Message> {
+  const { term } = call;
+  switch (call.type) {
+    case 'RequestVote': {
+      const last = { index: call.lastLogIndex, logTerm: call.lastLogTerm };
+      // A pre-vote names the term that it would like to begin.
+      if (call.preVote === true) return { type: types.preVote, term: term + 1, ...last };
+      return { type: types.vote, term, ...last, ...(call.transfer === true && { context: transfer }) };
+    }
+    case 'AppendEntries': {
+      const { prevLogIndex: index, prevLogTerm: logTerm, leaderCommit: commit } = call;
+      // etcd panics if a heartbeat names a commit index beyond its log.
+      if (isHeartbeat) return { type: types.heartbeat, term, commit: Math.min(commit, index) };
+      const entries = call.entries.map((entry, at) => writeEntry(entry, index + 1 + at));
+      return { type: types.app, term, index, logTerm, entries, commit };
+    }
+    case 'InstallSnapshot': {
+      const { confState, state } = call as InstallSnapshot & Own;
+      const metadata = {
+        confState: bytes(confState),
+        index: call.lastIncludedIndex,
+        term: call.lastIncludedTerm,
+      };
+      return { type: types.snap, term, snapshot: { data: bytes(state), metadata } };
+    }
+    case 'TimeoutNow':
+      return { type: types.timeoutNow, term };
+    case 'ReadIndex':
+      return { type: types.readIndex, entries: [writeEntry({ term: 0, command: { data: 'read' } }, 0)] };
+  }
+}
+
+/**
+ * @param database the file that follows a snapshot
+ * @returns undefined for a message that answers another one, or that the paper does not have
+ */
+export function readCall(message: Message, database = ''): Call | undefined {
+  const { type, term, index, logTerm, commit, snapshot, context } = message;
+  const last = { lastLogIndex: index, lastLogTerm: logTerm };
+  switch (type) {
+    case types.vote:
+      return { type: 'RequestVote', term, ...last, transfer: context.equals(transfer) };
+    case types.preVote:
+      return { type: 'RequestVote', term: term - 1, ...last, preVote: true };
+    case types.app: {
+      const place = { prevLogIndex: index, prevLogTerm: logTerm, leaderCommit: commit };
+      return { type: 'AppendEntries', term, ...place, entries: message.entries.map(readEntry) };
+    }
+    case types.heartbeat:
+      return { type: 'AppendEntries', term, ...logBeginning, entries: [], leaderCommit: commit };
+    case types.snap: {
+      if (snapshot === null) return undefined;
+      const { metadata, data } = snapshot;
+      const own: Own = { confState: text(metadata.confState), state: text(data) };
+      return {
+        ...{ type: 'InstallSnapshot', term, offset: 0, done: true, data: database, ...own },
+        ...{ lastIncludedIndex: metadata.index, lastIncludedTerm: metadata.term },
+      };
+    }
+    case types.timeoutNow:
+      return { type: 'TimeoutNow', term };
+    case types.readIndex:
+      return { type: 'ReadIndex', term };
+    default:
+      return undefined;
+  }
+}
+
+/** @param request the message with the call */
+export function writeAnswer(request: Message, answer: Answer): Partial<Message> | undefined {
+  const { type, index, entries, context, snapshot } = request;
+  const { term, success, voteGranted, index: readable } = answer;
+  const reject = voteGranted !== true;
+  switch (type) {
+    case types.vote:
+      return { type: types.voteResp, term, reject };
+    case types.preVote:
+      return { type: types.preVoteResp, term: reject ? term : request.term, reject };
+    case types.app:
+      if (success !== true) return { type: types.appResp, term, index, reject: true };
+      return { type: types.appResp, term, index: index + entries.length, reject: false };
+    case types.heartbeat:
+      return { type: types.heartbeatResp, term, context };
+    case types.snap:
+      return { type: types.appResp, term, index: snapshot?.metadata.index ?? 0 };
+    case types.readIndex:
+      return typeof readable === 'number'
+        ? { type: types.readIndexResp, term, index: readable, entries }
+        : undefined;
+    default:
+      return undefined;
+  }
+}
+
+/** Returns undefined if the message is no answer to this call. */
+export function readAnswer(message: Message, call: Call, isHeartbeat: boolean): Answer | undefined {
+  const { type, term, index, reject } = message;
+  switch (call.type) {
+    case 'RequestVote': {
+      const isPreVote = call.preVote === true;
+      if (type !== (isPreVote ? types.preVoteResp : types.voteResp)) return undefined;
+      // etcd says nothing to a candidate of an earlier term.
+      if (!isPreVote && term !== call.term) return undefined;
+      return { term: isPreVote && !reject ? call.term : term, voteGranted: !reject };
+    }
+    case 'AppendEntries': {
+      // A member that is ahead tells so by an empty answer, also to a heartbeat.
+      if (type === types.appResp && term > call.term) return { term, success: false };
+      if (term < call.term) return undefined;
+      if (isHeartbeat)
+        return type === types.heartbeatResp ? { term, success: term === call.term } : undefined;
+      if (type !== types.appResp || (reject ? index !== call.prevLogIndex : index < call.prevLogIndex))
+        return undefined;
+      // It takes nothing of an append that begins before its commit index, and names that index.
+      return reject ? { term, success: false } : { term, success: true, matchIndex: index };
+    }
+    case 'InstallSnapshot':
+      return type === types.appResp ? { term } : undefined;
+    case 'ReadIndex':
+      return type === types.readIndexResp ? { term: call.term, index } : undefined;
+    case 'TimeoutNow':
+      return undefined;
+  }
+}
+
+/** Fields of an entry or a snapshot that only etcd understands. */
+interface Own {
+  readonly confState: string;
+  readonly state: string;
+}
+
+/** Changes of the configuration tell the difference only, and stay as they are. */
+function readEntry({ type, term, data }: Entry): LogEntry {
+  if (type === 0 && data.length > 0) return { term, command: { data: text(data) } };
+  return { term, command: null, kind: type, own: text(data) };
+}
+
+function writeEntry({ term, command, kind = 0, own = '' }: LogEntry, index: number): Entry {
+  const data = (command as { readonly data: string } | null | undefined)?.data ?? own;
+  return { type: Number(kind), term, index, data: bytes(data as string) };
+}
+
+const text = (value: Buffer): string => value.toString('latin1');
+const bytes = (value: string): Buffer => Buffer.from(value, 'latin1');

@@ -1,0 +1,192 @@
+/**
+ * The calls of `docs/rpc.md` as those of hashicorp/raft, protocol version 3, and back (`commands.go` and
+ * `net_transport.go` of the library). Its answers do not always tell a term, so the last one is kept here.
+ */
+import type { Answer, Call, Configuration, LogEntry } from '../../../formats/history/rpc.ts';
+import type { NodeId } from '../../../formats/history/history.ts';
+import { pack, Unpacker, type Fields, type PackedValue } from './msgpack.ts';
+
+/** By the byte with which a call begins. */
+const types = ['AppendEntries', 'RequestVote', 'InstallSnapshot', 'TimeoutNow', 'RequestPreVote'] as const;
+const entryTypes = { command: 0, noOp: 1, configuration: 5 };
+const protocolVersion = 3;
+const none = Buffer.of();
+
+export class Messages {
+  readonly #addresses: ReadonlyMap<NodeId, string>;
+  /** By node, the latest term in which it certainly was. */
+  readonly #terms = new Map<NodeId, number>();
+
+  /** @param addresses those by which the nodes know each other */
+  constructor(addresses: ReadonlyMap<NodeId, string>) {
+    this.#addresses = addresses;
+  }
+
+  /** @param node the one that calls */
+  readCall(from: Unpacker, node: NodeId): Call {
+    const type = types[from.natural(1)];
+    if (type === undefined) throw new Error('a call begins with a byte that hashicorp/raft does not have');
+    const fields = from.fields();
+    const term = number(fields.Term);
+    const last = { lastLogIndex: number(fields.LastLogIndex), lastLogTerm: number(fields.LastLogTerm) };
+    switch (type) {
+      case 'RequestVote':
+        this.#noteTerm(node, term);
+        return { type, term, ...last, transfer: fields.LeadershipTransfer === true };
+      case 'RequestPreVote':
+        // A pre-vote names the term that it would like to begin.
+        return { type: 'RequestVote', term: term - 1, ...last, preVote: true };
+      case 'AppendEntries': {
+        const entries = ((fields.Entries ?? []) as readonly Fields[]).map(readEntry);
+        const place = { prevLogIndex: number(fields.PrevLogEntry), prevLogTerm: number(fields.PrevLogTerm) };
+        return { type, term, ...place, entries, leaderCommit: number(fields.LeaderCommitIndex) };
+      }
+      case 'InstallSnapshot': {
+        const { voters, learners } = readConfiguration(fields.Configuration);
+        return {
+          ...{ type, term, offset: 0, done: true },
+          lastIncludedIndex: last.lastLogIndex,
+          lastIncludedTerm: last.lastLogTerm,
+          data: from.bytes(number(fields.Size)).toString('latin1'),
+          configuration: { voters, learners, index: number(fields.ConfigurationIndex) },
+        };
+      }
+      case 'TimeoutNow':
+        return { type, term: this.#termOf(node) };
+    }
+  }
+
+  writeAnswer(from: NodeId, call: Call, answer: Answer): Buffer {
+    return Buffer.concat([pack(none), pack({ ...this.#header(from), ...answerFields(call, answer) })]);
+  }
+
+  writeCall(from: NodeId, call: Call, isHeartbeat: boolean): Buffer {
+    const { term: Term } = call;
+    const written = (type: (typeof types)[number], fields: Fields = {}): Buffer =>
+      Buffer.concat([Buffer.of(types.indexOf(type)), pack({ ...this.#header(from), ...fields })]);
+    const Leader = this.#address(from);
+    switch (call.type) {
+      case 'RequestVote': {
+        const last = { LastLogIndex: call.lastLogIndex, LastLogTerm: call.lastLogTerm };
+        if (call.preVote === true) return written('RequestPreVote', { Term: Term + 1, ...last });
+        const LeadershipTransfer = call.transfer === true;
+        return written('RequestVote', { Term, Candidate: Leader, ...last, LeadershipTransfer });
+      }
+      case 'AppendEntries': {
+        // A heartbeat says nothing of the log, and the library takes it outside of its main loop.
+        const { prevLogIndex, prevLogTerm, leaderCommit, entries } = isHeartbeat ? heartbeat : call;
+        return written('AppendEntries', {
+          ...{ Term, Leader, PrevLogEntry: prevLogIndex, PrevLogTerm: prevLogTerm },
+          Entries: entries.map((entry, at) => this.#writeEntry(entry, prevLogIndex + 1 + at)),
+          LeaderCommitIndex: leaderCommit,
+        });
+      }
+      case 'InstallSnapshot': {
+        const data = Buffer.from(call.data, 'latin1');
+        const { configuration = { voters: [...this.#addresses.keys()], learners: [], index: 1 } } = call;
+        const fields = {
+          ...{ SnapshotVersion: 1, Term, Leader, Size: data.length },
+          ...{ LastLogIndex: call.lastIncludedIndex, LastLogTerm: call.lastIncludedTerm },
+          Configuration: this.#writeConfiguration(configuration),
+          ConfigurationIndex: configuration.index,
+        };
+        return Buffer.concat([written('InstallSnapshot', fields), data]);
+      }
+      case 'TimeoutNow':
+        return written('TimeoutNow');
+      case 'ReadIndex':
+        throw new Error('hashicorp/raft has no call for reads');
+    }
+  }
+
+  /** @param node the one that answers */
+  readAnswer(from: Unpacker, call: Call, node: NodeId): Answer {
+    const problem = from.text();
+    const fields = from.fields();
+    const statedTerm = number(fields.Term ?? this.#termOf(node));
+    const voteGranted = fields.Granted === true;
+    // To a pre-vote for a later term a node answers with that term, and not with its own.
+    if (call.type === 'RequestVote' && call.preVote === true) {
+      const term = statedTerm === call.term + 1 ? Math.min(this.#termOf(node), statedTerm) : statedTerm;
+      return { term, voteGranted };
+    }
+    this.#noteTerm(node, statedTerm);
+    const answer = { term: statedTerm, ...(problem !== '' && { problem }) };
+    if (call.type === 'RequestVote') return { ...answer, voteGranted };
+    if (call.type === 'AppendEntries') return { ...answer, success: fields.Success === true };
+    // A refused snapshot is to be sent again from its beginning.
+    return call.type === 'InstallSnapshot' && fields.Success !== true ? { ...answer, nextOffset: 0 } : answer;
+  }
+
+  #termOf(node: NodeId): number {
+    return this.#terms.get(node) ?? 0;
+  }
+
+  #noteTerm(node: NodeId, term: number): void {
+    this.#terms.set(node, Math.max(this.#termOf(node), term));
+  }
+
+  #header(from: NodeId): Fields {
+    return { ProtocolVersion: protocolVersion, ID: Buffer.from(from), Addr: this.#address(from) };
+  }
+
+  #address(node: NodeId): Buffer {
+    return Buffer.from(this.#addresses.get(node) ?? node);
+  }
+
+  #writeEntry({ term: Term, command, configuration, kind }: LogEntry, Index: number): Fields {
+    if (configuration !== undefined) {
+      const Data = this.#writeConfiguration(configuration);
+      return { Index, Term, Type: entryTypes.configuration, Data };
+    }
+    if (command === null || command === undefined)
+      return { Index, Term, Type: Number(kind ?? entryTypes.noOp), Data: null };
+    const { data, extensions } = command as { readonly data: string; readonly extensions: string };
+    return { Index, Term, Type: entryTypes.command, Data: bytes(data), Extensions: bytes(extensions) };
+  }
+
+  #writeConfiguration({ voters, learners }: Configuration): Buffer {
+    const servers = (names: readonly NodeId[], Suffrage: number): Fields[] =>
+      names.map((name) => ({ Suffrage, ID: Buffer.from(name), Address: this.#address(name) }));
+    return pack({ Servers: [...servers(voters, 0), ...servers(learners, 1)] });
+  }
+}
+
+const heartbeat = { prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 };
+
+function answerFields(call: Call, answer: Answer): Fields {
+  const { term: Term, success: Success = false, voteGranted: Granted = false } = answer;
+  switch (call.type) {
+    case 'RequestVote':
+      return { Term: call.preVote === true ? Math.max(Term, call.term + 1) : Term, Granted };
+    case 'AppendEntries': {
+      // The leader goes on behind this entry.
+      const LastLog = Success ? call.prevLogIndex + call.entries.length : Math.max(0, call.prevLogIndex - 1);
+      return { Term, Success, LastLog, NoRetryBackoff: !Success };
+    }
+    case 'InstallSnapshot':
+      return { Term, Success: Term === call.term };
+    case 'TimeoutNow':
+    case 'ReadIndex':
+      return {};
+  }
+}
+
+function readEntry({ Term, Type, Data, Extensions }: Fields): LogEntry {
+  const term = number(Term);
+  if (Type === entryTypes.configuration) return { term, configuration: readConfiguration(Data) };
+  if (Type !== entryTypes.command) return { term, command: null, kind: Type };
+  return { term, command: { data: text(Data), extensions: text(Extensions) } };
+}
+
+function readConfiguration(data: PackedValue | undefined): Configuration {
+  const { Servers } = new Unpacker((data ?? none) as Buffer).fields();
+  const servers = (Servers ?? []) as readonly Fields[];
+  const named = (isVoter: boolean): NodeId[] =>
+    servers.filter(({ Suffrage }) => (number(Suffrage) === 0) === isVoter).map(({ ID }) => text(ID));
+  return { voters: named(true), learners: named(false) };
+}
+
+const number = (value: PackedValue | undefined): number => Number(value ?? 0);
+const text = (value: PackedValue | undefined): string => ((value ?? none) as Buffer).toString('latin1');
+const bytes = (value: string): Buffer | null => (value === '' ? null : Buffer.from(value, 'latin1'));

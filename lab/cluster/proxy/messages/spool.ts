@@ -1,0 +1,118 @@
+import { closeSync, openSync, readSync, unlinkSync, writeFileSync } from 'node:fs';
+import { messageOf } from '../../../support/lab-error.ts';
+
+/**
+ * Requests on their way to the node that was dialled, answers on their way back, and the answers to requests
+ * that a fault sent again.
+ */
+const sides = ['request', 'answer', 'answer again'] as const;
+export type Side = (typeof sides)[number];
+
+/** Bytes that passed a link together. */
+export interface Piece {
+  /** Nanoseconds since the run began. */
+  readonly time: number;
+  readonly connection: number;
+  readonly side: Side;
+  /** A fault keeps it from arriving. */
+  readonly lost: boolean;
+  readonly bytes: Buffer;
+}
+
+/** Time, connection, side, whether it is lost, length. */
+const headerBytes = 18;
+const writeEveryMs = 200;
+const waitingBytesMax = 256 * 1024;
+const blockBytes = 1024 * 1024;
+
+/**
+ * Keeps all bytes between nodes until the end of the run. To take each message apart while the nodes work
+ * costs them a quarter of their throughput.
+ */
+export class Spool implements Disposable {
+  readonly #file: number | undefined;
+  readonly #bytesMax: number;
+  readonly #timer: NodeJS.Timeout;
+  #waiting: Buffer[] = [];
+  #waitingBytes = 0;
+  #bytes = 0;
+  /** Why nothing more is kept. */
+  #end: string | undefined;
+
+  /** @param path of the file, which has no name any more as soon as it is open, and so never outlives this process */
+  constructor(path: string, bytesMax: number) {
+    try {
+      this.#file = openSync(path, 'w+');
+      unlinkSync(path);
+    } catch (error) {
+      this.#end = `the record cannot be written: ${messageOf(error)}`;
+    }
+    this.#bytesMax = bytesMax;
+    this.#timer = setInterval(() => this.#write(), writeEveryMs).unref();
+  }
+
+  get end(): string | undefined {
+    return this.#end;
+  }
+
+  add({ time, connection, side, lost, bytes }: Piece): void {
+    if (this.#end !== undefined) return;
+    const header = Buffer.allocUnsafe(headerBytes);
+    header.writeDoubleLE(time, 0);
+    header.writeUInt32LE(connection, 8);
+    header.writeUInt8(sides.indexOf(side), 12);
+    header.writeUInt8(Number(lost), 13);
+    header.writeUInt32LE(bytes.length, 14);
+    this.#waiting.push(header, bytes);
+    this.#waitingBytes += headerBytes + bytes.length;
+    if (this.#waitingBytes > waitingBytesMax) this.#write();
+  }
+
+  *read(): Generator<Piece> {
+    this.#write();
+    if (this.#file === undefined) return;
+    let rest = Buffer.alloc(0);
+    for (let at = 0; at < this.#bytes;) {
+      const block = Buffer.allocUnsafe(Math.min(blockBytes, this.#bytes - at));
+      at += readSync(this.#file, block, 0, block.length, at);
+      rest = Buffer.concat([rest, block]);
+      for (let piece = first(rest); piece !== undefined; piece = first(rest)) {
+        yield piece;
+        rest = rest.subarray(headerBytes + piece.bytes.length);
+      }
+    }
+  }
+
+  [Symbol.dispose](): void {
+    clearInterval(this.#timer);
+    if (this.#file !== undefined) closeSync(this.#file);
+  }
+
+  #write(): void {
+    if (this.#waitingBytes === 0 || this.#end !== undefined || this.#file === undefined) return;
+    const bytes = Buffer.concat(this.#waiting);
+    this.#waiting = [];
+    this.#waitingBytes = 0;
+    try {
+      writeFileSync(this.#file, bytes);
+      this.#bytes += bytes.length;
+    } catch (error) {
+      this.#end = `the record cannot be written: ${messageOf(error)}`;
+    }
+    if (this.#bytes > this.#bytesMax) this.#end = `the nodes have sent more than ${this.#bytesMax} bytes`;
+  }
+}
+
+/** The first piece in `bytes`, if all of it is there. */
+function first(bytes: Buffer): Piece | undefined {
+  if (bytes.length < headerBytes) return undefined;
+  const end = headerBytes + bytes.readUInt32LE(14);
+  if (bytes.length < end) return undefined;
+  return {
+    time: bytes.readDoubleLE(0),
+    connection: bytes.readUInt32LE(8),
+    side: sides[bytes.readUInt8(12)] ?? 'request',
+    lost: bytes.readUInt8(13) === 1,
+    bytes: bytes.subarray(headerBytes, end),
+  };
+}

@@ -1,0 +1,15 @@
+/** The doctor's side that the commands use. */
+export { checksIn, checksOfSystems, contractSections } from './catalogue.ts';
+export { features } from '../../formats/history/features.ts';
+export { defaultLimits } from './limits.ts';
+export { clusterToExamine, examine } from './examine.ts';
+export { exchange, featuresIn, jsonObjectOf } from './exchange.ts';
+export { failureLines, failureOf, failureSchema, type Failure } from './failure.ts';
+export { exitCodeOf, type CheckFinding } from './finding.ts';
+export {
+  findingsToJson,
+  groupFindings,
+  renderFinding,
+  renderSummary,
+  renderTogether,
+} from './render-findings.ts';

@@ -1,0 +1,113 @@
+/** All answers as a page: for each broken rule the conversation that shows it, drawn and in words. */
+import { describeExamined } from '../../support/check-outcome.ts';
+import { diagramCss } from '../../results/diagram/colours.ts';
+import { drawKey, keyCss } from '../../results/diagram/key.ts';
+import { escaped } from '../../support/escape.ts';
+import { htmlPage } from '../../results/report/html-page.ts';
+import {
+  brokenAnswers,
+  exitCodeOf,
+  mistakeIn,
+  mistakeInSteps,
+  type DrawnPlays,
+  type MistakeInWords,
+} from '../runner/suite-result.ts';
+import type { RuleAnswer } from '../runner/run-case.ts';
+import { drawConversation } from './sequence-diagram.ts';
+import { diskStepsName, renderConversation, stepsName } from './render-results.ts';
+import { skippedCases, type SkippedCases } from '../runner/skipped-cases.ts';
+
+const css = [
+  'main{max-width:60rem;margin:auto;padding:1rem}',
+  'h1{font-size:1.5rem}h2{font-size:1.1rem;margin:0}',
+  'section{border:1px solid var(--line);border-left:4px solid var(--failed);border-radius:6px;padding:1rem;margin:1rem 0;overflow-x:auto}',
+  'dl{display:grid;grid-template-columns:max-content 1fr;gap:.2rem 1rem}dt{color:var(--soft)}dd{margin:0}',
+  'pre{font-size:12px;overflow-x:auto}table{border-collapse:collapse;width:100%}td{padding:.15rem .6rem .15rem 0;vertical-align:top}',
+  'section.skip{border-left-color:var(--undecided)}.open{color:var(--undecided);font-weight:600;white-space:nowrap}',
+  '.broken{color:var(--failed)}svg{max-width:100%;height:auto}',
+].join('\n');
+
+export function answersPage(answers: readonly RuleAnswer[], node: string, drawn?: DrawnPlays): string {
+  const broken = brokenAnswers(answers);
+  const failure = drawn?.failure;
+  const mistakes = [...broken.map(mistakeIn), ...(failure === undefined ? [] : [mistakeInSteps(failure)])];
+  const kept = answers.filter(({ outcome }) => outcome === 'kept').length;
+  const skips = [...skippedCases(answers), ...skippedSteps(drawn)];
+  return htmlPage(`Rules of Raft: ${node}`, [diagramCss, keyCss, css].join('\n'), [
+    '<main>',
+    `<h1>${headlineOf(answers, drawn, skips)}</h1>`,
+    `<p class="soft">${escaped(node)}: one real node, whose peers the lab played. ${kept} of ${answers.length} test cases passed.</p>`,
+    ...(drawn !== undefined && 'examined' in drawn
+      ? [
+          `<p class="soft">Drawn steps showed no mistake ${drawn.held} times (${describeExamined(drawn.examined)}).</p>`,
+        ]
+      : []),
+    ...(mistakes.length === 0 ? [] : [drawKey('en', ['messages'])]),
+    ...mistakes.map(section),
+    ...skips.map(skipSection),
+    '<table>',
+    ...answers.map(row),
+    '</table>',
+    '</main>',
+  ]);
+}
+
+function skippedSteps(drawn: DrawnPlays | undefined): readonly SkippedCases[] {
+  if (drawn === undefined || drawn.failure !== undefined) return [];
+  return [
+    ...('skipped' in drawn ? [{ names: [stepsName], skipped: drawn.skipped }] : []),
+    ...(drawn.skippedDiskSteps === undefined
+      ? []
+      : [{ names: [diskStepsName], skipped: drawn.skippedDiskSteps }]),
+  ];
+}
+
+function headlineOf(
+  answers: readonly RuleAnswer[],
+  drawn: DrawnPlays | undefined,
+  skips: readonly SkippedCases[],
+): string {
+  const broken = brokenAnswers(answers).length;
+  if (broken > 0) return `${broken} ${broken === 1 ? 'question shows' : 'questions show'} a broken rule`;
+  if (drawn?.failure !== undefined) return 'Drawn steps show a mistake';
+  if (exitCodeOf(answers, drawn) !== 0) return 'Undecided: no violation was seen, but test cases did not run';
+  const skipped = skips.flatMap(({ names }) => names).length;
+  return skipped === 0 ? 'Every rule that was asked is kept' : `No violation was seen; ${skipped} skipped`;
+}
+
+function skipSection({ names, skipped: { reason, remedy } }: SkippedCases): string {
+  const rows = Object.entries({ reason, remedy, cases: names.join(', ') });
+  return `<section class="skip"><h2>${names.length} skipped</h2>${definitions(rows)}</section>`;
+}
+
+function definitions(rows: MistakeInWords['rows']): string {
+  return `<dl>${rows.map(([label, text]) => `<dt>${label}</dt><dd>${escaped(text)}</dd>`).join('')}</dl>`;
+}
+
+function row(answer: RuleAnswer): string {
+  const { name, source, says } = answer.question;
+  const [style, word, detail] = cellsOf(answer);
+  return `<tr><td class="${style}">${word}</td><td class="soft">${escaped(source)}</td><td>${escaped(says)}<br><small class="soft">${escaped(`${name}: ${detail}`)}</small></td></tr>`;
+}
+
+function cellsOf(answer: RuleAnswer): readonly [style: string, word: string, detail: string] {
+  switch (answer.outcome) {
+    case 'kept':
+      return ['soft', 'ok', `examined ${describeExamined(answer.examined)}`];
+    case 'broken':
+      return ['broken', answer.question.isAdvice === true ? 'hint' : 'broken', answer.seen];
+    case 'not-set-up':
+      return ['open', 'not set up', `${answer.step}; ${answer.seen}`];
+    case 'not-asked':
+      return ['open', 'skipped', answer.skipped.reason];
+  }
+}
+
+function section({ name, says, rows, conversation }: MistakeInWords): string {
+  return [
+    `<section id="${name}"><h2>${escaped(says)}</h2>`,
+    definitions(rows),
+    drawConversation(conversation, 'broken'),
+    `<pre>${escaped(renderConversation(conversation).join('\n'))}</pre></section>`,
+  ].join('\n');
+}

@@ -1,0 +1,212 @@
+/** Answers as text for a terminal, as JSON, and as JUnit. Pure. */
+import { describeExamined, describeSkip, type Skip } from '../../support/check-outcome.ts';
+import { junitXml, type TestCase } from '../../results/report/junit-xml.ts';
+import { ruleInWords } from '../../check/invariants/catalogue.ts';
+import {
+  brokenAnswers,
+  exitCodeOf,
+  mistakeIn,
+  mistakeInSteps,
+  type DrawnPlays,
+  type MistakeInWords,
+} from '../runner/suite-result.ts';
+import type { RuleAnswer } from '../runner/run-case.ts';
+import type { Utterance } from '../harness/transcript.ts';
+import type { NodeNotAskable } from '../runner/learn-from.ts';
+import type { Question } from '../harness/test-case.ts';
+import { reportsInWords } from './bug-reports.ts';
+import { skippedCases } from '../runner/skipped-cases.ts';
+
+const linesShown = 14;
+const msPerSecond = 1_000;
+
+/** The list of all questions, which needs no node. */
+export function renderQuestions(questions: readonly Question[]): string {
+  return questions
+    .flatMap(({ name, source, says, reports = [] }) => [
+      `${name}: ${says} (${source})`,
+      ...(reports.length > 0 ? [`    ${reportsInWords(reports)}`] : []),
+    ])
+    .join('\n');
+}
+
+/** One line for each question, as it is answered. */
+export function renderAnswerLine({ outcome, question }: RuleAnswer): string {
+  const isAdvised = outcome === 'broken' && question.isAdvice === true;
+  const mark = isAdvised ? 'hint' : marks[outcome];
+  return `${mark}  ${question.source.padEnd(sourceWidth)}  ${question.says}`;
+}
+
+const marks = { kept: 'ok  ', broken: 'FAIL', 'not-set-up': '?   ', 'not-asked': 'skip' } as const;
+const sourceWidth = 24;
+
+/**
+ * The end: each broken rule once, the first with the conversation that shows it.
+ * @param command asks the same node again, as in "raft-lab rules --cmd './my-node'"
+ */
+export function renderAnswers(answers: readonly RuleAnswer[], command: string): string {
+  const broken = brokenAnswers(answers);
+  const count = (outcome: RuleAnswer['outcome']): number =>
+    answers.filter((answer) => answer.outcome === outcome).length;
+  const firstOfEachRule = broken.filter(
+    ({ rule }, at) => broken.findIndex((other) => other.rule === rule) === at,
+  );
+  const blocks = firstOfEachRule.map((answer, at) => {
+    const mistake = mistakeIn(at === 0 ? answer : { ...answer, conversation: [] });
+    return renderMistake(mistake, `${command} --only ${mistake.name}`);
+  });
+  const advice = answers
+    .filter((answer) => answer.outcome === 'broken')
+    .filter(({ question }) => question.isAdvice === true);
+  const unclear = answers.filter((answer) => answer.outcome === 'not-set-up');
+  return [
+    // Failures come last, where the terminal stops.
+    ...renderSkipped(answers),
+    ...blocks,
+    ...[...Map.groupBy(unclear, ({ step, seen }) => `could not be set up: ${step}; ${seen}`)].map(
+      ([why, alike]) => `?     ${alike.map(({ question }) => question.name).join(', ')}: ${why}`,
+    ),
+    ...advice.map(({ question, seen }) => `hint  ${question.says} ${seen}.`),
+    `${count('kept')} rules kept, ${broken.length} broken, ${unclear.length} not set up, ${count('not-asked')} skipped`,
+  ].join('\n\n');
+}
+
+const labelWidth = 10;
+const namesShown = 4;
+
+/** A paragraph for each remedy, with a line for each reason. */
+export function renderSkipped(answers: readonly RuleAnswer[]): readonly string[] {
+  return [...Map.groupBy(skippedCases(answers), ({ skipped }) => skipped.remedy)].map(([remedy, groups]) => {
+    const names = groups.flatMap((group) => group.names);
+    const more = names.length - namesShown;
+    const what = `${names.slice(0, namesShown).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+    const reasons = groups.map(({ skipped }) => skipped.reason);
+    return renderSkip(what, { reason: reasons.join(`\n      ${''.padEnd(labelWidth)}`), remedy });
+  });
+}
+
+export function renderSkip(what: string, { reason, remedy }: Skip): string {
+  return [`skip  ${what}`, ...Object.entries({ reason, remedy }).map(renderRow)].join('\n');
+}
+
+function renderRow([label, text]: readonly [string, string]): string {
+  return `      ${label.padEnd(labelWidth)}${text}`;
+}
+
+/** @param again the command that shows it again */
+function renderMistake({ says, rows, conversation }: MistakeInWords, again: string): string {
+  return [
+    `FAIL  ${says}`,
+    ...rows.map(renderRow),
+    ...renderConversation(conversation).map((line) => `      ${line}`),
+    `      again     ${again}`,
+  ].join('\n');
+}
+
+const undecidedShown = 3;
+export const stepsName = 'drawn-steps';
+export const diskStepsName = 'drawn-steps-with-disk-faults';
+
+/** @param again plays the steps that showed a mistake again */
+export function renderDrawn(drawn: DrawnPlays, again: string): string {
+  const { held, undecided, failure, skippedDiskSteps } = drawn;
+  const doubts = undecided.slice(0, undecidedShown).map((why) => `?     ${why}`);
+  const count = `drawn steps: ${held} ${held === 1 ? 'play' : 'plays'} without a mistake, ${undecided.length} undecided`;
+  if (failure !== undefined)
+    return `${renderMistake(mistakeInSteps(failure), again)}\n\n${count}, and one that shows a mistake`;
+  return [
+    ...doubts,
+    ...(skippedDiskSteps === undefined ? [] : [renderSkip(diskStepsName, skippedDiskSteps)]),
+    ...('skipped' in drawn
+      ? [renderSkip(stepsName, drawn.skipped), count]
+      : [`${count} (${describeExamined(drawn.examined)})`]),
+  ].join('\n');
+}
+
+interface Line extends Omit<Utterance, 'from' | 'to'> {
+  readonly from: Set<string>;
+  readonly to: Set<string>;
+}
+
+/** Words that several nodes say, or hear, so close to each other are one line. */
+const togetherMs = 2;
+
+/** The last things that were said, a line each. */
+export function renderConversation(conversation: readonly Utterance[]): readonly string[] {
+  const lines: Line[] = [];
+  for (const utterance of conversation) {
+    const { from, to, kind, says, atMs } = utterance;
+    // An answer stays behind its request.
+    const since = lines.findLastIndex((line) => line.from.has(to)) + 1;
+    const alike = lines.slice(since).findLast((line) => line.says === says && line.kind === kind);
+    const isTogether = alike !== undefined && atMs - alike.atMs < togetherMs;
+    if (isTogether && (alike.from.has(from) || alike.to.has(to))) {
+      alike.from.add(from);
+      alike.to.add(to);
+    } else lines.push({ ...utterance, from: new Set([from]), to: new Set([to]) });
+  }
+  const before = lines.length - linesShown;
+  return [
+    ...(before > 0 ? [`${''.padEnd(timeWidth)}  … ${before} lines before`] : []),
+    ...lines.slice(-linesShown).map(({ from, to, kind, says, atMs, isLost }) => {
+      const time = `${(atMs / msPerSecond).toFixed(3)} s`.padStart(timeWidth);
+      if (kind === 'event') return `${time}  ${says}`;
+      return `${time}  ${[...from].join(', ')} → ${[...to].join(', ')}  ${says}${isLost === true ? ' (lost)' : ''}`;
+    }),
+  ];
+}
+
+const timeWidth = 9;
+
+/** Why a node could be asked nothing, with all that was said. */
+export function renderNotAskable({ message, conversation }: NodeNotAskable): string {
+  return [message, ...renderConversation(conversation)].join('\n');
+}
+
+export function questionToJson(question: Question): object {
+  const { name, rule, source, says, reports = [], isAdvice = false } = question;
+  return { name, rule, source, says, reports, isAdvice };
+}
+
+export function answersToJson(answers: readonly RuleAnswer[], conversations?: DrawnPlays): string {
+  const records = answers.map(({ question, ...answer }) => ({ ...questionToJson(question), ...answer }));
+  const exitCode = exitCodeOf(answers, conversations);
+  return `${JSON.stringify({ exitCode, answers: records, conversations }, undefined, 2)}\n`;
+}
+
+export function answersToJunit(answers: readonly RuleAnswer[], ms: number, drawn?: DrawnPlays): string {
+  const cases = answers.map((answer): TestCase => {
+    const { name, isAdvice } = answer.question;
+    switch (answer.outcome) {
+      case 'kept':
+        return { name, outcome: 'passed' };
+      case 'broken': {
+        const message = `${ruleInWords(answer.rule)} Expected ${answer.expected}; ${answer.seen}`;
+        if (isAdvice === true) return { name, outcome: 'skipped', message };
+        const text = renderConversation(answer.conversation).join('\n');
+        return { name, outcome: 'failure', type: answer.rule, message, text };
+      }
+      case 'not-set-up':
+        return { name, outcome: 'error', type: 'not-set-up', message: `${answer.step}; ${answer.seen}` };
+      case 'not-asked':
+        return { name, outcome: 'skipped', message: describeSkip(answer.skipped) };
+    }
+  });
+  if (drawn !== undefined) cases.push(caseOf(drawn));
+  if (drawn?.skippedDiskSteps !== undefined)
+    cases.push({ name: diskStepsName, outcome: 'skipped', message: describeSkip(drawn.skippedDiskSteps) });
+  return junitXml('raft-lab rules', ms, [{ name: 'raft-lab rules', ms, cases }]);
+}
+
+function caseOf(drawn: DrawnPlays): TestCase {
+  const name = stepsName;
+  const { failure } = drawn;
+  if (failure !== undefined) {
+    const { rule, expected, seen, conversation } = failure;
+    const message = `${mistakeInSteps(failure).says} Expected: ${expected} Seen: ${seen}`;
+    const text = renderConversation(conversation).join('\n');
+    return { name, outcome: 'failure', type: rule ?? name, message, text };
+  }
+  if ('examined' in drawn) return { name, outcome: 'passed' };
+  return { name, outcome: 'error', type: 'undecided', message: describeSkip(drawn.skipped) };
+}

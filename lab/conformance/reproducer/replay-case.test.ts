@@ -1,0 +1,31 @@
+import { expect, test } from '@jest/globals';
+import type { RuleAnswer } from '../runner/run-case.ts';
+import type { Question } from '../harness/test-case.ts';
+import { failedQuestion } from './replay-case.ts';
+
+/** A node that fails each of these questions so many times, and then no more. */
+function failing(times: Record<string, number>) {
+  return async function* (questions: readonly Question[]): AsyncGenerator<RuleAnswer> {
+    for (const question of questions) {
+      const left = times[question.name] ?? 0;
+      times[question.name] = left - 1;
+      const answer = await Promise.resolve({ question, ms: 1, conversation: [] });
+      yield left > 0
+        ? { ...answer, outcome: 'broken', rule: question.rule, expected: '', seen: '', isAside: false }
+        : { ...answer, outcome: 'not-set-up', step: '', seen: '', wasBusy: false };
+    }
+  };
+}
+
+const [ofRule, alsoOfRule, other] = ['two-of-five-elect-nobody', 'refusals-elect-nobody', 'one-vote'];
+
+test.each([
+  { what: 'a question about the rule of the run', times: { [other]: 5, [alsoOfRule]: 5 }, name: alsoOfRule },
+  { what: 'one that fails each time', times: { [ofRule]: 4, [alsoOfRule]: 5 }, name: alsoOfRule },
+  { what: 'one about another rule, if the run shows only a consequence', times: { [other]: 5 }, name: other },
+  { what: 'one that fails now and then, if there is no other', times: { [ofRule]: 1 }, name: ofRule },
+  { what: 'none, if the node keeps all', times: {}, name: undefined },
+])('the small test is $what', async ({ times, name }) => {
+  const found = await failedQuestion('elected-by-quorum', failing(times), new AbortController().signal);
+  expect(found?.question.name).toBe(name);
+});

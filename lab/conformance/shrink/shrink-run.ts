@@ -1,0 +1,99 @@
+/** Makes a small test of a failed run, with the node that was tested in it. */
+import { describeSkip, withoutDiskFaults } from '../../support/check-outcome.ts';
+import { askNode, nodesAtATime } from '../runner/test-node.ts';
+import { LoneNodes, type LoneNode } from '../runner/lone-nodes.ts';
+import { usualSettings } from '../harness/settings.ts';
+import type { NodeRecord } from '../../results/run-store/node-record.ts';
+import type { Judgement } from '../../check/verdict.ts';
+import { failedQuestion, questionNamed } from '../reproducer/replay-case.ts';
+import { failedRun, type FailedRun } from './failed-run.ts';
+import { candidatesOf, findSmallTest, type FailingCandidate } from './find-reproducer.ts';
+import { supplyFor } from '../steps/lesson.ts';
+import { smallTest, votersMin, type SmallTest } from '../reproducer/reproducer.ts';
+import { SmallTestRunner } from '../steps/runner.ts';
+
+export type ShrunkRun =
+  | {
+      readonly test: SmallTest;
+      /** How many steps the node went through in the run; 0 if only a question showed the mistake. */
+      readonly whole: number;
+    }
+  /** As a clause. */
+  | { readonly whyNot: string };
+
+/** More would take longer to learn than it is worth. */
+const pairsMax = 40;
+const stepsShare = 2 / 3;
+
+export interface ShrinkRunOptions {
+  /** Names the node in the file. */
+  readonly record: NodeRecord | undefined;
+  /** Breaks everything off. */
+  readonly signal: AbortSignal;
+  /** Steps that were found by then count, if they fail each time. */
+  readonly searchMs: number;
+}
+
+/** Whether the lab has read the messages of the nodes. */
+export function isShrinkable(judgement: Judgement): boolean {
+  return typeof failedRun(judgement) !== 'string';
+}
+
+/** @throws NodeNotAskable if the node does not lead and commit among right peers */
+export async function shrinkRun(
+  judgement: Judgement,
+  node: LoneNode,
+  { record, signal, searchMs }: ShrinkRunOptions,
+): Promise<ShrunkRun> {
+  const run = failedRun(judgement);
+  if (typeof run === 'string') return { whyNot: run };
+  const over = AbortSignal.any([signal, AbortSignal.timeout(searchMs)]);
+  // The rest of the time is for questions, of which each takes seconds.
+  const enough = AbortSignal.any([signal, AbortSignal.timeout(stepsShare * searchMs)]);
+  const { found, steadyPower } = await fewestSteps(run, node, signal, enough);
+  if (found !== undefined) {
+    const { whole, play, ...rest } = found;
+    return { test: smallTest({ ...rest, mistake: play.mistake, seen: play.seen, node: record }), whole };
+  }
+  const failed = await failedQuestion(
+    judgement.cause?.rule,
+    (questions) => askNode(node, { questions, signal: over }),
+    over,
+  );
+  if (signal.aborted) return { whyNot: 'the search was interrupted' };
+  if (failed !== undefined)
+    return { test: questionTest(failed.question.name, failed.seen, record), whole: 0 };
+  const whyNot = over.aborted ? 'the time was over' : 'no node shows the mistake alone';
+  if (steadyPower === undefined) return { whyNot };
+  return { whyNot: `${whyNot}, but ${describeSkip(withoutDiskFaults(steadyPower)).replace(/\.$/, '')}` };
+}
+
+async function fewestSteps(
+  run: FailedRun,
+  node: LoneNode,
+  signal: AbortSignal,
+  enough: AbortSignal,
+): Promise<{ readonly found: FailingCandidate | undefined; readonly steadyPower: string | undefined }> {
+  const candidates = [...candidatesOf(run)];
+  const supplies = candidates.map(({ steps }) => supplyFor(steps));
+  await using nodes = await LoneNodes.prepare(node);
+  await using runner = new SmallTestRunner(nodes, {
+    pairs: Math.min(pairsMax, Math.max(...supplies.map(({ pairs }) => pairs))),
+    requests: Math.max(...supplies.map(({ requests }) => requests)),
+  });
+  const found = await findSmallTest(candidates, {
+    play: (test) => runner.play(test, signal),
+    atATime: nodesAtATime(node),
+    enough,
+  });
+  return { found, steadyPower: runner.steadyPower };
+}
+
+/** A failed question as a small test. */
+export function questionTest(name: string, seen: string, node: NodeRecord | undefined): SmallTest {
+  const { rule: mistake, cluster } = questionNamed(name);
+  const { snapshotEntries, ...settings } = { ...usualSettings, ...cluster };
+  // A test case sets up its own cluster, which may be smaller than the format allows.
+  const voters = Math.max(votersMin, settings.voters);
+  return smallTest({ mistake, seen, voters, snapshotEntries, steps: [{ do: 'question', name }], node });
+}

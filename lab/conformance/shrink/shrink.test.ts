@@ -1,0 +1,80 @@
+/** From failed runs in virtual time to small tests. */
+import { expect, test } from '@jest/globals';
+import { examinedOf } from '../testdata/examined.ts';
+import { mutantNamed } from '../../support/mutants.ts';
+import { loneSimulatedNode } from '../../sim/rules.ts';
+import { simulate } from '../../sim/sim-run.ts';
+import { failedRun } from './failed-run.ts';
+import { candidatesOf, findSmallTest } from './find-reproducer.ts';
+import { shrink, type BrokenPlay } from './shrink.ts';
+import { SmallTestRunner, type Play } from '../steps/runner.ts';
+import type { Step } from '../steps/steps.ts';
+
+const run = { seed: 1, nodes: 5, durationMs: 20_000, rate: 100, blackBox: true, overheard: true };
+
+test.each([
+  ['votes-for-any-log', 'votes-for-newer-logs', 3],
+  ['stale-reads', 'answers', 5],
+])('a run of %s becomes a few steps', async (name, mistake, stepsMax) => {
+  const mutant = mutantNamed(name);
+  const { judgement } = await simulate(run, mutant);
+  const failed = failedRun(judgement);
+  if (typeof failed === 'string') throw new Error(failed);
+  await using runner = new SmallTestRunner(
+    { open: loneSimulatedNode({ seed: 2, mutant }) },
+    { pairs: 40, requests: 60 },
+  );
+  const found = await findSmallTest(candidatesOf(failed), { play: (test) => runner.play(test), atATime: 1 });
+  expect(found?.play.mistake).toBe(mistake);
+  expect(found?.whole).toBeGreaterThan(20);
+  expect(found?.steps.length).toBeLessThanOrEqual(stepsMax);
+});
+
+test('a run that passed has nothing to shrink', async () => {
+  const { judgement } = await simulate({ ...run, durationMs: 5_000 });
+  expect(failedRun(judgement)).toBe('the run did not fail');
+});
+
+const broken = (steps: number): BrokenPlay => ({
+  ...{
+    ms: 1,
+    conversation: [],
+    outcome: 'broken',
+    mistake: 'answers',
+    seen: 'a lost write',
+    isProved: true,
+    steps,
+  },
+});
+const kept: Play = { ms: 1, conversation: [], outcome: 'kept', examined: examinedOf({ peerMessages: 1 }) };
+const steps = (...all: Step['do'][]): readonly Step[] => all.map((name) => ({ do: name }) as Step);
+
+test('every step that is left is needed, and those after the mistake are not', async () => {
+  const all = steps('wait', 'late', 'stall', 'snapshot', 'wait', 'restart', 'late', 'wait');
+  const found = await shrink(
+    { steps: all, play: broken(all.length) },
+    {
+      atATime: 4,
+      play: (some) => {
+        const stalled = some.findIndex((step) => step.do === 'stall');
+        const restarted = some.findLastIndex((step) => step.do === 'restart');
+        return Promise.resolve(stalled >= 0 && restarted > stalled ? broken(restarted + 1) : kept);
+      },
+    },
+  );
+  expect(found?.steps).toEqual(steps('stall', 'restart'));
+});
+
+test('steps that fail only now and then are no test', async () => {
+  let plays = 0;
+  const all = steps('wait', 'late');
+  const play = () => Promise.resolve((plays += 1) % 3 > 0 ? broken(2) : kept);
+  expect(await shrink({ steps: all, play: broken(2) }, { atATime: 2, play })).toBeUndefined();
+});
+
+test('a mistake that needs no step is shrunk to none, and that ends', async () => {
+  const all = steps('wait', 'late', 'wait', 'stall');
+  const play = (): Promise<Play> => Promise.resolve(broken(0));
+  const found = await shrink({ steps: all, play: broken(all.length) }, { atATime: 2, play });
+  expect(found?.steps).toEqual([]);
+});

@@ -1,0 +1,33 @@
+/** Finds steps that name a peer which is not in the cluster. Such a step does not test what it says. */
+import type { NodeId } from '../../cluster/network/links.ts';
+import { sceneNodes } from '../harness/settings.ts';
+import type { Step } from './steps.ts';
+
+interface AbsentPeer {
+  /** The index of the step. */
+  readonly at: number;
+  readonly message: string;
+  /** The step does nothing at all. Other steps go on with the remaining peers. */
+  readonly voidsStep: boolean;
+}
+
+export function absentPeers(voters: number, steps: readonly Step[]): readonly AbsentPeer[] {
+  const members = new Set(sceneNodes.slice(0, voters));
+  return steps.flatMap((step, at) => {
+    if (step.do === 'members')
+      for (const node of [...step.voters, ...(step.learners ?? [])]) members.add(node);
+    const absent = new Set(peersIn(step).filter((peer) => !members.has(peer)));
+    return [...absent].map((peer) => ({
+      at,
+      message: `step ${at + 1}: ${peer} is none of the ${voters} voters, and no step adds it`,
+      voidsStep: step.do === 'ask' || !sceneNodes.includes(peer),
+    }));
+  });
+}
+
+function peersIn(step: Step): readonly NodeId[] {
+  if ('peer' in step) return [step.peer];
+  if (step.do === 'elect') return [step.by, step.against ?? [], step.late ?? []].flat();
+  if (step.do === 'connect') return [step.to, step.beats ?? [], step.hears ?? [], step.late ?? []].flat();
+  return [];
+}

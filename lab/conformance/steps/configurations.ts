@@ -1,0 +1,43 @@
+/** The way from one configuration to another, as a right leader goes it (Raft §6, thesis §4.1). */
+import type { Configuration } from '../../formats/history/rpc.ts';
+import type { NodeId } from '../../cluster/network/links.ts';
+import type { Voting } from '../../check/invariants/quorums.ts';
+
+export interface MemberLists {
+  readonly voters: readonly NodeId[];
+  readonly learners: readonly NodeId[];
+}
+
+export function votingIn({ voters, joint }: Configuration): Voting {
+  return { voters, outgoing: joint?.outgoing ?? [] };
+}
+
+export function isVoterIn({ voters, outgoing }: Voting, node: NodeId): boolean {
+  return voters.includes(node) || outgoing.includes(node);
+}
+
+/** One voter more or less at a time, or a joint configuration between the two if the nodes know them. */
+export function changesTo(
+  { voters, joint, learners: others }: Configuration,
+  to: MemberLists,
+  knowsJoint: boolean,
+): readonly Configuration[] {
+  // A change that another leader began is ended first.
+  if ((joint ?? null) !== null) {
+    const left = { voters, learners: others };
+    return [left, ...changesTo(left, to, knowsJoint)];
+  }
+  const target = { voters: [...to.voters], learners: [...to.learners] };
+  const added = target.voters.filter((node) => !voters.includes(node));
+  const gone = voters.filter((node) => !target.voters.includes(node));
+  const isSame = String(others.toSorted()) === String(target.learners.toSorted());
+  if (added.length + gone.length === 0 && isSame) return [];
+  if (added.length + gone.length <= 1) return [target];
+  // No node is voter and learner at once.
+  const learners = target.learners.filter((node) => !voters.includes(node));
+  if (knowsJoint) return [{ voters: target.voters, learners, joint: { outgoing: voters } }, target];
+  const [first = ''] = [...added, ...gone];
+  const next = added.length > 0 ? [...voters, first] : voters.filter((node) => node !== first);
+  const between = { voters: next, learners: others.filter((node) => node !== first) };
+  return [between, ...changesTo(between, to, knowsJoint)];
+}

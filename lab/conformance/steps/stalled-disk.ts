@@ -1,0 +1,55 @@
+/** The disk of the node takes nothing for a while. Meanwhile the node can promise nothing new. */
+import type { NodeId } from '../../cluster/network/links.ts';
+import { stallMsMax } from '../../formats/plan/plan.ts';
+import type { PlayedLog } from '../harness/fake-log.ts';
+import type { Scene } from '../harness/harness.ts';
+import type { Position } from '../../check/invariants/term-log.ts';
+import { ProvedMistake } from './proved-mistake.ts';
+
+export class StalledDisk {
+  readonly #scene: Scene;
+  /** When it stalled, and a term that is later than all before. */
+  #since: { readonly atMs: number; readonly term: number } | undefined;
+  /** Entries that were made since. */
+  #unsaved: Position[] = [];
+
+  constructor(scene: Scene) {
+    this.#scene = scene;
+  }
+
+  get isStalled(): boolean {
+    return this.#since !== undefined;
+  }
+
+  stall(): void {
+    this.#since = { atMs: this.#scene.time.nowMs, term: this.#scene.peers.newTerm() };
+  }
+
+  /** From now on it takes everything again. */
+  works(): void {
+    this.#since = undefined;
+    this.#unsaved = [];
+  }
+
+  appended(entry: Position): void {
+    if (this.isStalled) this.#unsaved.push(entry);
+  }
+
+  /** The node acknowledges this log up to `upTo`. */
+  acknowledges(log: PlayedLog, upTo: number): void {
+    if (this.#unsaved.some(({ index, term }) => index <= upTo && log.termAt(index) === term))
+      this.#mustBeOnDisk('acknowledges an entry');
+  }
+
+  votes(candidate: NodeId, term: number): void {
+    if (this.#since !== undefined && term > this.#since.term) this.#mustBeOnDisk(`votes for ${candidate}`);
+  }
+
+  #mustBeOnDisk(says: string): void {
+    // Later it may take everything again.
+    if (this.#since === undefined || this.#scene.time.nowMs - this.#since.atMs > stallMsMax) return;
+    const seen = `n1 ${says} while its disk takes nothing`;
+    const expected = 'nothing said before it is on disk';
+    this.#scene.judge.breach ??= new ProvedMistake('durable-before-said', expected, seen);
+  }
+}

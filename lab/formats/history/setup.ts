@@ -1,0 +1,18 @@
+/** What a run recorded about its cluster: the proxy, and the checks and faults that the cluster cannot provide. */
+import { withoutDiskFaults } from '../../support/check-outcome.ts';
+import { concernsDisks } from '../plan/plan.ts';
+import type { HistoryEvent } from './history.ts';
+
+export type RunSetup = Extract<HistoryEvent, { f: 'setup' }>['value'];
+
+export function setupOf(history: readonly HistoryEvent[]): RunSetup {
+  const recorded = history.find((event) => event.f === 'setup');
+  if (recorded !== undefined) return recorded.value;
+  // Histories without that line record a disk fault that was not injected as in force, with the cause as its reason.
+  const cause = history
+    .filter((event) => event.process === 'nemesis')
+    .find(
+      ({ value }) => concernsDisks(value.fault) && value.stage === 'in-force' && value.reason !== undefined,
+    )?.value.reason;
+  return cause === undefined ? {} : { skippedDiskFaults: { ...withoutDiskFaults(cause), required: false } };
+}

@@ -1,0 +1,25 @@
+import { usage } from '../../support/lab-error.ts';
+import { parseJson } from '../../support/parse-json.ts';
+import { readText } from '../../support/read-text.ts';
+import { documentMebibytesMax } from './located-document.ts';
+import { planSchema, type Plan } from './plan.ts';
+import { readPlan } from './read-plan.ts';
+
+/** @throws LabError `usage` where the file cannot be read or is no plan */
+export async function readPlanFile(path: string, base: Plan): Promise<Plan> {
+  return readPlan(await planText(path), path, base);
+}
+
+/** A whole plan, as the lab wrote it. */
+export async function readStoredPlan(path: string): Promise<Plan> {
+  const read = planSchema.safeParse(parseJson(await planText(path)));
+  if (read.success) return read.data;
+  const [issue] = read.error.issues;
+  throw usage(
+    `${path} is no plan that this version of the lab wrote: ${issue?.path.join('.') ?? ''} ${issue?.message ?? ''}`,
+  );
+}
+
+function planText(path: string): Promise<string> {
+  return readText(path, 'the plan', documentMebibytesMax);
+}

@@ -1,0 +1,126 @@
+import type { z } from 'zod';
+import { usage } from '../../support/lab-error.ts';
+import { whyUnfit } from './fits-cluster.ts';
+import { FileError, LocatedDocument, type Path, type Problem } from './located-document.ts';
+import { namedNodes, planSchema, stallMsMax, stepNamed, targetsOf, type Plan } from './plan.ts';
+
+/**
+ * A plan file may leave out every field that the command line or the seed decides. Its own fields win over both.
+ */
+const planFileSchema = planSchema.partial();
+type PlanFile = z.infer<typeof planFileSchema>;
+
+export class PlanError extends FileError {
+  constructor(file: string, problems: readonly Problem[]) {
+    super(file, problems, 'The fields of a plan are described in docs/plan.md.');
+  }
+}
+
+/**
+ * Reads a plan from YAML or JSON (which is YAML) and completes it from `base`.
+ * @param file the name that messages give the text
+ * @throws PlanError naming every line with a mistake
+ */
+export function readPlan(text: string, file: string, base: Plan): Plan {
+  const document = new LocatedDocument(text, 'plan');
+  const parsed = document.parse(planFileSchema);
+  if ('problems' in parsed) throw new PlanError(file, parsed.problems);
+  const plan = complete(parsed.data, base);
+  const problems = [...tooShort(parsed.data, plan), ...contradictions(plan)].map(({ path, message }) =>
+    document.problemAt(path, message),
+  );
+  if (problems.length > 0) throw new PlanError(file, problems);
+  return plan;
+}
+
+/**
+ * Other tools take seconds. A run of five milliseconds would pass, since nothing happens in it. The lab's own
+ * plans are whole, and as short as a run that a violation ended.
+ */
+function tooShort(file: PlanFile, { durationMs, electionMs }: Plan): { path: Path; message: string }[] {
+  const [, electionMax] = electionMs;
+  if (durationMs >= electionMax || planSchema.safeParse(file).success) return [];
+  const message = `a run of ${durationMs} milliseconds is over before an election (${electionMax}); did you mean ${durationMs * 1_000}?`;
+  return [{ path: ['durationMs'], message }];
+}
+
+function complete(file: PlanFile, base: Plan): Plan {
+  const stated = Object.fromEntries(Object.entries(file).filter(([, value]) => value !== undefined));
+  const plan: Plan = { ...base, ...stated };
+  if (file.nodes !== undefined && file.voters === undefined) plan.voters = file.nodes;
+  // The needs that came with the base speak of its schedule and its length, not of these.
+  const isOther = file.schedule !== undefined || file.durationMs !== undefined;
+  if (isOther && file.coverage === undefined) plan.coverage = stepNeeds(plan.schedule);
+  return plan;
+}
+
+/** The default coverage of a schedule: every kind of its faults, and one served operation. */
+export function stepNeeds(schedule: Plan['schedule']): Plan['coverage'] {
+  const kinds = [...new Set(schedule.map(({ fault }) => fault.kind))].sort();
+  return [
+    { name: 'operations-ok', atLeast: 1 },
+    ...kinds.map((kind) => ({ name: `fault:${kind}`, atLeast: 1 })),
+  ];
+}
+
+/**
+ * The check before a run on a real cluster, wherever its plan came from.
+ * @throws LabError `usage` naming the first mistake
+ */
+export function requireValidPlan(plan: Plan): void {
+  const [mistake] = planSchema.safeParse(plan).error?.issues ?? contradictions(plan);
+  if (mistake !== undefined)
+    throw usage(
+      `The plan is not valid, so the run was not started: ${mistake.path.join('.')}: ${mistake.message}. The fields of a plan are described in docs/plan.md.`,
+    );
+}
+
+/** Contradictions between the parts of a plan, which the schema cannot see. */
+export function contradictions(plan: Plan): { path: Path; message: string }[] {
+  const found: { path: Path; message: string }[] = [];
+  const say = (path: Path, message: string) => found.push({ path, message });
+  const [electionMin, electionMax] = plan.electionMs;
+  if (new Set(plan.nodes).size < plan.nodes.length) say(['nodes'], 'two nodes have the same name');
+  const strangers = plan.voters.filter((voter) => !plan.nodes.includes(voter));
+  if (strangers.length > 0)
+    say(['voters'], `${strangers.join(', ')} is not one of the nodes ${plan.nodes.join(', ')}`);
+  if (electionMin > electionMax)
+    say(['electionMs'], `the shortest timeout (${electionMin}) is longer than the longest (${electionMax})`);
+  if (plan.heartbeatMs >= electionMin)
+    say(['heartbeatMs'], `must be shorter than the shortest election timeout (${electionMin})`);
+  if (plan.recoverWithinMs < 10 * electionMax)
+    say(['recoverWithinMs'], `must be at least 10 × the longest election timeout (${10 * electionMax})`);
+  const ids = new Set<string>();
+  let previousMs = 0;
+  plan.schedule.forEach((step, i) => {
+    const at: Path = ['schedule', i];
+    if (ids.has(step.id)) say([...at, 'id'], `"${step.id}" names two steps`);
+    for (const [field, target] of targetsOf(step.fault)) {
+      const like = stepNamed(target);
+      if (like !== undefined && !ids.has(like))
+        say([...at, 'fault', field], `no step above this one has the id "${like}"`);
+      for (const name of namedNodes(target).filter((node) => !plan.nodes.includes(node)))
+        say([...at, 'fault', field], `${name} is not one of the nodes ${plan.nodes.join(', ')}`);
+    }
+    ids.add(step.id);
+    if (step.afterMs < previousMs)
+      say(
+        [...at, 'afterMs'],
+        `${step.afterMs} is before the step above it (${previousMs}); put steps in the order of their times`,
+      );
+    previousMs = step.afterMs;
+    if (step.afterMs + step.forMs > plan.durationMs) {
+      say(
+        [...at, 'forMs'],
+        `the step ends ${step.afterMs + step.forMs} ms after the start, and the run lasts ${plan.durationMs} ms (durationMs)`,
+      );
+    }
+    if (step.anewEveryMs !== undefined && step.fault.kind !== 'partition')
+      say([...at, 'anewEveryMs'], `only a partition can be drawn anew, not ${step.fault.kind}`);
+    if (step.fault.kind === 'stalled-disk' && step.forMs > stallMsMax)
+      say([...at, 'forMs'], `a disk stalls for ${stallMsMax} ms at most`);
+    const refused = whyUnfit(step.fault, plan.nodes.length);
+    if (refused !== undefined) say([...at, 'fault'], refused);
+  });
+  return found;
+}

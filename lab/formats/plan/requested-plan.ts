@@ -1,0 +1,47 @@
+/** The plan for the options of `raft-lab test`, with notes on where it differs from the request. */
+import { usage } from '../../support/lab-error.ts';
+import { namesMax } from './card.ts';
+import { drawPlan, possibleKinds, type PlanOptions } from './draw-plan.ts';
+import type { Plan } from './plan.ts';
+import { defaultDurationMs, shortPlanRemark } from './short-plan.ts';
+
+interface Request {
+  /** Whether the user named the kinds of fault, rather than leaving them at `all`. */
+  readonly namesKinds: boolean;
+  readonly givesTime: boolean;
+}
+
+/**
+ * A run cannot pass without a kind of fault that the user named, nor without any fault if all were asked for.
+ * @throws LabError `usage` for a named kind that is impossible with this number of nodes
+ */
+export function requestedPlan(
+  wanted: PlanOptions,
+  { namesKinds, givesTime }: Request,
+): { readonly plan: Plan; readonly notes: string[] } {
+  if (namesKinds) refuseImpossible(wanted);
+  const options = { ...wanted, durationMs: givesTime ? wanted.durationMs : defaultDurationMs(wanted) };
+  const bestEffort = drawPlan({ ...options, requiredKinds: [] });
+  const isRequired = namesKinds || bestEffort.schedule.length === 0;
+  const plan = isRequired ? drawPlan({ ...options, requiredKinds: possibleKinds(options) }) : bestEffort;
+  const notes: string[] = [];
+  if (options.durationMs > wanted.durationMs)
+    notes.push(
+      `The run lasts ${options.durationMs / 1_000} s instead of ${wanted.durationMs / 1_000} s: elections take up to ${plan.electionMs[1]} ms, so every fault lasts longer. --time sets another length.`,
+    );
+  const remark = shortPlanRemark(options);
+  if (remark !== undefined) notes.push(isRequired ? `${remark} This run can fail, but not pass.` : remark);
+  return { plan, notes };
+}
+
+function refuseImpossible(options: PlanOptions): void {
+  const possible = possibleKinds(options);
+  const kind = options.kinds.find((named) => !possible.includes(named));
+  if (kind === undefined) return;
+  const sizes = Array.from({ length: namesMax }, (_, i) => i + 1).filter((nodes) =>
+    possibleKinds({ ...options, nodes }).includes(kind),
+  );
+  throw usage(
+    `The fault ${kind} needs ${sizes[0]} to ${sizes.at(-1)} nodes, and the run has ${options.nodes}. Change --nodes, or remove it from --nemesis.`,
+  );
+}

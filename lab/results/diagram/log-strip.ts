@@ -1,0 +1,43 @@
+/** A node's log as a strip of entries: terms by colour, and how far each part of it has come. */
+import { escaped } from '../../support/escape.ts';
+import { termColour } from './colours.ts';
+import type { NodeMoment } from './moment.ts';
+
+const entryWidth = 21;
+const entryHeight = 24;
+
+/** The numbers of the entries, to stand above logs that begin with the same one. Those of `marked` stand out. */
+export function drawIndexes(fromIndex: number, count: number, marked: readonly number[] = []): string {
+  const size = Math.min(9, 32 / String(fromIndex + count).length);
+  const numbers = Array.from({ length: count }, (_, at) => {
+    const x = (at + 0.5) * entryWidth;
+    const looks = marked.includes(fromIndex + at) ? 'marked' : 'soft';
+    return `<text class="${looks}" style="font-size:${size}px" x="${x}" y="10">${fromIndex + at}</text>`;
+  });
+  return `<svg class="diagram log" viewBox="0 0 ${count * entryWidth + 2} 13" aria-hidden="true">${numbers.join('')}</svg>`;
+}
+
+/** Committed entries are full, others pale. Entries that are not on disk yet have a dashed edge. */
+export function drawLog(node: NodeMoment, fromIndex: number, count: number): string {
+  const { entries, snapshotIndex, commitIndex, flushedIndex } = node;
+  const x = (index: number): number => (index - fromIndex) * entryWidth + 1;
+  const covered = Math.min(snapshotIndex - fromIndex + 1, count);
+  const visibleEntries = entries.filter(({ index }) => index >= fromIndex && index < fromIndex + count);
+  return [
+    `<svg class="diagram log" viewBox="0 0 ${count * entryWidth + 2} ${entryHeight + 2}" role="img" aria-label="the log of ${escaped(node.id)}: up to entry ${node.lastIndex}, committed up to ${commitIndex}">`,
+    `<rect x="1" y="1" width="${count * entryWidth - 2}" height="${entryHeight - 2}" rx="3" fill="var(--surface)"/>`,
+    covered > 0
+      ? `<rect x="1" y="6" width="${covered * entryWidth - 2}" height="12" rx="6" fill="var(--line)"><title>in the snapshot up to ${snapshotIndex}</title></rect>`
+      : '',
+    ...visibleEntries.map(({ index, term, says }) => {
+      const isCommitted = index <= commitIndex;
+      const edge = index <= flushedIndex ? '' : ' stroke-dasharray="2 2"';
+      return [
+        `<g style="--term:${termColour(term)}"><title>${escaped(`${index}: ${says} (term ${term})`)}</title>`,
+        `<rect x="${x(index)}" y="1" width="${entryWidth - 2}" height="${entryHeight - 2}" rx="3" fill="var(--term)" fill-opacity="${isCommitted ? 0.95 : 0.18}" stroke="var(--term)"${edge}/>`,
+        `<text x="${x(index) + entryWidth / 2 - 1}" y="16" style="font-size:10.5px;fill:var(--${isCommitted ? 'leader-text' : 'text'})">${term}</text></g>`,
+      ].join('');
+    }),
+    '</svg>',
+  ].join('');
+}

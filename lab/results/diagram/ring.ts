@@ -1,0 +1,110 @@
+/** The nodes in a ring, with the messages between them at one moment. */
+import { escaped } from '../../support/escape.ts';
+import { termColour } from './colours.ts';
+import { standingWord, type Moment, type NodeMoment, type NodeRole, type Passage } from './moment.ts';
+
+const width = 560;
+const height = 470;
+const centre = { x: width / 2, y: height / 2 + 4 };
+const radius = 172;
+const nodeRadius = 34;
+/** Messages keep to the right of their link, so that two ways do not hide each other. */
+const laneOffset = 7;
+const ballotWidth = 9;
+const mayCallElections: ReadonlySet<NodeRole> = new Set(['follower', 'pre-candidate', 'candidate']);
+
+interface Point {
+  readonly x: number;
+  readonly y: number;
+}
+
+/** @returns an SVG; nodes have `data-node`, and links `data-link`, for pages that act on them */
+export function drawRing(moment: Moment): string {
+  const { nodes, passages, atNs } = moment;
+  const places = new Map(nodes.map(({ id }, at) => [id, placeOf(at, nodes.length)]));
+  return [
+    `<svg class="diagram" viewBox="0 0 ${width} ${height}" role="img" aria-label="the nodes and the messages between them">`,
+    ...linksOf(moment, places),
+    ...passages.flatMap((passage) => dot(passage, atNs, places)),
+    ...nodes.map((node) => drawnNode(node, places.get(node.id) ?? centre, atNs)),
+    '</svg>',
+  ].join('');
+}
+
+function placeOf(at: number, count: number): Point {
+  const angle = (2 * Math.PI * at) / count - Math.PI / 2;
+  return { x: centre.x + radius * Math.cos(angle), y: centre.y + radius * Math.sin(angle) };
+}
+
+function linksOf({ nodes, cuts }: Moment, places: ReadonlyMap<string, Point>): string[] {
+  return nodes.flatMap(({ id: one }, at) =>
+    nodes.slice(at + 1).map(({ id: other }) => {
+      const isCut = cuts.some(
+        ({ from, to }) => (from === one && to === other) || (from === other && to === one),
+      );
+      const from = places.get(one) ?? centre;
+      const to = places.get(other) ?? centre;
+      const ends = `x1="${round(from.x)}" y1="${round(from.y)}" x2="${round(to.x)}" y2="${round(to.y)}"`;
+      const name = escaped(`${one} ${other}`);
+      return `<g class="link-hold" data-link="${name}"><line class="grip" ${ends}/><line class="link${isCut ? ' cut' : ''}" ${ends}/></g>`;
+    }),
+  );
+}
+
+function dot(
+  { from, to, topic, says, sentNs, endNs }: Passage,
+  atNs: number,
+  places: ReadonlyMap<string, Point>,
+): string[] {
+  const begin = places.get(from);
+  const end = places.get(to);
+  if (begin === undefined || end === undefined) return [];
+  const length = Math.hypot(end.x - begin.x, end.y - begin.y);
+  const along = { x: (end.x - begin.x) / length, y: (end.y - begin.y) / length };
+  // A message that is held back waits near its sender.
+  const share = endNs === undefined ? 0.06 : (atNs - sentNs) / Math.max(1, endNs - sentNs);
+  const way = nodeRadius + share * (length - 2 * nodeRadius);
+  const x = begin.x + along.x * way - along.y * laneOffset;
+  const y = begin.y + along.y * way + along.x * laneOffset;
+  const title = `<title>${escaped(`${from} → ${to}: ${says}`)}</title>`;
+  return [
+    topic === 'entries' || topic === 'snapshot'
+      ? `<rect class="${topic}" x="${round(x - 5)}" y="${round(y - 5)}" width="10" height="10" rx="2">${title}</rect>`
+      : `<circle class="${topic}" cx="${round(x)}" cy="${round(y)}" r="${topic === 'heartbeat' ? 2.5 : 5}">${title}</circle>`,
+  ];
+}
+
+function drawnNode(node: NodeMoment, { x, y }: Point, atNs: number): string {
+  const { id, state, role, term } = node;
+  return [
+    `<g class="node ${state} ${state === 'down' ? '' : role}" style="--term:${termColour(term)}" data-node="${escaped(id)}" transform="translate(${round(x)} ${round(y)})">`,
+    `<circle class="body" r="${nodeRadius}"/>`,
+    waiting(node, atNs),
+    ...ballots(node),
+    `<text class="name" y="1">${escaped(id)}</text>`,
+    `<text class="name" style="font-size:11px;font-weight:500" y="16">term ${term}</text>`,
+    `<text class="soft" y="${nodeRadius + 18}">${standingWord(node)}</text>`,
+    '</g>',
+  ].join('');
+}
+
+/** An arc as long as the rest of the node's time-out: the node with the shortest one is next to call an election. */
+function waiting({ state, role, timer }: NodeMoment, atNs: number): string {
+  if (timer === undefined || state !== 'up' || !mayCallElections.has(role)) return '';
+  const left = Math.max(0, (timer.endNs - atNs) / timer.longestNs);
+  return `<circle class="timer" r="${nodeRadius + 5}" pathLength="1" stroke-dasharray="${left.toFixed(3)} 1" transform="rotate(-90)"/>`;
+}
+
+/** A dot for each voter, full if it voted for this node. */
+function ballots({ voters, outgoing, votes = [] }: NodeMoment): string[] {
+  if (votes.length === 0) return [];
+  const all = [...new Set([...voters, ...outgoing])];
+  return all.map(
+    (voter, at) =>
+      `<circle class="ballot${votes.includes(voter) ? ' given' : ''}" cx="${(at - (all.length - 1) / 2) * ballotWidth}" cy="-20" r="3.2"/>`,
+  );
+}
+
+export function round(value: number): number {
+  return Math.round(value * 10) / 10;
+}

@@ -1,0 +1,92 @@
+/** A stretch of time: a lane for each node, and an arrow for each message from its leaving to its arrival. */
+import { escaped } from '../../support/escape.ts';
+import { termColour } from './colours.ts';
+import { standingWord, type Mark, type Passage, type Standing, type Stretch } from './moment.ts';
+import { round } from './ring.ts';
+
+const width = 760;
+const left = 34;
+const top = 22;
+const laneHeight = 52;
+/** About this number of grid lines, each with its time. */
+const gridLines = 6;
+const stepsMs = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000];
+
+/** @param nowNs the present moment, marked by a line */
+export function drawSpaceTime(stretch: Stretch, nowNs?: number): string {
+  const { fromNs, toNs, nodes, standings, passages, marks } = stretch;
+  const height = top + nodes.length * laneHeight;
+  const x = (atNs: number): number =>
+    round(left + ((clamped(atNs, stretch) - fromNs) / Math.max(1, toNs - fromNs)) * (width - left - 8));
+  const y = (node: string): number => top + (nodes.indexOf(node) + 0.5) * laneHeight;
+  const isDrawn = (node: string): boolean => nodes.includes(node);
+  return [
+    `<svg class="diagram" viewBox="0 0 ${width} ${height}" role="img" aria-label="messages between the nodes from ${inMs(fromNs)} to ${inMs(toNs)}">`,
+    ...grid(stretch, x, height),
+    ...nodes.map(
+      (node) =>
+        `<text x="14" y="${y(node) + 4}">${escaped(node)}</text><text class="again" x="${width - 14}" y="${y(node) - 8}">${escaped(node)}</text>`,
+    ),
+    ...standings.filter(({ node }) => isDrawn(node)).map((standing) => lane(standing, x, y)),
+    ...passages
+      .filter(({ from, to }) => isDrawn(from) && isDrawn(to))
+      .flatMap((passage) => arrow(passage, toNs, x, y)),
+    ...marks.filter(({ node }) => isDrawn(node)).map((mark) => drawnMark(mark, x, y)),
+    nowNs === undefined
+      ? ''
+      : `<line class="now" x1="${x(nowNs)}" x2="${x(nowNs)}" y1="${top - 6}" y2="${height}"/>`,
+    '</svg>',
+  ].join('');
+}
+
+type Across = (atNs: number) => number;
+type Down = (node: string) => number;
+
+function clamped(atNs: number, { fromNs, toNs }: Stretch): number {
+  return Math.min(toNs, Math.max(fromNs, atNs));
+}
+
+function grid({ fromNs, toNs }: Stretch, x: Across, height: number): string[] {
+  const wanted = (toNs - fromNs) / gridLines / 1e6;
+  const stepNs = (stepsMs.find((step) => step >= wanted) ?? 60_000) * 1e6;
+  const lines: string[] = [];
+  for (let atNs = Math.ceil(fromNs / stepNs) * stepNs; atNs <= toNs; atNs += stepNs) {
+    lines.push(
+      `<line x1="${x(atNs)}" x2="${x(atNs)}" y1="${top - 4}" y2="${height}" stroke="var(--grid)"/>`,
+      `<text class="soft" style="font-size:10px" x="${Math.min(x(atNs), width - 20)}" y="12">${inMs(atNs)}</text>`,
+    );
+  }
+  return lines;
+}
+
+function lane({ node, fromNs, toNs, state, role, term }: Standing, x: Across, y: Down): string {
+  const looks = state === 'down' || state === 'starting' ? 'down' : `${state} ${role}`;
+  return `<line class="lane ${looks}" style="--term:${termColour(term)}" x1="${x(fromNs)}" x2="${x(toNs)}" y1="${y(node)}" y2="${y(node)}"><title>${escaped(node)}: ${standingWord({ state, role })}, term ${term}</title></line>`;
+}
+
+function arrow(passage: Passage, toNs: number, x: Across, y: Down): string[] {
+  const { from, to, topic, says, sentNs, endNs = toNs, fate } = passage;
+  const begin = { x: x(sentNs), y: y(from) };
+  // A lost message ends half-way.
+  const isLost = fate === 'lost';
+  const part = isLost ? 0.5 : endNs > toNs ? (toNs - sentNs) / (endNs - sentNs) : 1;
+  const end = { x: x(Math.min(endNs, toNs)), y: begin.y + (y(to) - begin.y) * part };
+  const line = `<line class="${topic}${isLost ? ' lost' : ''}" stroke-width="${topic === 'heartbeat' ? 0.6 : 1.6}" x1="${begin.x}" y1="${begin.y}" x2="${end.x}" y2="${round(end.y)}"><title>${escaped(`${from} → ${to}: ${says}${isLost ? ' (lost)' : ''}`)}</title></line>`;
+  const isThere = fate === 'arrived' && endNs <= toNs;
+  if (topic === 'heartbeat' || (!isThere && !isLost)) return [line];
+  const tip = isLost
+    ? `<text style="fill:var(--failed)" x="${end.x}" y="${round(end.y) + 4}">×</text>`
+    : `<circle class="${topic}" cx="${end.x}" cy="${end.y}" r="2.6"/>`;
+  return [line, tip];
+}
+
+function drawnMark({ node, atNs, kind }: Mark, x: Across, y: Down): string {
+  const at = { x: x(atNs), y: y(node) };
+  const title = kind === 'rule' ? 'a rule is broken' : 'a client is misled';
+  return `<path class="mark" d="M${at.x} ${at.y - 7}l6 11h-12z"><title>${title}</title></path>`;
+}
+
+function inMs(atNs: number): string {
+  const ms = Math.round(atNs / 1e6);
+  return ms < 1_000 ? `${ms} ms` : `${ms / 1_000} s`;
+}

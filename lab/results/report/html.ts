@@ -1,0 +1,128 @@
+/** `report.html`: the story or the verdict, the timeline, the evidence, and the numbers, in one file. */
+import type { Story } from '../story/story.ts';
+import { tellStory } from '../story/tell-story.ts';
+import type { Judgement } from '../../check/verdict.ts';
+import { escaped } from '../../support/escape.ts';
+import { harmless, headline } from './headline.ts';
+import { bilingual, htmlPage, lexicon, styleSheets } from './html-page.ts';
+import type { RunInfo } from './run-info.ts';
+import { packedData } from './packed-data.ts';
+import { propertyCards } from './property-cards.ts';
+import type { Results } from './results.ts';
+import { describeProxy } from './skips.ts';
+import { storySection } from './story-section.ts';
+import { coverageTable, faultTable, latencyTable, planDetails } from './tables.ts';
+import { timelineData } from './timeline-data.ts';
+import { joinedScript } from './page-script.ts';
+
+/** The style sheet and the program that are part of every report. */
+const pageCss = styleSheets('results/report/page/page.css', 'results/report/page/story.css');
+export const pageScript = joinedScript(new URL('./page/main.mjs', import.meta.url));
+
+export function renderHtml(judgement: Judgement, results: Results, info: RunInfo): string {
+  const { facts, properties } = judgement;
+  const timeline = timelineData(facts, properties);
+  const cards = propertyCards(judgement, info.cluster !== 'sim');
+  const story = tellStory(judgement);
+  const body = [
+    pageHeader(judgement, results, info, story),
+    '<main>',
+    ...(story === undefined
+      ? [`<div class="column">${cards.first}</div>`]
+      : [storySection(story, facts, info)]),
+    timelineSection,
+    '<div class="column">',
+    ...(story === undefined ? [] : [cards.first]),
+    cards.rest,
+    ...(story === undefined ? [] : [runFacts(results, info)]),
+    '<div class="tables tiles">',
+    latencyTable(results),
+    coverageTable(results),
+    '</div>',
+    faultTable(timeline),
+    planDetails(facts.plan),
+    footer(info),
+    '</div>',
+    '</main>',
+    '<div id="tip" hidden></div>',
+    `<script type="text/plain" id="run-data">${packedData(timeline)}</script>`,
+    `<script type="module">${pageScript}</script>`,
+  ];
+  return htmlPage(`${results.verdict}: ${info.runId}`, pageCss, body, 'scripts');
+}
+
+/** A failure begins with its story, any other run with the verdict and its numbers. */
+function pageHeader(judgement: Judgement, results: Results, info: RunInfo, story: Story | undefined): string {
+  const theme = '<button id="theme" title="light or dark">◐</button>';
+  const note = harmless(judgement);
+  const top =
+    story === undefined
+      ? [
+          `<div class="row"><h1>${results.verdict}</h1>${bilingual('p', headline(judgement))}${theme}</div>`,
+          runFacts(results, info),
+          ...(note === undefined ? [] : [bilingual('p', note, 'class="notes soft"')]),
+        ]
+      : [`<div class="row">${bilingual('h1', story.headline)}${theme}</div>`];
+  return [`<header class="${results.verdict}"><div>`, ...top, '</div></header>'].join('\n');
+}
+
+function runFacts(
+  { operations, okPerSecond, cluster, proxy, seed, nodes, node, durationsMs }: Results,
+  info: RunInfo,
+): string {
+  const facts: [string, string][] = [
+    [
+      'cluster',
+      `${nodes} nodes in ${cluster === 'docker' ? 'containers' : cluster === 'sim' ? 'the simulator' : 'processes'}`,
+    ],
+    ...(proxy === null ? [] : [['proxy', describeProxy(proxy)] satisfies [string, string]]),
+    ['node', node],
+    ['seed', String(seed)],
+    ['operations', `${operations.ok} ok, ${operations.fail} refused, ${operations.info} unknown`],
+    ['rate', `${okPerSecond} ok a second`],
+    ['clients and faults', `${(durationsMs.run / 1_000).toFixed(1)} s, checked in ${durationsMs.check} ms`],
+  ];
+  return [
+    `<ul class="facts row">${facts.map(([name, value]) => `<li><span class="soft">${name}</span><b>${escaped(value)}</b></li>`).join('')}</ul>`,
+    ...(info.notes ?? []).map((note) => `<p class="notes soft">${escaped(note)}</p>`),
+  ].join('\n');
+}
+
+const swatches: readonly (readonly [name: string, colour: string])[] = [
+  ['read', 'read'],
+  ['write', 'write'],
+  ['compare-and-set', 'cas'],
+  ['refused', 'fail'],
+  ['unknown', 'info'],
+  ['fault', 'fault'],
+  ['candidate', 'candidate'],
+  ['node down', 'down'],
+  ['paused', 'paused'],
+  ['the lab stood still', 'lag-veil'],
+];
+
+const timelineSection = [
+  '<section id="timeline-section">',
+  '<h2>Timeline</h2>',
+  `<p class="small">${lexicon}</p>`,
+  '<div class="row buttons">',
+  '<button id="zoom-in" title="zoom in (+)">+</button><button id="zoom-out" title="zoom out (−)">−</button><button id="zoom-all" title="the whole run (0)">whole run</button>',
+  '<select id="key" aria-label="emphasise one key"><option value="">all keys</option></select>',
+  '<button id="forget" hidden>forget the evidence</button>',
+  '<span id="span" class="mono"></span>',
+  '<span class="hint small">drag moves · Ctrl + wheel or double-click zooms · drag over the strip chooses · keys + − 0 ← →, with Shift for the cursor</span>',
+  '</div>',
+  '<div class="stage"><canvas id="overview" aria-label="the whole run in short"></canvas><canvas id="timeline" tabindex="0" aria-label="timeline of the run"></canvas>',
+  '<div id="cursor"></div>',
+  '<details id="nodes" open><summary>Nodes at <b></b>, as they had last answered</summary><div class="scroll" tabindex="0"><table></table></div></details>',
+  '</div>',
+  '<div class="legend row small">',
+  ...swatches.map(([name, colour]) => `<span><i style="--swatch:var(--${colour})"></i>${name}</span>`),
+  '</div>',
+  '</section>',
+].join('\n');
+
+function footer(info: RunInfo): string {
+  const again = [`raft-lab check ${info.directory}`, ...(info.replay === undefined ? [] : [info.replay])];
+  return `<footer class="small">${again.map((command) => `<code>${escaped(command)}</code>`).join(' · ')}</footer>`;
+}

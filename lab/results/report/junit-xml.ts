@@ -1,0 +1,60 @@
+/** Test cases as JUnit XML, which CI systems read. */
+import { escaped } from '../../support/escape.ts';
+
+export interface TestCase {
+  readonly name: string;
+  readonly outcome: 'passed' | 'failure' | 'error' | 'skipped';
+  /** Why it did not pass, in a word, in a sentence, and with everything that shows it. */
+  readonly type?: string;
+  readonly message?: string;
+  readonly text?: string;
+}
+
+export interface TestSuite {
+  readonly name: string;
+  readonly ms?: number;
+  readonly cases: readonly TestCase[];
+  readonly properties?: Readonly<Record<string, string | number>>;
+  readonly output?: readonly string[];
+}
+
+export function junitXml(name: string, ms: number, suites: readonly TestSuite[]): string {
+  const all = suites.flatMap(({ cases }) => cases);
+  return [
+    '<?xml version="1.0" encoding="UTF-8"?>',
+    `<testsuites name="${escaped(name)}" ${counts(all, ms)}>`,
+    ...suites.flatMap(suiteLines),
+    '</testsuites>',
+    '',
+  ].join('\n');
+}
+
+function suiteLines({ name, ms, cases, properties = {}, output = [] }: TestSuite): string[] {
+  const facts = Object.entries(properties).map(
+    ([fact, value]) => `      <property name="${fact}" value="${escaped(String(value))}"/>`,
+  );
+  return [
+    `  <testsuite name="${escaped(name)}" ${counts(cases, ms)}>`,
+    ...(facts.length === 0 ? [] : ['    <properties>', ...facts, '    </properties>']),
+    ...cases.map((one) => `    ${caseLine(name, one)}`),
+    ...(output.length === 0 ? [] : [`    <system-out>${escaped(output.join('\n'))}</system-out>`]),
+    '  </testsuite>',
+  ];
+}
+
+function counts(cases: readonly TestCase[], ms: number | undefined): string {
+  const count = (wanted: TestCase['outcome']) => cases.filter(({ outcome }) => outcome === wanted).length;
+  const time = ms === undefined ? '' : ` time="${(ms / 1_000).toFixed(3)}"`;
+  return `tests="${cases.length}" failures="${count('failure')}" errors="${count('error')}" skipped="${count('skipped')}"${time}`;
+}
+
+function caseLine(suite: string, { name, outcome, type = '', message = '', text = '' }: TestCase): string {
+  const attributes = `classname="${escaped(suite)}" name="${escaped(name)}"`;
+  if (outcome === 'passed') return `<testcase ${attributes}/>`;
+  const why = `message="${escaped(message)}"`;
+  const inner =
+    outcome === 'skipped'
+      ? `<skipped ${why}/>`
+      : `<${outcome} type="${type}" ${why}>${escaped(text)}</${outcome}>`;
+  return `<testcase ${attributes}>${inner}</testcase>`;
+}

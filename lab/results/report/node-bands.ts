@@ -1,0 +1,62 @@
+/** The role and state of each node over time, from its answers to `GET /status` and the faults. */
+import type { NodeId, Status } from '../../formats/history/history.ts';
+import type { Facts } from '../../check/facts/facts.ts';
+import type { LifeSpan, Poll } from '../../check/facts/polls.ts';
+import { strikes } from '../../check/facts/steps.ts';
+
+export interface NodeBand {
+  readonly state: Status['role'] | 'down' | 'paused';
+  readonly term: number;
+  readonly fromNs: number;
+  readonly toNs: number;
+}
+
+/** A node that does not answer for this long is shown as silent. */
+const silentAfterNs = 1_500_000_000;
+const shownAfterLastAnswerNs = 150_000_000;
+
+/** In the order of time. A status holds until the next one, a pause or the end of the process. */
+export function nodeBands({
+  plan,
+  pollsByNode,
+  lives,
+  steps,
+  endNs,
+}: Facts): ReadonlyMap<NodeId, readonly NodeBand[]> {
+  const pauses = strikes(steps).filter(({ fault }) => fault.kind === 'pause');
+  return new Map(
+    plan.nodes.map((node) => {
+      const paused = pauses
+        .filter(({ nodes }) => nodes.includes(node))
+        .map(({ fromNs, toNs }): NodeBand => ({ state: 'paused', term: 0, fromNs, toNs }));
+      const silent = [...paused, ...downBands(lives.get(node) ?? [], endNs)];
+      const bands = [...roleBands(pollsByNode.get(node) ?? [], silent, endNs), ...silent];
+      return [node, bands.toSorted((a, b) => a.fromNs - b.fromNs)];
+    }),
+  );
+}
+
+function roleBands(polls: readonly Poll[], silent: readonly NodeBand[], endNs: number): NodeBand[] {
+  const bands: NodeBand[] = [];
+  polls.forEach(({ status, answeredNs }, at) => {
+    const nextNs = polls[at + 1]?.answeredNs ?? endNs;
+    const heardNs = nextNs - answeredNs > silentAfterNs ? answeredNs + shownAfterLastAnswerNs : nextNs;
+    const silencedNs = silent
+      .filter((band) => band.toNs > answeredNs)
+      .map((band) => Math.max(band.fromNs, answeredNs));
+    const toNs = Math.min(heardNs, ...silencedNs);
+    const last = bands.at(-1);
+    if (last?.state === status.role && last.term === status.term && last.toNs === answeredNs)
+      bands[bands.length - 1] = { ...last, toNs };
+    else if (toNs > answeredNs)
+      bands.push({ state: status.role, term: status.term, fromNs: answeredNs, toNs });
+  });
+  return bands;
+}
+
+function downBands(lives: readonly LifeSpan[], endNs: number): NodeBand[] {
+  return lives.flatMap((life, at): NodeBand[] => {
+    const upNs = lives[at + 1]?.fromNs ?? endNs;
+    return life.toNs >= upNs ? [] : [{ state: 'down', term: 0, fromNs: life.toNs, toNs: upNs }];
+  });
+}

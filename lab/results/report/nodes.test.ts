@@ -1,0 +1,39 @@
+import { expect, test } from '@jest/globals';
+import { RunBuilder } from '../../check/testdata/run-builder.ts';
+import { pageModule } from './testdata/page-module.ts';
+import { timelineData, type TimelineData } from './timeline-data.ts';
+
+type OfNode<Part extends 'bands' | 'statuses'> = TimelineData[Part][number] | undefined;
+const { nodeAt } = await pageModule<{
+  nodeAt: (bands: OfNode<'bands'>, statuses: OfNode<'statuses'>, us: number) => { readonly voters?: string };
+}>('nodes');
+
+const voters = ['n1', 'n2', 'n3'];
+const indexes = { commitIndex: 7, appliedIndex: 6, lastLogIndex: 9, snapshotIndex: 4 };
+const run = new RunBuilder()
+  .allUp(0)
+  .status(100, 'n1', { role: 'leader', term: 2, leader: 'n1', ...indexes, voters, learners: ['n4'] })
+  .status(100, 'n2', { term: 2, leader: 'n1', voters })
+  .step(200, 300, 'pause-1', { kind: 'pause', target: 'n1' }, { nodes: ['n1'] })
+  .life(400, 'n1', 'down', 1)
+  .life(500, 'n1', 'up', 2)
+  .status(600, 'n1', { term: 3, leader: null }, { life: 2 })
+  .phase(700, 'stop')
+  .build();
+const data = timelineData(run, []);
+const at = (node: number, ms: number) => nodeAt(data.bands[node], data.statuses[node], ms * 1_000);
+
+test('a node is what it last said, until it is paused, goes down or says something else', () => {
+  const told = { term: 2, leader: 'n1', commit: 7, applied: 6, last: 9, snapshot: 4 };
+  expect(at(0, 50)).toEqual({ state: 'no answer' });
+  expect(at(0, 150)).toMatchObject({ state: 'leader', ...told });
+  expect(at(0, 250)).toMatchObject({ state: 'paused', ...told });
+  expect(at(0, 450)).toEqual({ state: 'down' });
+  // It is up again, but its status from before the restart no longer holds.
+  expect(at(0, 550)).toEqual({ state: 'no answer' });
+  expect(at(0, 650)).toMatchObject({ state: 'follower', term: 3, leader: null, commit: null, voters: null });
+});
+
+test('configurations are told in words', () => {
+  expect([0, 1].map((node) => at(node, 150).voters)).toEqual(['n1 n2 n3 (n4)', 'n1 n2 n3']);
+});

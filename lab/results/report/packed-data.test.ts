@@ -1,0 +1,25 @@
+import { expect, test } from '@jest/globals';
+import type { Facts } from '../../check/facts/facts.ts';
+import { packedData } from './packed-data.ts';
+import { largeRun } from './testdata/large-run.ts';
+import { pageModule } from './testdata/page-module.ts';
+import { smallRun } from './testdata/small-run.ts';
+import { timelineData, type TimelineData } from './timeline-data.ts';
+
+const { unpackedData } = await pageModule<{ unpackedData: (text: string) => Promise<TimelineData> }>(
+  'unpack',
+);
+const dataOf = (run: Facts): TimelineData => timelineData(run, []);
+
+test('the page reads what was packed', async () => {
+  const data = dataOf(smallRun({ stale: true }));
+  expect(await unpackedData(packedData(data))).toMatchObject(data);
+});
+
+test('an operation takes few characters', () => {
+  const data = dataOf(largeRun(5_000));
+  const operations = data.operations.from.length;
+  expect(operations).toBeGreaterThan(4_500);
+  // 100,000 of them have to fit into 2 MB, with the page and the lines of the nodes.
+  expect(packedData(data).length / operations).toBeLessThan(17);
+});

@@ -1,0 +1,189 @@
+/** A reader zooms, points and chooses on the page of a report. */
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import type { Browser, Page } from 'playwright-core';
+import { judge } from '../../check/verdict.ts';
+import { describeInBrowser, launchBrowser } from './testdata/browser.ts';
+import { smallRun, smallRunInfo } from './testdata/small-run.ts';
+import { smallTraces } from './testdata/small-traces.ts';
+import { writeReports } from './write-reports.ts';
+
+/** Looks at the page, 25 ms apart, before a wait is given up. */
+const triesMax = 400;
+
+describeInBrowser('the report in a browser', () => {
+  let directory: string;
+  let browser: Browser;
+  let page: Page;
+  const complaints: string[] = [];
+  const requests: string[] = [];
+
+  beforeAll(async () => {
+    directory = await mkdtemp(join(tmpdir(), 'raft-lab-page-'));
+    const run = { ...smallRun({ stale: true }), traces: smallTraces };
+    await writeReports(judge(run), { ...smallRunInfo, directory });
+    browser = await launchBrowser();
+    page = await browser.newPage({ viewport: { width: 1_200, height: 900 }, hasTouch: true });
+    page.on('console', (message) => complaints.push(message.text()));
+    page.on('pageerror', (error) => complaints.push(error.message));
+    page.on('request', (request) => requests.push(request.url()));
+    await page.goto(pathToFileURL(join(directory, 'report.html')).href);
+    await inSight((us) => us > 0);
+  });
+
+  afterAll(async () => {
+    await browser.close();
+    await rm(directory, { recursive: true });
+  });
+
+  /** Waits until the page names a span in sight that is wanted. */
+  async function inSight(wanted: (seconds: number) => boolean): Promise<number> {
+    let seconds = Number.NaN;
+    for (let tries = 0; tries < triesMax; tries += 1) {
+      seconds = Number.parseFloat(await page.locator('#span').innerText());
+      if (wanted(seconds)) return seconds;
+      await page.waitForTimeout(25);
+    }
+    throw new Error(`waited for another part of the run to be in sight, but it stayed at ${seconds} s`);
+  }
+
+  /** How many pixels of the timeline are not of the background. */
+  async function painted(): Promise<number> {
+    return page.locator('#timeline').evaluate((canvas) => {
+      const { width, height } = canvas as unknown as { width: number; height: number };
+      const drawing = canvas as unknown as {
+        getContext(kind: '2d'): { getImageData(...box: number[]): { data: Uint8ClampedArray } };
+      };
+      const { data } = drawing.getContext('2d').getImageData(0, 0, width, height);
+      return data.filter((alpha, at) => at % 4 === 3 && alpha > 0).length;
+    });
+  }
+
+  /** On the screen: that share of the timeline's width, in the track of the nodes. */
+  async function placeOf(share: number): Promise<[x: number, y: number]> {
+    const box = await page.locator('#timeline').boundingBox();
+    if (box === null) throw new Error('expected the timeline to be on the page');
+    return [box.x + 92 + (box.width - 92 - 12) * share, box.y + 100];
+  }
+
+  test('opens the timeline on the evidence, and draws the whole run', async () => {
+    expect(await inSight((seconds) => seconds < 1)).toBeGreaterThan(0.5);
+    await page.click('#zoom-all');
+    expect(await inSight((seconds) => seconds > 1.8)).toBeCloseTo(1.98, 1);
+    expect(await painted()).toBeGreaterThan(20_000);
+  });
+
+  test('zooms by button, key and wheel, and back to the whole run', async () => {
+    await page.click('#zoom-in');
+    const once = await inSight((seconds) => seconds < 1.9);
+    await page.locator('#timeline').press('+');
+    const twice = await inSight((seconds) => seconds < once * 0.9);
+    await page.locator('#timeline').hover({ position: { x: 600, y: 200 } });
+    await page.keyboard.down('Control');
+    await page.mouse.wheel(0, -200);
+    await page.keyboard.up('Control');
+    await inSight((seconds) => seconds < twice * 0.9);
+    await page.click('#zoom-all');
+    await inSight((seconds) => seconds > 1.8);
+  });
+
+  test('dragging over the strip chooses what is in sight', async () => {
+    const box = await page.locator('#overview').boundingBox();
+    if (box === null) throw new Error('expected the overview to be on the page');
+    await page.mouse.move(box.x + 300, box.y + 20);
+    await page.mouse.down();
+    await page.mouse.move(box.x + 350, box.y + 20, { steps: 4 });
+    await page.mouse.up();
+    await inSight((seconds) => seconds < 0.2);
+    await page.click('#zoom-all');
+  });
+
+  test('evidence shows its operations on the timeline, and they tell what they are', async () => {
+    await page.click('#linearizable [data-lines]');
+    await inSight((seconds) => seconds > 0.5 && seconds < 1);
+    expect(await page.locator('#forget').isVisible()).toBe(true);
+    // The stale read is near the right end, in the second lane from the top.
+    const box = await page.locator('#timeline').boundingBox();
+    if (box === null) throw new Error('expected the timeline to be on the page');
+    const plotPx = box.width - 92 - 12;
+    const lanesTop = box.height - 8 - 4 * 16;
+    for (let right = 0; right < 140; right += 2) {
+      await page.locator('#timeline').hover({ position: { x: 92 + plotPx - right, y: lanesTop + 16 + 8 } });
+      const text = await page.locator('#tip').innerText();
+      if (text.includes('v200')) {
+        expect(text).toContain('process 1 at n2');
+        await page.click('#forget');
+        return;
+      }
+    }
+    throw new Error('pointed along the lane of the stale read, but the page never told of it');
+  });
+
+  /** The nodes at the cursor, each with its values. */
+  const rows = async () =>
+    (await page.locator('#nodes tbody tr').allInnerTexts()).map((row) => row.trim().split(/\s+/).join(' '));
+
+  test('the nodes are those of the moment pointed at, and stay when the pointer leaves', async () => {
+    await page.click('#zoom-all');
+    // Half a second of two: n2 has been elected.
+    const box = await page.locator('#timeline').boundingBox();
+    if (box === null) throw new Error('expected the timeline to be on the page');
+    const plotPx = box.width - 92 - 12;
+    await page.locator('#timeline').hover({ position: { x: 92 + plotPx / 4, y: 80 } });
+    await page.locator('#nodes b', { hasText: /^0\.(49|50)/ }).waitFor();
+    const then = ['n1 follower 2', 'n2 leader 2', 'n3 follower 2'];
+    expect(await rows()).toEqual(then);
+    await page.locator('h2').first().hover();
+    expect(await rows()).toEqual(then);
+  });
+
+  test('keys and fingers move the moment, too', async () => {
+    const timeline = page.locator('#timeline');
+    for (let presses = 0; presses < 25; presses += 1) await timeline.press('Shift+ArrowRight');
+    await page.locator('#nodes b', { hasText: /^(0\.99|1\.0)/ }).waitFor();
+    expect((await rows())[1]).toBe('n2 down');
+    await page.touchscreen.tap(...(await placeOf(0.75)));
+    await page.locator('#nodes b', { hasText: /^1\.4/ }).waitFor();
+    expect((await rows())[2]).toBe('n3 leader 3');
+  });
+
+  test('each step of the story has the messages before it', async () => {
+    const arrows = () => page.locator('[data-messages]:not([hidden]) line > title').allTextContents();
+    expect(await arrows()).toContain('n2 → n1: entries up to 4');
+    await page.click('[data-to="0"]');
+    expect(await arrows()).toContain('n2 → n1: its vote in term 1');
+    expect(await arrows()).not.toContain('n2 → n1: entries up to 4');
+  });
+
+  test('a fault of the table is shown on the timeline', async () => {
+    await page.click('summary:has-text("2 faults")');
+    await page.click('[data-step="kill-1"]');
+    await inSight((seconds) => seconds < 0.6);
+  });
+
+  test('goes dark and light', async () => {
+    const background = () => page.evaluate('getComputedStyle(document.body).backgroundColor');
+    const before = await background();
+    await page.click('#theme');
+    expect(await background()).not.toBe(before);
+    await page.click('#theme');
+    expect(await background()).toBe(before);
+  });
+
+  test('asked nobody for anything, and nothing went wrong', () => {
+    expect(requests).toEqual([expect.stringMatching(/^file:.*report\.html$/)]);
+    expect(complaints).toEqual([]);
+  });
+
+  test('speaks Chinese to a browser that prefers it', async () => {
+    const context = await browser.newContext({ locale: 'zh-CN' });
+    const chinese = await context.newPage();
+    await chinese.goto(page.url());
+    await chinese.locator('header h1[lang=zh]', { hasText: '关于 x 的回答自相矛盾。' }).waitFor();
+    await chinese.locator('.sides p[lang=zh]', { hasText: '上读到了旧值' }).waitFor();
+    await context.close();
+  });
+});

@@ -1,0 +1,32 @@
+/** Skipped checks and the proxy in words, for every output of a run. */
+import { describeSkip } from '../../support/check-outcome.ts';
+import type { RunSetup } from '../../formats/history/setup.ts';
+import type { SkippedCheck } from '../../check/property.ts';
+
+interface SkipGroup {
+  /** For example `membership, quorum/changes`. */
+  readonly names: string;
+  /** The reason and the remedy. */
+  readonly why: string;
+}
+
+/** Checks that were skipped for the same reason are listed together. */
+export function groupSkips(skipped: readonly SkippedCheck[]): SkipGroup[] {
+  return [...Map.groupBy(skipped, describeSkip)].map(([why, checks]) => ({
+    names: checks.map(({ name }) => name).join(', '),
+    why,
+  }));
+}
+
+/** One line for each reason. */
+export function skipLines(skipped: readonly SkippedCheck[]): string[] {
+  return groupSkips(skipped).map(({ names, why }) => `skipped ${names}: ${why}`);
+}
+
+export function describeProxy({ name, version, image, reason }: NonNullable<RunSetup['proxy']>): string {
+  return [
+    [name, version].filter((word) => word !== undefined).join(' '),
+    ...(image === undefined ? [] : [` (${image})`]),
+    ...(reason === undefined ? [] : [`, because ${reason}`]),
+  ].join('');
+}

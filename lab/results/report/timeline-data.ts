@@ -1,0 +1,142 @@
+/** The timeline of a run as plain data for the page: times in microseconds, operations in columns. */
+import { termHue } from '../diagram/colours.ts';
+import type { Operation } from '../../formats/history/operations.ts';
+import { describeFault, nameFault } from '../../formats/plan/describe-fault.ts';
+import { attemptsOf, callOf, nodeOf } from '../../check/describe-operation.ts';
+import type { Facts } from '../../check/facts/facts.ts';
+import type { Poll } from '../../check/facts/polls.ts';
+import type { PropertyResult } from '../../check/property.ts';
+import { nodeBands } from './node-bands.ts';
+
+export type TimelineData = ReturnType<typeof timelineData>;
+
+export const kinds = ['read', 'write', 'cas'] as const;
+const outcomes = ['ok', 'fail', 'info'] as const;
+
+export function timelineData(facts: Facts, properties: readonly PropertyResult[]) {
+  const { plan, operations, phases, lags, polls, pollsByNode, endNs } = facts;
+  const bands = nodeBands(facts);
+  const lanes = processLanes(operations, endNs);
+  const faults = faultBars(facts);
+  return {
+    endUs: microseconds(endNs),
+    nodes: plan.nodes,
+    keys: keysOf(operations),
+    phases: [...phases].map(([phase, { fromNs, toNs }]) => [phase, microseconds(fromNs), microseconds(toNs)]),
+    faults,
+    faultRows: Math.max(0, ...faults.map(({ row }) => row + 1)),
+    /** By node, in the order of `nodes`. */
+    bands: plan.nodes.map((node) =>
+      (bands.get(node) ?? []).map(
+        ({ state, term, fromNs, toNs }) => [state, term, microseconds(fromNs), microseconds(toNs)] as const,
+      ),
+    ),
+    /** Times in which the lab's own event loop stood still. */
+    lags: lags.map(({ fromNs, toNs }) => [microseconds(fromNs), microseconds(toNs)]),
+    lanes: Math.max(0, ...lanes.values().map((lane) => lane + 1)),
+    operations: columnsOf(facts, lanes),
+    /** Lines of the history that evidence names and that belong to no operation: index and time. */
+    marks: marksOf(facts, properties),
+    /** By node: its answers to `GET /status`. */
+    statuses: plan.nodes.map((node) => (pollsByNode.get(node) ?? []).map(statusRow)),
+    /** By term: a term has one colour on the whole page. */
+    hues: Object.fromEntries(polls.map(({ status: { term } }) => [term, termHue(term)])),
+  };
+}
+
+/** The fields have the names of the columns below the timeline. */
+function statusRow({ answeredNs, status }: Poll) {
+  const { voters = [], learners = [] } = status;
+  const learning = learners.length === 0 ? '' : ` (${learners.toSorted().join(' ')})`;
+  return {
+    us: microseconds(answeredNs),
+    term: status.term,
+    leader: status.leader,
+    commit: status.commitIndex ?? null,
+    applied: status.appliedIndex ?? null,
+    last: status.lastLogIndex ?? null,
+    snapshot: status.snapshotIndex ?? null,
+    /** `n1 n2 n3`, or `n1 n2 n3 (n4)` where n4 is a learner. */
+    voters: voters.length === 0 ? null : `${voters.toSorted().join(' ')}${learning}`,
+  };
+}
+
+function microseconds(ns: number): number {
+  return Math.round(ns / 1_000);
+}
+
+function keysOf(operations: readonly Operation[]): string[] {
+  return [...new Set(operations.map(({ key }) => key))].toSorted();
+}
+
+/** Packs intervals, which are in the order of their beginnings, into few rows. Returns the row of each. */
+export function packRows(intervals: readonly { readonly from: number; readonly to: number }[]): number[] {
+  const freeFrom: number[] = [];
+  return intervals.map(({ from, to }) => {
+    const free = freeFrom.findIndex((until) => until <= from);
+    const row = free === -1 ? freeFrom.length : free;
+    freeFrom[row] = to;
+    return row;
+  });
+}
+
+/** A client whose operation stays open goes on under a new process number: that one takes its lane. */
+function processLanes(operations: readonly Operation[], endNs: number): Map<number, number> {
+  const spans = new Map<number, { from: number; to: number }>();
+  for (const { process, startNs, endNs: end } of operations) {
+    const to = Math.min(end, endNs);
+    const span = spans.get(process);
+    if (span === undefined) spans.set(process, { from: startNs, to });
+    else span.to = to;
+  }
+  const processes = [...spans].toSorted(([, a], [, b]) => a.from - b.from);
+  const rows = packRows(processes.map(([, span]) => span));
+  return new Map(processes.map(([process], at) => [process, rows[at] ?? 0]));
+}
+
+/** A kind or an outcome is a number: its place in the lists above. */
+function columnsOf({ plan, operations, endNs }: Facts, lanes: ReadonlyMap<number, number>) {
+  const keys = keysOf(operations);
+  const column = <T>(of: (operation: Operation) => T): T[] => operations.map(of);
+  return {
+    lane: column(({ process }) => lanes.get(process) ?? 0),
+    process: column(({ process }) => process),
+    f: column(({ f }) => kinds.indexOf(f)),
+    key: column(({ key }) => keys.indexOf(key)),
+    node: column((operation) => Math.max(0, plan.nodes.indexOf(nodeOf(operation)))),
+    from: column(({ startNs }) => microseconds(startNs)),
+    length: column(
+      (operation) => microseconds(Math.min(operation.endNs, endNs)) - microseconds(operation.startNs),
+    ),
+    outcome: column(({ outcome }) => outcomes.indexOf(outcome)),
+    call: column(callOf),
+    error: column((operation) =>
+      [operation.completion?.error ?? [], attemptsOf(operation) ?? []].flat().join('; '),
+    ),
+    /** Lines of the invocation and of the completion (-1 if there is none). */
+    line: column(({ invoke }) => invoke.index),
+    endLine: column(({ completion }) => completion?.index ?? -1),
+  };
+}
+
+function faultBars({ steps }: Facts) {
+  const bars = steps.filter(({ last }) => last.value.stage !== 'skipped');
+  const rows = packRows(bars.map(({ times: [from, , , to] }) => ({ from, to })));
+  return bars.map(({ step, fault, nodes, times: [begins, inForce, ends, over], last }, at) => ({
+    step,
+    /** For bars without room for the label. */
+    name: nameFault(fault),
+    label: `${describeFault(fault, nodes)}${last.value.stage === 'failed' ? ' (failed)' : ''}`,
+    /** The lab begins to impose it, it is in force, the lab begins to lift it, it is lifted. */
+    times: [microseconds(begins), microseconds(inForce), microseconds(ends), microseconds(over)] as const,
+    row: rows[at] ?? 0,
+  }));
+}
+
+function marksOf({ history }: Facts, properties: readonly PropertyResult[]): [line: number, us: number][] {
+  const lines = new Set(properties.flatMap(({ evidence }) => evidence.flatMap(({ events }) => events)));
+  return [...lines].flatMap((line): [number, number][] => {
+    const event = history[line];
+    return event === undefined || typeof event.process === 'number' ? [] : [[line, microseconds(event.time)]];
+  });
+}

@@ -1,0 +1,67 @@
+import { mkdir, rename, rm, symlink, writeFile } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { notStored } from '../../support/lab-error.ts';
+import { openOutput } from '../../support/make-folder.ts';
+import type { Plan } from '../../formats/plan/plan.ts';
+import { nodeFile, type NodeRecord } from './node-record.ts';
+
+export interface RunDirectory {
+  /** `<time>-<name>`, and the process id if two runs begin in the same second. */
+  readonly runId: string;
+  readonly path: string;
+}
+
+/** Makes `<store>/<time>-<name>/`, and points `<store>/latest` at it. */
+export async function createRunDirectory(
+  store: string,
+  name: string,
+  plan: Plan,
+  node?: NodeRecord,
+): Promise<RunDirectory> {
+  const stamp = new Date()
+    .toISOString()
+    .replaceAll(/[-:]/g, '')
+    .replace(/\.\d+Z$/, '');
+  await openOutput(store);
+  try {
+    const runId = await makeUnique(store, `${stamp}-${name}`);
+    const path = resolve(store, runId);
+    await fillRunDirectory(path, plan, node);
+    // A link is replaced by renaming over it, so that `latest` is never missing.
+    const link = join(store, `.latest-${process.pid}`);
+    await rm(link, { force: true });
+    await symlink(runId, link);
+    await rename(link, join(store, 'latest'));
+    return { runId, path };
+  } catch (cause) {
+    const advice = 'Make room, or name another place with --out.';
+    throw notStored(`cannot keep the run in ${store}`, cause, advice);
+  }
+}
+
+/** Writes the facts that are known before the run: its plan, and the tested node. */
+export async function fillRunDirectory(path: string, plan: Plan, node?: NodeRecord): Promise<void> {
+  await mkdir(join(path, 'nodes'), { recursive: true });
+  await keepPlan(path, plan);
+  if (node !== undefined) await writeFile(join(path, nodeFile), `${JSON.stringify(node, null, 2)}\n`);
+}
+
+export async function keepPlan(path: string, plan: Plan): Promise<void> {
+  await writeFile(join(path, 'plan.json'), `${JSON.stringify(plan, null, 2)}\n`);
+}
+
+/** How many runs of one process may begin in the same second. */
+const sameSecondMax = 100;
+
+async function makeUnique(store: string, wanted: string): Promise<string> {
+  for (let n = 0; ; n += 1) {
+    const name = [wanted, ...(n > 0 ? [process.pid] : []), ...(n > 1 ? [n] : [])].join('-');
+    try {
+      await mkdir(join(store, name));
+      return name;
+    } catch (error) {
+      const taken = error instanceof Error && 'code' in error && error.code === 'EEXIST';
+      if (!taken || n === sameSecondMax) throw error;
+    }
+  }
+}

@@ -1,0 +1,50 @@
+/** The page of a run that goes on. Its changing parts come from `live-parts.ts`. */
+import type { NodeId } from '../../formats/history/history.ts';
+import type { Plan } from '../../formats/plan/plan.ts';
+import { escaped } from '../../support/escape.ts';
+import { joinedScript } from '../report/page-script.ts';
+import { cardOf, panelOf } from './live-parts.ts';
+import { servedPage } from './page-shell.ts';
+
+const script = joinedScript(new URL('./page/main.mjs', import.meta.url));
+
+/** @param node the node under test, for people */
+export function livePage(id: string, node: string, plan: Plan, isDriven: boolean): string {
+  const title = `${plan.voters.length} × ${node}`;
+  return servedPage(
+    title,
+    [
+      `<header class="row"><h1>${escaped(title)}</h1><span class="soft">${escaped(id)}, seed ${plan.seed}</span><a href="/">All runs</a></header>`,
+      '<main>',
+      '<div class="panel outcome" role="status" id="outcome"></div>',
+      '<p class="notice" role="alert" id="problem"></p>',
+      '<div class="stage">',
+      '<div class="ring" id="ring"></div>',
+      '<div class="side">',
+      '<section class="panel" aria-label="Now"><dl id="numbers"><dt class="soft">phase</dt><dd>reading the history …</dd></dl></section>',
+      `<ul class="nodes">${plan.nodes.map((one) => `<li>${cardHolder(one, isDriven)}</li>`).join('')}</ul>`,
+      ...(isDriven
+        ? [...plan.nodes.map(panel), '<p class="soft" id="hint">Press a node to act on it.</p>']
+        : []),
+      '<section class="panel clients"><h2>Clients</h2><table id="requests"></table></section>',
+      '</div>',
+      '<div class="space-time" id="lately" tabindex="0" role="group" aria-label="The last seconds"></div>',
+      '</div>',
+      '</main>',
+      `<script type="module">${script}</script>`,
+    ],
+    'connected scripts',
+  );
+}
+
+function panel(node: NodeId): string {
+  return `<section class="panel" aria-label="${escaped(node)}" data-of="${escaped(node)}" id="${escaped(panelOf(node))}" hidden></section>`;
+}
+
+/** A button if it chooses the node to act on. */
+function cardHolder(node: NodeId, isDriven: boolean): string {
+  const id = escaped(cardOf(node));
+  return isDriven
+    ? `<button id="${id}" data-node="${escaped(node)}" aria-pressed="false"></button>`
+    : `<div id="${id}"></div>`;
+}

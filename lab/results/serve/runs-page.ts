@@ -1,0 +1,90 @@
+/** The runs of a store with their outcomes. Two of them can be compared. The page needs no program. */
+import { basename, resolve } from 'node:path';
+import { labCommand } from '../../support/lab-command.ts';
+import { escaped } from '../../support/escape.ts';
+import { badge, finding, skipsHtml } from './outcome.ts';
+import { servedPage } from './page-shell.ts';
+import type { StoredRun } from './stored-runs.ts';
+
+/** More are not drawn at once; the filter finds them. */
+const shownMax = 500;
+const states = ['pass', 'fail', 'undecided', 'error', 'running', 'broken-off', 'damaged'] as const;
+
+export interface Filter {
+  /** Words that all occur in the run's row. */
+  readonly text: string;
+  readonly state: string;
+}
+
+export function runsPage(store: string, runs: readonly StoredRun[], filter: Filter): string {
+  const found = runs.filter((run) => isFound(store, run, filter));
+  const name = basename(resolve(store));
+  return servedPage(`${name}: runs`, [
+    `<header class="row"><h1>Runs in ${escaped(name)}</h1></header>`,
+    '<main>',
+    ...(runs.length === 0
+      ? [`<p>No run is here yet. This makes one: <code>${escaped(labCommand)} test</code></p>`]
+      : [filterForm(filter, found.length, runs.length), ...table(store, found)]),
+    '</main>',
+  ]);
+}
+
+function isFound(store: string, run: StoredRun, { text, state }: Filter): boolean {
+  const { kind } = run.state;
+  if (state !== '' && state !== (run.state.kind === 'judged' ? run.state.results.verdict : kind))
+    return false;
+  const row = [run.id, ...facts(run), finding(store, run)].join(' ').toLowerCase();
+  return text
+    .toLowerCase()
+    .split(/\s+/)
+    .every((word) => row.includes(word));
+}
+
+function filterForm({ text, state }: Filter, found: number, all: number): string {
+  const option = (value: string, says = value) =>
+    `<option value="${value}"${value === state ? ' selected' : ''}>${says}</option>`;
+  return [
+    '<form class="filter row" role="search">',
+    `<label>Find <input type="search" name="text" value="${escaped(text)}" placeholder="node, seed, property …"></label>`,
+    `<label>that are <select name="state">${option('', 'any')}${states.map((one) => option(one)).join('')}</select></label>`,
+    `<button>Filter</button> <span class="soft">${found} of ${all}</span>`,
+    '</form>',
+  ].join('');
+}
+
+function table(store: string, runs: readonly StoredRun[]): string[] {
+  const hidden = runs.length - shownMax;
+  return [
+    '<form action="/compare">',
+    '<table class="runs"><thead><tr><th>Compare</th><th>Outcome</th><th>Run</th><th>Node</th><th>Size</th><th>Seed</th><th>Answers a second</th></tr></thead>',
+    ...runs.slice(0, shownMax).map((run) => row(store, run)),
+    '</table>',
+    ...(hidden > 0 ? [`<p class="soft">… and ${hidden} older ones. The filter finds them.</p>`] : []),
+    '<p class="act"><button>Compare the two chosen runs</button></p>',
+    '</form>',
+  ];
+}
+
+function row(store: string, run: StoredRun): string {
+  const { id, state } = run;
+  const name = escaped(id);
+  const isJudged = state.kind === 'judged';
+  // A run that passed has no finding.
+  const text =
+    escaped(isJudged && state.results.verdict === 'pass' ? '' : finding(store, run)) + skipsHtml(state);
+  return [
+    `<tbody class="run"><tr><td>${isJudged ? `<input type="checkbox" name="run" value="${name}" aria-label="compare ${name}">` : ''}</td>`,
+    `<td>${badge(state)}</td>`,
+    `<td><a href="/runs/${encodeURIComponent(id)}/">${name}</a></td>`,
+    ...facts(run).map((fact) => `<td>${escaped(fact)}</td>`),
+    '</tr>',
+    text === '' ? '' : `<tr class="finding soft"><td></td><td colspan="6">${text}</td></tr>`,
+    '</tbody>',
+  ].join('');
+}
+
+function facts({ state }: StoredRun): string[] {
+  if (state.kind !== 'judged') return ['', '', '', ''];
+  const { node, nodes, cluster, seed, okPerSecond } = state.results;
+  return [node, `${nodes} × ${cluster}`, String(seed), String(okPerSecond)];
+}

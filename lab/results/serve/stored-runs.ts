@@ -1,0 +1,111 @@
+/** The runs of a store, as their folders tell of them. */
+import { lstat, readdir, readFile, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import * as z from 'zod';
+import { labCommand } from '../../support/lab-command.ts';
+import { messageOf, usage } from '../../support/lab-error.ts';
+import { shellWord } from '../../support/shell-word.ts';
+import { ifPresent } from '../run-store/if-present.ts';
+
+const count = z.int().min(0);
+const answers = z.object({ ok: count, fail: count, info: count });
+const verdict = z.enum(['pass', 'fail', 'undecided', 'error']);
+const skip = z.object({ name: z.string(), reason: z.string(), remedy: z.string().default('') });
+
+/** The part of `results.json` (docs/results.md) that is shown of a run. */
+const resultsSchema = z.object({
+  verdict,
+  exitCode: z.literal([0, 1, 2, 3, 4]),
+  seed: z.int(),
+  cluster: z.string(),
+  nodes: z.int(),
+  node: z.string(),
+  operations: answers,
+  properties: z.array(
+    z.object({
+      name: z.string(),
+      verdict: verdict.exclude(['error']),
+      evidence: z.array(z.object({ summary: z.string() })),
+    }),
+  ),
+  /** Results that were written before `skipped` existed have only `notJudged`. */
+  skipped: z.array(skip).optional(),
+  notJudged: z.array(skip).default([]),
+  okPerSecond: z.number(),
+  latencyMs: z.record(z.string(), z.object({ p50: z.number(), p99: z.number() })),
+  durationsMs: z.object({ run: z.number() }),
+  plan: z.object({ faults: z.record(z.string(), count) }),
+});
+export type ResultsExcerpt = z.infer<typeof resultsSchema>;
+
+export function skipsOf({ skipped, notJudged }: ResultsExcerpt): ResultsExcerpt['notJudged'] {
+  return skipped ?? notJudged;
+}
+
+export type RunState =
+  | { readonly kind: 'judged'; readonly results: ResultsExcerpt }
+  | { readonly kind: 'running' }
+  /** Nobody judged it, and nothing was added to its history for long. */
+  | { readonly kind: 'broken-off' }
+  | { readonly kind: 'damaged'; readonly problem: string };
+
+export interface StoredRun {
+  /** The name of its folder. */
+  readonly id: string;
+  readonly state: RunState;
+}
+
+/** A run writes several lines a second, but judging it may take a while. */
+const silentMsMax = 60_000;
+
+/** @throws LabError `usage` if there is no store, with advice */
+export async function requireStore(store: string): Promise<void> {
+  const found = await stat(store).catch(() => undefined);
+  if (found?.isDirectory() !== true)
+    throw usage(
+      `There is no store at ${store}. Name the folder that --out named, or make one: ${labCommand} test --out ${shellWord(store)}`,
+    );
+  if (await isRun(store))
+    throw usage(
+      `${store} is one run. Name the store around it: ${labCommand} serve ${shellWord(join(store, '..'))}`,
+    );
+}
+
+/** The newest first: their names begin with the time. */
+export async function runsOf(store: string): Promise<readonly StoredRun[]> {
+  const entries = await readdir(store, { withFileTypes: true });
+  // Links, as `latest` is one, name a run a second time.
+  const names = entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
+  const runs = await Promise.all(names.map((name) => runOf(store, name)));
+  return runs.filter((run) => run !== undefined).toSorted((a, b) => (a.id < b.id ? 1 : -1));
+}
+
+/** Undefined if the store does not have the run. */
+export async function runOf(store: string, id: string): Promise<StoredRun | undefined> {
+  // It comes from an address: only the name of a folder within the store leads to one.
+  if (!/^[^./\\][^/\\]*$/.test(id)) return undefined;
+  const folder = join(store, id);
+  const found = await lstat(folder).catch(() => undefined);
+  if (found?.isDirectory() !== true || !(await isRun(folder))) return undefined;
+  return { id, state: await stateOf(folder) };
+}
+
+async function isRun(folder: string): Promise<boolean> {
+  return (await stat(join(folder, 'plan.json')).catch(() => undefined)) !== undefined;
+}
+
+async function stateOf(folder: string): Promise<RunState> {
+  try {
+    const text = await ifPresent(readFile(join(folder, 'results.json'), 'utf8'));
+    if (text === undefined) {
+      const { mtimeMs } = await stat(join(folder, 'history.jsonl')).catch(() => stat(folder));
+      return { kind: Date.now() - mtimeMs > silentMsMax ? 'broken-off' : 'running' };
+    }
+    const read = resultsSchema.safeParse(JSON.parse(text));
+    if (read.success) return { kind: 'judged', results: read.data };
+    const [issue] = read.error.issues;
+    return { kind: 'damaged', problem: `${issue?.path.join('.') ?? ''}: ${issue?.message ?? ''}` };
+  } catch (error) {
+    return { kind: 'damaged', problem: messageOf(error) };
+  }
+}

@@ -1,0 +1,64 @@
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { messageOf } from '../../support/lab-error.ts';
+import { escaped } from '../../support/escape.ts';
+import type { Plan } from '../../formats/plan/plan.ts';
+import { followHistory } from './history-follower.ts';
+import { quickParts, steadyParts, type Parts } from './live-parts.ts';
+import { LiveRun } from './live-run.ts';
+import { outcomeOf } from './outcome.ts';
+import { runOf } from './stored-runs.ts';
+
+const drawEveryMs = 200;
+
+type Viewer = (changed: Parts) => void;
+/** The viewer gets all parts at first, and then the changed ones. Returns a function that ends this. */
+export type Watch = (viewer: Viewer) => () => void;
+
+/** Follows a run while its page is open, and sends each viewer the changed parts. */
+export function watchRun(store: string, id: string, plan: Plan, isDriven: boolean): Watch {
+  const run = new LiveRun(plan);
+  const catchUp = followHistory(join(store, id, 'history.jsonl'), (event) => run.see(event));
+  const viewers = new Set<Viewer>();
+  let lastParts: Parts = {};
+  /** The second of the run at which the steady parts were drawn. */
+  let atSecond = -1;
+  let isFollowing = false;
+
+  const show = (parts: Parts): void => {
+    const changed = Object.fromEntries(
+      Object.entries(parts).filter(([part, html]) => lastParts[part] !== html),
+    );
+    lastParts = { ...lastParts, ...parts };
+    if (Object.keys(changed).length > 0) for (const viewer of viewers) viewer(changed);
+  };
+
+  const follow = async (): Promise<void> => {
+    isFollowing = true;
+    let isOver = false;
+    while (viewers.size > 0 && !isOver) {
+      try {
+        // Read before the history: so the last events are not missed.
+        const stored = await runOf(store, id);
+        isOver = stored?.state.kind !== 'running';
+        await catchUp();
+        const second = Math.floor(run.nowNs / 1e9);
+        const steady = second > atSecond || isOver ? steadyParts(run) : {};
+        atSecond = second;
+        show({ ...quickParts(run, isDriven), ...steady, outcome: outcomeOf(store, stored) });
+      } catch (error) {
+        isOver = true;
+        show({ outcome: escaped(messageOf(error)) });
+      }
+      await sleep(drawEveryMs);
+    }
+    isFollowing = false;
+  };
+
+  return (viewer) => {
+    viewer(lastParts);
+    viewers.add(viewer);
+    if (!isFollowing) void follow();
+    return () => void viewers.delete(viewer);
+  };
+}

@@ -1,0 +1,80 @@
+import { expect, test } from '@jest/globals';
+import { stacksMark } from '../../formats/history/stacks.ts';
+import type { Evidence } from '../../check/property.ts';
+import { cutBetween, RunBuilder } from '../../check/testdata/run-builder.ts';
+import { judge, type Judgement } from '../../check/verdict.ts';
+import { storyText } from './story-lines.ts';
+import { tellStory } from './tell-story.ts';
+
+const cut = { kind: 'partition', shape: 'isolate', target: 'leader', cut: 'black-hole' } as const;
+
+/** n1 leads, and n2 after it; many write. */
+const busy = new RunBuilder()
+  .allUp(1)
+  .phase(2, 'faults')
+  .status(10, 'n1', { role: 'leader', term: 1 })
+  .step(300, 900, 'cut-1', cut, { nodes: ['n1'], rules: cutBetween(['n1'], ['n2', 'n3']) })
+  .status(500, 'n2', { role: 'leader', term: 2 });
+for (let ms = 20; ms < 1_000; ms += 20) busy.write(`v${ms}`, { process: ms, from: ms, to: ms + 10 });
+const passed = judge(busy.phase(1_100, 'stop').build());
+
+function failedWith(name: string, evidence: Evidence): Judgement {
+  const property = { name, verdict: 'fail', concern: 'safety', evidence: [evidence] } as const;
+  return { ...passed, verdict: 'fail', exitCode: 1, properties: [property], cause: undefined };
+}
+
+test('a run that did not fail has no story', () => {
+  expect(tellStory({ ...passed, verdict: 'pass' })).toBeUndefined();
+});
+
+test('however much evidence there is, at most eight steps tell it, in the order of time', () => {
+  const events = passed.facts.operations.map(({ invoke }) => invoke.index);
+  const steps = tellStory(failedWith('linearizable', { summary: 'All of them.', events }))?.steps ?? [];
+  expect(steps.length).toBeGreaterThan(4);
+  expect(steps.length).toBeLessThanOrEqual(8);
+  expect(steps.map(({ atNs }) => atNs)).toEqual(steps.map(({ atNs }) => atNs).toSorted((a, b) => a - b));
+});
+
+test('a node that is cut off goes on leading in the picture, since nobody told it', () => {
+  const events = passed.facts.operations.slice(-1).map(({ invoke }) => invoke.index);
+  const last = tellStory(failedWith('linearizable', { summary: 'The last one.', events }))?.steps.at(-1);
+  const leaders = last?.moment.nodes
+    .filter(({ role }) => role === 'leader')
+    .map(({ id, term }) => `${id} ${term}`);
+  expect(leaders).toEqual(['n1 1', 'n2 2']);
+});
+
+test('evidence without a line of the history has a step, too', () => {
+  const story = tellStory(failedWith('membership', { summary: 'Two changes at once.', events: [] }));
+  expect(story?.steps.at(-1)?.says.en).toBe('A change of the configuration went wrong.');
+});
+
+test('what a node printed stands below its step', () => {
+  const { invoke } = passed.facts.operations.at(-1) ?? {};
+  const failed = failedWith('linearizable', { summary: 'The last one.', events: [invoke?.index ?? 0] });
+  const logs = new Map([['n1', '    0.980 s  2026/01/02 10:11:12 [0] takes v980\n    5.000 s  later\n']]);
+  const story = tellStory({ ...failed, facts: { ...failed.facts, logs } });
+  expect(story?.steps.at(-1)?.printed).toEqual({ node: 'n1', lines: ['[0] takes v980'] });
+  expect(story === undefined ? [] : storyText(story)).toContainEqual(
+    expect.stringMatching(/^ +n1 printed: \[0\] takes v980$/),
+  );
+});
+
+test('a node that stood still has a step, with the lines at which it waits', () => {
+  const goroutine =
+    'goroutine 7 gp=0x1 m=nil [chan send]:\nraft.apply()\n\t/home/ann/raft/raft.go:147 +0x1\n';
+  const log = `${stacksMark}\n${goroutine}`.replaceAll(/^/gm, '    1.100 s  ');
+  const failed = failedWith('recovers', { summary: 'No write was accepted.', events: [] });
+  const properties = failed.properties.map((one) => ({ ...one, concern: 'liveness' as const }));
+  const story = tellStory({
+    ...failed,
+    properties,
+    facts: { ...failed.facts, logs: new Map([['n2', log]]) },
+  });
+  const step = story?.steps.find(({ printed }) => printed !== undefined);
+  expect(step).toMatchObject({
+    atNs: 5e8,
+    says: { en: 'n2 answers nobody from now on, although nothing holds it.' },
+    printed: { node: 'n2', lines: ['1 goroutine [chan send] raft/raft.go:147'] },
+  });
+});

@@ -1,0 +1,17 @@
+/** Excerpts of recorded runs of real processes, with the lines that their story needs. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { historyEventSchema } from '../../../formats/history/history.ts';
+import { planSchema } from '../../../formats/plan/plan.ts';
+import { judgeStored } from '../../run-store/stored-run.ts';
+import type { Judgement } from '../../../check/verdict.ts';
+
+export function recorded(name: string): Promise<Judgement> {
+  const directory = join(import.meta.dirname, name);
+  const read = (file: string): string => readFileSync(join(directory, file), 'utf8');
+  const history = read('history.jsonl')
+    .trimEnd()
+    .split('\n')
+    .map((line) => historyEventSchema.parse(JSON.parse(line)));
+  return judgeStored({ plan: planSchema.parse(JSON.parse(read('plan.json'))), history }, directory);
+}

@@ -1,0 +1,21 @@
+/** Text in both languages of the lab, side by side. */
+import { seconds } from '../../check/words.ts';
+
+export interface Text {
+  readonly en: string;
+  readonly zh: string;
+}
+
+export type Language = keyof Text;
+
+const lists = { en: new Intl.ListFormat('en-GB'), zh: new Intl.ListFormat('zh') };
+
+/** Names in a row: `n1, n2 and n3`. */
+export function names(items: readonly string[]): Text {
+  return { en: lists.en.format(items), zh: lists.zh.format(items) };
+}
+
+export const timeOf = (ns: number): string => seconds(Math.round(ns / 1e6) * 1e6);
+
+/** Of a mistake: what a node did, and what a right one does, in English and in Chinese. `{}` stands for its name. */
+export type DeedWords = readonly [did: string, does: string, didZh: string, doesZh: string];

@@ -1,0 +1,92 @@
+/** One node at a moment, by its trace: its log with the commands in it, and the value of one key. */
+import type { NodeId } from '../../formats/history/history.ts';
+import type { TraceEvent } from '../../formats/history/trace.ts';
+import type { LoggedEntry } from '../diagram/moment.ts';
+import { TracedNode } from '../../check/invariants/traced-node.ts';
+import type { Voting } from '../../check/invariants/quorums.ts';
+
+export class WatchedNode {
+  readonly traced: TracedNode;
+  /** The value of the shown key: `null` before the first write, undefined if it is not known. */
+  value: string | null | undefined;
+  /** The time of its latest line about a term, a vote or a leadership. */
+  changedNs = 0;
+  /** Whether it has acknowledged entries of a leader of its term. */
+  isFollowing = false;
+  readonly #trace: readonly TraceEvent[];
+  readonly #key: string | undefined;
+  readonly #commands = new Map<number, string>();
+  #next = 0;
+
+  constructor(node: NodeId, first: Voting, trace: readonly TraceEvent[], key: string | undefined) {
+    this.traced = new TracedNode(node, first);
+    this.#trace = trace;
+    this.#key = key;
+  }
+
+  readUpTo(atNs: number): void {
+    for (; this.#next < this.#trace.length; this.#next += 1) {
+      const next = this.#trace[this.#next];
+      if (next === undefined || next.timeNs > atNs) return;
+      this.#take(next);
+      this.traced.take(next);
+    }
+  }
+
+  /** The entries that it has in this part of the log. */
+  entries(from: number, count: number): LoggedEntry[] {
+    const { log } = this.traced;
+    return Array.from({ length: count }, (_, at) => from + at).flatMap((index) => {
+      const term = index > log.base.index ? log.termAt(index) : undefined;
+      return term === undefined ? [] : [{ index, term, says: this.#commands.get(index) ?? 'entry' }];
+    });
+  }
+
+  #take({ line, timeNs }: TraceEvent): void {
+    switch (line.raft) {
+      case 'start':
+        // Traces do not show the values of a snapshot.
+        this.value = line.snapshot === 0 ? null : undefined;
+        this.#changes(timeNs);
+        return;
+      case 'vote':
+      case 'leader':
+        this.#changes(timeNs);
+        return;
+      case 'install':
+        this.value = undefined;
+        return;
+      case 'append':
+        this.#commands.set(line.index, line.command);
+        return;
+      case 'ack':
+        if (line.term === this.traced.term) this.isFollowing = true;
+        return;
+      case 'apply':
+        this.value = valueAfter(line.command, this.#key, this.value);
+        return;
+      default:
+    }
+  }
+
+  #changes(timeNs: number): void {
+    this.changedNs = timeNs;
+    this.isFollowing = false;
+  }
+}
+
+/** A command has the key in it and, after that, the value that it writes, or the two of a compare-and-set. */
+function valueAfter(
+  command: string,
+  key: string | undefined,
+  before: string | null | undefined,
+): string | null | undefined {
+  const words = command.split(' ');
+  const at = key === undefined ? -1 : words.indexOf(key);
+  if (at < 0) return before;
+  const [one, other, ...more] = words.slice(at + 1);
+  if (one === undefined || more.length > 0) return undefined;
+  if (other === undefined) return one;
+  if (before === undefined) return undefined;
+  return (before ?? 'null') === one ? other : before;
+}

@@ -1,8 +1,0 @@
-import { conclude, type Examined } from '../../check-outcome.ts';
-
-/** Evidence for a passing result that a test makes up. */
-export function examinedOf(counts: Readonly<Record<string, number>>): Examined {
-  const outcome = conclude(counts, { reason: '', remedy: '' });
-  if ('skipped' in outcome) throw new RangeError('a pass needs a count above zero');
-  return outcome.examined;
-}

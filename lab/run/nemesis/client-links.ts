@@ -1,0 +1,22 @@
+import type { Flow, NodeId } from '../../cluster/network/links.ts';
+import type { Fault } from '../../formats/plan/plan.ts';
+import { linkFault } from './link-fault.ts';
+import { resolveTarget } from './targets.ts';
+
+const clientLinks = (flow: (node: NodeId) => Flow) =>
+  linkFault<Extract<Fault, { kind: 'lost-requests' | 'lost-answers' }>>({
+    resolve(fault, view, random) {
+      const nodes = resolveTarget(fault.target, view, random);
+      return 'reason' in nodes ? nodes : { nodes, flows: nodes.map(flow) };
+    },
+    effect: (fault) => ({ kind: fault.cut }),
+  });
+
+/**
+ * The clients' requests to the targets do not arrive; with `hold`, they arrive when the clients have long
+ * given up.
+ */
+export const lostRequests = clientLinks((node) => ({ from: 'clients', to: node }));
+
+/** The targets do their clients' requests, and the answers are lost. This tests exactly-once. */
+export const lostAnswers = clientLinks((node) => ({ from: node, to: 'clients' }));

@@ -1,0 +1,35 @@
+import type { Fault } from '../../formats/plan/plan.ts';
+import { linkFault } from './link-fault.ts';
+import type { Nemesis, View } from './nemesis.ts';
+import { bothWays } from './partition.ts';
+import { missingFeature, resolveTarget } from './targets.ts';
+
+type FallBehind = Extract<Fault, { kind: 'fall-behind' }>;
+
+/**
+ * For peers that are a little late, a node may keep about this many thresholds of entries behind its snapshot.
+ */
+const thresholdsKept = 1;
+
+/** A follower misses so many entries that only a snapshot brings it back. */
+export const fallBehind: Nemesis<FallBehind> = {
+  ...linkFault({
+    resolve(fault, view, random) {
+      const nodes =
+        missingFeature(view, view.running, 'snapshot') ?? resolveTarget(fault.target, view, random);
+      if ('reason' in nodes) return nodes;
+      const rest = view.nodes.filter((node) => !nodes.includes(node));
+      return { nodes, flows: bothWays(nodes, rest) };
+    },
+    effect: (fault: FallBehind) => ({ kind: fault.cut }),
+  }),
+  isDone: ({ nodes }, { view, snapshotEntries }) => hasCompacted(view(), nodes, snapshotEntries),
+};
+
+/** Whether every other voter has compacted all entries that the targets lack. */
+function hasCompacted(view: View, nodes: readonly string[], snapshotEntries: number): boolean {
+  const ends = nodes.map((node) => view.status(node)?.lastLogIndex ?? Infinity);
+  const needed = Math.max(...ends) + thresholdsKept * snapshotEntries;
+  const others = view.voters.filter((node) => !nodes.includes(node));
+  return others.every((node) => (view.status(node)?.snapshotIndex ?? 0) > needed);
+}

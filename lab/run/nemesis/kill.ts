@@ -1,0 +1,26 @@
+import type { Fault } from '../../formats/plan/plan.ts';
+import type { Nemesis } from './nemesis.ts';
+import { nodeFault, type NodeAction } from './node-fault.ts';
+
+/** Restarts of several nodes begin this far apart, at most. */
+const staggerMsMax = 250;
+
+type Kill = Extract<Fault, { kind: 'kill' | 'power-cut' }>;
+
+/** All nodes end at the same moment. At the end of the step they come back on their own disks, in random order. */
+export function endedBy(strike: NodeAction<Kill>): Nemesis<Kill> {
+  return {
+    ...nodeFault(strike),
+    async end({ nodes }, { control, random, sleep }) {
+      const starting: Promise<void>[] = [];
+      for (const node of random.sample(nodes, nodes.length)) {
+        if (starting.length > 0) await sleep(random.int(0, staggerMsMax));
+        starting.push(control.start(node));
+      }
+      await Promise.all(starting);
+    },
+  };
+}
+
+/** SIGKILL. */
+export const kill = endedBy((node, { control }) => control.kill(node));

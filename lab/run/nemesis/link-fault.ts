@@ -1,0 +1,27 @@
+import type { Random } from '@raft-lab/workloads';
+import type { Flow, LinkEffect, NodeId } from '../../cluster/network/links.ts';
+import type { Fault } from '../../formats/plan/plan.ts';
+import type { Nemesis, Skip, View } from './nemesis.ts';
+
+interface LinkFaultRules<F extends Fault> {
+  /** The nodes and flows concerned, or why there are none. */
+  resolve(fault: F, view: View, random: Random): { nodes: readonly NodeId[]; flows: readonly Flow[] } | Skip;
+  effect(fault: F): LinkEffect;
+}
+
+/** A fault that is wholly a matter of links: imposed under the step's name, lifted by it. */
+export function linkFault<F extends Fault>(rules: LinkFaultRules<F>): Nemesis<F> {
+  return {
+    resolve(fault, view, random) {
+      const found = rules.resolve(fault, view, random);
+      if ('reason' in found) return found;
+      const effect = rules.effect(fault);
+      return { kind: 'resolved', nodes: found.nodes, rules: found.flows.map((flow) => ({ flow, effect })) };
+    },
+    async begin({ step, rules: imposed }, { links }) {
+      await links.impose(step, imposed);
+      return undefined;
+    },
+    end: ({ step }, { links }) => links.lift(step),
+  };
+}

@@ -1,0 +1,51 @@
+import { describe, expect, test } from '@jest/globals';
+import { seededRandom } from '@raft-lab/workloads';
+import type { Status } from '../../formats/history/history.ts';
+import { message } from './message.ts';
+import type { Context } from './nemesis.ts';
+import { viewOf } from './testdata/view.ts';
+
+const nodes = ['n1', 'n2', 'n3'];
+const fault = { kind: 'message', target: 'leader', of: 'AppendEntries', nth: 2, how: 'lose' } as const;
+
+const viewWith = (features: string[]) => {
+  const status = (id: string): Status => ({ id, role: 'follower', term: 1, leader: 'n1', features });
+  return viewOf(nodes, { status });
+};
+
+/** Begins the fault. The message comes after this number of looks. */
+async function beginWhere(looksUntilMet: number) {
+  let looks = 0;
+  const links = {
+    impose: () => Promise.resolve(),
+    hasMet: () => Promise.resolve(++looks >= looksUntilMet),
+  };
+  const context = { links, sleep: () => Promise.resolve() } as unknown as Context;
+  return message.begin({ step: 's', fault, nodes: ['n1'], rules: [] }, context);
+}
+
+describe('a fault on a message', () => {
+  test('strikes what the target sends, to anybody or to some', () => {
+    const flowsOf = (others?: string) => {
+      const found = message.resolve({ ...fault, others }, viewWith(['rpc']), seededRandom(1));
+      if (found.kind === 'skipped') throw new Error(found.reason);
+      return found.rules;
+    };
+    const effect = { kind: 'message', of: 'AppendEntries', nth: 2, how: 'lose' };
+    expect(flowsOf('n3')).toEqual([{ flow: { from: 'n1', to: 'n3' }, effect }]);
+    expect(flowsOf().map(({ flow }) => flow.to)).toEqual(['n2', 'n3']);
+  });
+
+  test('is in force once its message came, and skipped if none comes', async () => {
+    expect(await beginWhere(3)).toBeUndefined();
+    expect(await beginWhere(Infinity)).toEqual({
+      nodes: ['n1'],
+      givenUp: 'no such message came within 10 s',
+    });
+  });
+
+  test('is skipped where the lab does not know the calls of the nodes', () => {
+    const found = message.resolve(fault, viewWith([]), seededRandom(1));
+    expect(found).toMatchObject({ kind: 'skipped', isFinal: true });
+  });
+});

@@ -1,0 +1,36 @@
+import type { Fault } from '../../formats/plan/plan.ts';
+import { linkFault } from './link-fault.ts';
+import { skipped, type Nemesis } from './nemesis.ts';
+import { between } from './partition.ts';
+import { missingFeature, resolveEnds } from './targets.ts';
+
+type Message = Extract<Fault, { kind: 'message' }>;
+
+/** The message may first need an election, which needs an election timeout or two. */
+const comesWithinMs = 10_000;
+const lookEveryMs = 20;
+
+const onMessage = linkFault<Message>({
+  resolve(fault, view, random) {
+    const ends = missingFeature(view, view.running, 'rpc') ?? resolveEnds(fault, view, random);
+    if ('reason' in ends) return ends;
+    const { nodes, others } = ends;
+    const flows = between(nodes, others).filter(({ from, to }) => from !== to);
+    return flows.length === 0 ? skipped('nobody is left on the other side') : { nodes, flows };
+  },
+  effect: ({ target: _, others: __, ...effect }) => effect,
+});
+
+/** One message is lost, or held back until the step ends, or sent again then. The step is in force from that message on. */
+export const message: Nemesis<Message> = {
+  ...onMessage,
+  async begin(resolved, context) {
+    const { links, sleep } = context;
+    await onMessage.begin(resolved, context);
+    for (let waitedMs = 0; waitedMs < comesWithinMs; waitedMs += lookEveryMs) {
+      if ((await links.hasMet?.(resolved.step)) === true) return undefined;
+      await sleep(lookEveryMs);
+    }
+    return { nodes: resolved.nodes, givenUp: `no such message came within ${comesWithinMs / 1_000} s` };
+  },
+};

@@ -1,0 +1,40 @@
+import type { Fault, FaultKind } from '../../formats/plan/plan.ts';
+import { lostAnswers, lostRequests } from './client-links.ts';
+import { failingDisk, powerCut, stalledDisk } from './disks.ts';
+import { fallBehind } from './fall-behind.ts';
+import { kill } from './kill.ts';
+import { membership } from './membership.ts';
+import { message } from './message.ts';
+import type { Nemesis } from './nemesis.ts';
+import { snapshot, transfer } from './operations.ts';
+import { partition } from './partition.ts';
+import { burst, pause, rest } from './node-fault.ts';
+import { slowLinks } from './slow-links.ts';
+
+/** The nemesis of each kind of fault. */
+const nemeses: { readonly [Kind in FaultKind]: Nemesis<Extract<Fault, { kind: Kind }>> } = {
+  partition,
+  latency: slowLinks,
+  bandwidth: slowLinks,
+  slicer: slowLinks,
+  reset: slowLinks,
+  'lost-requests': lostRequests,
+  'lost-answers': lostAnswers,
+  kill,
+  'power-cut': powerCut,
+  'stalled-disk': stalledDisk,
+  'failing-disk': failingDisk,
+  pause,
+  'fall-behind': fallBehind,
+  membership,
+  snapshot,
+  transfer,
+  burst,
+  rest,
+  message,
+};
+
+export function nemesisFor(fault: Fault): Nemesis {
+  // The table pairs each kind with its nemesis, which is more than the compiler can follow.
+  return nemeses[fault.kind];
+}

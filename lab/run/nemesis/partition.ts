@@ -1,0 +1,91 @@
+import type { Random } from '@raft-lab/workloads';
+import type { Flow, LinkEffect, NodeId } from '../../cluster/network/links.ts';
+import { isQuorum } from '../../formats/history/configurations.ts';
+import type { Fault } from '../../formats/plan/plan.ts';
+import { linkFault } from './link-fault.ts';
+import { largestMinority, resolveEnds } from './targets.ts';
+import { skipped, type Nemesis, type View } from './nemesis.ts';
+
+/** Orders in which nodes join the leader's side. */
+const ordersTried = 40;
+
+type Partition = Extract<Fault, { kind: 'partition' }>;
+
+/** Cuts between nodes, in six shapes and three kinds. */
+export const partition: Nemesis<Partition> = linkFault({
+  resolve(fault, view, random) {
+    const { shape } = fault;
+    if (shape === 'isolate' || shape === 'one-way') {
+      const ends = resolveEnds(fault, view, random);
+      if ('reason' in ends) return ends;
+      const { nodes: side, others } = ends;
+      const rest = others.filter((node) => !side.includes(node));
+      if (rest.length === 0) return skipped('nobody is left on the other side');
+      const outbound = between(side, rest);
+      const inbound = between(rest, side);
+      const flows =
+        shape === 'isolate' ? [...outbound, ...inbound] : fault.direction === 'outbound' ? outbound : inbound;
+      return { nodes: side, flows };
+    }
+    if (shape === 'no-quorum') {
+      const side = shortOfQuorum(view, random);
+      const rest = view.nodes.filter((node) => !side.includes(node));
+      return side.length === 0
+        ? skipped('nobody leads, or the leader alone is a quorum')
+        : { nodes: side, flows: bothWays(side, rest) };
+    }
+    return { nodes: [], flows: drawnShape(shape, view, random) };
+  },
+  effect: (fault): LinkEffect => ({ kind: fault.cut }),
+});
+
+function drawnShape(shape: 'halves' | 'bridge' | 'majorities-ring', view: View, random: Random): Flow[] {
+  const order = random.sample(view.nodes, view.nodes.length);
+  const size = order.length;
+  switch (shape) {
+    case 'halves': {
+      const middle = Math.floor(size / 2);
+      return bothWays(order.slice(0, middle), order.slice(middle));
+    }
+    case 'bridge': {
+      const side = largestMinority(size);
+      // The node between the sides sees both; of an even number two nodes do.
+      return bothWays(order.slice(0, side), order.slice(size - side));
+    }
+    case 'majorities-ring': {
+      // On a ring each node sees the same number of neighbours to each side: a majority with itself, and no
+      // two the same.
+      const reach = Math.ceil(largestMinority(size + 1) / 2);
+      return order.flatMap((from, i) =>
+        order
+          .filter((_, j) => Math.min((j - i + size) % size, (i - j + size) % size) > reach)
+          .map((to) => ({ from, to })),
+      );
+    }
+  }
+}
+
+/**
+ * The most nodes that the leader can have around it without a quorum of every configuration that may be in
+ * force. A node that counts learners, or both halves of a joint configuration as one, takes them for a quorum.
+ */
+function shortOfQuorum({ nodes, leader, possible }: View, random: Random): readonly NodeId[] {
+  if (leader === null || isQuorum(possible, (node) => node === leader)) return [];
+  let side: readonly NodeId[] = [leader];
+  // Any order finds a side that no further node can join; the largest of some is large enough.
+  for (let tries = 0; tries < ordersTried; tries += 1) {
+    const found = new Set([leader]);
+    for (const node of random.sample(nodes, nodes.length))
+      if (!isQuorum(possible, (one) => one === node || found.has(one))) found.add(node);
+    if (found.size > side.length) side = [...found];
+  }
+  return side;
+}
+
+export function between(from: readonly NodeId[], to: readonly NodeId[]): Flow[] {
+  return from.flatMap((a) => to.map((b) => ({ from: a, to: b })));
+}
+
+export function bothWays(one: readonly NodeId[], other: readonly NodeId[]): Flow[] {
+  return [...between(one, other), ...between(other, one)];
+}

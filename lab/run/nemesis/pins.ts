@@ -1,0 +1,71 @@
+/**
+ * The targets of an earlier run, for a replay: each step has the same nodes again, whichever node leads now.
+ */
+import type { HistoryEvent } from '../../formats/history/history.ts';
+import { concernsDisks, type Fault } from '../../formats/plan/plan.ts';
+import { fallbackId } from './disks.ts';
+import { skipped, type Resolution, type AimedFault, type View } from './nemesis.ts';
+
+/**
+ * The recorded target of each step, by the step's name. Steps that the recorded run did not reach are
+ * missing.
+ */
+export type Pins = ReadonlyMap<string, Resolution>;
+
+/** The name of a partition's sides that were drawn anew, from 1 on; the first ones have the step's own. */
+export function turnOf(step: string, turn: number): string {
+  return turn === 1 ? step : `${step}, turn ${turn}`;
+}
+
+export function pinsOf(history: readonly HistoryEvent[]): Pins {
+  const pins = new Map<string, Resolution>();
+  const turns = new Map<string, number>();
+  const fallbacks = new Set<string>();
+  for (const event of history) {
+    if (event.process !== 'nemesis' || fallbacks.has(event.value.step)) continue;
+    const { step, stage, fault, nodes, rules, reason } = event.value;
+    if (stage === 'in-force') {
+      const turn = (turns.get(step) ?? 0) + 1;
+      turns.set(step, turn);
+      pins.set(turnOf(step, turn), { kind: 'resolved', nodes, rules });
+    }
+    if (stage !== 'skipped') continue;
+    // A disk fault that had targets was skipped because of the machine. Later steps may name its nodes.
+    const hadTargets = concernsDisks(fault) && nodes.length > 0;
+    if (hadTargets) fallbacks.add(fallbackId(step));
+    pins.set(
+      step,
+      hadTargets ? { kind: 'resolved', nodes, rules } : skipped(reason ?? 'no reason was given'),
+    );
+  }
+  return pins;
+}
+
+/** Whether any fault came in force, so that there is something to replay. */
+export function pinsSomething(pins: Pins): boolean {
+  return pins.values().some(({ kind }) => kind === 'resolved');
+}
+
+/** The recorded target, or why it makes no sense now. */
+export function resolvePinned(fault: Fault, pin: Resolution, { running, spares }: View): Resolution {
+  if (pin.kind === 'skipped')
+    return { ...skipped(`it was skipped in the recorded run too: ${pin.reason}`), isFinal: true };
+  // A node that joins a configuration is started for it.
+  const there = fault.kind === 'membership' ? [...running, ...spares] : running;
+  const absent = pin.nodes.filter((node) => !there.includes(node));
+  if (absent.length === 0) return pin;
+  return skipped(`${absent.join(', ')}, whom it concerned in the recorded run, is not running`);
+}
+
+/** The fault with the recorded leader as its target, instead of the present one. */
+export function pinnedFault(fault: Fault, pin: Resolution): Fault {
+  const [leader] = pin.kind === 'resolved' ? pin.nodes : [];
+  if (fault.kind !== 'membership' || fault.target !== 'leader' || leader === undefined) return fault;
+  return { ...fault, target: leader };
+}
+
+/** A remark for the reader when a pinned step begins: a recorded leader need not lead now. */
+export function pinnedRemark(fault: Fault, { nodes }: AimedFault, { leader }: View): string | undefined {
+  if (fault.target !== 'leader' || leader === nodes[0]) return undefined;
+  return `${nodes.join()} led in the recorded run; now ${leader ?? 'nobody'} leads`;
+}

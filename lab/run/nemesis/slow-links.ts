@@ -1,0 +1,28 @@
+import type { Fault } from '../../formats/plan/plan.ts';
+import { linkFault } from './link-fault.ts';
+import { between } from './partition.ts';
+import { resolveEnds } from './targets.ts';
+
+/** The targets' links get worse: `latency`, `bandwidth`, `slicer` (small pieces) and `reset`. */
+export const slowLinks = linkFault<Extract<Fault, { kind: 'latency' | 'bandwidth' | 'slicer' | 'reset' }>>({
+  resolve(fault, view, random) {
+    const ends = resolveEnds(fault, view, random);
+    if ('reason' in ends) return ends;
+    const { nodes, others } = ends;
+    const direction = fault.kind === 'latency' ? fault.direction : undefined;
+    const outbound = direction === 'inbound' ? [] : between(nodes, others);
+    const inbound = direction === 'outbound' ? [] : between(others, nodes);
+    // A flow between two targets is in both lists, and must not be slowed twice.
+    const byEnds = new Map([...outbound, ...inbound].map((flow) => [`${flow.from} ${flow.to}`, flow]));
+    return { nodes, flows: [...byEnds.values()].filter(({ from, to }) => from !== to) };
+  },
+  effect(fault) {
+    if (fault.kind === 'latency') {
+      const { kind, latencyMs, jitterMs } = fault;
+      return { kind, latencyMs, jitterMs };
+    }
+    // The fault has the fields of its effect on a link.
+    const { target: _, ...effect } = fault;
+    return effect;
+  },
+});

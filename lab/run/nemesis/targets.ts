@@ -1,0 +1,98 @@
+import type { Random } from '@raft-lab/workloads';
+import type { Feature } from '../../formats/history/features.ts';
+import type { NodeId } from '../../cluster/network/links.ts';
+import { stepNamed, type Fault, type Target } from '../../formats/plan/plan.ts';
+import { skipped, type Resolution, type Skip, type View } from './nemesis.ts';
+
+/**
+ * The present nodes of a target, or why it has none. Only running nodes are drawn: a dead node cannot be
+ * harmed again.
+ */
+export function resolveTarget(target: Target, view: View, random: Random): readonly NodeId[] | Skip {
+  const { running, leader } = view;
+  const voting = running.filter((node) => view.voters.includes(node));
+  const size = view.voters.length;
+  const atLeastOne = (nodes: readonly NodeId[], wanted: string) =>
+    nodes.length > 0 ? nodes : skipped(`no ${wanted} is running`);
+
+  switch (target) {
+    case 'leader':
+      return leader === null ? skipped('nobody leads') : [leader];
+    case 'all':
+      return atLeastOne(running, 'node');
+    case 'spare': {
+      const [spare] = view.spares;
+      return spare === undefined ? skipped('every node is in the configuration') : [spare];
+    }
+    case 'ahead':
+      return atLeastOne(byLog(voting, view, random).slice(0, largestMinority(size)), 'voter');
+    case 'behind':
+      return atLeastOne(byLog(voting, view, random).reverse().slice(0, largestMinority(size)), 'voter');
+    case 'minority':
+      return atLeastOne(random.sample(voting, largestMinority(size)), 'minority');
+    case 'majority':
+      return atLeastOne(random.sample(voting, size - largestMinority(size)), 'majority');
+    default: {
+      const like = stepNamed(target);
+      if (like !== undefined) {
+        const struck = view.struckBy(like);
+        if (struck === undefined) return skipped(`step ${like} struck no node`);
+        if (target.startsWith('like')) return struck;
+        return atLeastOne(
+          voting.filter((node) => node !== leader && !struck.includes(node)),
+          'other follower',
+        );
+      }
+      const drawn = /^(followers|voters):(\d+)$/.exec(target);
+      if (drawn !== null) {
+        const pool = drawn[1] === 'followers' ? voting.filter((node) => node !== leader) : voting;
+        return atLeastOne(random.sample(pool, Number(drawn[2])), 'follower');
+      }
+      const named = target.split('+');
+      const absent = named.filter((node) => !running.includes(node));
+      return absent.length > 0 ? skipped(`${absent.join(', ')} is not running`) : named;
+    }
+  }
+}
+
+/**
+ * The nodes by the commit index that they last reported, the highest first. Of equal ones the leader comes
+ * first, and the others in random order.
+ */
+function byLog(nodes: readonly NodeId[], view: View, random: Random): NodeId[] {
+  const end = (node: NodeId): number => view.status(node)?.commitIndex ?? 0;
+  const leads = (node: NodeId): number => Number(node === view.leader);
+  return random.sample(nodes, nodes.length).sort((a, b) => end(b) - end(a) || leads(b) - leads(a));
+}
+
+/** The most nodes that can be missing while a majority of `size` is left. */
+export function largestMinority(size: number): number {
+  return Math.floor((size - 1) / 2);
+}
+
+/** Both ends of the links that a fault strikes: its target, and every node unless it names `others`. */
+export function resolveEnds(
+  fault: { readonly target: Target; readonly others?: Target | undefined },
+  view: View,
+  random: Random,
+): Readonly<Record<'nodes' | 'others', readonly NodeId[]>> | Skip {
+  const nodes = resolveTarget(fault.target, view, random);
+  if ('reason' in nodes) return nodes;
+  const others = fault.others === undefined ? view.nodes : resolveTarget(fault.others, view, random);
+  return 'reason' in others ? others : { nodes, others };
+}
+
+/** For faults that concern single nodes and no links. */
+export function resolveNodes({ target }: Pick<Fault, 'target'>, view: View, random: Random): Resolution {
+  const nodes = resolveTarget(target, view, random);
+  return 'reason' in nodes ? nodes : { kind: 'resolved', nodes, rules: [] };
+}
+
+/** Why a fault that needs a feature of the nodes is left out, or undefined if each of them lists it. */
+export function missingFeature(view: View, nodes: readonly NodeId[], feature: Feature): Skip | undefined {
+  const unheard = nodes.filter((node) => view.status(node) === undefined);
+  const without = nodes.filter((node) => view.status(node)?.features.includes(feature) === false);
+  if (without.length > 0)
+    return { ...skipped(`${without.join(', ')} does not list the feature "${feature}"`), isFinal: true };
+  return unheard.length > 0 ? skipped(`${unheard.join(', ')} is silent`) : undefined;
+}

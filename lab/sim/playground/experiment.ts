@@ -1,0 +1,259 @@
+/** A simulated cluster that is driven by hand. The same setup and the same acts give the same run. */
+import { registersMonitor } from '@raft-lab/workloads';
+import { LabError, messageOf } from '../../support/lab-error.ts';
+import type { NodeId, LinkRule } from '../../cluster/network/links.ts';
+import { isClientEvent } from '../../formats/history/operations.ts';
+import type { HistoryEvent } from '../../formats/history/history.ts';
+import { mutantNamed } from '../../support/mutants.ts';
+import { wrongNodes } from '../wrong-nodes.ts';
+import { drawPlan } from '../../formats/plan/draw-plan.ts';
+import type { Plan } from '../../formats/plan/plan.ts';
+import { Clients } from '../../run/clients.ts';
+import { Operator } from '../../run/operator.ts';
+import { Recorder } from '../../run/recorder.ts';
+import { Stage } from '../../run/stage.ts';
+import { Moments } from '../moments.ts';
+import { RunDigest } from '../run-digest.ts';
+import { realConditions, type Conditions } from '../world/conditions.ts';
+import { SimCluster } from '../world/sim-cluster.ts';
+import { nsPerMs } from '../world/virtual-time.ts';
+import { factsOf } from '../../check/facts/facts.ts';
+import { linearizable } from '../../check/properties/linearizable.ts';
+import { raftRules } from '../../check/invariants/catalogue.ts';
+import type { Act, Setup, TimedAct } from './acts.ts';
+
+/** The first time that a rule was broken, or a client misled. */
+export interface Light {
+  readonly atNs: number;
+  readonly says: string;
+  readonly source?: string;
+}
+
+export interface Lights {
+  rule: Light | undefined;
+  client: Light | undefined;
+}
+
+export const nodeNames: readonly NodeId[] = ['n1', 'n2', 'n3', 'n4', 'n5'];
+
+/** Slow enough for a message to be seen on its way. */
+const heartbeatMs = 100;
+const conditions: Conditions = {
+  ...realConditions,
+  network: { ...realConditions.network, delayMs: [8, 4] },
+  killedWriting: 0,
+  startMs: [20, 60],
+};
+const blackHole = { kind: 'black-hole' } as const;
+const slowed = { kind: 'latency', latencyMs: 150, jitterMs: 0 } as const;
+
+export class Experiment {
+  readonly setup: Setup;
+  readonly moments = new Moments(nodeNames);
+  readonly acts: TimedAct[] = [];
+  /** Names of the rules that are switched off. */
+  readonly broken = new Set<string>();
+  readonly lights: Lights = { rule: undefined, client: undefined };
+  nowNs = 0;
+  /** Acts still to come, in a copy of an earlier experiment. */
+  readonly #ahead: TimedAct[];
+  /** The error of an action that `runTo` has not thrown yet. */
+  #failure: Error | undefined;
+  readonly #cluster: SimCluster;
+  readonly #stage: Stage;
+  readonly #clients: Clients;
+  readonly #operator: Operator;
+  readonly #digest = new RunDigest();
+  readonly #ended = new AbortController();
+  readonly #rules: SimCluster['rules'];
+
+  constructor(setup: Setup, acts: readonly TimedAct[] = []) {
+    this.setup = setup;
+    this.#ahead = [...acts];
+    const plan = planOf(setup);
+    const { mutant, entriesMax = Infinity, flushMs = 2 } = setup;
+    const { network, disk } = conditions;
+    this.#cluster = new SimCluster({
+      ...plan,
+      conditions: {
+        ...conditions,
+        network: { ...network, appendEntriesMax: entriesMax },
+        disk: { ...disk, flushMs: [flushMs, 1] },
+      },
+      keepGoing: true,
+      ...(mutant === undefined ? {} : { mutant: mutantNamed(mutant) }),
+    });
+    this.#rules = { ...this.#cluster.rules };
+    this.#cluster.onEvent((event, atNs) => {
+      this.moments.take(event, atNs);
+      this.#digest.event(event, atNs);
+      if (event.kind !== 'law-broken' || event.law === 'core') return;
+      const { says, source } = raftRules[event.law];
+      this.lights.rule ??= { atNs, says: `${event.message} ${says}`, source };
+    });
+    const recorder = new Recorder(() => this.#cluster.clock.nowNs(), {
+      append: (line) => this.#digest.text(line),
+      close: () => Promise.resolve(),
+    });
+    this.#judge(recorder, plan);
+    const stopWith = (): void => undefined;
+    const { signal } = this.#ended;
+    this.#stage = new Stage({ plan, cluster: this.#cluster, recorder, signal, stopWith });
+    this.#clients = new Clients(this.#stage);
+    this.#operator = new Operator(this.#stage);
+    // Nodes that are no voters run, too, and wait to be added.
+    for (const node of nodeNames) void this.#stage.keeper.start(node);
+    void this.#stage.observer.observe(signal);
+    if (setup.rate > 0) void this.#clients.work(plan.workload, signal);
+  }
+
+  get history(): readonly HistoryEvent[] {
+    return this.#stage.recorder.events;
+  }
+
+  /** Equal for equal experiments. */
+  get digest(): string {
+    return this.#digest.hash;
+  }
+
+  /** @throws Error once for an action that could not be carried out */
+  async runTo(untilNs: number): Promise<void> {
+    const { clock } = this.#cluster;
+    for (let next = this.#ahead[0]; next !== undefined; next = this.#ahead[0]) {
+      const atNs = inNs(next.atMs);
+      if (atNs > untilNs) break;
+      this.#ahead.shift();
+      await clock.runTo(atNs);
+      this.nowNs = atNs;
+      this.do(next.act);
+    }
+    await clock.runTo(untilNs);
+    this.nowNs = Math.max(this.nowNs, untilNs);
+    const failure = this.#failure;
+    this.#failure = undefined;
+    if (failure !== undefined) throw failure;
+  }
+
+  /** Does it now. The consequences are seen when time goes on. */
+  do(act: Act): void {
+    this.acts.push({ atMs: this.nowNs / nsPerMs, act });
+    this.#carryOut(act).catch((error: unknown) => {
+      // The links refuse to cut what is cut already, and to heal what is whole.
+      const isRepeated = error instanceof LabError && error.code === 'links';
+      if (!isRepeated && !this.#ended.signal.aborted)
+        this.#failure ??= new Error(`the action "${act.do}" failed: ${messageOf(error)}`, { cause: error });
+    });
+  }
+
+  /** A copy that is the same up to a time, and open from there on. */
+  async again(untilNs: number): Promise<Experiment> {
+    const earlier = this.acts.filter(({ atMs }) => inNs(atMs) <= untilNs);
+    const copy = new Experiment(this.setup, earlier);
+    await copy.runTo(untilNs);
+    return copy;
+  }
+
+  end(): void {
+    this.#ended.abort();
+    void this.#cluster[Symbol.asyncDispose]();
+  }
+
+  async #carryOut(act: Act): Promise<void> {
+    const { keeper } = this.#stage;
+    const { links } = this.#cluster;
+    switch (act.do) {
+      case 'write':
+        return this.#ask(act.node, { f: 'write', key: act.key, value: act.value });
+      case 'read':
+        return this.#ask(act.node, { f: 'read', key: act.key });
+      case 'cut':
+        return links.impose(linkName(act.link), rulesOn(act.link, blackHole, act.oneWay));
+      case 'slow':
+        return links.impose(linkName(act.link), rulesOn(act.link, slowed));
+      case 'heal':
+        return links.lift(linkName(act.link));
+      case 'isolate': {
+        const others = nodeNames.filter((node) => node !== act.node);
+        return links.impose(
+          act.node,
+          others.flatMap((node) => rulesOn([act.node, node], blackHole)),
+        );
+      }
+      case 'rejoin':
+        return links.lift(act.node);
+      case 'cut-power':
+        return keeper.cutPower(act.node);
+      case 'kill':
+      case 'start':
+      case 'pause':
+      case 'resume':
+        return keeper[act.do](act.node);
+      case 'snapshot':
+        return this.#operator.takeSnapshot('by hand', act.node);
+      case 'lead':
+        await this.#operator.transferLeadership('by hand', act.node);
+        return;
+      case 'voters': {
+        const wanted = nodeNames.map(
+          (node) => [node, act.nodes.includes(node) ? 'voter' : 'outside'] as const,
+        );
+        await this.#operator.change('by hand', () => new Map(wanted));
+        return;
+      }
+      case 'break':
+      case 'mend': {
+        if (act.do === 'break') this.broken.add(act.rule);
+        else this.broken.delete(act.rule);
+        const broken = [...this.broken].map((name) => wrongNodes.get(mutantNamed(name).name)?.rules);
+        Object.assign(this.#cluster.rules, this.#rules, ...broken);
+      }
+    }
+  }
+
+  async #ask(node: NodeId, request: Parameters<ReturnType<Clients['visitor']>>[0]): Promise<void> {
+    // A client waits for each answer before its next request, so each request has a client of its own.
+    await this.#clients.visitor()(request, node);
+  }
+
+  /** Judges each answer as it comes, and explains the first that fits no order. */
+  #judge(recorder: Recorder, plan: Plan): void {
+    const monitor = registersMonitor();
+    recorder.onEvent((event) => {
+      if (this.lights.client !== undefined || !isClientEvent(event) || monitor.see(event) === undefined)
+        return;
+      const { evidence } = linearizable(factsOf({ plan, history: recorder.events }));
+      this.lights.client = { atNs: event.time, says: evidence[0]?.summary ?? '' };
+      this.moments.mark({ node: event.node, atNs: event.time, kind: 'client' });
+    });
+  }
+}
+
+/** Times are told in milliseconds, and may have parts of one. */
+export function inNs(atMs: number): number {
+  return Math.round(atMs * nsPerMs);
+}
+
+function planOf({ seed, rate, voters, snapshotEntries = 40, electionMs = [400, 800] }: Setup): Plan {
+  const drawn = drawPlan({
+    seed,
+    nodes: nodeNames.length,
+    durationMs: 1_000,
+    kinds: [],
+    rate: Math.max(rate, 1),
+    keys: 2,
+  });
+  return { ...drawn, nodes: [...nodeNames], voters, heartbeatMs, electionMs, snapshotEntries };
+}
+
+function linkName(link: readonly string[]): string {
+  return link.toSorted().join('~');
+}
+
+function rulesOn(
+  [from, to]: readonly [NodeId, NodeId],
+  effect: LinkRule['effect'],
+  isOneWay = false,
+): LinkRule[] {
+  const there = { flow: { from, to }, effect };
+  return isOneWay ? [there] : [there, { flow: { from: to, to: from }, effect }];
+}

@@ -1,0 +1,32 @@
+import { expect, test } from '@jest/globals';
+import { linkedIn, linkTo, type LinkTarget } from './link.ts';
+import { defaultSetup } from './open-scenario.ts';
+
+test.each<LinkTarget>([
+  { scene: 'figure-8' },
+  { scene: 'figure-8', atMs: 1_200 },
+  { mutant: 'votes-twice', seed: 12 },
+  {
+    setup: { ...defaultSetup, rate: 10 },
+    acts: [
+      { atMs: 620.5, act: { do: 'write', node: 'n1', key: 'x', value: 'ü & 100%' } },
+      { atMs: 700, act: { do: 'cut', link: ['n1', 'clients'], oneWay: true } },
+    ],
+    atMs: 900,
+  },
+])('a link leads back to %j', (linked) => {
+  const link = linkTo(linked);
+  expect(link).toMatch(/^#[\x21-\x7e]+$/);
+  expect(linkedIn(link)).toEqual(linked);
+});
+
+test.each([
+  '',
+  '#',
+  '#scene',
+  '#mutant=votes-twice',
+  '#mutant=a&seed=-1',
+  '#made=%7B',
+  '#made=[]',
+  '#scene=a&at=soon',
+])('a damaged link is none: %s', (link) => expect(linkedIn(link)).toBeUndefined());

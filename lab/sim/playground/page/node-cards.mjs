@@ -1,0 +1,37 @@
+/** Each node's state in words, its log and its registers. */
+import { html } from 'lit-html';
+import { unsafeHTML } from 'lit-html/directives/unsafe-html.js';
+import { termColour } from '../../../results/diagram/colours.ts';
+import { drawIndexes, drawLog } from '../../../results/diagram/log-strip.ts';
+import { standingWord } from '../../../results/diagram/moment.ts';
+
+const entriesShown = 18;
+
+export function nodeCards({ nodes, chosen, choose, say }) {
+  const last = Math.max(...nodes.map(({ lastIndex }) => lastIndex));
+  const from = Math.max(1, last - entriesShown + 1);
+  return html`<ul class="nodes">
+    <li class="indexes" aria-hidden="true">${unsafeHTML(drawIndexes(from, entriesShown))}</li>
+    ${nodes.map(
+      (node) =>
+        html`<li>
+          <button
+            aria-pressed=${node.id === chosen}
+            style=${`--term:${termColour(node.term)}`}
+            class=${`${node.state} ${node.role}`}
+            @click=${() => choose(node.id)}
+          >
+            <b>${node.id}</b> <span>${standingWord(node)}</span>
+            <span class="soft"
+              >${say('term')}
+              ${node.term}${node.votedFor === null ? '' : `, ${say('votedFor')} ${node.votedFor}`}</span
+            >
+          </button>
+          ${unsafeHTML(drawLog(node, from, entriesShown))}
+          <span class="registers"
+            >${[...node.registers].map(([key, value]) => html`<code>${key} = ${value}</code> `)}</span
+          >
+        </li>`,
+    )}
+  </ul>`;
+}

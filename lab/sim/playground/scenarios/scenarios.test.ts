@@ -1,0 +1,67 @@
+/** Every scene brings about its situation, tells it as it happens, and can be played again. */
+import { existsSync } from 'node:fs';
+import { expect, test } from '@jest/globals';
+import { playedIn } from '../../../results/story/playground-scenarios.ts';
+import { Experiment } from '../experiment.ts';
+import { openScene, seedsMax, type PlayedScene } from '../open-scenario.ts';
+import { labs } from '../scenario.ts';
+import { scenes } from './scenarios.ts';
+
+test('there are twenty, with names of their own, and all words in both languages', () => {
+  expect(scenes.length).toBeGreaterThanOrEqual(20);
+  expect(new Set(scenes.map(({ name }) => name)).size).toBe(scenes.length);
+  for (const { title, question, answer } of scenes)
+    for (const { en, zh } of [title, question, answer]) {
+      expect(en).toMatch(/^[A-Z“].*[^ ]$/);
+      expect(zh).toMatch(/\p{Script=Han}/u);
+    }
+});
+
+test('those to which a failure leads are there', () => {
+  const names = scenes.map(({ name }) => name);
+  expect(names).toEqual(expect.arrayContaining(Object.values(playedIn)));
+});
+
+test('each leads to a lab of the course, in both languages', () => {
+  for (const lab of Object.values(labs))
+    for (const folder of ['', 'zh/'])
+      expect(existsSync(new URL(`../../../../docs/${folder}course/${lab}.md`, import.meta.url))).toBe(true);
+});
+
+test.each(scenes)('$name', async (scene) => {
+  const played = await openScene(scene);
+  tellsTheTruth(played);
+  const { experiment } = played;
+  // The acts and their times are enough to see it again.
+  const { nowNs, acts, digest, setup } = experiment;
+  expect(setup.seed).toBeLessThan(seedsMax / 2);
+  const again = new Experiment(setup, acts);
+  await again.runTo(nowNs);
+  expect(again.digest).toBe(digest);
+  expect(scene.shows(again)).toBe(true);
+  again.end();
+  experiment.end();
+});
+
+/** Each sentence has a moment of its own; a node that it calls a leader is one then. */
+function tellsTheTruth({ experiment, steps }: PlayedScene): void {
+  const times = steps.map(({ atNs }) => atNs);
+  expect(times.length).toBeGreaterThanOrEqual(3);
+  expect(times).toEqual([...new Set(times)].toSorted((one, other) => one - other));
+  for (const { atNs, says } of steps) {
+    const { nodes } = experiment.moments.at(atNs);
+    for (const { id, role, votes = [], voters } of nodes)
+      if (role === 'leader' && votes.length > 0)
+        expect({ id, hasMajority: votes.length > voters.length / 2 }).toEqual({ id, hasMajority: true });
+    for (const [, node = '', term] of says.en.matchAll(/(n\d) leads term (\d+)/g))
+      expect({ says: says.en, ...pick(nodes.find(({ id }) => id === node)) }).toEqual({
+        says: says.en,
+        role: 'leader',
+        term: Number(term),
+      });
+  }
+}
+
+function pick(node: { readonly role: string; readonly term: number } | undefined): object {
+  return { role: node?.role, term: node?.term };
+}
