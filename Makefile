@@ -173,8 +173,8 @@ bench-small-tests: $(INSTALLED) ## make small tests of failed runs, and play eac
 	node --conditions=raft-lab:source bench/reproducers.ts
 
 .PHONY: golden
-golden: $(INSTALLED) ## rewrite what the core's scripts tell; commit the change only when every line of it is understood
-	GOLDEN=rewrite $(JEST) node/core/golden.test.ts
+golden: $(INSTALLED) ## rewrite the golden files; review every changed line before you commit
+	GOLDEN=rewrite $(JEST) $$(git grep -lE 'expectGolden\(|env\.GOLDEN' -- '*.test.ts')
 
 .PHONY: offered
 offered: $(INSTALLED) ## add to the list of released names (docs/released/offered.txt) what is new; nothing leaves it

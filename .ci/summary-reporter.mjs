@@ -1,19 +1,23 @@
 import { writeSync } from 'node:fs';
 
 /** A test file that cannot run gives the reason on standard error, `SKIPPED: no …`. */
-const says = /SKIPPED: (.+)/g;
+const skipLine = /SKIPPED: (.+)/g;
+/** Written by `retryTest`. */
+const retryLine = /RETRIED: (.+)/g;
 
 /**
- * Adds to Jest's summary a list of the tests that this machine could not run, and alone on the last line, for
- * programs, the numbers of passed and failed tests.
+ * Extends Jest's summary with the tests that this machine could not run and the tests that were retried. The last line
+ * has only the numbers of passed and failed tests, for scripts.
  */
 export default class SummaryReporter {
   #reasons = new Set();
+  #retries = [];
 
   constructor() {
     const write = process.stderr.write;
     process.stderr.write = (text, ...rest) => {
-      for (const [, reason] of String(text).matchAll(says)) this.#reasons.add(reason);
+      for (const [, reason] of String(text).matchAll(skipLine)) this.#reasons.add(reason);
+      for (const [, retry] of String(text).matchAll(retryLine)) this.#retries.push(retry);
       return write.call(process.stderr, text, ...rest);
     };
   }
@@ -24,6 +28,7 @@ export default class SummaryReporter {
     const lines = [...this.#reasons].toSorted().map((reason) => `  ${reason}`);
     if (lines.length > 0) lines.unshift(`${skipped} skipped, since this machine lacks what they need:`);
     else if (skipped > 0) lines.push(`${skipped} skipped`);
+    if (this.#retries.length > 0) lines.push('Retried:', ...this.#retries.map((retry) => `  ${retry}`));
     lines.push('', `${results.numPassedTests} passed, ${failed} failed`);
     process.once('exit', () => writeSync(1, `\n${lines.join('\n')}\n`));
   }
