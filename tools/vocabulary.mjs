@@ -1,0 +1,113 @@
+/**
+ * Rejects retired words in file names, identifiers, comments, messages and docs (`make check`). The glossary is in
+ * CONTRIBUTING.md. Released names (`docs/released/offered.txt`) keep their spelling and are accepted.
+ *
+ *     node tools/vocabulary.mjs [FILE or FOLDER ...]
+ */
+import { execFileSync } from 'node:child_process';
+import { existsSync, lstatSync, readFileSync } from 'node:fs';
+
+/** Retired everywhere, each with its replacement. */
+const retired = [
+  ['(un)?answer(s|ed|ing)?', 'response, respond, result'],
+  ['questions?|askable', 'test case'],
+  ['scenes?', 'harness, scenario, test case'],
+  ['small tests?', 'reproducer'],
+  ['mistakes?|breach(es|ed)?|deeds?', 'violation, bug, error'],
+  ['laws?|(un)?lawful', 'invariant'],
+  ['mend(s|ed|ing)?', 'fix'],
+  ['(over|un)?heard|(over)?hear(s|ing)?|wiretaps?', 'capture, receive'],
+  ['ears?', 'interceptor'],
+  ['drawn|draw (plan|steps?|seeds?|sim|conditions)', 'generated, random, rendered'],
+  ['strikes?|striking|struck', 'inject, target, drop'],
+  ['dealt', 'generated'],
+  ['fates?', 'delivery'],
+  ['votings', 'voter configurations'],
+  ['conduct(s|ed|ors?)?', 'run, driver, behaviour'],
+  ['speaks|spoken', 'adapter, protocol'],
+  ['standstills?|(stood|stands?|standing) still', 'stall'],
+  ['lessons?', 'node profile, chapter'],
+  ['(right|wrong) (nodes?|leaders?|peers?|rafts?)|rightly', 'correct, faulty, mutant'],
+  ['patience', 'timeout'],
+  ['utterances?', 'message'],
+  ['played', 'fake, replayed, run'],
+  ['disturb(s|ed|ing|ances?)?|undisturbed', 'inject a fault'],
+  ['in force', 'active, in effect'],
+  ['whoever|anew', 'a named subject; again'],
+];
+
+/** Ordinary words in a sentence, but retired as a part of a name. */
+const retiredInNames = [
+  ['ask(s|ed|ing)?', 'request, run, query'],
+  ['tell(s|ing)?|told|says?|said', 'describe, report, message'],
+  ['life|lives', 'incarnation'],
+  ['deal', 'generate'],
+  ['in words', 'describe, format'],
+];
+
+/** Captured output, stored data of released versions, and the files that list the retired words. */
+const exempt =
+  /^(docs\/released\/(testdata\/|offered\.txt)|bench\/(results|checker\/recorded)\/|tools\/vocabulary|LICENSE)|package-lock\.json$|\.(jsonl|log|edn|sum|lock)$/;
+
+const compile = (rules) => rules.map(([words, use]) => [new RegExp(`\\b(${words})\\b`, 'g'), use]);
+const everywhere = compile(retired);
+const inNames = [...everywhere, ...compile(retiredInNames)];
+
+const token = /[A-Za-z][A-Za-z0-9]*(?:[-_][A-Za-z0-9]+)*/g;
+const released = new Set(
+  [
+    new URL('../docs/released/offered.txt', import.meta.url),
+    ...(process.env.ALLOW_FILES?.split(' ') ?? []),
+  ].flatMap((file) => readFileSync(file, 'utf8').match(token) ?? []),
+);
+
+/** `smallTestOfRun` becomes "small test of run". */
+function wordsOf(name) {
+  return name.replaceAll(/(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])|[-_]/g, ' ').toLowerCase();
+}
+
+function matches(text, rules) {
+  return rules.flatMap(([pattern, use]) => [...text.matchAll(pattern)].map(([word]) => ({ word, use })));
+}
+
+/** The retired words of one line. */
+function check(line) {
+  const found = [];
+  const sentence = line
+    .replaceAll(/https?:\/\/\S+|raft-lab small test/g, '')
+    .replaceAll(token, (name, at, text) => {
+      const words = wordsOf(name);
+      if (words.includes(' ')) {
+        if (!released.has(name)) found.push(...matches(words, inNames));
+        return '_';
+      }
+      // A released name such as the field `answers` is accepted as code, but not as a word in a sentence.
+      const before = text.slice(0, at);
+      const isCode =
+        /(\w\.|\?\.|--)$/.test(before) ||
+        (!/[a-z] $/i.test(before.replace(/\breadonly $/, '')) &&
+          !/^ [a-z]/i.test(text.slice(at + name.length)));
+      return released.has(name) && isCode ? '_' : words;
+    });
+  return [...found, ...matches(sentence, everywhere)];
+}
+
+const listing = [
+  'ls-files',
+  '--cached',
+  '--others',
+  '--exclude-standard',
+  '-z',
+  '--',
+  ...process.argv.slice(2),
+];
+const files = execFileSync('git', listing, { encoding: 'utf8' })
+  .split('\0')
+  .filter((file) => existsSync(file) && lstatSync(file).isFile() && !exempt.test(file));
+const problems = files.flatMap((file) =>
+  [file, ...readFileSync(file, 'utf8').split('\n')].flatMap((line, number) =>
+    check(line).map(({ word, use }) => `${file}:${number || 'name'}: "${word}" is retired. Use: ${use}.`),
+  ),
+);
+for (const problem of problems) console.log(problem);
+process.exitCode = problems.length === 0 ? 0 : 1;
