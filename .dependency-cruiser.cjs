@@ -19,9 +19,7 @@ const layers = [
 /** The same for the parts of a layer whose order matters. */
 const sublayers = {
   formats: ['plan', 'history'],
-  cluster: ['protocols', 'proxy', 'network', 'adapters', 'process', 'docker'],
-  results: ['diagram', 'story', 'report', 'store', 'serve'],
-  conformance: ['api', 'harness', 'cases', 'steps', 'runner', 'reproducer', 'fuzz', 'shrink'],
+  results: ['diagram', 'story', 'report', 'run-store', 'serve'],
   sim: ['world', 'campaign', 'playground'],
 };
 

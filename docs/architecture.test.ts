@@ -8,14 +8,19 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 
 const root = resolve(import.meta.dirname, '..');
 const config = join(root, '.dependency-cruiser.cjs');
-const { forbidden } = createRequire(import.meta.url)(config) as { forbidden: { name: string }[] };
+const { forbidden } = createRequire(import.meta.url)(config) as {
+  forbidden: { name: string; to: { path?: string } }[];
+};
 
-/** A house in which every rule is broken once: by file, what it imports. */
+/** For each rule, a file and an import that violates it. */
 const planted: Record<string, { file: string; imports: string }> = {
   ...Object.fromEntries(
-    forbidden.flatMap(({ name }) => {
-      const room = /^lab-([\w-]+)-looks-only-down$/.exec(name)?.[1];
-      return room === undefined ? [] : [[name, { file: `lab/${room}/up.ts`, imports: '../cli/main.ts' }]];
+    forbidden.flatMap(({ name, to }) => {
+      const folder = /^(.+)-imports-only-downwards$/.exec(name)?.[1];
+      const higher = /(\w+)\)\/$/.exec(to.path ?? '')?.[1];
+      return folder === undefined
+        ? []
+        : [[name, { file: `${folder}/up.ts`, imports: `../${higher}/main.ts` }]];
     }),
   ),
   'no-cycles': { file: 'lab/run/a.ts', imports: './b.ts' },
@@ -27,16 +32,22 @@ const planted: Record<string, { file: string; imports: string }> = {
   'only-sim-imports-node': { file: 'lab/cli/main.ts', imports: '../../node/index.ts' },
   'docker-clients-only-in-the-docker-cluster': { file: 'lab/cluster/process/x.ts', imports: 'dockerode' },
   'express-only-in-http-servers': { file: 'lab/check/x.ts', imports: 'express' },
-  'run-uses-only-the-cluster-interface': { file: 'lab/run/nemesis/x.ts', imports: '../cluster/process/x.ts' },
-  'verdicts-never-touch-a-cluster': { file: 'lab/results/report/x.ts', imports: '../run/a.ts' },
+  'run-uses-only-the-cluster-interface': {
+    file: 'lab/run/nemesis/x.ts',
+    imports: '../../cluster/process/x.ts',
+  },
+  'verdicts-never-touch-a-cluster': { file: 'lab/results/report/x.ts', imports: '../../run/a.ts' },
   'grades-never-touch-a-cluster': { file: 'lab/grade/score/x.ts', imports: '../../run/a.ts' },
   'packages-have-one-entry-point': { file: 'workloads/x.ts', imports: '../checker/model.ts' },
   'only-tests-import-tests': { file: 'lab/run/c.ts', imports: './d.test.ts' },
 };
-const bystanders: Record<string, string> = {
+const otherFiles: Record<string, string> = {
   'lab/run/b.ts': "import './a.ts';",
   'lab/run/d.test.ts': '',
   'lab/index.ts': '',
+  'lab/formats/history/main.ts': '',
+  'lab/results/serve/main.ts': '',
+  'lab/sim/playground/main.ts': '',
   'node/index.ts': '',
   'node/registers/map.ts': '',
   'workloads/index.ts': '',
@@ -46,30 +57,30 @@ const bystanders: Record<string, string> = {
   'tsconfig.json': '{}',
 };
 
-let house: string;
-let broken: Set<string>;
+let project: string;
+let violated: Set<string>;
 
 beforeAll(async () => {
-  house = await mkdtemp(join(tmpdir(), 'raft-lab-house-'));
+  project = await mkdtemp(join(tmpdir(), 'raft-lab-imports-'));
   const files = {
-    ...bystanders,
+    ...otherFiles,
     ...Object.fromEntries(Object.values(planted).map(({ file, imports }) => [file, `import '${imports}';`])),
   };
   for (const [file, text] of Object.entries(files)) {
-    await mkdir(dirname(join(house, file)), { recursive: true });
-    await writeFile(join(house, file), text);
+    await mkdir(dirname(join(project, file)), { recursive: true });
+    await writeFile(join(project, file), text);
   }
-  broken = await rulesBrokenIn(house);
+  violated = await violatedRules(project);
 });
 
-afterAll(() => rm(house, { recursive: true, force: true }));
+afterAll(() => rm(project, { recursive: true, force: true }));
 
-async function rulesBrokenIn(directory: string): Promise<Set<string>> {
+async function violatedRules(directory: string): Promise<Set<string>> {
   const depcruise = join(root, 'node_modules/dependency-cruiser/bin/dependency-cruiser.mjs');
-  const rooms = ['checker', 'workloads', 'node', 'lab'];
+  const packages = ['checker', 'workloads', 'node', 'lab'];
   const { stdout } = await promisify(execFile)(
     process.execPath,
-    [depcruise, ...rooms, '--config', config, '--output-type', 'json'],
+    [depcruise, ...packages, '--config', config, '--output-type', 'json'],
     {
       cwd: directory,
       maxBuffer: 64 * 2 ** 20,
@@ -80,13 +91,13 @@ async function rulesBrokenIn(directory: string): Promise<Set<string>> {
   return new Set(summary.violations.map(({ rule }) => rule.name));
 }
 
-test.each(forbidden.map(({ name }) => name))('the rule %s bites', (name) => {
+test.each(forbidden.map(({ name }) => name))('a violation of %s is reported', (name) => {
   expect(planted).toHaveProperty(name);
-  expect(broken).toContain(name);
+  expect(violated).toContain(name);
 });
 
-test('the house itself keeps all rules', async () => {
-  expect(await rulesBrokenIn(root)).toEqual(new Set());
+test('the repository violates no import rule', async () => {
+  expect(await violatedRules(root)).toEqual(new Set());
 });
 
 /** The imports of a file, by path from the root; a package stands for all of its files. */

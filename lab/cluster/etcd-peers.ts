@@ -6,7 +6,7 @@ import { Agent, createServer, get, request, type IncomingMessage, type ServerRes
 import { isDeepStrictEqual } from 'node:util';
 import { messageOf } from '../support/lab-error.ts';
 import type { Answer, Call } from '../formats/history/rpc.ts';
-import type { NodeId } from './network/links.ts';
+import type { NodeId } from '../formats/history/history.ts';
 import { frameAt, frameOf, nobody } from './protocols/etcd/framings.ts';
 import { readAnswer, readCall, writeAnswer, writeCall } from './protocols/etcd/messages.ts';
 import { PlayedMembers } from './protocols/etcd/played-members.ts';

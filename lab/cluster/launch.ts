@@ -1,4 +1,4 @@
-import type { NodeId } from './network/links.ts';
+import type { NodeId } from '../formats/history/history.ts';
 import type { Launch, Seat } from './adapters/adapter.ts';
 import { launchByContract } from './adapters/contract.ts';
 import type { ClusterOptions } from './cluster.ts';

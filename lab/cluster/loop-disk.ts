@@ -12,7 +12,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { messageOf } from '../support/lab-error.ts';
-import type { NodeId } from './network/links.ts';
+import type { NodeId } from '../formats/history/history.ts';
 import { stallMsMax, type DiskFailure } from '../formats/plan/plan.ts';
 import { diskBytesMax } from './disk-limit.ts';
 

@@ -1,5 +1,5 @@
 import type { LabError } from '../support/lab-error.ts';
-import type { NodeId } from './network/links.ts';
+import type { NodeId } from '../formats/history/history.ts';
 import type { DiskFailure } from '../formats/plan/plan.ts';
 import { NodeStartError, type NodeExit } from './cluster.ts';
 import type { Endpoint } from './adapters/endpoint.ts';

@@ -1,6 +1,6 @@
 /** Peers that speak the protocol of the node's library. */
 import type { Answer, Call } from '../formats/history/rpc.ts';
-import type { NodeId } from './network/links.ts';
+import type { NodeId } from '../formats/history/history.ts';
 import { wireFor, type KnownWire } from './protocols/wire-for.ts';
 import type { PeerAddresses, PeerEvents, PeersCluster, PlayedPeers } from './played-peers.ts';
 import { openTcpPeers } from './tcp-peers.ts';

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import type { Server } from 'node:net';
 import { parseAddress } from './proxy/address.ts';
-import type { NodeId } from './network/links.ts';
+import type { NodeId } from '../formats/history/history.ts';
 import type { Answer, Call } from '../formats/history/rpc.ts';
 
 export interface PeerEvents {

@@ -1,5 +1,6 @@
 import type { LabError } from '../support/lab-error.ts';
-import type { Links, NodeId } from './network/links.ts';
+import type { Links } from './network/links.ts';
+import type { NodeId } from '../formats/history/history.ts';
 import type { Launch, Seat } from './adapters/adapter.ts';
 import type { Endpoint } from './adapters/endpoint.ts';
 import { hasHeardLeader, Joins, type ProcessControl } from './adapters/joins.ts';

@@ -3,7 +3,7 @@ import { connect, createServer, type Server, type Socket } from 'node:net';
 import * as tls from 'node:tls';
 import { messageOf } from '../support/lab-error.ts';
 import { parseAddress } from './proxy/address.ts';
-import type { NodeId } from './network/links.ts';
+import type { NodeId } from '../formats/history/history.ts';
 import { openEach, type PeerAddresses, type PeerEvents, type PlayedPeer } from './played-peers.ts';
 import type { Answer, Call } from '../formats/history/rpc.ts';
 import { rpcLines } from './protocols/rpc-lines.ts';

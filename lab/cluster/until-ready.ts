@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { NodeId } from './network/links.ts';
+import type { NodeId } from '../formats/history/history.ts';
 import { NodeStartError } from './cluster.ts';
 import { EndpointError, type Endpoint, type EndpointAnswer } from './adapters/endpoint.ts';
 import { messageOf } from '../support/lab-error.ts';

@@ -1,4 +1,5 @@
-import type { CutKind, NodeId } from '../cluster/network/links.ts';
+import type { CutKind } from '../cluster/network/links.ts';
+import type { NodeId } from '../formats/history/history.ts';
 import type { Fault } from '../formats/plan/plan.ts';
 import type { HandConductor, InForce } from '../run/hand-conductor.ts';
 import { usage } from '../support/lab-error.ts';

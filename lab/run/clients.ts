@@ -17,7 +17,7 @@ import {
   type OperationResult,
   type RegisterClient,
 } from './client/register-client.ts';
-import type { NodeId } from '../cluster/network/links.ts';
+import type { NodeId } from '../formats/history/history.ts';
 import type { Users } from './nemesis/nemesis.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import type { Stage } from './stage.ts';

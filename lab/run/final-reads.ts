@@ -1,6 +1,7 @@
 import { busyFactorMax } from '../support/fair-limit.ts';
 import { possibleVoters } from '../formats/history/configurations.ts';
-import type { LinkRule, NodeId } from '../cluster/network/links.ts';
+import type { LinkRule } from '../cluster/network/links.ts';
+import type { NodeId } from '../formats/history/history.ts';
 import { largestMinority } from './nemesis/targets.ts';
 import type { Clients } from './clients.ts';
 import type { Operator } from './operator.ts';

@@ -1,7 +1,7 @@
 /** Drives a run by hand: a test begins and ends the faults. Its actions become the run's plan. */
 import { describeSkip, withoutDiskFaults } from '../support/check-outcome.ts';
 import { LabError, usage } from '../support/lab-error.ts';
-import type { NodeId } from '../cluster/network/links.ts';
+import type { NodeId } from '../formats/history/history.ts';
 import {
   concernsDisks,
   faultSchema,

@@ -1,5 +1,5 @@
 import { NodeStartError, type Cluster } from '../cluster/cluster.ts';
-import type { NodeId } from '../cluster/network/links.ts';
+import type { NodeId } from '../formats/history/history.ts';
 import type { NodeControl } from './nemesis/nemesis.ts';
 import { isDoneBefore } from './is-done-before.ts';
 import type { Recorder } from './recorder.ts';

@@ -1,4 +1,3 @@
-import type { NodeChoice } from '../cluster/choose-cluster.ts';
 import { shellWord } from './shell-word.ts';
 
 /** npm puts the programs of a project's packages here, and only `npx` and npm's scripts find them. */
@@ -41,7 +40,10 @@ export function nodeFlags({
   speaks,
   course,
   hint,
-}: Omit<NodeChoice, 'cluster'>): string[] {
+}: Readonly<Partial<Record<'image' | 'mutant' | 'course' | 'hint', string | undefined>>> & {
+  readonly cmd?: string | readonly string[] | undefined;
+  readonly speaks?: unknown;
+}): string[] {
   return [
     ...flag('--course', course),
     ...flag('--hint', hint),

@@ -3,8 +3,7 @@
  * to every node in the words of `docs/contract.md`. A node of a system that has its own API is given an adapter,
  * which puts them into that API. `contract.ts` is the adapter of nodes that keep the contract themselves.
  */
-import type { Membership, Status } from '../../formats/history/history.ts';
-import type { NodeId } from '../network/links.ts';
+import type { Membership, Status, NodeId } from '../../formats/history/history.ts';
 import type { Times } from '../../formats/plan/draw-plan.ts';
 import type { KnownWire } from '../protocols/wire-for.ts';
 import type { EndpointRequest } from './endpoint.ts';

@@ -1,6 +1,5 @@
 /** etcd, from 3.4 on: by its HTTP gateway, in which keys, values and numbers are texts. */
-import type { Membership } from '../../formats/history/history.ts';
-import type { NodeId } from '../network/links.ts';
+import type { Membership, NodeId } from '../../formats/history/history.ts';
 import type { Adapter, AskedNode, OwnStatus } from './adapter.ts';
 
 interface Member {

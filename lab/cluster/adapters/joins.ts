@@ -5,8 +5,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isSameMembership } from '../../formats/history/configurations.ts';
-import type { Membership, MembershipAnswer, Status } from '../../formats/history/history.ts';
-import type { NodeId } from '../network/links.ts';
+import type { Membership, MembershipAnswer, Status, NodeId } from '../../formats/history/history.ts';
 import { retry } from '../../support/retry.ts';
 import type { AskedNode, Members, OwnStatus, Seat } from './adapter.ts';
 import type { Endpoint } from './endpoint.ts';

@@ -1,4 +1,4 @@
-import type { NodeId } from '../network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import type { ProblemType } from './problem-types.ts';
 
 /** An adapter is certain that a request did not happen, and never will. */

@@ -1,7 +1,6 @@
 /** Answers the calls of the contract for a node that has an API of its own, by asking it through its adapter. */
 import type { Feature } from '../../formats/history/features.ts';
-import type { Membership, Status } from '../../formats/history/history.ts';
-import type { NodeId } from '../network/links.ts';
+import type { Membership, Status, NodeId } from '../../formats/history/history.ts';
 import { messageOf } from '../../support/lab-error.ts';
 import { parseJson } from '../../support/parse-json.ts';
 import { isReadable } from '../protocols/wire-for.ts';

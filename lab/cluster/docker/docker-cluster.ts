@@ -4,7 +4,7 @@
  * network with ports published on this machine's own interface.
  */
 import { randomBytes } from 'node:crypto';
-import type { NodeId } from '../network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import { LabError, messageOf, usage } from '../../support/lab-error.ts';
 import { moduleBeside } from '../../support/module-beside.ts';
 import type { CreateCluster } from '../cluster.ts';

@@ -2,7 +2,8 @@
 import { describeSkip, type Skip } from '../../support/check-outcome.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { ProxyProcess } from '../proxy/proxy-process.ts';
-import type { Flow, NodeId } from '../network/links.ts';
+import type { Flow } from '../network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import type { DirectedProxy } from '../network/toxics-of.ts';
 import { ToxiproxyLinks, type ProxyServer } from '../network/toxiproxy-links.ts';
 import type { ClusterOptions } from '../cluster.ts';

@@ -4,7 +4,7 @@
  */
 import { readFile } from 'node:fs/promises';
 import type Docker from 'dockerode';
-import type { NodeId } from '../network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import { LabError } from '../../support/lab-error.ts';
 import type { ClusterOptions } from '../cluster.ts';
 import { runningNodes } from '../launch.ts';

@@ -2,7 +2,8 @@
  * The ports of all listeners. Each is on an address of its own network, so the numbers can be the same
  * everywhere.
  */
-import type { Flow, NodeId } from '../network/links.ts';
+import type { Flow } from '../network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import type { DirectedProxy } from '../network/toxics-of.ts';
 import type { Entrance } from '../cluster.ts';
 import type { LabNetworks } from './networks.ts';

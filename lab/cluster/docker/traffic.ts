@@ -5,7 +5,7 @@
  */
 import { readFile } from 'node:fs/promises';
 import type Docker from 'dockerode';
-import type { NodeId } from '../network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import type { LabNetwork } from './networks.ts';
 import { parseCidr, parseRoutes } from './subnets.ts';
 

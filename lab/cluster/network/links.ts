@@ -3,8 +3,6 @@ import type { LinkRule } from '../../formats/history/history.ts';
 
 export type { LinkRule };
 
-export type NodeId = string;
-
 /** One end of a link: a node by its name, or `clients`, the lab's clients taken together. */
 export type LinkEnd = string;
 

@@ -1,7 +1,8 @@
 import type { Toxiproxy } from 'toxiproxy-node-client';
 import { LabError } from '../../support/lab-error.ts';
 import { inParallel } from './in-parallel.ts';
-import type { Flow, LinkRule, Links, NodeId } from './links.ts';
+import type { Flow, LinkRule, Links } from './links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import { MessageFaults } from './message-faults.ts';
 import { ProxiedLink, type DropListener, type NamedToxic } from './proxied-link.ts';
 import { takesToxics, toxicsOf, type DirectedProxy, type ToxicPlacement } from './toxics-of.ts';

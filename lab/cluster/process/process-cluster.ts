@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { usage } from '../../support/lab-error.ts';
 import { ProxyProcess } from '../proxy/proxy-process.ts';
 import type { Traffic } from '../proxy/toxic.ts';
-import type { NodeId } from '../network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import { proxyNameOf, ToxiproxyLinks } from '../network/toxiproxy-links.ts';
 import { undisturbedLinks } from '../network/undisturbed-links.ts';
 import type { ClusterOptions, Entrance } from '../cluster.ts';

@@ -1,4 +1,4 @@
-import type { NodeId } from '../network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import type { DirectedProxy } from '../network/toxics-of.ts';
 import type { PortRange } from './ports.ts';
 

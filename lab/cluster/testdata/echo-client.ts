@@ -1,5 +1,5 @@
 import { expect } from '@jest/globals';
-import type { NodeId } from '../network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import type { Cluster, Entrance, NodeExit } from '../cluster.ts';
 import { eventually } from './eventually.ts';
 

@@ -1,7 +1,7 @@
 /** The nodes under examination: they can be asked, stopped and started, with a limit on every wait. */
 import { NodeStartError, type Cluster, type Entrance } from '../../cluster/cluster.ts';
 import type { EndpointRequest } from '../../cluster/adapters/endpoint.ts';
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import type { Ask } from './asks.ts';
 import { exchange, jsonObjectOf, type Exchange } from './exchange.ts';
 import { problemTypeOf, type Expectation } from './expectations.ts';

@@ -7,7 +7,7 @@ import {
   type EndpointRequest,
 } from '../../cluster/adapters/endpoint.ts';
 import { features, type Feature } from '../../formats/history/features.ts';
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import { parseJson } from '../../support/parse-json.ts';
 
 export interface Exchange {

@@ -1,6 +1,6 @@
 /** The doctor's observations of the whole examination, for the checks that judge them at the end. */
 import type { NodeExit } from '../../cluster/cluster.ts';
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import { jsonObjectOf, type Exchange } from './exchange.ts';
 import { problemTypeOf } from './expectations.ts';
 

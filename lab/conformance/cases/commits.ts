@@ -1,6 +1,6 @@
 /** Which entries a leader commits, and when it says so (Raft §5.3, §5.4.2). */
 import type { LogEntry } from '../../formats/history/rpc.ts';
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import { carriesEntries, endOf, isAppend } from '../harness/calls.ts';
 import { largeValue } from '../harness/commands.ts';
 import { onlyAppendsTo, type Fate, type FateOfCalls } from '../harness/delivery.ts';

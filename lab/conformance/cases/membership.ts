@@ -1,6 +1,6 @@
 /** Changes of the configuration, and of the leader (Raft §6, thesis §3.10 and §4). */
 import type { Call, Configuration, LogEntry } from '../../formats/history/rpc.ts';
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import { isAppend, isCampaign, ownConfigurationsIn } from '../harness/calls.ts';
 import { changesMembership } from '../harness/controls.ts';
 import { allAnswered, allLost, lostTo, onlyAppendsTo, onlyVotesOf } from '../harness/delivery.ts';

@@ -1,5 +1,5 @@
 /** The index that a leader names to followers and learners that are read (thesis §6.4). */
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import { carriesEntries } from '../harness/calls.ts';
 import { allAnswered, allLost } from '../harness/delivery.ts';
 import { commitChange } from '../harness/members.ts';

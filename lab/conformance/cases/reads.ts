@@ -1,5 +1,5 @@
 /** When a read may be answered (Raft §8, thesis §6.4). */
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import type { Outcome } from '../../run/client/outcome.ts';
 import { carriesEntries, isAppend, isHeartbeat } from '../harness/calls.ts';
 import { servesReads } from '../harness/controls.ts';

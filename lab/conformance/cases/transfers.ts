@@ -1,6 +1,6 @@
 /** How leadership is handed over (thesis §3.10). */
 import type { Answer } from '../../formats/history/rpc.ts';
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import { carriesEntries, isPreVote, isVoteRequest } from '../harness/calls.ts';
 import { transfersLeadership } from '../harness/controls.ts';
 import { lostTo } from '../harness/delivery.ts';

@@ -1,6 +1,6 @@
 /** A client and an operator of the node, with every request and answer in the conversation. */
 import type { RegisterRequest } from '@raft-lab/workloads';
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import type { Outcome } from '../../run/client/outcome.ts';
 import { registerClient, type RegisterClient } from '../../run/client/register-client.ts';
 import type { EndpointAnswer } from '../../cluster/adapters/endpoint.ts';

@@ -1,6 +1,6 @@
 /** Which calls of the node its peers answer. */
 import type { Call } from '../../formats/history/rpc.ts';
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import { carriesEntries, isVoteRequest } from './calls.ts';
 
 /** How a call of the node ends. A vote is `refused` by a peer that has voted for itself in that term. */

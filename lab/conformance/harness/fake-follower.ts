@@ -1,6 +1,6 @@
 /** Answers for each peer as a right follower would (figure 2), unless a question says otherwise. */
 import type { Answer, Call, InstallSnapshot } from '../../formats/history/rpc.ts';
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import { isUpToDate } from '../../check/invariants/term-log.ts';
 import { isPreVote, logEndIn } from './calls.ts';
 import type { PlayedLog } from './fake-log.ts';

@@ -1,6 +1,6 @@
 /** A peer that leads: it keeps the node quiet by heartbeats, and sends the entries that a question wants. */
 import type { Answer, LogEntry } from '../../formats/history/rpc.ts';
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import { entryFor } from './commands.ts';
 import { answerInWords } from './transcript.ts';
 import { RuleBreach, leaveToScene, NotSetUp } from './outcome.ts';

@@ -1,7 +1,7 @@
 /** One real node among peers that the lab plays. Questions and small tests act and look through its parts. */
 import type { Cluster, NodeExit } from '../../cluster/cluster.ts';
 import type { Feature } from '../../formats/history/features.ts';
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import type { Outcome } from '../../run/client/outcome.ts';
 import { isUpToDate } from '../../check/invariants/term-log.ts';
 import { isCampaign, isPreVote, logEndIn, showsLeader } from './calls.ts';

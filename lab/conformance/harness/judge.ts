@@ -1,7 +1,7 @@
 /** Hears all that is said in a scene, keeps it as evidence, and holds it against the rules that always apply. */
 import type { Answer, Call } from '../../formats/history/rpc.ts';
 import { LabError } from '../../support/lab-error.ts';
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import { NodeMessages } from '../../check/invariants/node-messages.ts';
 import type { Voting } from '../../check/invariants/quorums.ts';
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';

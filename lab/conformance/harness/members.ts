@@ -1,5 +1,5 @@
 /** Steps that give the node another configuration: by a peer that leads, or by the node itself. */
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import { NotSetUp } from './outcome.ts';
 import type { PlayedLeader } from './fake-leader.ts';
 import { realNode } from './settings.ts';

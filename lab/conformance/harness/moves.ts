@@ -1,6 +1,6 @@
 /** Steps that several questions share. */
 import type { Answer, RequestVote } from '../../formats/history/rpc.ts';
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import type { Position } from '../../check/invariants/term-log.ts';
 import { endOf, isAppend, isVoteRequest } from './calls.ts';
 import { answerInWords } from './transcript.ts';

@@ -3,7 +3,7 @@
  * node does otherwise.
  */
 import type { Answer, Call } from '../../formats/history/rpc.ts';
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import { membershipIn } from '../../run/client/cluster-client.ts';
 import type { Outcome } from '../../run/client/outcome.ts';
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';

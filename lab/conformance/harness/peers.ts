@@ -3,7 +3,7 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import type { PlayedPeers } from '../../cluster/played-peers.ts';
 import type { Answer, Call } from '../../formats/history/rpc.ts';
 import { usage } from '../../support/lab-error.ts';
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import { isUpToDate } from '../../check/invariants/term-log.ts';
 import type { Commands } from './commands.ts';
 import { allAnswered, allLost } from './delivery.ts';

@@ -1,7 +1,7 @@
 /** The answers of the node to its clients and to an operator, held against the messages of the scene. */
 import type { MessageLine } from '../../formats/history/messages.ts';
 import type { Answer, Call } from '../../formats/history/rpc.ts';
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import {
   brokenPromises,
   owedAnswers,

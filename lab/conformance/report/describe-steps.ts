@@ -1,5 +1,5 @@
 /** The steps of a small test in words, for people who know Raft and not the lab. */
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import { listed } from '../../check/words.ts';
 import { questionNamed } from '../reproducer/replay-case.ts';
 import type { Step, StepOf } from '../steps/steps.ts';

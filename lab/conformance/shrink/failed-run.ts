@@ -1,5 +1,5 @@
 /** The part of a judged run from which a small test can be made. */
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
 import type { Judgement } from '../../check/verdict.ts';

@@ -1,7 +1,7 @@
 /** The messages of a run as calls with their answers. */
 import type { MessageLine } from '../../formats/history/messages.ts';
 import type { Answer, AppendEntries, Call } from '../../formats/history/rpc.ts';
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 
 export interface HeardCall {
   readonly atNs: number;

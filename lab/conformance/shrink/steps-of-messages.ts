@@ -1,6 +1,6 @@
 /** What a node went through in a run, as its messages tell it. */
 import type { Answer } from '../../formats/history/rpc.ts';
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import { endOf, isPreVote, isVoteRequest } from '../harness/calls.ts';
 import { isAppending, type Append, type HeardCall } from './heard-calls.ts';
 import type { Receivers, Step } from '../steps/steps.ts';

@@ -1,7 +1,6 @@
 /** What one node of a cluster went through in a failed run, as steps of a small test. */
-import type { HistoryEvent } from '../../formats/history/history.ts';
+import type { HistoryEvent, NodeId } from '../../formats/history/history.ts';
 import type { Operation } from '../../formats/history/operations.ts';
-import type { NodeId } from '../../cluster/network/links.ts';
 import { sceneNodes } from '../harness/settings.ts';
 import type { FailedRun } from './failed-run.ts';
 import { heardSteps, twoWrites, type Cast, type StepGroup } from './steps-of-messages.ts';

@@ -1,5 +1,5 @@
 /** Finds steps that name a peer which is not in the cluster. Such a step does not test what it says. */
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import { sceneNodes } from '../harness/settings.ts';
 import type { Step } from './steps.ts';
 

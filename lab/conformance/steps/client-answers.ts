@@ -1,6 +1,6 @@
 /** The requests of all clients in a small test with their answers, for the checker. */
 import { checkRegisters, type RegisterEvent } from '@raft-lab/workloads';
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 
 type Request =
   | { readonly f: 'read'; readonly key: string }

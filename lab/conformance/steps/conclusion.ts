@@ -3,7 +3,7 @@
  * and a node that has stopped to do something.
  */
 import type { Configuration } from '../../formats/history/rpc.ts';
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import { isAppend, isCampaign, logEndIn } from '../harness/calls.ts';
 import { RuleBreach, NotSetUp } from '../harness/outcome.ts';
 import { heartbeatMs, realNode } from '../harness/settings.ts';

@@ -1,6 +1,6 @@
 /** The way from one configuration to another, as a right leader goes it (Raft §6, thesis §4.1). */
 import type { Configuration } from '../../formats/history/rpc.ts';
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import type { Voting } from '../../check/invariants/quorums.ts';
 
 export interface MemberLists {

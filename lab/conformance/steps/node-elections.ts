@@ -1,6 +1,6 @@
 /** The elections of the node, and its messages as leader: the peers that they reach, and their votes. */
 import type { Call } from '../../formats/history/rpc.ts';
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import {
   isCampaign,
   isHeartbeat,

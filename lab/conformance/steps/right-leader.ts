@@ -1,6 +1,6 @@
 /** A peer that leads as the paper says: it finds the last entry that the node shares with it, and sends the rest. */
 import type { Answer, AppendEntries, LogEntry } from '../../formats/history/rpc.ts';
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import { endOf } from '../harness/calls.ts';
 import { leaveToScene } from '../harness/outcome.ts';
 import type { PlayedLog } from '../harness/fake-log.ts';

@@ -3,7 +3,7 @@
  * leads with a majority, for a log that is good enough, and commits what a majority has.
  */
 import type { Answer, Call, Configuration } from '../../formats/history/rpc.ts';
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import { urgentVoteRequest } from '../harness/moves.ts';
 import type { ScenePeers } from '../harness/peers.ts';
 import { realNode } from '../harness/settings.ts';

@@ -1,5 +1,5 @@
 /** The disk of the node takes nothing for a while. Meanwhile the node can promise nothing new. */
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import { stallMsMax } from '../../formats/plan/plan.ts';
 import type { PlayedLog } from '../harness/fake-log.ts';
 import type { Scene } from '../harness/harness.ts';

@@ -1,8 +1,7 @@
 /** One operation on a register, from its first attempt to its outcome. */
 import type { RegisterRequest } from '@raft-lab/workloads';
 import { EndpointError, type Endpoint, type EndpointRequest } from '../../cluster/adapters/endpoint.ts';
-import type { Attempt } from '../../formats/history/history.ts';
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { Attempt, NodeId } from '../../formats/history/history.ts';
 import { outcomeOfAnswer, outcomeOfError, type Outcome } from './outcome.ts';
 
 /** The nodes that an operation asks, and its limits. */

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import type { Fault } from '../../formats/plan/plan.ts';
 import { editOf, type Edit } from './edit.ts';
 import {

@@ -3,8 +3,8 @@
  * force, and takes it back. It knows the cluster's ports and nothing behind them.
  */
 import type { Random } from '@raft-lab/workloads';
-import type { Membership, Status } from '../../formats/history/history.ts';
-import type { LinkRule, Links, NodeId } from '../../cluster/network/links.ts';
+import type { Membership, Status, NodeId } from '../../formats/history/history.ts';
+import type { LinkRule, Links } from '../../cluster/network/links.ts';
 import type { DiskFailure, Fault } from '../../formats/plan/plan.ts';
 import type { Edit } from './edit.ts';
 

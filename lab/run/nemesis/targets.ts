@@ -1,6 +1,6 @@
 import type { Random } from '@raft-lab/workloads';
 import type { Feature } from '../../formats/history/features.ts';
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import { stepNamed, type Fault, type Target } from '../../formats/plan/plan.ts';
 import { skipped, type Resolution, type Skip, type View } from './nemesis.ts';
 

@@ -1,5 +1,5 @@
 import type { Law } from '../../check/invariants/law.ts';
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import type { BrokenRule } from '../../check/invariants/breach.ts';
 
 /**

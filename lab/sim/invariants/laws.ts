@@ -8,7 +8,7 @@ import { isJoint, isVoter, votersOnly } from '@raft-lab/node/core/configuration.
 import type { Entry, HardState, Payload } from '@raft-lab/node/core/entry.ts';
 import type { LogIndex, Term } from '@raft-lab/node/core/ids.ts';
 import type { Outgoing } from '@raft-lab/node/core/messages.ts';
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import type { Counts } from '../counters.ts';
 import type { ReportLaw } from './law-violation.ts';
 import { judgeNewVoters } from '../../check/invariants/judge-changes.ts';

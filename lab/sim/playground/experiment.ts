@@ -1,9 +1,9 @@
 /** A simulated cluster that is driven by hand. The same setup and the same acts give the same run. */
 import { registersMonitor } from '@raft-lab/workloads';
 import { LabError, messageOf } from '../../support/lab-error.ts';
-import type { NodeId, LinkRule } from '../../cluster/network/links.ts';
+import type { LinkRule } from '../../cluster/network/links.ts';
 import { isClientEvent } from '../../formats/history/operations.ts';
-import type { HistoryEvent } from '../../formats/history/history.ts';
+import type { HistoryEvent, NodeId } from '../../formats/history/history.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 import { wrongNodes } from '../wrong-nodes.ts';
 import { drawPlan } from '../../formats/plan/draw-plan.ts';

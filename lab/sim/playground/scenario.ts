@@ -1,6 +1,6 @@
 /** A prepared experiment: its setup, and the acts that bring about its situation. */
 import type { Moment, NodeMoment } from '../../results/diagram/moment.ts';
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
 import type { Text } from '../../results/story/text.ts';
 import type { Act, Setup } from './acts.ts';

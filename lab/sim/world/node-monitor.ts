@@ -10,7 +10,7 @@ import type { RaftOptions, RecoveredState, Timing } from '@raft-lab/node/core/st
 import type { RaftStatus } from '@raft-lab/node/core/status.ts';
 import type { Composition } from '@raft-lab/node/runtime/composition.ts';
 import type { Core, StateMachine } from '@raft-lab/node/runtime/driver.ts';
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import { judgeApplying } from '../../check/invariants/judge-commits.ts';
 import { TurnJudge } from '../invariants/turns/turn-judge.ts';
 import { termOf } from '../invariants/turns/turn.ts';

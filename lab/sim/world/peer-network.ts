@@ -2,7 +2,7 @@
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 import { entryBytes, type Entry } from '@raft-lab/node/core/entry.ts';
 import type { Message, Outgoing } from '@raft-lab/node/core/messages.ts';
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import { drawDelayMs, share } from './conditions.ts';
 import type { Parcel, Departure } from './sim-flow.ts';
 import type { SimLinks } from './sim-links.ts';

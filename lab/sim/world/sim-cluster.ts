@@ -8,7 +8,7 @@ import type { Cluster, ClusterOptions, Entrance, NodeExit } from '../../cluster/
 import type { Endpoint } from '../../cluster/adapters/endpoint.ts';
 import type { PeerEvents, PlayedPeers } from '../../cluster/played-peers.ts';
 import { LabError } from '../../support/lab-error.ts';
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import type { DiskFailure } from '../../formats/plan/plan.ts';
 import type { BrokenLaw } from '../../check/invariants/law.ts';
 import { Churn } from './churn.ts';

@@ -6,7 +6,7 @@
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 import type { HardState, Position } from '@raft-lab/node/core/entry.ts';
 import type { Disk, DiskFile } from '@raft-lab/node/storage/disk.ts';
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import type { DiskFailure } from '../../formats/plan/plan.ts';
 import { drawDelayMs, share } from './conditions.ts';
 import { DurableLog } from './durable-log.ts';

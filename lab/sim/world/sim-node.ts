@@ -11,7 +11,7 @@ import { referenceComposition, type Composition } from '@raft-lab/node/runtime/c
 import { Node } from '@raft-lab/node/runtime/node.ts';
 import { traced } from '@raft-lab/node/runtime/trace.ts';
 import type { EndpointRequest } from '../../cluster/adapters/endpoint.ts';
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import { share } from './conditions.ts';
 import { NodeMonitor } from './node-monitor.ts';
 import type { Receiver } from './peer-network.ts';

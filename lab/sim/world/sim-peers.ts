@@ -4,7 +4,7 @@ import type { Message } from '@raft-lab/node/core/messages.ts';
 import type { PeerEvents, PlayedPeers } from '../../cluster/played-peers.ts';
 import { readRpcLine, type Answer, type Call } from '../../formats/history/rpc.ts';
 import { messageOf } from '../../support/lab-error.ts';
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import type { Receiver } from './peer-network.ts';
 import { nsPerMs, type VirtualTime } from './virtual-time.ts';
 

@@ -1,7 +1,7 @@
 /** All that a simulated node needs of its cluster. */
 import type { Rules } from '@raft-lab/node/core/rules.ts';
 import type { NodeOptions } from '@raft-lab/node/runtime/node.ts';
-import type { NodeId } from '../../cluster/network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import type { ReportLaw } from '../invariants/law-violation.ts';
 import type { Laws, Leader } from '../invariants/laws.ts';
 import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';

@@ -1,5 +1,5 @@
 /** NATS JetStream: a stream of which each subject keeps its last message is a map, and sequences are versions. */
-import type { NodeId } from '../../network/links.ts';
+import type { NodeId } from '../../../formats/history/history.ts';
 import type { Adapter, AskedNode, OwnStatus } from '../adapter.ts';
 import { NatsConnection, type NatsReply } from './connection.ts';
 

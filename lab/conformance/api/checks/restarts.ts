@@ -1,5 +1,5 @@
 /** SIGTERM and SIGKILL, and the data that must survive them. */
-import type { NodeId } from '../../../cluster/network/links.ts';
+import type { NodeId } from '../../../formats/history/history.ts';
 import { cas, read, write } from '../asks.ts';
 import type { Check } from '../check.ts';
 import { jsonObjectOf, type Exchange } from '../exchange.ts';

@@ -1,6 +1,6 @@
 /** The lines of a node's trace (`docs/trace.md`): they are there, and they agree with its disk. */
 import { incarnationMark, readTrace, type TraceLine } from '../../../formats/history/trace.ts';
-import type { NodeId } from '../../../cluster/network/links.ts';
+import type { NodeId } from '../../../formats/history/history.ts';
 import { write } from '../asks.ts';
 import { inSection } from '../check.ts';
 import type { ExaminedNodes } from '../examined-nodes.ts';

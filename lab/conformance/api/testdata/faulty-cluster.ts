@@ -2,7 +2,7 @@
 import { NodeStartError, type Entrance, type NodeExit } from '../../../cluster/cluster.ts';
 import type { PeerEvents, PlayedPeers } from '../../../cluster/played-peers.ts';
 import { incarnationMark } from '../../../formats/history/trace.ts';
-import type { NodeId } from '../../../cluster/network/links.ts';
+import type { NodeId } from '../../../formats/history/history.ts';
 import { mutantNamed } from '../../../support/mutants.ts';
 import { realConditions } from '../../../sim/world/conditions.ts';
 import { SimCluster } from '../../../sim/world/sim-cluster.ts';

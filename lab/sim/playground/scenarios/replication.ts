@@ -1,6 +1,6 @@
 /** Scenes of entries: how they travel, and when one is committed. */
 import type { NodeMoment } from '../../../results/diagram/moment.ts';
-import type { NodeId } from '../../../cluster/network/links.ts';
+import type { NodeId } from '../../../formats/history/history.ts';
 import { names } from '../../../results/story/text.ts';
 import type { Experiment } from '../experiment.ts';
 import type { Hand, PlaygroundScene } from '../scenario.ts';

@@ -1,5 +1,5 @@
 /** Sentences that several scenes tell. */
-import type { NodeId } from '../../../cluster/network/links.ts';
+import type { NodeId } from '../../../formats/history/history.ts';
 import type { Hand } from '../scenario.ts';
 
 export const tellLeader = (hand: Hand, node: NodeId): Promise<void> =>
