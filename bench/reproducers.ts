@@ -14,8 +14,8 @@ import type { NodeChoice } from '../lab/cluster/choose-cluster.ts';
 import { chooseNode } from '../lab/course/choose-node.ts';
 import { LabError } from '../lab/support/lab-error.ts';
 import { LoneNodes } from '../lab/conformance/runner/lone-nodes.ts';
-import { askAgain } from '../lab/conformance/reproducer/replay-case.ts';
-import { readSmallTest, type SmallTest } from '../lab/conformance/reproducer/reproducer.ts';
+import { replayCase } from '../lab/conformance/reproducer/replay-case.ts';
+import { readReproducer, type Reproducer } from '../lab/conformance/reproducer/reproducer.ts';
 import { SmallTestRunner, type Play } from '../lab/conformance/steps/runner.ts';
 import { supplyFor } from '../lab/conformance/steps/lesson.ts';
 import { home, median, writeResults } from './session.ts';
@@ -63,7 +63,7 @@ function lab(...argv: readonly string[]): void {
 type Choice = Omit<NodeChoice, 'cluster'>;
 
 /** No plays for a node that lacks the feature for a step. */
-async function playTimes(test: SmallTest, of: Choice): Promise<readonly Play[]> {
+async function playTimes(test: Reproducer, of: Choice): Promise<readonly Play[]> {
   const isRight = of.mutant === undefined;
   const chosen = await chooseNode({ cluster: 'process', ...of }, () => undefined);
   const node = { ...chosen, env: {} };
@@ -71,7 +71,7 @@ async function playTimes(test: SmallTest, of: Choice): Promise<readonly Play[]> 
   await using runner = new SmallTestRunner(nodes, supplyFor(test.steps));
   const [first] = test.steps;
   const play = (): Promise<Play> =>
-    first?.do === 'question' ? askAgain(first.name, node) : runner.play(test);
+    first?.do === 'question' ? replayCase(first.name, node) : runner.play(test);
   const plays: Play[] = [];
   while (plays.length < times) {
     const busy = isRight && plays.length > 0 ? new Worker('for (;;);', { eval: true }) : undefined;
@@ -95,7 +95,7 @@ const rightNodes: Readonly<Record<string, Choice>> = {
   tinykv: { course: join(home, 'examples/tinykv') },
 };
 
-async function measureTest(test: SmallTest, mutant: string) {
+async function measureTest(test: Reproducer, mutant: string) {
   const wrongPlays = await playTimes(test, { mutant });
   const rightOutcomes: Record<string, readonly Play['outcome'][]> = {};
   for (const [name, node] of Object.entries(rightNodes)) {
@@ -126,7 +126,7 @@ async function measure(name: string, folder: string): Promise<Result> {
     hasRunFailed: true,
     shrinkSeconds: Math.round((performance.now() - beginMs) / 100) / 10,
   };
-  return existsSync(file) ? { ...result, test: await measureTest(await readSmallTest(file), name) } : result;
+  return existsSync(file) ? { ...result, test: await measureTest(await readReproducer(file), name) } : result;
 }
 
 const all: Result[] = [];

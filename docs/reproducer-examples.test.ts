@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { mutantNamed } from '../lab/support/mutants.ts';
 import { loneSimulatedNode } from '../lab/sim/rules.ts';
-import { readSmallTest } from '../lab/conformance/reproducer/reproducer.ts';
+import { readReproducer } from '../lab/conformance/reproducer/reproducer.ts';
 import { SmallTestRunner } from '../lab/conformance/steps/runner.ts';
 import { supplyFor } from '../lab/conformance/steps/lesson.ts';
 
@@ -22,7 +22,7 @@ test('the small tests in the examples of issues', async () => {
   for (const text of files) {
     const file = join(folder, 'small.json');
     await writeFile(file, text ?? '');
-    const small = await readSmallTest(file);
+    const small = await readReproducer(file);
     for (const mutant of ['always-truncates', 'stale-reads', 'never-truncates', undefined]) {
       const node = { seed: 1, mutant: mutant === undefined ? undefined : mutantNamed(mutant) };
       await using runner = new SmallTestRunner({ open: loneSimulatedNode(node) }, supplyFor(small.steps));

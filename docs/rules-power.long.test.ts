@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { mutantNamed, mutants } from '../lab/support/mutants.ts';
 import { questions as all } from '../lab/conformance/cases/all-cases.ts';
-import { askInVirtualTime } from '../lab/sim/rules.ts';
+import { runCasesInVirtualTime } from '../lab/sim/rules.ts';
 
 const page = readFileSync(join(import.meta.dirname, 'rules-power.md'), 'utf8');
 const cells = page
@@ -24,7 +24,7 @@ describe('the page of the rules', () => {
     '$mutant fails $question',
     async ({ mutant, question }) => {
       const questions = all.filter(({ name }) => name === question);
-      const answers = await askInVirtualTime({ seed: 1, mutant: mutantNamed(mutant), questions });
+      const answers = await runCasesInVirtualTime({ seed: 1, mutant: mutantNamed(mutant), questions });
       expect(answers.map(({ outcome }) => outcome)).toEqual(['broken']);
     },
   );

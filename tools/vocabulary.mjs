@@ -61,7 +61,7 @@ const released = new Set(
   ].flatMap((file) => readFileSync(file, 'utf8').match(token) ?? []),
 );
 
-/** `smallTestOfRun` becomes "small test of run". */
+/** `reproducerOfRun` becomes "small test of run". */
 function wordsOf(name) {
   return name.replaceAll(/(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])|[-_]/g, ' ').toLowerCase();
 }

@@ -12,7 +12,7 @@ import { renderResults } from '../../lab/results/report/results.ts';
 import type { RunInfo } from '../../lab/results/report/run-info.ts';
 import { simDefaults } from '../../lab/sim/sim-plan.ts';
 import { simulate } from '../../lab/sim/sim-run.ts';
-import { tellStory } from '../../lab/results/story/tell-story.ts';
+import { buildStory } from '../../lab/results/story/tell-story.ts';
 
 /** Wrong nodes; the source of each names a project in which its mistake was found. */
 const knownBugs = ['stale-reads', 'never-truncates', 'forgets-term', 'votes-twice'];
@@ -42,7 +42,7 @@ async function itemOf(name: string): Promise<string> {
       command: './raft-lab',
       replay: `./raft-lab test --mutant ${name} --seed ${seed} --rate ${simDefaults.rate}`,
     };
-    const story = tellStory(judgement);
+    const story = buildStory(judgement);
     if (story?.does === undefined) continue;
     await write(
       `files/docs/reports/${name}.html`,

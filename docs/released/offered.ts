@@ -18,9 +18,9 @@ import { historyEventSchema } from '../../lab/formats/history/history.ts';
 import { mutants } from '../../lab/support/mutants.ts';
 import { faultSchema, planSchema } from '../../lab/formats/plan/plan.ts';
 import type { Results } from '../../lab/results/report/results.ts';
-import { chosenQuestions, questions } from '../../lab/conformance/cases/all-cases.ts';
+import { selectCases, questions } from '../../lab/conformance/cases/all-cases.ts';
 import { pagesOf } from '../../lab/results/serve/pages.ts';
-import { smallTestSchema } from '../../lab/conformance/reproducer/reproducer.ts';
+import { reproducerSchema } from '../../lab/conformance/reproducer/reproducer.ts';
 import { stepSchema } from '../../lab/conformance/steps/steps.ts';
 import { nodeRecordSchema } from '../../lab/results/run-store/node-record.ts';
 import { raftRuleNames } from '../../lab/check/invariants/catalogue.ts';
@@ -95,7 +95,7 @@ export async function offeredNow(): Promise<readonly string[]> {
 /** A rule that is only checked along the way has no test case, and selects none. */
 function casesOf(rule: string): string[] {
   const isSelectable = questions.some((question) => question.rule === rule || question.name === rule);
-  return isSelectable ? chosenQuestions(rule).map(({ name }) => name) : [];
+  return isSelectable ? selectCases(rule).map(({ name }) => name) : [];
 }
 
 /** With the fields of each kind of step, as in `step ask: peer`. */
@@ -103,7 +103,7 @@ function smallTestFields(): string[] {
   const steps = stepSchema.options.flatMap((step) =>
     fieldsOf(step).map((field) => `step ${step.shape.do.value}: ${field}`),
   );
-  return [...fieldsOf(smallTestSchema).filter((field) => !/^(node\.|steps\[)/.test(field)), ...steps];
+  return [...fieldsOf(reproducerSchema).filter((field) => !/^(node\.|steps\[)/.test(field)), ...steps];
 }
 
 function matchers(): string[] {

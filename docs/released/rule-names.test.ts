@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { chosenQuestions } from '../../lab/conformance/cases/all-cases.ts';
+import { selectCases } from '../../lab/conformance/cases/all-cases.ts';
 
 // 6d462f2c is the first release with test cases. offered.txt pins the selections of the later ones.
 const casesByRule = JSON.parse(
@@ -11,7 +11,7 @@ const casesByRule = JSON.parse(
 
 test('each rule selects every test case that it selected in 6d462f2c', () => {
   const lost = Object.entries(casesByRule).flatMap(([rule, cases]) => {
-    const selected = chosenQuestions(rule).map(({ name }) => name);
+    const selected = selectCases(rule).map(({ name }) => name);
     return cases.filter((name) => !selected.includes(name)).map((name) => `${rule}: ${name}`);
   });
   expect(Object.values(casesByRule).flat()).toHaveLength(151);

@@ -1,12 +1,12 @@
 /** A `rules.json` with every field that the lab may write. */
 import { withoutDiskFaults } from '../../lab/support/check-outcome.ts';
-import { skippedCase, type RuleAnswer } from '../../lab/conformance/runner/run-case.ts';
-import type { Utterance } from '../../lab/conformance/harness/transcript.ts';
-import { chosenQuestions } from '../../lab/conformance/cases/all-cases.ts';
-import { answersToJson } from '../../lab/conformance/report/render-results.ts';
+import { skippedCase, type CaseReport } from '../../lab/conformance/runner/run-case.ts';
+import type { TranscriptEntry } from '../../lab/conformance/harness/transcript.ts';
+import { selectCases } from '../../lab/conformance/cases/all-cases.ts';
+import { suiteToJson } from '../../lab/conformance/report/render-results.ts';
 import { examinedOf } from '../../lab/conformance/testdata/examined.ts';
 
-const line: Required<Utterance> = {
+const line: Required<TranscriptEntry> = {
   ...{ atMs: 0, from: 'n1', to: 'n2', says: '', kind: 'call', topic: 'election' },
   ...{ isPreVote: true, isLost: true },
 };
@@ -14,7 +14,7 @@ const evidence = { expected: '', seen: '', conversation: [line] };
 const passed = { outcome: 'kept', examined: examinedOf({ peerMessages: 1 }) } as const;
 const skip = withoutDiskFaults('');
 
-const answers = chosenQuestions('one-vote').flatMap((question): RuleAnswer[] => {
+const answers = selectCases('one-vote').flatMap((question): CaseReport[] => {
   const { rule } = question;
   const about = { question, ms: 0, conversation: [line] };
   return [
@@ -26,7 +26,7 @@ const answers = chosenQuestions('one-vote').flatMap((question): RuleAnswer[] => 
 });
 
 export const rulesJson = JSON.parse(
-  answersToJson(answers, {
+  suiteToJson(answers, {
     ...{ held: 1, undecided: [], examined: passed.examined, skipped: skip, skippedDiskSteps: skip },
     failure: { seed: 1, rule: 'one-vote-a-term', steps: [], ...evidence },
   }),

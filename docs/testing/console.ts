@@ -3,7 +3,7 @@
  * output that it must print.
  */
 import { STATUS_CODES } from 'node:http';
-import type { EndpointAnswer, EndpointRequest } from '../../lab/cluster/adapters/endpoint.ts';
+import type { EndpointResponse, EndpointRequest } from '../../lab/cluster/adapters/endpoint.ts';
 
 /** One command of a fence and the output below it. */
 export interface Step {
@@ -54,7 +54,7 @@ export function parseCurl(command: string): Call {
 /** An answer as curl prints it, with only the headers named in `shown`. */
 export function printed(
   { showsHead }: Call,
-  { status, headers, body }: EndpointAnswer,
+  { status, headers, body }: EndpointResponse,
   shown: readonly string[],
 ): string {
   if (!showsHead) return body;

@@ -3,7 +3,7 @@ import type { HistoryEvent } from '../formats/history/history.ts';
 import type { Cause } from './diagnosis/cause.ts';
 import type { BrokenLaw } from './invariants/law.ts';
 import { skippedProperty, type PropertyResult, type UnjudgedProperty } from './property.ts';
-import { ruleInWords } from './invariants/catalogue.ts';
+import { describeRule } from './invariants/catalogue.ts';
 import { seconds } from './words.ts';
 
 /** Puts the broken law first, and leaves out the failures that follow from the end of its node. */
@@ -35,5 +35,5 @@ export function withLaw(
 /** Every law but the core's own assertions is a rule of Raft. */
 export function causeByLaw({ law, node, message, atNs }: BrokenLaw): Cause | undefined {
   if (law === 'core') return undefined;
-  return { rule: law, says: ruleInWords(law), proof: [], deed: { node, atNs, says: message } };
+  return { rule: law, says: describeRule(law), proof: [], deed: { node, atNs, says: message } };
 }

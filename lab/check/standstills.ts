@@ -12,7 +12,7 @@ interface Standstill {
 }
 
 /** The first to stand still comes first: others may have waited for it. */
-export function standstillsIn({ logs, pollsByNode, endNs }: Facts): readonly Standstill[] {
+export function stallsIn({ logs, pollsByNode, endNs }: Facts): readonly Standstill[] {
   return [...(logs ?? [])]
     .map(([node, log]) => ({
       node,

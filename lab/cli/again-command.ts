@@ -4,12 +4,12 @@ import { chooseNode, requireReadable } from '../course/choose-node.ts';
 import { usage } from '../support/lab-error.ts';
 import { openOutputFile } from '../support/open-output-file.ts';
 import { replaceFile } from '../support/replace-file.ts';
-import { NodeNotAskable } from '../conformance/runner/learn-from.ts';
-import { clusterToAsk } from '../conformance/runner/test-node.ts';
-import { renderNotAskable } from '../conformance/report/render-results.ts';
+import { NodeNotTestable } from '../conformance/runner/learn-from.ts';
+import { clusterKindForSuite } from '../conformance/runner/test-node.ts';
+import { renderNotTestable } from '../conformance/report/render-results.ts';
 import { absentPeers } from '../conformance/steps/absent-peers.ts';
-import { questionNamed } from '../conformance/reproducer/replay-case.ts';
-import { playAgain, timesUsual } from '../conformance/reproducer/replay.ts';
+import { caseNamed } from '../conformance/reproducer/replay-case.ts';
+import { replayReproducer, timesUsual } from '../conformance/reproducer/replay.ts';
 import {
   exitCodeOfPlays,
   playsToJunit,
@@ -17,7 +17,7 @@ import {
   renderSteps,
   type PlayedFile,
 } from '../conformance/report/render-reproducer.ts';
-import { readSmallTest, type SmallTest } from '../conformance/reproducer/reproducer.ts';
+import { readReproducer, type Reproducer } from '../conformance/reproducer/reproducer.ts';
 import type { Play } from '../conformance/steps/runner.ts';
 import { chosenNode, type NamedNode } from './chosen-node.ts';
 import { interruptSignal } from './interrupt.ts';
@@ -69,23 +69,27 @@ async function again(files: readonly string[], options: AgainOptions): Promise<n
 }
 
 async function prepare(file: string, options: AgainOptions) {
-  const test = await readSmallTest(file);
-  for (const step of test.steps) if (step.do === 'question') questionNamed(step.name);
+  const test = await readReproducer(file);
+  for (const step of test.steps) if (step.do === 'question') caseNamed(step.name);
   return { file, test, node: chosenNode(file, test.node, options) };
 }
 
 async function playFile(
-  test: SmallTest,
+  test: Reproducer,
   { choice, env }: NamedNode,
   { times, cluster }: AgainOptions,
   signal: AbortSignal,
 ): Promise<Play> {
-  const node = await chooseNode({ ...choice, cluster: clusterToAsk(choice.image, cluster) }, say, signal);
+  const node = await chooseNode(
+    { ...choice, cluster: clusterKindForSuite(choice.image, cluster) },
+    say,
+    signal,
+  );
   requireReadable(node);
   try {
-    return await playAgain(test, { ...node, env }, { times, signal });
+    return await replayReproducer(test, { ...node, env }, { times, signal });
   } catch (error) {
-    if (!(error instanceof NodeNotAskable)) throw error;
-    return { ms: 0, conversation: error.conversation, outcome: 'undecided', why: renderNotAskable(error) };
+    if (!(error instanceof NodeNotTestable)) throw error;
+    return { ms: 0, conversation: error.conversation, outcome: 'undecided', why: renderNotTestable(error) };
   }
 }

@@ -2,7 +2,7 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test as inTurn } from '@jest/globals';
-import { smallTest, writeSmallTest } from '../conformance/reproducer/reproducer.ts';
+import { smallTest, writeReproducer } from '../conformance/reproducer/reproducer.ts';
 import { nodeRecord } from '../results/run-store/node-record.ts';
 import { brief, directory, folder, latest, raftLab } from './testdata/command-line.ts';
 
@@ -23,7 +23,7 @@ test(
   async () => {
     const file = join(directory, 'forgotten.json');
     const junit = join(directory, 'forgotten.xml');
-    await writeSmallTest(file, forgotten);
+    await writeReproducer(file, forgotten);
     const wrong = await raftLab(['again', file, '--mutant', 'forgets-log', '--junit', junit]);
     expect(wrong).toMatchObject({ exitCode: 1 });
     expect(wrong.stdout).toMatch(/2\. n1 is killed, and started again\.\nFAIL {2}n1 refuses/);
@@ -37,7 +37,7 @@ test(
 
 test('a file that names no node, and one of another format, are refused', async () => {
   const file = join(directory, 'nameless.json');
-  await writeSmallTest(file, forgotten);
+  await writeReproducer(file, forgotten);
   const nameless = await raftLab(['again', file]);
   expect(nameless).toMatchObject({ exitCode: 64, stderr: expect.stringContaining('Name it with --cmd') });
   const other = join(directory, 'other.json');
@@ -50,7 +50,7 @@ test('a file from another machine is refused with the way out, and its command i
   const withNodeIn = async (name: string, place: string): ReturnType<typeof raftLab> => {
     const file = join(directory, name);
     const node = nodeRecord({ cmd: 'no-such-program --flag', directory: place }, { kind: 'process' }, {});
-    await writeSmallTest(file, { ...forgotten, node });
+    await writeReproducer(file, { ...forgotten, node });
     return raftLab(['again', file]);
   };
   const elsewhere = join(directory, 'elsewhere');
@@ -65,7 +65,7 @@ test('a place that cannot take the results is refused before any node starts', a
   const cwd = await folder();
   await writeFile(join(cwd, 'file'), '');
   await mkdir(join(cwd, 'out/rules.json'), { recursive: true });
-  await writeSmallTest(join(cwd, 'test.json'), forgotten);
+  await writeReproducer(join(cwd, 'test.json'), forgotten);
   const failed = { name: 'one-vote', outcome: 'broken', isAdvice: false };
   await writeFile(join(cwd, 'rules.json'), JSON.stringify({ answers: [failed] }));
   for (const args of [

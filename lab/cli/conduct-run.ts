@@ -1,7 +1,7 @@
 /** A run from the command line, from its folder to its last screen. `test` and `replay` share it. */
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { HandConductor } from '../run/hand-conductor.ts';
+import type { ManualDriver } from '../run/hand-conductor.ts';
 import { messageOf } from '../support/lab-error.ts';
 import { pinsOf, pinsSomething, type Pins } from '../run/nemesis/pins.ts';
 import type { Plan } from '../formats/plan/plan.ts';
@@ -11,7 +11,7 @@ import { chooseNode } from '../course/choose-node.ts';
 import { flag, labCommand } from '../support/lab-command.ts';
 import { nodeRecord, testedNode } from '../results/run-store/node-record.ts';
 import { Progress } from '../run/progress.ts';
-import { smallTestOfRun } from '../conformance/shrink/reproducer-of-run.ts';
+import { reproducerOfRun } from '../conformance/shrink/reproducer-of-run.ts';
 import { createRunDirectory, keepPlan, type RunDirectory } from '../results/run-store/run-directory.ts';
 import { runInto } from '../results/run-store/stored-run.ts';
 import { shellWord } from '../support/shell-word.ts';
@@ -26,7 +26,7 @@ export interface ConductOptions extends RunOptions {
   readonly plan: Plan;
   readonly choice: NodeChoice;
   /** Replaces the plan's schedule if the run is driven from its page until Ctrl-C. */
-  readonly conductor?: HandConductor;
+  readonly conductor?: ManualDriver;
   /** In a replay: the recorded run, and the targets of its steps. */
   readonly replayed?: { readonly run: string; readonly pins: Pins };
   /** Whether the run may pass without its disk faults, because the user did not ask for them by name. */
@@ -64,7 +64,7 @@ export async function conductRun(options: ConductOptions): Promise<number> {
           using again = interruptSignal();
           const signal = AbortSignal.any([interrupt.signal, again.signal]);
           const file = join(folder, 'small-test.json');
-          return await smallTestOfRun(judgement, { ...chosen, env }, { file, record, signal, say, onError });
+          return await reproducerOfRun(judgement, { ...chosen, env }, { file, record, signal, say, onError });
         },
       }),
       info: {
@@ -141,7 +141,7 @@ async function watched(
  * final reads.
  * @returns a signal that is never given
  */
-function finishing(conductor: HandConductor, signal: AbortSignal): AbortSignal {
+function finishing(conductor: ManualDriver, signal: AbortSignal): AbortSignal {
   if (signal.aborted) conductor.finish();
   signal.addEventListener('abort', () => conductor.finish(), { once: true });
   return new AbortController().signal;

@@ -24,12 +24,12 @@ import type { Item, Part, Rubric } from '../grade/rubric/rubric.ts';
 import { probeDisks } from '../grade/work/probe-disks.ts';
 import { flag, labCommand } from '../support/lab-command.ts';
 import { LabError, usage } from '../support/lab-error.ts';
-import { NodeNotAskable } from '../conformance/runner/learn-from.ts';
+import { NodeNotTestable } from '../conformance/runner/learn-from.ts';
 import type { LoneNode } from '../conformance/runner/lone-nodes.ts';
 import { shellWord } from '../support/shell-word.ts';
-import { playAgain } from '../conformance/reproducer/replay.ts';
+import { replayReproducer } from '../conformance/reproducer/replay.ts';
 import { renderPlay, renderSteps } from '../conformance/report/render-reproducer.ts';
-import { smallTestOfRun } from '../conformance/shrink/reproducer-of-run.ts';
+import { reproducerOfRun } from '../conformance/shrink/reproducer-of-run.ts';
 import { nodeRecord } from '../results/run-store/node-record.ts';
 import { listed } from '../check/words.ts';
 import { beginHere } from './begin-here.ts';
@@ -98,7 +98,7 @@ async function drill(options: DrillOptions): Promise<number> {
       const hasPassed = result?.standing.state === 'earned';
       const file = mistakeFile(out, part, item);
       if (result?.judgement !== undefined && result.exitCode !== 0)
-        await smallTestOfRun(result.judgement, nodeUnderTest, {
+        await reproducerOfRun(result.judgement, nodeUnderTest, {
           file,
           record,
           signal: interrupt.signal,
@@ -153,7 +153,7 @@ function notTested(skips: ReadonlyMap<string, Skip>): string {
 /** A mistake of an earlier drill is played again, which takes a second. */
 async function isMended(mistake: FoundMistake, node: LoneNode, signal: AbortSignal): Promise<boolean> {
   const began = performance.now();
-  const play = await playAgain(mistake.test, node, { signal }).catch(leaveToItems);
+  const play = await replayReproducer(mistake.test, node, { signal }).catch(leaveToItems);
   if (play?.outcome === 'kept') await forgetMistake(mistake);
   if (play?.outcome !== 'broken') return true;
   tell(`\nA mistake of the last drill is still there:\n${renderSteps(mistake.test)}`);
@@ -163,7 +163,7 @@ async function isMended(mistake: FoundMistake, node: LoneNode, signal: AbortSign
 
 /** A node that does not start, or lacks a feature meanwhile, meets the items that say so. */
 function leaveToItems(error: unknown): undefined {
-  const isOfNode = error instanceof NodeNotAskable || (error instanceof LabError && error.code === 'usage');
+  const isOfNode = error instanceof NodeNotTestable || (error instanceof LabError && error.code === 'usage');
   if (!isOfNode) throw error;
 }
 

@@ -1,7 +1,7 @@
 /** Parsers of option values. A mistake is a usage error that names the flag and the values it takes. */
 import { Option } from 'commander';
 import { usage } from '../support/lab-error.ts';
-import { drawnKinds, whyNoFault, type FaultKind } from '../formats/plan/plan.ts';
+import { generatedKinds, whyNoFault, type FaultKind } from '../formats/plan/plan.ts';
 
 /** Seeds are whole numbers up to this. */
 export const seedMax = 2 ** 32 - 1;
@@ -44,14 +44,14 @@ export const clusterOption = (): Option =>
 
 /** `partition,kill`, `all` or `none`. */
 export function nemesisList(text: string): readonly FaultKind[] {
-  if (text === 'all') return drawnKinds;
+  if (text === 'all') return generatedKinds;
   if (text === 'none') return [];
   return text.split(',').map((name) => {
-    const kind = drawnKinds.find((known) => known === name.trim());
+    const kind = generatedKinds.find((known) => known === name.trim());
     const why = whyNoFault(name);
     if (kind === undefined)
       throw usage(
-        `There is no fault "${name.trim()}"${why === undefined ? '' : `: ${why}`}. --nemesis takes all, none, or some of: ${drawnKinds.join(', ')}.`,
+        `There is no fault "${name.trim()}"${why === undefined ? '' : `: ${why}`}. --nemesis takes all, none, or some of: ${generatedKinds.join(', ')}.`,
       );
     return kind;
   });

@@ -6,7 +6,7 @@ import { parse } from 'csv-parse/sync';
 import { describeWithEngine } from '../cluster/docker/testing/test-engine.ts';
 import { layClass } from '../grade/testdata/lay-class.ts';
 import type { Results } from '../results/report/results.ts';
-import { chosenQuestions } from '../conformance/cases/all-cases.ts';
+import { selectCases } from '../conformance/cases/all-cases.ts';
 import { OrdinaryUser } from './testdata/ordinary-user.ts';
 
 const describeContainers = await describeWithEngine();
@@ -66,7 +66,7 @@ test('rules skips the test cases that need a power cut, and passes others', asyn
   const skipped = { outcome: 'not-asked', skipped: diskSkip };
   expect(await rules('votes-remembered')).toMatchObject({
     exitCode: 3,
-    answers: chosenQuestions('votes-remembered').map(() => skipped),
+    answers: selectCases('votes-remembered').map(() => skipped),
   });
   expect(await rules('one-vote')).toMatchObject({ exitCode: 0, answers: [{ outcome: 'kept' }] });
 });

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
-import { HandConductor } from '../run/hand-conductor.ts';
+import { ManualDriver } from '../run/hand-conductor.ts';
 import { planByHand } from '../formats/plan/plan-by-hand.ts';
-import { drawnSeed } from '../formats/plan/draw-plan.ts';
+import { randomSeed } from '../formats/plan/draw-plan.ts';
 import { suiting } from '../cluster/adapters/systems.ts';
 import { conductRun } from './conduct-run.ts';
 import { clusterOption, numberOption, rateOption, type ClusterChoice } from './option-values.ts';
@@ -23,8 +23,8 @@ export function definePlay(command: Command, finish: (exitCode: number) => void)
 
 async function play(options: PlayOptions): Promise<number> {
   const { nodes, rate } = options;
-  const plan = planByHand({ seed: drawnSeed(), nodes, spares: 1, rate, ...(await suiting(options.speaks)) });
-  const conductor = new HandConductor(plan);
+  const plan = planByHand({ seed: randomSeed(), nodes, spares: 1, rate, ...(await suiting(options.speaks)) });
+  const conductor = new ManualDriver(plan);
   void conductor.work(plan.workload);
   return conductRun({ ...options, plan, choice: options, conductor });
 }

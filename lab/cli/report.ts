@@ -5,17 +5,17 @@ import type { HistoryEvent } from '../formats/history/history.ts';
 import { LabError } from '../support/lab-error.ts';
 import { pinsOf, pinsSomething } from '../run/nemesis/pins.ts';
 import { renderResults, type Results } from '../results/report/results.ts';
-import type { RunInfo, SmallTestInfo } from '../results/report/run-info.ts';
+import type { RunInfo, ReproducerInfo } from '../results/report/run-info.ts';
 import { renderSummary } from '../results/report/summary.ts';
 import { writeReports } from '../results/report/write-reports.ts';
-import { reportsInWords, reportsOfRule } from '../conformance/report/bug-reports.ts';
+import { describeReports, reportsOfRule } from '../conformance/report/bug-reports.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { readNodeRecord, testedNode } from '../results/run-store/node-record.ts';
 import { readStoredResults } from '../results/run-store/stored-results.ts';
 import { judgeStored, type UnjudgedInfo } from '../results/run-store/stored-run.ts';
 import { phasesOf, type Run } from '../check/facts/facts.ts';
 import { lateLines } from '../check/notes/late-lines.ts';
-import { remarksOn } from '../check/notes/notes.ts';
+import { notesOn } from '../check/notes/notes.ts';
 import { isPowerEstimate } from '../check/notes/worth.ts';
 import type { Judgement } from '../check/verdict.ts';
 import { nsPerMs } from '../check/words.ts';
@@ -30,7 +30,7 @@ export interface ReportOptions {
   readonly shrink?: (
     judgement: Judgement,
     onError: (sentence: string) => void,
-  ) => Promise<SmallTestInfo | undefined>;
+  ) => Promise<ReproducerInfo | undefined>;
 }
 
 /** Judges a run, writes its reports beside its history, prints the verdict, and returns the exit code. */
@@ -40,11 +40,11 @@ export async function report(run: Run, { json, info, shrink, ...given }: ReportO
   const durationsMs = { ...info.durationsMs, check: Math.round(performance.now() - beganMs) };
   // A failure is enough to look at, and in virtual time the network and the disks are bad by themselves.
   const isRemarkable = judgement.exitCode === 0 || judgement.exitCode === 3;
-  const remarks = isRemarkable && info.cluster !== 'sim' ? remarksOn(judgement.facts) : [];
+  const remarks = isRemarkable && info.cluster !== 'sim' ? notesOn(judgement.facts) : [];
   const late = lateLines(judgement.facts) ?? [];
   // A run that is judged again has its notes already.
   const notes = [...new Set([...(info.notes ?? []), ...remarks].concat(late))];
-  const publicReports = judgement.cause && reportsInWords(reportsOfRule(judgement.cause.rule));
+  const publicReports = judgement.cause && describeReports(reportsOfRule(judgement.cause.rule));
   let whole: RunInfo = { ...info, durationsMs, notes, ...(publicReports && { known: publicReports }) };
   let results = await writeOrSay(judgement, whole);
   const errors: string[] = [];

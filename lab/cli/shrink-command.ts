@@ -11,12 +11,12 @@ import { parseJson } from '../support/parse-json.ts';
 import { readText } from '../support/read-text.ts';
 import { shellWord } from '../support/shell-word.ts';
 import { readStoredPlan } from '../formats/plan/read-plan-file.ts';
-import { NodeNotAskable } from '../conformance/runner/learn-from.ts';
-import { clusterToAsk } from '../conformance/runner/test-node.ts';
-import { renderNotAskable } from '../conformance/report/render-results.ts';
+import { NodeNotTestable } from '../conformance/runner/learn-from.ts';
+import { clusterKindForSuite } from '../conformance/runner/test-node.ts';
+import { renderNotTestable } from '../conformance/report/render-results.ts';
 import { renderSteps } from '../conformance/report/render-reproducer.ts';
-import { questionTest, shrinkRun } from '../conformance/shrink/shrink-run.ts';
-import { writeSmallTest, type SmallTest } from '../conformance/reproducer/reproducer.ts';
+import { reproducerOfCase, shrinkRun } from '../conformance/shrink/shrink-run.ts';
+import { writeReproducer, type Reproducer } from '../conformance/reproducer/reproducer.ts';
 import { nodeRecord, readNodeRecord } from '../results/run-store/node-record.ts';
 import { judgeStored } from '../results/run-store/stored-run.ts';
 import { chosenNode } from './chosen-node.ts';
@@ -61,7 +61,7 @@ async function shrink(run: string, options: ShrinkOptions): Promise<number> {
   if (notice !== undefined) say(notice);
   using interrupt = interruptSignal();
   const node = await chooseNode(
-    { ...choice, cluster: clusterToAsk(choice.image, options.cluster) },
+    { ...choice, cluster: clusterKindForSuite(choice.image, options.cluster) },
     say,
     interrupt.signal,
   );
@@ -88,14 +88,14 @@ async function shrink(run: string, options: ShrinkOptions): Promise<number> {
     );
     return 0;
   } catch (error) {
-    if (!(error instanceof NodeNotAskable)) throw error;
-    say(renderNotAskable(error));
+    if (!(error instanceof NodeNotTestable)) throw error;
+    say(renderNotTestable(error));
     return undecidedExitCode;
   }
 }
 
-async function keep(test: SmallTest, how: string, { out }: ShrinkOptions): Promise<void> {
-  await writeSmallTest(out, test);
+async function keep(test: Reproducer, how: string, { out }: ShrinkOptions): Promise<void> {
+  await writeReproducer(out, test);
   process.stdout.write(
     `${how}\n${renderSteps(test)}\n${test.seen}\n\n  ${labCommand} again ${shellWord(out)}\n`,
   );
@@ -121,8 +121,8 @@ async function shrinkAnswers(folder: string, options: ShrinkOptions): Promise<nu
   const { cmd, course, image, mutant, env } = options;
   const isNamed = (cmd ?? course ?? image ?? mutant) !== undefined;
   const record = isNamed
-    ? nodeRecord(options, { kind: clusterToAsk(image, options.cluster) }, env)
+    ? nodeRecord(options, { kind: clusterKindForSuite(image, options.cluster) }, env)
     : undefined;
-  await keep(questionTest(failed.name, failed.seen ?? '', record), 'A failed question:', options);
+  await keep(reproducerOfCase(failed.name, failed.seen ?? '', record), 'A failed question:', options);
   return 0;
 }

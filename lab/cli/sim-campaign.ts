@@ -7,7 +7,7 @@ import { mutants } from '../support/mutants.ts';
 import { describeFault } from '../formats/plan/describe-fault.ts';
 import { replaceFile } from '../support/replace-file.ts';
 import { runCampaign, type CampaignResult } from '../sim/campaign/campaign.ts';
-import { mineScenes, type MinedPlan } from '../sim/campaign/mine.ts';
+import { mineScenarios, type MinedPlan } from '../sim/campaign/mine.ts';
 import { runMutantBank, type MutantBank } from '../sim/campaign/mutant-bank.ts';
 import { mutantTable } from '../sim/campaign/mutant-table.ts';
 import { namedRules } from '../sim/campaign/named-rules.ts';
@@ -111,7 +111,7 @@ async function mine(runs: ManyRuns, { mutant, seeds, out }: SimCommandOptions): 
     throw usage('--mine looks for scenes that show one broken rule; name it with --mutant (docs/mutants.md)');
   const folder = join(out, 'mined');
   await openOutput(folder);
-  const scenes = await mineScenes(runs);
+  const scenes = await mineScenarios(runs);
   for (const scene of scenes) {
     const file = join(folder, `${mutant}-${scene.plan.seed}.json`);
     await replaceFile(file, jsonOf(scene.plan));

@@ -1,6 +1,6 @@
 import { Option, type Command } from 'commander';
-import { drawPlan, drawnSeed, type PlanOptions } from '../formats/plan/draw-plan.ts';
-import { type FaultKind, drawnKinds } from '../formats/plan/plan.ts';
+import { drawPlan, randomSeed, type PlanOptions } from '../formats/plan/draw-plan.ts';
+import { type FaultKind, generatedKinds } from '../formats/plan/plan.ts';
 import { readPlanFile } from '../formats/plan/read-plan-file.ts';
 import { requestedPlan } from '../formats/plan/requested-plan.ts';
 import { usage } from '../support/lab-error.ts';
@@ -45,10 +45,10 @@ export function defineTest(command: Command, finish: (exitCode: number) => void)
     .addOption(
       new Option(
         '--nemesis <kinds>',
-        `all, none, or some of these, joined by commas: ${drawnKinds.join(', ')}`,
+        `all, none, or some of these, joined by commas: ${generatedKinds.join(', ')}`,
       )
         .argParser(nemesisList)
-        .default(drawnKinds, 'all'),
+        .default(generatedKinds, 'all'),
     )
     .addOption(
       numberOption('--seed <number>', 'decides the plan and the requests (default: drawn)', [0, seedMax]),
@@ -65,7 +65,7 @@ async function test(options: TestOptions): Promise<number> {
   if (options.plan !== undefined)
     throw usage('--thorough draws a plan for each run; leave --plan out, or run it once.');
   const runs = worthwhileRuns();
-  const firstSeed = options.seed ?? drawnSeed();
+  const firstSeed = options.seed ?? randomSeed();
   for (let run = 1; run <= runs; run += 1) {
     say(`Run ${run} of ${runs}`);
     const seed = (firstSeed + run - 1) % (seedMax + 1);
@@ -78,8 +78,8 @@ async function test(options: TestOptions): Promise<number> {
 }
 
 async function testOnce(options: TestOptions): Promise<number> {
-  const { nodes, rate, concurrency, nemesis, plan: file, seed = drawnSeed() } = options;
-  const isDefaultPlan = nemesis === drawnKinds && file === undefined;
+  const { nodes, rate, concurrency, nemesis, plan: file, seed = randomSeed() } = options;
+  const isDefaultPlan = nemesis === generatedKinds && file === undefined;
   const leftOut = isDefaultPlan ? await notPromised(options.speaks) : [];
   const kinds = nemesis.filter((kind) => !leftOut.includes(kind));
   const wanted: PlanOptions = {

@@ -10,7 +10,7 @@ import type { NodeId } from '../formats/history/history.ts';
 import type { DiskFailure } from '../formats/plan/plan.ts';
 import type { Adapter } from './adapters/adapter.ts';
 import type { Endpoint } from './adapters/endpoint.ts';
-import type { PeerEvents, PlayedPeers } from './played-peers.ts';
+import type { PeerEvents, PeerSimulator } from './played-peers.ts';
 
 export type ClusterKind = 'docker' | 'process' | 'sim';
 
@@ -185,7 +185,7 @@ export interface Cluster extends AsyncDisposable {
    * Takes the place of all other nodes towards `node`, as `docs/rpc.md` says. They must not run. Clusters of
    * one's own need not have it; then their nodes cannot be asked the rules of Raft.
    */
-  readonly playPeers?: ((node: NodeId, events: PeerEvents) => Promise<PlayedPeers>) | undefined;
+  readonly playPeers?: ((node: NodeId, events: PeerEvents) => Promise<PeerSimulator>) | undefined;
   /** Bytes that each node has sent to its peers since the cluster began. */
   peerBytesSent(): Promise<ReadonlyMap<NodeId, number>>;
   /** Bytes on disk in a node's data directory; undefined if unknown. */

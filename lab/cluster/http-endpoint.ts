@@ -2,7 +2,7 @@ import { Pool, type Dispatcher } from 'undici';
 import {
   EndpointError,
   type Endpoint,
-  type EndpointAnswer,
+  type EndpointResponse,
   type EndpointErrorCode,
   type EndpointRequest,
 } from './adapters/endpoint.ts';
@@ -35,7 +35,7 @@ export class HttpEndpoint implements Endpoint, AsyncDisposable {
   }
 
   /** Rejects with an `EndpointError`, and with nothing else, when no whole answer came. */
-  send(request: EndpointRequest): Promise<EndpointAnswer> {
+  send(request: EndpointRequest): Promise<EndpointResponse> {
     const { method, path, headers, body = null, timeoutMs } = request;
     const call = new Call(`${method} ${this.origin}${path}`, timeoutMs);
     try {
@@ -54,7 +54,7 @@ export class HttpEndpoint implements Endpoint, AsyncDisposable {
 
 /** One request on its way. Its first outcome counts. */
 class Call implements Dispatcher.DispatchHandler {
-  readonly answer = Promise.withResolvers<EndpointAnswer>();
+  readonly answer = Promise.withResolvers<EndpointResponse>();
   readonly #label: string;
   readonly #timer: NodeJS.Timeout;
   readonly #chunks: Buffer[] = [];

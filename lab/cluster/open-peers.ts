@@ -2,7 +2,7 @@
 import type { Answer, Call } from '../formats/history/rpc.ts';
 import type { NodeId } from '../formats/history/history.ts';
 import { wireFor, type KnownWire } from './protocols/wire-for.ts';
-import type { PeerAddresses, PeerEvents, PeersCluster, PlayedPeers } from './played-peers.ts';
+import type { PeerAddresses, PeerEvents, PeersCluster, PeerSimulator } from './played-peers.ts';
 import { openTcpPeers } from './tcp-peers.ts';
 
 export async function openPeers(
@@ -10,7 +10,7 @@ export async function openPeers(
   addresses: PeerAddresses,
   events: PeerEvents,
   cluster: PeersCluster,
-): Promise<PlayedPeers> {
+): Promise<PeerSimulator> {
   if (wire === undefined || wire === 'rpc') return openTcpPeers(addresses, events);
   if (wire !== 'etcd')
     return withWholeSnapshots(await openTcpPeers(addresses, events, wireFor(wire, cluster.names)));
@@ -19,7 +19,7 @@ export async function openPeers(
 }
 
 /** These libraries send a snapshot whole. So its pieces wait here for the last one, and a heartbeat goes in their place. */
-function withWholeSnapshots(peers: PlayedPeers): PlayedPeers {
+function withWholeSnapshots(peers: PeerSimulator): PeerSimulator {
   const begun = new Map<NodeId, string>();
   const call = async (from: NodeId, call: Call, isHeartbeat = false): Promise<Answer | undefined> => {
     if (call.type !== 'InstallSnapshot') return peers.call(from, call, isHeartbeat);

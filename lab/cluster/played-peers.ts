@@ -15,7 +15,7 @@ export interface PeerEvents {
   onBadLine(to: NodeId, problem: string): void;
 }
 
-export interface PlayedPeers extends AsyncDisposable {
+export interface PeerSimulator extends AsyncDisposable {
   /**
    * `from` calls the node. Resolves with the answer, or with undefined if the connection ended before it came.
    * Calls of one peer arrive in the order in which they were made.
@@ -57,7 +57,7 @@ export interface PlayedPeer {
 export async function openEach(
   peers: PeerAddresses['peers'],
   make: (name: NodeId) => PlayedPeer,
-): Promise<PlayedPeers> {
+): Promise<PeerSimulator> {
   await using opened = new AsyncDisposableStack();
   const played = new Map<NodeId, PlayedPeer>();
   for (const [name, address] of peers) {

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeId } from '../formats/history/history.ts';
 import { NodeStartError } from './cluster.ts';
-import { EndpointError, type Endpoint, type EndpointAnswer } from './adapters/endpoint.ts';
+import { EndpointError, type Endpoint, type EndpointResponse } from './adapters/endpoint.ts';
 import { messageOf } from '../support/lab-error.ts';
 import { busyFactorMax, fairLimitMs } from '../support/fair-limit.ts';
 import { parseJson } from '../support/parse-json.ts';
@@ -43,7 +43,7 @@ export async function untilReady(options: ReadinessOptions): Promise<void> {
     const leftMs = Math.ceil(Math.min(beganMs + limitMs, untilMs) - performance.now());
     if (leftMs <= 0) break;
     const timeoutMs = Math.min(pollTimeoutMs, leftMs);
-    let answer: EndpointAnswer | undefined;
+    let answer: EndpointResponse | undefined;
     try {
       answer = await endpoint.send({ method: 'GET', path: '/status', timeoutMs });
     } catch (error) {

@@ -3,10 +3,10 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { chooseCluster } from '../cluster/choose-cluster.ts';
-import type { RuleAnswer } from './runner/run-case.ts';
-import { askNode } from './runner/test-node.ts';
-import type { Question } from './harness/test-case.ts';
-import { renderAnswers } from './report/render-results.ts';
+import type { CaseReport } from './runner/run-case.ts';
+import { testNode } from './runner/test-node.ts';
+import type { TestCase } from './harness/test-case.ts';
+import { renderSuiteResult } from './report/render-results.ts';
 
 const limitMs = 600_000;
 /** The others need a feature that this node lacks, or root. */
@@ -23,9 +23,9 @@ if (!isThere)
     const command = `python3 ${join(import.meta.dirname, 'testdata/other-design.py')} ${habit}`;
     const node = await chooseCluster({ cluster: 'process', cmd: command }, () => undefined);
     let passed = 0;
-    const broken = async (questions?: readonly Question[]): Promise<RuleAnswer[]> => {
-      const found: RuleAnswer[] = [];
-      for await (const asked of askNode({ ...node, env: {} }, questions && { questions })) {
+    const broken = async (questions?: readonly TestCase[]): Promise<CaseReport[]> => {
+      const found: CaseReport[] = [];
+      for await (const asked of testNode({ ...node, env: {} }, questions && { questions })) {
         if (asked.outcome === 'kept') passed += 1;
         if (asked.outcome === 'broken' && asked.question.isAdvice !== true) found.push(asked);
       }
@@ -35,7 +35,7 @@ if (!isThere)
     expect(passed).toBeGreaterThan(passedMin);
     // On a busy machine a right node may be too late once. It has no reason to fail the same question again.
     const again = first.length === 0 ? [] : await broken(first.map(({ question }) => question));
-    expect(again.map((asked) => renderAnswers([asked], 'raft-lab'))).toEqual([]);
+    expect(again.map((asked) => renderSuiteResult([asked], 'raft-lab'))).toEqual([]);
   },
   limitMs,
 );

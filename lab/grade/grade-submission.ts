@@ -17,7 +17,7 @@ import {
 } from './work/job.ts';
 import { isOpen } from './work/attempts.ts';
 import type { Journal } from './work/journal.ts';
-import { buildLogOf, smallTestFile, type ClusterWish, type TaskFolders, type Task } from './work/task.ts';
+import { buildLogOf, reproducerFile, type ClusterWish, type TaskFolders, type Task } from './work/task.ts';
 import type { TaskResult, Workforce } from './work/workforce.ts';
 import { itemStanding } from './score/item-standing.ts';
 import { obstacle } from './score/obstacle.ts';
@@ -157,7 +157,7 @@ function taskOf(
         replay: replayCommand(join(out, run)),
         replayedFrom: copy,
         // The first failure is the one to begin with, and each search takes half a minute.
-        again: hasFailed ? undefined : againCommand(join(out, run, smallTestFile)),
+        again: hasFailed ? undefined : againCommand(join(out, run, reproducerFile)),
         ...about,
       };
     }

@@ -1,6 +1,6 @@
 /** The rules of Raft within a test, asked of a real node. */
 import { expect, jest, test } from '@jest/globals';
-import { chosenQuestions } from '../conformance/cases/all-cases.ts';
+import { selectCases } from '../conformance/cases/all-cases.ts';
 import { askRules } from './index.ts';
 
 const limitMs = 600_000;
@@ -11,7 +11,7 @@ test(
     const answers = await askRules({ only: '5.4.1' });
     expect(answers).toAnswerEveryRule();
     expect(() => expect(answers).not.toAnswerEveryRule()).toThrow(
-      `${chosenQuestions('5.4.1').length} rules kept, 0 broken`,
+      `${selectCases('5.4.1').length} rules kept, 0 broken`,
     );
   },
   limitMs,

@@ -3,12 +3,12 @@ import type { Skip } from '../support/check-outcome.ts';
 import { chooseNode, requireReadable } from '../course/choose-node.ts';
 import { usage } from '../support/lab-error.ts';
 import { exitCodeOf } from '../conformance/runner/suite-result.ts';
-import type { RuleAnswer } from '../conformance/runner/run-case.ts';
-import { NodeNotAskable } from '../conformance/runner/learn-from.ts';
-import { askNode, clusterToAsk } from '../conformance/runner/test-node.ts';
+import type { CaseReport } from '../conformance/runner/run-case.ts';
+import { NodeNotTestable } from '../conformance/runner/learn-from.ts';
+import { testNode, clusterKindForSuite } from '../conformance/runner/test-node.ts';
 import type { LoneNode } from '../conformance/runner/lone-nodes.ts';
-import { chosenQuestions } from '../conformance/cases/all-cases.ts';
-import { renderAnswers, renderNotAskable, renderSkipped } from '../conformance/report/render-results.ts';
+import { selectCases } from '../conformance/cases/all-cases.ts';
+import { renderSuiteResult, renderNotTestable, renderSkipped } from '../conformance/report/render-results.ts';
 import { choiceFrom, type NodeSettings } from './settings.ts';
 import { outOfTime } from './test-time.ts';
 
@@ -22,11 +22,11 @@ export interface RulesSettings extends Pick<
 
 /** A node's answers, for `toAnswerEveryRule`. */
 export class RuleAnswers {
-  readonly #answers: readonly RuleAnswer[];
+  readonly #answers: readonly CaseReport[];
   readonly #again: string;
 
   /** @param again the command that asks this node again */
-  constructor(answers: readonly RuleAnswer[], again: string) {
+  constructor(answers: readonly CaseReport[], again: string) {
     this.#answers = answers;
     this.#again = again;
   }
@@ -43,16 +43,16 @@ export class RuleAnswers {
   }
 
   toString(): string {
-    return renderAnswers(this.#answers, this.#again);
+    return renderSuiteResult(this.#answers, this.#again);
   }
 }
 
 /** Asks the node, which has to list the feature `rpc` (docs/rpc.md). Takes half a minute for all rules. */
 export async function askRules({ only, ...settings }: RulesSettings = {}): Promise<RuleAnswers> {
-  const questions = chosenQuestions(only);
-  const answers: RuleAnswer[] = [];
+  const questions = selectCases(only);
+  const answers: CaseReport[] = [];
   await withLoneNode(settings, async (node, signal) => {
-    for await (const answer of askNode(node, { questions, signal })) answers.push(answer);
+    for await (const answer of testNode(node, { questions, signal })) answers.push(answer);
   });
   // Jest prints nothing for a test that passes.
   for (const paragraph of renderSkipped(answers)) process.stderr.write(`askRules: ${paragraph}\n`);
@@ -65,7 +65,7 @@ export async function withLoneNode<Result>(
   work: (node: LoneNode, signal: AbortSignal) => Promise<Result>,
 ): Promise<Result> {
   using time = outOfTime();
-  const choice = choiceFrom({ ...node, cluster: clusterToAsk(node.image, node.cluster) });
+  const choice = choiceFrom({ ...node, cluster: clusterKindForSuite(node.image, node.cluster) });
   const chosen = await chooseNode(choice, (line) => process.stderr.write(`${line}\n`));
   requireReadable(chosen);
   try {
@@ -73,6 +73,6 @@ export async function withLoneNode<Result>(
     time.signal.throwIfAborted();
     return result;
   } catch (error) {
-    throw error instanceof NodeNotAskable ? usage(renderNotAskable(error)) : error;
+    throw error instanceof NodeNotTestable ? usage(renderNotTestable(error)) : error;
   }
 }

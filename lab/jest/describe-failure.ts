@@ -1,7 +1,7 @@
 /** A run in words, for the message of a failed expectation: the reader of a CI log has nothing else. */
 import { describeFault } from '../formats/plan/describe-fault.ts';
 import { storyText } from '../results/story/story-lines.ts';
-import { tellStory } from '../results/story/tell-story.ts';
+import { buildStory } from '../results/story/tell-story.ts';
 import type { PropertyResult } from '../check/property.ts';
 import { seconds } from '../check/words.ts';
 import type { RunHistory } from './run-history.ts';
@@ -18,7 +18,7 @@ export function describeFailure(run: RunHistory, properties: readonly PropertyRe
   const isNews = deaths?.verdict === 'fail' && !culprits.includes(deaths);
   const { cause } = run.judgement;
   const hasFailed = culprits.some(({ verdict }) => verdict === 'fail');
-  const story = hasFailed ? tellStory(run.judgement) : undefined;
+  const story = hasFailed ? buildStory(run.judgement) : undefined;
   return [
     ...(story === undefined ? [] : storyText(story)),
     ...(isNews ? [...culprits, deaths] : culprits).flatMap((property) => [...evidenceLines(property), '']),

@@ -8,7 +8,7 @@ import { judgeAndReport, runInto } from '../results/run-store/stored-run.ts';
 import { pinsOf, pinsSomething } from '../run/nemesis/pins.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { skipLines } from '../results/report/skips.ts';
-import type { Conductor } from '../run/phases.ts';
+import type { RunDriver } from '../run/phases.ts';
 import type { RunOutcome } from '../run/run.ts';
 import { RunHistory } from './run-history.ts';
 import { choiceFrom, type NodeSettings } from './settings.ts';
@@ -18,7 +18,7 @@ const labCommand = 'npx raft-lab';
 export interface OpenRun {
   /** The run's folder, as seen from the working directory. */
   readonly directory: string;
-  start(signal: AbortSignal, conductor?: Conductor): Promise<RunOutcome>;
+  start(signal: AbortSignal, conductor?: RunDriver): Promise<RunOutcome>;
   /** Judges the recorded history by the plan that was carried out, and writes the reports. */
   finish(outcome: RunOutcome, plan: Plan): Promise<RunHistory>;
 }

@@ -3,13 +3,13 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { smallTest, writeSmallTest } from '../conformance/reproducer/reproducer.ts';
+import { smallTest, writeReproducer } from '../conformance/reproducer/reproducer.ts';
 import { playSmallTest } from './index.ts';
 
 test('a mended node passes, and one with the mistake is told its steps', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'raft-lab-jest-'));
   const file = join(folder, 'lost-log.json');
-  await writeSmallTest(
+  await writeReproducer(
     file,
     smallTest({
       ...{ mistake: 'log-remembered', seen: '', voters: 5, snapshotEntries: 8, node: undefined },

@@ -1,17 +1,17 @@
 /** A small test within a test: a mistake that was found once stays mended. */
 import type { Skip } from '../support/check-outcome.ts';
-import { playAgain } from '../conformance/reproducer/replay.ts';
+import { replayReproducer } from '../conformance/reproducer/replay.ts';
 import { renderPlay, renderSteps } from '../conformance/report/render-reproducer.ts';
-import { readSmallTest, type SmallTest } from '../conformance/reproducer/reproducer.ts';
+import { readReproducer, type Reproducer } from '../conformance/reproducer/reproducer.ts';
 import type { Play } from '../conformance/steps/runner.ts';
 import { withLoneNode, type RulesSettings } from './ask-rules.ts';
 
 /** The result of a small test, for `toPassSmallTest`. */
 export class SmallTestResult {
-  readonly #test: SmallTest;
+  readonly #test: Reproducer;
   readonly #play: Play;
 
-  constructor(test: SmallTest, play: Play) {
+  constructor(test: Reproducer, play: Play) {
     this.#test = test;
     this.#play = play;
   }
@@ -38,7 +38,7 @@ export async function playSmallTest(
   file: string,
   settings: Omit<RulesSettings, 'only'> = {},
 ): Promise<SmallTestResult> {
-  const test = await readSmallTest(file);
-  const play = await withLoneNode(settings, (node, signal) => playAgain(test, node, { signal }));
+  const test = await readReproducer(file);
+  const play = await withLoneNode(settings, (node, signal) => replayReproducer(test, node, { signal }));
   return new SmallTestResult(test, play);
 }

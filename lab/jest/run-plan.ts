@@ -1,5 +1,5 @@
 import { suiting } from '../cluster/adapters/systems.ts';
-import { drawPlan, drawnSeed } from '../formats/plan/draw-plan.ts';
+import { drawPlan, randomSeed } from '../formats/plan/draw-plan.ts';
 import { readPlanFile } from '../formats/plan/read-plan-file.ts';
 import { openRun } from './open-run.ts';
 import type { RunHistory } from './run-history.ts';
@@ -23,7 +23,7 @@ const durationMsDefault = 10_000;
  * too short.
  */
 export async function runPlan(file: string, settings: PlanSettings = {}): Promise<RunHistory> {
-  const { nodes = nodesDefault, rate = rateDefault, seed = drawnSeed() } = settings;
+  const { nodes = nodesDefault, rate = rateDefault, seed = randomSeed() } = settings;
   const suited = await suiting(settings.speaks);
   const base = drawPlan({ seed, nodes, durationMs: durationMsDefault, kinds: [], rate, ...suited });
   const plan = await readPlanFile(file, base);

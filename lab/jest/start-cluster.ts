@@ -1,8 +1,8 @@
-import { drawnSeed } from '../formats/plan/draw-plan.ts';
+import { randomSeed } from '../formats/plan/draw-plan.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import type { RunOutcome } from '../run/run.ts';
 import { suiting } from '../cluster/adapters/systems.ts';
-import { HandConductor } from '../run/hand-conductor.ts';
+import { ManualDriver } from '../run/hand-conductor.ts';
 import { openRun, type OpenRun } from './open-run.ts';
 import { planByHand } from '../formats/plan/plan-by-hand.ts';
 import type { NodeSettings } from './settings.ts';
@@ -21,7 +21,7 @@ export interface ClusterSettings extends NodeSettings {
 /** The parts of a cluster that `runWorkload` needs and its user does not see. */
 export interface Backstage {
   readonly plan: Plan;
-  readonly conductor: HandConductor;
+  readonly conductor: ManualDriver;
   readonly opened: OpenRun;
   readonly outcome: Promise<RunOutcome>;
   readonly stop: (reason: unknown) => void;
@@ -45,12 +45,12 @@ const nodesDefault = 3;
  * a `LabError` if it cannot be started, and with the node's output if a node does not come up.
  */
 export async function startCluster(settings: ClusterSettings = {}): Promise<TestCluster> {
-  const { nodes = nodesDefault, spares = 0, seed = drawnSeed() } = settings;
+  const { nodes = nodesDefault, spares = 0, seed = randomSeed() } = settings;
   using time = outOfTime();
   const suited = await suiting(settings.speaks);
   const plan = planByHand({ seed, nodes, spares, rate: rateDefault, ...suited });
   const opened = await openRun(settings, plan);
-  const conductor = new HandConductor(plan);
+  const conductor = new ManualDriver(plan);
   const stopping = new AbortController();
   const outcome = opened.start(stopping.signal, conductor);
   outcome.finally(() => conductor.finish()).catch(() => undefined);

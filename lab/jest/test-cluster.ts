@@ -1,7 +1,7 @@
 import type { CutKind } from '../cluster/network/links.ts';
 import type { NodeId } from '../formats/history/history.ts';
 import type { Fault } from '../formats/plan/plan.ts';
-import type { HandConductor, InForce } from '../run/hand-conductor.ts';
+import type { ManualDriver, InForce } from '../run/hand-conductor.ts';
 import { usage } from '../support/lab-error.ts';
 
 /** `leader`, `followers:1`, `n2`, …: the targets of docs/plan.md, or names of nodes. */
@@ -40,13 +40,13 @@ export class TestCluster implements AsyncDisposable {
   readonly nodes: readonly NodeId[];
   /** The run's folder. */
   readonly directory: string;
-  readonly #conductor: HandConductor;
+  readonly #conductor: ManualDriver;
   readonly #dispose: () => Promise<void>;
 
   constructor(
     nodes: readonly NodeId[],
     directory: string,
-    conductor: HandConductor,
+    conductor: ManualDriver,
     dispose: () => Promise<void>,
   ) {
     this.nodes = nodes;

@@ -13,7 +13,7 @@ import {
 import { contradictions, stepNeeds } from '../formats/plan/read-plan.ts';
 import { isDoneBefore } from './is-done-before.ts';
 import type { NemesisRunner } from './nemesis-runner.ts';
-import type { Conductor } from './phases.ts';
+import type { RunDriver } from './phases.ts';
 import type { Stage } from './stage.ts';
 import { RunOver } from './run-over.ts';
 
@@ -32,7 +32,7 @@ interface HandStep {
 /** A fault in force. */
 export type InForce = Pick<HandStep, 'id' | 'fault' | 'nodes' | 'lift'>;
 
-export class HandConductor implements Conductor {
+export class ManualDriver implements RunDriver {
   readonly #plan: Plan;
   readonly #staged = Promise.withResolvers<Stage>();
   readonly #wanted = Promise.withResolvers<undefined>();

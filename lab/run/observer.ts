@@ -1,7 +1,7 @@
 import { EndpointError } from '../cluster/adapters/endpoint.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Feature } from '../formats/history/features.ts';
-import { waitsToldEveryMs } from '../formats/history/hold-ups.ts';
+import { waitReportIntervalMs } from '../formats/history/hold-ups.ts';
 import { statusSchema, type Status, type NodeId } from '../formats/history/history.ts';
 import { parseJson } from '../support/parse-json.ts';
 import type { NodeKeeper } from './node-keeper.ts';
@@ -154,7 +154,7 @@ export class Observer {
     if (cluster.processorWaitMs === undefined) return;
     let toldMs = cluster.processorWaitMs();
     while (!signal.aborted) {
-      await cluster.clock.sleep(waitsToldEveryMs, signal).catch(() => undefined);
+      await cluster.clock.sleep(waitReportIntervalMs, signal).catch(() => undefined);
       const waitedMs = cluster.processorWaitMs();
       const ms = Math.round(waitedMs - toldMs);
       if (ms >= waitMsMin) this.#recorder.observe({ f: 'processor-wait', value: { ms } });

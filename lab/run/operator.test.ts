@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import {
   EndpointError,
   type Endpoint,
-  type EndpointAnswer,
+  type EndpointResponse,
   type EndpointRequest,
 } from '../cluster/adapters/endpoint.ts';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -16,7 +16,7 @@ import { Stage } from './stage.ts';
 const voters = ['n1', 'n2', 'n3'];
 const plan = drawPlan({ seed: 1, nodes: 3, durationMs: 1_000, kinds: [], rate: 1 });
 
-const json = (status: number, body: object): EndpointAnswer => ({
+const json = (status: number, body: object): EndpointResponse => ({
   status,
   headers: {},
   body: JSON.stringify(body),
@@ -27,7 +27,7 @@ const refusal = (status: number, type: string) => json(status, { type });
  * A cluster of one endpoint, which gives these answers to changes, in turn, and then grants them. Its clock
  * runs as fast as it is slept on.
  */
-function operating(answers: readonly (EndpointAnswer | EndpointError)[], leader: string | null = 'n1') {
+function operating(answers: readonly (EndpointResponse | EndpointError)[], leader: string | null = 'n1') {
   const left = [...answers];
   const seen: EndpointRequest[] = [];
   let membership = { index: 3, voters, learners: [] as string[], joint: null };
@@ -139,7 +139,7 @@ describe('a change', () => {
   });
 
   test('is given up after a while, with the last reason, and then both may be in force', async () => {
-    const { operator, possible } = operating(Array<EndpointAnswer>(1_000).fill(refusal(504, 'maybe')));
+    const { operator, possible } = operating(Array<EndpointResponse>(1_000).fill(refusal(504, 'maybe')));
     expect(await operator.change('s', withoutLast)).toEqual({
       kind: 'given-up',
       reason: 'it was given up after 12 s; at last: 504 maybe',
@@ -171,14 +171,14 @@ describe('a transfer', () => {
   });
 
   test('is given up where nobody tries', async () => {
-    const { operator } = operating(Array<EndpointAnswer>(1_000).fill(refusal(503, 'not-leader')));
+    const { operator } = operating(Array<EndpointResponse>(1_000).fill(refusal(503, 'not-leader')));
     expect(await operator.transferLeadership('s', 'n2')).toMatchObject({ kind: 'given-up' });
   });
 });
 
 describe('at the end', () => {
   test('what was given up is asked for once more', async () => {
-    const { operator, possible } = operating(Array<EndpointAnswer>(120).fill(refusal(504, 'maybe')));
+    const { operator, possible } = operating(Array<EndpointResponse>(120).fill(refusal(504, 'maybe')));
     await operator.change('s', withoutLast);
     expect(possible()).toHaveLength(2);
     await operator.settle();

@@ -33,7 +33,7 @@ const lookEveryMs = 500;
 const watchMs = 2_500;
 
 /** Decides during the run about clients and faults, in the place of a plan. */
-export interface Conductor {
+export interface RunDriver {
   /**
    * Every node is up. Clients begin this workload when it resolves, which it does at once when the signal of
    * the stage is given.
@@ -51,7 +51,7 @@ export interface PhaseSettings {
   /** In a replay, the nodes that each step struck in the recorded run. */
   readonly pins?: Pins;
   /** In the place of the plan's schedule and workload, if a test drives the run by hand. */
-  readonly conductor?: Conductor;
+  readonly conductor?: RunDriver;
   /** The needs of the plan, by name, that the history does not show yet: they have a second chance. */
   readonly lacking?: (history: readonly HistoryEvent[]) => readonly string[];
   /** Whether the history proves that the cluster serves nothing any more although it has to. */

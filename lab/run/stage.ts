@@ -1,7 +1,13 @@
 /** The stage that all parts of a run share: its cluster, its record, and the lab's knowledge of the nodes. */
 import type { Clock, Cluster } from '../cluster/cluster.ts';
 import { Configurations, isQuorum } from '../formats/history/configurations.ts';
-import { hadTime, holdUpsOf, waitsToldEveryMs, type HoldUps, type Lag } from '../formats/history/hold-ups.ts';
+import {
+  hadTime,
+  delaysOf,
+  waitReportIntervalMs,
+  type Delays,
+  type Lag,
+} from '../formats/history/hold-ups.ts';
 import type { LabError } from '../support/lab-error.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { NodeKeeper } from './node-keeper.ts';
@@ -31,7 +37,7 @@ export class Stage implements Parts {
   readonly observer: Observer;
   /** The configurations that may be in force, by the history. */
   readonly configurations: Configurations;
-  readonly #holdUps = { lags: [] as Lag[], processorWaits: [] as HoldUps['processorWaits'][number][] };
+  readonly #holdUps = { lags: [] as Lag[], processorWaits: [] as Delays['processorWaits'][number][] };
   #isUp = false;
 
   constructor({ plan, cluster, recorder, signal, stopWith }: Parts) {
@@ -46,7 +52,7 @@ export class Stage implements Parts {
     this.observer = new Observer(cluster, this.keeper, recorder);
     recorder.onEvent((event) => {
       this.configurations.take(event);
-      const { lags, processorWaits } = holdUpsOf([event]);
+      const { lags, processorWaits } = delaysOf([event]);
       this.#holdUps.lags.push(...lags);
       this.#holdUps.processorWaits.push(...processorWaits);
     });
@@ -77,7 +83,7 @@ export class Stage implements Parts {
     const { recorder, cluster } = this;
     const fromNs = recorder.timeNs();
     // The waits of the last second are not told yet.
-    const untoldNs = cluster.processorWaitMs === undefined ? 0 : waitsToldEveryMs * 1e6;
+    const untoldNs = cluster.processorWaitMs === undefined ? 0 : waitReportIntervalMs * 1e6;
     return () => {
       const nowNs = recorder.timeNs();
       if (nowNs - fromNs >= atMostMs * 1e6) return false;

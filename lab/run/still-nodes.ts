@@ -1,5 +1,5 @@
 import type { HistoryEvent, NodeId } from '../formats/history/history.ts';
-import { hadTime, holdUpsOf } from '../formats/history/hold-ups.ts';
+import { hadTime, delaysOf } from '../formats/history/hold-ups.ts';
 import { isClientEvent } from '../formats/history/operations.ts';
 import { holdsUp } from '../formats/plan/plan.ts';
 
@@ -12,7 +12,7 @@ export function stillNodes(
   running: readonly NodeId[],
   nowNs: number,
 ): readonly NodeId[] {
-  const holdUps = holdUpsOf(history);
+  const holdUps = delaysOf(history);
   return running.filter((node) => {
     const last = history.findLast((event) => isAnswerOf(node, event) || isHeld(node, event));
     return hadTime(holdUps, { fromNs: last?.time ?? 0, toNs: nowNs }, stillMsMin);

@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import { seededRandom } from '@raft-lab/workloads';
 import type { PeerEvents } from '../cluster/played-peers.ts';
 import { ask } from '../conformance/runner/run-suite.ts';
-import { renderAnswers } from '../conformance/report/render-results.ts';
+import { renderSuiteResult } from '../conformance/report/render-results.ts';
 import { realConditions } from './world/conditions.ts';
 import { SimCluster } from './world/sim-cluster.ts';
 
@@ -26,7 +26,14 @@ test.each(seeds)('a right node on a busy machine breaks no rule (seed %i)', asyn
     open: ({ nodes, voters, snapshotEntries, ...settings }) => {
       const conditions = { ...busy, snapshotEntries };
       const cluster = new SimCluster({
-        ...{ seed, nodes, voters: nodes.slice(0, voters), snapshotEntries, conditions, isLawful: false },
+        ...{
+          seed,
+          nodes,
+          voters: nodes.slice(0, voters),
+          snapshotEntries,
+          conditions,
+          checksInvariants: false,
+        },
         ...settings,
       });
       const { clock } = cluster;
@@ -49,5 +56,5 @@ test.each(seeds)('a right node on a busy machine breaks no rule (seed %i)', asyn
     },
   });
   for await (const asked of asking) if (asked.outcome === 'broken') broken.push(asked);
-  expect(broken.map((asked) => renderAnswers([asked], 'raft-lab'))).toEqual([]);
+  expect(broken.map((asked) => renderSuiteResult([asked], 'raft-lab'))).toEqual([]);
 });

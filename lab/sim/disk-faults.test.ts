@@ -6,7 +6,7 @@ import { drawPlan } from '../formats/plan/draw-plan.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { stepNeeds } from '../formats/plan/read-plan.ts';
 import { timelineData } from '../results/report/timeline-data.ts';
-import { HandConductor } from '../run/hand-conductor.ts';
+import { ManualDriver } from '../run/hand-conductor.ts';
 import { run, type RunSettings } from '../run/run.ts';
 import { judge } from '../check/verdict.ts';
 import { realConditions } from './world/conditions.ts';
@@ -23,7 +23,7 @@ const diskFaults = ['fault:failing-disk', 'fault:power-cut', 'fault:stalled-disk
 const noRoot = 'the lab does not run as root';
 
 async function historyOf(settings: Partial<RunSettings>, hasDisks = false): Promise<readonly HistoryEvent[]> {
-  await using cluster = new SimCluster({ ...plan, conditions: realConditions, isLawful: true });
+  await using cluster = new SimCluster({ ...plan, conditions: realConditions, checksInvariants: true });
   if (!hasDisks) Object.assign(cluster, { steadyPower: noRoot });
   const { history } = await run({
     plan,
@@ -49,7 +49,7 @@ const skippedFaults = (run: Parameters<typeof judge>[0]) =>
   judge(run).skipped.filter(({ name }) => name.startsWith('fault:'));
 
 test('a test can stall a disk where that is possible', async () => {
-  const conductor = new HandConductor(base);
+  const conductor = new ManualDriver(base);
   const finished = historyOf({ plan: base, conductor }, true);
   await conductor.staged;
   await conductor.work(base.workload);
@@ -110,7 +110,7 @@ describe('disk faults that cannot be injected', () => {
   });
 
   test.each(schedule.map(({ fault }) => fault))('reject when a test asks for $kind', async (fault) => {
-    const conductor = new HandConductor(base);
+    const conductor = new ManualDriver(base);
     const finished = historyOf({ plan: base, conductor });
     await conductor.staged;
     try {

@@ -5,7 +5,7 @@ import type { Mutation } from '@raft-lab/node/mutants/mutant.ts';
 import { hears, says } from '@raft-lab/node/mutants/wrong-core.ts';
 import { exitCodeOf } from '../conformance/runner/suite-result.ts';
 import { ask } from '../conformance/runner/run-suite.ts';
-import type { RuleAnswer } from '../conformance/runner/run-case.ts';
+import type { CaseReport } from '../conformance/runner/run-case.ts';
 import { questions } from '../conformance/cases/all-cases.ts';
 import { loneSimulatedNode } from './rules.ts';
 
@@ -22,9 +22,9 @@ function isLarge(message: Message): boolean {
   return message.entries.some(({ payload }) => payload.kind === 'command' && payload.command.length > 10_000);
 }
 
-async function askAbout(mutation: Mutation, names: readonly string[], isBusy = false): Promise<RuleAnswer[]> {
+async function askAbout(mutation: Mutation, names: readonly string[], isBusy = false): Promise<CaseReport[]> {
   const open = loneSimulatedNode({ seed: 1, mutant: { name: 'wrong', ...mutation } });
-  const asked: RuleAnswer[] = [];
+  const asked: CaseReport[] = [];
   const asking = ask({
     questions: questions.filter(({ name }) => names.includes(name)),
     async open(settings) {
@@ -38,7 +38,7 @@ async function askAbout(mutation: Mutation, names: readonly string[], isBusy = f
   return asked;
 }
 
-const shortly = (asked: RuleAnswer): unknown => [
+const shortly = (asked: CaseReport): unknown => [
   asked.question.name,
   asked.outcome === 'broken' ? asked.rule : asked.outcome,
 ];

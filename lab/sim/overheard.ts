@@ -4,7 +4,7 @@ import { RpcCodec } from '@raft-lab/node/transport/rpc/codec.ts';
 import { MalformedLine } from '@raft-lab/node/transport/rpc/fields.ts';
 import type { RpcLine } from '@raft-lab/node/transport/rpc/lines.ts';
 import type { NodeId } from '../formats/history/history.ts';
-import { shortAnswer, shortCall, type MessageLine } from '../formats/history/messages.ts';
+import { compactResponse, shortCall, type MessageLine } from '../formats/history/messages.ts';
 import { isCall, type Call } from '../formats/history/rpc.ts';
 import type { WorldEvent } from './world/world-event.ts';
 
@@ -61,7 +61,7 @@ export class Overheard {
 
   #record(from: NodeId, to: NodeId, line: RpcLine, time: number): void {
     if ('re' in line)
-      this.passed.push({ time, re: this.#idOf(to, from, line.re), answer: shortAnswer({ ...line }) });
+      this.passed.push({ time, re: this.#idOf(to, from, line.re), answer: compactResponse({ ...line }) });
     else if (isCall(line.type))
       this.passed.push({
         ...{ time, from, to },

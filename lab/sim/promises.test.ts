@@ -9,21 +9,21 @@ import { withCore } from '@raft-lab/node/mutants/wrong-core.ts';
 import { mutantNamed } from '../support/mutants.ts';
 import { carriesEntries } from '../conformance/harness/calls.ts';
 import { changeMembers } from '../conformance/harness/members.ts';
-import { chosenQuestions } from '../conformance/cases/all-cases.ts';
-import type { Scene } from '../conformance/harness/harness.ts';
-import { askInVirtualTime } from './rules.ts';
+import { selectCases } from '../conformance/cases/all-cases.ts';
+import type { Harness } from '../conformance/harness/harness.ts';
+import { runCasesInVirtualTime } from './rules.ts';
 
 /** The rule that the node breaks in a scene which checks nothing by itself. */
-async function ruleBroken(ask: (scene: Scene) => Promise<void>, mutant?: Mutant): Promise<unknown> {
-  const questions = chosenQuestions('equal-log-gets-vote').map((question) => ({ ...question, ask }));
-  const [asked] = await askInVirtualTime({ seed: 1, questions, ...(mutant && { mutant }) });
+async function ruleBroken(ask: (scene: Harness) => Promise<void>, mutant?: Mutant): Promise<unknown> {
+  const questions = selectCases('equal-log-gets-vote').map((question) => ({ ...question, ask }));
+  const [asked] = await runCasesInVirtualTime({ seed: 1, questions, ...(mutant && { mutant }) });
   return asked?.outcome === 'broken' ? asked.rule : asked?.outcome;
 }
 
 const wrong = (parts: ChangeParts): Mutant => ({ name: 'wrong', parts });
 
 test('a write that was refused never appears, and one that was acknowledged is committed', async () => {
-  const ask = async (scene: Scene): Promise<void> => {
+  const ask = async (scene: Harness): Promise<void> => {
     await scene.letLead();
     scene.peers.fate = (_, call) => (carriesEntries(call) ? 'lost' : 'answered');
     await scene.client.write('y', 'promised');
@@ -37,7 +37,7 @@ test('a write that was refused never appears, and one that was acknowledged is c
 });
 
 test('a request that is sent again takes effect once', async () => {
-  const ask = async (scene: Scene): Promise<void> => {
+  const ask = async (scene: Harness): Promise<void> => {
     await scene.letLeadAndCommit();
     await scene.commit('x', 'once', 'c1/1');
     await scene.commit('x', 'two');
@@ -48,7 +48,7 @@ test('a request that is sent again takes effect once', async () => {
 });
 
 test('a client is answered although its leader leads no more', async () => {
-  const ask = async (scene: Scene): Promise<void> => {
+  const ask = async (scene: Harness): Promise<void> => {
     await scene.letLeadAndCommit();
     const { index } = scene.peers.latestLog.last;
     scene.peers.fate = (_, call) => (carriesEntries(call) ? 'lost' : 'answered');
@@ -100,13 +100,13 @@ class AnswersAppendedChanges extends Raft {
 }
 
 test('an operator is told that something is done when it is', async () => {
-  const handOver = async (scene: Scene): Promise<void> => {
+  const handOver = async (scene: Harness): Promise<void> => {
     await scene.letLeadAndCommit();
-    await scene.client.askToHandOver('n3');
+    await scene.client.requestTransfer('n3');
   };
   expect(await ruleBroken(handOver)).toBe('kept');
   expect(await ruleBroken(handOver, wrong(withCore(TrustsSuccessor)))).toBe('done-when-said');
-  const change = async (scene: Scene): Promise<void> => {
+  const change = async (scene: Harness): Promise<void> => {
     await scene.letLeadAndCommit();
     scene.peers.fate = (_, call) => (carriesEntries(call) ? 'lost' : 'answered');
     await changeMembers(scene, scene.settings.electionMs[0], ['n1', 'n2', 'n3', 'n4']);

@@ -7,10 +7,10 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { LabError } from '../support/lab-error.ts';
 import { mutantNamed } from '../support/mutants.ts';
 import { exitCodeOf } from '../conformance/runner/suite-result.ts';
-import type { RuleAnswer } from '../conformance/runner/run-case.ts';
+import type { CaseReport } from '../conformance/runner/run-case.ts';
 import { ask } from '../conformance/runner/run-suite.ts';
-import { needsDiskFaults, type Question } from '../conformance/harness/test-case.ts';
-import { chosenQuestions, questions } from '../conformance/cases/all-cases.ts';
+import { needsDiskFaults, type TestCase } from '../conformance/harness/test-case.ts';
+import { selectCases, questions } from '../conformance/cases/all-cases.ts';
 import type { EndpointRequest } from '../cluster/adapters/endpoint.ts';
 import { loneSimulatedNode } from './rules.ts';
 import { withoutRoot } from './testdata/without-root.ts';
@@ -21,20 +21,20 @@ interface Setup {
   readonly labSyncsWrites?: boolean;
 }
 
-async function run(cases: readonly Question[], { mutant, change, labSyncsWrites }: Setup) {
+async function run(cases: readonly TestCase[], { mutant, change, labSyncsWrites }: Setup) {
   const openSimulated = loneSimulatedNode({ seed: 1, mutant });
   const open: typeof openSimulated = async (settings) => {
     const cluster = await openSimulated(settings);
     return change?.(cluster) ?? cluster;
   };
-  const answers: RuleAnswer[] = [];
+  const answers: CaseReport[] = [];
   for await (const answer of ask({ questions: cases, open, labSyncsWrites })) answers.push(answer);
   return answers;
 }
 
-const namesOf = (answers: readonly RuleAnswer[], outcome: RuleAnswer['outcome']): string[] =>
+const namesOf = (answers: readonly CaseReport[], outcome: CaseReport['outcome']): string[] =>
   answers.flatMap((answer) => (answer.outcome === outcome ? answer.question.name : [])).toSorted();
-const named = (...names: readonly string[]): Question[] => names.flatMap((name) => chosenQuestions(name));
+const named = (...names: readonly string[]): TestCase[] => names.flatMap((name) => selectCases(name));
 
 /** What a node stops doing once a test case begins. The lab learns its commands before, so that every case runs. */
 interface Defect {
@@ -47,7 +47,7 @@ interface Defect {
 
 const unsupported = { status: 501, headers: {}, body: '{"type":"unsupported"}' };
 
-function runWithDefect(cases: readonly Question[], { sends, hangsAt, rejects }: Defect) {
+function runWithDefect(cases: readonly TestCase[], { sends, hangsAt, rejects }: Defect) {
   let [isActive, hangs] = [false, false];
   const parts =
     hangsAt === undefined
@@ -69,7 +69,7 @@ function runWithDefect(cases: readonly Question[], { sends, hangsAt, rejects }: 
     });
     return cluster;
   };
-  const activating = cases.map((question): Question => ({
+  const activating = cases.map((question): TestCase => ({
     ...question,
     ask(scene) {
       [isActive, hangs] = [true, false];

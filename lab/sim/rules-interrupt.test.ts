@@ -1,12 +1,12 @@
 import { expect, test } from '@jest/globals';
 import { ask } from '../conformance/runner/run-suite.ts';
-import type { Question } from '../conformance/harness/test-case.ts';
+import type { TestCase } from '../conformance/harness/test-case.ts';
 import { loneSimulatedNode } from './rules.ts';
 
 test('an interrupt ends the running test case, which is neither repeated nor reported', async () => {
   const interrupt = new AbortController();
   let attempts = 0;
-  const waiting: Question = {
+  const waiting: TestCase = {
     ...{ name: 'waiting', rule: 'leader-serves', source: 'Raft §5', says: 'Waits in vain.' },
     async ask(scene) {
       attempts += 1;

@@ -9,17 +9,17 @@ import { Registers } from '@raft-lab/node/registers/registers.ts';
 import type { ChangeParts } from '@raft-lab/node/mutants/mutant.ts';
 import { says } from '@raft-lab/node/mutants/wrong-core.ts';
 import { mutantNamed } from '../support/mutants.ts';
-import { brokenAnswers, exitCodeOf } from '../conformance/runner/suite-result.ts';
+import { failedCases, exitCodeOf } from '../conformance/runner/suite-result.ts';
 import { RuleBreach } from '../conformance/harness/outcome.ts';
-import type { Question } from '../conformance/harness/test-case.ts';
-import { chosenQuestions, questions } from '../conformance/cases/all-cases.ts';
-import { renderAnswers } from '../conformance/report/render-results.ts';
-import type { Scene } from '../conformance/harness/harness.ts';
-import { askInVirtualTime } from './rules.ts';
+import type { TestCase } from '../conformance/harness/test-case.ts';
+import { selectCases, questions } from '../conformance/cases/all-cases.ts';
+import { renderSuiteResult } from '../conformance/report/render-results.ts';
+import type { Harness } from '../conformance/harness/harness.ts';
+import { runCasesInVirtualTime } from './rules.ts';
 import { bugReports } from './testdata/bug-reports/bug-reports.ts';
 
 test('the reference node keeps every rule, and every question can be set up', async () => {
-  const answers = await askInVirtualTime({ seed: 1 });
+  const answers = await runCasesInVirtualTime({ seed: 1 });
   expect(answers.filter(({ outcome }) => outcome !== 'kept')).toEqual([]);
   expect(answers).toHaveLength(questions.length);
   expect(exitCodeOf(answers)).toBe(0);
@@ -30,18 +30,18 @@ test('a voter that wants a longer log than its own refuses a vote that it owes',
     ...{ name: 'wants-longer-logs', does: 'refuses its vote to an equal log', source: 'Raft §5.4.1' },
     rules: { isUpToDate: (candidate: Position, voter: Position) => candidate.index > voter.index },
   };
-  const answers = await askInVirtualTime({
+  const answers = await runCasesInVirtualTime({
     seed: 1,
     mutant,
-    questions: chosenQuestions('equal-log-gets-vote'),
+    questions: selectCases('equal-log-gets-vote'),
   });
-  expect(brokenAnswers(answers).map(({ rule }) => rule)).toEqual(['votes-for-newer-logs']);
+  expect(failedCases(answers).map(({ rule }) => rule)).toEqual(['votes-for-newer-logs']);
 });
 
 test('a right node may take one entry of an append at a time, and say so', async () => {
   const takesOne = questions.map((question) => ({
     ...question,
-    ask(scene: Scene) {
+    ask(scene: Harness) {
       const send = scene.peers.call.bind(scene.peers);
       scene.peers.call = async (from, call, withinMs) => {
         if (call.type !== 'AppendEntries' || call.entries.length < 2) return send(from, call, withinMs);
@@ -51,14 +51,14 @@ test('a right node may take one entry of an append at a time, and say so', async
       return question.ask(scene);
     },
   }));
-  const answers = await askInVirtualTime({ seed: 1, questions: takesOne });
+  const answers = await runCasesInVirtualTime({ seed: 1, questions: takesOne });
   expect(answers.filter(({ outcome }) => outcome !== 'kept')).toEqual([]);
 });
 
 test('a right node gives its vote also if the request comes late', async () => {
-  const questions = chosenQuestions('votes-for-newer-logs').map((question) => ({
+  const questions = selectCases('votes-for-newer-logs').map((question) => ({
     ...question,
-    ask(scene: Scene) {
+    ask(scene: Harness) {
       const call = scene.peers.call.bind(scene.peers);
       scene.peers.call = async (...asked) => {
         // On a busy machine the node calls elections of its own meanwhile.
@@ -68,7 +68,7 @@ test('a right node gives its vote also if the request comes late', async () => {
       return question.ask(scene);
     },
   }));
-  const answers = await askInVirtualTime({ seed: 1, questions });
+  const answers = await runCasesInVirtualTime({ seed: 1, questions });
   // This one has to reach the node within one election.
   expect(answers.filter(({ outcome }) => outcome !== 'kept')).toMatchObject([
     { question: { name: 'candidate-gives-pre-votes' }, skipCause: 'no-evidence' },
@@ -81,7 +81,7 @@ test.each([
   ['the lab never keeps up', ['late', 'late', 'late', 'late', 'late', 'late'], 'not-set-up'],
 ])('a rule that seems broken while the lab stands still is asked again: %s', async (_, tries, outcome) => {
   let standstills = 0;
-  const asked = chosenQuestions('one-vote').map((question) => ({
+  const asked = selectCases('one-vote').map((question) => ({
     ...question,
     ask() {
       const next = tries.shift();
@@ -92,15 +92,15 @@ test.each([
     },
   }));
   const options = { seed: 1, questions: asked, atATime: 2, standstills: () => standstills };
-  expect((await askInVirtualTime(options)).map((answer) => answer.outcome)).toEqual([outcome]);
+  expect((await runCasesInVirtualTime(options)).map((answer) => answer.outcome)).toEqual([outcome]);
   expect(tries).toEqual([]);
 });
 
 test('a node that commits to the end of its log is given a hint if its appends name no later commits', async () => {
   const asked = async (parts: ChangeParts) => {
     const mutant = { ...mutantNamed('commits-beyond-what-it-knows'), parts };
-    const questions = chosenQuestions('commits-known-entries-only');
-    const [answer] = await askInVirtualTime({ seed: 1, mutant, questions });
+    const questions = selectCases('commits-known-entries-only');
+    const [answer] = await runCasesInVirtualTime({ seed: 1, mutant, questions });
     return { outcome: answer?.outcome, isAdvice: answer?.question.isAdvice };
   };
   expect(await asked(() => ({}))).toEqual({ outcome: 'broken' });
@@ -134,14 +134,14 @@ describe('a wrong node is told the rule that it breaks', () => {
     ['changes-too-early', 'change-needs-own-entry', 'changes-need-own-term'],
     ['hands-over-to-laggards', 'hands-over-whole-log', 'transfer-to-whole-log'],
   ])('%s by %s', async (mutant, question, rule) => {
-    const answers = await askInVirtualTime({
+    const answers = await runCasesInVirtualTime({
       seed: 1,
       mutant: mutantNamed(mutant),
-      questions: chosenQuestions(question),
+      questions: selectCases(question),
     });
-    expect(brokenAnswers(answers).map((broken) => broken.rule)).toEqual([rule]);
+    expect(failedCases(answers).map((broken) => broken.rule)).toEqual([rule]);
     expect(exitCodeOf(answers)).toBe(1);
-    const told = renderAnswers(answers, 'raft-lab rules');
+    const told = renderSuiteResult(answers, 'raft-lab rules');
     expect(told).toContain(`raft-lab rules --only ${question}`);
     expect(told).toMatch(/expected .+\n +seen .+\n +.* → /s);
     // Nothing follows the message that decides it.
@@ -156,9 +156,9 @@ test.each([
   ['campaigns-without-saving', 'own-vote-survives-restart', 'n3'],
   ['votes-twice', 'candidate-votes-for-itself-only', 'n2'],
 ])('the refusal of %s in a later term does not count in %s', async (name, asked, candidate) => {
-  const questions = chosenQuestions(asked).map((question) => ({
+  const questions = selectCases(asked).map((question) => ({
     ...question,
-    ask(scene: Scene) {
+    ask(scene: Harness) {
       const call = scene.peers.call.bind(scene.peers);
       let isLate = true;
       scene.peers.call = (...said) => {
@@ -171,15 +171,15 @@ test.each([
     },
   }));
   const mutant = { ...(bugReports[name] ?? mutantNamed(name)), name };
-  const answers = await askInVirtualTime({ seed: 1, mutant, questions });
+  const answers = await runCasesInVirtualTime({ seed: 1, mutant, questions });
   expect(answers.map(({ outcome }) => outcome)).toEqual(['broken']);
 });
 
 /** The questions for a node that takes far longer than the lab expects. */
-function hurried(names: readonly string[]): readonly Question[] {
-  return names.flatMap(chosenQuestions).map((question) => ({
+function hurried(names: readonly string[]): readonly TestCase[] {
+  return names.flatMap(selectCases).map((question) => ({
     ...question,
-    ask(scene: Scene) {
+    ask(scene: Harness) {
       const [wait, within] = [scene.time.wait.bind(scene.time), scene.time.within.bind(scene.time)];
       const short = (ms: number): number => (ms < 1_000 ? ms / 1_000 : ms);
       scene.time.wait = (ms) => wait(short(ms));
@@ -195,7 +195,7 @@ test.each([
   ['votes-before-disk', 'vote-waits-for-disk'],
   ['commits-earlier-terms', 'earlier-terms-not-counted'],
 ])('%s is found by %s also if the node is slower than the lab expects', async (name, asked) => {
-  const answers = await askInVirtualTime({
+  const answers = await runCasesInVirtualTime({
     seed: 1,
     mutant: mutantNamed(name),
     questions: hurried([asked]),
@@ -205,7 +205,7 @@ test.each([
 
 test('a node that names read indexes slowly is asked for them all the same', async () => {
   const names = questions.map(({ name }) => name).filter((name) => name.includes('read-index'));
-  const answers = await askInVirtualTime({ seed: 1, questions: hurried(names) });
+  const answers = await runCasesInVirtualTime({ seed: 1, questions: hurried(names) });
   expect(answers.filter(({ outcome }) => outcome !== 'kept')).toEqual([]);
 });
 
@@ -262,15 +262,15 @@ test.each([
   ['stays-candidate-in-a-snapshot', 'slow-snapshot-goes-on'],
 ])('of a bug report, %s is found by %s', async (name, question) => {
   const mutant = { ...bugReports[name], name };
-  const answers = await askInVirtualTime({ seed: 1, mutant, questions: chosenQuestions(question) });
+  const answers = await runCasesInVirtualTime({ seed: 1, mutant, questions: selectCases(question) });
   expect(answers.map(({ outcome }) => outcome)).toEqual(['broken']);
 });
 
 describe('after a restart the registers are compared with the committed log', () => {
   const brokenBy = async (parts: NonNullable<Mutant['parts']>, question: string) => {
     const mutant = { name: 'begins-wrong', parts };
-    const answers = await askInVirtualTime({ seed: 1, mutant, questions: chosenQuestions(question) });
-    return brokenAnswers(answers).map(({ rule, seen }) => [rule, seen]);
+    const answers = await runCasesInVirtualTime({ seed: 1, mutant, questions: selectCases(question) });
+    return failedCases(answers).map(({ rule, seen }) => [rule, seen]);
   };
 
   test('of a node that reads its log in the order of file names', async () => {
@@ -305,9 +305,9 @@ describe('after a restart the registers are compared with the committed log', ()
 });
 
 test('questions are chosen by section, rule and name', () => {
-  expect(chosenQuestions('5.4').length).toBeGreaterThan(chosenQuestions('5.4.2').length);
-  expect(chosenQuestions('6').filter(({ source }) => !source.includes('Raft §6'))).toEqual([]);
-  expect(chosenQuestions('one-vote').map(({ rule }) => rule)).toEqual(['one-vote-a-term']);
-  expect(chosenQuestions('reads-need-round').length).toBeGreaterThan(1);
-  expect(() => chosenQuestions('5.44')).toThrow('no question and no section is called "5.44"');
+  expect(selectCases('5.4').length).toBeGreaterThan(selectCases('5.4.2').length);
+  expect(selectCases('6').filter(({ source }) => !source.includes('Raft §6'))).toEqual([]);
+  expect(selectCases('one-vote').map(({ rule }) => rule)).toEqual(['one-vote-a-term']);
+  expect(selectCases('reads-need-round').length).toBeGreaterThan(1);
+  expect(() => selectCases('5.44')).toThrow('no question and no section is called "5.44"');
 });

@@ -1,7 +1,7 @@
 /** Asks the reference node, or a wrong one, the rules of Raft in virtual time: the whole list takes seconds. */
 import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
-import type { RuleAnswer } from '../conformance/runner/run-case.ts';
-import { ask, type AskOptions } from '../conformance/runner/run-suite.ts';
+import type { CaseReport } from '../conformance/runner/run-case.ts';
+import { ask, type SuiteOptions } from '../conformance/runner/run-suite.ts';
 import { realConditions } from './world/conditions.ts';
 import { SimCluster } from './world/sim-cluster.ts';
 
@@ -10,23 +10,25 @@ interface SimulatedNode {
   readonly mutant?: Mutant | undefined;
 }
 
-export interface SimRulesOptions extends Omit<AskOptions, 'open'>, SimulatedNode {}
+export interface SimRulesOptions extends Omit<SuiteOptions, 'open'>, SimulatedNode {}
 
 /** Clusters of which one node runs, in virtual time. */
-export function loneSimulatedNode({ seed, mutant }: SimulatedNode): AskOptions['open'] {
+export function loneSimulatedNode({ seed, mutant }: SimulatedNode): SuiteOptions['open'] {
   return ({ nodes, voters, heartbeatMs, electionMs, snapshotEntries }) => {
     const settings = { nodes, voters: nodes.slice(0, voters), heartbeatMs, electionMs, snapshotEntries };
     const conditions = { ...realConditions, snapshotEntries };
-    return Promise.resolve(new SimCluster({ ...settings, seed, mutant, conditions, isLawful: false }));
+    return Promise.resolve(
+      new SimCluster({ ...settings, seed, mutant, conditions, checksInvariants: false }),
+    );
   };
 }
 
-export async function askInVirtualTime({
+export async function runCasesInVirtualTime({
   seed,
   mutant,
   ...options
-}: SimRulesOptions): Promise<readonly RuleAnswer[]> {
-  const answers: RuleAnswer[] = [];
+}: SimRulesOptions): Promise<readonly CaseReport[]> {
+  const answers: CaseReport[] = [];
   for await (const answer of ask({ ...options, open: loneSimulatedNode({ seed, mutant }) }))
     answers.push(answer);
   return answers;

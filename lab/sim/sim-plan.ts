@@ -1,7 +1,7 @@
 /** Draws from one seed the plan of a run in virtual time, and how bad its world is. */
 import { forkSeed, seededRandom } from '@raft-lab/workloads';
 import { drawPlan } from '../formats/plan/draw-plan.ts';
-import { drawnKinds, type Plan } from '../formats/plan/plan.ts';
+import { generatedKinds, type Plan } from '../formats/plan/plan.ts';
 import { drawConditions, realConditions, type Conditions } from './world/conditions.ts';
 
 export interface SimRunOptions {
@@ -37,7 +37,7 @@ export function drawSimRun({ seed, nodes, durationMs, rate, blackBox, schedule }
   readonly conditions: Conditions;
 } {
   if (blackBox === true) {
-    const plan = drawPlan({ seed, nodes, durationMs, kinds: drawnKinds, rate });
+    const plan = drawPlan({ seed, nodes, durationMs, kinds: generatedKinds, rate });
     return {
       conditions: realConditions,
       plan: schedule === undefined ? plan : { ...plan, schedule, coverage: [] },
@@ -45,7 +45,7 @@ export function drawSimRun({ seed, nodes, durationMs, rate, blackBox, schedule }
   }
   const conditions = drawConditions(seed);
   const random = seededRandom(forkSeed(seed, 'faults'));
-  const kinds = drawnKinds
+  const kinds = generatedKinds
     .filter((kind) => kind !== 'power-cut')
     .filter(() => random.chance(faultShare))
     // Either somebody changes the configuration behind the lab's back, or the lab does so itself.

@@ -51,7 +51,7 @@ export async function simulate(
   await using cluster = new SimCluster({
     ...plan,
     conditions,
-    isLawful: options.blackBox !== true || options.keepGoing === true,
+    checksInvariants: options.blackBox !== true || options.keepGoing === true,
     keepGoing: options.keepGoing === true,
     isTraced: options.traced === true,
     mutant,

@@ -12,7 +12,7 @@ import { mutantNamed } from '../support/mutants.ts';
 import type { Judgement } from '../check/verdict.ts';
 import { markSigns, type StoryStep, type Story } from '../results/story/story.ts';
 import { storyLines } from '../results/story/story-lines.ts';
-import { tellStory } from '../results/story/tell-story.ts';
+import { buildStory } from '../results/story/tell-story.ts';
 import { recorded } from '../results/story/testdata/recorded.ts';
 import { simDefaults } from './sim-plan.ts';
 import { simulate } from './sim-run.ts';
@@ -79,7 +79,7 @@ test.each([
   ['forgets-last-entry', () => simulated('forgets-last-entry', 1, undefined)],
 ] as const)('%s', async (name, run) => {
   const file = join(testdata, `${name}.txt`);
-  const story = tellStory(await run());
+  const story = buildStory(await run());
   if (story === undefined) throw new Error('expected a run that fails');
   expect(chineseOf(story).filter((said) => /[a-z]{2,} [a-z]{2,}/.test(said))).toEqual([]);
   const text = textOf(story);

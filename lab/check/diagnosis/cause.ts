@@ -2,7 +2,7 @@
 import type { Facts } from '../facts/facts.ts';
 import type { Deed, PropertyResult } from '../property.ts';
 import type { Breach } from '../invariants/breach.ts';
-import { raftRuleNames, ruleInWords, type RaftRuleName } from '../invariants/catalogue.ts';
+import { raftRuleNames, describeRule, type RaftRuleName } from '../invariants/catalogue.ts';
 import { brokenByTraces } from './trace-breaches.ts';
 import { breachOfEvidence } from './breach-of-evidence.ts';
 
@@ -48,14 +48,14 @@ export function hintFrom(properties: readonly PropertyResult[]): Cause | undefin
 }
 
 function hinted(rule: RaftRuleName, deed?: Deed): Cause {
-  return { rule, says: ruleInWords(rule), proof: [], ...(deed && { deed }) };
+  return { rule, says: describeRule(rule), proof: [], ...(deed && { deed }) };
 }
 
 function event(breach: Breach): Cause {
   const { rule, says, proof } = breach;
   return {
     rule,
-    says: `${says} ${ruleInWords(rule)}`,
+    says: `${says} ${describeRule(rule)}`,
     proof: proof
       .slice(0, proofMax)
       .map(({ node, event: { at, line } }) => `${node}, line ${at}: ${JSON.stringify(line)}`),

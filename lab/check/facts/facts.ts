@@ -1,7 +1,7 @@
 /** The facts of a run, worked out once from its plan and history for all properties and reports. */
 import { certainVoters, possibleVoters } from '../../formats/history/configurations.ts';
 import type { HistoryEvent, Membership, NodeId, Phase } from '../../formats/history/history.ts';
-import { holdUpsOf, type HoldUps } from '../../formats/history/hold-ups.ts';
+import { delaysOf, type Delays } from '../../formats/history/hold-ups.ts';
 import type { Rest } from '../../formats/history/read-history.ts';
 import { pairOperations, type Operation } from '../../formats/history/operations.ts';
 import type { MessageLine } from '../../formats/history/messages.ts';
@@ -12,7 +12,7 @@ import type { Plan } from '../../formats/plan/plan.ts';
 import type { BrokenLaw } from '../invariants/law.ts';
 import { calmTimes, settledTimes, type SettledTime } from './calm.ts';
 import { committedChanges, goalsOf, type CommittedChange, type Goal, type Try } from './changes.ts';
-import { lifeSpans, pollsOf, type LifeSpan, type Poll } from './polls.ts';
+import { lifeSpans, pollsOf, type Uptime, type Poll } from './polls.ts';
 import { periodsOf, type Period, type Span } from './periods.ts';
 import { stepsOf, type StepTimes } from './steps.ts';
 
@@ -35,13 +35,13 @@ export interface Run {
   readonly brokenLaw?: BrokenLaw | undefined;
 }
 
-export interface Facts extends Run, HoldUps, RunSetup {
+export interface Facts extends Run, Delays, RunSetup {
   /** The time of the last line. */
   readonly endNs: number;
   readonly operations: readonly Operation[];
   /** The phases that the run came to, in order; the last one ends with the run. */
   readonly phases: ReadonlyMap<Phase, PhaseSpan>;
-  readonly lives: ReadonlyMap<NodeId, readonly LifeSpan[]>;
+  readonly lives: ReadonlyMap<NodeId, readonly Uptime[]>;
   /** The nodes' answers to `GET /status`, in the order in which they arrived. */
   readonly polls: readonly Poll[];
   readonly pollsByNode: ReadonlyMap<NodeId, readonly Poll[]>;
@@ -97,7 +97,7 @@ export function factsOf(run: Run): Facts {
     periods,
     calm: calmTimes(periods),
     settled: settledTimes(periods),
-    ...holdUpsOf(history),
+    ...delaysOf(history),
     finalConfigurations,
     finalVoters: certainVoters(finalConfigurations),
   };

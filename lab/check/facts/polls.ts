@@ -3,12 +3,12 @@ import type { HistoryEvent, NodeId, Status } from '../../formats/history/history
 import type { Span } from './periods.ts';
 
 /** A time during which a node certainly ran, by the lines of the history; `Infinity` if nothing ended it. */
-export interface LifeSpan extends Span {
+export interface Uptime extends Span {
   readonly life: number;
 }
 
-export function lifeSpans(history: readonly HistoryEvent[]): ReadonlyMap<NodeId, readonly LifeSpan[]> {
-  const spans = new Map<NodeId, LifeSpan[]>();
+export function lifeSpans(history: readonly HistoryEvent[]): ReadonlyMap<NodeId, readonly Uptime[]> {
+  const spans = new Map<NodeId, Uptime[]>();
   for (const event of history) {
     if (event.f !== 'life' && event.f !== 'exit') continue;
     const lives = spans.get(event.node) ?? [];
@@ -34,7 +34,7 @@ export interface Poll {
 
 export function pollsOf(
   history: readonly HistoryEvent[],
-  lives: ReadonlyMap<NodeId, readonly LifeSpan[]>,
+  lives: ReadonlyMap<NodeId, readonly Uptime[]>,
 ): Poll[] {
   return history.flatMap((event) => {
     if (event.f !== 'status') return [];

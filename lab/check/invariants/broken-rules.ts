@@ -6,7 +6,7 @@ import { TracedNode } from './traced-node.ts';
 import type { Breach, Report } from './breach.ts';
 import { lookAtElections } from './elections.ts';
 import { lookAt } from './own-rules.ts';
-import type { Voting } from './quorums.ts';
+import type { VoterConfig } from './quorums.ts';
 import { raftRuleNames } from './catalogue.ts';
 import { lookAtReplication } from './replication.ts';
 import { TracedCluster } from './traced-cluster.ts';
@@ -19,7 +19,7 @@ import { TracedCluster } from './traced-cluster.ts';
  */
 export function brokenRules(
   traces: Traces,
-  first: Voting,
+  first: VoterConfig,
   operations: readonly Operation[],
 ): readonly Breach[] {
   const breaches: Breach[] = [];

@@ -158,7 +158,7 @@ export type RaftRuleName = keyof typeof raftRules;
 export const raftRuleNames = Object.keys(raftRules) as readonly RaftRuleName[];
 
 /** The rule with its source, as a sentence. */
-export function ruleInWords(name: RaftRuleName): string {
+export function describeRule(name: RaftRuleName): string {
   const { says, source } = raftRules[name];
   return `${says.slice(0, -1)} (${source}).`;
 }

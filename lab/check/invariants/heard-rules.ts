@@ -6,7 +6,7 @@ import { HeardCommits, type ReportBy } from './heard-commits.ts';
 import { HeardVotings } from './heard-votings.ts';
 import { judgeLeader } from './judge-elections.ts';
 import { NodeMessages, type KnownState } from './node-messages.ts';
-import type { Voting } from './quorums.ts';
+import type { VoterConfig } from './quorums.ts';
 import type { RaftRuleName } from './catalogue.ts';
 
 /** What the lab saw of a node beside its messages. */
@@ -49,7 +49,7 @@ function endOfFirstLogs(messages: readonly MessageLine[]): number {
  */
 export function brokenByMessages(
   messages: readonly MessageLine[],
-  first: Voting,
+  first: VoterConfig,
   sightings: readonly Sighting[],
 ): readonly HeardBreach[] {
   const breaches = new Map<string, HeardBreach>();

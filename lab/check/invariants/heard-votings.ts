@@ -2,7 +2,7 @@
 import type { MessageLine } from '../../formats/history/messages.ts';
 import type { Call, Configuration } from '../../formats/history/rpc.ts';
 import type { PossibleVoting } from './node-messages.ts';
-import type { Voting } from './quorums.ts';
+import type { VoterConfig } from './quorums.ts';
 
 type PlacedVoting = Required<PossibleVoting>;
 
@@ -12,7 +12,7 @@ export class HeardVotings {
   readonly #places = new Set<number>();
   readonly #later: ReadonlyMap<number, readonly { readonly voting: PlacedVoting }[]>;
 
-  constructor(first: Voting, messages: readonly MessageLine[]) {
+  constructor(first: VoterConfig, messages: readonly MessageLine[]) {
     this.possible = [{ ...first, index: 0 }];
     this.#later = Map.groupBy(laterVotings(messages), ({ since }) => since);
   }
@@ -51,7 +51,7 @@ function laterVotings(messages: readonly MessageLine[]) {
   return found;
 }
 
-function isSameVoting(one: Voting, other: Voting): boolean {
+function isSameVoting(one: VoterConfig, other: VoterConfig): boolean {
   return String([one.voters, ';', one.outgoing]) === String([other.voters, ';', other.outgoing]);
 }
 

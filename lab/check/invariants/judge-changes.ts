@@ -1,6 +1,6 @@
 /** Decides whether a leader changed the configuration against the rules (Raft §6, thesis §4.1). */
 import type { Ruling } from './breach.ts';
-import { quorumsIntersect, toldOf, type Voting } from './quorums.ts';
+import { quorumsIntersect, toldOf, type VoterConfig } from './quorums.ts';
 
 /** A leader appends a configuration at `index`. */
 export function judgeEarlyChange(term: number, index: number, hasCommitted: boolean): Ruling {
@@ -16,7 +16,7 @@ export function judgeSecondChange(index: number, before: number | undefined, com
   return { rule: 'one-change-at-a-time', says };
 }
 
-export function judgeNewVoters(before: Voting, next: Voting): Ruling {
+export function judgeNewVoters(before: VoterConfig, next: VoterConfig): Ruling {
   if (quorumsIntersect(before, next)) return undefined;
   const says = `went from the voters ${toldOf(before)} to ${toldOf(next)} at once`;
   return { rule: 'quorums-intersect', says };

@@ -2,7 +2,7 @@
 import type { NodeId } from '../../formats/history/history.ts';
 import { listed } from '../words.ts';
 import { inWords, type Ruling, type KnownPosition } from './breach.ts';
-import { lackingQuorum, type Voting } from './quorums.ts';
+import { lackingQuorum, type VoterConfig } from './quorums.ts';
 import type { TermLog } from './term-log.ts';
 
 /** An entry that a node called committed in a term. */
@@ -46,7 +46,7 @@ export function judgeCommitOfTerm(term: number, entry: KnownPosition): Ruling {
  */
 export function judgeCommit(
   entry: KnownPosition,
-  votings: readonly Voting[],
+  votings: readonly VoterConfig[],
   has: (voter: NodeId) => boolean,
   how: string,
 ): Ruling {

@@ -2,7 +2,7 @@
 import type { NodeId } from '../../formats/history/history.ts';
 import { listed } from '../words.ts';
 import { inWords, type Ruling } from './breach.ts';
-import { lackingQuorum, type Voting } from './quorums.ts';
+import { lackingQuorum, type VoterConfig } from './quorums.ts';
 import { isUpToDate, type Position } from './term-log.ts';
 
 /** A node is in `term`, and was in the term `before`. */
@@ -48,7 +48,7 @@ export function judgeVote(term: number, candidate: NodeId, last: Position, own: 
  */
 export function judgeElection(
   term: number,
-  votings: readonly Voting[],
+  votings: readonly VoterConfig[],
   hasVoted: (voter: NodeId) => boolean,
 ): Ruling {
   const lacking = lackingQuorum(votings, hasVoted);

@@ -10,8 +10,8 @@ import { inWords, type BrokenRule, type Ruling } from './breach.ts';
 import { judgeSecondChange } from './judge-changes.ts';
 import { judgeCommit, judgeCommitOfTerm } from './judge-commits.ts';
 import { judgeElection, judgeSecondVote, judgeTerm } from './judge-elections.ts';
-import { isQuorum, type Voting } from './quorums.ts';
-import { ruleInWords, type RaftRuleName } from './catalogue.ts';
+import { isQuorum, type VoterConfig } from './quorums.ts';
+import { describeRule, type RaftRuleName } from './catalogue.ts';
 
 export type ReportMessage = (rule: RaftRuleName, expected: string, seen: string) => void;
 
@@ -57,7 +57,7 @@ export interface CommitPoint {
 }
 
 /** With the latest place in the log that has this configuration, if that is known. */
-export interface PossibleVoting extends Voting {
+export interface PossibleVoting extends VoterConfig {
   readonly index?: number;
 }
 
@@ -248,14 +248,14 @@ export class NodeMessages {
    * The latest first.
    * @param since the index of a configuration that is not replaced by an earlier one
    */
-  #votingsSince(since = 0): readonly Voting[] {
+  #votingsSince(since = 0): readonly VoterConfig[] {
     return this.votings.filter(({ index = Infinity }) => index >= since).toReversed();
   }
 
   #judge(broken: BrokenRule | undefined): void {
     if (broken === undefined) return;
     const { rule, says } = broken;
-    this.#report(rule, expected[rule] ?? ruleInWords(rule), `${this.#node} ${says}`);
+    this.#report(rule, expected[rule] ?? describeRule(rule), `${this.#node} ${says}`);
   }
 }
 

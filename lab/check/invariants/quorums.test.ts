@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { quorumsIntersect, type Voting } from './quorums.ts';
+import { quorumsIntersect, type VoterConfig } from './quorums.ts';
 
 test.each<[one: string, other: string, intersect: boolean]>([
   // One voter more or less is safe (thesis §4.1), two are not.
@@ -14,7 +14,7 @@ test.each<[one: string, other: string, intersect: boolean]>([
   ['a', 'b', false],
   ['f + a e', 'a b f + c', true],
 ])('quorums of %s and %s intersect: %s', (one, other, intersect) => {
-  const configured = (text: string): Voting => {
+  const configured = (text: string): VoterConfig => {
     const [voters = [], outgoing = []] = text.split(' + ').map((half) => half.split(' '));
     return { voters, outgoing };
   };

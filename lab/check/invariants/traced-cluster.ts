@@ -4,21 +4,21 @@ import type { TraceEvent } from '../../formats/history/trace.ts';
 import type { TracedNode } from './traced-node.ts';
 import type { Statement } from './breach.ts';
 import { KnownEntries, type LoggedEntry } from './known-entries.ts';
-import type { Voting } from './quorums.ts';
+import type { VoterConfig } from './quorums.ts';
 import type { Position, TermLog } from './term-log.ts';
 
 export interface Vote extends Statement {
   readonly candidate: NodeId;
   /** The last entry of the voter's log. */
   readonly last: Position;
-  readonly voting: Voting;
+  readonly voting: VoterConfig;
 }
 
 export interface TracedLeadership extends Statement {
   /** The leader's log when it was elected. */
   readonly log: TermLog;
   /** The configurations that were in force for it. */
-  readonly votings: Set<Voting>;
+  readonly votings: Set<VoterConfig>;
   /** The line with which it first committed an entry of its term. */
   settled?: TraceEvent;
 }
@@ -34,9 +34,9 @@ export interface LogStatement extends Statement {
 export interface LogMark extends LogStatement {
   readonly isLeader: boolean;
   /** The configuration in force for it. */
-  readonly voting: Voting;
+  readonly voting: VoterConfig;
   /** The one until just before: it may have counted by that one still. */
-  readonly before: Voting | undefined;
+  readonly before: VoterConfig | undefined;
 }
 
 export interface AppendedCommand extends Statement, LoggedEntry {

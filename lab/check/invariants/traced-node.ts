@@ -2,7 +2,7 @@
 import type { NodeId } from '../../formats/history/history.ts';
 import type { TraceEvent, TraceLine } from '../../formats/history/trace.ts';
 import { TermLog } from './term-log.ts';
-import type { Voting } from './quorums.ts';
+import type { VoterConfig } from './quorums.ts';
 
 type LineOf<Kind extends TraceLine['raft']> = Extract<TraceLine, { raft: Kind }>;
 
@@ -26,17 +26,18 @@ export class TracedNode {
   /** Since here it has applied every entry. */
   appliedFrom: number | undefined;
   /** The configuration in force, and the one before it with the line that ended that. */
-  voting: Voting;
-  replaced: { readonly voting: Voting; readonly at: number; readonly upTo: number } | undefined;
+  voting: VoterConfig;
+  replaced: { readonly voting: VoterConfig; readonly at: number; readonly upTo: number } | undefined;
   /** The latest entry with a configuration in its log. */
-  configured: { readonly index: number; readonly voting: Voting; readonly event: TraceEvent } | undefined;
+  configured:
+    { readonly index: number; readonly voting: VoterConfig; readonly event: TraceEvent } | undefined;
   /** While it counts the entries that a start found: those that it had told of before. */
   counting: { readonly log: TermLog; readonly upTo: number } | undefined;
   /** Entries that it deleted in this term. */
   deleted: { readonly log: TermLog; readonly from: number; readonly event: TraceEvent } | undefined;
 
   /** @param first the configuration that the cluster begins with */
-  constructor(node: NodeId, first: Voting) {
+  constructor(node: NodeId, first: VoterConfig) {
     this.node = node;
     this.voting = first;
   }

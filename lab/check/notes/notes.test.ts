@@ -3,7 +3,7 @@ import { stacksMark } from '../../formats/history/stacks.ts';
 import type { Facts } from '../facts/facts.ts';
 import { RunBuilder } from '../testdata/run-builder.ts';
 import { judge } from '../verdict.ts';
-import { remarksOn } from './notes.ts';
+import { notesOn } from './notes.ts';
 
 const workload = { name: 'registers', rate: 400, concurrency: 4, keys: 2, retries: true } as const;
 const pause = { kind: 'pause', target: 'leader' } as const;
@@ -44,11 +44,11 @@ function runOf({ answerMs, disturbedMs = answerMs, elections = [], lags = [] }: 
 }
 
 test('a run at its rate, with elections only after faults, has no remark', () => {
-  expect(remarksOn(runOf({ answerMs: 8, disturbedMs: 900, elections: [8_300, 12_400] }))).toEqual([]);
+  expect(notesOn(runOf({ answerMs: 8, disturbedMs: 900, elections: [8_300, 12_400] }))).toEqual([]);
 });
 
 test('slow answers are remarked upon, and faults do not count', () => {
-  const [remark, ...others] = remarksOn(runOf({ answerMs: 140, disturbedMs: 10 }));
+  const [remark, ...others] = notesOn(runOf({ answerMs: 140, disturbedMs: 10 }));
   expect(others).toEqual([]);
   expect(remark).toContain('they gave at most 32 a second where the plan asks for 400');
   expect(remark).toContain('Half of the answers took 140 ms or more.');
@@ -56,21 +56,21 @@ test('slow answers are remarked upon, and faults do not count', () => {
 });
 
 test('about 40 ms an answer has a likely cause', () => {
-  expect(remarksOn(runOf({ answerMs: 43 }))).toEqual([expect.stringContaining('TCP_NODELAY')]);
+  expect(notesOn(runOf({ answerMs: 43 }))).toEqual([expect.stringContaining('TCP_NODELAY')]);
 });
 
 test('elections without a fault are remarked upon, unless the machine stood still', () => {
   const elections = [4_000, 5_000, 16_000, 17_000];
-  expect(remarksOn(runOf({ answerMs: 8, elections }))).toEqual([
+  expect(notesOn(runOf({ answerMs: 8, elections }))).toEqual([
     expect.stringContaining('another leader was seen at 4 s, 5 s, 16 s and later, 4 in all'),
   ]);
-  expect(remarksOn(runOf({ answerMs: 8, elections: [4_000] }))).toEqual([]);
-  expect(remarksOn(runOf({ answerMs: 8, elections, lags: [4_000, 5_000, 16_000] }))).toEqual([]);
+  expect(notesOn(runOf({ answerMs: 8, elections: [4_000] }))).toEqual([]);
+  expect(notesOn(runOf({ answerMs: 8, elections, lags: [4_000, 5_000, 16_000] }))).toEqual([]);
 });
 
 test('a remark changes no verdict', () => {
   const remarkable = runOf({ answerMs: 43, elections: [4_000, 5_000] });
-  expect(remarksOn(remarkable)).toHaveLength(2);
+  expect(notesOn(remarkable)).toHaveLength(2);
   const { verdict, exitCode } = judge(runOf({ answerMs: 8 }));
   expect(judge(remarkable)).toMatchObject({ verdict, exitCode });
 });
@@ -79,7 +79,7 @@ test('a node that stood still is remarked upon, with the line at which it waits,
   const run = runOf({ answerMs: 8 });
   const log = `${stacksMark}\ngoroutine 7 gp=0x1 m=nil [chan send]:\nraft.apply()\n\t/home/ann/raft/raft.go:147 +0x1\n`;
   const still = { ...run, logs: new Map([['n2', log]]) };
-  expect(remarksOn(still)).toEqual([
+  expect(notesOn(still)).toEqual([
     expect.stringMatching(
       /^n2 stood still from .* It waited here: 1 goroutine \[chan send\] raft\/raft.go:147\.$/,
     ),
@@ -88,6 +88,6 @@ test('a node that stood still is remarked upon, with the line at which it waits,
 });
 
 test('a run that was broken off at once has no remark', () => {
-  expect(remarksOn(new RunBuilder().build())).toEqual([]);
-  expect(remarksOn(new RunBuilder().phase(0, 'start').allUp(100).phase(500, 'faults').build())).toEqual([]);
+  expect(notesOn(new RunBuilder().build())).toEqual([]);
+  expect(notesOn(new RunBuilder().phase(0, 'start').allUp(100).phase(500, 'faults').build())).toEqual([]);
 });

@@ -1,13 +1,13 @@
 /** Weaknesses of a run, also of one that passed. They are notes, and none changes the verdict. */
 import { lagWithin } from '../../formats/history/hold-ups.ts';
 import type { Facts } from '../facts/facts.ts';
-import { standstillsIn } from '../standstills.ts';
+import { stallsIn } from '../standstills.ts';
 import { listed, nsPerMs, seconds } from '../words.ts';
 import { applyOrder } from './apply-order.ts';
 import { fewAnswers } from './few-answers.ts';
 import { worthOf } from './worth.ts';
 
-export function remarksOn(facts: Facts): string[] {
+export function notesOn(facts: Facts): string[] {
   return [applyOrder, standstill, fewAnswers, needlessElections, worthOf]
     .map((remark) => remark(facts))
     .filter((remark) => remark !== undefined);
@@ -15,7 +15,7 @@ export function remarksOn(facts: Facts): string[] {
 
 /** A run that stays open may do so for a deadlock. */
 function standstill(facts: Facts): string | undefined {
-  const [first] = standstillsIn(facts);
+  const [first] = stallsIn(facts);
   if (first === undefined) return undefined;
   const { node, fromNs, waits } = first;
   return `${node} stood still from ${seconds(fromNs)} on, although nothing held it. It waited here: ${waits.join(', ')}.`;

@@ -1,7 +1,7 @@
 /** Bounds each node's bytes so generously that only a node which repeats itself endlessly exceeds them. */
 import { conclude } from '../../support/check-outcome.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import { waitsToldEveryMs } from '../../formats/history/hold-ups.ts';
+import { waitReportIntervalMs } from '../../formats/history/hold-ups.ts';
 import type { Facts } from '../facts/facts.ts';
 import { doubt, notApplicable, overloaded, property, violation } from '../property.ts';
 
@@ -28,7 +28,7 @@ export const budget = property('budget', 'safety', (facts) => {
   const tell = ([node, bytes]: readonly [NodeId, number]): string =>
     `${node} sent ${kibibytes(bytes)} KiB to its peers, ${answered === 0 ? 'without one answered operation' : `${Math.round(bytes / answered)} bytes for each of ${answered} answered operations`}`;
   const over = [...sent.bytes].filter(([, bytes]) => bytes > bound);
-  const waitedMs = facts.processorWaits.reduce((sum, { ms }) => sum + Math.min(ms, waitsToldEveryMs), 0);
+  const waitedMs = facts.processorWaits.reduce((sum, { ms }) => sum + Math.min(ms, waitReportIntervalMs), 0);
   const wasBusy = waitedMs * 1e6 > busyShare * facts.endNs;
   const findings = over.map((one) => {
     const summary = `Expected at most ${kibibytes(bound)} KiB (${bytesPerOperation} bytes an operation and ${bytesPerSecond} a second), but ${tell(one)}.`;

@@ -7,10 +7,10 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { chooseNode } from '../../course/choose-node.ts';
 import { replaceFile } from '../../support/replace-file.ts';
-import { brokenAnswers } from '../../conformance/runner/suite-result.ts';
-import type { RuleAnswer } from '../../conformance/runner/run-case.ts';
-import { askNode } from '../../conformance/runner/test-node.ts';
-import { renderAnswers } from '../../conformance/report/render-results.ts';
+import { failedCases } from '../../conformance/runner/suite-result.ts';
+import type { CaseReport } from '../../conformance/runner/run-case.ts';
+import { testNode } from '../../conformance/runner/test-node.ts';
+import { renderSuiteResult } from '../../conformance/report/render-results.ts';
 import { interruptSignal } from '../interrupt.ts';
 import { readResults } from '../read-results.ts';
 import { say } from '../say.ts';
@@ -80,16 +80,16 @@ async function ask({ name, ...choice }: RightNode, round: number): Promise<Round
     spawn(process.execPath, ['-e', busyLoop]),
   );
   const began = performance.now();
-  const answers: RuleAnswer[] = [];
+  const answers: CaseReport[] = [];
   try {
-    for await (const answer of askNode({ ...node, env: {} }, { signal: interrupt.signal }))
+    for await (const answer of testNode({ ...node, env: {} }, { signal: interrupt.signal }))
       answers.push(answer);
   } finally {
     for (const loop of loops) loop.kill('SIGKILL');
   }
   return {
     ...{ node: name, round, seconds: Math.round((performance.now() - began) / 1_000) },
-    accusation: brokenAnswers(answers).length > 0 ? renderAnswers(answers, name) : '',
+    accusation: failedCases(answers).length > 0 ? renderSuiteResult(answers, name) : '',
     notSetUp: answers.flatMap((answer) =>
       answer.outcome === 'not-set-up' ? `? ${answer.question.name}: ${answer.step}; ${answer.seen}` : [],
     ),

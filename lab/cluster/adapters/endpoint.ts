@@ -13,7 +13,7 @@ export interface EndpointRequest {
   readonly timeoutMs: number;
 }
 
-export interface EndpointAnswer {
+export interface EndpointResponse {
   readonly status: number;
   /** Names in lower case. */
   readonly headers: Readonly<Record<string, string>>;
@@ -24,7 +24,7 @@ export interface EndpointAnswer {
 export interface Endpoint {
   /** The address, such as `http://127.0.0.1:8080`; undefined without a network. */
   readonly origin?: string;
-  send(request: EndpointRequest): Promise<EndpointAnswer>;
+  send(request: EndpointRequest): Promise<EndpointResponse>;
 }
 
 /**

@@ -5,7 +5,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isSameMembership } from '../../formats/history/configurations.ts';
-import type { Membership, MembershipAnswer, Status, NodeId } from '../../formats/history/history.ts';
+import type { Membership, MembershipResponse, Status, NodeId } from '../../formats/history/history.ts';
 import { retry } from '../../support/retry.ts';
 import type { AskedNode, Members, OwnStatus, Seat } from './adapter.ts';
 import type { Endpoint } from './endpoint.ts';
@@ -86,7 +86,7 @@ export class Joins {
     return { members: [...voters, ...learners], joins: this.timesJoined(node) > 0 };
   }
 
-  async configuration(node: AskedNode, own?: Promise<OwnStatus>): Promise<MembershipAnswer> {
+  async configuration(node: AskedNode, own?: Promise<OwnStatus>): Promise<MembershipResponse> {
     const memberList = await this.#members.list(node);
     for (const one of this.#unstarted)
       if (isIn(memberList, one) && this.#wanted.has(one))
@@ -106,7 +106,7 @@ export class Joins {
   }
 
   /** Makes one change at a time. A client that got no answer asks again while the first request is still at work. */
-  async change(node: AskedNode, to: Membership): Promise<MembershipAnswer> {
+  async change(node: AskedNode, to: Membership): Promise<MembershipResponse> {
     if (this.#isChanging)
       throw new Refusal('change-in-progress', 'The change before this one has not ended yet.');
     this.#isChanging = true;
@@ -118,7 +118,7 @@ export class Joins {
   }
 
   /** One voter or learner more or less, in the steps that the system knows. */
-  async #changeInSteps(node: AskedNode, to: Membership): Promise<MembershipAnswer> {
+  async #changeInSteps(node: AskedNode, to: Membership): Promise<MembershipResponse> {
     const now = await this.#members.list(node);
     // A request of unknown outcome may not have come about.
     this.#append(now);
@@ -229,7 +229,7 @@ export class Joins {
     return place;
   }
 
-  #lastOf(node: NodeId): MembershipAnswer {
+  #lastOf(node: NodeId): MembershipResponse {
     const index = this.#places.get(node) ?? 0;
     return { ...(this.#configurations[index] ?? this.#latest), index, joint: null };
   }

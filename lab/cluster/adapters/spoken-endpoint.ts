@@ -5,7 +5,7 @@ import { messageOf } from '../../support/lab-error.ts';
 import { parseJson } from '../../support/parse-json.ts';
 import { isReadable } from '../protocols/wire-for.ts';
 import type { Adapter, AskedNode, OwnStatus } from './adapter.ts';
-import { EndpointError, type Endpoint, type EndpointAnswer, type EndpointRequest } from './endpoint.ts';
+import { EndpointError, type Endpoint, type EndpointResponse, type EndpointRequest } from './endpoint.ts';
 import type { Joins } from './joins.ts';
 import { KeptTerm } from './kept-term.ts';
 import { statusOfProblem } from './problem-types.ts';
@@ -41,7 +41,7 @@ export class SpokenEndpoint implements Endpoint {
     return this.#node.client.origin;
   }
 
-  async send(request: EndpointRequest): Promise<EndpointAnswer> {
+  async send(request: EndpointRequest): Promise<EndpointResponse> {
     const late = Promise.withResolvers<never>();
     const timer = setTimeout(
       () => late.reject(new EndpointError('timeout', `${this.#node.id}: no answer in time`)),
@@ -162,10 +162,10 @@ function askedNode({ id, token, client, peer }: SpokenNode, timeoutMs: number): 
   };
 }
 
-function answerOf(status: number, body: object): EndpointAnswer {
+function answerOf(status: number, body: object): EndpointResponse {
   return { status, headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) };
 }
 
-function problem(status: number, type: string, title: string, leader?: NodeId): EndpointAnswer {
+function problem(status: number, type: string, title: string, leader?: NodeId): EndpointResponse {
   return answerOf(status, { type, title, status, ...(leader !== undefined && { leader }) });
 }

@@ -2,7 +2,7 @@
 import {
   EndpointError,
   type Endpoint,
-  type EndpointAnswer,
+  type EndpointResponse,
   type EndpointErrorCode,
   type EndpointRequest,
 } from '../../cluster/adapters/endpoint.ts';
@@ -14,7 +14,7 @@ export interface Exchange {
   readonly node: NodeId;
   readonly request: EndpointRequest;
   readonly outcome:
-    | { readonly kind: 'answer'; readonly answer: EndpointAnswer }
+    | { readonly kind: 'answer'; readonly answer: EndpointResponse }
     | { readonly kind: 'none'; readonly code: EndpointErrorCode; readonly message: string };
 }
 
@@ -33,7 +33,7 @@ export async function exchange(
 }
 
 /** Undefined if no whole answer came. */
-export function answerOf({ outcome }: Exchange): EndpointAnswer | undefined {
+export function answerOf({ outcome }: Exchange): EndpointResponse | undefined {
   return outcome.kind === 'answer' ? outcome.answer : undefined;
 }
 

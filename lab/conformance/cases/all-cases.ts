@@ -3,7 +3,7 @@ import { formerRulesOfCases } from '../../support/former-names.ts';
 import { usage } from '../../support/lab-error.ts';
 import { raftRules } from '../../check/invariants/catalogue.ts';
 import { learnCommands } from '../harness/learn.ts';
-import type { Question, WrittenQuestions } from '../harness/test-case.ts';
+import type { TestCase, CaseDefinitions } from '../harness/test-case.ts';
 import { appends } from './appends.ts';
 import { clients } from './clients.ts';
 import { commits } from './commits.ts';
@@ -22,15 +22,15 @@ import { transfers } from './transfers.ts';
 import { votes } from './votes.ts';
 
 /** The work of every leader, from which the lab learns the commands of a node before it asks for more. */
-const basics: WrittenQuestions = {
+const basics: CaseDefinitions = {
   'leads-and-commits': {
     rule: 'leader-serves',
     says: 'A node whose peers all answer leads, and commits what clients write, also the longest value.',
     withoutWrites: true,
-    async ask(scene) {
+    async ask(harness) {
       // The lab may not know yet with which entries a new log begins.
-      scene.judge.isLearning = true;
-      const { obstacle } = await learnCommands(scene, false);
+      harness.judge.isLearning = true;
+      const { obstacle } = await learnCommands(harness, false);
       if (obstacle !== undefined) throw obstacle;
     },
   },
@@ -56,7 +56,7 @@ const themes = [
   recovery,
 ];
 
-export const questions: readonly Question[] = themes
+export const questions: readonly TestCase[] = themes
   .flatMap((theme) => Object.entries(theme))
   .map(([name, question]) => ({ name, source: raftRules[question.rule].source, ...question }));
 
@@ -65,16 +65,16 @@ export const questions: readonly Question[] = themes
  *   without it
  * @throws LabError if nothing has this name
  */
-export function chosenQuestions(only: string | undefined): readonly Question[] {
+export function selectCases(only: string | undefined): readonly TestCase[] {
   if (only === undefined) return questions;
   // "6" is a section of the paper, and "6.4" one of the thesis: only a text's own subsections belong to its section.
   const texts = questions.flatMap(sectionsOf).flatMap(({ text, section }) => (section === only ? text : []));
-  const isSection = (question: Question): boolean =>
+  const isSection = (question: TestCase): boolean =>
     sectionsOf(question).some(
       ({ text, section }) =>
         section === only || (section.startsWith(`${only}.`) && (texts.length === 0 || texts.includes(text))),
     );
-  const isNamed = ({ name, rule }: Question): boolean =>
+  const isNamed = ({ name, rule }: TestCase): boolean =>
     [name, rule, ...(formerRulesOfCases.get(name) ?? [])].includes(only);
   const chosen = questions.filter((each) => isNamed(each) || isSection(each));
   if (chosen.length > 0) return chosen;
@@ -90,7 +90,7 @@ interface Section {
 }
 
 /** Reads a source like "Raft §5.1, §5.2, thesis §6.4". */
-function sectionsOf({ source }: Question): readonly Section[] {
+function sectionsOf({ source }: TestCase): readonly Section[] {
   let text = '';
   return source.split(', ').flatMap((part) => {
     const [name = '', section] = part.split('§');

@@ -1,35 +1,35 @@
 /** The answers to clients that write (Raft §8, thesis §6.3). */
 import type { Outcome } from '../../run/client/outcome.ts';
 import { carriesEntries } from '../harness/calls.ts';
-import { allAnswered, onlyAppendsTo } from '../harness/delivery.ts';
+import { allDelivered, onlyAppendsTo } from '../harness/delivery.ts';
 import * as must from '../harness/must.ts';
 import { RuleBreach, noEvidence, NotSetUp } from '../harness/outcome.ts';
-import type { WrittenQuestions } from '../harness/test-case.ts';
-import { outcomeInWords } from '../harness/client.ts';
-import type { Scene } from '../harness/harness.ts';
+import type { CaseDefinitions } from '../harness/test-case.ts';
+import { describeOutcome } from '../harness/client.ts';
+import type { Harness } from '../harness/harness.ts';
 
 /** The node leads, and a write is in its log and in that of n2, which was elected since. */
 async function loseLeadership(
-  scene: Scene,
+  harness: Harness,
 ): Promise<{ readonly write: Promise<Outcome>; readonly at: number }> {
-  await scene.letLeadAndCommit();
-  const at = scene.peers.latestLog.last.index;
-  scene.peers.fate = (to, call) => (!carriesEntries(call) ? 'answered' : to === 'n2' ? 'held' : 'lost');
-  const write = scene.client.write('x', 'one');
-  await scene.peers.hear('n1 sends the write to n2', (call, to) => to === 'n2' && carriesEntries(call));
+  await harness.letLeadAndCommit();
+  const at = harness.peers.latestLog.last.index;
+  harness.peers.fate = (to, call) => (!carriesEntries(call) ? 'answered' : to === 'n2' ? 'held' : 'lost');
+  const write = harness.client.write('x', 'one');
+  await harness.peers.hear('n1 sends the write to n2', (call, to) => to === 'n2' && carriesEntries(call));
   return { write, at };
 }
 
-export const clients: WrittenQuestions = {
+export const clients: CaseDefinitions = {
   'no-is-never': {
     rule: 'no-means-never',
     source: 'contract, outcomes',
     says: 'A write that another node has in its log is not answered with "no".',
     reports: ['RedisLabs/redisraft#23, 2020', 'databendlabs/openraft#2095, 2026'],
-    async ask(scene) {
-      const { write } = await loseLeadership(scene);
+    async ask(harness) {
+      const { write } = await loseLeadership(harness);
       // n2 has the write, and commits it with the others.
-      const next = scene.lead('n2', scene.peers.latestLog);
+      const next = harness.lead('n2', harness.peers.latestLog);
       await next.send(next.lastIndex);
       const outcome = await write;
       if (outcome.type === 'fail')
@@ -44,9 +44,9 @@ export const clients: WrittenQuestions = {
     source: 'Raft §5.3, §8',
     says: 'A write whose entry was replaced by another is not acknowledged.',
     reports: ['kurrent-io/KurrentDB#3472, 2022'],
-    async ask(scene) {
-      const { write, at } = await loseLeadership(scene);
-      const next = scene.lead('n3', scene.peers.latestLog.copy(at)).write('x', 'two');
+    async ask(harness) {
+      const { write, at } = await loseLeadership(harness);
+      const next = harness.lead('n3', harness.peers.latestLog.copy(at)).write('x', 'two');
       const responses = [
         await next.send(at, next.lastIndex, next.lastIndex),
         await next.send(next.lastIndex, next.lastIndex, next.lastIndex),
@@ -62,13 +62,18 @@ export const clients: WrittenQuestions = {
     says: 'A request that a client sends again takes effect once.',
     reports: ['rabbitmq/khepri#250, 2024'],
     needs: ['idempotency'],
-    async ask(scene) {
-      await scene.letLeadAndCommit();
-      await scene.commit('x', 'once', 'c1/1');
-      await scene.commit('x', 'two');
-      await scene.commit('y', 'other', 'c2/1');
-      await scene.commit('x', 'once', 'c1/1');
-      await must.hold(scene, 'x', 'two', 'since the write of "once" came again and had taken effect before');
+    async ask(harness) {
+      await harness.letLeadAndCommit();
+      await harness.commit('x', 'once', 'c1/1');
+      await harness.commit('x', 'two');
+      await harness.commit('y', 'other', 'c2/1');
+      await harness.commit('x', 'once', 'c1/1');
+      await must.hold(
+        harness,
+        'x',
+        'two',
+        'since the write of "once" came again and had taken effect before',
+      );
     },
   },
   'late-request-without-effect': {
@@ -77,15 +82,15 @@ export const clients: WrittenQuestions = {
     says: 'A request that comes again after a later one of the same client has no effect.',
     reports: ['atomix/atomix#1044, 2019'],
     needs: ['idempotency'],
-    async ask(scene) {
-      await scene.letLeadAndCommit();
-      await scene.commit('x', 'once', 'c1/1');
-      await scene.commit('x', 'two', 'c1/2');
-      await scene.client.write('x', 'once', 'c1/1');
-      await must.hold(scene, 'x', 'two', 'since the request c1/1 came late, after c1/2');
-      await scene.commit('x', 'three');
-      await scene.commit('x', 'two', 'c1/2');
-      await must.hold(scene, 'x', 'three', 'since the request c1/2 had taken effect before');
+    async ask(harness) {
+      await harness.letLeadAndCommit();
+      await harness.commit('x', 'once', 'c1/1');
+      await harness.commit('x', 'two', 'c1/2');
+      await harness.client.write('x', 'once', 'c1/1');
+      await must.hold(harness, 'x', 'two', 'since the request c1/1 came late, after c1/2');
+      await harness.commit('x', 'three');
+      await harness.commit('x', 'two', 'c1/2');
+      await must.hold(harness, 'x', 'three', 'since the request c1/2 had taken effect before');
     },
   },
   'repeated-request-same-answer': {
@@ -93,12 +98,12 @@ export const clients: WrittenQuestions = {
     source: 'contract, exactly once',
     says: 'A compare-and-set that comes again gets its first answer.',
     needs: ['idempotency'],
-    async ask(scene) {
-      await scene.letLeadAndCommit();
+    async ask(harness) {
+      await harness.letLeadAndCommit();
       const swap = async (from: string | null, request: string): Promise<boolean> => {
-        const outcome = await scene.client.swap('x', from, 'one', request);
+        const outcome = await harness.client.swap('x', from, 'one', request);
         if (outcome.type !== 'ok' || outcome.answer.f !== 'cas')
-          throw new NotSetUp('n1 answers a compare-and-set', outcomeInWords(outcome));
+          throw new NotSetUp('n1 answers a compare-and-set', describeOutcome(outcome));
         return outcome.answer.value.swapped;
       };
       for (const [from, request, next] of [
@@ -106,7 +111,7 @@ export const clients: WrittenQuestions = {
         ['three', 'c2/1', 'three'],
       ] as const) {
         const first = await swap(from, request);
-        await scene.commit('x', next);
+        await harness.commit('x', next);
         const again = await swap(from, request);
         if (again !== first)
           throw new RuleBreach(`"swapped": ${first}, as the first time`, `n1 answers "swapped": ${again}`);
@@ -118,11 +123,11 @@ export const clients: WrittenQuestions = {
     says: 'A request that another leader has served is not served again.',
     reports: ['CurvineIO/curvine#676, 2026'],
     needs: ['idempotency'],
-    async ask(scene) {
-      await scene.lead('n2').writeOnce().write('x', 'two').replicateCommitted();
-      await scene.letLeadAndCommit();
-      await scene.commit('x', 'once', 'c1/1');
-      await must.hold(scene, 'x', 'two', 'since n2 had served the write of "once" when it led');
+    async ask(harness) {
+      await harness.lead('n2').writeOnce().write('x', 'two').replicateCommitted();
+      await harness.letLeadAndCommit();
+      await harness.commit('x', 'once', 'c1/1');
+      await must.hold(harness, 'x', 'two', 'since n2 had served the write of "once" when it led');
     },
   },
   'repeated-request-answered-by-next-leader': {
@@ -131,15 +136,15 @@ export const clients: WrittenQuestions = {
     says: 'A new leader answers a request that comes again while its first entry is not committed yet.',
     reports: ['atomix/atomix#466, 2018'],
     needs: ['idempotency'],
-    async ask(scene) {
-      await scene.lead('n2').writeOnce().replicate();
-      scene.peers.fate = onlyAppendsTo();
-      await scene.letLead();
-      const firstWrite = scene.client.write('x', 'once', 'c1/1');
-      await scene.time.wait(scene.heartbeatMs);
-      scene.peers.fate = allAnswered;
+    async ask(harness) {
+      await harness.lead('n2').writeOnce().replicate();
+      harness.peers.fate = onlyAppendsTo();
+      await harness.letLead();
+      const firstWrite = harness.client.write('x', 'once', 'c1/1');
+      await harness.time.wait(harness.heartbeatMs);
+      harness.peers.fate = allDelivered;
       await firstWrite;
-      await must.serve(scene, 'since it leads, and n2 did before it', 'c1/1');
+      await must.serve(harness, 'since it leads, and n2 did before it', 'c1/1');
     },
   },
   'repeated-entry-applied-once': {
@@ -147,10 +152,10 @@ export const clients: WrittenQuestions = {
     says: 'A request that stands in the log twice takes effect once.',
     reports: ['CurvineIO/curvine#676, 2026'],
     needs: ['idempotency'],
-    async ask(scene) {
-      await scene.lead('n2').writeOnce().write('x', 'two').writeOnce().replicateCommitted();
-      await scene.letLeadAndCommit();
-      await must.hold(scene, 'x', 'two', 'since the second entry of the same request changes nothing');
+    async ask(harness) {
+      await harness.lead('n2').writeOnce().write('x', 'two').writeOnce().replicateCommitted();
+      await harness.letLeadAndCommit();
+      await must.hold(harness, 'x', 'two', 'since the second entry of the same request changes nothing');
     },
   },
 };

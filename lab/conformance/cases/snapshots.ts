@@ -2,10 +2,10 @@
 import { isCampaign, isVoteRequest } from '../harness/calls.ts';
 import { allLost } from '../harness/delivery.ts';
 import { four } from '../harness/members.ts';
-import { askForVote, emptyLog, forgetLeader, getVote } from '../harness/moves.ts';
+import { requestVote, emptyLog, forgetLeader, getVote } from '../harness/moves.ts';
 import * as must from '../harness/must.ts';
 import { RuleBreach, noEvidence } from '../harness/outcome.ts';
-import { needing, type WrittenQuestions } from '../harness/test-case.ts';
+import { needing, type CaseDefinitions } from '../harness/test-case.ts';
 import {
   install,
   installAfter,
@@ -17,30 +17,30 @@ import {
   sendSnapshot,
 } from '../harness/send-snapshot.ts';
 
-export const snapshots: WrittenQuestions = needing(['snapshot'], {
+export const snapshots: CaseDefinitions = needing(['snapshot'], {
   'log-goes-on-after-snapshot': {
     rule: 'installs-news',
     says: 'After a snapshot the log goes on with the next entry.',
     reports: ['jgroups-extras/jgroups-raft#103, 2022', 'camunda/camunda#10202, 2022'],
-    async ask(scene) {
-      await mustGoOn(await install(scene), 'after it took the snapshot before it');
+    async ask(harness) {
+      await mustGoOn(await install(harness), 'after it took the snapshot before it');
     },
   },
   'entry-right-behind-snapshot': {
     rule: 'applied-in-order',
     source: 'Raft §7',
     says: 'An entry that comes right behind a snapshot is applied after it.',
-    async ask(scene) {
-      const leader = leadBehindSnapshot(scene);
+    async ask(harness) {
+      const leader = leadBehindSnapshot(harness);
       const end = leader.lastIndex;
-      const installed = sendSnapshot(scene, leader);
+      const installed = sendSnapshot(harness, leader);
       leader.write('x', 'three');
       void leader.send(end, leader.lastIndex, leader.lastIndex);
       await installed;
       leader.knows(end);
       await leader.replicateCommitted();
-      await scene.letLeadAndCommit('z', 'one');
-      await must.hold(scene, 'x', 'three', 'the write behind the snapshot');
+      await harness.letLeadAndCommit('z', 'one');
+      await must.hold(harness, 'x', 'three', 'the write behind the snapshot');
     },
   },
   'snapshot-brings-state': {
@@ -48,10 +48,10 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
     source: 'Raft §7, figure 13',
     says: 'A snapshot replaces the whole state of the node that installs it.',
     reports: ['jgroups-extras/jgroups-raft#301, 2024'],
-    async ask(scene) {
-      const old = await scene.lead('n3').write('x', 'three').commit();
-      await installAfter(scene, old);
-      await mustHoldSnapshot(scene);
+    async ask(harness) {
+      const old = await harness.lead('n3').write('x', 'three').commit();
+      await installAfter(harness, old);
+      await mustHoldSnapshot(harness);
     },
   },
   'entries-before-snapshot-stay-away': {
@@ -59,18 +59,18 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
     source: 'Raft, figure 13',
     says: 'Entries that a snapshot of another history has replaced are sent to nobody.',
     reports: ['databendlabs/openraft#753, 2023'],
-    async ask(scene) {
-      const { lastIncludedIndex } = learnedSnapshot(scene).call;
-      const old = scene.lead('n3');
+    async ask(harness) {
+      const { lastIncludedIndex } = learnedSnapshot(harness).call;
+      const old = harness.lead('n3');
       const replaced = Array.from({ length: lastIncludedIndex - old.lastIndex }, () => 'three');
       await old.write('x', ...replaced).replicate();
-      const { lastIndex } = await installAfter(scene, old);
-      const slow = emptyLog(scene, 'n5');
-      const since = scene.peers.heard.length;
-      const leading = scene.letLead();
+      const { lastIndex } = await installAfter(harness, old);
+      const slow = emptyLog(harness, 'n5');
+      const since = harness.peers.heard.length;
+      const leading = harness.letLead();
       // With the replaced entries in its log it may never be elected.
       leading.catch(() => undefined);
-      const call = await scene.peers.hear('n1 asks for votes', isVoteRequest, { since });
+      const call = await harness.peers.hear('n1 asks for votes', isVoteRequest, { since });
       if (call.type === 'RequestVote' && call.lastLogTerm === old.term)
         throw new RuleBreach(
           'a log that ends as the snapshot does',
@@ -78,7 +78,7 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
           'installs-news',
         );
       await leading;
-      await scene.time.until('n5 has the log of its leader', () => slow.last.index >= lastIndex);
+      await harness.time.until('n5 has the log of its leader', () => slow.last.index >= lastIndex);
       if (slow.since(1).some(({ term }) => term === old.term))
         throw new RuleBreach(
           'the snapshot, or the entries that it stands for',
@@ -91,11 +91,11 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
     source: 'thesis §6.3',
     says: 'A snapshot holds the answers that clients were given.',
     needs: ['idempotency'],
-    async ask(scene) {
-      await install(scene);
-      await scene.letLeadAndCommit('x', 'two');
-      await scene.commit('x', 'once', 'c1/1');
-      await must.hold(scene, 'x', 'two', 'since the request c1/1 had taken effect before the snapshot');
+    async ask(harness) {
+      await install(harness);
+      await harness.letLeadAndCommit('x', 'two');
+      await harness.commit('x', 'once', 'c1/1');
+      await must.hold(harness, 'x', 'two', 'since the request c1/1 had taken effect before the snapshot');
     },
   },
   'snapshot-leaves-the-term': {
@@ -103,14 +103,14 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
     source: 'Raft §5.1, §7',
     says: 'The last entry of a snapshot says nothing about the term of the node.',
     reports: ['jgroups-extras/jgroups-raft#23, 2015'],
-    async ask(scene) {
-      const leader = leadBehindSnapshot(scene);
-      await sendSnapshot(scene, leader, 1);
+    async ask(harness) {
+      const leader = leadBehindSnapshot(harness);
+      await sendSnapshot(harness, leader, 1);
       // The leader's heartbeats would tell the node the term again.
-      scene.leaveAlone();
-      const installing = sendSnapshot(scene, leader);
-      await scene.time.within(installing, scene.settings.electionMs[0]);
-      await askForVote(scene, 'n3', leader.term - 1, leader.log.last);
+      harness.leaveAlone();
+      const installing = sendSnapshot(harness, leader);
+      await harness.time.within(installing, harness.settings.electionMs[0]);
+      await requestVote(harness, 'n3', leader.term - 1, leader.log.last);
       if ((await installing) === undefined) throw noEvidence('n1 did not respond to the snapshot');
     },
   },
@@ -119,13 +119,13 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
     source: 'Raft §5.4.1, §7',
     says: 'Entries count for a vote also if they are in a snapshot.',
     reports: ['eBay/NuRaft#668, 2026'],
-    async ask(scene) {
-      const leader = await install(scene);
+    async ask(harness) {
+      const leader = await install(harness);
       const shorter = { ...leader.log.last, index: leader.lastIndex - 1 };
-      await forgetLeader(scene);
-      const answer = await askForVote(scene, 'n3', scene.peers.newTerm(), shorter);
+      await forgetLeader(harness);
+      const answer = await requestVote(harness, 'n3', harness.peers.newTerm(), shorter);
       must.notVote(answer, `whose log lacks entry ${leader.lastIndex}, the last of its snapshot`);
-      await getVote(scene, 'n4', leader.log.last);
+      await getVote(harness, 'n4', leader.log.last);
     },
   },
   'snapshot-told-in-elections': {
@@ -133,11 +133,11 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
     source: 'Raft §5.4.1, §7',
     says: 'A candidate without an entry behind its snapshot names the last one that the snapshot holds.',
     reports: ['RedisLabs/raft#14, 2021'],
-    async ask(scene) {
-      const { last } = (await install(scene)).log;
-      scene.leaveAlone();
-      scene.peers.fate = allLost;
-      const call = await scene.peers.hear('n1 asks for votes', isCampaign);
+    async ask(harness) {
+      const { last } = (await install(harness)).log;
+      harness.leaveAlone();
+      harness.peers.fate = allLost;
+      const call = await harness.peers.hear('n1 asks for votes', isCampaign);
       must.tellLog(call, last, 'as the snapshot does');
     },
   },
@@ -146,12 +146,12 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
     source: 'Raft, figure 13',
     says: 'A snapshot of the beginning of a log leaves the entries that follow it.',
     reports: ['etcd-io/etcd#1763, 2014', 'camunda/camunda#6092, 2021'],
-    async ask(scene) {
-      const { lastIncludedIndex } = learnedSnapshot(scene).call;
-      const leader = scene.lead('n2');
+    async ask(harness) {
+      const { lastIncludedIndex } = learnedSnapshot(harness).call;
+      const leader = harness.lead('n2');
       const more = lastIncludedIndex - leader.lastIndex + 2;
       await leader.write('y', ...Array.from({ length: more }, () => 'four')).replicate();
-      await sendPiece(scene, leader, { lastIncludedTerm: leader.term });
+      await sendPiece(harness, leader, { lastIncludedTerm: leader.term });
       await must.stillHave(leader, 'after it was sent a snapshot');
     },
   },
@@ -160,10 +160,10 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
     says: 'An installed snapshot is on disk before it is acknowledged.',
     reports: ['CurvineIO/curvine#1551, 2026'],
     cluster: { powerCuts: true },
-    async ask(scene) {
-      const leader = await install(scene);
-      await scene.restart();
-      const next = scene.lead('n2', leader.log);
+    async ask(harness) {
+      const leader = await install(harness);
+      await harness.restart();
+      const next = harness.lead('n2', leader.log);
       await mustGoOn(next, 'after it was started again');
     },
   },
@@ -172,49 +172,49 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
     says: 'After a restart the state is that of the installed snapshot, and the node does all its work again.',
     reports: ['CurvineIO/curvine#1551, 2026'],
     cluster: { powerCuts: true },
-    async ask(scene) {
-      const leader = await install(scene);
-      await scene.restart();
-      const next = scene.lead('n3', leader.log);
+    async ask(harness) {
+      const leader = await install(harness);
+      await harness.restart();
+      const next = harness.lead('n3', leader.log);
       next.knows(next.lastIndex);
       await next.replicateCommitted();
-      await mustHoldSnapshot(scene);
-      await must.work(scene, 'after it has installed a snapshot and was started again');
+      await mustHoldSnapshot(harness);
+      await must.work(harness, 'after it has installed a snapshot and was started again');
     },
   },
   'late-snapshot-changes-nothing': {
     rule: 'installs-news',
     says: 'A snapshot that a newer one has overtaken does not take the log back.',
     reports: ['lerna-stack/akka-entity-replication#133, 2022'],
-    async ask(scene) {
-      const leader = await install(scene);
+    async ask(harness) {
+      const leader = await install(harness);
       const { lastIndex } = leader;
-      await sendPiece(scene, leader, { lastIncludedIndex: lastIndex - 2 });
+      await sendPiece(harness, leader, { lastIncludedIndex: lastIndex - 2 });
       const answer = await leader.send(lastIndex);
       if (answer?.success === false && answer.term === leader.term)
         throw new RuleBreach(
           `all ${lastIndex} entries, which the newer snapshot brought`,
           `n1 lacks entry ${lastIndex} after a snapshot up to ${lastIndex - 2} came late`,
         );
-      await mustHoldSnapshot(scene);
+      await mustHoldSnapshot(harness);
     },
   },
   'old-snapshot-changes-nothing': {
     rule: 'installs-news',
     says: 'A snapshot that is older than the state changes nothing.',
     reports: ['databendlabs/openraft#543, 2022'],
-    async ask(scene) {
-      const leader = await install(scene);
+    async ask(harness) {
+      const leader = await install(harness);
       await leader.write('x', 'three', 'four').commit();
-      await sendSnapshot(scene, leader);
+      await sendSnapshot(harness, leader);
       const answer = await leader.ask(leader.lastIndex);
       if (answer.success !== true)
         throw new RuleBreach(
           'all entries that it has acknowledged',
           `n1 lacks entry ${leader.lastIndex} after an older snapshot came again`,
         );
-      await scene.letLeadAndCommit();
-      await must.hold(scene, 'x', 'four', 'which was committed after the snapshot');
+      await harness.letLeadAndCommit();
+      await must.hold(harness, 'x', 'four', 'which was committed after the snapshot');
     },
   },
   'other-history-discarded': {
@@ -222,27 +222,27 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
     source: 'Raft, figure 13',
     says: 'A snapshot replaces a log with another history.',
     reports: ['hashicorp/raft#704, 2026'],
-    async ask(scene) {
-      const { lastIncludedIndex } = learnedSnapshot(scene).call;
-      const old = scene.lead('n3');
+    async ask(harness) {
+      const { lastIncludedIndex } = learnedSnapshot(harness).call;
+      const old = harness.lead('n3');
       const more = lastIncludedIndex - old.lastIndex + 2;
       await old.write('y', ...Array.from({ length: more }, () => 'four')).replicate();
-      const leader = await installAfter(scene, old);
+      const leader = await installAfter(harness, old);
       await mustGoOn(leader, 'after it took a snapshot in the place of another history');
-      await scene.letLeadAndCommit('z', 'one');
+      await harness.letLeadAndCommit('z', 'one');
       const why = 'as in the snapshot, which replaced entries that were never committed';
-      await must.hold(scene, 'y', learnedSnapshot(scene).holds.get('y') ?? null, why);
+      await must.hold(harness, 'y', learnedSnapshot(harness).holds.get('y') ?? null, why);
     },
   },
   'snapshot-of-old-leader-refused': {
     rule: 'earlier-terms-ignored',
     source: 'Raft, figure 13',
     says: 'A snapshot of a leader of an earlier term is refused.',
-    async ask(scene) {
-      const old = leadBehindSnapshot(scene);
+    async ask(harness) {
+      const old = leadBehindSnapshot(harness);
       old.stop();
-      const leader = await scene.lead('n3').write('x', 'one').replicate();
-      await sendSnapshot(scene, old);
+      const leader = await harness.lead('n3').write('x', 'one').replicate();
+      await sendSnapshot(harness, old);
       await mustGoOn(leader, `after n2 sent a snapshot in term ${old.term}, which is over`);
     },
   },
@@ -252,14 +252,14 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
     says: 'A snapshot brings the configuration that was in force at its end.',
     reports: ['apache/ratis#253, 2020', 'async-raft/async-raft#133, 2021'],
     needs: ['membership'],
-    async ask(scene) {
-      const leader = leadBehindSnapshot(scene);
-      scene.judge.messages.votings = [{ voters: four, outgoing: [] }];
+    async ask(harness) {
+      const leader = leadBehindSnapshot(harness);
+      harness.judge.messages.votings = [{ voters: four, outgoing: [] }];
       const configuration = { index: leader.lastIndex - 1, voters: four, learners: ['n5'] };
-      await sendPiece(scene, leader, { configuration });
+      await sendPiece(harness, leader, { configuration });
       leader.knows(leader.lastIndex);
       await leader.replicateCommitted();
-      await must.knowVoters(scene, four, 'as in the snapshot');
+      await must.knowVoters(harness, four, 'as in the snapshot');
     },
   },
   'snapshot-makes-a-learner': {
@@ -268,12 +268,12 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
     says: 'A voter takes a snapshot also if it is only a learner in that.',
     reports: ['etcd-io/etcd#10864, 2019'],
     needs: ['membership'],
-    async ask(scene) {
-      const leader = leadBehindSnapshot(scene);
-      const voters = [...scene.peers.voters];
-      scene.judge.messages.votings = [{ voters, outgoing: [] }];
+    async ask(harness) {
+      const leader = leadBehindSnapshot(harness);
+      const voters = [...harness.peers.voters];
+      harness.judge.messages.votings = [{ voters, outgoing: [] }];
       const configuration = { index: leader.lastIndex - 1, voters, learners: ['n1'] };
-      await scene.time.repeated(() => sendPiece(scene, leader, { configuration }));
+      await harness.time.repeated(() => sendPiece(harness, leader, { configuration }));
       await mustGoOn(leader, 'after a snapshot in which it is a learner');
     },
   },
@@ -283,12 +283,12 @@ export const snapshots: WrittenQuestions = needing(['snapshot'], {
     says: 'A configuration that was never committed ends when a snapshot takes the place of its entry.',
     reports: ['databendlabs/openraft#1808, 2026'],
     needs: ['membership'],
-    async ask(scene) {
-      const old = scene.lead('n3');
-      scene.judge.messages.votings = [];
+    async ask(harness) {
+      const old = harness.lead('n3');
+      harness.judge.messages.votings = [];
       await old.append({ term: old.term, configuration: { voters: four, learners: [] } }).replicate();
-      await installAfter(scene, old);
-      await must.knowVoters(scene, scene.voters, 'as in the snapshot');
+      await installAfter(harness, old);
+      await must.knowVoters(harness, harness.voters, 'as in the snapshot');
     },
   },
 });

@@ -3,18 +3,18 @@ import { expect, test } from '@jest/globals';
 import { chooseCluster } from '../../cluster/choose-cluster.ts';
 import { nodesAtATime } from '../runner/test-node.ts';
 import { LoneNodes } from '../runner/lone-nodes.ts';
-import { renderDrawn } from '../report/render-results.ts';
-import { playDrawn, type DrawnResult } from './fuzz.ts';
+import { renderFuzzResult } from '../report/render-results.ts';
+import { fuzz, type FuzzResult } from './fuzz.ts';
 
 const limitMs = 600_000;
 
-async function search(ms: number, mutant?: string): Promise<DrawnResult> {
+async function search(ms: number, mutant?: string): Promise<FuzzResult> {
   const chosen = await chooseCluster({ cluster: 'process', mutant }, () => undefined);
   const interrupted = new AbortController().signal;
   const node = { ...chosen, env: {} };
   await using nodes = await LoneNodes.prepare(node);
   const options = { firstSeed: 1, atATime: nodesAtATime(node), record: undefined, interrupted };
-  return await playDrawn(nodes, { ...options, signal: AbortSignal.timeout(ms) });
+  return await fuzz(nodes, { ...options, signal: AbortSignal.timeout(ms) });
 }
 
 test(
@@ -43,7 +43,7 @@ test(
   async () => {
     const { plays, found } = await search(limitMs / 2, 'stale-reads');
     expect(found).toMatchObject({ mistake: 'answers' });
-    expect(renderDrawn(plays, 'raft-lab again small-test.json')).toMatch(
+    expect(renderFuzzResult(plays, 'raft-lab again small-test.json')).toMatch(
       /^FAIL .*asked .*n1 calls an election.*seen .*stale read.*again +raft-lab again small-test\.json$/ms,
     );
   },

@@ -1,14 +1,14 @@
 /** Drawn steps, played to one real node: several tests at a time, until the time is over or one shows a mistake. */
 import { conclude, withoutDiskFaults } from '../../support/check-outcome.ts';
-import type { DrawnPlays } from '../runner/suite-result.ts';
+import type { FuzzSummary } from '../runner/suite-result.ts';
 import type { NodeRecord } from '../../results/run-store/node-record.ts';
-import { drawSteps } from './generate-steps.ts';
+import { generateSteps } from './generate-steps.ts';
 import { shrink, type FailingSteps } from '../shrink/shrink.ts';
-import { ruleOf, smallTest, type PlayedTest, type SmallTest } from '../reproducer/reproducer.ts';
+import { ruleOf, smallTest, type PlayedTest, type Reproducer } from '../reproducer/reproducer.ts';
 import { sendsNoSnapshot, SmallTestRunner, type Opener, type Play } from '../steps/runner.ts';
-import { tellSteps } from '../report/describe-steps.ts';
+import { describeSteps } from '../report/describe-steps.ts';
 
-export interface DrawnOptions {
+export interface FuzzOptions {
   /** The seed of the first play; later plays have the next numbers. */
   readonly firstSeed: number;
   /** The number of plays side by side. */
@@ -21,13 +21,13 @@ export interface DrawnOptions {
   readonly interrupted: AbortSignal;
 }
 
-export interface DrawnResult {
-  readonly plays: DrawnPlays;
+export interface FuzzResult {
+  readonly plays: FuzzSummary;
   /** The mistake as a small test. */
-  readonly found: SmallTest | undefined;
+  readonly found: Reproducer | undefined;
 }
 
-interface Search extends Pick<DrawnPlays, 'undecided'> {
+interface Search extends Pick<FuzzSummary, 'undecided'> {
   /** What each play that passed has examined. */
   readonly passed: readonly Readonly<Record<string, number>>[];
   /** The first steps that showed a mistake. */
@@ -42,8 +42,8 @@ const evenIn = 2;
 const shrinkMs = 60_000;
 const seeds = 2 ** 32;
 
-/** @throws NodeNotAskable if the node does not lead and commit among right peers */
-export async function playDrawn(nodes: Opener, options: DrawnOptions): Promise<DrawnResult> {
+/** @throws NodeNotTestable if the node does not lead and commit among right peers */
+export async function fuzz(nodes: Opener, options: FuzzOptions): Promise<FuzzResult> {
   const { atATime, record, interrupted } = options;
   await using runner = new SmallTestRunner(nodes, supply);
   const steadyPower = await runner.probeDisks();
@@ -59,7 +59,7 @@ export async function playDrawn(nodes: Opener, options: DrawnOptions): Promise<D
   const shortest = (await shrink(first, { play: playSteps, atATime, enough })) ?? first;
   const { mistake, seen, conversation } = shortest.play;
   const expected = 'what a right node does in these steps';
-  const steps = tellSteps(shortest.steps);
+  const steps = describeSteps(shortest.steps);
   const rule = ruleOf(first.play.mistake);
   return {
     plays: { ...plays, failure: { seed, rule, expected, seen, steps, conversation } },
@@ -68,7 +68,7 @@ export async function playDrawn(nodes: Opener, options: DrawnOptions): Promise<D
 }
 
 /** The result of a search that found no mistake. */
-export function summaryOf({ passed, undecided }: Omit<Search, 'first'>): DrawnPlays {
+export function summaryOf({ passed, undecided }: Omit<Search, 'first'>): FuzzSummary {
   const totals: Record<string, number> = {};
   for (const [kind, count] of passed.flatMap((examined) => Object.entries(examined)))
     totals[kind] = (totals[kind] ?? 0) + count;
@@ -82,7 +82,7 @@ export function summaryOf({ passed, undecided }: Omit<Search, 'first'>): DrawnPl
 
 async function searchOn(
   runner: SmallTestRunner,
-  { firstSeed, atATime, signal }: DrawnOptions,
+  { firstSeed, atATime, signal }: FuzzOptions,
   hasDiskFaults: boolean,
 ): Promise<Search> {
   const features = await runner.features();
@@ -97,7 +97,7 @@ async function searchOn(
     while (!isOver()) {
       const seed = (firstSeed + begun) % seeds;
       begun += 1;
-      const steps = drawSteps(seed, features, hasDiskFaults);
+      const steps = generateSteps(seed, features, hasDiskFaults);
       // The lab learns a snapshot among five voters.
       const isEven = seed % evenIn === 0 && steps[0]?.do !== 'behind';
       const test = { voters: isEven ? 4 : 5, snapshotEntries, steps };

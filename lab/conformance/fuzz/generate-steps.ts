@@ -127,7 +127,7 @@ const asFollower: readonly Move[] = [
 ];
 
 /** @param hasPower whether the disk of the node can stall, and lose what was not flushed */
-export function drawSteps(seed: number, features: readonly Feature[], hasPower = true): readonly Step[] {
+export function generateSteps(seed: number, features: readonly Feature[], hasPower = true): readonly Step[] {
   const random = seededRandom(forkSeed(seed, 'steps'));
   const isAble = (step: Step): boolean =>
     missingFeature(step, features) === undefined && (hasPower || !needsPowerCuts([step]));

@@ -3,7 +3,7 @@ import type { RegisterRequest } from '@raft-lab/workloads';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Outcome } from '../../run/client/outcome.ts';
 import { registerClient, type RegisterClient } from '../../run/client/register-client.ts';
-import type { EndpointAnswer } from '../../cluster/adapters/endpoint.ts';
+import type { EndpointResponse } from '../../cluster/adapters/endpoint.ts';
 import { ifSilent } from './outcome.ts';
 import type { SceneBasics } from './peers.ts';
 import { realNode } from './settings.ts';
@@ -19,14 +19,14 @@ interface OperatorRequest {
   readonly wish?: { readonly successor: NodeId } | { readonly voters: readonly NodeId[] };
 }
 
-export class SceneClient {
+export class HarnessClient {
   hasSwapped = false;
-  readonly #scene: SceneBasics;
+  readonly #harness: SceneBasics;
   readonly #registers: RegisterClient;
 
-  constructor(scene: SceneBasics) {
-    const { cluster } = scene;
-    this.#scene = scene;
+  constructor(harness: SceneBasics) {
+    const { cluster } = harness;
+    this.#harness = harness;
     this.#registers = registerClient({
       endpoint: () => cluster.endpoint(realNode, 'observer'),
       timeNs: () => cluster.clock.nowNs(),
@@ -41,7 +41,7 @@ export class SceneClient {
   /** Writes `to` if the register holds `from`. */
   swap(key: string, from: string | null, to: string, id?: string): Promise<Outcome> {
     this.hasSwapped = true;
-    if (from !== null) this.#scene.judge.promises.comparedValues.add(from);
+    if (from !== null) this.#harness.judge.promises.comparedValues.add(from);
     return this.#perform(`CAS ${key} from ${from} to ${to}`, { f: 'cas', key, from, to }, id);
   }
 
@@ -50,13 +50,13 @@ export class SceneClient {
   }
 
   /** Asks the leading node to hand over. Resolves with undefined if no answer comes in time. */
-  askToHandOver(to: NodeId, timeoutMs = limitMs): Promise<EndpointAnswer | undefined> {
+  requestTransfer(to: NodeId, timeoutMs = limitMs): Promise<EndpointResponse | undefined> {
     const request = { body: { to }, timeoutMs, wish: { successor: to } };
     return this.operate('POST', '/leader', request).catch(ifSilent);
   }
 
   /** Asks the leading node for a configuration. Resolves with the status, or with undefined if no answer comes in time. */
-  async askForMembers(
+  async requestMembers(
     timeoutMs: number,
     voters: readonly NodeId[],
     learners: readonly NodeId[] = [],
@@ -76,8 +76,8 @@ export class SceneClient {
     method: 'GET' | 'PUT' | 'POST',
     path: string,
     { body, headers, timeoutMs = limitMs, wish }: OperatorRequest = {},
-  ): Promise<EndpointAnswer> {
-    const { cluster, time, judge, evidence } = this.#scene;
+  ): Promise<EndpointResponse> {
+    const { cluster, time, judge, evidence } = this.#harness;
     const text = body === undefined ? undefined : JSON.stringify(body);
     const request = [method, path, text].filter((part) => part !== undefined).join(' ');
     judge.say('client', realNode, 'request', request);
@@ -100,13 +100,13 @@ export class SceneClient {
 
   /** An answer that comes too late for the scene is still held against the messages. */
   async #perform(says: string, request: RegisterRequest, id?: string): Promise<Outcome> {
-    const { time, judge, evidence } = this.#scene;
+    const { time, judge, evidence } = this.#harness;
     judge.say('client', realNode, 'request', id === undefined ? says : `${says}, request ${id}`);
     const approach = { first: realNode, next: () => undefined, idempotencyKey: id };
     const countResponse = evidence.clientCalls();
     const record = (outcome: Outcome): Outcome => {
       if (isResponse(outcome)) countResponse(outcome.type === 'ok');
-      judge.say(realNode, 'client', 'answer', outcomeInWords(outcome));
+      judge.say(realNode, 'client', 'answer', describeOutcome(outcome));
       return outcome;
     };
     if (request.f === 'read') {
@@ -141,7 +141,7 @@ export function valueIn(outcome: Outcome | undefined): string | null | undefined
   return outcome?.type === 'ok' && outcome.answer.f === 'read' ? outcome.answer.value : undefined;
 }
 
-export function outcomeInWords(outcome: Outcome): string {
+export function describeOutcome(outcome: Outcome): string {
   if (outcome.type !== 'ok') return outcome.error;
   const { answer } = outcome;
   return answer.f === 'read' ? `200, ${JSON.stringify(answer.value)}` : '200';

@@ -4,10 +4,10 @@
  */
 import type { LogEntry } from '../../formats/history/rpc.ts';
 import type { LearnedWrite } from './commands.ts';
-import { allAnswered } from './delivery.ts';
+import { allDelivered } from './delivery.ts';
 import { RuleBreach, comesAbout } from './outcome.ts';
-import { outcomeInWords, valueIn } from './client.ts';
-import type { Scene } from './harness.ts';
+import { describeOutcome, valueIn } from './client.ts';
+import type { Harness } from './harness.ts';
 
 /** Longest election time-outs that the node gets to lead. After many scenes the others have newer logs. */
 const electionsWaited = 3;
@@ -18,45 +18,45 @@ interface LoggedWrite extends LearnedWrite {
 }
 
 /** Whether the node had to make its state anew, or a client has sent a request again. */
-export function mayContradictLog({ judge }: Scene): boolean {
+export function mayContradictLog({ judge }: Harness): boolean {
   const requests = judge.promises.toClients.flatMap(({ request }) => request ?? []);
   return judge.hasRestored || new Set(requests).size < requests.length;
 }
 
 /** Throws `RuleBreach` if the node contradicts its log. A node that does not lead, or whose log is not known, is let go. */
-export async function compareWithLog(scene: Scene): Promise<void> {
+export async function compareWithLog(harness: Harness): Promise<void> {
   // Commands of compare-and-sets are not learned.
-  if (scene.client.hasSwapped || !(await leads(scene))) return;
-  const { index } = scene.peers.latestLog.last;
-  const log = committedWrites(scene);
+  if (harness.client.hasSwapped || !(await leads(harness))) return;
+  const { index } = harness.peers.latestLog.last;
+  const log = committedWrites(harness);
   if (log === undefined) return;
   const expected = registersAfter(withoutRepetitions(log));
   const repeated = registersAfter(log);
   for (const key of new Set(['x', ...expected.keys()])) {
-    const outcome = await scene.client.read(key);
+    const outcome = await harness.client.read(key);
     const valueRead = valueIn(outcome);
     if (valueRead === undefined) return;
     // A client's write that was still under way may have come in between.
-    if (scene.peers.latestLog.last.index !== index) return;
+    if (harness.peers.latestLog.last.index !== index) return;
     const value = expected.get(key) ?? null;
     if (valueRead !== value)
       throw new RuleBreach(
         `${key} = ${JSON.stringify(value)}, as its committed log has it`,
-        `n1 answers ${outcomeInWords(outcome)}`,
+        `n1 answers ${describeOutcome(outcome)}`,
         valueRead === repeated.get(key) ? 'retries-once' : 'applied-in-order',
       );
   }
-  mustHaveAcknowledged(scene, log);
+  mustHaveAcknowledged(harness, log);
 }
 
-async function leads(scene: Scene): Promise<boolean> {
-  scene.peers.fate = allAnswered;
-  const limitMs = electionsWaited * scene.settings.electionMs[1];
-  return (await scene.time.within(comesAbout(scene.letLeadAndCommit('y', 'four')), limitMs)) ?? false;
+async function leads(harness: Harness): Promise<boolean> {
+  harness.peers.fate = allDelivered;
+  const limitMs = electionsWaited * harness.settings.electionMs[1];
+  return (await harness.time.within(comesAbout(harness.letLeadAndCommit('y', 'four')), limitMs)) ?? false;
 }
 
 /** The writes in the committed log; undefined unless each entry is known. */
-function committedWrites({ commands, peers, judge }: Scene): readonly LoggedWrite[] | undefined {
+function committedWrites({ commands, peers, judge }: Harness): readonly LoggedWrite[] | undefined {
   const entries = judge.log.upTo(peers.latestLog.last, commands.first.length);
   if (entries === undefined) return undefined;
   const byContent = Map.groupBy(commands.writes, ({ entry }) => contentOf(entry));
@@ -86,8 +86,8 @@ function registersAfter(log: readonly LoggedWrite[]): ReadonlyMap<string, string
 }
 
 /** Throws `RuleBreach` if a write is gone that a client was told is done. */
-function mustHaveAcknowledged(scene: Scene, log: readonly LoggedWrite[]): void {
-  const acknowledged = scene.judge.promises.toClients.filter(({ outcome }) => outcome === 'ok');
+function mustHaveAcknowledged(harness: Harness, log: readonly LoggedWrite[]): void {
+  const acknowledged = harness.judge.promises.toClients.filter(({ outcome }) => outcome === 'ok');
   for (const value of new Set(acknowledged.map((answer) => answer.value))) {
     const entries = log.filter((write) => write.isOwn && write.value === value);
     // A request that is sent again needs no second entry.

@@ -13,27 +13,27 @@ interface DiskSurroundings {
   readonly labSyncsWrites: boolean;
 }
 
-export class SceneDisk {
-  readonly #scene: DiskSurroundings;
+export class HarnessDisk {
+  readonly #harness: DiskSurroundings;
 
-  constructor(scene: DiskSurroundings) {
-    this.#scene = scene;
+  constructor(harness: DiskSurroundings) {
+    this.#harness = harness;
   }
 
   get canFail(): boolean {
-    return this.#scene.cluster.steadyPower === undefined;
+    return this.#harness.cluster.steadyPower === undefined;
   }
 
   /** Ends the node. Its disk keeps unflushed data. */
   async kill(): Promise<void> {
-    this.#scene.judge.event('n1 is killed, and started again');
-    this.#scene.evidence.injected('kills');
-    await this.#scene.cluster.kill(realNode);
+    this.#harness.judge.event('n1 is killed, and started again');
+    this.#harness.evidence.injected('kills');
+    await this.#harness.cluster.kill(realNode);
   }
 
   /** Ends the node, and its disk loses unflushed data. If disks cannot fail here, this is only a kill. */
   async cutPower(): Promise<void> {
-    const { cluster, judge, evidence, labSyncsWrites } = this.#scene;
+    const { cluster, judge, evidence, labSyncsWrites } = this.#harness;
     if (!labSyncsWrites) this.#noteIfMissed();
     if (!this.canFail) return this.kill();
     judge.event('n1 loses its power, and is started again');
@@ -47,9 +47,9 @@ export class SceneDisk {
    */
   async tryStall(): Promise<boolean> {
     if (this.#noteIfMissed() !== undefined) return false;
-    this.#scene.judge.event('the disk of n1 stalls: nothing is written from now on');
-    this.#scene.evidence.injected('diskFaults');
-    await this.#scene.cluster.stallDisk(realNode);
+    this.#harness.judge.event('the disk of n1 stalls: nothing is written from now on');
+    this.#harness.evidence.injected('diskFaults');
+    await this.#harness.cluster.stallDisk(realNode);
     return true;
   }
 
@@ -60,16 +60,16 @@ export class SceneDisk {
   }
 
   async resume(): Promise<void> {
-    this.#scene.judge.event('the disk of n1 works again');
-    await this.#scene.cluster.resumeDisk(realNode);
+    this.#harness.judge.event('the disk of n1 works again');
+    await this.#harness.cluster.resumeDisk(realNode);
   }
 
   /** Every write fails from now on. Throws `Skipped` if disks cannot fail here. */
   async refuseWrites(): Promise<void> {
     this.#requireFaults();
-    this.#scene.judge.event('the disk of n1 refuses every write');
-    this.#scene.evidence.injected('diskFaults');
-    await this.#scene.cluster.failDisk(realNode, 'read-only');
+    this.#harness.judge.event('the disk of n1 refuses every write');
+    this.#harness.evidence.injected('diskFaults');
+    await this.#harness.cluster.failDisk(realNode, 'read-only');
   }
 
   #requireFaults(): void {
@@ -78,10 +78,10 @@ export class SceneDisk {
   }
 
   #noteIfMissed(): Skipped | undefined {
-    const { steadyPower } = this.#scene.cluster;
+    const { steadyPower } = this.#harness.cluster;
     if (steadyPower === undefined) return undefined;
     const missed = new Skipped('disk-faults', withoutDiskFaults(steadyPower));
-    this.#scene.evidence.noteGap(missed);
+    this.#harness.evidence.noteGap(missed);
     return missed;
   }
 }

@@ -3,12 +3,12 @@ import type { Answer, Call, InstallSnapshot } from '../../formats/history/rpc.ts
 import type { NodeId } from '../../formats/history/history.ts';
 import { isUpToDate } from '../../check/invariants/term-log.ts';
 import { isPreVote, logEndIn } from './calls.ts';
-import type { PlayedLog } from './fake-log.ts';
+import type { FakeLog } from './fake-log.ts';
 
-export class PlayedFollower {
+export class FakeFollower {
   term = 0;
   vote: NodeId | null = null;
-  log: PlayedLog;
+  log: FakeLog;
   /** This peer's answer to `ReadIndex`, if it leads. */
   readIndex: number | null = null;
   /** The last snapshot that it was sent whole, as one piece. */
@@ -16,7 +16,7 @@ export class PlayedFollower {
   /** The pieces of the snapshot that have arrived so far. */
   #data = '';
 
-  constructor(log: PlayedLog) {
+  constructor(log: FakeLog) {
     this.log = log;
   }
 

@@ -2,22 +2,22 @@
 import type { Answer, LogEntry } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { entryFor } from './commands.ts';
-import { answerInWords } from './transcript.ts';
-import { RuleBreach, leaveToScene, NotSetUp } from './outcome.ts';
-import type { PlayedLog } from './fake-log.ts';
-import type { SceneBasics, ScenePeers } from './peers.ts';
+import { describeResponse } from './transcript.ts';
+import { RuleBreach, inBackground, NotSetUp } from './outcome.ts';
+import type { FakeLog } from './fake-log.ts';
+import type { SceneBasics, FakePeers } from './peers.ts';
 import { heartbeatMs } from './settings.ts';
 
-type Surroundings = SceneBasics & { readonly peers: ScenePeers };
+type Surroundings = SceneBasics & { readonly peers: FakePeers };
 
 /** In one append, unless a single entry is longer. */
 const partBytesMax = 2 ** 18;
 
-export class PlayedLeader {
+export class FakeLeader {
   readonly name: NodeId;
   readonly term: number;
-  readonly log: PlayedLog;
-  readonly #scene: Surroundings;
+  readonly log: FakeLog;
+  readonly #harness: Surroundings;
   /** Up to here the node has this log, as far as it said. */
   #matched = 0;
   #commit = 0;
@@ -25,12 +25,12 @@ export class PlayedLeader {
   /** When it sent heartbeats. */
   readonly #beatsMs: number[] = [];
 
-  constructor(scene: Surroundings, name: NodeId, term: number, log: PlayedLog) {
-    this.#scene = scene;
+  constructor(harness: Surroundings, name: NodeId, term: number, log: FakeLog) {
+    this.#harness = harness;
     this.name = name;
     this.term = term;
     this.log = log;
-    this.#beat().catch(leaveToScene);
+    this.#beat().catch(inBackground);
   }
 
   get lastIndex(): number {
@@ -52,7 +52,7 @@ export class PlayedLeader {
   /** Appends entries to its log and to those of the other peers, and sends the node nothing yet. */
   append(...entries: readonly LogEntry[]): this {
     const { lastIndex } = this;
-    const { peers } = this.#scene;
+    const { peers } = this.#harness;
     for (const peer of peers.voters) peers.follower(peer).log.put(lastIndex, entries);
     this.log.put(lastIndex, entries);
     return this;
@@ -60,13 +60,13 @@ export class PlayedLeader {
 
   /** Appends writes of `values` to one register, in the same way. */
   write(key: string, ...values: readonly string[]): this {
-    return this.append(...values.map((value) => entryFor(this.#scene.commands, this.term, { key, value })));
+    return this.append(...values.map((value) => entryFor(this.#harness.commands, this.term, { key, value })));
   }
 
   /** Appends the write of x = once that a client has sent as its request c1/1. */
   writeOnce(): this {
     return this.append(
-      entryFor(this.#scene.commands, this.term, { key: 'x', value: 'once', request: 'c1/1' }),
+      entryFor(this.#harness.commands, this.term, { key: 'x', value: 'once', request: 'c1/1' }),
     );
   }
 
@@ -89,7 +89,7 @@ export class PlayedLeader {
     this.#commit = Math.max(this.#commit, commit);
     const upTo = this.lastIndex;
     // A node may take a part of the entries, and says so.
-    const taken = await this.#scene.time.repeated(
+    const taken = await this.#harness.time.repeated(
       () => this.#take(upTo),
       (end) => end >= upTo,
     );
@@ -129,7 +129,7 @@ export class PlayedLeader {
       previous === 0 ? 'from the first one on' : `after entry ${previous}, which it has acknowledged`;
     throw new RuleBreach(
       `the entries of its leader ${this.name}, ${place}`,
-      `n1 refuses them: it answers ${answerInWords(answer)}`,
+      `n1 refuses them: it answers ${describeResponse(answer)}`,
       'log-matching',
     );
   }
@@ -144,12 +144,12 @@ export class PlayedLeader {
    * silent for long, or in a later term.
    */
   async ask(previous: number, upTo = this.lastIndex): Promise<Answer> {
-    const answer = await this.#scene.time.repeated(() => this.send(previous, upTo));
-    this.#scene.judge.throwBreach();
+    const answer = await this.#harness.time.repeated(() => this.send(previous, upTo));
+    this.#harness.judge.throwBreach();
     if (answer?.term === this.term) return answer;
     const step = `n1 answers its leader ${this.name}`;
-    if (answer !== undefined) throw new NotSetUp(step, `it answered ${answerInWords(answer)}`);
-    throw new NotSetUp(step, `it did not for ${this.#scene.time.patienceMs} ms`, 'takes-entries');
+    if (answer !== undefined) throw new NotSetUp(step, `it answered ${describeResponse(answer)}`);
+    throw new NotSetUp(step, `it did not for ${this.#harness.time.patienceMs} ms`, 'takes-entries');
   }
 
   /** Sends the entries behind `previous` up to `upTo`, and returns any answer. */
@@ -160,15 +160,15 @@ export class PlayedLeader {
     isHeartbeat = false,
   ): Promise<Answer | undefined> {
     const call = this.log.appendOf(this.term, previous, upTo - previous, commit);
-    return this.#scene.peers.call(this.name, call, undefined, isHeartbeat);
+    return this.#harness.peers.call(this.name, call, undefined, isHeartbeat);
   }
 
   async #beat(): Promise<void> {
     while (!this.#isOver) {
-      this.#beatsMs.push(this.#scene.time.nowMs);
+      this.#beatsMs.push(this.#harness.time.nowMs);
       const matchIndex = this.#matched;
-      this.send(matchIndex, matchIndex, Math.min(this.#commit, matchIndex), true).catch(leaveToScene);
-      await this.#scene.time.wait(heartbeatMs);
+      this.send(matchIndex, matchIndex, Math.min(this.#commit, matchIndex), true).catch(inBackground);
+      await this.#harness.time.wait(heartbeatMs);
     }
   }
 }

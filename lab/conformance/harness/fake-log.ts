@@ -2,7 +2,7 @@
 import type { AppendEntries, LogEntry } from '../../formats/history/rpc.ts';
 import type { Position } from '../../check/invariants/term-log.ts';
 
-export class PlayedLog {
+export class FakeLog {
   #base: Position = { index: 0, term: 0 };
   #entries: readonly LogEntry[];
 
@@ -11,8 +11,8 @@ export class PlayedLog {
   }
 
   /** The same log, or its part up to `end`. */
-  copy(end = this.last.index): PlayedLog {
-    const copy = new PlayedLog(this.#entries.slice(0, end - this.#base.index));
+  copy(end = this.last.index): FakeLog {
+    const copy = new FakeLog(this.#entries.slice(0, end - this.#base.index));
     copy.#base = this.#base;
     return copy;
   }

@@ -6,19 +6,19 @@ import type { Outcome } from '../../run/client/outcome.ts';
 import { isUpToDate } from '../../check/invariants/term-log.ts';
 import { isCampaign, isPreVote, logEndIn, showsLeader } from './calls.ts';
 import type { Commands } from './commands.ts';
-import { allAnswered } from './delivery.ts';
+import { allDelivered } from './delivery.ts';
 import { RuleBreach, comesAbout, NotSetUp, type OwedRule } from './outcome.ts';
-import { PlayedLeader } from './fake-leader.ts';
-import { PlayedLog } from './fake-log.ts';
-import { SceneClient, wasSent } from './client.ts';
-import { SceneDisk } from './disk.ts';
+import { FakeLeader } from './fake-leader.ts';
+import { FakeLog } from './fake-log.ts';
+import { HarnessClient, wasSent } from './client.ts';
+import { HarnessDisk } from './disk.ts';
 import { SceneEvidence } from './evidence.ts';
 import { SceneJudge } from './judge.ts';
-import { ScenePeers } from './peers.ts';
-import { heartbeatMs, realNode, type SceneSettings } from './settings.ts';
-import { SceneTime } from './time.ts';
+import { FakePeers } from './peers.ts';
+import { heartbeatMs, realNode, type HarnessSettings } from './settings.ts';
+import { HarnessTime } from './time.ts';
 
-export type SceneOptions = Pick<Scene, 'cluster' | 'settings' | 'commands' | 'features'> & {
+export type HarnessOptions = Pick<Harness, 'cluster' | 'settings' | 'commands' | 'features'> & {
   /** As in `LoneNode`. */
   readonly labSyncsWrites?: boolean | undefined;
   /** Ends the scene early: its waits then reject with `SceneOver`. */
@@ -29,15 +29,15 @@ export const outputLines = 3;
 /** A service that has written nothing for so long has written all that it writes by itself. */
 const quietMs = 250;
 
-export class Scene implements AsyncDisposable {
+export class Harness implements AsyncDisposable {
   readonly cluster: Cluster;
-  readonly settings: SceneSettings;
+  readonly settings: HarnessSettings;
   readonly heartbeatMs = heartbeatMs;
-  readonly time: SceneTime;
+  readonly time: HarnessTime;
   readonly judge: SceneJudge;
-  readonly peers: ScenePeers;
-  readonly client: SceneClient;
-  readonly disk: SceneDisk;
+  readonly peers: FakePeers;
+  readonly client: HarnessClient;
+  readonly disk: HarnessDisk;
   readonly evidence = new SceneEvidence();
   commands: Commands;
   /** The features that the node lists in its status. */
@@ -46,21 +46,21 @@ export class Scene implements AsyncDisposable {
   mayEnd = false;
   /** Whether the node may ignore its peers, since it was removed from the cluster. */
   isRemoved = false;
-  #leader: PlayedLeader | undefined;
+  #leader: FakeLeader | undefined;
   /** Whether a service that writes entries of its own when it starts has committed them. */
   #serves = false;
   readonly #abortListener: Disposable | undefined;
 
-  constructor({ cluster, settings, commands, features, labSyncsWrites = false, signal }: SceneOptions) {
+  constructor({ cluster, settings, commands, features, labSyncsWrites = false, signal }: HarnessOptions) {
     this.cluster = cluster;
     this.settings = settings;
     this.commands = commands;
     this.features = features;
-    this.time = new SceneTime(cluster, settings.electionMs[1], () => this.judge.throwBreach());
+    this.time = new HarnessTime(cluster, settings.electionMs[1], () => this.judge.throwBreach());
     this.judge = new SceneJudge(this.time, cluster.nodes.slice(0, settings.voters), commands.first.length);
-    this.peers = new ScenePeers(this);
-    this.client = new SceneClient(this);
-    this.disk = new SceneDisk({ cluster, judge: this.judge, evidence: this.evidence, labSyncsWrites });
+    this.peers = new FakePeers(this);
+    this.client = new HarnessClient(this);
+    this.disk = new HarnessDisk({ cluster, judge: this.judge, evidence: this.evidence, labSyncsWrites });
     const end = (): void => this.time.end();
     if (signal?.aborted === true) end();
     signal?.addEventListener('abort', end);
@@ -130,10 +130,10 @@ export class Scene implements AsyncDisposable {
    * leads, or the node.
    * @param log in place of the entries that every log begins with
    */
-  lead(peer: NodeId, log = new PlayedLog(this.commands.first), term = this.peers.newTerm()): PlayedLeader {
+  lead(peer: NodeId, log = new FakeLog(this.commands.first), term = this.peers.newTerm()): FakeLeader {
     this.#leader?.stop();
     this.peers.elect(peer, term, log);
-    this.#leader = new PlayedLeader(this, peer, term, log.copy());
+    this.#leader = new FakeLeader(this, peer, term, log.copy());
     return this.#leader;
   }
 
@@ -186,7 +186,7 @@ export class Scene implements AsyncDisposable {
 
   /** All peers answer, and the request is repeated for long, until it is served. */
   served(request: () => Promise<Outcome>): Promise<Outcome> {
-    this.peers.fate = allAnswered;
+    this.peers.fate = allDelivered;
     return this.time.repeated(request, ({ type }) => type === 'ok');
   }
 

@@ -3,14 +3,14 @@ import type { Answer, Call } from '../../formats/history/rpc.ts';
 import { LabError } from '../../support/lab-error.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { NodeMessages } from '../../check/invariants/node-messages.ts';
-import type { Voting } from '../../check/invariants/quorums.ts';
+import type { VoterConfig } from '../../check/invariants/quorums.ts';
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
-import { Conversation, utteranceOf, type Utterance } from './transcript.ts';
+import { Conversation, utteranceOf, type TranscriptEntry } from './transcript.ts';
 import { HeardLog } from './heard-log.ts';
 import { RuleBreach } from './outcome.ts';
 import { ScenePromises } from './promises.ts';
 import { realNode } from './settings.ts';
-import type { SceneTime } from './time.ts';
+import type { HarnessTime } from './time.ts';
 
 /** The rules that a node breaks which lacks entries, or has others. */
 const rulesOfLogs: readonly RaftRuleName[] = ['log-remembered', 'truncates-conflicts-only', 'log-matching'];
@@ -27,13 +27,13 @@ export class SceneJudge {
   readonly promises: ScenePromises;
   /** The rules that hold for every message in every scene: the first message that breaks one names it. */
   readonly messages: NodeMessages;
-  readonly #time: SceneTime;
-  readonly #firstVotings: readonly Voting[];
+  readonly #time: HarnessTime;
+  readonly #firstVotings: readonly VoterConfig[];
   /** The node lacks an entry that it had acknowledged. Its question goes on, since most are about something else. */
   #lostEntry: RuleBreach | undefined;
 
   /** @param upTo the number of entries that every log begins with */
-  constructor(time: SceneTime, voters: readonly NodeId[], upTo: number) {
+  constructor(time: HarnessTime, voters: readonly NodeId[], upTo: number) {
     this.#time = time;
     this.promises = new ScenePromises(time);
     this.#firstVotings = [{ voters, outgoing: [] }];
@@ -95,11 +95,11 @@ export class SceneJudge {
     };
   }
 
-  say(from: string, to: string, kind: Utterance['kind'], says: string): void {
+  say(from: string, to: string, kind: TranscriptEntry['kind'], says: string): void {
     this.#add({ from, to, kind, says, topic: 'entries' });
   }
 
-  #add(utterance: Omit<Utterance, 'atMs'>): void {
+  #add(utterance: Omit<TranscriptEntry, 'atMs'>): void {
     // The message that broke a rule is the last one that is shown.
     if (this.#time.isOver || this.breach !== undefined) return;
     this.conversation.add({ atMs: this.#time.nowMs, ...utterance });

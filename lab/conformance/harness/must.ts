@@ -9,16 +9,16 @@ import type { Outcome } from '../../run/client/outcome.ts';
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
 import type { Position } from '../../check/invariants/term-log.ts';
 import { carriesEntries, isAppend, isCampaign } from './calls.ts';
-import { answerInWords } from './transcript.ts';
-import { allAnswered, onlyAppendsTo } from './delivery.ts';
+import { describeResponse } from './transcript.ts';
+import { allDelivered, onlyAppendsTo } from './delivery.ts';
 import { insistOnMembers } from './members.ts';
-import { getVote, handsOver, hastyAnswer, hearHeartbeats } from './moves.ts';
+import { getVote, handsOver, prematureResponse, waitForHeartbeats } from './moves.ts';
 import { RuleBreach, comesAbout, isSilence, notApplicable, noEvidence, NotSetUp } from './outcome.ts';
-import type { PlayedLeader } from './fake-leader.ts';
-import { outcomeInWords, valueIn } from './client.ts';
+import type { FakeLeader } from './fake-leader.ts';
+import { describeOutcome, valueIn } from './client.ts';
 import type { CallMatcher } from './peers.ts';
 import { heartbeatMs } from './settings.ts';
-import type { Scene } from './harness.ts';
+import type { Harness } from './harness.ts';
 
 /** Throws `RuleBreach` if the node gave a vote that it must not give. */
 export function notVote(answer: Answer | undefined, why: string): void {
@@ -58,41 +58,47 @@ export function leaveOpen(outcome: Outcome | undefined, why: string): void {
  * gone on, before it counts as right.
  */
 export async function notAcknowledgeYet(
-  scene: Scene,
+  harness: Harness,
   key: string,
   value: string,
   why: string,
 ): Promise<void> {
-  const since = scene.peers.heard.length;
-  const write = scene.client.write(key, value);
-  const sent = scene.peers.hear('n1 sends the write to its followers', carriesEntries, { since });
-  const gone = sent.then(({ term }) => hearHeartbeats(scene, term)).then(() => hastyAnswer(scene, write, 0));
+  const since = harness.peers.heard.length;
+  const write = harness.client.write(key, value);
+  const sent = harness.peers.hear('n1 sends the write to its followers', carriesEntries, { since });
+  const gone = sent
+    .then(({ term }) => waitForHeartbeats(harness, term))
+    .then(() => prematureResponse(harness, write, 0));
   // The write may be answered first, and then nobody waits for this.
   gone.catch(() => undefined);
   const answered = await Promise.race([write, gone]);
   notAcknowledge(answered, why);
   if (answered?.type === 'fail')
-    throw new NotSetUp('n1 takes a write as leader', `it answered ${outcomeInWords(answered)}`);
+    throw new NotSetUp('n1 takes a write as leader', `it answered ${describeOutcome(answered)}`);
   // A write may time out without having been sent to anyone.
   await sent;
 }
 
 /** The node leads, and commits no write that only `holders` get. They answer heartbeats as all others do. */
-export async function waitForMajority(scene: Scene, holders: readonly NodeId[], why: string): Promise<void> {
-  await scene.letLeadAndCommit();
-  scene.peers.fate = onlyAppendsTo(...holders);
-  await notAcknowledgeYet(scene, 'x', 'one', why);
+export async function waitForMajority(
+  harness: Harness,
+  holders: readonly NodeId[],
+  why: string,
+): Promise<void> {
+  await harness.letLeadAndCommit();
+  harness.peers.fate = onlyAppendsTo(...holders);
+  await notAcknowledgeYet(harness, 'x', 'one', why);
 }
 
 /**
  * Throws `RuleBreach` if a register holds another value.
  * @param why as in "since entry 3 was replaced"
  */
-export async function hold(scene: Scene, key: string, value: string | null, why: string): Promise<void> {
-  const outcome = await scene.served(() => scene.client.read(key));
+export async function hold(harness: Harness, key: string, value: string | null, why: string): Promise<void> {
+  const outcome = await harness.served(() => harness.client.read(key));
   const valueRead = valueIn(outcome);
   if (valueRead === undefined)
-    throw new NotSetUp('n1 answers a read', `it answered ${outcomeInWords(outcome)}`, 'leader-serves');
+    throw new NotSetUp('n1 answers a read', `it answered ${describeOutcome(outcome)}`, 'leader-serves');
   if (valueRead === value) return;
   throw new RuleBreach(
     `${key} = ${JSON.stringify(value)}, ${why}`,
@@ -101,12 +107,12 @@ export async function hold(scene: Scene, key: string, value: string | null, why:
 }
 
 /** A heartbeat shows whether the node still has an entry: its leader refers to it. */
-export async function stillHave(leader: PlayedLeader, when: string, index = leader.lastIndex): Promise<void> {
+export async function stillHave(leader: FakeLeader, when: string, index = leader.lastIndex): Promise<void> {
   const answer = await leader.ask(index, index);
   if (answer.success !== true)
     throw new RuleBreach(
       `all ${index} entries that it has acknowledged`,
-      `n1 lacks entry ${index} ${when}: it answers ${answerInWords(answer)}`,
+      `n1 lacks entry ${index} ${when}: it answers ${describeResponse(answer)}`,
     );
 }
 
@@ -123,29 +129,29 @@ export async function comeAbout(step: Promise<unknown>, expected: string, seen: 
  * @param since the number of the first call that counts; by default the next one
  */
 export function happen(
-  scene: Scene,
+  harness: Harness,
   expected: string,
   matches: CallMatcher,
-  since = scene.peers.heard.length,
+  since = harness.peers.heard.length,
 ): Promise<void> {
-  const seen = `n1 did nothing of the kind for ${scene.time.patienceMs} ms`;
-  return comeAbout(scene.peers.hear(expected, matches, { since }), expected, seen);
+  const seen = `n1 did nothing of the kind for ${harness.time.patienceMs} ms`;
+  return comeAbout(harness.peers.hear(expected, matches, { since }), expected, seen);
 }
 
 /** No peer leads any more. Throws `RuleBreach` if `disturb`, again and again, keeps the node from calling an election. */
 export async function campaignDespite(
-  scene: Scene,
+  harness: Harness,
   expected: string,
   seen: string,
   disturb: () => unknown,
 ): Promise<void> {
-  scene.leaveAlone();
-  const since = scene.peers.heard.length;
+  harness.leaveAlone();
+  const since = harness.peers.heard.length;
   const hasCampaigned = async (): Promise<boolean> => {
     await disturb();
-    return scene.peers.callsSince(since).some(isCampaign);
+    return harness.peers.callsSince(since).some(isCampaign);
   };
-  if (!(await scene.time.succeeds(hasCampaigned))) throw new RuleBreach(expected, seen);
+  if (!(await harness.time.succeeds(hasCampaigned))) throw new RuleBreach(expected, seen);
 }
 
 /**
@@ -153,39 +159,44 @@ export async function campaignDespite(
  * @param words what was expected, and what was seen, if the log ends at `end`
  */
 export async function bringUpToDate(
-  scene: Scene,
+  harness: Harness,
   peer: NodeId,
   index: number,
   words: (end: number) => readonly [expected: string, seen: string],
 ): Promise<void> {
-  const { log } = scene.peers.follower(peer);
-  const waiting = scene.time.until(`${peer} has the log`, () => log.last.index >= index);
+  const { log } = harness.peers.follower(peer);
+  const waiting = harness.time.until(`${peer} has the log`, () => log.last.index >= index);
   if (!(await comesAbout(waiting))) throw new RuleBreach(...words(log.last.index));
 }
 
 /**
  * Throws `RuleBreach` if the node acknowledges no write for long.
- * @param request as in `SceneClient.write`: then it is the same request each time
+ * @param request as in `HarnessClient.write`: then it is the same request each time
  */
-export async function serve(scene: Scene, why: string, request?: string): Promise<void> {
-  const outcome = await scene.time.repeated(
-    () => scene.client.write('x', request === undefined ? 'one' : 'once', request),
+export async function serve(harness: Harness, why: string, request?: string): Promise<void> {
+  const outcome = await harness.time.repeated(
+    () => harness.client.write('x', request === undefined ? 'one' : 'once', request),
     ({ type }) => type === 'ok',
   );
   if (outcome.type === 'ok') return;
   throw new RuleBreach(
     `an answer of 200, ${why}`,
-    `n1 answers ${outcomeInWords(outcome)} for ${scene.time.patienceMs} ms`,
+    `n1 answers ${describeOutcome(outcome)} for ${harness.time.patienceMs} ms`,
   );
 }
 
 /** Throws `RuleBreach` if the node goes on with heartbeats of a term. On a busy machine earlier ones are heard late. */
-export async function notLead(scene: Scene, term: number, why: string, rule?: RaftRuleName): Promise<void> {
-  const endMs = scene.time.nowMs + heardLateMs;
-  while (scene.time.nowMs < endMs) {
-    const since = scene.peers.heard.length;
-    await scene.time.wait(heartbeatsMissed * heartbeatMs);
-    if (!scene.peers.callsSince(since).some((call) => isAppend(call) && call.term === term)) return;
+export async function notLead(
+  harness: Harness,
+  term: number,
+  why: string,
+  rule?: RaftRuleName,
+): Promise<void> {
+  const endMs = harness.time.nowMs + heardLateMs;
+  while (harness.time.nowMs < endMs) {
+    const since = harness.peers.heard.length;
+    await harness.time.wait(heartbeatsMissed * heartbeatMs);
+    if (!harness.peers.callsSince(since).some((call) => isAppend(call) && call.term === term)) return;
   }
   throw new RuleBreach(`no heartbeat of term ${term}, ${why}`, 'n1 still sends them', rule);
 }
@@ -195,13 +206,13 @@ const heardLateMs = 2_000;
 
 /** Throws `RuleBreach` if the node has another configuration in force. */
 export async function knowVoters(
-  scene: Scene,
+  harness: Harness,
   voters: readonly NodeId[],
   why: string,
   outgoing: readonly NodeId[] = [],
 ): Promise<void> {
-  const answer = await scene.client.operate('GET', '/membership').catch((error: unknown) => {
-    if (!isSilence(error) || !scene.commands.hasOwnEntries) throw error;
+  const answer = await harness.client.operate('GET', '/membership').catch((error: unknown) => {
+    if (!isSilence(error) || !harness.commands.hasOwnEntries) throw error;
     throw notApplicable('n1 lists its members only when a leader has committed its own entries');
   });
   const membership = membershipIn(answer);
@@ -221,25 +232,25 @@ export async function knowVoters(
  * The node does its whole work, one piece after another: it leads, commits, changes the configuration, hands over,
  * and follows. If an earlier trouble has done lasting damage, it shows here.
  */
-export async function work(scene: Scene, after: string): Promise<void> {
-  const { features, voters, time, peers } = scene;
-  peers.fate = allAnswered;
-  await comeAbout(scene.letLead(), `an election, ${after}`, `n1 leads nobody for ${time.patienceMs} ms`);
-  await serve(scene, after);
+export async function work(harness: Harness, after: string): Promise<void> {
+  const { features, voters, time, peers } = harness;
+  peers.fate = allDelivered;
+  await comeAbout(harness.letLead(), `an election, ${after}`, `n1 leads nobody for ${time.patienceMs} ms`);
+  await serve(harness, after);
   if (features.includes('membership')) {
-    await change(scene, voters.slice(0, -1), after);
-    await change(scene, voters, after);
+    await change(harness, voters.slice(0, -1), after);
+    await change(harness, voters, after);
   }
   if (!features.includes('transfer')) return;
   const since = peers.heard.length;
   // The node may refuse a transfer while something else is under way.
-  if (!(await time.succeeds(() => handsOver(scene, 'n3', 'n3', since))))
+  if (!(await time.succeeds(() => handsOver(harness, 'n3', 'n3', since))))
     throw new RuleBreach(`a TimeoutNow to n3, which is to lead, ${after}`, 'n1 sends none');
-  await comeAbout(getVote(scene, 'n3'), 'a vote for n3, which it has told to lead', 'n1 gives none');
+  await comeAbout(getVote(harness, 'n3'), 'a vote for n3, which it has told to lead', 'n1 gives none');
 }
 
-async function change(scene: Scene, voters: readonly NodeId[], after: string): Promise<void> {
-  const status = await insistOnMembers(scene, voters);
+async function change(harness: Harness, voters: readonly NodeId[], after: string): Promise<void> {
+  const status = await insistOnMembers(harness, voters);
   if (status !== 200)
     throw new RuleBreach(
       `an answer of 200 when it is to have the voters ${voters.join(', ')}, ${after}`,

@@ -114,6 +114,6 @@ export async function comesAbout(step: Promise<unknown>): Promise<boolean> {
 }
 
 /** For work in the background: the scene meets a broken rule by itself, and its end ends that work. */
-export function leaveToScene(error: unknown): void {
+export function inBackground(error: unknown): void {
   if (!(error instanceof RuleBreach || error instanceof SceneOver)) throw error;
 }

@@ -1,28 +1,28 @@
 /** The peers of the node, which the lab plays: they call the node, and answer its calls as right followers. */
 import type { Cluster } from '../../cluster/cluster.ts';
-import type { PlayedPeers } from '../../cluster/played-peers.ts';
+import type { PeerSimulator } from '../../cluster/played-peers.ts';
 import type { Answer, Call } from '../../formats/history/rpc.ts';
 import { usage } from '../../support/lab-error.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { isUpToDate } from '../../check/invariants/term-log.ts';
 import type { Commands } from './commands.ts';
-import { allAnswered, allLost } from './delivery.ts';
+import { allDelivered, allLost } from './delivery.ts';
 import { RuleBreach } from './outcome.ts';
-import { PlayedFollower } from './fake-follower.ts';
-import { PlayedLog } from './fake-log.ts';
+import { FakeFollower } from './fake-follower.ts';
+import { FakeLog } from './fake-log.ts';
 import type { SceneEvidence } from './evidence.ts';
 import type { SceneJudge } from './judge.ts';
-import { realNode, type SceneSettings } from './settings.ts';
-import type { SceneTime, WaitOptions } from './time.ts';
+import { realNode, type HarnessSettings } from './settings.ts';
+import type { HarnessTime, WaitOptions } from './time.ts';
 
 export type CallMatcher = (call: Call, to: NodeId) => boolean;
 
 /** The scene, as far as its parts need it. */
 export interface SceneBasics {
   readonly cluster: Cluster;
-  readonly settings: SceneSettings;
+  readonly settings: HarnessSettings;
   readonly commands: Commands;
-  readonly time: SceneTime;
+  readonly time: HarnessTime;
   readonly judge: SceneJudge;
   readonly evidence: SceneEvidence;
 }
@@ -33,31 +33,31 @@ const termStep = 10;
 /** The time that a node on a busy machine may take for an answer. */
 const answerMs = 3_000;
 
-export class ScenePeers {
+export class FakePeers {
   /** The voters beside the node, at the beginning. */
   readonly voters: readonly NodeId[];
   /** Decides about each call of the node. */
-  fate = allAnswered;
+  fate = allDelivered;
   /** Every call of the node. To look at later ones alone, a question keeps their number. */
   readonly heard: { readonly to: NodeId; readonly call: Call; readonly atMs: number }[] = [];
-  readonly #scene: SceneBasics;
-  readonly #followers: ReadonlyMap<NodeId, PlayedFollower>;
+  readonly #harness: SceneBasics;
+  readonly #followers: ReadonlyMap<NodeId, FakeFollower>;
   readonly #heldAnswers: (() => void)[] = [];
-  #connections: PlayedPeers | undefined;
+  #connections: PeerSimulator | undefined;
   #term = firstTerm - termStep;
 
-  constructor(scene: SceneBasics) {
-    const { cluster, settings, commands } = scene;
-    this.#scene = scene;
+  constructor(harness: SceneBasics) {
+    const { cluster, settings, commands } = harness;
+    this.#harness = harness;
     this.voters = cluster.nodes.slice(0, settings.voters).filter((voter) => voter !== realNode);
     this.#followers = new Map(
-      cluster.nodes.map((name) => [name, new PlayedFollower(new PlayedLog(commands.first))]),
+      cluster.nodes.map((name) => [name, new FakeFollower(new FakeLog(commands.first))]),
     );
   }
 
   /** From now on the peers answer the node. */
   async play(): Promise<void> {
-    const { cluster, judge } = this.#scene;
+    const { cluster, judge } = this.#harness;
     if (cluster.playPeers === undefined)
       throw usage('this kind of cluster does not let the lab play the peers of a node');
     this.#connections = await cluster.playPeers(realNode, {
@@ -72,13 +72,13 @@ export class ScenePeers {
   }
 
   /** The log of the peer that knows most. It has everything that the node has committed with them. */
-  get latestLog(): PlayedLog {
+  get latestLog(): FakeLog {
     const logs = [...this.#followers.values()].map(({ log }) => log);
     return logs.reduce((latest, log) => (isUpToDate(latest.last, log.last) ? latest : log));
   }
 
   /** The played node, to look at its log or to change it. */
-  follower(peer: NodeId): PlayedFollower {
+  follower(peer: NodeId): FakeFollower {
     const found = this.#followers.get(peer);
     if (found === undefined) throw new Error(`${peer} is not played`);
     return found;
@@ -96,7 +96,7 @@ export class ScenePeers {
   }
 
   /** All have elected a peer, and have its log. */
-  elect(peer: NodeId, term: number, log: PlayedLog): void {
+  elect(peer: NodeId, term: number, log: FakeLog): void {
     for (const follower of this.#followers.values()) {
       follower.enter(term, peer);
       follower.log = log.copy();
@@ -114,7 +114,7 @@ export class ScenePeers {
     withinMs = answerMs,
     isHeartbeat = false,
   ): Promise<Answer | undefined> {
-    const { time, judge, evidence } = this.#scene;
+    const { time, judge, evidence } = this.#harness;
     if (time.isOver) return undefined;
     this.#notice(call.term);
     const judgeAnswer = judge.peerCalls(from, call);
@@ -145,7 +145,7 @@ export class ScenePeers {
   ): Promise<Call> {
     const look = (): Call | undefined =>
       this.heard.slice(since).find(({ to, call }) => matches(call, to))?.call;
-    return this.#scene.time.until(step, look, options);
+    return this.#harness.time.until(step, look, options);
   }
 
   /** Nobody hears the node meanwhile, so that all it does by itself comes to nothing. */
@@ -165,7 +165,7 @@ export class ScenePeers {
   }
 
   hangUp(peer: NodeId): void {
-    this.#scene.judge.event(`the connections between ${peer} and n1 end`);
+    this.#harness.judge.event(`the connections between ${peer} and n1 end`);
     this.#connections?.hangUp(peer);
   }
 
@@ -174,7 +174,7 @@ export class ScenePeers {
   }
 
   #onCall(to: NodeId, call: Call, reply: (answer: Answer) => void, lose?: () => void): void {
-    const { time, judge, evidence } = this.#scene;
+    const { time, judge, evidence } = this.#harness;
     if (time.isOver) return;
     evidence.nodeCalls();
     this.#notice(call.term);

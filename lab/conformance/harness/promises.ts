@@ -10,10 +10,10 @@ import {
   type OperatorPromise,
 } from '../../check/invariants/promises.ts';
 import { HeardVotings } from '../../check/invariants/heard-votings.ts';
-import type { Voting } from '../../check/invariants/quorums.ts';
-import { ruleInWords } from '../../check/invariants/catalogue.ts';
+import type { VoterConfig } from '../../check/invariants/quorums.ts';
+import { describeRule } from '../../check/invariants/catalogue.ts';
 import { RuleBreach } from './outcome.ts';
-import type { SceneTime } from './time.ts';
+import type { HarnessTime } from './time.ts';
 
 export class ScenePromises {
   /** The answers to writes. */
@@ -25,9 +25,9 @@ export class ScenePromises {
   /** Values that a compare-and-set expected: they stand in the log for other reasons than a write, too. */
   readonly comparedValues = new Set<string>();
   readonly #messages: MessageLine[] = [];
-  readonly #time: SceneTime;
+  readonly #time: HarnessTime;
 
-  constructor(time: SceneTime) {
+  constructor(time: HarnessTime) {
     this.#time = time;
   }
 
@@ -39,12 +39,12 @@ export class ScenePromises {
   }
 
   /** @param first the configuration at the beginning */
-  broken(first: Voting): RuleBreach | undefined {
+  broken(first: VoterConfig): RuleBreach | undefined {
     const votings = new HeardVotings(first, this.#messages);
     for (const at of this.#messages.keys()) votings.goOn(at);
     const promises = [...this.toClients.filter(this.#isWritten), ...this.toOperator];
     const [broken] = brokenPromises(this.#messages, promises, () => votings.possible);
-    return broken && new RuleBreach(ruleInWords(broken.rule), broken.seen, broken.rule);
+    return broken && new RuleBreach(describeRule(broken.rule), broken.seen, broken.rule);
   }
 
   /** Throws `RuleBreach` if the node is silent for long about a write whose end it knows. */

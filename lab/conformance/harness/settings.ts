@@ -1,13 +1,13 @@
 /** The one node of a scene that runs. The lab plays all others. */
 export const realNode = 'n1';
 /** The first ones are voters. */
-export const sceneNodes = [realNode, 'n2', 'n3', 'n4', 'n5', 'n6'];
+export const harnessNodes = [realNode, 'n2', 'n3', 'n4', 'n5', 'n6'];
 
 /** Between two heartbeats of a leader, whether it is the node or played. */
 export const heartbeatMs = 50;
 
 /** The settings of the cluster as the node knows them. */
-export interface SceneSettings {
+export interface HarnessSettings {
   /** The number of voters, n1 included. */
   readonly voters: number;
   /** With a wide range, a node may be wrong for long before it calls an election. */
@@ -17,7 +17,7 @@ export interface SceneSettings {
   readonly powerCuts: boolean;
 }
 
-export const usualSettings: SceneSettings = {
+export const usualSettings: HarnessSettings = {
   voters: 5,
   electionMs: [300, 600],
   snapshotEntries: 100,

@@ -1,10 +1,10 @@
 /** One rule of Raft, and how to find out whether a node keeps it. */
 import type { Feature } from '../../formats/history/features.ts';
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
-import type { SceneSettings } from './settings.ts';
-import type { Scene } from './harness.ts';
+import type { HarnessSettings } from './settings.ts';
+import type { Harness } from './harness.ts';
 
-export interface Question {
+export interface TestCase {
   /** By which it is asked alone: `raft-lab rules --only NAME`. */
   readonly name: string;
   /** The rule that a node breaks which fails here. */
@@ -21,33 +21,33 @@ export interface Question {
   readonly isAdvice?: true;
   /** Also asked of a node that elects leaders, and commits nothing yet. */
   readonly withoutWrites?: true;
-  readonly cluster?: Partial<SceneSettings>;
+  readonly cluster?: Partial<HarnessSettings>;
   /** Its disk has to stall or refuse writes, which no kill can replace. */
   readonly failsDisk?: true;
   /** Throws `RuleBreach` if the node breaks the rule, and `NotSetUp` if that cannot be told. */
-  readonly ask: (scene: Scene) => Promise<void>;
+  readonly ask: (harness: Harness) => Promise<void>;
   /**
    * Whether nodes that all break the rule like this one can harm each other. Played on an empty disk when the rule
    * was found broken. If they cannot, or if that is not known, the node gets a hint in place of a failure.
    */
-  readonly doesHarm?: (scene: Scene) => Promise<boolean>;
+  readonly doesHarm?: (harness: Harness) => Promise<boolean>;
 }
 
 /**
  * Whether the test case is skipped on a machine that cannot inject disk faults.
  * @param labSyncsWrites as in `LoneNode`
  */
-export function needsDiskFaults({ cluster, failsDisk }: Question, labSyncsWrites = false): boolean {
+export function needsDiskFaults({ cluster, failsDisk }: TestCase, labSyncsWrites = false): boolean {
   return failsDisk === true || (cluster?.powerCuts === true && !labSyncsWrites);
 }
 
 /** Questions by their names. One without a source has that of its rule. */
-export type WrittenQuestions = Readonly<
-  Record<string, Omit<Question, 'name' | 'source'> & Partial<Pick<Question, 'source'>>>
+export type CaseDefinitions = Readonly<
+  Record<string, Omit<TestCase, 'name' | 'source'> & Partial<Pick<TestCase, 'source'>>>
 >;
 
 /** Questions that are asked only if the node lists `features`, beside those that one of them needs itself. */
-export function needing(features: readonly Feature[], questions: WrittenQuestions): WrittenQuestions {
+export function needing(features: readonly Feature[], questions: CaseDefinitions): CaseDefinitions {
   const needed = Object.entries(questions).map(([name, question]) => {
     const needs = [...features, ...(question.needs ?? [])];
     return [name, { ...question, needs }] as const;

@@ -21,7 +21,7 @@ export interface WaitOptions {
   readonly owed?: () => OwedRule;
 }
 
-export class SceneTime {
+export class HarnessTime {
   /** Long enough for everything that a right node does by itself. */
   readonly patienceMs: number;
   readonly #afterWait: () => void;

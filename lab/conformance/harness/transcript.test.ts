@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals';
 import type { Answer, Call } from '../../formats/history/rpc.ts';
-import { Conversation, utteranceOf, type Utterance } from './transcript.ts';
+import { Conversation, utteranceOf, type TranscriptEntry } from './transcript.ts';
 
 test('of the heartbeats, the last between two nodes are shown', () => {
   const conversation = new Conversation();
-  const say = (atMs: number, to: string, topic: Utterance['topic']): void =>
+  const say = (atMs: number, to: string, topic: TranscriptEntry['topic']): void =>
     conversation.add({ atMs, from: 'n1', to, says: `commit ${atMs}`, kind: 'call', topic });
   say(1, 'n2', 'heartbeat');
   say(2, 'n3', 'heartbeat');

@@ -3,7 +3,7 @@ import type { Topic } from '../../results/diagram/moment.ts';
 import type { Answer, Call, LogEntry } from '../../formats/history/rpc.ts';
 import { isHeartbeat, isPreVote } from './calls.ts';
 
-export interface Utterance {
+export interface TranscriptEntry {
   readonly atMs: number;
   /** The name of a node, or "client". */
   readonly from: string;
@@ -22,16 +22,16 @@ export interface Utterance {
 const linesMax = 400;
 
 export class Conversation {
-  readonly #lines: Utterance[] = [];
+  readonly #lines: TranscriptEntry[] = [];
 
-  add(line: Utterance): void {
+  add(line: TranscriptEntry): void {
     this.#lines.push(line);
     if (this.#lines.length <= linesMax) return;
     const heartbeat = this.#lines.findIndex(({ topic }) => topic === 'heartbeat');
     this.#lines.splice(Math.max(0, heartbeat), 1);
   }
 
-  get lines(): readonly Utterance[] {
+  get lines(): readonly TranscriptEntry[] {
     // An election that follows them tells more.
     const last = this.#lines.findLastIndex((line) => line.topic !== 'heartbeat' && line.isPreVote !== true);
     return withLastHeartbeats(this.#lines.filter((line, at) => at > last || line.isPreVote !== true));
@@ -39,14 +39,19 @@ export class Conversation {
 }
 
 /** Heartbeats are many and alike. The last between two nodes tell what both knew in the end. */
-function withLastHeartbeats(lines: readonly Utterance[]): readonly Utterance[] {
-  const wayOf = ({ from, to }: Utterance): string => `${from} ${to}`;
+function withLastHeartbeats(lines: readonly TranscriptEntry[]): readonly TranscriptEntry[] {
+  const wayOf = ({ from, to }: TranscriptEntry): string => `${from} ${to}`;
   const last = new Map(lines.filter(({ topic }) => topic === 'heartbeat').map((line) => [wayOf(line), line]));
   return lines.filter((line) => line.topic !== 'heartbeat' || last.get(wayOf(line)) === line);
 }
 
 /** A call, or the answer to it, as a part of the conversation. */
-export function utteranceOf(from: string, to: string, call: Call, answer?: Answer): Omit<Utterance, 'atMs'> {
+export function utteranceOf(
+  from: string,
+  to: string,
+  call: Call,
+  answer?: Answer,
+): Omit<TranscriptEntry, 'atMs'> {
   const about = {
     from,
     to,
@@ -54,7 +59,7 @@ export function utteranceOf(from: string, to: string, call: Call, answer?: Answe
     ...(isPreVote(call) && { isPreVote: true as const }),
   };
   if (answer === undefined) return { ...about, kind: 'call', says: callInWords(call) };
-  return { ...about, kind: 'answer', says: answerInWords(answer, call) };
+  return { ...about, kind: 'answer', says: describeResponse(answer, call) };
 }
 
 function callInWords(call: Call): string {
@@ -74,7 +79,7 @@ function callInWords(call: Call): string {
 }
 
 /** @param call the one that is answered, if it is known */
-export function answerInWords(answer: Answer, call?: Call): string {
+export function describeResponse(answer: Answer, call?: Call): string {
   const { term, voteGranted, success, matchIndex, nextOffset, index } = answer;
   const vote = call !== undefined && isPreVote(call) ? 'pre-vote' : 'vote';
   const says = [

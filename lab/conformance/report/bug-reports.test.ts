@@ -1,13 +1,13 @@
 import { expect, test } from '@jest/globals';
 import { raftRules } from '../../check/invariants/catalogue.ts';
-import { chosenQuestions, questions } from '../cases/all-cases.ts';
-import { renderQuestions } from './render-results.ts';
-import { reportsInMarkdown, reportsInWords, reportsOf, reportsOfRule } from './bug-reports.ts';
+import { selectCases, questions } from '../cases/all-cases.ts';
+import { renderCaseList } from './render-results.ts';
+import { reportsInMarkdown, describeReports, reportsOf, reportsOfRule } from './bug-reports.ts';
 
 const reports = ['etcd-io/etcd#13951, 2022', 'hashicorp/raft#94, 2016'];
 
 test('a mistake is told with the projects that made it', () => {
-  expect(reportsInWords(reports)).toBe(
+  expect(describeReports(reports)).toBe(
     'etcd had this in 2022 (etcd-io/etcd#13951), hashicorp/raft in 2016 (hashicorp/raft#94)',
   );
   expect(reportsInMarkdown(reports)).toBe(
@@ -16,7 +16,7 @@ test('a mistake is told with the projects that made it', () => {
 });
 
 test('another rule that was broken by the way has its own reports', () => {
-  const [question] = chosenQuestions('one-vote');
+  const [question] = selectCases('one-vote');
   if (question === undefined) throw new Error('no such question');
   expect(reportsOf(question, question.rule)).toEqual(question.reports);
   expect(reportsOf(question, 'clients-answered')).toEqual(raftRules['clients-answered'].reports);
@@ -30,7 +30,7 @@ test('a rule has the reports of its questions, one of each project', () => {
 });
 
 test('the list has every question, and most of them a report', () => {
-  const lines = renderQuestions(questions).split('\n');
+  const lines = renderCaseList(questions).split('\n');
   const known = questions.filter((question) => question.reports !== undefined);
   expect(lines).toHaveLength(questions.length + known.length);
   expect(known.length / questions.length).toBeGreaterThan(0.8);

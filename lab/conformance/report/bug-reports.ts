@@ -1,10 +1,10 @@
 /** Public reports of a mistake in other implementations, each in the form "etcd-io/etcd#13951, 2022". */
 import { raftRules, type RaftRuleName } from '../../check/invariants/catalogue.ts';
-import type { Question } from '../harness/test-case.ts';
+import type { TestCase } from '../harness/test-case.ts';
 import { questions } from '../cases/all-cases.ts';
 
 /** Those of the rule that was broken, which need not be the one that the question is about. */
-export function reportsOf(question: Question, rule: RaftRuleName): readonly string[] {
+export function reportsOf(question: TestCase, rule: RaftRuleName): readonly string[] {
   return rule === question.rule ? (question.reports ?? []) : reportsOfRule(rule);
 }
 
@@ -19,7 +19,7 @@ export function reportsOfRule(rule: RaftRuleName): readonly string[] {
 }
 
 /** As in "etcd had this in 2022 (etcd-io/etcd#13951), hashicorp/raft in 2016 (hashicorp/raft#94)". */
-export function reportsInWords(reports: readonly string[]): string {
+export function describeReports(reports: readonly string[]): string {
   return reports
     .map((report, at) => {
       const { issue, project, year } = partsOf(report);

@@ -1,7 +1,7 @@
 /** The steps of a small test in words, for people who know Raft and not the lab. */
 import type { NodeId } from '../../formats/history/history.ts';
 import { listed } from '../../check/words.ts';
-import { questionNamed } from '../reproducer/replay-case.ts';
+import { caseNamed } from '../reproducer/replay-case.ts';
 import type { Step, StepOf } from '../steps/steps.ts';
 
 /** As far as the sentences of later steps need it. */
@@ -12,7 +12,7 @@ interface Situation {
   candidate: NodeId | undefined;
 }
 
-export function tellSteps(steps: readonly Step[]): readonly string[] {
+export function describeSteps(steps: readonly Step[]): readonly string[] {
   const now: Situation = { leader: undefined, connected: undefined, candidate: undefined };
   return steps.map((step) => {
     // Somebody has to lead before there can be a write.
@@ -87,7 +87,7 @@ function sentence(step: Step, { leader = 'the leader', connected, candidate }: S
     case 'snapshot':
       return 'n1 is asked to take a snapshot.';
     case 'question':
-      return `n1 is asked a rule: ${questionNamed(step.name).says}`;
+      return `n1 is asked a rule: ${caseNamed(step.name).says}`;
   }
 }
 

@@ -1,19 +1,19 @@
 /** All answers as a page: for each broken rule the conversation that shows it, drawn and in words. */
 import { describeExamined } from '../../support/check-outcome.ts';
 import { diagramCss } from '../../results/diagram/colours.ts';
-import { drawKey, keyCss } from '../../results/diagram/key.ts';
+import { renderKey, keyCss } from '../../results/diagram/key.ts';
 import { escaped } from '../../support/escape.ts';
 import { htmlPage } from '../../results/report/html-page.ts';
 import {
-  brokenAnswers,
+  failedCases,
   exitCodeOf,
   mistakeIn,
   mistakeInSteps,
-  type DrawnPlays,
+  type FuzzSummary,
   type MistakeInWords,
 } from '../runner/suite-result.ts';
-import type { RuleAnswer } from '../runner/run-case.ts';
-import { drawConversation } from './sequence-diagram.ts';
+import type { CaseReport } from '../runner/run-case.ts';
+import { renderSequenceDiagram } from './sequence-diagram.ts';
 import { diskStepsName, renderConversation, stepsName } from './render-results.ts';
 import { skippedCases, type SkippedCases } from '../runner/skipped-cases.ts';
 
@@ -27,8 +27,8 @@ const css = [
   '.broken{color:var(--failed)}svg{max-width:100%;height:auto}',
 ].join('\n');
 
-export function answersPage(answers: readonly RuleAnswer[], node: string, drawn?: DrawnPlays): string {
-  const broken = brokenAnswers(answers);
+export function resultsPage(answers: readonly CaseReport[], node: string, drawn?: FuzzSummary): string {
+  const broken = failedCases(answers);
   const failure = drawn?.failure;
   const mistakes = [...broken.map(mistakeIn), ...(failure === undefined ? [] : [mistakeInSteps(failure)])];
   const kept = answers.filter(({ outcome }) => outcome === 'kept').length;
@@ -42,7 +42,7 @@ export function answersPage(answers: readonly RuleAnswer[], node: string, drawn?
           `<p class="soft">Drawn steps showed no mistake ${drawn.held} times (${describeExamined(drawn.examined)}).</p>`,
         ]
       : []),
-    ...(mistakes.length === 0 ? [] : [drawKey('en', ['messages'])]),
+    ...(mistakes.length === 0 ? [] : [renderKey('en', ['messages'])]),
     ...mistakes.map(section),
     ...skips.map(skipSection),
     '<table>',
@@ -52,7 +52,7 @@ export function answersPage(answers: readonly RuleAnswer[], node: string, drawn?
   ]);
 }
 
-function skippedSteps(drawn: DrawnPlays | undefined): readonly SkippedCases[] {
+function skippedSteps(drawn: FuzzSummary | undefined): readonly SkippedCases[] {
   if (drawn === undefined || drawn.failure !== undefined) return [];
   return [
     ...('skipped' in drawn ? [{ names: [stepsName], skipped: drawn.skipped }] : []),
@@ -63,11 +63,11 @@ function skippedSteps(drawn: DrawnPlays | undefined): readonly SkippedCases[] {
 }
 
 function headlineOf(
-  answers: readonly RuleAnswer[],
-  drawn: DrawnPlays | undefined,
+  answers: readonly CaseReport[],
+  drawn: FuzzSummary | undefined,
   skips: readonly SkippedCases[],
 ): string {
-  const broken = brokenAnswers(answers).length;
+  const broken = failedCases(answers).length;
   if (broken > 0) return `${broken} ${broken === 1 ? 'question shows' : 'questions show'} a broken rule`;
   if (drawn?.failure !== undefined) return 'Drawn steps show a mistake';
   if (exitCodeOf(answers, drawn) !== 0) return 'Undecided: no violation was seen, but test cases did not run';
@@ -84,13 +84,13 @@ function definitions(rows: MistakeInWords['rows']): string {
   return `<dl>${rows.map(([label, text]) => `<dt>${label}</dt><dd>${escaped(text)}</dd>`).join('')}</dl>`;
 }
 
-function row(answer: RuleAnswer): string {
+function row(answer: CaseReport): string {
   const { name, source, says } = answer.question;
   const [style, word, detail] = cellsOf(answer);
   return `<tr><td class="${style}">${word}</td><td class="soft">${escaped(source)}</td><td>${escaped(says)}<br><small class="soft">${escaped(`${name}: ${detail}`)}</small></td></tr>`;
 }
 
-function cellsOf(answer: RuleAnswer): readonly [style: string, word: string, detail: string] {
+function cellsOf(answer: CaseReport): readonly [style: string, word: string, detail: string] {
   switch (answer.outcome) {
     case 'kept':
       return ['soft', 'ok', `examined ${describeExamined(answer.examined)}`];
@@ -107,7 +107,7 @@ function section({ name, says, rows, conversation }: MistakeInWords): string {
   return [
     `<section id="${name}"><h2>${escaped(says)}</h2>`,
     definitions(rows),
-    drawConversation(conversation, 'broken'),
+    renderSequenceDiagram(conversation, 'broken'),
     `<pre>${escaped(renderConversation(conversation).join('\n'))}</pre></section>`,
   ].join('\n');
 }

@@ -1,16 +1,16 @@
 /** A small test and its result as text for a terminal, and as JUnit. Pure. */
 import { describeExamined, describeSkip } from '../../support/check-outcome.ts';
-import { junitXml, type TestCase } from '../../results/report/junit-xml.ts';
+import { junitXml, type JunitCase } from '../../results/report/junit-xml.ts';
 import { renderConversation, renderSkip } from './render-results.ts';
-import { ruleInWords } from '../../check/invariants/catalogue.ts';
+import { describeRule } from '../../check/invariants/catalogue.ts';
 import { ruleOf, type PlayedTest } from '../reproducer/reproducer.ts';
 import type { Play } from '../steps/runner.ts';
-import { tellSteps } from './describe-steps.ts';
+import { describeSteps } from './describe-steps.ts';
 
 const msPerSecond = 1_000;
 
 export function renderSteps({ steps }: Pick<PlayedTest, 'steps'>): string {
-  return tellSteps(steps)
+  return describeSteps(steps)
     .map((line, at) => `${String(at + 1).padStart(3)}. ${line}`)
     .join('\n');
 }
@@ -25,7 +25,7 @@ export function renderPlay(play: Play, ms: number): string {
       const rule = ruleOf(play.mistake);
       return [
         `FAIL  ${play.seen} ${took}`,
-        ...(rule === undefined ? [] : [`      ${ruleInWords(rule)}`]),
+        ...(rule === undefined ? [] : [`      ${describeRule(rule)}`]),
         ...renderConversation(play.conversation).map((line) => `      ${line}`),
       ].join('\n');
     }
@@ -50,7 +50,7 @@ export function exitCodeOfPlays(played: readonly PlayedFile[]): 0 | 1 | 3 {
 
 export function playsToJunit(played: readonly PlayedFile[]): string {
   const ms = played.reduce((sum, one) => sum + one.ms, 0);
-  const cases = played.map(({ file: name, play }): TestCase => {
+  const cases = played.map(({ file: name, play }): JunitCase => {
     if (play.outcome === 'kept') return { name, outcome: 'passed' };
     if (play.outcome === 'undecided' && play.skipped !== undefined)
       return { name, outcome: 'skipped', message: describeSkip(play.skipped) };

@@ -1,37 +1,37 @@
 /** Every output shows what a passed test case examined, and why a skipped one did not run. */
 import { expect, test } from '@jest/globals';
 import { withoutDiskFaults } from '../../support/check-outcome.ts';
-import { answersPage } from './html.ts';
-import { exitCodeOf, type DrawnPlays } from '../runner/suite-result.ts';
-import { skippedCase, type CaseResult, type RuleAnswer } from '../runner/run-case.ts';
-import { chosenQuestions } from '../cases/all-cases.ts';
-import { answersToJson, answersToJunit, renderAnswers, renderDrawn } from './render-results.ts';
+import { resultsPage } from './html.ts';
+import { exitCodeOf, type FuzzSummary } from '../runner/suite-result.ts';
+import { skippedCase, type CaseResult, type CaseReport } from '../runner/run-case.ts';
+import { selectCases } from '../cases/all-cases.ts';
+import { suiteToJson, suiteToJunit, renderSuiteResult, renderFuzzResult } from './render-results.ts';
 import { examinedOf } from '../testdata/examined.ts';
 
-const answersOf = (name: string, result: CaseResult): RuleAnswer[] =>
-  chosenQuestions(name).map((question) => ({ question, ms: 1, conversation: [], ...result }));
+const answersOf = (name: string, result: CaseResult): CaseReport[] =>
+  selectCases(name).map((question) => ({ question, ms: 1, conversation: [], ...result }));
 
 const skip = withoutDiskFaults('no root');
 const examined = examinedOf({ peerMessages: 42 });
 const passed = answersOf('one-vote', { outcome: 'kept', examined });
 const skipped = answersOf('log-survives-restart', skippedCase({ skip, skipCause: 'disk-faults' }));
 const both = [...passed, ...skipped];
-const drawn: DrawnPlays = { held: 1, undecided: [], failure: undefined, examined, skippedDiskSteps: skip };
+const drawn: FuzzSummary = { held: 1, undecided: [], failure: undefined, examined, skippedDiskSteps: skip };
 
 test.each([
-  ['the terminal', renderAnswers(both, 'raft-lab rules'), 'log-survives-restart'],
-  ['the page', answersPage(both, 'a node'), 'log-survives-restart'],
-  ['JUnit', answersToJunit(both, 1), 'skipped="1"'],
-  ['JSON', answersToJson(both), '"skipCause": "disk-faults"'],
-  ['the terminal after fuzzing', renderDrawn(drawn, 'raft-lab again'), 'with-disk-faults'],
-  ['the page after fuzzing', answersPage(passed, 'a node', drawn), 'with-disk-faults'],
-  ['JUnit after fuzzing', answersToJunit(passed, 1, drawn), 'skipped="1"'],
+  ['the terminal', renderSuiteResult(both, 'raft-lab rules'), 'log-survives-restart'],
+  ['the page', resultsPage(both, 'a node'), 'log-survives-restart'],
+  ['JUnit', suiteToJunit(both, 1), 'skipped="1"'],
+  ['JSON', suiteToJson(both), '"skipCause": "disk-faults"'],
+  ['the terminal after fuzzing', renderFuzzResult(drawn, 'raft-lab again'), 'with-disk-faults'],
+  ['the page after fuzzing', resultsPage(passed, 'a node', drawn), 'with-disk-faults'],
+  ['JUnit after fuzzing', suiteToJunit(passed, 1, drawn), 'skipped="1"'],
 ])('%s has the reason and the remedy of a skip', (_, output, mark) => {
   for (const part of [mark, skip.reason, skip.remedy]) expect(output).toContain(part);
 });
 
 test('JSON keeps the released fields of a skipped case, and has the evidence of a passed one', () => {
-  expect(JSON.parse(answersToJson(both))).toMatchObject({
+  expect(JSON.parse(suiteToJson(both))).toMatchObject({
     exitCode: 0,
     answers: [
       { outcome: 'kept', examined: { peerMessages: 42 } },
@@ -41,9 +41,9 @@ test('JSON keeps the released fields of a skipped case, and has the evidence of 
 });
 
 test('a run in which nothing passed is undecided', () => {
-  const noPlay: DrawnPlays = { held: 0, undecided: [], failure: undefined, skipped: skip };
+  const noPlay: FuzzSummary = { held: 0, undecided: [], failure: undefined, skipped: skip };
   expect([exitCodeOf(skipped), exitCodeOf(skipped, drawn), exitCodeOf([])]).toEqual([3, 3, 3]);
   expect(exitCodeOf(passed, noPlay)).toBe(3);
   expect([exitCodeOf(both), exitCodeOf([], drawn)]).toEqual([0, 0]);
-  expect(answersPage(skipped, 'a node')).toContain('<h1>Undecided');
+  expect(resultsPage(skipped, 'a node')).toContain('<h1>Undecided');
 });

@@ -1,37 +1,37 @@
 /** Answers as text for a terminal, as JSON, and as JUnit. Pure. */
 import { describeExamined, describeSkip, type Skip } from '../../support/check-outcome.ts';
-import { junitXml, type TestCase } from '../../results/report/junit-xml.ts';
-import { ruleInWords } from '../../check/invariants/catalogue.ts';
+import { junitXml, type JunitCase } from '../../results/report/junit-xml.ts';
+import { describeRule } from '../../check/invariants/catalogue.ts';
 import {
-  brokenAnswers,
+  failedCases,
   exitCodeOf,
   mistakeIn,
   mistakeInSteps,
-  type DrawnPlays,
+  type FuzzSummary,
   type MistakeInWords,
 } from '../runner/suite-result.ts';
-import type { RuleAnswer } from '../runner/run-case.ts';
-import type { Utterance } from '../harness/transcript.ts';
-import type { NodeNotAskable } from '../runner/learn-from.ts';
-import type { Question } from '../harness/test-case.ts';
-import { reportsInWords } from './bug-reports.ts';
+import type { CaseReport } from '../runner/run-case.ts';
+import type { TranscriptEntry } from '../harness/transcript.ts';
+import type { NodeNotTestable } from '../runner/learn-from.ts';
+import type { TestCase } from '../harness/test-case.ts';
+import { describeReports } from './bug-reports.ts';
 import { skippedCases } from '../runner/skipped-cases.ts';
 
 const linesShown = 14;
 const msPerSecond = 1_000;
 
 /** The list of all questions, which needs no node. */
-export function renderQuestions(questions: readonly Question[]): string {
+export function renderCaseList(questions: readonly TestCase[]): string {
   return questions
     .flatMap(({ name, source, says, reports = [] }) => [
       `${name}: ${says} (${source})`,
-      ...(reports.length > 0 ? [`    ${reportsInWords(reports)}`] : []),
+      ...(reports.length > 0 ? [`    ${describeReports(reports)}`] : []),
     ])
     .join('\n');
 }
 
 /** One line for each question, as it is answered. */
-export function renderAnswerLine({ outcome, question }: RuleAnswer): string {
+export function renderCaseLine({ outcome, question }: CaseReport): string {
   const isAdvised = outcome === 'broken' && question.isAdvice === true;
   const mark = isAdvised ? 'hint' : marks[outcome];
   return `${mark}  ${question.source.padEnd(sourceWidth)}  ${question.says}`;
@@ -44,9 +44,9 @@ const sourceWidth = 24;
  * The end: each broken rule once, the first with the conversation that shows it.
  * @param command asks the same node again, as in "raft-lab rules --cmd './my-node'"
  */
-export function renderAnswers(answers: readonly RuleAnswer[], command: string): string {
-  const broken = brokenAnswers(answers);
-  const count = (outcome: RuleAnswer['outcome']): number =>
+export function renderSuiteResult(answers: readonly CaseReport[], command: string): string {
+  const broken = failedCases(answers);
+  const count = (outcome: CaseReport['outcome']): number =>
     answers.filter((answer) => answer.outcome === outcome).length;
   const firstOfEachRule = broken.filter(
     ({ rule }, at) => broken.findIndex((other) => other.rule === rule) === at,
@@ -75,7 +75,7 @@ const labelWidth = 10;
 const namesShown = 4;
 
 /** A paragraph for each remedy, with a line for each reason. */
-export function renderSkipped(answers: readonly RuleAnswer[]): readonly string[] {
+export function renderSkipped(answers: readonly CaseReport[]): readonly string[] {
   return [...Map.groupBy(skippedCases(answers), ({ skipped }) => skipped.remedy)].map(([remedy, groups]) => {
     const names = groups.flatMap((group) => group.names);
     const more = names.length - namesShown;
@@ -108,7 +108,7 @@ export const stepsName = 'drawn-steps';
 export const diskStepsName = 'drawn-steps-with-disk-faults';
 
 /** @param again plays the steps that showed a mistake again */
-export function renderDrawn(drawn: DrawnPlays, again: string): string {
+export function renderFuzzResult(drawn: FuzzSummary, again: string): string {
   const { held, undecided, failure, skippedDiskSteps } = drawn;
   const doubts = undecided.slice(0, undecidedShown).map((why) => `?     ${why}`);
   const count = `drawn steps: ${held} ${held === 1 ? 'play' : 'plays'} without a mistake, ${undecided.length} undecided`;
@@ -123,7 +123,7 @@ export function renderDrawn(drawn: DrawnPlays, again: string): string {
   ].join('\n');
 }
 
-interface Line extends Omit<Utterance, 'from' | 'to'> {
+interface Line extends Omit<TranscriptEntry, 'from' | 'to'> {
   readonly from: Set<string>;
   readonly to: Set<string>;
 }
@@ -132,7 +132,7 @@ interface Line extends Omit<Utterance, 'from' | 'to'> {
 const togetherMs = 2;
 
 /** The last things that were said, a line each. */
-export function renderConversation(conversation: readonly Utterance[]): readonly string[] {
+export function renderConversation(conversation: readonly TranscriptEntry[]): readonly string[] {
   const lines: Line[] = [];
   for (const utterance of conversation) {
     const { from, to, kind, says, atMs } = utterance;
@@ -159,29 +159,29 @@ export function renderConversation(conversation: readonly Utterance[]): readonly
 const timeWidth = 9;
 
 /** Why a node could be asked nothing, with all that was said. */
-export function renderNotAskable({ message, conversation }: NodeNotAskable): string {
+export function renderNotTestable({ message, conversation }: NodeNotTestable): string {
   return [message, ...renderConversation(conversation)].join('\n');
 }
 
-export function questionToJson(question: Question): object {
+export function caseToJson(question: TestCase): object {
   const { name, rule, source, says, reports = [], isAdvice = false } = question;
   return { name, rule, source, says, reports, isAdvice };
 }
 
-export function answersToJson(answers: readonly RuleAnswer[], conversations?: DrawnPlays): string {
-  const records = answers.map(({ question, ...answer }) => ({ ...questionToJson(question), ...answer }));
+export function suiteToJson(answers: readonly CaseReport[], conversations?: FuzzSummary): string {
+  const records = answers.map(({ question, ...answer }) => ({ ...caseToJson(question), ...answer }));
   const exitCode = exitCodeOf(answers, conversations);
   return `${JSON.stringify({ exitCode, answers: records, conversations }, undefined, 2)}\n`;
 }
 
-export function answersToJunit(answers: readonly RuleAnswer[], ms: number, drawn?: DrawnPlays): string {
-  const cases = answers.map((answer): TestCase => {
+export function suiteToJunit(answers: readonly CaseReport[], ms: number, drawn?: FuzzSummary): string {
+  const cases = answers.map((answer): JunitCase => {
     const { name, isAdvice } = answer.question;
     switch (answer.outcome) {
       case 'kept':
         return { name, outcome: 'passed' };
       case 'broken': {
-        const message = `${ruleInWords(answer.rule)} Expected ${answer.expected}; ${answer.seen}`;
+        const message = `${describeRule(answer.rule)} Expected ${answer.expected}; ${answer.seen}`;
         if (isAdvice === true) return { name, outcome: 'skipped', message };
         const text = renderConversation(answer.conversation).join('\n');
         return { name, outcome: 'failure', type: answer.rule, message, text };
@@ -198,7 +198,7 @@ export function answersToJunit(answers: readonly RuleAnswer[], ms: number, drawn
   return junitXml('raft-lab rules', ms, [{ name: 'raft-lab rules', ms, cases }]);
 }
 
-function caseOf(drawn: DrawnPlays): TestCase {
+function caseOf(drawn: FuzzSummary): JunitCase {
   const name = stepsName;
   const { failure } = drawn;
   if (failure !== undefined) {

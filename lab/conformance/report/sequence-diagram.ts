@@ -1,7 +1,7 @@
 /** The end of a conversation between the asked node and its peers, as a diagram of space and time. */
-import { drawSpaceTime } from '../../results/diagram/space-time.ts';
-import type { RuleAnswer } from '../runner/run-case.ts';
-import type { Utterance } from '../harness/transcript.ts';
+import { renderSpaceTime } from '../../results/diagram/space-time.ts';
+import type { CaseReport } from '../runner/run-case.ts';
+import type { TranscriptEntry } from '../harness/transcript.ts';
 
 const nsPerMs = 1e6;
 /** The diagram shows the end of the conversation, when the rule is broken. */
@@ -10,7 +10,10 @@ const shownMs = 60;
 const drawnDelayMs = 0.6;
 
 /** Marks a broken rule at the end. */
-export function drawConversation(conversation: readonly Utterance[], outcome: RuleAnswer['outcome']): string {
+export function renderSequenceDiagram(
+  conversation: readonly TranscriptEntry[],
+  outcome: CaseReport['outcome'],
+): string {
   const endMs = (conversation.at(-1)?.atMs ?? 0) + drawnDelayMs;
   const messages = conversation.filter(({ kind, atMs }) => kind !== 'event' && atMs >= endMs - shownMs);
   const fromNs = ((messages[0]?.atMs ?? endMs) - drawnDelayMs) * nsPerMs;
@@ -18,7 +21,7 @@ export function drawConversation(conversation: readonly Utterance[], outcome: Ru
   const nodes = [...new Set(['client', 'n1', ...messages.flatMap(({ from, to }) => [from, to])])].filter(
     (name) => name !== 'client' || messages.some(({ from }) => from === 'client'),
   );
-  return drawSpaceTime({
+  return renderSpaceTime({
     fromNs,
     toNs,
     nodes,

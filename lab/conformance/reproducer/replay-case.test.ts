@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals';
-import type { RuleAnswer } from '../runner/run-case.ts';
-import type { Question } from '../harness/test-case.ts';
-import { failedQuestion } from './replay-case.ts';
+import type { CaseReport } from '../runner/run-case.ts';
+import type { TestCase } from '../harness/test-case.ts';
+import { findFailingCase } from './replay-case.ts';
 
 /** A node that fails each of these questions so many times, and then no more. */
 function failing(times: Record<string, number>) {
-  return async function* (questions: readonly Question[]): AsyncGenerator<RuleAnswer> {
+  return async function* (questions: readonly TestCase[]): AsyncGenerator<CaseReport> {
     for (const question of questions) {
       const left = times[question.name] ?? 0;
       times[question.name] = left - 1;
@@ -26,6 +26,6 @@ test.each([
   { what: 'one that fails now and then, if there is no other', times: { [ofRule]: 1 }, name: ofRule },
   { what: 'none, if the node keeps all', times: {}, name: undefined },
 ])('the small test is $what', async ({ times, name }) => {
-  const found = await failedQuestion('elected-by-quorum', failing(times), new AbortController().signal);
+  const found = await findFailingCase('elected-by-quorum', failing(times), new AbortController().signal);
   expect(found?.question.name).toBe(name);
 });

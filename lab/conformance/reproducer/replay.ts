@@ -1,6 +1,6 @@
 /** Plays a small test to a real node again, a few times side by side, up to the first failure. */
 import { LoneNodes, type LoneNode } from '../runner/lone-nodes.ts';
-import { askAgain } from './replay-case.ts';
+import { replayCase } from './replay-case.ts';
 import type { PlayedTest } from './reproducer.ts';
 import { SmallTestRunner, type Play } from '../steps/runner.ts';
 import { supplyFor } from '../steps/lesson.ts';
@@ -17,13 +17,13 @@ export const timesUsual = 5;
  * @returns the first play that failed, else one that is undecided, else any
  * @throws the errors of `SmallTestRunner.play`
  */
-export async function playAgain(
+export async function replayReproducer(
   test: PlayedTest,
   node: LoneNode,
   { times = timesUsual, signal }: AgainOptions = {},
 ): Promise<Play> {
   const [first] = test.steps;
-  if (first?.do === 'question') return askAgain(first.name, node, signal);
+  if (first?.do === 'question') return replayCase(first.name, node, signal);
   await using nodes = await LoneNodes.prepare(node);
   await using runner = new SmallTestRunner(nodes, supplyFor(test.steps));
   const failed = new AbortController();

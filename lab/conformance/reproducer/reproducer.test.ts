@@ -3,8 +3,8 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { questionTest } from '../shrink/shrink-run.ts';
-import { readSmallTest, smallTest, writeSmallTest } from './reproducer.ts';
+import { reproducerOfCase } from '../shrink/shrink-run.ts';
+import { readReproducer, smallTest, writeReproducer } from './reproducer.ts';
 
 let folder = '';
 beforeAll(async () => {
@@ -23,8 +23,8 @@ const lostLog = smallTest({
 
 test('a small test is read as it was written, with a line for each step', async () => {
   const file = join(folder, 'written.json');
-  await writeSmallTest(file, lostLog);
-  expect(await readSmallTest(file)).toEqual(lostLog);
+  await writeReproducer(file, lostLog);
+  expect(await readReproducer(file)).toEqual(lostLog);
   expect((await readFile(file, 'utf8')).split('\n')).toContain('    {"do":"restart"}');
 });
 
@@ -55,7 +55,7 @@ test.each<[string, object | string, string]>([
 ])('%s is refused', async (_, content, cause) => {
   const file = join(folder, 'refused.json');
   await writeFile(file, typeof content === 'string' ? content : JSON.stringify(content));
-  await expect(readSmallTest(file)).rejects.toMatchObject({
+  await expect(readReproducer(file)).rejects.toMatchObject({
     code: 'usage',
     message: expect.stringContaining(cause),
   });
@@ -78,7 +78,7 @@ const record =
 async function read(text: string): Promise<unknown> {
   const file = join(folder, 'by-hand.json');
   await writeFile(file, text);
-  return readSmallTest(file);
+  return readReproducer(file);
 }
 
 test.each<[string, string, number | undefined, string]>([
@@ -135,9 +135,9 @@ test.each([
 
 test.each([
   ['a step that does nothing', smallTest({ ...lostLog, voters: 4, steps: [{ do: 'ask', peer: 'n5' }] })],
-  ['a test case with one voter', questionTest('works-alone', '', undefined)],
+  ['a test case with one voter', reproducerOfCase('works-alone', '', undefined)],
 ])('the lab reads what it has written of %s', async (_, written) => {
   const file = join(folder, 'own.json');
-  await writeSmallTest(file, written);
-  expect(await readSmallTest(file)).toEqual(written);
+  await writeReproducer(file, written);
+  expect(await readReproducer(file)).toEqual(written);
 });

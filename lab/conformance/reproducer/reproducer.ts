@@ -24,7 +24,7 @@ const mistakes: readonly string[] = [...otherMistakes, ...raftRuleNames];
 export const ruleOf = (mistake: Mistake): RaftRuleName | undefined =>
   raftRuleNames.find((rule) => rule === mistake);
 
-export const smallTestSchema = z.strictObject({
+export const reproducerSchema = z.strictObject({
   format: z.literal(format),
   version: z.literal(version, `is the number ${version}, without quotes`),
   /** The broken rule by its name in the lab. */
@@ -46,9 +46,9 @@ export const smallTestSchema = z.strictObject({
   /** The node that showed it. */
   node: nodeRecordSchema.optional(),
 });
-export type SmallTest = z.infer<typeof smallTestSchema>;
+export type Reproducer = z.infer<typeof reproducerSchema>;
 /** The part of a small test that is played. */
-export interface PlayedTest extends Pick<SmallTest, 'voters' | 'snapshotEntries'> {
+export interface PlayedTest extends Pick<Reproducer, 'voters' | 'snapshotEntries'> {
   readonly steps: readonly Step[];
 }
 
@@ -56,13 +56,13 @@ const mebibytesMax = 1;
 const advice = 'The format of a small test is described in docs/reproducer-format.md.';
 
 /** @throws LabError `usage` that names the line and the cause if this version of the lab cannot play the file */
-export async function readSmallTest(path: string): Promise<SmallTest> {
+export async function readReproducer(path: string): Promise<Reproducer> {
   const text = await readText(path, 'the small test', mebibytesMax);
   const syntaxError = jsonProblem(text);
   if (syntaxError !== undefined) throw new FileError(path, [syntaxError], advice);
   requireFormat(path, parseJson(text));
   const document = new LocatedDocument(text, 'small test');
-  const read = document.parse(smallTestSchema);
+  const read = document.parse(reproducerSchema);
   if ('problems' in read) throw new FileError(path, read.problems, advice);
   const { voters, steps, node } = read.data;
   // The lab's own files name their node. Shrinking leaves peers in them that are no members any more.
@@ -85,7 +85,7 @@ function requireFormat(path: string, value: unknown): void {
     );
 }
 
-export function smallTest(test: Omit<SmallTest, 'format' | 'version' | 'steps'> & PlayedTest): SmallTest {
+export function smallTest(test: Omit<Reproducer, 'format' | 'version' | 'steps'> & PlayedTest): Reproducer {
   const { mistake, seen, voters, snapshotEntries, steps, node } = test;
   const idle = absentPeers(voters, steps).flatMap(({ at, voidsStep }) => (voidsStep ? at : []));
   return {
@@ -100,7 +100,7 @@ export function smallTest(test: Omit<SmallTest, 'format' | 'version' | 'steps'> 
   };
 }
 
-export function writeSmallTest(path: string, test: SmallTest): Promise<void> {
+export function writeReproducer(path: string, test: Reproducer): Promise<void> {
   const text = `${JSON.stringify(test, undefined, 2)}\n`;
   // A step is easier to read, and to change, in one line.
   const steps = test.steps.map((step) => `    ${JSON.stringify(step)}`).join(',\n');

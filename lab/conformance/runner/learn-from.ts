@@ -5,39 +5,39 @@ import { statusSchema } from '../../formats/history/history.ts';
 import { usage } from '../../support/lab-error.ts';
 import { parseJson } from '../../support/parse-json.ts';
 import { noCommands } from '../harness/commands.ts';
-import type { Utterance } from '../harness/transcript.ts';
+import type { TranscriptEntry } from '../harness/transcript.ts';
 import { lostTo } from '../harness/delivery.ts';
 import { RuleBreach, isSilence, NotSetUp } from '../harness/outcome.ts';
-import type { SceneSettings } from '../harness/settings.ts';
-import { Scene } from '../harness/harness.ts';
+import type { HarnessSettings } from '../harness/settings.ts';
+import { Harness } from '../harness/harness.ts';
 
-/** Starts the node, and learns something from it. Throws `NodeNotAskable` if it does not lead and commit. */
+/** Starts the node, and learns something from it. Throws `NodeNotTestable` if it does not lead and commit. */
 export async function learnFrom<T>(
   cluster: Cluster,
-  settings: SceneSettings,
-  learnIn: (scene: Scene) => Promise<T>,
+  settings: HarnessSettings,
+  learnIn: (harness: Harness) => Promise<T>,
 ): Promise<T> {
-  await using scene = new Scene({ cluster, settings, commands: noCommands, features: [] });
+  await using harness = new Harness({ cluster, settings, commands: noCommands, features: [] });
   // Each rule has its question. And a new log may begin with committed entries, which are learned only here.
-  scene.judge.isLearning = true;
+  harness.judge.isLearning = true;
   // n5 has no entry until it needs a snapshot. The node may lead as soon as it runs.
-  scene.peers.fate = lostTo('n5');
+  harness.peers.fate = lostTo('n5');
   try {
-    await scene.begin();
-    const { body } = await scene.client.operate('GET', '/status');
+    await harness.begin();
+    const { body } = await harness.client.operate('GET', '/status');
     const status = statusSchema.pick({ features: true }).safeParse(parseJson(body)).data;
     const features = (status?.features ?? []) as readonly Feature[];
     if (!features.includes('rpc'))
       throw usage(
         'the node cannot be asked: it does not list "rpc" among the features in /status, so it does not speak the calls of docs/rpc.md. Test it in a cluster with "raft-lab test"',
       );
-    scene.features = features;
-    return await learnIn(scene);
+    harness.features = features;
+    return await learnIn(harness);
   } catch (error) {
-    const cause = scene.judge.causeOf(error);
+    const cause = harness.judge.causeOf(error);
     if (!(cause instanceof NotSetUp || cause instanceof RuleBreach || isSilence(cause))) throw cause;
-    const features = isSilence(cause) ? undefined : scene.features;
-    throw new NodeNotAskable(cause, scene.judge.conversation.lines, scene.time.wasBusy, features);
+    const features = isSilence(cause) ? undefined : harness.features;
+    throw new NodeNotTestable(cause, harness.judge.conversation.lines, harness.time.wasBusy, features);
   }
 }
 
@@ -50,7 +50,7 @@ export async function inSpiteOfLoad<T>(learnOnce: () => Promise<T>, standstills:
     try {
       return await learnOnce();
     } catch (error) {
-      if (!(error instanceof NodeNotAskable)) throw error;
+      if (!(error instanceof NodeNotTestable)) throw error;
       error.wasBusy ||= standstills() > before;
       if (!error.wasBusy || tries === learnsMax) throw error;
     }
@@ -58,10 +58,10 @@ export async function inSpiteOfLoad<T>(learnOnce: () => Promise<T>, standstills:
 }
 
 /** The node did not even lead and commit when all its peers were right and answered at once. */
-export class NodeNotAskable extends Error {
-  override readonly name = 'NodeNotAskable';
+export class NodeNotTestable extends Error {
+  override readonly name = 'NodeNotTestable';
   readonly why: string;
-  readonly conversation: readonly Utterance[];
+  readonly conversation: readonly TranscriptEntry[];
   /** The machine may be the reason, and not the node: processes waited for a processor, or the lab stalled. */
   wasBusy: boolean;
   readonly commands = noCommands;
@@ -72,7 +72,7 @@ export class NodeNotAskable extends Error {
   /** @param features of a node that runs */
   constructor(
     cause: Error,
-    conversation: readonly Utterance[],
+    conversation: readonly TranscriptEntry[],
     wasBusy = false,
     features?: readonly Feature[],
   ) {

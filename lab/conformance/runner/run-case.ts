@@ -3,11 +3,11 @@ import type { Examined, Skip } from '../../support/check-outcome.ts';
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
 import { Untranslatable } from '../../cluster/protocols/wire.ts';
 import { compareWithLog, mayContradictLog } from '../harness/compare-with-log.ts';
-import type { Utterance } from '../harness/transcript.ts';
+import type { TranscriptEntry } from '../harness/transcript.ts';
 import {
   RuleBreach,
   ifSilent,
-  leaveToScene,
+  inBackground,
   isSilence,
   notApplicable,
   NotSetUp,
@@ -15,9 +15,9 @@ import {
   type OwedRule,
   type SkipCause,
 } from '../harness/outcome.ts';
-import type { Question } from '../harness/test-case.ts';
+import type { TestCase } from '../harness/test-case.ts';
 import { realNode } from '../harness/settings.ts';
-import { Scene, type SceneOptions } from '../harness/harness.ts';
+import { Harness, type HarnessOptions } from '../harness/harness.ts';
 
 /** The result of a test case that saw no violation of its rule. */
 export type CaseResult =
@@ -35,10 +35,10 @@ export function skippedCase({ skip, skipCause }: Pick<Skipped, 'skip' | 'skipCau
 }
 
 /** The answer to a question, with the conversation that led to it. */
-export type RuleAnswer = {
-  readonly question: Question;
+export type CaseReport = {
+  readonly question: TestCase;
   readonly ms: number;
-  readonly conversation: readonly Utterance[];
+  readonly conversation: readonly TranscriptEntry[];
 } & (
   | CaseResult
   | {
@@ -66,16 +66,16 @@ export type RuleAnswer = {
 const triesMax = 3;
 const triesThatCount = 2;
 /** A question stays open if the lab stands still so often while nothing else is asked. */
-const standstillsMax = 5;
+const stallsMax = 5;
 export const labKeepsUp = 'the lab keeps up with the messages of n1';
 
 export async function askUntilSure(
-  question: Question,
-  options: SceneOptions,
+  question: TestCase,
+  options: HarnessOptions,
   standstills: () => number,
   isAlone: boolean,
-): Promise<RuleAnswer> {
-  const attempts: RuleAnswer[] = [];
+): Promise<CaseReport> {
+  const attempts: CaseReport[] = [];
   let [doubts, emptyTries] = [0, 0];
   for (;;) {
     const before = standstills();
@@ -88,7 +88,7 @@ export async function askUntilSure(
     const stoodStill = standstills() > before;
     if (answer.outcome === 'broken' && stoodStill) {
       doubts += 1;
-      if (isAlone && doubts < standstillsMax) continue;
+      if (isAlone && doubts < stallsMax) continue;
       const { ms, conversation } = answer;
       const doubt = { step: labKeepsUp, seen: `it stood still when ${answer.seen}`, wasBusy: true };
       return { question, ms, conversation, outcome: 'not-set-up', ...doubt };
@@ -103,78 +103,78 @@ export async function askUntilSure(
 }
 
 /** Undefined unless the same step was owed in all tries, and nothing else may have been the reason. */
-function owedEachTime(tries: readonly RuleAnswer[]): OwedRule {
+function owedEachTime(tries: readonly CaseReport[]): OwedRule {
   const [owed, ...others] = new Set(
     tries.map((one) => (one.outcome === 'not-set-up' && !one.wasBusy ? one.owed : undefined)),
   );
   return others.length === 0 ? owed : undefined;
 }
 
-async function doesHarm(question: Question, options: SceneOptions): Promise<boolean> {
+async function doesHarm(question: TestCase, options: HarnessOptions): Promise<boolean> {
   if (question.doesHarm === undefined) return true;
-  await using scene = new Scene(options);
+  await using harness = new Harness(options);
   try {
-    await scene.begin();
-    return await question.doesHarm(scene);
+    await harness.begin();
+    return await question.doesHarm(harness);
   } catch (error) {
     if (error instanceof RuleBreach || error instanceof NotSetUp || isSilence(error)) return false;
     throw error;
   }
 }
 
-async function askOnce(question: Question, options: SceneOptions): Promise<RuleAnswer> {
-  await using scene = new Scene(options);
-  const ended = (): Pick<RuleAnswer, 'question' | 'ms' | 'conversation'> => ({
+async function askOnce(question: TestCase, options: HarnessOptions): Promise<CaseReport> {
+  await using harness = new Harness(options);
+  const ended = (): Pick<CaseReport, 'question' | 'ms' | 'conversation'> => ({
     question,
-    ms: Math.round(scene.time.nowMs),
-    conversation: scene.judge.conversation.lines,
+    ms: Math.round(harness.time.nowMs),
+    conversation: harness.judge.conversation.lines,
   });
   let ownResult: CaseResult | undefined;
   try {
-    await scene.begin();
-    await question.ask(scene);
-    scene.judge.throwBreach();
-    ownResult = resultOf(scene);
-    await scene.judgePromises();
-    if (mayContradictLog(scene) && !scene.judge.hasOtherVoters) await compareWithLog(scene);
-    await scene.requireResponsive();
-    return { ...ended(), ...resultOf(scene) };
+    await harness.begin();
+    await question.ask(harness);
+    harness.judge.throwBreach();
+    ownResult = resultOf(harness);
+    await harness.judgePromises();
+    if (mayContradictLog(harness) && !harness.judge.hasOtherVoters) await compareWithLog(harness);
+    await harness.requireResponsive();
+    return { ...ended(), ...resultOf(harness) };
   } catch (error) {
     if (error instanceof Skipped) {
-      scene.evidence.noteGap(error);
-      ownResult = resultOf(scene);
+      harness.evidence.noteGap(error);
+      ownResult = resultOf(harness);
     }
     // A node that lacks what it has acknowledged may not be elected, for example.
     const isOpen = error instanceof NotSetUp || error instanceof Skipped;
-    const explained = isOpen ? await scene.judgePromises().catch((broken: unknown) => broken) : undefined;
-    const cause = scene.judge.causeOf(explained ?? error);
+    const explained = isOpen ? await harness.judgePromises().catch((broken: unknown) => broken) : undefined;
+    const cause = harness.judge.causeOf(explained ?? error);
     if (cause instanceof RuleBreach) {
       const { expected, seen, rule = question.rule } = cause;
       const isAside = ownResult !== undefined && rule !== question.rule;
       return { ...ended(), outcome: 'broken', rule, expected, seen, isAside, ...(isAside && { ownResult }) };
     }
     if (isSilence(cause)) {
-      const owed = (await standsStill(scene)) ? question.rule : undefined;
+      const owed = (await standsStill(harness)) ? question.rule : undefined;
       const silence = { step: 'n1 runs and answers', seen: cause.message, owed };
-      return { ...ended(), outcome: 'not-set-up', ...silence, wasBusy: scene.time.wasBusy };
+      return { ...ended(), outcome: 'not-set-up', ...silence, wasBusy: harness.time.wasBusy };
     }
     if (cause instanceof NotSetUp) {
       const { step, seen, owed } = cause;
-      return { ...ended(), outcome: 'not-set-up', step, seen, owed, wasBusy: scene.time.wasBusy };
+      return { ...ended(), outcome: 'not-set-up', step, seen, owed, wasBusy: harness.time.wasBusy };
     }
-    if (cause instanceof Skipped) return { ...ended(), ...resultOf(scene) };
+    if (cause instanceof Skipped) return { ...ended(), ...resultOf(harness) };
     if (cause instanceof Untranslatable) return { ...ended(), ...skippedCase(notApplicable(cause.message)) };
     throw cause;
   }
 }
 
-function resultOf({ evidence }: Scene): CaseResult {
+function resultOf({ evidence }: Harness): CaseResult {
   const examined = evidence.conclude();
   return examined instanceof Skipped ? skippedCase(examined) : { outcome: 'kept', examined };
 }
 
 /** A step that a right node takes was open twice, and the node did not take it. A busy machine excuses it. */
-export function holdAgainstNode(answer: RuleAnswer): RuleAnswer {
+export function holdAgainstNode(answer: CaseReport): CaseReport {
   if (answer.outcome !== 'not-set-up' || answer.owed === undefined || answer.wasBusy) return answer;
   const { question, ms, conversation, step, owed } = answer;
   const last = conversation.findLast(({ from, kind }) => from === realNode && kind !== 'event');
@@ -184,15 +184,15 @@ export function holdAgainstNode(answer: RuleAnswer): RuleAnswer {
 }
 
 /** Whether the node tells nothing about itself for long, as one that waits for itself. Its disk may be the reason. */
-async function standsStill(scene: Scene): Promise<boolean> {
-  if (scene.mayEnd) return false;
-  await scene.cluster.resumeDisk(realNode);
-  const status = scene.time.repeated(() => scene.client.operate('GET', '/status').catch(ifSilent));
+async function standsStill(harness: Harness): Promise<boolean> {
+  if (harness.mayEnd) return false;
+  await harness.cluster.resumeDisk(realNode);
+  const status = harness.time.repeated(() => harness.client.operate('GET', '/status').catch(ifSilent));
   // A rule that is seen broken meanwhile ends the scene, and shows again in the next one.
   return status.then(
     (answer) => answer === undefined,
     (error: unknown) => {
-      leaveToScene(error);
+      inBackground(error);
       return false;
     },
   );

@@ -4,20 +4,20 @@
  */
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { Feature } from '../../formats/history/features.ts';
-import { askUntilSure, holdAgainstNode, labKeepsUp, skippedCase, type RuleAnswer } from './run-case.ts';
+import { askUntilSure, holdAgainstNode, labKeepsUp, skippedCase, type CaseReport } from './run-case.ts';
 import type { Commands } from '../harness/commands.ts';
 import { IdleClusters, type OpenCluster } from './idle-clusters.ts';
-import { inSpiteOfLoad, learnFrom, NodeNotAskable } from './learn-from.ts';
+import { inSpiteOfLoad, learnFrom, NodeNotTestable } from './learn-from.ts';
 import { learnCommands } from '../harness/learn.ts';
 import { withoutFeatures } from '../harness/outcome.ts';
-import type { Question } from '../harness/test-case.ts';
+import type { TestCase } from '../harness/test-case.ts';
 import { questions } from '../cases/all-cases.ts';
-import { usualSettings, type SceneSettings } from '../harness/settings.ts';
+import { usualSettings, type HarnessSettings } from '../harness/settings.ts';
 
-export interface AskOptions {
+export interface SuiteOptions {
   readonly open: OpenCluster;
   /** The questions of the paper by default. */
-  readonly questions?: readonly Question[];
+  readonly questions?: readonly TestCase[];
   /** The number of nodes that run at a time. */
   readonly atATime?: number;
   readonly signal?: AbortSignal;
@@ -31,18 +31,18 @@ export interface AskOptions {
 }
 
 /** So few entries that a snapshot is soon there. */
-const learning: SceneSettings = { ...usualSettings, snapshotEntries: 8 };
+const learning: HarnessSettings = { ...usualSettings, snapshotEntries: 8 };
 const knowsCommands = 'the lab knows the commands of n1';
 /** If no more questions than these could not be set up side by side, ask them again one at a time. */
 const askedAloneMax = 5;
 
 /** Yields the answer to each question as it comes. Throws a `LabError` if the node cannot be asked. */
-export async function* ask(options: AskOptions): AsyncGenerator<RuleAnswer> {
+export async function* ask(options: SuiteOptions): AsyncGenerator<CaseReport> {
   const all = options.questions ?? questions;
   const { atATime = 1, standstills = () => 0, labSyncsWrites, signal } = options;
   const isInterrupted = (): boolean => signal?.aborted === true;
   await using clusters = new IdleClusters(options.open);
-  const learnIn = (settings: SceneSettings, wantsSnapshot: boolean): ReturnType<typeof learn> =>
+  const learnIn = (settings: HarnessSettings, wantsSnapshot: boolean): ReturnType<typeof learn> =>
     inSpiteOfLoad(
       () => clusters.use(settings, (cluster) => learn(cluster, settings, wantsSnapshot)),
       standstills,
@@ -57,31 +57,31 @@ export async function* ask(options: AskOptions): AsyncGenerator<RuleAnswer> {
   const commands = lesson.commands.hasOwnEntries
     ? { ...lesson.commands, snapshot: undefined }
     : lesson.commands;
-  const isAsked = ({ needs = [] }: Question): boolean => needs.every((feature) => features.includes(feature));
+  const isAsked = ({ needs = [] }: TestCase): boolean => needs.every((feature) => features.includes(feature));
   for (const question of all.filter((each) => !isAsked(each))) {
     const missing = (question.needs ?? []).filter((feature) => !features.includes(feature));
     const skip = withoutFeatures(missing);
     yield { question, ms: 0, conversation: [], ...skippedCase({ skip, skipCause: 'node' }) };
   }
-  const servesWrites = !(lesson instanceof NodeNotAskable);
+  const servesWrites = !(lesson instanceof NodeNotTestable);
   const wanted = all.filter((each) => isAsked(each) && (servesWrites || each.withoutWrites === true));
   // The first question tells whether the lab can learn the node's commands, and so what the others are worth.
   const first = wanted.slice(0, 1);
   // Questions that need the same cluster follow each other, so that few clusters are made.
-  const shapeOf = ({ cluster }: Question): string => JSON.stringify(cluster ?? {});
+  const shapeOf = ({ cluster }: TestCase): string => JSON.stringify(cluster ?? {});
   const waiting = [
     ...first,
     ...wanted.slice(1).toSorted((one, other) => shapeOf(one).localeCompare(shapeOf(other))),
   ];
-  const askNext = async (from: Question[], isAlone = atATime === 1): Promise<RuleAnswer | undefined> => {
+  const askNext = async (from: TestCase[], isAlone = atATime === 1): Promise<CaseReport | undefined> => {
     const question = isInterrupted() ? undefined : from.shift();
     if (question === undefined) return undefined;
     const isBound = commands.hasOwnEntries && question.needs?.includes('snapshot') === true;
     const settings = { ...(isBound ? learning : usualSettings), ...question.cluster };
     return clusters.use(settings, async (cluster) => {
       const own = isBound ? await snapshotIn(cluster, settings) : commands;
-      const scene = { cluster, settings, commands: own, features, labSyncsWrites, signal };
-      const answer = await askUntilSure(question, scene, standstills, isAlone).catch((error: unknown) => {
+      const harness = { cluster, settings, commands: own, features, labSyncsWrites, signal };
+      const answer = await askUntilSure(question, harness, standstills, isAlone).catch((error: unknown) => {
         if (!isInterrupted()) throw error;
       });
       // An interrupted test case has seen only a part of what the node does.
@@ -90,7 +90,7 @@ export async function* ask(options: AskOptions): AsyncGenerator<RuleAnswer> {
   };
   /** A service that has entries of its own may name its members in a snapshot, by numbers that only one cluster has. */
   const bound = new WeakMap<Cluster, Promise<Commands>>();
-  const snapshotIn = (cluster: Cluster, settings: SceneSettings): Promise<Commands> => {
+  const snapshotIn = (cluster: Cluster, settings: HarnessSettings): Promise<Commands> => {
     const found =
       bound.get(cluster) ??
       inSpiteOfLoad(() => learn(cluster, settings, true), standstills)
@@ -99,8 +99,8 @@ export async function* ask(options: AskOptions): AsyncGenerator<RuleAnswer> {
     bound.set(cluster, found);
     return found;
   };
-  const again: Question[] = [];
-  const notSetUp: RuleAnswer[] = [];
+  const again: TestCase[] = [];
+  const notSetUp: CaseReport[] = [];
   for await (const answer of sideBySide(() => askNext(waiting), atATime))
     if (answer.outcome !== 'not-set-up' || atATime === 1) yield holdAgainstNode(answer);
     else if (answer.step === labKeepsUp) again.push(answer.question);
@@ -138,21 +138,24 @@ async function* sideBySide<T>(next: () => Promise<T | undefined>, count: number)
 
 async function learn(
   cluster: Cluster,
-  settings: SceneSettings,
+  settings: HarnessSettings,
   wantsSnapshot: boolean,
 ): Promise<{ readonly commands: Commands; readonly features: readonly Feature[] }> {
-  return learnFrom(cluster, settings, async (scene) => {
-    const { features } = scene;
-    return { commands: await learnCommands(scene, wantsSnapshot && features.includes('snapshot')), features };
+  return learnFrom(cluster, settings, async (harness) => {
+    const { features } = harness;
+    return {
+      commands: await learnCommands(harness, wantsSnapshot && features.includes('snapshot')),
+      features,
+    };
   });
 }
 
 function ifNotAskable(error: unknown): undefined {
-  if (!(error instanceof NodeNotAskable)) throw error;
+  if (!(error instanceof NodeNotTestable)) throw error;
 }
 
 /** A node that commits nothing can be asked about elections. */
-function ifItRuns(error: unknown): NodeNotAskable {
-  if (error instanceof NodeNotAskable && error.isRunning) return error;
+function ifItRuns(error: unknown): NodeNotTestable {
+  if (error instanceof NodeNotTestable && error.isRunning) return error;
   throw error;
 }

@@ -1,6 +1,6 @@
 /** The skipped test cases of a run, grouped by their reason. */
 import { describeSkip, type Skip } from '../../support/check-outcome.ts';
-import type { RuleAnswer } from './run-case.ts';
+import type { CaseReport } from './run-case.ts';
 
 export interface SkippedCases {
   readonly skipped: Skip;
@@ -8,7 +8,7 @@ export interface SkippedCases {
 }
 
 /** Those that this machine cannot run come last, next to the summary. */
-export function skippedCases(answers: readonly RuleAnswer[]): readonly SkippedCases[] {
+export function skippedCases(answers: readonly CaseReport[]): readonly SkippedCases[] {
   const all = answers
     .filter((answer) => answer.outcome === 'not-asked')
     .toSorted(

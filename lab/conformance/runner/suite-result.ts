@@ -1,15 +1,15 @@
 /** Sums up the answers to all questions, and the plays of drawn steps that follow them. */
 import type { CheckOutcome, Skip } from '../../support/check-outcome.ts';
-import { ruleInWords, type RaftRuleName } from '../../check/invariants/catalogue.ts';
-import type { RuleAnswer } from './run-case.ts';
-import type { Utterance } from '../harness/transcript.ts';
+import { describeRule, type RaftRuleName } from '../../check/invariants/catalogue.ts';
+import type { CaseReport } from './run-case.ts';
+import type { TranscriptEntry } from '../harness/transcript.ts';
 import { questions } from '../cases/all-cases.ts';
-import { reportsInWords, reportsOf } from '../report/bug-reports.ts';
+import { describeReports, reportsOf } from '../report/bug-reports.ts';
 
-export type BrokenAnswer = Extract<RuleAnswer, { outcome: 'broken' }>;
+export type FailedCase = Extract<CaseReport, { outcome: 'broken' }>;
 
 /** The result of a fuzz run. It has `examined` if a play passed. */
-export type DrawnPlays = CheckOutcome & {
+export type FuzzSummary = CheckOutcome & {
   /** The number of plays without a mistake. */
   readonly held: number;
   /** Why others say nothing, for example since the machine was too busy. */
@@ -20,7 +20,7 @@ export type DrawnPlays = CheckOutcome & {
   readonly skippedDiskSteps?: Skip | undefined;
 };
 
-interface DrawnFailure extends Pick<BrokenAnswer, 'expected' | 'seen' | 'conversation'> {
+interface DrawnFailure extends Pick<FailedCase, 'expected' | 'seen' | 'conversation'> {
   /** Draws the same steps again. */
   readonly seed: number;
   /** The rule that was broken, if it is known. */
@@ -35,18 +35,18 @@ export interface MistakeInWords {
   readonly says: string;
   /** Short texts, each with its label. */
   readonly rows: readonly (readonly [string, string])[];
-  readonly conversation: readonly Utterance[];
+  readonly conversation: readonly TranscriptEntry[];
 }
 
-export function mistakeIn({ question, rule, expected, seen, conversation }: BrokenAnswer): MistakeInWords {
+export function mistakeIn({ question, rule, expected, seen, conversation }: FailedCase): MistakeInWords {
   const rows = Object.entries({ asked: question.says, expected, seen });
   const reports = reportsOf(question, rule);
-  if (reports.length > 0) rows.push(['known', reportsInWords(reports)]);
-  return { name: question.name, says: ruleInWords(rule), rows, conversation };
+  if (reports.length > 0) rows.push(['known', describeReports(reports)]);
+  return { name: question.name, says: describeRule(rule), rows, conversation };
 }
 
 export function mistakeInSteps({ rule, steps, expected, seen, conversation }: DrawnFailure): MistakeInWords {
-  const says = rule === undefined ? 'The node misleads its clients or its peers.' : ruleInWords(rule);
+  const says = rule === undefined ? 'The node misleads its clients or its peers.' : describeRule(rule);
   const rows = Object.entries({ asked: steps.join(' '), expected, seen });
   return { name: 'drawn-steps', says, rows, conversation };
 }
@@ -55,8 +55,8 @@ export function mistakeInSteps({ rule, steps, expected, seen, conversation }: Dr
  * The broken rules, in the order of the questions: causes before consequences. A question that met another mistake than
  * the one it is about knows less of its cause, and comes later. Advice is left out.
  */
-export function brokenAnswers(answers: readonly RuleAnswer[]): readonly BrokenAnswer[] {
-  const rank = ({ question, rule }: BrokenAnswer): number =>
+export function failedCases(answers: readonly CaseReport[]): readonly FailedCase[] {
+  const rank = ({ question, rule }: FailedCase): number =>
     questions.indexOf(question) + (rule === question.rule ? 0 : questions.length);
   return answers
     .filter((answer) => answer.outcome === 'broken')
@@ -68,8 +68,8 @@ export function brokenAnswers(answers: readonly RuleAnswer[]): readonly BrokenAn
  * As in docs/results.md, a broken rule is a violation. A question that could not be asked is undecided, and
  * so are drawn steps if none came to an end, and a selection of which every test case was skipped.
  */
-export function exitCodeOf(answers: readonly RuleAnswer[], drawn?: DrawnPlays): 0 | 1 | 3 {
-  if (brokenAnswers(answers).length > 0 || drawn?.failure !== undefined) return 1;
+export function exitCodeOf(answers: readonly CaseReport[], drawn?: FuzzSummary): 0 | 1 | 3 {
+  if (failedCases(answers).length > 0 || drawn?.failure !== undefined) return 1;
   if (answers.some(({ outcome }) => outcome === 'not-set-up')) return 3;
   if (drawn !== undefined && 'skipped' in drawn) return 3;
   const hasRun = answers.some(({ outcome }) => outcome !== 'not-asked');

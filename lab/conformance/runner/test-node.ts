@@ -1,13 +1,13 @@
 /** Asks a node that runs for real: as a process, or in a container. */
 import { availableParallelism } from 'node:os';
-import type { RuleAnswer } from './run-case.ts';
+import type { CaseReport } from './run-case.ts';
 import { ask } from './run-suite.ts';
 import { LoneNodes, type LoneNode } from './lone-nodes.ts';
-import type { Question } from '../harness/test-case.ts';
+import type { TestCase } from '../harness/test-case.ts';
 
 export interface AskNodeOptions {
   /** All of them by default. */
-  readonly questions?: readonly Question[];
+  readonly questions?: readonly TestCase[];
   readonly signal?: AbortSignal;
   readonly readyTimeoutMs?: number;
 }
@@ -21,7 +21,7 @@ export function nodesAtATime({ kind }: Pick<LoneNode, 'kind'>): number {
 }
 
 /** The kind of cluster. By default processes, which start sooner; only Linux has them. */
-export function clusterToAsk(
+export function clusterKindForSuite(
   image: string | undefined,
   wanted: 'auto' | 'process' | 'docker' = 'auto',
 ): 'process' | 'docker' {
@@ -30,10 +30,10 @@ export function clusterToAsk(
 }
 
 /** Yields the answer to each question as it comes. Throws the errors of `ask`. */
-export async function* askNode(
+export async function* testNode(
   node: LoneNode,
   { readyTimeoutMs, ...options }: AskNodeOptions = {},
-): AsyncGenerator<RuleAnswer> {
+): AsyncGenerator<CaseReport> {
   await using nodes = await LoneNodes.prepare(node, readyTimeoutMs);
   yield* ask({
     ...options,

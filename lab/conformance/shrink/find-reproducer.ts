@@ -83,7 +83,7 @@ function stillInForce(steps: readonly Step[]): readonly Step[] {
 const isNotBehind = (step: Step): boolean => step.do !== 'behind';
 
 /** The first candidate that shows a mistake, with no more steps than it needs. */
-export async function findSmallTest(
+export async function findReproducer(
   candidates: Iterable<Candidate>,
   options: FindOptions,
 ): Promise<FailingCandidate | undefined> {

@@ -2,12 +2,12 @@
 import { againCommand } from '../../support/lab-command.ts';
 import { LabError, messageOf } from '../../support/lab-error.ts';
 import { headline } from '../../results/report/headline.ts';
-import type { SmallTestInfo } from '../../results/report/run-info.ts';
-import { NodeNotAskable } from '../runner/learn-from.ts';
+import type { ReproducerInfo } from '../../results/report/run-info.ts';
+import { NodeNotTestable } from '../runner/learn-from.ts';
 import type { LoneNode } from '../runner/lone-nodes.ts';
 import { isShrinkable, shrinkRun } from './shrink-run.ts';
-import { writeSmallTest } from '../reproducer/reproducer.ts';
-import { tellSteps } from '../report/describe-steps.ts';
+import { writeReproducer } from '../reproducer/reproducer.ts';
+import { describeSteps } from '../report/describe-steps.ts';
 import type { NodeRecord } from '../../results/run-store/node-record.ts';
 import type { Judgement } from '../../check/verdict.ts';
 
@@ -28,11 +28,11 @@ export interface SmallTestWish {
 }
 
 /** @returns undefined if there is none; the verdict does not depend on it */
-export async function smallTestOfRun(
+export async function reproducerOfRun(
   judgement: Judgement,
   node: LoneNode,
   { file, again = againCommand(file), record, signal, say, onError = say }: SmallTestWish,
-): Promise<SmallTestInfo | undefined> {
+): Promise<ReproducerInfo | undefined> {
   if (signal.aborted || !isShrinkable(judgement)) return undefined;
   say(`FAIL ${headline(judgement).en}`);
   say(
@@ -45,8 +45,8 @@ export async function smallTestOfRun(
       return undefined;
     }
     const { test } = shrunk;
-    await writeSmallTest(file, test);
-    return { steps: tellSteps(test.steps), seen: test.seen, again };
+    await writeReproducer(file, test);
+    return { steps: describeSteps(test.steps), seen: test.seen, again };
   } catch (error) {
     // The run has its verdict already. An error does not show that no reproducer exists.
     onError(`The search for a reproducer could not be carried out: ${describeError(error)}`);
@@ -55,7 +55,7 @@ export async function smallTestOfRun(
 }
 
 function describeError(error: unknown): string {
-  if (error instanceof LabError || error instanceof NodeNotAskable) return error.message;
+  if (error instanceof LabError || error instanceof NodeNotTestable) return error.message;
   const details = (error instanceof Error ? error.stack : undefined) ?? messageOf(error);
   return `the lab itself failed; please report this.\n${details}`;
 }

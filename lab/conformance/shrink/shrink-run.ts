@@ -1,20 +1,20 @@
 /** Makes a small test of a failed run, with the node that was tested in it. */
 import { describeSkip, withoutDiskFaults } from '../../support/check-outcome.ts';
-import { askNode, nodesAtATime } from '../runner/test-node.ts';
+import { testNode, nodesAtATime } from '../runner/test-node.ts';
 import { LoneNodes, type LoneNode } from '../runner/lone-nodes.ts';
 import { usualSettings } from '../harness/settings.ts';
 import type { NodeRecord } from '../../results/run-store/node-record.ts';
 import type { Judgement } from '../../check/verdict.ts';
-import { failedQuestion, questionNamed } from '../reproducer/replay-case.ts';
+import { findFailingCase, caseNamed } from '../reproducer/replay-case.ts';
 import { failedRun, type FailedRun } from './failed-run.ts';
-import { candidatesOf, findSmallTest, type FailingCandidate } from './find-reproducer.ts';
+import { candidatesOf, findReproducer, type FailingCandidate } from './find-reproducer.ts';
 import { supplyFor } from '../steps/lesson.ts';
-import { smallTest, votersMin, type SmallTest } from '../reproducer/reproducer.ts';
+import { smallTest, votersMin, type Reproducer } from '../reproducer/reproducer.ts';
 import { SmallTestRunner } from '../steps/runner.ts';
 
 export type ShrunkRun =
   | {
-      readonly test: SmallTest;
+      readonly test: Reproducer;
       /** How many steps the node went through in the run; 0 if only a question showed the mistake. */
       readonly whole: number;
     }
@@ -39,7 +39,7 @@ export function isShrinkable(judgement: Judgement): boolean {
   return typeof failedRun(judgement) !== 'string';
 }
 
-/** @throws NodeNotAskable if the node does not lead and commit among right peers */
+/** @throws NodeNotTestable if the node does not lead and commit among right peers */
 export async function shrinkRun(
   judgement: Judgement,
   node: LoneNode,
@@ -55,14 +55,14 @@ export async function shrinkRun(
     const { whole, play, ...rest } = found;
     return { test: smallTest({ ...rest, mistake: play.mistake, seen: play.seen, node: record }), whole };
   }
-  const failed = await failedQuestion(
+  const failed = await findFailingCase(
     judgement.cause?.rule,
-    (questions) => askNode(node, { questions, signal: over }),
+    (questions) => testNode(node, { questions, signal: over }),
     over,
   );
   if (signal.aborted) return { whyNot: 'the search was interrupted' };
   if (failed !== undefined)
-    return { test: questionTest(failed.question.name, failed.seen, record), whole: 0 };
+    return { test: reproducerOfCase(failed.question.name, failed.seen, record), whole: 0 };
   const whyNot = over.aborted ? 'the time was over' : 'no node shows the mistake alone';
   if (steadyPower === undefined) return { whyNot };
   return { whyNot: `${whyNot}, but ${describeSkip(withoutDiskFaults(steadyPower)).replace(/\.$/, '')}` };
@@ -81,7 +81,7 @@ async function fewestSteps(
     pairs: Math.min(pairsMax, Math.max(...supplies.map(({ pairs }) => pairs))),
     requests: Math.max(...supplies.map(({ requests }) => requests)),
   });
-  const found = await findSmallTest(candidates, {
+  const found = await findReproducer(candidates, {
     play: (test) => runner.play(test, signal),
     atATime: nodesAtATime(node),
     enough,
@@ -90,8 +90,8 @@ async function fewestSteps(
 }
 
 /** A failed question as a small test. */
-export function questionTest(name: string, seen: string, node: NodeRecord | undefined): SmallTest {
-  const { rule: mistake, cluster } = questionNamed(name);
+export function reproducerOfCase(name: string, seen: string, node: NodeRecord | undefined): Reproducer {
+  const { rule: mistake, cluster } = caseNamed(name);
   const { snapshotEntries, ...settings } = { ...usualSettings, ...cluster };
   // A test case sets up its own cluster, which may be smaller than the format allows.
   const voters = Math.max(votersMin, settings.voters);

@@ -5,7 +5,7 @@ import { mutantNamed } from '../../support/mutants.ts';
 import { loneSimulatedNode } from '../../sim/rules.ts';
 import { simulate } from '../../sim/sim-run.ts';
 import { failedRun } from './failed-run.ts';
-import { candidatesOf, findSmallTest } from './find-reproducer.ts';
+import { candidatesOf, findReproducer } from './find-reproducer.ts';
 import { shrink, type BrokenPlay } from './shrink.ts';
 import { SmallTestRunner, type Play } from '../steps/runner.ts';
 import type { Step } from '../steps/steps.ts';
@@ -24,7 +24,7 @@ test.each([
     { open: loneSimulatedNode({ seed: 2, mutant }) },
     { pairs: 40, requests: 60 },
   );
-  const found = await findSmallTest(candidatesOf(failed), { play: (test) => runner.play(test), atATime: 1 });
+  const found = await findReproducer(candidatesOf(failed), { play: (test) => runner.play(test), atATime: 1 });
   expect(found?.play.mistake).toBe(mistake);
   expect(found?.whole).toBeGreaterThan(20);
   expect(found?.steps.length).toBeLessThanOrEqual(stepsMax);

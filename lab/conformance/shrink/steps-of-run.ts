@@ -1,7 +1,7 @@
 /** What one node of a cluster went through in a failed run, as steps of a small test. */
 import type { HistoryEvent, NodeId } from '../../formats/history/history.ts';
 import type { Operation } from '../../formats/history/operations.ts';
-import { sceneNodes } from '../harness/settings.ts';
+import { harnessNodes } from '../harness/settings.ts';
 import type { FailedRun } from './failed-run.ts';
 import { heardSteps, twoWrites, type Cast, type StepGroup } from './steps-of-messages.ts';
 import type { Step } from '../steps/steps.ts';
@@ -12,7 +12,7 @@ const slackNs = 5e7;
 const requestsMax = 2;
 const appendedMax = 8;
 /** The others in a small test. */
-const names = sceneNodes.slice(1);
+const names = harnessNodes.slice(1);
 const severing = new Set(['close', 'black-hole', 'hold']);
 
 /** @param isThin leaves out requests that prove nothing; each leadership of the node then has one write */

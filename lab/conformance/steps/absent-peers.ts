@@ -1,6 +1,6 @@
 /** Finds steps that name a peer which is not in the cluster. Such a step does not test what it says. */
 import type { NodeId } from '../../formats/history/history.ts';
-import { sceneNodes } from '../harness/settings.ts';
+import { harnessNodes } from '../harness/settings.ts';
 import type { Step } from './steps.ts';
 
 interface AbsentPeer {
@@ -12,7 +12,7 @@ interface AbsentPeer {
 }
 
 export function absentPeers(voters: number, steps: readonly Step[]): readonly AbsentPeer[] {
-  const members = new Set(sceneNodes.slice(0, voters));
+  const members = new Set(harnessNodes.slice(0, voters));
   return steps.flatMap((step, at) => {
     if (step.do === 'members')
       for (const node of [...step.voters, ...(step.learners ?? [])]) members.add(node);
@@ -20,7 +20,7 @@ export function absentPeers(voters: number, steps: readonly Step[]): readonly Ab
     return [...absent].map((peer) => ({
       at,
       message: `step ${at + 1}: ${peer} is none of the ${voters} voters, and no step adds it`,
-      voidsStep: step.do === 'ask' || !sceneNodes.includes(peer),
+      voidsStep: step.do === 'ask' || !harnessNodes.includes(peer),
     }));
   });
 }

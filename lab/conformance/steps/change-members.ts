@@ -3,10 +3,10 @@ import type { Call, Configuration } from '../../formats/history/rpc.ts';
 import { isAppend, ownConfigurationsIn } from '../harness/calls.ts';
 import * as must from '../harness/must.ts';
 import { heartbeatMs, realNode } from '../harness/settings.ts';
-import type { Scene } from '../harness/harness.ts';
+import type { Harness } from '../harness/harness.ts';
 import { membershipIn } from '../../run/client/cluster-client.ts';
 import { judgeNewVoters } from '../../check/invariants/judge-changes.ts';
-import { toldOf, type Voting } from '../../check/invariants/quorums.ts';
+import { toldOf, type VoterConfig } from '../../check/invariants/quorums.ts';
 import { changesTo, votingIn, type MemberLists } from './configurations.ts';
 import { ProvedMistake } from './proved-mistake.ts';
 import type { RightPeers } from './right-peers.ts';
@@ -37,16 +37,16 @@ export async function changeByPeer(
   const isReady = (): boolean =>
     peers.leader !== undefined && peers.leader.commit >= peers.leader.log.last.index;
   if (!isReady()) await peers.append(['y'], 'all');
-  const { leader, scene } = peers;
+  const { leader, harness } = peers;
   if (leader === undefined || !isReady()) return;
-  const changes = changesTo(peers.configurationOf(leader.name), to, scene.features.includes('joint'));
+  const changes = changesTo(peers.configurationOf(leader.name), to, harness.features.includes('joint'));
   for (const configuration of isHalf || receivers !== 'all' ? changes.slice(0, 1) : changes) {
     const voting = votingIn(configuration);
     peers.addVotings(voting);
     await peers.append([], receivers, configuration);
     const { leader: present = leader } = peers;
     const isTold = present.hasCommittedAll && peers.isConnected(present.name);
-    if (isTold && (await goesBy(scene, voting, appliedMs))) scene.judge.messages.votings = [voting];
+    if (isTold && (await goesBy(harness, voting, appliedMs))) harness.judge.messages.votings = [voting];
   }
   // A leader that was removed leads no more.
   const { name } = peers.leader ?? leader;
@@ -62,31 +62,31 @@ export async function changeByNode(
   to: MemberLists,
   hasMajority: boolean,
 ): Promise<boolean> {
-  const { scene } = peers;
-  const [before, ...others] = scene.judge.messages.votings;
-  const since = scene.peers.heard.length;
+  const { harness } = peers;
+  const [before, ...others] = harness.judge.messages.votings;
+  const since = harness.peers.heard.length;
   const withinMs = hasMajority ? changedMs : peers.lesson.paceMs;
-  const endMs = scene.time.nowMs + withinMs;
+  const endMs = harness.time.nowMs + withinMs;
   let status: number | undefined = notYet;
-  while (status === notYet && scene.time.nowMs < endMs) {
-    status = await scene.client.askForMembers(withinMs, to.voters, to.learners);
-    if (status === notYet) await scene.time.wait(heartbeatMs);
+  while (status === notYet && harness.time.nowMs < endMs) {
+    status = await harness.client.requestMembers(withinMs, to.voters, to.learners);
+    if (status === notYet) await harness.time.wait(heartbeatMs);
   }
-  judgeChanges(scene.peers.callsSince(since), others.length === 0 ? before : undefined);
+  judgeChanges(harness.peers.callsSince(since), others.length === 0 ? before : undefined);
   if (status !== 200) return true;
   const voting = { voters: to.voters, outgoing: [] };
   peers.votings.push(voting);
-  scene.judge.messages.votings = [voting];
+  harness.judge.messages.votings = [voting];
   if (to.voters.includes(realNode)) return true;
-  const { term = 0 } = scene.peers.callsSince(0).findLast(isAppend) ?? {};
-  await scene.time.wait(leavingMs);
+  const { term = 0 } = harness.peers.callsSince(0).findLast(isAppend) ?? {};
+  await harness.time.wait(leavingMs);
   const why = `since its removal was answered ${leavingMs} ms ago`;
-  await must.notLead(scene, term, why, 'removed-leader-leaves');
+  await must.notLead(harness, term, why, 'removed-leader-leaves');
   return false;
 }
 
 /** Two configurations that follow each other have no majorities apart. */
-function judgeChanges(calls: readonly Call[], first: Voting | undefined): void {
+function judgeChanges(calls: readonly Call[], first: VoterConfig | undefined): void {
   let before = first;
   let last = 0;
   for (const [index, configuration] of calls.flatMap(ownConfigurationsIn)) {
@@ -101,38 +101,38 @@ function judgeChanges(calls: readonly Call[], first: Voting | undefined): void {
 }
 
 /** The node has the log of its leader, and knows that all of it is committed. */
-export async function mustGoBy(scene: Scene, configuration: Configuration): Promise<void> {
+export async function mustGoBy(harness: Harness, configuration: Configuration): Promise<void> {
   const voting = votingIn(configuration);
-  if (await goesBy(scene, voting, configuredMs)) return;
+  if (await goesBy(harness, voting, configuredMs)) return;
   const expected = `the voters ${toldOf(voting)}, as its log has them`;
   throw new ProvedMistake('log-matching', expected, `n1 does not go by the last configuration in its log`);
 }
 
 /** The node leads, and has committed an entry of its term. */
-export async function mustLeaveJoint(scene: Scene, { voters }: Configuration): Promise<void> {
-  if (await goesBy(scene, { voters, outgoing: [] }, configuredMs)) return;
+export async function mustLeaveJoint(harness: Harness, { voters }: Configuration): Promise<void> {
+  if (await goesBy(harness, { voters, outgoing: [] }, configuredMs)) return;
   const expected = `the voters ${voters.join(', ')} alone`;
   throw new ProvedMistake('joint-ends', expected, 'n1 stays in a joint configuration');
 }
 
 /** After a restart the node may go by an earlier configuration, until it hears that the last one is committed. */
-export async function lookAtVoters({ scene, votings }: RightPeers): Promise<void> {
+export async function lookAtVoters({ harness, votings }: RightPeers): Promise<void> {
   const last = votings.at(-1);
-  const isKnown = last !== undefined && (votings.length === 1 || (await goesBy(scene, last, 0)));
-  scene.judge.messages.votings = isKnown ? [last] : [...votings];
+  const isKnown = last !== undefined && (votings.length === 1 || (await goesBy(harness, last, 0)));
+  harness.judge.messages.votings = isKnown ? [last] : [...votings];
 }
 
-async function goesBy(scene: Scene, wanted: Voting, withinMs: number): Promise<boolean> {
-  const nameOf = ({ voters, outgoing }: Voting): string =>
+async function goesBy(harness: Harness, wanted: VoterConfig, withinMs: number): Promise<boolean> {
+  const nameOf = ({ voters, outgoing }: VoterConfig): string =>
     JSON.stringify([voters.toSorted(), outgoing.toSorted()]);
-  const endMs = scene.time.nowMs + withinMs;
+  const endMs = harness.time.nowMs + withinMs;
   // Ever longer, since each question stands in the evidence.
   let pauseMs = heartbeatMs;
   do {
-    const membership = membershipIn(await scene.client.operate('GET', '/membership'));
+    const membership = membershipIn(await harness.client.operate('GET', '/membership'));
     if (membership !== undefined && nameOf(votingIn(membership)) === nameOf(wanted)) return true;
-    if (withinMs > 0) await scene.time.wait(pauseMs);
+    if (withinMs > 0) await harness.time.wait(pauseMs);
     pauseMs *= 2;
-  } while (scene.time.nowMs < endMs);
+  } while (harness.time.nowMs < endMs);
   return false;
 }

@@ -7,7 +7,7 @@ import type { NodeId } from '../../formats/history/history.ts';
 import { isAppend, isCampaign, logEndIn } from '../harness/calls.ts';
 import { RuleBreach, NotSetUp } from '../harness/outcome.ts';
 import { heartbeatMs, realNode } from '../harness/settings.ts';
-import type { Scene } from '../harness/harness.ts';
+import type { Harness } from '../harness/harness.ts';
 import { membershipIn } from '../../run/client/cluster-client.ts';
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
 import { isUpToDate } from '../../check/invariants/term-log.ts';
@@ -22,64 +22,66 @@ const heartbeatsHeard = 3;
 const newcomer = 'n6';
 
 export async function conclude(player: Player): Promise<void> {
-  const { scene, peers, elections, clients } = player;
+  const { harness, peers, elections, clients } = player;
   peers.answers.step = 'the end';
   await player.goOn();
   await player.mendDisk();
   // An answer that came too early stands apart from what makes it true.
-  await scene.time.wait(heartbeatMs);
+  await harness.time.wait(heartbeatMs);
   await goOnAlone(player);
   elections.isFree = false;
   await follow(player);
   await lead(player);
   await clients.finish();
-  await scene.judgePromises();
-  scene.judge.throwBreach();
+  await harness.judgePromises();
+  harness.judge.throwBreach();
   player.throwContradiction();
 }
 
 /** Nobody else leads, or calls an election. So the node has to do it, or to lead on, unless somebody has a newer log. */
 async function goOnAlone(player: Player): Promise<void> {
-  const { scene, peers, elections } = player;
+  const { harness, peers, elections } = player;
   await elections.connect({ to: [...peers.others], open: true });
   if (peers.leader !== undefined) return;
-  const since = scene.peers.heard.length;
+  const since = harness.peers.heard.length;
   const isExcused = async (): Promise<boolean> => {
-    const request = scene.peers.callsSince(since).findLast(isCampaign);
+    const request = harness.peers.callsSince(since).findLast(isCampaign);
     const isAhead = (peer: NodeId): boolean =>
-      request !== undefined && !isUpToDate(logEndIn(request), scene.peers.follower(peer).log.last);
-    return peers.others.some(isAhead) || isLeaving(scene);
+      request !== undefined && !isUpToDate(logEndIn(request), harness.peers.follower(peer).log.last);
+    return peers.others.some(isAhead) || isLeaving(harness);
   };
   if (await isExcused()) return;
   elections.isFree = true;
   elections.isLeading = await serves(player, isExcused);
   if (!elections.isLeading) return;
-  await bringAllUpToDate(scene);
+  await bringAllUpToDate(harness);
   if (!player.hasChanged) return;
   // A change that a step has begun may still end.
-  await must(scene, 'latest-configuration', 'the last voters in its log', async () => {
-    const { index } = scene.peers.latestLog.last;
-    const { voters } = peers.configurationOf(peers.others.find((peer) => scene.peers.has(peer, index)) ?? '');
-    return String(voters.toSorted()) === String((await votersOf(scene)).toSorted());
+  await must(harness, 'latest-configuration', 'the last voters in its log', async () => {
+    const { index } = harness.peers.latestLog.last;
+    const { voters } = peers.configurationOf(
+      peers.others.find((peer) => harness.peers.has(peer, index)) ?? '',
+    );
+    return String(voters.toSorted()) === String((await votersOf(harness)).toSorted());
   });
 }
 
 /** @returns false if the node need not lead */
-async function serves({ scene, clients }: Player, isExcused: () => Promise<boolean>): Promise<boolean> {
+async function serves({ harness, clients }: Player, isExcused: () => Promise<boolean>): Promise<boolean> {
   // After a restart a service may write its own entries again.
-  if (scene.commands.hasOwnEntries) await scene.untilServed();
+  if (harness.commands.hasOwnEntries) await harness.untilServed();
   const duties = new Map<string, () => Promise<boolean>>();
   // Before the first write: nothing but its own entry tells a new leader what is committed.
   for (const key of keys) duties.set(`an answer to a read of ${key}`, () => clients.read({ key }));
   duties.set('an answer of 200 to a write', async () => (await clients.write({ key: 'z' })) === 'ok');
-  if (scene.features.includes('idempotency'))
+  if (harness.features.includes('idempotency'))
     duties.set(
       'that answer again, when the write comes again',
       async () => (await clients.retry({ back: 0 })) === 'ok',
     );
   const duty: { isExcused: boolean } = { isExcused: false };
   for (const [expected, attempt] of duties) {
-    await must(scene, 'leader-serves', expected, async () => {
+    await must(harness, 'leader-serves', expected, async () => {
       if (await attempt()) return true;
       duty.isExcused = await isExcused();
       return duty.isExcused;
@@ -90,13 +92,13 @@ async function serves({ scene, clients }: Player, isExcused: () => Promise<boole
 }
 
 /** A peer leads, and the node gets all that it lacks. */
-async function follow({ scene, peers, clients }: Player): Promise<void> {
+async function follow({ harness, peers, clients }: Player): Promise<void> {
   // Peers that lack something ask for votes, which a right node refuses.
-  const laggards = scene.peers.voters.filter((peer) => !hasLatestLog(scene, peer));
-  for (const peer of laggards.slice(0, askingMax)) await peers.askForVote({ do: 'ask', peer });
+  const laggards = harness.peers.voters.filter((peer) => !hasLatestLog(harness, peer));
+  for (const peer of laggards.slice(0, askingMax)) await peers.requestVote({ do: 'ask', peer });
   await electAnyone(peers);
   await peers.append(['z'], 'all');
-  await must(scene, 'takes-entries', 'all entries of its leader', async () => {
+  await must(harness, 'takes-entries', 'all entries of its leader', async () => {
     if (peers.leader === undefined) await electAnyone(peers);
     else if (!peers.leader.hasSentAll) await peers.append([], 'all');
     // With the latest log it has to lead itself.
@@ -107,28 +109,28 @@ async function follow({ scene, peers, clients }: Player): Promise<void> {
 }
 
 async function lead(player: Player): Promise<void> {
-  const { scene, peers, elections, clients } = player;
+  const { harness, peers, elections, clients } = player;
   const joint = player.hasChanged ? await concludeChanges(player) : undefined;
-  if (await isLeaving(scene)) return;
-  await must(scene, 'voters-campaign', 'an election, and all votes', async () => {
+  if (await isLeaving(harness)) return;
+  await must(harness, 'voters-campaign', 'an election, and all votes', async () => {
     // The node may have ignored the last candidate, and still lead.
-    if (peers.leader === undefined && (await isHeardLeading(scene))) return true;
+    if (peers.leader === undefined && (await isHeardLeading(harness))) return true;
     await elections.call({ by: [...peers.others] });
     return elections.isLeading;
   });
   elections.isFree = true;
-  if (!(await serves(player, () => isLeaving(scene)))) return;
-  if (joint !== undefined) await mustLeaveJoint(scene, joint);
-  await bringAllUpToDate(scene);
+  if (!(await serves(player, () => isLeaving(harness)))) return;
+  if (joint !== undefined) await mustLeaveJoint(harness, joint);
+  await bringAllUpToDate(harness);
   // A newcomer then gets everything by a snapshot.
-  if (scene.features.includes('snapshot')) await clients.askForSnapshot();
-  if (!scene.features.includes('membership')) return;
-  const voters = await votersOf(scene);
+  if (harness.features.includes('snapshot')) await clients.askForSnapshot();
+  if (!harness.features.includes('membership')) return;
+  const voters = await votersOf(harness);
   const next = voters.includes(newcomer) ? voters.filter((node) => node !== newcomer) : [...voters, newcomer];
   const changes = async (): Promise<boolean> =>
-    (await scene.client.askForMembers(scene.time.patienceMs, next)) === 200;
+    (await harness.client.requestMembers(harness.time.patienceMs, next)) === 200;
   await must(
-    scene,
+    harness,
     'leader-serves',
     `an answer of 200 to a change of the voters to ${next.join(', ')}`,
     changes,
@@ -137,7 +139,7 @@ async function lead(player: Player): Promise<void> {
 
 /** Tries for long. Nothing hinders the node, and only its silence accuses it. */
 async function must(
-  { time }: Scene,
+  { time }: Harness,
   rule: RaftRuleName,
   expected: string,
   attempt: () => Promise<boolean>,
@@ -150,40 +152,40 @@ async function must(
 }
 
 /** The node leads, and sends all voters what they lack. */
-async function bringAllUpToDate(scene: Scene): Promise<void> {
-  const { index } = scene.peers.latestLog.last;
-  const voters = await votersOf(scene);
-  await must(scene, 'goes-back-to-agreement', 'the whole log sent to all voters', () =>
-    Promise.resolve(voters.every((voter) => voter === realNode || scene.peers.has(voter, index))),
+async function bringAllUpToDate(harness: Harness): Promise<void> {
+  const { index } = harness.peers.latestLog.last;
+  const voters = await votersOf(harness);
+  await must(harness, 'goes-back-to-agreement', 'the whole log sent to all voters', () =>
+    Promise.resolve(voters.every((voter) => voter === realNode || harness.peers.has(voter, index))),
   );
 }
 
 /** As the node tells them, which goes by the last configuration in its log. */
-async function votersOf({ client, voters, features }: Scene): Promise<readonly NodeId[]> {
+async function votersOf({ client, voters, features }: Harness): Promise<readonly NodeId[]> {
   if (!features.includes('membership')) return voters;
   return membershipIn(await client.operate('GET', '/membership'))?.voters ?? voters;
 }
 
 /** The latest change removes the node: it may be under way still. */
-async function isLeaving(scene: Scene): Promise<boolean> {
-  return !(await votersOf(scene)).includes(realNode);
+async function isLeaving(harness: Harness): Promise<boolean> {
+  return !(await votersOf(harness)).includes(realNode);
 }
 
 /** Some configurations need the vote of the node. */
 async function electAnyone(peers: RightPeers): Promise<void> {
   if (peers.leader === undefined) await peers.letLead();
   if (peers.leader !== undefined) return;
-  const peer = peers.others.find((other) => peers.isVoter(other) && hasLatestLog(peers.scene, other));
+  const peer = peers.others.find((other) => peers.isVoter(other) && hasLatestLog(peers.harness, other));
   if (peer === undefined) return;
-  await peers.askForVote({ do: 'ask', peer });
+  await peers.requestVote({ do: 'ask', peer });
   await peers.letLead(peer);
 }
 
-function hasLatestLog({ peers }: Scene, peer: NodeId): boolean {
+function hasLatestLog({ peers }: Harness, peer: NodeId): boolean {
   return isUpToDate(peers.follower(peer).log.last, peers.latestLog.last);
 }
 
-async function isHeardLeading({ peers, time }: Scene): Promise<boolean> {
+async function isHeardLeading({ peers, time }: Harness): Promise<boolean> {
   const since = peers.heard.length;
   await time.wait(heartbeatsHeard * heartbeatMs);
   return peers.callsSince(since).some(isAppend);
@@ -193,11 +195,11 @@ async function isHeardLeading({ peers, time }: Scene): Promise<boolean> {
  * The node goes by the last configuration in its log, whatever it was started with, and is a voter at the end.
  * @returns the joint configuration that it has to leave as leader
  */
-async function concludeChanges({ scene, peers }: Player): Promise<Configuration | undefined> {
+async function concludeChanges({ harness, peers }: Player): Promise<Configuration | undefined> {
   if (peers.leader?.hasCommittedAll !== true) return undefined;
   const last = peers.configurationOf(peers.leader.name);
-  await mustGoBy(scene, last);
+  await mustGoBy(harness, last);
   if (!last.voters.includes(realNode))
-    await changeByPeer(peers, { voters: scene.voters, learners: [] }, false);
+    await changeByPeer(peers, { voters: harness.voters, learners: [] }, false);
   return last.voters.includes(realNode) && (last.joint ?? null) !== null ? last : undefined;
 }

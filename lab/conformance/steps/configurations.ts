@@ -1,18 +1,18 @@
 /** The way from one configuration to another, as a right leader goes it (Raft §6, thesis §4.1). */
 import type { Configuration } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import type { Voting } from '../../check/invariants/quorums.ts';
+import type { VoterConfig } from '../../check/invariants/quorums.ts';
 
 export interface MemberLists {
   readonly voters: readonly NodeId[];
   readonly learners: readonly NodeId[];
 }
 
-export function votingIn({ voters, joint }: Configuration): Voting {
+export function votingIn({ voters, joint }: Configuration): VoterConfig {
   return { voters, outgoing: joint?.outgoing ?? [] };
 }
 
-export function isVoterIn({ voters, outgoing }: Voting, node: NodeId): boolean {
+export function isVoterIn({ voters, outgoing }: VoterConfig, node: NodeId): boolean {
   return voters.includes(node) || outgoing.includes(node);
 }
 

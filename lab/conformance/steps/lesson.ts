@@ -4,7 +4,7 @@ import type { Feature } from '../../formats/history/features.ts';
 import type { Commands, LearnedWrite } from '../harness/commands.ts';
 import { learnFrom } from '../runner/learn-from.ts';
 import { hasPrepared, learnCommands, learnFirst, learnWrite } from '../harness/learn.ts';
-import type { SceneSettings } from '../harness/settings.ts';
+import type { HarnessSettings } from '../harness/settings.ts';
 import type { Step } from './steps.ts';
 
 export interface Lesson extends Commands {
@@ -46,31 +46,31 @@ export function supplyFor(steps: readonly Step[]): Supply {
   };
 }
 
-/** @throws NodeNotAskable if the node does not lead and commit among right peers */
+/** @throws NodeNotTestable if the node does not lead and commit among right peers */
 export function teach(
   cluster: Cluster,
-  settings: SceneSettings,
+  settings: HarnessSettings,
   { pairs, requests }: Supply,
   wantsSnapshot: boolean,
 ): Promise<Lesson> {
-  return learnFrom(cluster, settings, async (scene) => {
-    const { features } = scene;
+  return learnFrom(cluster, settings, async (harness) => {
+    const { features } = harness;
     const { first, snapshot, hasOwnEntries } =
       wantsSnapshot && features.includes('snapshot')
-        ? await learnCommands(scene, true)
-        : { first: await learnFirst(scene), snapshot: undefined, hasOwnEntries: hasPrepared(scene) };
+        ? await learnCommands(harness, true)
+        : { first: await learnFirst(harness), snapshot: undefined, hasOwnEntries: hasPrepared(harness) };
     // A node may number its commands. In the test it must not take one of a peer for its own.
     for (let skipped = 0; skipped < requests; skipped += skippedAtATime)
-      await Promise.all(Array.from({ length: skippedAtATime }, () => scene.commit('z', 'skipped')));
-    const hasAll = (): boolean => scene.peers.has('n2', scene.peers.latestLog.last.index);
-    await scene.time.until('all is sent to the followers', hasAll);
+      await Promise.all(Array.from({ length: skippedAtATime }, () => harness.commit('z', 'skipped')));
+    const hasAll = (): boolean => harness.peers.has('n2', harness.peers.latestLog.last.index);
+    await harness.time.until('all is sent to the followers', hasAll);
     const writes: LearnedWrite[] = [];
     const roundsMs: number[] = [];
     for (let at = 0; at < 2 * pairs + lastWrites; at += 1) {
       const key = at >= 2 * pairs ? 'z' : at % 2 === 0 ? 'x' : 'y';
-      const beganMs = scene.time.nowMs;
-      writes.push(await learnWrite(scene, { key, value: `${key}-${at + 1}` }));
-      roundsMs.push(scene.time.nowMs - beganMs);
+      const beganMs = harness.time.nowMs;
+      writes.push(await learnWrite(harness, { key, value: `${key}-${at + 1}` }));
+      roundsMs.push(harness.time.nowMs - beganMs);
     }
     const slowMs = roundsMs.toSorted((one, other) => one - other)[Math.floor(0.9 * roundsMs.length)] ?? 0;
     const paceMs = Math.min(paceMsMax, Math.max(paceMsMin, paceRounds * slowMs));

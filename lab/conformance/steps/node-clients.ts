@@ -64,11 +64,11 @@ export class NodeClients {
 
   /** Writes if the register holds what a client has last written to it. */
   async swap({ key, open }: StepOf<'swap'>): Promise<void> {
-    const { answers, scene } = this.#peers;
+    const { answers, harness } = this.#peers;
     const from = this.#writes.findLast((write) => write.key === key)?.value ?? null;
     const to = `s-${this.#requests.length + 1}`;
     const end = answers.begin(realNode, { f: 'cas', key, value: { from, to } });
-    const swapping = scene.client.swap(key, from, to).then((outcome) => {
+    const swapping = harness.client.swap(key, from, to).then((outcome) => {
       if (outcome.type === 'fail') end({ type: 'fail' });
       if (outcome.type === 'ok' && outcome.answer.f === 'cas')
         end({ type: 'ok', value: outcome.answer.value });
@@ -78,7 +78,7 @@ export class NodeClients {
 
   async read({ key, open }: Pick<StepOf<'read'>, 'key' | 'open'>): Promise<boolean> {
     const end = this.#peers.answers.begin(realNode, { f: 'read', key });
-    const reading = this.#peers.scene.client.read(key).then((outcome) => {
+    const reading = this.#peers.harness.client.read(key).then((outcome) => {
       const value = valueIn(outcome);
       if (value !== undefined) end({ type: 'ok', value });
       return value !== undefined;
@@ -87,22 +87,22 @@ export class NodeClients {
   }
 
   async askForSnapshot(): Promise<void> {
-    await this.#awaitAnswer(this.#peers.scene.client.operate('POST', '/snapshot'));
+    await this.#awaitAnswer(this.#peers.harness.client.operate('POST', '/snapshot'));
   }
 
   /** Late answers count, too. */
   async finish(): Promise<void> {
-    await this.#peers.scene.time.within(Promise.all(this.#requests), lateAnswersMs);
+    await this.#peers.harness.time.within(Promise.all(this.#requests), lateAnswersMs);
   }
 
   #send(write: ClientWrite, how: OpenFlag): Promise<Outcome['type'] | undefined> {
-    const { lesson, answers, scene } = this.#peers;
+    const { lesson, answers, harness } = this.#peers;
     const { key, value } = write;
     if (write.isRefused) write.end = answers.begin(realNode, { f: 'write', key, value });
     write.isRefused = false;
     write.waiting += 1;
     const id = lesson.features.includes('idempotency') ? write.id : undefined;
-    const writing = scene.client.write(key, value, id).then(({ type }) => {
+    const writing = harness.client.write(key, value, id).then(({ type }) => {
       write.waiting -= 1;
       write.isUnknown ||= type === 'info';
       // Refused once, it may still have happened when it was sent another time.
@@ -117,12 +117,12 @@ export class NodeClients {
 
   /** A request that has to wait does not hold up the next steps. Its answer counts when it comes. */
   async #awaitAnswer<T>(request: Promise<T>, { open }: OpenFlag = {}): Promise<T | undefined> {
-    const { scene, lesson } = this.#peers;
+    const { harness, lesson } = this.#peers;
     const answer = request.catch(ifSilent);
     // An error of an open request is thrown by `finish`.
     answer.catch(() => undefined);
     this.#requests.push(answer);
     if (open === true) return undefined;
-    return scene.time.within(answer, this.#expectsAnswer() ? answersWithinMs : lesson.paceMs);
+    return harness.time.within(answer, this.#expectsAnswer() ? answersWithinMs : lesson.paceMs);
   }
 }

@@ -10,11 +10,11 @@ import {
   ownConfigurationsIn,
   showsLeader,
 } from '../harness/calls.ts';
-import type { Fate } from '../harness/delivery.ts';
-import { comesAbout, leaveToScene } from '../harness/outcome.ts';
+import type { Delivery } from '../harness/delivery.ts';
+import { comesAbout, inBackground } from '../harness/outcome.ts';
 import { realNode } from '../harness/settings.ts';
-import type { Scene } from '../harness/harness.ts';
-import { isQuorum, type Voting } from '../../check/invariants/quorums.ts';
+import type { Harness } from '../harness/harness.ts';
+import { isQuorum, type VoterConfig } from '../../check/invariants/quorums.ts';
 import { isUpToDate } from '../../check/invariants/term-log.ts';
 import { isVoterIn, votingIn } from './configurations.ts';
 import type { RightPeers } from './right-peers.ts';
@@ -30,7 +30,7 @@ export class NodeElections {
   /** Everybody votes for the node whenever it asks. */
   isFree = false;
   readonly #peers: RightPeers;
-  readonly #scene: Scene;
+  readonly #harness: Harness;
   /** The peers that hear the node. */
   #reached: ReadonlySet<NodeId>;
   /** Peers that answer the heartbeats of the node, and lose its entries. */
@@ -38,14 +38,14 @@ export class NodeElections {
   /** Peers whose answers to entries arrive when the node is connected anew. */
   #slow: ReadonlySet<NodeId> = new Set();
   /** The peers that hear the node call an election. */
-  #electors: ReadonlyMap<NodeId, Fate> | undefined;
+  #electors: ReadonlyMap<NodeId, Delivery> | undefined;
   /** Peers whose answers arrive when the node asks for votes the next time. */
   #late: ReadonlySet<NodeId> = new Set();
   #askedTerm = 0;
 
   constructor(peers: RightPeers) {
     this.#peers = peers;
-    this.#scene = peers.scene;
+    this.#harness = peers.harness;
     this.#reached = peers.connected;
   }
 
@@ -54,26 +54,26 @@ export class NodeElections {
     return this.#isMajority((peer) => this.#reached.has(peer));
   }
 
-  fateOf(to: NodeId, call: Call): Fate {
+  fateOf(to: NodeId, call: Call): Delivery {
     this.#peers.compareWithCommits(call);
     const fate = this.#fateOf(to, call);
     if (fate !== 'lost' && !isPreVote(call)) this.#peers.hears(to, call);
     return fate;
   }
 
-  #fateOf(to: NodeId, call: Call): Fate {
+  #fateOf(to: NodeId, call: Call): Delivery {
     this.#noteChanges(call);
     if (this.isFree) return 'answered';
     const isLate = this.#late.has(to);
     // All say whether they would vote for the node, so that it gets to ask.
     if (isPreVote(call)) return this.#electors === undefined ? 'lost' : isLate ? 'held' : 'answered';
     if (isVoteRequest(call)) {
-      if (call.term > this.#askedTerm) this.#scene.peers.release();
+      if (call.term > this.#askedTerm) this.#harness.peers.release();
       this.#askedTerm = Math.max(this.#askedTerm, call.term);
       const fate = this.#electors?.get(to) ?? 'lost';
       if (fate === 'answered' && isLate) return 'held';
       // A peer of a later term answers with that.
-      return fate === 'refused' && this.#scene.peers.follower(to).term >= call.term ? 'answered' : fate;
+      return fate === 'refused' && this.#harness.peers.follower(to).term >= call.term ? 'answered' : fate;
     }
     if (!this.#reached.has(to)) return isHeartbeat(call) && this.#beating.has(to) ? 'answered' : 'lost';
     return this.#slow.has(to) && !isHeartbeat(call) ? 'held' : 'answered';
@@ -82,7 +82,7 @@ export class NodeElections {
   /** If the node leads, these get what they lack, which may be a snapshot. */
   async connect(step: Omit<StepOf<'connect'>, 'do'>): Promise<void> {
     const { to, beats = [], hears = [], late = [], open } = step;
-    const { peers, time } = this.#scene;
+    const { peers, time } = this.#harness;
     this.#peers.connected = new Set([...to, ...hears]);
     this.#reached = new Set(to);
     this.#beating = new Set(beats);
@@ -97,7 +97,7 @@ export class NodeElections {
 
   async call({ by, against = [], late = [] }: Omit<StepOf<'elect'>, 'do'>): Promise<void> {
     const peers = this.#peers;
-    const since = this.#scene.peers.heard.length;
+    const since = this.#harness.peers.heard.length;
     const leader = peers.connectedLeader;
     peers.retire();
     this.#electors = new Map([
@@ -109,7 +109,7 @@ export class NodeElections {
     const isVoter = isVoterIn(this.#voting, realNode);
     // A leader hands over only to a voter that has its whole log.
     if (leader?.hasSentAll === true && isVoter && peers.lesson.features.includes('transfer'))
-      peers.call(leader.name, { type: 'TimeoutNow', term: leader.term }).catch(leaveToScene);
+      peers.call(leader.name, { type: 'TimeoutNow', term: leader.term }).catch(inBackground);
     try {
       // The steps go on also if it does not lead.
       if (await comesAbout(this.#untilLeading(since, by, isVoter))) this.isLeading = true;
@@ -120,7 +120,7 @@ export class NodeElections {
   }
 
   async #untilLeading(since: number, by: readonly NodeId[], isVoter: boolean): Promise<void> {
-    const { peers, time, settings } = this.#scene;
+    const { peers, time, settings } = this.#harness;
     const { others, lesson } = this.#peers;
     const isHopeless = (call: Call): boolean => isPreVote(call) && !this.#canWin(call, others);
     const request = await time.until(
@@ -138,8 +138,8 @@ export class NodeElections {
   }
 
   /** The configuration by which the node goes, as far as is known. */
-  get #voting(): Voting {
-    return this.#scene.judge.messages.votings.at(-1) ?? { voters: this.#scene.voters, outgoing: [] };
+  get #voting(): VoterConfig {
+    return this.#harness.judge.messages.votings.at(-1) ?? { voters: this.#harness.voters, outgoing: [] };
   }
 
   #isMajority(isIn: (peer: NodeId) => boolean): boolean {
@@ -149,7 +149,7 @@ export class NodeElections {
   /** Whether these peers are enough, and vote for a log such as that of the node. */
   #canWin(request: Call, by: readonly NodeId[]): boolean {
     if (!isCampaign(request)) return false;
-    const { peers } = this.#scene;
+    const { peers } = this.#harness;
     const end = logEndIn(request);
     return this.#isMajority((peer) => by.includes(peer) && isUpToDate(end, peers.follower(peer).log.last));
   }
@@ -159,7 +159,7 @@ export class NodeElections {
     const own = ownConfigurationsIn(call).map(([, configuration]) => votingIn(configuration));
     if (own.length === 0) return;
     const earlierVotings = new Set(
-      this.#scene.judge.messages.votings.map((voting) => JSON.stringify(voting)),
+      this.#harness.judge.messages.votings.map((voting) => JSON.stringify(voting)),
     );
     this.#peers.addVotings(...own.filter((voting) => !earlierVotings.has(JSON.stringify(voting))));
   }

@@ -5,7 +5,7 @@ import { features } from '../../formats/history/features.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 import { loneSimulatedNode } from '../../sim/rules.ts';
 import { bugReports } from '../../sim/testdata/bug-reports/bug-reports.ts';
-import { drawSteps } from '../fuzz/generate-steps.ts';
+import { generateSteps } from '../fuzz/generate-steps.ts';
 import type { Mistake } from '../reproducer/reproducer.ts';
 import { SmallTestRunner, type Play } from './runner.ts';
 import type { Step } from './steps.ts';
@@ -183,7 +183,7 @@ test('what was said ends with the wrong answer', async () => {
 test.each(Array.from({ length: 12 }, (_, at) => at + 1))(
   'a right node passes the steps of seed %i',
   async (seed) => {
-    expect(await play(drawSteps(seed, features))).toMatchObject({ outcome: 'kept' });
+    expect(await play(generateSteps(seed, features))).toMatchObject({ outcome: 'kept' });
   },
 );
 
@@ -194,7 +194,7 @@ test('drawn steps find a leader that answers reads from memory', async () => {
   await using runner = new SmallTestRunner({ open }, { pairs: 40, requests: 40 });
   let found: Play | undefined;
   for (let seed = 1; seed <= seedsMax && found?.outcome !== 'broken'; seed += 1)
-    found = await runner.play({ voters: 5, snapshotEntries: 8, steps: drawSteps(seed, features) });
+    found = await runner.play({ voters: 5, snapshotEntries: 8, steps: generateSteps(seed, features) });
   expect(found).toMatchObject({ outcome: 'broken', mistake: 'answers' });
 });
 

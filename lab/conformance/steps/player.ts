@@ -1,8 +1,8 @@
 /** Takes the steps of a small test: one real node, its clients, and peers that are right. */
 import { NodeStartError, type NodeExit } from '../../cluster/cluster.ts';
-import { comesAbout, leaveToScene } from '../harness/outcome.ts';
+import { comesAbout, inBackground } from '../harness/outcome.ts';
 import { heartbeatMs, realNode } from '../harness/settings.ts';
-import { outputLines, type Scene } from '../harness/harness.ts';
+import { outputLines, type Harness } from '../harness/harness.ts';
 import { changeByNode, changeByPeer, lookAtVoters } from './change-members.ts';
 import type { Lesson } from './lesson.ts';
 import { NodeClients } from './node-clients.ts';
@@ -16,7 +16,7 @@ const keys = ['x', 'y'] as const;
 const inSleep: readonly Step['do'][] = ['lead', 'append', 'write', 'retry', 'read', 'swap'];
 
 export class Player {
-  readonly scene: Scene;
+  readonly harness: Harness;
   readonly peers: RightPeers;
   readonly elections: NodeElections;
   readonly clients: NodeClients;
@@ -26,18 +26,18 @@ export class Player {
   hasChanged = false;
   #isBehind = false;
 
-  constructor(scene: Scene, lesson: Lesson) {
-    this.scene = scene;
-    this.peers = new RightPeers(scene, lesson);
+  constructor(harness: Harness, lesson: Lesson) {
+    this.harness = harness;
+    this.peers = new RightPeers(harness, lesson);
     this.elections = new NodeElections(this.peers);
     this.clients = new NodeClients(this.peers, () => this.elections.isLeading && this.elections.hasMajority);
-    scene.peers.fate = (to, call) => this.elections.fateOf(to, call);
+    harness.peers.fate = (to, call) => this.elections.fateOf(to, call);
   }
 
   async begin(): Promise<void> {
-    this.scene.cluster.onExit((exit) => this.#onExit(exit));
-    await this.scene.peers.play();
-    await this.scene.cluster.start(realNode);
+    this.harness.cluster.onExit((exit) => this.#onExit(exit));
+    await this.harness.peers.play();
+    await this.harness.cluster.start(realNode);
     if (this.peers.lesson.hasOwnEntries) await this.#prepare();
   }
 
@@ -46,7 +46,7 @@ export class Player {
     this.peers.answers.step = `step ${number}`;
     if (!inSleep.includes(step.do)) await this.goOn();
     await this.#take(step);
-    this.scene.judge.throwBreach();
+    this.harness.judge.throwBreach();
     this.throwContradiction();
   }
 
@@ -61,8 +61,8 @@ export class Player {
   /** Nothing keeps the node from its work any more. */
   async goOn(): Promise<void> {
     if (!this.peers.isAsleep) return;
-    this.scene.judge.event('n1 goes on');
-    await this.scene.cluster.resume(realNode);
+    this.harness.judge.event('n1 goes on');
+    await this.harness.cluster.resume(realNode);
     this.peers.isAsleep = false;
   }
 
@@ -70,24 +70,24 @@ export class Player {
   async mendDisk(): Promise<void> {
     const { isStalled } = this.peers.disk;
     this.peers.disk.works();
-    if (isStalled) await this.scene.cluster.resumeDisk(realNode);
+    if (isStalled) await this.harness.cluster.resumeDisk(realNode);
   }
 
   /** The node leads until it has written its own entries. Then the others lead, with its log. */
   async #prepare(): Promise<void> {
-    const { scene, peers, elections } = this;
-    scene.judge.isLearning = true;
-    for (const node of scene.cluster.nodes) scene.peers.follower(node).log.clear([]);
+    const { harness, peers, elections } = this;
+    harness.judge.isLearning = true;
+    for (const node of harness.cluster.nodes) harness.peers.follower(node).log.clear([]);
     await elections.call({ by: [...peers.others] });
-    await scene.untilServed();
-    await scene.untilQuiet();
+    await harness.untilServed();
+    await harness.untilQuiet();
     elections.isLeading = false;
     await peers.letLead();
     peers.leader?.append({ term: peers.leader.term, command: null });
     await peers.append([], 'all');
     peers.retire();
-    scene.judge.isLearning = false;
-    scene.evidence.reset();
+    harness.judge.isLearning = false;
+    harness.evidence.reset();
   }
 
   #take(step: Step): Promise<unknown> | undefined {
@@ -97,7 +97,7 @@ export class Player {
         return undefined;
       case 'ask':
         this.elections.isLeading &&= !this.peers.isConnected(step.peer);
-        return this.peers.askForVote(step);
+        return this.peers.requestVote(step);
       case 'lead':
         return this.#lead(step);
       case 'append': {
@@ -120,7 +120,7 @@ export class Player {
       case 'members':
         return this.#changeMembers(step);
       case 'connect':
-        this.scene.judge.event(linksInWords(step));
+        this.harness.judge.event(linksInWords(step));
         return this.elections.connect(step);
       case 'write':
         return this.clients.write(step);
@@ -134,7 +134,7 @@ export class Player {
         return this.#handOver(step);
       case 'wait':
         this.peers.retire();
-        return this.scene.time.wait(this.scene.settings.electionMs[1] + 2 * heartbeatMs);
+        return this.harness.time.wait(this.harness.settings.electionMs[1] + 2 * heartbeatMs);
       case 'restart':
         return this.#restart(step.power === true);
       case 'stall':
@@ -158,8 +158,8 @@ export class Player {
     const { call, holds } = snapshot;
     const place = { index: call.lastIncludedIndex, term: call.lastIncludedTerm };
     const installed = { type: 'InstallSnapshot' as const, ...call, term: place.term, offset: 0, done: true };
-    for (const peer of this.scene.peers.voters) {
-      const follower = this.scene.peers.follower(peer);
+    for (const peer of this.harness.peers.voters) {
+      const follower = this.harness.peers.follower(peer);
       follower.log.install(place);
       Object.assign(follower, { term: place.term, installed });
     }
@@ -174,7 +174,7 @@ export class Player {
     this.elections.isLeading = false;
     await this.peers.letLead(peer, term === 'same');
     const leader = this.peers.connectedLeader;
-    if (leader !== undefined) await this.scene.time.within(leader.show(), this.peers.lesson.paceMs);
+    if (leader !== undefined) await this.harness.time.within(leader.show(), this.peers.lesson.paceMs);
   }
 
   /** Sends an append again whose entries the node has all acknowledged. */
@@ -190,7 +190,7 @@ export class Player {
     const { former } = this.peers;
     if (former === undefined || !this.peers.isConnected(former.name)) return;
     this.peers.appendWrite(former, 'x');
-    const own = this.scene.peers.follower(former.name);
+    const own = this.harness.peers.follower(former.name);
     if (own.term === former.term) own.log = former.log.copy();
     await former.repeat(former.log.last.index - 1, 1);
   }
@@ -209,19 +209,19 @@ export class Player {
 
   /** The successor takes over as soon as the node tells it to. */
   async #handOver({ peer, fails, open }: StepOf<'transfer'>): Promise<void> {
-    const { scene, peers, elections } = this;
-    const [, withinMs] = scene.settings.electionMs;
-    const transfer = scene.client.askToHandOver(peer, withinMs);
+    const { harness, peers, elections } = this;
+    const [, withinMs] = harness.settings.electionMs;
+    const transfer = harness.client.requestTransfer(peer, withinMs);
     if (!elections.isLeading) {
-      await scene.time.within(transfer, peers.lesson.paceMs);
+      await harness.time.within(transfer, peers.lesson.paceMs);
       return;
     }
     peers.successor = undefined;
     const isTold = (): boolean => peers.successor === peer;
-    const timeoutNow = comesAbout(scene.time.until('n1 tells its successor', isTold, { withinMs })).catch(
-      leaveToScene,
+    const timeoutNow = comesAbout(harness.time.until('n1 tells its successor', isTold, { withinMs })).catch(
+      inBackground,
     );
-    await scene.time.within(Promise.race([transfer, timeoutNow]), withinMs);
+    await harness.time.within(Promise.race([transfer, timeoutNow]), withinMs);
     if (isTold() && fails !== true) {
       elections.isLeading = false;
       await peers.letLead(peer);
@@ -230,7 +230,7 @@ export class Player {
   }
 
   async #restart(power: boolean): Promise<void> {
-    const { cluster, judge, disk } = this.scene;
+    const { cluster, judge, disk } = this.harness;
     this.elections.isLeading = false;
     // A process that waits for its disk may go on for a moment before it ends.
     this.peers.disk.works();
@@ -249,19 +249,19 @@ export class Player {
 
   async #stall(): Promise<void> {
     // A disk that stalls already does not begin anew.
-    if (!this.peers.disk.isStalled && (await this.scene.disk.tryStall())) this.peers.disk.stall();
+    if (!this.peers.disk.isStalled && (await this.harness.disk.tryStall())) this.peers.disk.stall();
   }
 
   async #sleep(): Promise<void> {
-    this.scene.judge.event('the process of n1 stands still');
-    await this.scene.cluster.pause(realNode);
+    this.harness.judge.event('the process of n1 stands still');
+    await this.harness.cluster.pause(realNode);
     this.peers.isAsleep = true;
   }
 
   #onExit({ node, code, signal, output }: NodeExit): void {
-    if (node !== realNode || this.scene.time.isOver) return;
+    if (node !== realNode || this.harness.time.isOver) return;
     const how = signal === null ? `with exit code ${code}` : `by ${signal}`;
-    this.scene.judge.breach ??= endOfNode(`n1 ended ${how}`, output);
+    this.harness.judge.breach ??= endOfNode(`n1 ended ${how}`, output);
   }
 }
 

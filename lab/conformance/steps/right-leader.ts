@@ -2,11 +2,11 @@
 import type { Answer, AppendEntries, LogEntry } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { endOf } from '../harness/calls.ts';
-import { leaveToScene } from '../harness/outcome.ts';
-import type { PlayedLog } from '../harness/fake-log.ts';
-import type { ScenePeers } from '../harness/peers.ts';
+import { inBackground } from '../harness/outcome.ts';
+import type { FakeLog } from '../harness/fake-log.ts';
+import type { FakePeers } from '../harness/peers.ts';
 import { heartbeatMs } from '../harness/settings.ts';
-import type { Scene } from '../harness/harness.ts';
+import type { Harness } from '../harness/harness.ts';
 import { ProvedMistake } from './proved-mistake.ts';
 import type { StalledDisk } from './stalled-disk.ts';
 
@@ -16,9 +16,9 @@ const triesMax = 20;
 
 /** The other peers, as far as a leader needs them. */
 interface Electorate {
-  readonly scene: Scene;
+  readonly harness: Harness;
   readonly disk: StalledDisk;
-  readonly call: ScenePeers['call'];
+  readonly call: FakePeers['call'];
   /** Whether a leader sends entries that the node has, and an append arrives once more after the next one. */
   readonly echoes: boolean;
   /** Whether messages of a peer arrive at the node. */
@@ -30,7 +30,7 @@ interface Electorate {
 export class RightLeader {
   readonly name: NodeId;
   readonly term: number;
-  readonly log: PlayedLog;
+  readonly log: FakeLog;
   /** Up to here the node has this log, as it said in this term. */
   matched = 0;
   commit = 0;
@@ -46,11 +46,11 @@ export class RightLeader {
     this.#peers = peers;
     this.name = name;
     this.term = term;
-    this.log = peers.scene.peers.follower(name).log.copy();
+    this.log = peers.harness.peers.follower(name).log.copy();
     // A leader may begin at any place: the refusals of the node lead it back.
     const { base, last } = this.log;
     this.#next = peers.echoes ? Math.max(base.index, Math.ceil(last.index / 2)) + 1 : last.index + 1;
-    this.#beat().catch(leaveToScene);
+    this.#beat().catch(inBackground);
   }
 
   /** Whether the node has all of its log. */
@@ -125,7 +125,7 @@ export class RightLeader {
         : `n1 refuses what follows entry ${index}, which it has acknowledged ${when}`;
     const rule = isForgotten ? 'log-remembered' : 'log-matching';
     const expected = 'the entries of its leader behind those that it has';
-    this.#peers.scene.judge.breach ??= new ProvedMistake(rule, expected, seen);
+    this.#peers.harness.judge.breach ??= new ProvedMistake(rule, expected, seen);
   }
 
   /** Tries a place halfway, and the one behind a snapshot before the snapshot itself. */
@@ -137,7 +137,7 @@ export class RightLeader {
 
   /** The snapshot of the leader, for a node that lacks entries which the peers have discarded. */
   async install(): Promise<Answer | undefined> {
-    const { installed } = this.#peers.scene.peers.follower(this.name);
+    const { installed } = this.#peers.harness.peers.follower(this.name);
     if (installed === undefined) return undefined;
     this.#installing ??= this.#peers.call(this.name, { ...installed, term: this.term }, answerMs);
     const answer = await this.#installing;
@@ -154,8 +154,8 @@ export class RightLeader {
 
   async #beat(): Promise<void> {
     while (!this.isOver) {
-      if (this.#peers.isConnected(this.name)) this.show().catch(leaveToScene);
-      await this.#peers.scene.time.wait(heartbeatMs);
+      if (this.#peers.isConnected(this.name)) this.show().catch(inBackground);
+      await this.#peers.harness.time.wait(heartbeatMs);
     }
   }
 }

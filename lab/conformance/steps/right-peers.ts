@@ -5,11 +5,11 @@
 import type { Answer, Call, Configuration } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { urgentVoteRequest } from '../harness/moves.ts';
-import type { ScenePeers } from '../harness/peers.ts';
+import type { FakePeers } from '../harness/peers.ts';
 import { realNode } from '../harness/settings.ts';
-import type { Scene } from '../harness/harness.ts';
+import type { Harness } from '../harness/harness.ts';
 import { HeardCommits } from '../../check/invariants/heard-commits.ts';
-import { isQuorum, type Voting } from '../../check/invariants/quorums.ts';
+import { isQuorum, type VoterConfig } from '../../check/invariants/quorums.ts';
 import { isUpToDate } from '../../check/invariants/term-log.ts';
 import { ClientAnswers } from './client-answers.ts';
 import { isVoterIn, votingIn } from './configurations.ts';
@@ -36,9 +36,9 @@ const leaseShare = 1.2;
 const appendTries = 3;
 
 export class RightPeers {
-  readonly scene: Scene;
+  readonly harness: Harness;
   readonly lesson: Lesson;
-  readonly answers = new ClientAnswers(() => this.scene.time.nowMs);
+  readonly answers = new ClientAnswers(() => this.harness.time.nowMs);
   /** All nodes but the one that is tested; some may be no voters yet. */
   readonly others: readonly NodeId[];
   leader: RightLeader | undefined;
@@ -48,13 +48,13 @@ export class RightPeers {
   /** The peer that the node has told to lead. The others vote for it at once. */
   successor: NodeId | undefined;
   /** Every configuration that there was. */
-  readonly votings: Voting[];
+  readonly votings: VoterConfig[];
   /** The peers whose messages reach the node. Not all of them need to hear it. */
   connected: ReadonlySet<NodeId>;
   /** The leader before. It may not know yet that it leads no more. */
   former: RightLeader | undefined;
   readonly disk: StalledDisk;
-  readonly #played: ScenePeers;
+  readonly #played: FakePeers;
   readonly #commits = new HeardCommits();
   #openWrites: OpenWrite[] = [];
   /** The place of the next entry among those that were taught. */
@@ -69,14 +69,14 @@ export class RightPeers {
   /** The term that the node leads, and when a peer last heard it. */
   #nodeLeads = { term: 0, heardMs: -Infinity };
 
-  constructor(scene: Scene, lesson: Lesson) {
-    this.scene = scene;
+  constructor(harness: Harness, lesson: Lesson) {
+    this.harness = harness;
     this.lesson = lesson;
-    this.others = scene.cluster.nodes.filter((node) => node !== realNode);
+    this.others = harness.cluster.nodes.filter((node) => node !== realNode);
     this.connected = new Set(this.others);
-    this.votings = [...scene.judge.messages.votings];
-    this.disk = new StalledDisk(scene);
-    this.#played = scene.peers;
+    this.votings = [...harness.judge.messages.votings];
+    this.disk = new StalledDisk(harness);
+    this.#played = harness.peers;
   }
 
   /** The leading peer, if its messages reach the node. */
@@ -88,7 +88,7 @@ export class RightPeers {
     return this.connected.has(peer) && !this.isAsleep;
   }
 
-  async call(...args: Parameters<ScenePeers['call']>): Promise<Answer | undefined> {
+  async call(...args: Parameters<FakePeers['call']>): Promise<Answer | undefined> {
     const [from, call] = args;
     this.#commits.hear(from, call, () => undefined);
     const answer = await this.#played.call(...args);
@@ -101,7 +101,7 @@ export class RightPeers {
   hears(peer: NodeId, { type, term }: Call): void {
     if (type === 'RequestVote') this.#askedTerm = Math.max(this.#askedTerm, term);
     else if (type === 'TimeoutNow') this.successor = peer;
-    else this.#nodeLeads = { term, heardMs: this.scene.time.nowMs };
+    else this.#nodeLeads = { term, heardMs: this.harness.time.nowMs };
   }
 
   /** Holds a call of the node against what leaders before it have committed. */
@@ -109,13 +109,13 @@ export class RightPeers {
     this.#commits.hear(realNode, call, (_, broken) => {
       if (broken === undefined) return;
       const expected = 'the entries that were committed before';
-      this.scene.judge.breach ??= new ProvedMistake(broken.rule, expected, `n1 ${broken.says}`);
+      this.harness.judge.breach ??= new ProvedMistake(broken.rule, expected, `n1 ${broken.says}`);
     });
   }
 
   /** From now on the node may go by these configurations, too. */
-  addVotings(...votings: readonly Voting[]): void {
-    const { messages } = this.scene.judge;
+  addVotings(...votings: readonly VoterConfig[]): void {
+    const { messages } = this.harness.judge;
     this.votings.push(...votings);
     messages.votings = [...messages.votings, ...votings];
   }
@@ -144,14 +144,14 @@ export class RightPeers {
     const { log, installed } = this.#played.follower(peer);
     const entry = log.since(1).findLast(({ configuration }) => configuration !== undefined);
     const found = entry?.configuration ?? (log.base.index > 0 ? installed?.configuration : undefined);
-    return found ?? { voters: this.scene.voters, learners: [] };
+    return found ?? { voters: this.harness.voters, learners: [] };
   }
 
   isVoter(peer: NodeId): boolean {
     return isVoterIn(votingIn(this.configurationOf(peer)), peer);
   }
 
-  async askForVote({ peer, term: which }: StepOf<'ask'>): Promise<void> {
+  async requestVote({ peer, term: which }: StepOf<'ask'>): Promise<void> {
     const candidate = this.#played.follower(peer);
     const isNew = which === undefined || this.#askedTerm === 0;
     const term = isNew ? this.#played.newTerm() : which === 'same' ? this.#askedTerm : this.#askedTerm - 1;
@@ -165,14 +165,14 @@ export class RightPeers {
     if (!this.isConnected(peer)) return;
     const answer = await this.call(
       peer,
-      urgentVoteRequest(this.scene, term, candidate.log.last),
+      urgentVoteRequest(this.harness, term, candidate.log.last),
       voteMs + this.lesson.paceMs,
     );
     if (answer?.voteGranted === true && answer.term === term) {
       this.#votesOfNode.set(term, peer);
       this.disk.votes(peer, term);
     }
-    this.scene.judge.throwBreach();
+    this.harness.judge.throwBreach();
   }
 
   /**
@@ -181,9 +181,9 @@ export class RightPeers {
    */
   async letLead(wanted = this.#deposed ?? 'n2', isSameTerm = false): Promise<void> {
     const leaseMs =
-      this.#nodeLeads.heardMs + leaseShare * this.scene.settings.electionMs[0] - this.scene.time.nowMs;
+      this.#nodeLeads.heardMs + leaseShare * this.harness.settings.electionMs[0] - this.harness.time.nowMs;
     if (leaseMs > 0 && this.successor !== wanted)
-      await this.#played.unheard(() => this.scene.time.wait(leaseMs));
+      await this.#played.unheard(() => this.harness.time.wait(leaseMs));
     this.successor = undefined;
     for (const peer of [wanted, ...this.others.filter((other) => other !== wanted)]) {
       if (!this.isVoter(peer)) continue;
@@ -214,7 +214,7 @@ export class RightPeers {
       this.#replicate(leader, receivers);
       if (this.isConnected(leader.name)) await leader.bringUpToDate();
       this.#commit(leader);
-      this.scene.judge.throwBreach();
+      this.harness.judge.throwBreach();
       if (leader.isOver) continue;
       // The node learns what is committed.
       if (this.isConnected(leader.name)) await leader.beat();
@@ -259,7 +259,7 @@ export class RightPeers {
     }
     for (const voter of needed) this.#played.follower(voter).enter(term, peer);
     this.#ledTerm = term;
-    this.scene.judge.event(`${peer} leads term ${term}`);
+    this.harness.judge.event(`${peer} leads term ${term}`);
     this.leader = new RightLeader(this, peer, term);
     return true;
   }

@@ -2,12 +2,12 @@
 import type { Examined, Skip } from '../../support/check-outcome.ts';
 import type { Feature } from '../../formats/history/features.ts';
 import { usage } from '../../support/lab-error.ts';
-import type { Utterance } from '../harness/transcript.ts';
+import type { TranscriptEntry } from '../harness/transcript.ts';
 import { IdleClusters, type OpenCluster } from '../runner/idle-clusters.ts';
-import { inSpiteOfLoad, NodeNotAskable } from '../runner/learn-from.ts';
+import { inSpiteOfLoad, NodeNotTestable } from '../runner/learn-from.ts';
 import { RuleBreach, isSilence, NotSetUp, Skipped } from '../harness/outcome.ts';
-import { usualSettings, type SceneSettings } from '../harness/settings.ts';
-import { Scene, type SceneOptions } from '../harness/harness.ts';
+import { usualSettings, type HarnessSettings } from '../harness/settings.ts';
+import { Harness, type HarnessOptions } from '../harness/harness.ts';
 import { conclude } from './conclusion.ts';
 import { teach, type Lesson, type Supply } from './lesson.ts';
 import { Player } from './player.ts';
@@ -15,7 +15,7 @@ import { ProvedMistake } from './proved-mistake.ts';
 import type { Mistake, PlayedTest } from '../reproducer/reproducer.ts';
 import { missingFeature, needsPowerCuts, type Step } from './steps.ts';
 
-export type Play = { readonly ms: number; readonly conversation: readonly Utterance[] } & (
+export type Play = { readonly ms: number; readonly conversation: readonly TranscriptEntry[] } & (
   | { readonly outcome: 'kept'; readonly examined: Examined }
   | {
       readonly outcome: 'broken';
@@ -64,7 +64,7 @@ export interface Opener {
 /** Why no test can begin with one. */
 export const sendsNoSnapshot = 'the node sends no snapshot';
 /** A test stays open if the lab stands still so often while it is played. */
-const standstillsMax = 5;
+const stallsMax = 5;
 
 export class SmallTestRunner implements AsyncDisposable {
   readonly #opener: Opener;
@@ -84,18 +84,18 @@ export class SmallTestRunner implements AsyncDisposable {
 
   /**
    * @param signal breaks the play off
-   * @throws NodeNotAskable if the node does not even lead and commit among right peers
+   * @throws NodeNotTestable if the node does not even lead and commit among right peers
    * @throws LabError `usage` if the node has no feature for a step
    */
   async play({ voters, snapshotEntries, steps }: PlayedTest, signal?: AbortSignal): Promise<Play> {
     const powerCuts = needsPowerCuts(steps);
-    const settings: SceneSettings = { voters, electionMs, snapshotEntries, powerCuts };
+    const settings: HarnessSettings = { voters, electionMs, snapshotEntries, powerCuts };
     const wantsSnapshot = steps[0]?.do === 'behind';
     const { lesson, isWhole } = await this.#teach(voters, wantsSnapshot);
     requireFeatures(steps, lesson);
     if (wantsSnapshot && lesson.snapshot === undefined)
       return { ms: 0, conversation: [], outcome: 'undecided', why: sendsNoSnapshot };
-    for (let doubts = 0; doubts < standstillsMax; doubts += 1) {
+    for (let doubts = 0; doubts < stallsMax; doubts += 1) {
       const before = this.#opener.standstills;
       const play = await this.#clusters.use(settings, (cluster) => {
         if (powerCuts) this.steadyPower = cluster.steadyPower;
@@ -135,7 +135,7 @@ export class SmallTestRunner implements AsyncDisposable {
   }
 
   #teach(voters: number, wantsSnapshot: boolean): Promise<LessonSoFar> {
-    const settings: SceneSettings = {
+    const settings: HarnessSettings = {
       ...{ voters, electionMs, powerCuts: false },
       snapshotEntries: wantsSnapshot ? learningEntries.withSnapshot : learningEntries.without,
     };
@@ -150,7 +150,7 @@ export class SmallTestRunner implements AsyncDisposable {
     const learning =
       this.#lessons.get(name) ??
       teachNew(this.#supply, true).catch((error: unknown) => {
-        if (!(error instanceof NodeNotAskable)) throw error;
+        if (!(error instanceof NodeNotTestable)) throw error;
         // A node with broken snapshots can still be played all steps that need none.
         if (wantsSnapshot) return this.#teach(voters, false);
         return teachNew(fewWrites, false);
@@ -175,17 +175,17 @@ function requireFeatures(steps: readonly Step[], { features }: Lesson): void {
 }
 
 async function playOnce(
-  options: Omit<SceneOptions, 'commands' | 'features'>,
+  options: Omit<HarnessOptions, 'commands' | 'features'>,
   lesson: Lesson,
   steps: readonly Step[],
   signal?: AbortSignal,
 ): Promise<Play> {
-  await using scene = new Scene({ ...options, commands: lesson, features: lesson.features, signal });
-  const player = new Player(scene, lesson);
+  await using harness = new Harness({ ...options, commands: lesson, features: lesson.features, signal });
+  const player = new Player(harness, lesson);
   let taken = 0;
   const ended = (): Pick<Play, 'ms' | 'conversation'> => ({
-    ms: Math.round(scene.time.nowMs),
-    conversation: scene.judge.conversation.lines.filter(({ atMs }) => atMs <= player.provedMs),
+    ms: Math.round(harness.time.nowMs),
+    conversation: harness.judge.conversation.lines.filter(({ atMs }) => atMs <= player.provedMs),
   });
   try {
     signal?.throwIfAborted();
@@ -196,12 +196,12 @@ async function playOnce(
     }
     taken += 1;
     await conclude(player);
-    scene.judge.throwBreach();
-    const examined = scene.evidence.conclude();
+    harness.judge.throwBreach();
+    const examined = harness.evidence.conclude();
     if (examined instanceof Skipped) return { ...ended(), ...skippedPlay(examined.skip) };
     return { ...ended(), outcome: 'kept', examined };
   } catch (error) {
-    const cause = scene.judge.causeOf(error);
+    const cause = harness.judge.causeOf(error);
     if (cause instanceof RuleBreach) {
       const isProved = cause instanceof ProvedMistake;
       // A line that is none of docs/rpc.md breaks no rule of Raft.

@@ -5,7 +5,7 @@ import { mutantNamed } from '../../support/mutants.ts';
 import { loneSimulatedNode } from '../../sim/rules.ts';
 import { withoutRoot } from '../../sim/testdata/without-root.ts';
 import { supplyFor } from './lesson.ts';
-import { playDrawn } from '../fuzz/fuzz.ts';
+import { fuzz } from '../fuzz/fuzz.ts';
 import { exitCodeOfPlays, playsToJunit, renderPlay } from '../report/render-reproducer.ts';
 import { SmallTestRunner, type Opener, type Play } from './runner.ts';
 import type { Step } from './steps.ts';
@@ -49,8 +49,8 @@ test('a kill replaces the power cut if the lab does the flush', async () => {
   });
 });
 
-function fuzz(nodes: Opener, signal: AbortSignal): ReturnType<typeof playDrawn> {
-  return playDrawn(nodes, { firstSeed: 1, atATime: 1, signal, interrupted: signal, record: undefined });
+function runFuzz(nodes: Opener, signal: AbortSignal): ReturnType<typeof fuzz> {
+  return fuzz(nodes, { firstSeed: 1, atATime: 1, signal, interrupted: signal, record: undefined });
 }
 
 test('fuzzing leaves disk faults out and says so', async () => {
@@ -63,7 +63,7 @@ test('fuzzing leaves disk faults out and says so', async () => {
     if (opened > 5) enough.abort();
     return open(settings);
   };
-  const { plays } = await fuzz({ open: counting }, enough.signal);
+  const { plays } = await runFuzz({ open: counting }, enough.signal);
   expect(plays).toMatchObject({
     undecided: [],
     examined: { peerMessages: expect.any(Number) },
@@ -72,7 +72,7 @@ test('fuzzing leaves disk faults out and says so', async () => {
 });
 
 test('fuzzing that finishes no sequence is no pass', async () => {
-  const { plays } = await fuzz(opener(), AbortSignal.abort());
+  const { plays } = await runFuzz(opener(), AbortSignal.abort());
   expect(plays).toMatchObject({ held: 0, skipped: { remedy: expect.stringContaining('--for') } });
 });
 
@@ -81,5 +81,5 @@ test('peers that cannot be simulated are a failure of the lab', async () => {
   const open: Opener['open'] = async (settings) =>
     Object.assign(await opener().open(settings), { playPeers: () => Promise.reject(error) });
   await expect(play([append], { open })).rejects.toBe(error);
-  await expect(fuzz({ open }, new AbortController().signal)).rejects.toBe(error);
+  await expect(runFuzz({ open }, new AbortController().signal)).rejects.toBe(error);
 });

@@ -1,20 +1,20 @@
 /** The disk of the node takes nothing for a while. Meanwhile the node can promise nothing new. */
 import type { NodeId } from '../../formats/history/history.ts';
 import { stallMsMax } from '../../formats/plan/plan.ts';
-import type { PlayedLog } from '../harness/fake-log.ts';
-import type { Scene } from '../harness/harness.ts';
+import type { FakeLog } from '../harness/fake-log.ts';
+import type { Harness } from '../harness/harness.ts';
 import type { Position } from '../../check/invariants/term-log.ts';
 import { ProvedMistake } from './proved-mistake.ts';
 
 export class StalledDisk {
-  readonly #scene: Scene;
+  readonly #harness: Harness;
   /** When it stalled, and a term that is later than all before. */
   #since: { readonly atMs: number; readonly term: number } | undefined;
   /** Entries that were made since. */
   #unsaved: Position[] = [];
 
-  constructor(scene: Scene) {
-    this.#scene = scene;
+  constructor(harness: Harness) {
+    this.#harness = harness;
   }
 
   get isStalled(): boolean {
@@ -22,7 +22,7 @@ export class StalledDisk {
   }
 
   stall(): void {
-    this.#since = { atMs: this.#scene.time.nowMs, term: this.#scene.peers.newTerm() };
+    this.#since = { atMs: this.#harness.time.nowMs, term: this.#harness.peers.newTerm() };
   }
 
   /** From now on it takes everything again. */
@@ -36,7 +36,7 @@ export class StalledDisk {
   }
 
   /** The node acknowledges this log up to `upTo`. */
-  acknowledges(log: PlayedLog, upTo: number): void {
+  acknowledges(log: FakeLog, upTo: number): void {
     if (this.#unsaved.some(({ index, term }) => index <= upTo && log.termAt(index) === term))
       this.#mustBeOnDisk('acknowledges an entry');
   }
@@ -47,9 +47,9 @@ export class StalledDisk {
 
   #mustBeOnDisk(says: string): void {
     // Later it may take everything again.
-    if (this.#since === undefined || this.#scene.time.nowMs - this.#since.atMs > stallMsMax) return;
+    if (this.#since === undefined || this.#harness.time.nowMs - this.#since.atMs > stallMsMax) return;
     const seen = `n1 ${says} while its disk takes nothing`;
     const expected = 'nothing said before it is on disk';
-    this.#scene.judge.breach ??= new ProvedMistake('durable-before-said', expected, seen);
+    this.#harness.judge.breach ??= new ProvedMistake('durable-before-said', expected, seen);
   }
 }

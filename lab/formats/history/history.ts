@@ -100,13 +100,13 @@ const membership = z.strictObject({ voters: z.array(node), learners: z.array(nod
 export type Membership = z.infer<typeof membership>;
 
 /** The answer to `GET /membership`, and to a `PUT` that was granted. */
-export const membershipAnswerSchema = z.object({
+export const membershipResponseSchema = z.object({
   index: z.int().min(0),
   voters: z.array(z.string()),
   learners: z.array(z.string()),
   joint: z.object({ outgoing: z.array(z.string()) }).nullable(),
 });
-export type MembershipAnswer = z.infer<typeof membershipAnswerSchema>;
+export type MembershipResponse = z.infer<typeof membershipResponseSchema>;
 
 /**
  * A request that the lab made as the cluster's operator: `invoke`, and then `ok` (it was done), `fail`
@@ -132,7 +132,7 @@ export const operatorEventSchema = z.discriminatedUnion('f', [
       onTopOf: z.int().min(0),
       from: membership,
       to: membership,
-      answer: membershipAnswerSchema.optional(),
+      answer: membershipResponseSchema.optional(),
     }),
   }),
   z.strictObject({ ...operator, f: z.literal('take-snapshot'), value: z.strictObject(aboutRequest) }),

@@ -17,22 +17,22 @@ interface ProcessorWait extends Span {
   readonly ms: number;
 }
 
-export interface HoldUps {
+export interface Delays {
   readonly lags: readonly Lag[];
   readonly processorWaits: readonly ProcessorWait[];
 }
 
 /** Waits for a processor are told so often, each time for the time since the last time. */
-export const waitsToldEveryMs = 1_000;
+export const waitReportIntervalMs = 1_000;
 
-export function holdUpsOf(history: readonly HistoryEvent[]): HoldUps {
+export function delaysOf(history: readonly HistoryEvent[]): Delays {
   return {
     lags: history.flatMap(({ index, time, ...event }) =>
       event.f === 'lag' ? [{ index, fromNs: time - event.value.ms * 1e6, toNs: time }] : [],
     ),
     processorWaits: history.flatMap(({ time, ...event }) =>
       event.f === 'processor-wait'
-        ? [{ ms: event.value.ms, fromNs: time - waitsToldEveryMs * 1e6, toNs: time }]
+        ? [{ ms: event.value.ms, fromNs: time - waitReportIntervalMs * 1e6, toNs: time }]
         : [],
     ),
   };
@@ -43,7 +43,7 @@ export function holdUpsOf(history: readonly HistoryEvent[]): HoldUps {
  * still, so may the nodes have, and they begin anew: the time has to lie between two standstills. It is
  * longer by the time that processes waited for a processor, up to a limit.
  */
-export function hadTime({ lags, processorWaits }: HoldUps, span: Span, limitMs: number): boolean {
+export function hadTime({ lags, processorWaits }: Delays, span: Span, limitMs: number): boolean {
   const within = lags.filter(({ fromNs, toNs }) => toNs > span.fromNs && fromNs < span.toNs);
   const begins = [span.fromNs, ...within.map(({ toNs }) => toNs)];
   const ends = [...within.map(({ fromNs }) => fromNs), span.toNs];
@@ -56,12 +56,12 @@ export function hadTime({ lags, processorWaits }: HoldUps, span: Span, limitMs: 
 }
 
 /** How many times the machine was short of time: each time that is on record counts as one. */
-export function holdUpsWithin({ lags, processorWaits }: HoldUps, { fromNs, toNs }: Span): number {
+export function delaysWithin({ lags, processorWaits }: Delays, { fromNs, toNs }: Span): number {
   return [...lags, ...processorWaits].filter((one) => one.toNs >= fromNs && one.toNs <= toNs).length;
 }
 
 /** A standstill of the lab that touches the time, if there was one. */
-export function lagWithin({ lags }: HoldUps, { fromNs, toNs }: Span): Lag | undefined {
+export function lagWithin({ lags }: Delays, { fromNs, toNs }: Span): Lag | undefined {
   return lags.find((lag) => lag.toNs >= fromNs && lag.fromNs <= toNs);
 }
 

@@ -66,7 +66,14 @@ export function shortCall(call: Call): Call {
 }
 
 /** An answer as a run keeps it, without fields of the node's own. */
-export function shortAnswer({ term, voteGranted, success, matchIndex, nextOffset, index }: Answer): Answer {
+export function compactResponse({
+  term,
+  voteGranted,
+  success,
+  matchIndex,
+  nextOffset,
+  index,
+}: Answer): Answer {
   return { term, voteGranted, success, matchIndex, nextOffset, index };
 }
 

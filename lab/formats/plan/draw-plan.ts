@@ -167,6 +167,6 @@ function coverageNeeds(
 }
 
 /** The one draw that does not come from a seed, since it is the seed. */
-export function drawnSeed(): number {
+export function randomSeed(): number {
   return seededRandom(Date.now() >>> 0).int(0, 2 ** 32 - 1);
 }

@@ -157,7 +157,7 @@ export type Fault = z.infer<typeof faultSchema>;
 export type FaultKind = Fault['kind'];
 export const faultKinds: readonly FaultKind[] = faultSchema.options.map(({ shape }) => shape.kind.value);
 /** Which message to strike is for the author of a plan to say. */
-export const drawnKinds = faultKinds.filter((kind) => kind !== 'message');
+export const generatedKinds = faultKinds.filter((kind) => kind !== 'message');
 
 export type Target = z.infer<typeof targetSchema>;
 

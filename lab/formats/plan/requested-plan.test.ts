@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals';
 import type { PlanOptions, Times } from './draw-plan.ts';
-import { drawnKinds, type Plan } from './plan.ts';
+import { generatedKinds, type Plan } from './plan.ts';
 import { requireValidPlan } from './read-plan.ts';
 import { requestedPlan } from './requested-plan.ts';
 
 const slow: Times = { heartbeatMs: 1_000, electionMs: [4_000, 9_000] };
-const base: PlanOptions = { seed: 77, nodes: 3, durationMs: 60_000, kinds: drawnKinds, rate: 100 };
+const base: PlanOptions = { seed: 77, nodes: 3, durationMs: 60_000, kinds: generatedKinds, rate: 100 };
 const all = { namesKinds: false, givesTime: true };
 const named = { namesKinds: true, givesTime: true };
 const kindsIn = ({ schedule }: Plan) => new Set(schedule.map(({ fault }) => fault.kind));
@@ -41,7 +41,7 @@ test('the default time is lengthened for a slow system only, to the plan that th
     notes: [],
   });
   const { plan, notes } = requestedPlan({ ...base, times: slow }, { ...all, givesTime: false });
-  expect(kindsIn(plan)).toEqual(new Set(drawnKinds));
+  expect(kindsIn(plan)).toEqual(new Set(generatedKinds));
   expect(notes).toEqual([expect.stringContaining(`${plan.durationMs / 1_000} s`)]);
   expect(requestedPlan({ ...base, times: slow, durationMs: plan.durationMs }, all).plan).toEqual(plan);
 });

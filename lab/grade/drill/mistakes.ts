@@ -4,15 +4,15 @@
  */
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { questionTest } from '../../conformance/shrink/shrink-run.ts';
-import { readSmallTest, writeSmallTest, type SmallTest } from '../../conformance/reproducer/reproducer.ts';
+import { reproducerOfCase } from '../../conformance/shrink/shrink-run.ts';
+import { readReproducer, writeReproducer, type Reproducer } from '../../conformance/reproducer/reproducer.ts';
 import type { NodeRecord } from '../../results/run-store/node-record.ts';
 import type { Item, Part } from '../rubric/rubric.ts';
 import type { ItemStanding } from '../score/item-standing.ts';
 
 export interface FoundMistake {
   readonly file: string;
-  readonly test: SmallTest;
+  readonly test: Reproducer;
 }
 
 const folderIn = (store: string): string => join(store, 'drill-mistakes');
@@ -25,7 +25,7 @@ export function mistakeFile(store: string, part: Part, item: Item): string {
 export async function mistakesOf(store: string, { node }: NodeRecord): Promise<readonly FoundMistake[]> {
   const names = await readdir(folderIn(store)).catch(() => []);
   const files = names.filter((name) => name.endsWith('.json')).map((name) => join(folderIn(store), name));
-  const found = await Promise.all(files.map(async (file) => ({ file, test: await readSmallTest(file) })));
+  const found = await Promise.all(files.map(async (file) => ({ file, test: await readReproducer(file) })));
   return found.filter(({ test }) => JSON.stringify(test.node?.node) === JSON.stringify(node));
 }
 
@@ -38,5 +38,5 @@ export async function keepQuestion(file: string, standing: ItemStanding, record:
   const [shown] = standing.state === 'lost' ? standing.shown : [];
   const [finding] = shown?.findings ?? [];
   if (finding !== undefined)
-    await writeSmallTest(file, questionTest(finding.property, shown?.seen ?? finding.summary, record));
+    await writeReproducer(file, reproducerOfCase(finding.property, shown?.seen ?? finding.summary, record));
 }

@@ -2,7 +2,7 @@
  * JUnit XML: each item is a test case. Lost points are a failure, a fault of the lab is an error, and items
  * that were not tried are skipped.
  */
-import { junitXml, type TestCase, type TestSuite } from '../../results/report/junit-xml.ts';
+import { junitXml, type JunitCase, type TestSuite } from '../../results/report/junit-xml.ts';
 import type { Grade, ItemGrade } from '../score/grade.ts';
 import type { ClassInfo } from './class-page.ts';
 import { asText, states, whyOf } from './standing-words.ts';
@@ -21,7 +21,7 @@ function suitesOf({ parts }: Grade, prefix = ''): TestSuite[] {
   return parts.map(({ name, items }) => ({ name: `${prefix}${name}`, cases: items.map(testCase) }));
 }
 
-function testCase(item: ItemGrade): TestCase {
+function testCase(item: ItemGrade): JunitCase {
   const { name, standing } = item;
   const { state } = standing;
   return { name, outcome: states[state].outcome, type: state, message: whyOf(standing), text: asText(item) };

@@ -86,7 +86,7 @@ export function asText({ says, standing }: ItemGrade): string {
       if (run !== undefined) lines.push(`  report: ${run}/report.html`);
       if (replay !== undefined) lines.push(`  again: ${replay}`);
     }
-    if (smallTest !== undefined) lines.push(...smallTestLines(smallTest));
+    if (smallTest !== undefined) lines.push(...reproducerLines(smallTest));
     if (reproducerError !== undefined) lines.push('', reproducerError);
     for (const { property, summary } of remarks)
       lines.push('', `Seen too, and no matter of this part: ${property}. ${summary}`);
@@ -94,7 +94,7 @@ export function asText({ says, standing }: ItemGrade): string {
   return lines.filter((line, at) => line !== '' || (at > 0 && lines[at - 1] !== '')).join('\n');
 }
 
-function smallTestLines({ steps, seen, again }: NonNullable<ItemEvidence['smallTest']>): string[] {
+function reproducerLines({ steps, seen, again }: NonNullable<ItemEvidence['smallTest']>): string[] {
   const numbered = steps.map((step, at) => `  ${at + 1}. ${step}`);
   return ['', 'One node shows it alone:', ...numbered, `  ${seen}`, `  again: ${again}`];
 }

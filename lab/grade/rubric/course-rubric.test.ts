@@ -1,7 +1,7 @@
 /** A student who has finished one part of MIT's course is not told that the next one is missing. */
 import { expect, test } from '@jest/globals';
 import { questions } from '../../conformance/cases/all-cases.ts';
-import type { Question } from '../../conformance/harness/test-case.ts';
+import type { TestCase } from '../../conformance/harness/test-case.ts';
 import { courseRubric, readRubric } from './read-rubric.ts';
 import type { Part } from './rubric.ts';
 
@@ -12,7 +12,7 @@ const partsBefore = (name: string): readonly Part[] =>
     0,
     rubric.parts.findIndex((part) => part.name === name),
   );
-const questionsOf = (parts: readonly Part[]): readonly Question[] => {
+const questionsOf = (parts: readonly Part[]): readonly TestCase[] => {
   const names = parts.flatMap(({ items }) =>
     items.flatMap((item) => (item.kind === 'rules' ? item.questions : [])),
   );

@@ -3,7 +3,7 @@
  * with which its grading began: finished grades stay, and late submissions are tested like the others. Pure.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { chosenQuestions, questions } from '../../conformance/cases/all-cases.ts';
+import { selectCases, questions } from '../../conformance/cases/all-cases.ts';
 import { propertyNames } from '../../check/verdict.ts';
 import { judgesByAll, withDigest, type Item, type Part, type Rubric, type RulesItem } from './rubric.ts';
 
@@ -55,7 +55,7 @@ function pinItem(item: Item, before: readonly Item[]): Item {
 function namesSameRules({ selectors = [] }: RulesItem, before: RulesItem): boolean {
   if (before.selectors !== undefined) return isDeepStrictEqual(new Set(selectors), new Set(before.selectors));
   // Older journals have only the cases. A name that selects none of them is new, and so is a case that is not selected.
-  const selections = selectors.map(chosenQuestions);
+  const selections = selectors.map(selectCases);
   const cases = questions.filter(({ name }) => before.questions.includes(name));
   return (
     cases.every((one) => selections.some((selected) => selected.includes(one))) &&

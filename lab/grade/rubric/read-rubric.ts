@@ -5,7 +5,7 @@ import { documentMebibytesMax, FileError, LocatedDocument } from '../../formats/
 import type { Plan } from '../../formats/plan/plan.ts';
 import { readPlanFile } from '../../formats/plan/read-plan-file.ts';
 import { readText } from '../../support/read-text.ts';
-import { chosenQuestions } from '../../conformance/cases/all-cases.ts';
+import { selectCases } from '../../conformance/cases/all-cases.ts';
 import {
   rubricFileSchema,
   withDigest,
@@ -69,7 +69,7 @@ async function readItem(
       ? undefined
       : { kind: 'plan', ...about, plan: await readPlanFile(resolve(directory, plan), planBase), seeds };
   if (planItem !== undefined && rules === undefined) return planItem;
-  const questions = (rules ?? []).flatMap(chosenQuestions).filter(({ isAdvice }) => isAdvice !== true);
+  const questions = (rules ?? []).flatMap(selectCases).filter(({ isAdvice }) => isAdvice !== true);
   return {
     kind: 'rules',
     ...about,

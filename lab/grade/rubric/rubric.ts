@@ -5,7 +5,7 @@ import { contractSections, features } from '../../conformance/api/doctor.ts';
 import { formerSections } from '../../support/former-names.ts';
 import { messageOf } from '../../support/lab-error.ts';
 import { planSchema } from '../../formats/plan/plan.ts';
-import { chosenQuestions } from '../../conformance/cases/all-cases.ts';
+import { selectCases } from '../../conformance/cases/all-cases.ts';
 import { propertyNames } from '../../check/verdict.ts';
 import { linearizableWrites } from '../score/linearizable-writes.ts';
 
@@ -34,7 +34,7 @@ const rules = z
   .string({ error: "a section of the paper stands in quotes, such as '5.4'" })
   .superRefine((text, context) => {
     try {
-      chosenQuestions(text);
+      selectCases(text);
     } catch (error) {
       context.addIssue({ code: 'custom', message: messageOf(error) });
     }

@@ -1,12 +1,12 @@
 /** Asks a submission the rules of Raft, each of which is a check like the doctor's. */
 import { describeSkip } from '../../support/check-outcome.ts';
-import type { CaseResult, RuleAnswer } from '../../conformance/runner/run-case.ts';
-import { NodeNotAskable } from '../../conformance/runner/learn-from.ts';
-import { askNode } from '../../conformance/runner/test-node.ts';
+import type { CaseResult, CaseReport } from '../../conformance/runner/run-case.ts';
+import { NodeNotTestable } from '../../conformance/runner/learn-from.ts';
+import { testNode } from '../../conformance/runner/test-node.ts';
 import { questions } from '../../conformance/cases/all-cases.ts';
-import type { Question } from '../../conformance/harness/test-case.ts';
-import { renderConversation, renderNotAskable } from '../../conformance/report/render-results.ts';
-import { ruleInWords } from '../../check/invariants/catalogue.ts';
+import type { TestCase } from '../../conformance/harness/test-case.ts';
+import { renderConversation, renderNotTestable } from '../../conformance/report/render-results.ts';
+import { describeRule } from '../../check/invariants/catalogue.ts';
 import type { Widening } from './calibration.ts';
 import type { CheckResult, JobOutcome } from './job.ts';
 import { gradedClusterOptions, type NodeUnderTest } from './node-under-test.ts';
@@ -25,11 +25,11 @@ export async function askRules(
   const { readyTimeoutMs } = gradedClusterOptions(widening);
   const checks: CheckResult[] = [];
   try {
-    for await (const answer of askNode(node, { questions: chosen, signal, readyTimeoutMs }))
+    for await (const answer of testNode(node, { questions: chosen, signal, readyTimeoutMs }))
       checks.push(resultOf(answer));
   } catch (error) {
-    if (!(error instanceof NodeNotAskable)) throw error;
-    const text = renderNotAskable(error);
+    if (!(error instanceof NodeNotTestable)) throw error;
+    const text = renderNotTestable(error);
     const left = chosen.filter(({ name }) => !checks.some(({ check }) => check === name));
     checks.push(...left.map((question) => notTried(question, causeOf(error), text)));
   }
@@ -39,7 +39,7 @@ export async function askRules(
   return signal.aborted ? undefined : { verdict: 'examined', checks, features: [] };
 }
 
-function resultOf(answer: RuleAnswer): CheckResult {
+function resultOf(answer: CaseReport): CheckResult {
   const { question, outcome } = answer;
   switch (outcome) {
     case 'kept':
@@ -53,7 +53,7 @@ function resultOf(answer: RuleAnswer): CheckResult {
       if (question.isAdvice === true)
         return { ...aboutOf(question), outcome: 'pass', text: seen, examined: { hints: 1 } };
       const lines = [
-        ruleInWords(rule),
+        describeRule(rule),
         `expected  ${expected}`,
         `seen      ${seen}`,
         ...renderConversation(conversation),
@@ -69,7 +69,7 @@ function resultOf(answer: RuleAnswer): CheckResult {
   }
 }
 
-function withoutViolation(question: Question, result: CaseResult, text = ''): CheckResult {
+function withoutViolation(question: TestCase, result: CaseResult, text = ''): CheckResult {
   if (result.outcome === 'kept')
     return { ...aboutOf(question), outcome: 'pass', text, examined: result.examined };
   const { skipped, skipCause } = result;
@@ -83,10 +83,10 @@ function causeOf({ wasBusy }: { readonly wasBusy: boolean }): string {
   return wasBusy ? 'lab' : 'earlier-failure';
 }
 
-function notTried(question: Question, cause: string, text: string): CheckResult {
+function notTried(question: TestCase, cause: string, text: string): CheckResult {
   return { ...aboutOf(question), outcome: 'not-tried', cause, text };
 }
 
-function aboutOf({ name, rule, says }: Question): Pick<CheckResult, 'check' | 'section' | 'says'> {
+function aboutOf({ name, rule, says }: TestCase): Pick<CheckResult, 'check' | 'section' | 'says'> {
   return { check: name, section: rule, says };
 }

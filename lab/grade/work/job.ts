@@ -2,7 +2,7 @@
 import * as z from 'zod';
 import { failureSchema } from '../../conformance/api/doctor.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
-import { smallTestInfo } from '../../results/report/run-info.ts';
+import { reproducerInfo } from '../../results/report/run-info.ts';
 
 export type Job =
   /** Copies the submission and builds it. */
@@ -72,7 +72,7 @@ const evidence = {
   /** The command that shows it again. */
   replay: z.string().optional(),
   /** The fewest steps that show the failure with one node. */
-  smallTest: smallTestInfo.strict().optional(),
+  smallTest: reproducerInfo.strict().optional(),
   /** Why the search for those steps failed. */
   reproducerError: z.string().optional(),
   /** What the deciding properties of a run that passed have examined. */

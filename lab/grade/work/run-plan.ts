@@ -5,13 +5,13 @@ import type { JobOutcome } from './job.ts';
 import { judgeItem } from '../score/judge-item.ts';
 import { labCommand } from '../../support/lab-command.ts';
 import { writeReports } from '../../results/report/write-reports.ts';
-import { smallTestOfRun } from '../../conformance/shrink/reproducer-of-run.ts';
+import { reproducerOfRun } from '../../conformance/shrink/reproducer-of-run.ts';
 import { nodeRecord } from '../../results/run-store/node-record.ts';
 import { fillRunDirectory } from '../../results/run-store/run-directory.ts';
 import { judgeAndReport, runInto } from '../../results/run-store/stored-run.ts';
 import { widenedPlan, type Widening } from './calibration.ts';
 import { gradedClusterOptions, type NodeUnderTest } from './node-under-test.ts';
-import { smallTestFile, type PlanTask } from './task.ts';
+import { reproducerFile, type PlanTask } from './task.ts';
 
 /** Runs one plan with one seed on a submission. Resolves with undefined when it was told to stop. */
 export async function runPlan(
@@ -32,7 +32,7 @@ export async function runPlan(
   const { outcome, judgement, info } = result;
   if (outcome.verdict === 'pass' && outcome.remarks.length === 0) await keepLittle(runDirectory);
   if (outcome.verdict !== 'fail' || again === undefined) return outcome;
-  const file = join(runDirectory, smallTestFile);
+  const file = join(runDirectory, reproducerFile);
   const errors: string[] = [];
   const wish = {
     file,
@@ -42,7 +42,7 @@ export async function runPlan(
     say: () => undefined,
     onError: (why: string) => void errors.push(why),
   };
-  const smallTest = await smallTestOfRun(judgement, node, wish);
+  const smallTest = await reproducerOfRun(judgement, node, wish);
   if (smallTest === undefined)
     return errors.length === 0 ? outcome : { ...outcome, reproducerError: errors.join('\n') };
   await writeReports(judgement, { ...info, smallTest });

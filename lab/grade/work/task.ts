@@ -41,7 +41,7 @@ export function buildLogOf(id: string): string {
 }
 
 /** The small test of a failure, in the folder of its run. */
-export const smallTestFile = 'small-test.json';
+export const reproducerFile = 'small-test.json';
 
 /** The folders of a task. */
 export interface TaskFolders {

@@ -52,7 +52,7 @@ export const keyCss = [
 ].join('\n');
 
 /** @returns HTML: a list that takes the room that there is */
-export function drawKey(
+export function renderKey(
   language: Language = 'en',
   of: readonly (keyof typeof meanings)[] = ['nodes', 'messages', 'logs'],
 ): string {

@@ -7,7 +7,7 @@ const entryWidth = 21;
 const entryHeight = 24;
 
 /** The numbers of the entries, to stand above logs that begin with the same one. Those of `marked` stand out. */
-export function drawIndexes(fromIndex: number, count: number, marked: readonly number[] = []): string {
+export function renderIndexes(fromIndex: number, count: number, marked: readonly number[] = []): string {
   const size = Math.min(9, 32 / String(fromIndex + count).length);
   const numbers = Array.from({ length: count }, (_, at) => {
     const x = (at + 0.5) * entryWidth;
@@ -18,7 +18,7 @@ export function drawIndexes(fromIndex: number, count: number, marked: readonly n
 }
 
 /** Committed entries are full, others pale. Entries that are not on disk yet have a dashed edge. */
-export function drawLog(node: NodeMoment, fromIndex: number, count: number): string {
+export function renderLog(node: NodeMoment, fromIndex: number, count: number): string {
   const { entries, snapshotIndex, commitIndex, flushedIndex } = node;
   const x = (index: number): number => (index - fromIndex) * entryWidth + 1;
   const covered = Math.min(snapshotIndex - fromIndex + 1, count);

@@ -19,7 +19,7 @@ interface Point {
 }
 
 /** @returns an SVG; nodes have `data-node`, and links `data-link`, for pages that act on them */
-export function drawRing(moment: Moment): string {
+export function renderRing(moment: Moment): string {
   const { nodes, passages, atNs } = moment;
   const places = new Map(nodes.map(({ id }, at) => [id, placeOf(at, nodes.length)]));
   return [

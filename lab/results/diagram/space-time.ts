@@ -13,7 +13,7 @@ const gridLines = 6;
 const stepsMs = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000];
 
 /** @param nowNs the present moment, marked by a line */
-export function drawSpaceTime(stretch: Stretch, nowNs?: number): string {
+export function renderSpaceTime(stretch: Stretch, nowNs?: number): string {
   const { fromNs, toNs, nodes, standings, passages, marks } = stretch;
   const height = top + nodes.length * laneHeight;
   const x = (atNs: number): number =>

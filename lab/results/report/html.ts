@@ -1,6 +1,6 @@
 /** `report.html`: the story or the verdict, the timeline, the evidence, and the numbers, in one file. */
 import type { Story } from '../story/story.ts';
-import { tellStory } from '../story/tell-story.ts';
+import { buildStory } from '../story/tell-story.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { escaped } from '../../support/escape.ts';
 import { harmless, headline } from './headline.ts';
@@ -23,7 +23,7 @@ export function renderHtml(judgement: Judgement, results: Results, info: RunInfo
   const { facts, properties } = judgement;
   const timeline = timelineData(facts, properties);
   const cards = propertyCards(judgement, info.cluster !== 'sim');
-  const story = tellStory(judgement);
+  const story = buildStory(judgement);
   const body = [
     pageHeader(judgement, results, info, story),
     '<main>',

@@ -1,7 +1,7 @@
 /** Test cases as JUnit XML, which CI systems read. */
 import { escaped } from '../../support/escape.ts';
 
-export interface TestCase {
+export interface JunitCase {
   readonly name: string;
   readonly outcome: 'passed' | 'failure' | 'error' | 'skipped';
   /** Why it did not pass, in a word, in a sentence, and with everything that shows it. */
@@ -13,7 +13,7 @@ export interface TestCase {
 export interface TestSuite {
   readonly name: string;
   readonly ms?: number;
-  readonly cases: readonly TestCase[];
+  readonly cases: readonly JunitCase[];
   readonly properties?: Readonly<Record<string, string | number>>;
   readonly output?: readonly string[];
 }
@@ -42,13 +42,13 @@ function suiteLines({ name, ms, cases, properties = {}, output = [] }: TestSuite
   ];
 }
 
-function counts(cases: readonly TestCase[], ms: number | undefined): string {
-  const count = (wanted: TestCase['outcome']) => cases.filter(({ outcome }) => outcome === wanted).length;
+function counts(cases: readonly JunitCase[], ms: number | undefined): string {
+  const count = (wanted: JunitCase['outcome']) => cases.filter(({ outcome }) => outcome === wanted).length;
   const time = ms === undefined ? '' : ` time="${(ms / 1_000).toFixed(3)}"`;
   return `tests="${cases.length}" failures="${count('failure')}" errors="${count('error')}" skipped="${count('skipped')}"${time}`;
 }
 
-function caseLine(suite: string, { name, outcome, type = '', message = '', text = '' }: TestCase): string {
+function caseLine(suite: string, { name, outcome, type = '', message = '', text = '' }: JunitCase): string {
   const attributes = `classname="${escaped(suite)}" name="${escaped(name)}"`;
   if (outcome === 'passed') return `<testcase ${attributes}/>`;
   const why = `message="${escaped(message)}"`;

@@ -6,7 +6,7 @@
 import { describeSkip } from '../../support/check-outcome.ts';
 import type { Evidence, PropertyResult } from '../../check/property.ts';
 import type { Judgement } from '../../check/verdict.ts';
-import { junitXml, type TestCase } from './junit-xml.ts';
+import { junitXml, type JunitCase } from './junit-xml.ts';
 import type { Results } from './results.ts';
 import { describeProxy } from './skips.ts';
 
@@ -15,7 +15,7 @@ const suite = 'raft-lab';
 
 export function renderJunit(judgement: Judgement, results: Results): string {
   const { run, verdict, seed, cluster, proxy, nodes, node, notes, durationsMs } = results;
-  const skipped = judgement.skipped.map((check): TestCase => ({
+  const skipped = judgement.skipped.map((check): JunitCase => ({
     name: check.name,
     outcome: 'skipped',
     message: describeSkip(check),
@@ -35,7 +35,7 @@ export function renderJunit(judgement: Judgement, results: Results): string {
   return junitXml(suite, ms, [{ name: suite, ms, cases, properties, output: notes }]);
 }
 
-function testCase(property: PropertyResult, endedEarly: boolean): TestCase {
+function testCase(property: PropertyResult, endedEarly: boolean): JunitCase {
   const { name, verdict, concern, evidence } = property;
   return {
     name,
@@ -46,7 +46,7 @@ function testCase(property: PropertyResult, endedEarly: boolean): TestCase {
   };
 }
 
-function outcomeOf({ verdict, concern }: PropertyResult): TestCase['outcome'] {
+function outcomeOf({ verdict, concern }: PropertyResult): JunitCase['outcome'] {
   if (verdict === 'pass') return 'passed';
   return verdict === 'fail' && (concern === 'safety' || concern === 'liveness') ? 'failure' : 'error';
 }

@@ -1,7 +1,7 @@
 /** The role and state of each node over time, from its answers to `GET /status` and the faults. */
 import type { NodeId, Status } from '../../formats/history/history.ts';
 import type { Facts } from '../../check/facts/facts.ts';
-import type { LifeSpan, Poll } from '../../check/facts/polls.ts';
+import type { Uptime, Poll } from '../../check/facts/polls.ts';
 import { strikes } from '../../check/facts/steps.ts';
 
 export interface NodeBand {
@@ -54,7 +54,7 @@ function roleBands(polls: readonly Poll[], silent: readonly NodeBand[], endNs: n
   return bands;
 }
 
-function downBands(lives: readonly LifeSpan[], endNs: number): NodeBand[] {
+function downBands(lives: readonly Uptime[], endNs: number): NodeBand[] {
   return lives.flatMap((life, at): NodeBand[] => {
     const upNs = lives[at + 1]?.fromNs ?? endNs;
     return life.toNs >= upNs ? [] : [{ state: 'down', term: 0, fromNs: life.toNs, toNs: upNs }];

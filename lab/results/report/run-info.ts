@@ -19,12 +19,12 @@ export interface RunInfo {
   /** The address of a simulated run in the playground. */
   readonly playground?: string;
   /** The fewest steps that show the failure with one node. */
-  readonly smallTest?: SmallTestInfo;
+  readonly smallTest?: ReproducerInfo;
   /** Other projects that made the same mistake. */
   readonly known?: string;
 }
 
-export const smallTestInfo = z.object({
+export const reproducerInfo = z.object({
   /** In words. */
   steps: z.array(z.string()).readonly(),
   /** The mistake after them. */
@@ -32,7 +32,7 @@ export const smallTestInfo = z.object({
   /** The command that plays it again. */
   again: z.string(),
 });
-export type SmallTestInfo = Readonly<z.infer<typeof smallTestInfo>>;
+export type ReproducerInfo = Readonly<z.infer<typeof reproducerInfo>>;
 
 /** The command to run when a failure is mended. Nobody mends a simulated node, but its run can be played. */
 export function nextCommand({ replay, command, directory, playground }: RunInfo): string {

@@ -1,16 +1,16 @@
 /** The story of a failure. Every step is drawn here; the page shows one at a time. */
-import { drawRing } from '../diagram/ring.ts';
-import { drawSpaceTime } from '../diagram/space-time.ts';
+import { renderRing } from '../diagram/ring.ts';
+import { renderSpaceTime } from '../diagram/space-time.ts';
 import { escaped } from '../../support/escape.ts';
 import { stretchesBefore } from '../story/message-arrows.ts';
-import { playedIn } from '../story/playground-scenarios.ts';
+import { scenarioFor } from '../story/playground-scenarios.ts';
 import { markSigns, type StoryStep, type Story } from '../story/story.ts';
 import { sidesOf } from '../story/story-lines.ts';
 import { timeOf, type Text } from '../story/text.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import { bilingual } from './html-page.ts';
 import { nextCommand, type RunInfo } from './run-info.ts';
-import { drawIndexes, drawLog } from '../diagram/log-strip.ts';
+import { renderIndexes, renderLog } from '../diagram/log-strip.ts';
 import type { NodeMoment } from '../diagram/moment.ts';
 
 const texts = {
@@ -85,7 +85,7 @@ function messages({ steps }: Story, facts: Facts): string[] {
   const timesNs = steps.map(({ atNs }) => atNs);
   return stretchesBefore(timesNs, facts).map(
     (stretch, at) =>
-      `<figure data-messages="${at}"${at === steps.length - 1 ? '' : ' hidden'}><div class="space-time" tabindex="0">${drawSpaceTime(stretch, timesNs[at])}</div>${bilingual('small', texts.messages)}</figure>`,
+      `<figure data-messages="${at}"${at === steps.length - 1 ? '' : ' hidden'}><div class="space-time" tabindex="0">${renderSpaceTime(stretch, timesNs[at])}</div>${bilingual('small', texts.messages)}</figure>`,
   );
 }
 
@@ -111,7 +111,7 @@ function signs({ steps }: Story): string {
 
 /** Leads to the same situation with the rule in force. */
 function playedRight({ rule }: Story): string[] {
-  const scene = rule && playedIn[rule];
+  const scene = rule && scenarioFor[rule];
   if (scene === undefined) return [];
   return [`<p>${bilingual('span', texts.right)} <code>docs/playground.html#scene=${scene}</code></p>`];
 }
@@ -122,7 +122,7 @@ function picture(story: Story, step: StoryStep, at: number, isCurrent: boolean):
     bilingual('small', texts.step(at + 1, story.steps.length, timeOf(step.atNs))),
     bilingual('p', step.says, 'class="says" aria-live="polite"'),
     ...printedLines(step),
-    `<div class="view">${drawRing(step.moment)}<div>${storyLogs(story, step)}</div></div>`,
+    `<div class="view">${renderRing(step.moment)}<div>${storyLogs(story, step)}</div></div>`,
     '</div>',
   ].join('');
 }
@@ -150,13 +150,13 @@ function storyLogs({ steps, key, marked }: Story, { moment, part, mark, node: sp
   const row = (node: NodeMoment): string => {
     const { id, role, state, registers, commitIndex } = node;
     const leads = role === 'leader' && state === 'up' ? ' ★' : '';
-    const log = hasLogs ? drawLog(node, part.from, part.count) : String(commitIndex);
+    const log = hasLogs ? renderLog(node, part.from, part.count) : String(commitIndex);
     const value = shortened(registers.get(key ?? '') ?? '?');
     const speaks = id === speaker ? ` class="speaks ${mark ?? ''}"` : '';
     return `<tr${speaks}><th>${escaped(id)}${leads}</th><td>${log}</td>${hasValues ? `<td class="value mono">${escaped(value)}</td>` : ''}</tr>`;
   };
   const head = hasLogs
-    ? `${bilingual('th', texts.log)}<td>${drawIndexes(part.from, part.count, marked)}</td>`
+    ? `${bilingual('th', texts.log)}<td>${renderIndexes(part.from, part.count, marked)}</td>`
     : `<td></td>${bilingual('th', texts.committed)}`;
   return [
     `<table><tr>${head}${hasValues ? bilingual('th', texts.valueOf(key ?? '')) : ''}</tr>`,

@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { Browser, Page } from 'playwright-core';
 import type { StoryStep, Story } from '../story/story.ts';
-import { tellStory } from '../story/tell-story.ts';
+import { buildStory } from '../story/tell-story.ts';
 import { recorded } from '../story/testdata/recorded.ts';
 import { barriersOn, describeInBrowser, launchBrowser } from './testdata/browser.ts';
 import { smallRunInfo } from './testdata/small-run.ts';
@@ -25,7 +25,7 @@ describe.each([
     beforeAll(async () => {
       directory = await mkdtemp(join(tmpdir(), 'raft-lab-story-'));
       const judgement = await recorded('real-early-ack');
-      const told = tellStory(judgement);
+      const told = buildStory(judgement);
       if (told === undefined) throw new Error('expected a run that fails');
       story = told;
       await writeReports(judgement, { ...smallRunInfo, directory });

@@ -3,7 +3,7 @@ import { styleText } from 'node:util';
 import wrapAnsi from 'wrap-ansi';
 import type { Story } from '../story/story.ts';
 import { storyLines } from '../story/story-lines.ts';
-import { tellStory } from '../story/tell-story.ts';
+import { buildStory } from '../story/tell-story.ts';
 import type { PropertyResult } from '../../check/property.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import type { Language } from '../story/text.ts';
@@ -61,14 +61,14 @@ export function renderSummary(
   const undecided = having('undecided');
   // Beside a failure, the sub-checks that were skipped are left to the report.
   const skipped = judgement.skipped.filter(({ name }) => failed.length === 0 || !name.includes('/'));
-  const story = tellStory(judgement);
+  const story = buildStory(judgement);
   const toldLines = (sentence: Story): string[] => {
     const { headline: first, steps, beside } = storyLines(sentence, language);
     const paragraph = (text: string, indent: number): string[] => wrapped('  ', text, columns, indent);
     return [
       ...wrapped(`${paint(badge.style, word)} `, first, columns, word.length + 1),
       '',
-      ...smallTestLines(info.smallTest, paragraph, command),
+      ...reproducerLines(info.smallTest, paragraph, command),
       ...steps.flatMap((step) =>
         // A node's own words stand below the step.
         step.startsWith(' ')
@@ -121,7 +121,7 @@ export function renderSummary(
 }
 
 /** Above the story: these steps are enough, and run again in a second. */
-function smallTestLines(
+function reproducerLines(
   smallTest: RunInfo['smallTest'],
   paragraph: (text: string, indent: number) => string[],
   command: (name: string, line: string) => string,

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import * as z from 'zod';
 import type { HistoryEvent } from '../../formats/history/history.ts';
 import { parseJson } from '../../support/parse-json.ts';
-import { smallTestInfo } from '../report/run-info.ts';
+import { reproducerInfo } from '../report/run-info.ts';
 import type { BrokenLaw, Law } from '../../check/invariants/law.ts';
 import { raftRuleNames } from '../../check/invariants/catalogue.ts';
 
@@ -15,7 +15,7 @@ const storedResults = z.looseObject({
   durationsMs: z.object({ start: z.number(), run: z.number() }),
   replay: z.string().nullable().default(null),
   notes: z.array(z.string()).default([]),
-  smallTest: smallTestInfo.nullable().default(null),
+  smallTest: reproducerInfo.nullable().default(null),
   properties: z
     .array(
       z.object({

@@ -1,4 +1,4 @@
-import type { HandConductor } from '../../run/hand-conductor.ts';
+import type { ManualDriver } from '../../run/hand-conductor.ts';
 import { RunOver } from '../../run/run-over.ts';
 import { usage } from '../../support/lab-error.ts';
 import { begunBy, isEndedBy, isMomentary, type ButtonAct } from './acts.ts';
@@ -7,7 +7,7 @@ import { begunBy, isEndedBy, isMomentary, type ButtonAct } from './acts.ts';
  * Carries out a button's act on the cluster; resolves when it is in force.
  * @throws Error with the reason, for the reader of the page
  */
-export async function driveByHand(conductor: HandConductor, act: ButtonAct): Promise<void> {
+export async function driveByHand(conductor: ManualDriver, act: ButtonAct): Promise<void> {
   try {
     const fault = begunBy(act);
     if (fault === undefined) {

@@ -1,8 +1,8 @@
 /** The parts of a live page that change, drawn as HTML. */
 import { termColour } from '../diagram/colours.ts';
 import { standingWord, type NodeMoment } from '../diagram/moment.ts';
-import { drawRing } from '../diagram/ring.ts';
-import { drawSpaceTime } from '../diagram/space-time.ts';
+import { renderRing } from '../diagram/ring.ts';
+import { renderSpaceTime } from '../diagram/space-time.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { escaped } from '../../support/escape.ts';
 import { phaseWords } from '../../run/progress.ts';
@@ -26,7 +26,7 @@ export function quickParts(run: LiveRun, isDriven: boolean): Parts {
   const { moment, progress } = run;
   const buttons = (node: NodeMoment) => (progress.phase === 'faults' ? nodeButtons(run, node) : '');
   return {
-    ring: drawRing(moment),
+    ring: renderRing(moment),
     ...(isDriven ? Object.fromEntries(moment.nodes.map((node) => [panelOf(node.id), buttons(node)])) : {}),
   };
 }
@@ -38,7 +38,7 @@ export function steadyParts(run: LiveRun): Parts {
   const { moment, plan } = run;
   return {
     numbers: numbers(run),
-    lately: drawSpaceTime(run.lately(latelyNs)),
+    lately: renderSpaceTime(run.lately(latelyNs)),
     ...(plan.workload.rate > readableRate ? {} : { requests: run.requests.rows() }),
     ...Object.fromEntries(moment.nodes.map((node) => [cardOf(node.id), card(node, run)])),
   };

@@ -1,7 +1,7 @@
 /** Scenes of the playground (`docs/playground.md`) in which nodes keep a rule, by its name. */
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
 
-export const playedIn: Readonly<Partial<Record<RaftRuleName, string>>> = {
+export const scenarioFor: Readonly<Partial<Record<RaftRuleName, string>>> = {
   'one-vote-a-term': 'split-vote',
   'votes-remembered': 'split-vote',
   'elected-by-quorum': 'first-election',

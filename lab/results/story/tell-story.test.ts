@@ -4,7 +4,7 @@ import type { Evidence } from '../../check/property.ts';
 import { cutBetween, RunBuilder } from '../../check/testdata/run-builder.ts';
 import { judge, type Judgement } from '../../check/verdict.ts';
 import { storyText } from './story-lines.ts';
-import { tellStory } from './tell-story.ts';
+import { buildStory } from './tell-story.ts';
 
 const cut = { kind: 'partition', shape: 'isolate', target: 'leader', cut: 'black-hole' } as const;
 
@@ -24,12 +24,12 @@ function failedWith(name: string, evidence: Evidence): Judgement {
 }
 
 test('a run that did not fail has no story', () => {
-  expect(tellStory({ ...passed, verdict: 'pass' })).toBeUndefined();
+  expect(buildStory({ ...passed, verdict: 'pass' })).toBeUndefined();
 });
 
 test('however much evidence there is, at most eight steps tell it, in the order of time', () => {
   const events = passed.facts.operations.map(({ invoke }) => invoke.index);
-  const steps = tellStory(failedWith('linearizable', { summary: 'All of them.', events }))?.steps ?? [];
+  const steps = buildStory(failedWith('linearizable', { summary: 'All of them.', events }))?.steps ?? [];
   expect(steps.length).toBeGreaterThan(4);
   expect(steps.length).toBeLessThanOrEqual(8);
   expect(steps.map(({ atNs }) => atNs)).toEqual(steps.map(({ atNs }) => atNs).toSorted((a, b) => a - b));
@@ -37,7 +37,7 @@ test('however much evidence there is, at most eight steps tell it, in the order 
 
 test('a node that is cut off goes on leading in the picture, since nobody told it', () => {
   const events = passed.facts.operations.slice(-1).map(({ invoke }) => invoke.index);
-  const last = tellStory(failedWith('linearizable', { summary: 'The last one.', events }))?.steps.at(-1);
+  const last = buildStory(failedWith('linearizable', { summary: 'The last one.', events }))?.steps.at(-1);
   const leaders = last?.moment.nodes
     .filter(({ role }) => role === 'leader')
     .map(({ id, term }) => `${id} ${term}`);
@@ -45,7 +45,7 @@ test('a node that is cut off goes on leading in the picture, since nobody told i
 });
 
 test('evidence without a line of the history has a step, too', () => {
-  const story = tellStory(failedWith('membership', { summary: 'Two changes at once.', events: [] }));
+  const story = buildStory(failedWith('membership', { summary: 'Two changes at once.', events: [] }));
   expect(story?.steps.at(-1)?.says.en).toBe('A change of the configuration went wrong.');
 });
 
@@ -53,7 +53,7 @@ test('what a node printed stands below its step', () => {
   const { invoke } = passed.facts.operations.at(-1) ?? {};
   const failed = failedWith('linearizable', { summary: 'The last one.', events: [invoke?.index ?? 0] });
   const logs = new Map([['n1', '    0.980 s  2026/01/02 10:11:12 [0] takes v980\n    5.000 s  later\n']]);
-  const story = tellStory({ ...failed, facts: { ...failed.facts, logs } });
+  const story = buildStory({ ...failed, facts: { ...failed.facts, logs } });
   expect(story?.steps.at(-1)?.printed).toEqual({ node: 'n1', lines: ['[0] takes v980'] });
   expect(story === undefined ? [] : storyText(story)).toContainEqual(
     expect.stringMatching(/^ +n1 printed: \[0\] takes v980$/),
@@ -66,7 +66,7 @@ test('a node that stood still has a step, with the lines at which it waits', () 
   const log = `${stacksMark}\n${goroutine}`.replaceAll(/^/gm, '    1.100 s  ');
   const failed = failedWith('recovers', { summary: 'No write was accepted.', events: [] });
   const properties = failed.properties.map((one) => ({ ...one, concern: 'liveness' as const }));
-  const story = tellStory({
+  const story = buildStory({
     ...failed,
     properties,
     facts: { ...failed.facts, logs: new Map([['n2', log]]) },

@@ -6,7 +6,7 @@ import { printedAt } from '../../formats/history/own-lines.ts';
 import type { Traces } from '../../formats/history/trace.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import type { Evidence, PropertyResult } from '../../check/property.ts';
-import { standstillsIn } from '../../check/standstills.ts';
+import { stallsIn } from '../../check/standstills.ts';
 import { lastWord } from '../../check/invariants/places.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { didWrong, doneRight } from './deeds/deeds.ts';
@@ -20,12 +20,12 @@ import { watchedCluster } from './watched-cluster.ts';
 const stepsMax = 8;
 const operationsMax = 4;
 const linesMax = 2;
-const standstillsMax = 2;
+const stallsMax = 2;
 /** A node leads when it says so to the others, and both are heard at about the same time. */
 const sameMomentNs = 5e7;
 
 /** Undefined of a run that did not fail. */
-export function tellStory({ facts, verdict, properties, cause }: Judgement): Story | undefined {
+export function buildStory({ facts, verdict, properties, cause }: Judgement): Story | undefined {
   const failed = properties.find((property) => property.verdict === 'fail');
   if (verdict !== 'fail' || failed === undefined) return undefined;
   const evidence = failed.evidence[0] ?? { summary: `${failed.name} does not hold.`, events: [] };
@@ -86,8 +86,8 @@ function essentials(
   if (concern === 'liveness')
     return [
       ...own,
-      ...standstillsIn(facts)
-        .slice(0, standstillsMax)
+      ...stallsIn(facts)
+        .slice(0, stallsMax)
         .map(({ node, fromNs, waits }): Happening => {
           const says = wording.standstill(node);
           return { atNs: fromNs, words: () => says, printed: { node, lines: waits } };

@@ -3,7 +3,7 @@ import type { NodeId } from '../../formats/history/history.ts';
 import type { TraceEvent } from '../../formats/history/trace.ts';
 import type { LoggedEntry } from '../diagram/moment.ts';
 import { TracedNode } from '../../check/invariants/traced-node.ts';
-import type { Voting } from '../../check/invariants/quorums.ts';
+import type { VoterConfig } from '../../check/invariants/quorums.ts';
 
 export class WatchedNode {
   readonly traced: TracedNode;
@@ -18,7 +18,7 @@ export class WatchedNode {
   readonly #commands = new Map<number, string>();
   #next = 0;
 
-  constructor(node: NodeId, first: Voting, trace: readonly TraceEvent[], key: string | undefined) {
+  constructor(node: NodeId, first: VoterConfig, trace: readonly TraceEvent[], key: string | undefined) {
     this.traced = new TracedNode(node, first);
     this.#trace = trace;
     this.#key = key;

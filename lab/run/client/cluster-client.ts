@@ -2,23 +2,23 @@
 import {
   EndpointError,
   type Endpoint,
-  type EndpointAnswer,
+  type EndpointResponse,
   type EndpointRequest,
 } from '../../cluster/adapters/endpoint.ts';
 import {
-  membershipAnswerSchema,
+  membershipResponseSchema,
   type Membership,
-  type MembershipAnswer,
+  type MembershipResponse,
 } from '../../formats/history/history.ts';
 import { parseJson } from '../../support/parse-json.ts';
 import { outcomeOfError, outcomeOfProblem } from './outcome.ts';
 
 /** `fail`: it did not happen and never will. `info`: it may have, or may yet. */
 export type ClusterOutcome =
-  | { readonly type: 'ok'; readonly answer?: MembershipAnswer }
+  | { readonly type: 'ok'; readonly answer?: MembershipResponse }
   | { readonly type: 'fail' | 'info'; readonly error: string };
 
-export interface TaggedMembership extends MembershipAnswer {
+export interface TaggedMembership extends MembershipResponse {
   /** As `If-Match` takes it. */
   readonly etag: string;
 }
@@ -67,19 +67,19 @@ export function clusterClient(token: string, changeTimeoutMs: number): ClusterCl
   };
 }
 
-function outcomeOf(answer: EndpointAnswer | ClusterOutcome): ClusterOutcome {
+function outcomeOf(answer: EndpointResponse | ClusterOutcome): ClusterOutcome {
   if ('type' in answer) return answer;
   return isSuccess(answer) ? { type: 'ok' } : outcomeOfProblem(answer);
 }
 
-function isSuccess({ status }: EndpointAnswer): boolean {
+function isSuccess({ status }: EndpointResponse): boolean {
   return status >= 200 && status < 300;
 }
 
 async function sent(
   endpoint: Endpoint,
   request: EndpointRequest,
-): Promise<EndpointAnswer | { type: 'fail' | 'info'; error: string }> {
+): Promise<EndpointResponse | { type: 'fail' | 'info'; error: string }> {
   try {
     return await endpoint.send(request);
   } catch (error) {
@@ -89,6 +89,6 @@ async function sent(
 }
 
 /** The configuration that a node names, or undefined if it names none. */
-export function membershipIn({ body }: EndpointAnswer): MembershipAnswer | undefined {
-  return membershipAnswerSchema.safeParse(parseJson(body)).data;
+export function membershipIn({ body }: EndpointResponse): MembershipResponse | undefined {
+  return membershipResponseSchema.safeParse(parseJson(body)).data;
 }

@@ -4,7 +4,7 @@
  */
 import type { RegisterRequest } from '@raft-lab/workloads';
 import * as z from 'zod';
-import type { EndpointAnswer, EndpointError } from '../../cluster/adapters/endpoint.ts';
+import type { EndpointResponse, EndpointError } from '../../cluster/adapters/endpoint.ts';
 import { parseJson } from '../../support/parse-json.ts';
 import { isProblemType, statusOfProblem } from '../../cluster/adapters/problem-types.ts';
 
@@ -40,14 +40,14 @@ const writeBody = z.looseObject({});
 const casBody = z.looseObject({ swapped: z.boolean(), value: z.string().nullish() });
 const bodyShownMax = 200;
 
-export function outcomeOfAnswer(request: RegisterRequest, answer: EndpointAnswer): Outcome {
+export function outcomeOfAnswer(request: RegisterRequest, answer: EndpointResponse): Outcome {
   const { status } = answer;
   if (status >= 200 && status < 300) return outcomeOfSuccess(request, answer, parseJson(answer.body));
   return outcomeOfProblem(answer);
 }
 
 /** An answer that is no success: a refusal, or nothing that can be known. */
-export function outcomeOfProblem({ status, body }: EndpointAnswer): Exclude<Outcome, { type: 'ok' }> {
+export function outcomeOfProblem({ status, body }: EndpointResponse): Exclude<Outcome, { type: 'ok' }> {
   const problem = problemSchema.safeParse(parseJson(body));
   if (!problem.success) return { type: 'info', error: `${status} without a problem type` };
   const { type, leader } = problem.data;
@@ -61,7 +61,7 @@ export function outcomeOfError(error: EndpointError): Exclude<Outcome, { type: '
   return { type: error.code === 'not-sent' ? 'fail' : 'info', error: error.code };
 }
 
-function outcomeOfSuccess(request: RegisterRequest, answer: EndpointAnswer, body: unknown): Outcome {
+function outcomeOfSuccess(request: RegisterRequest, answer: EndpointResponse, body: unknown): Outcome {
   const broken = (problem: string): Outcome => ({
     type: 'info',
     error: `${answer.status} with a body that is not as the contract says`,

@@ -3,14 +3,14 @@ import type { RegisterRequest } from '@raft-lab/workloads';
 import {
   EndpointError,
   type Endpoint,
-  type EndpointAnswer,
+  type EndpointResponse,
   type EndpointRequest,
 } from '../../cluster/adapters/endpoint.ts';
 import { registerClient, type Approach } from './register-client.ts';
 
-type Scripted = EndpointAnswer | EndpointError;
-const ok: EndpointAnswer = { status: 200, headers: {}, body: '{}' };
-const refused: EndpointAnswer = { status: 503, headers: {}, body: '{"type":"not-leader","leader":"n2"}' };
+type Scripted = EndpointResponse | EndpointError;
+const ok: EndpointResponse = { status: 200, headers: {}, body: '{}' };
+const refused: EndpointResponse = { status: 503, headers: {}, body: '{"type":"not-leader","leader":"n2"}' };
 const lost = new EndpointError('timeout', 'no answer');
 
 /** A client whose endpoints answer, in turn, as the script says, and the requests that each node got. */

@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
 import { contradictions } from '../../formats/plan/read-plan.ts';
-import { mineScenes } from './mine.ts';
+import { mineScenarios } from './mine.ts';
 
 test('a scene has the faults that are needed, and no other', async () => {
-  const [scene] = await mineScenes({
+  const [scene] = await mineScenarios({
     mutant: 'forgets-log',
     firstSeed: 1,
     seeds: 1,

@@ -29,7 +29,7 @@ const afterwardsMs = 4_000;
 const seedsAgain = 10;
 
 /** The scenes that were found, one for each seed at most. */
-export async function mineScenes(runs: ManyRuns): Promise<readonly MinedPlan[]> {
+export async function mineScenarios(runs: ManyRuns): Promise<readonly MinedPlan[]> {
   const { mutant, firstSeed, seeds, nodes, durationMs, rate, say } = runs;
   await using workers = new Workers(runs);
   const world = { mutant, blackBox: true };

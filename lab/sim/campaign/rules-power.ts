@@ -1,16 +1,16 @@
 /** Which mutants the rules find when each of them is asked all, in virtual time. */
 import type { NamedMutant } from '../../support/mutants.ts';
 import { cards } from '../../formats/plan/cards.ts';
-import { brokenAnswers } from '../../conformance/runner/suite-result.ts';
+import { failedCases } from '../../conformance/runner/suite-result.ts';
 import { questions } from '../../conformance/cases/all-cases.ts';
 import { reportsInMarkdown } from '../../conformance/report/bug-reports.ts';
 import {
   raftRuleNames,
   raftRules,
-  ruleInWords,
+  describeRule,
   type RaftRuleName,
 } from '../../check/invariants/catalogue.ts';
-import { askInVirtualTime } from '../rules.ts';
+import { runCasesInVirtualTime } from '../rules.ts';
 import { markdownPage, markdownTable, type Block } from './markdown-table.ts';
 import { unseenBy } from './out-of-reach.ts';
 import { mutantsOf, sayOf, type ManyRuns } from './workers.ts';
@@ -77,12 +77,12 @@ export async function rulesPower(runs: ManyRuns): Promise<string | undefined> {
 }
 
 async function askMutant(mutant: NamedMutant) {
-  const answers = await askInVirtualTime({ seed, mutant });
+  const answers = await runCasesInVirtualTime({ seed, mutant });
   const broken = [];
-  for (const { question, rule } of brokenAnswers(answers)) {
+  for (const { question, rule } of failedCases(answers)) {
     // A mistake that shows by luck does not show again when the question is asked alone.
-    const again = await askInVirtualTime({ seed, mutant, questions: [question] });
-    if (brokenAnswers(again).length > 0) broken.push({ question, rule });
+    const again = await runCasesInVirtualTime({ seed, mutant, questions: [question] });
+    if (failedCases(again).length > 0) broken.push({ question, rule });
   }
   return {
     mutant,
@@ -115,7 +115,7 @@ function pageOf(rows: readonly Row[]): string {
       found.map((row) => [
         `\`${row.mutant.name}\``,
         row.mutant.does,
-        row.broken[0] && ruleInWords(row.broken[0].rule),
+        row.broken[0] && describeRule(row.broken[0].rule),
         namesItsRule(row) ? '✓' : '✗',
         row.broken[0]?.question.name,
         row.broken.length - 1,

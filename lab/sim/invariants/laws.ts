@@ -15,7 +15,7 @@ import { judgeNewVoters } from '../../check/invariants/judge-changes.ts';
 import { judgeAcknowledgement, judgeCommit, judgeLeadersLog } from '../../check/invariants/judge-commits.ts';
 import { judgeElection, judgeLeader, judgeSecondVote } from '../../check/invariants/judge-elections.ts';
 import { KnownEntries, type LoggedEntry } from '../../check/invariants/known-entries.ts';
-import type { Voting } from '../../check/invariants/quorums.ts';
+import type { VoterConfig } from '../../check/invariants/quorums.ts';
 import type { ShadowLog } from './shadow-log.ts';
 import type { SimDisk } from '../world/sim-disk.ts';
 
@@ -121,7 +121,7 @@ export class Laws {
   }
 
   /** A node leads. `log` and `configuration` are those that it had when it was elected. */
-  leads(node: NodeId, term: number, log: ShadowLog, configuration: Voting): void {
+  leads(node: NodeId, term: number, log: ShadowLog, configuration: VoterConfig): void {
     const leader = this.#leaders.get(term);
     if (leader !== undefined) {
       this.#report(node, judgeLeader(term, node, leader));

@@ -1,6 +1,6 @@
 /** Pictures for the documentation: scenes of the playground, drawn. */
 import { standalone } from '../../results/diagram/colours.ts';
-import { drawSpaceTime } from '../../results/diagram/space-time.ts';
+import { renderSpaceTime } from '../../results/diagram/space-time.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
 import { openScene } from './open-scenario.ts';
 import { scenes } from './scenarios/scenarios.ts';
@@ -20,7 +20,7 @@ export async function drawPictures(): Promise<ReadonlyMap<string, string>> {
     if (scene === undefined) throw new RangeError(`there is no scene ${name}`);
     const { moments, nowNs } = (await openScene(scene)).experiment;
     const toNs = nowNs - without * nsPerMs;
-    drawn.set(`${name}.svg`, standalone(drawSpaceTime(moments.between(toNs - lastMs * nsPerMs, toNs))));
+    drawn.set(`${name}.svg`, standalone(renderSpaceTime(moments.between(toNs - lastMs * nsPerMs, toNs))));
   }
   return drawn;
 }

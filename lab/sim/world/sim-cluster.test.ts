@@ -6,7 +6,7 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { Registers } from '@raft-lab/node/registers/registers.ts';
 import type { NodeExit } from '../../cluster/cluster.ts';
-import type { EndpointAnswer, EndpointRequest } from '../../cluster/adapters/endpoint.ts';
+import type { EndpointResponse, EndpointRequest } from '../../cluster/adapters/endpoint.ts';
 import type { CutKind, Flow, LinkRule } from '../../cluster/network/links.ts';
 import { drawConditions, type Conditions } from './conditions.ts';
 import { SimCluster } from './sim-cluster.ts';
@@ -78,14 +78,14 @@ describe('sim cluster', () => {
   const ask = (
     node: string,
     request: Partial<EndpointRequest> & Pick<EndpointRequest, 'path'>,
-  ): Promise<EndpointAnswer> =>
+  ): Promise<EndpointResponse> =>
     cluster.endpoint(node, 'clients').send({
       method: 'GET',
       timeoutMs: 2_000,
       ...request,
       headers: { 'content-type': 'application/json', ...request.headers },
     });
-  const write = (node: string, value: string): Promise<EndpointAnswer> =>
+  const write = (node: string, value: string): Promise<EndpointResponse> =>
     ask(node, { method: 'PUT', path: '/registers/x', body: JSON.stringify({ value }) });
   const read = async (node: string): Promise<unknown> =>
     JSON.parse((await ask(node, { path: '/registers/x' })).body);

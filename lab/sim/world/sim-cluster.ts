@@ -6,7 +6,7 @@ import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 import { raftRules, type Rules } from '@raft-lab/node/core/rules.ts';
 import type { Cluster, ClusterOptions, Entrance, NodeExit } from '../../cluster/cluster.ts';
 import type { Endpoint } from '../../cluster/adapters/endpoint.ts';
-import type { PeerEvents, PlayedPeers } from '../../cluster/played-peers.ts';
+import type { PeerEvents, PeerSimulator } from '../../cluster/played-peers.ts';
 import { LabError } from '../../support/lab-error.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { DiskFailure } from '../../formats/plan/plan.ts';
@@ -40,7 +40,7 @@ export interface SimOptions extends Pick<
   /** Whether a node goes on that breaks a law. Otherwise it ends there, and the run has failed. */
   readonly keepGoing?: boolean;
   /** Whether the laws look at every step. Default true. */
-  readonly isLawful?: boolean;
+  readonly checksInvariants?: boolean;
   /** Whether the nodes print their traces (`docs/trace.md`). */
   readonly isTraced?: boolean;
 }
@@ -217,7 +217,7 @@ export class SimCluster implements Cluster {
     }
   }
 
-  playPeers(node: NodeId, events: PeerEvents): Promise<PlayedPeers> {
+  playPeers(node: NodeId, events: PeerEvents): Promise<PeerSimulator> {
     const peers = new SimPeers(this.clock, node, this.#node(node), events);
     this.#network.play(peers);
     return Promise.resolve(peers);
@@ -280,7 +280,7 @@ export class SimCluster implements Cluster {
       tickMs,
       catchUpTicks: Math.round(catchUpMs / tickMs),
       mutant: this.#mutant,
-      isLawful: this.#options.isLawful !== false,
+      checksInvariants: this.#options.checksInvariants !== false,
       isTraced: this.#options.isTraced === true,
       keys: new Set(),
       rules: this.rules,

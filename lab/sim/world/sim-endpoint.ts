@@ -4,7 +4,7 @@ import type { Entrance } from '../../cluster/cluster.ts';
 import {
   EndpointError,
   type Endpoint,
-  type EndpointAnswer,
+  type EndpointResponse,
   type EndpointErrorCode,
   type EndpointRequest,
 } from '../../cluster/adapters/endpoint.ts';
@@ -34,7 +34,7 @@ export class SimEndpoint implements Endpoint {
     this.#options = options;
   }
 
-  send(request: EndpointRequest): Promise<EndpointAnswer> {
+  send(request: EndpointRequest): Promise<EndpointResponse> {
     const { time, node } = this.#options;
     return new Promise((resolve, reject) => {
       let done = false;

@@ -190,7 +190,7 @@ export class SimNode implements Receiver {
     const node = new Node({
       settings: { ...world.settings, id: this.id },
       names: nodes,
-      composition: world.isLawful ? monitor.watch(whole) : whole,
+      composition: world.checksInvariants ? monitor.watch(whole) : whole,
       incarnation,
       tickMs,
       storage,
@@ -212,7 +212,7 @@ export class SimNode implements Receiver {
   #send(monitor: NodeMonitor, to: NodeId, messages: readonly Message[]): boolean {
     let isSent = true;
     for (const message of messages) {
-      if (this.#world.isLawful) monitor.says({ to, message });
+      if (this.#world.checksInvariants) monitor.says({ to, message });
       isSent = this.#world.network.send(this.id, { to, message }) && isSent;
     }
     return isSent;

@@ -1,7 +1,7 @@
 /** The lab in the place of all peers of one simulated node, whose lines travel in virtual time. */
 import { RpcCodec } from '@raft-lab/node/transport/rpc/codec.ts';
 import type { Message } from '@raft-lab/node/core/messages.ts';
-import type { PeerEvents, PlayedPeers } from '../../cluster/played-peers.ts';
+import type { PeerEvents, PeerSimulator } from '../../cluster/played-peers.ts';
 import { readRpcLine, type Answer, type Call } from '../../formats/history/rpc.ts';
 import { messageOf } from '../../support/lab-error.ts';
 import type { NodeId } from '../../formats/history/history.ts';
@@ -16,7 +16,7 @@ interface Connection {
   readonly open: Map<number, (answer: Answer | undefined) => void>;
 }
 
-export class SimPeers implements PlayedPeers {
+export class SimPeers implements PeerSimulator {
   readonly #time: VirtualTime;
   readonly #id: NodeId;
   readonly #node: Receiver;

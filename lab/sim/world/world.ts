@@ -20,7 +20,7 @@ export interface World extends Surroundings {
   readonly catchUpTicks: number;
   readonly mutant: Mutant | undefined;
   /** Whether the laws look at every step. */
-  readonly isLawful: boolean;
+  readonly checksInvariants: boolean;
   /** Whether the nodes print their traces. */
   readonly isTraced: boolean;
   /** The names of all registers that were ever written. */

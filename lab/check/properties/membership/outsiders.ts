@@ -4,7 +4,7 @@ import type { NodeId } from '../../../formats/history/history.ts';
 import type { SettledTime } from '../../facts/calm.ts';
 import type { Facts } from '../../facts/facts.ts';
 import type { Poll } from '../../facts/polls.ts';
-import { holdUpsWithin } from '../../../formats/history/hold-ups.ts';
+import { delaysWithin } from '../../../formats/history/hold-ups.ts';
 import { late, overloaded, type Check, type Evidence, type Finding } from '../../property.ts';
 import { withoutChange } from '../../skips.ts';
 import { nsPerMs, seconds } from '../../words.ts';
@@ -67,7 +67,7 @@ function disturbance(node: NodeId, calm: SettledTime, facts: Facts): Finding | u
     events: [first, begun, ended, last].map(({ index }) => index).toSorted((a, b) => a - b),
   };
   // Each time that the machine was short of time explains one election.
-  const holdUps = holdUpsWithin(facts, { fromNs: calm.fromNs - settleNs, toNs: calm.toNs });
+  const holdUps = delaysWithin(facts, { fromNs: calm.fromNs - settleNs, toNs: calm.toNs });
   if (Math.min(climbed, campaigns) - holdUps >= electionsMin)
     return { verdict: 'fail', concern: 'liveness', evidence };
   const why = `Meanwhile the lab stood still or processes waited for a processor ${holdUps} times, which may have led to so many elections. Run again on a machine with less load.`;

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../formats/history/history.ts';
-import { shortAnswer, shortCall } from '../../../formats/history/messages.ts';
+import { compactResponse, shortCall } from '../../../formats/history/messages.ts';
 import type { Answer, Call } from '../../../formats/history/rpc.ts';
 import type { MessageRecord } from './message-record.ts';
 import type { Piece } from './spool.ts';
@@ -64,7 +64,7 @@ export class CallRecorder {
 }
 
 function isNews(beat: Beat, answer: Answer): boolean {
-  const json = JSON.stringify(shortAnswer(answer));
+  const json = JSON.stringify(compactResponse(answer));
   if (beat.answer === json) return false;
   beat.answer = json;
   return true;

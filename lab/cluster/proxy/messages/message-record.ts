@@ -1,7 +1,7 @@
 /** Writes the record of messages between nodes; `lab/formats/history/messages.ts` has its lines. */
 import { closeSync, openSync, writeFileSync } from 'node:fs';
 import type { NodeId } from '../../../formats/history/history.ts';
-import { shortAnswer, shortCall, type MessageLine } from '../../../formats/history/messages.ts';
+import { compactResponse, shortCall, type MessageLine } from '../../../formats/history/messages.ts';
 import type { Answer, Call } from '../../../formats/history/rpc.ts';
 import type { Piece } from './spool.ts';
 
@@ -33,7 +33,7 @@ export class MessageRecord implements Disposable {
   }
 
   answer(re: number, answer: Answer, { time, lost }: When): void {
-    this.#keep({ time, re, answer: shortAnswer(answer), ...(lost && { lost }) });
+    this.#keep({ time, re, answer: compactResponse(answer), ...(lost && { lost }) });
   }
 
   /** A heartbeat, or the answer to one, that says nothing new. */

@@ -1,7 +1,7 @@
 /** Nodes that break one rule each, and the checks that must find them: all of these and no others. */
 import { NodeStartError } from '../../../cluster/cluster.ts';
 import { parseJson } from '../../../support/parse-json.ts';
-import { EndpointError, type EndpointAnswer, type EndpointRequest } from '../../../cluster/adapters/endpoint.ts';
+import { EndpointError, type EndpointResponse, type EndpointRequest } from '../../../cluster/adapters/endpoint.ts';
 import { statusOfProblem, type ProblemType } from '../../../cluster/adapters/problem-types.ts';
 import type { FaultyCluster, Fault, Reply } from './faulty-cluster.ts';
 
@@ -14,13 +14,13 @@ export interface PlantedFault extends Fault {
 
 type Body = Readonly<Record<string, unknown>>;
 
-const ok = (body: unknown, status = 200): EndpointAnswer => ({
+const ok = (body: unknown, status = 200): EndpointResponse => ({
   status,
   headers: { 'content-type': 'application/json' },
   body: JSON.stringify(body),
 });
 
-export const problem = (type: ProblemType, title: string, fields: Body = {}): EndpointAnswer => ({
+export const problem = (type: ProblemType, title: string, fields: Body = {}): EndpointResponse => ({
   status: statusOfProblem[type],
   headers: { 'content-type': 'application/problem+json' },
   body: JSON.stringify({ type, title, status: statusOfProblem[type], ...fields }),
@@ -28,7 +28,7 @@ export const problem = (type: ProblemType, title: string, fields: Body = {}): En
 
 /** Answers requests that match in another way, unless `change` leaves them to the node. */
 export const on =
-  (method: string, path: RegExp, change: Reply<EndpointAnswer | undefined>): Reply =>
+  (method: string, path: RegExp, change: Reply<EndpointResponse | undefined>): Reply =>
   async (request, obeyed, node, cluster) => {
     const matches = request.method === method && path.test(request.path);
     return (matches ? await change(request, obeyed, node, cluster) : undefined) ?? obeyed();
@@ -38,11 +38,11 @@ export const on =
 export const answering =
   (
     change: (
-      answer: EndpointAnswer,
+      answer: EndpointResponse,
       request: EndpointRequest,
       node: string,
       cluster: FaultyCluster,
-    ) => EndpointAnswer | undefined,
+    ) => EndpointResponse | undefined,
   ): Reply =>
   async (request, obeyed, node, cluster) => {
     const answer = await obeyed();
@@ -70,7 +70,7 @@ const written = (change: (body: Body) => Body): Reply =>
   });
 
 /** Nodes that do not lead refuse writes, each in its own way. */
-export const refusing = (refusal: (node: string, leader: string) => EndpointAnswer | undefined): Reply =>
+export const refusing = (refusal: (node: string, leader: string) => EndpointResponse | undefined): Reply =>
   on('PUT', register, (_request, _obeyed, node, { leader = '' }) =>
     node === leader ? undefined : refusal(node, leader),
   );
@@ -377,7 +377,7 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
   'remembers errors': {
     fails: ['errors-are-not-remembered'],
     reply: (() => {
-      const errors = new Map<string, EndpointAnswer>();
+      const errors = new Map<string, EndpointResponse>();
       return async ({ headers = {} }, obeyed) => {
         const id = headers['idempotency-key'] ?? '';
         const answer = errors.get(id) ?? (await obeyed());

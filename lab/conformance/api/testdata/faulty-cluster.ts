@@ -1,6 +1,6 @@
 /** A simulated cluster of reference nodes, with a fault planted between them and the doctor. */
 import { NodeStartError, type Entrance, type NodeExit } from '../../../cluster/cluster.ts';
-import type { PeerEvents, PlayedPeers } from '../../../cluster/played-peers.ts';
+import type { PeerEvents, PeerSimulator } from '../../../cluster/played-peers.ts';
 import { incarnationMark } from '../../../formats/history/trace.ts';
 import type { NodeId } from '../../../formats/history/history.ts';
 import { mutantNamed } from '../../../support/mutants.ts';
@@ -10,15 +10,15 @@ import type { WorldEvent } from '../../../sim/world/world-event.ts';
 import {
   EndpointError,
   type Endpoint,
-  type EndpointAnswer,
+  type EndpointResponse,
   type EndpointRequest,
 } from '../../../cluster/adapters/endpoint.ts';
 import { examinedCluster } from '../examine.ts';
 
 /** Sends the request to the node itself, changed if wanted. */
-export type Obeyed = (changed?: Partial<EndpointRequest>) => Promise<EndpointAnswer>;
+export type Obeyed = (changed?: Partial<EndpointRequest>) => Promise<EndpointResponse>;
 
-export type Reply<Answered = EndpointAnswer> = (
+export type Reply<Answered = EndpointResponse> = (
   request: EndpointRequest,
   obeyed: Obeyed,
   node: NodeId,
@@ -63,7 +63,7 @@ export class FaultyCluster extends SimCluster {
       ...examinedCluster,
       seed: 2,
       conditions: realConditions,
-      isLawful: false,
+      checksInvariants: false,
       isTraced: true,
       ...(mutant === undefined ? {} : { mutant: mutantNamed(mutant) }),
     });
@@ -114,7 +114,7 @@ export class FaultyCluster extends SimCluster {
     };
   }
 
-  override async playPeers(node: NodeId, events: PeerEvents): Promise<PlayedPeers> {
+  override async playPeers(node: NodeId, events: PeerEvents): Promise<PeerSimulator> {
     const { calls } = this.#fault;
     if (calls !== undefined) events.onBadLine('n2', calls);
     return super.playPeers(node, events);

@@ -2,8 +2,8 @@
 import { render } from 'lit-html';
 import { defaultSetup } from '../open-scenario.ts';
 import { mutantNamed } from '../../../support/mutants.ts';
-import { chosenQuestions } from '../../../conformance/cases/all-cases.ts';
-import { askInVirtualTime } from '../../rules.ts';
+import { selectCases } from '../../../conformance/cases/all-cases.ts';
+import { runCasesInVirtualTime } from '../../rules.ts';
 import { linkedIn, linkTo } from '../link.ts';
 import { Player } from './player.mjs';
 import { view } from './view.mjs';
@@ -55,7 +55,7 @@ const does = {
   ask: then(async (question, mutant) => {
     if (question === '') return;
     const wrong = mutant === '' ? {} : { mutant: mutantNamed(mutant) };
-    const [answer] = await askInVirtualTime({ seed: 1, questions: chosenQuestions(question), ...wrong });
+    const [answer] = await runCasesInVirtualTime({ seed: 1, questions: selectCases(question), ...wrong });
     state.answer = answer;
   }),
   link: then(async () => {

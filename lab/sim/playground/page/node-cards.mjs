@@ -2,7 +2,7 @@
 import { html } from 'lit-html';
 import { unsafeHTML } from 'lit-html/directives/unsafe-html.js';
 import { termColour } from '../../../results/diagram/colours.ts';
-import { drawIndexes, drawLog } from '../../../results/diagram/log-strip.ts';
+import { renderIndexes, renderLog } from '../../../results/diagram/log-strip.ts';
 import { standingWord } from '../../../results/diagram/moment.ts';
 
 const entriesShown = 18;
@@ -11,7 +11,7 @@ export function nodeCards({ nodes, chosen, choose, say }) {
   const last = Math.max(...nodes.map(({ lastIndex }) => lastIndex));
   const from = Math.max(1, last - entriesShown + 1);
   return html`<ul class="nodes">
-    <li class="indexes" aria-hidden="true">${unsafeHTML(drawIndexes(from, entriesShown))}</li>
+    <li class="indexes" aria-hidden="true">${unsafeHTML(renderIndexes(from, entriesShown))}</li>
     ${nodes.map(
       (node) =>
         html`<li>
@@ -27,7 +27,7 @@ export function nodeCards({ nodes, chosen, choose, say }) {
               ${node.term}${node.votedFor === null ? '' : `, ${say('votedFor')} ${node.votedFor}`}</span
             >
           </button>
-          ${unsafeHTML(drawLog(node, from, entriesShown))}
+          ${unsafeHTML(renderLog(node, from, entriesShown))}
           <span class="registers"
             >${[...node.registers].map(([key, value]) => html`<code>${key} = ${value}</code> `)}</span
           >

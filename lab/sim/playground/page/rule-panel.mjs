@@ -2,7 +2,7 @@
 import { html, nothing } from 'lit-html';
 import { unsafeHTML } from 'lit-html/directives/unsafe-html.js';
 import { mutants } from '../../../support/mutants.ts';
-import { drawConversation } from '../../../conformance/report/sequence-diagram.ts';
+import { renderSequenceDiagram } from '../../../conformance/report/sequence-diagram.ts';
 import { questions } from '../../../conformance/cases/all-cases.ts';
 import { renderConversation } from '../../../conformance/report/render-results.ts';
 
@@ -30,6 +30,6 @@ function answerSection({ outcome, expected, seen, conversation }, say) {
       <b>${say(outcome)}</b>
       ${outcome === 'broken' ? html`<span lang="en">${seen}; expected ${expected}</span>` : nothing}
     </p>
-    <div class="space-time" tabindex="0">${unsafeHTML(drawConversation(conversation, outcome))}</div>
+    <div class="space-time" tabindex="0">${unsafeHTML(renderSequenceDiagram(conversation, outcome))}</div>
     <pre lang="en">${renderConversation(conversation).join('\n')}</pre>`;
 }

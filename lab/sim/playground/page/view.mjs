@@ -1,10 +1,10 @@
 /** The page as a function of the player's state. */
 import { html, nothing } from 'lit-html';
 import { unsafeHTML } from 'lit-html/directives/unsafe-html.js';
-import { drawKey } from '../../../results/diagram/key.ts';
+import { renderKey } from '../../../results/diagram/key.ts';
 import { LatestRequests } from '../../../results/diagram/requests.ts';
-import { drawRing } from '../../../results/diagram/ring.ts';
-import { drawSpaceTime } from '../../../results/diagram/space-time.ts';
+import { renderRing } from '../../../results/diagram/ring.ts';
+import { renderSpaceTime } from '../../../results/diagram/space-time.ts';
 import { breakableRules } from '../breakable-rules.ts';
 import { scenes } from '../scenarios/scenarios.ts';
 import { narrator } from './narrator.mjs';
@@ -48,12 +48,12 @@ export function view({ player, chosen, language, notice, answer, does }) {
       ${narrator({ player, language, say, does })}
       <div class="stage">
         <div>
-          <div class="ring" @pointerdown=${does.press}>${unsafeHTML(drawRing(player.moment))}</div>
+          <div class="ring" @pointerdown=${does.press}>${unsafeHTML(renderRing(player.moment))}</div>
           ${controls(player, say, does)}
         </div>
         <div class="side">
           ${nodeCards(shared)} ${nodePanel(shared)} ${lights(experiment.lights, atNs, say, does)}
-          <section aria-label=${say('key')}>${unsafeHTML(drawKey(language))}</section>
+          <section aria-label=${say('key')}>${unsafeHTML(renderKey(language))}</section>
           <section class="panel">
             <h2>${say('asked')}</h2>
             <table>
@@ -62,7 +62,7 @@ export function view({ player, chosen, language, notice, answer, does }) {
           </section>
         </div>
       </div>
-      <div class="space-time" tabindex="0">${unsafeHTML(drawSpaceTime(stretch, atNs))}</div>
+      <div class="space-time" tabindex="0">${unsafeHTML(renderSpaceTime(stretch, atNs))}</div>
       ${player.isDrawn ? nothing : rules(experiment, say, does)} ${rulePanel({ answer, say, ask: does.ask })}
     </main>
   `;

@@ -1,7 +1,7 @@
 /** Every scene brings about its situation, tells it as it happens, and can be played again. */
 import { existsSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import { playedIn } from '../../../results/story/playground-scenarios.ts';
+import { scenarioFor } from '../../../results/story/playground-scenarios.ts';
 import { Experiment } from '../experiment.ts';
 import { openScene, seedsMax, type PlayedScene } from '../open-scenario.ts';
 import { labs } from '../scenario.ts';
@@ -19,7 +19,7 @@ test('there are twenty, with names of their own, and all words in both languages
 
 test('those to which a failure leads are there', () => {
   const names = scenes.map(({ name }) => name);
-  expect(names).toEqual(expect.arrayContaining(Object.values(playedIn)));
+  expect(names).toEqual(expect.arrayContaining(Object.values(scenarioFor)));
 });
 
 test('each leads to a lab of the course, in both languages', () => {
