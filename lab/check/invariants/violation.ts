@@ -1,0 +1,52 @@
+/** The one description of a violated invariant, whichever source of evidence revealed it. */
+import type { NodeId } from '../../formats/history/history.ts';
+import type { Operation } from '../../formats/history/operations.ts';
+import type { TraceEvent } from '../../formats/history/trace.ts';
+import type { RaftRuleName } from './catalogue.ts';
+
+/** A trace line together with the node that printed it. */
+export interface NodeTraceEvent {
+  readonly node: NodeId;
+  readonly event: TraceEvent;
+}
+
+/** A node violated an invariant. Each source of evidence fills in the optional fields that it can observe. */
+export interface Violation<Rule = RaftRuleName> {
+  readonly rule: Rule;
+  readonly node: NodeId;
+  /** What the node did, without a final period: "n1 voted for both n2 and n3 in term 4". */
+  readonly message: string;
+  /** What a correct node would have done, as a noun phrase: "one vote in term 4". */
+  readonly expected?: string;
+  /** When the violation was observed, on the clock of the run. */
+  readonly atNs?: number;
+  /** The term in which it happened. Traces share no clock, so terms order their violations. */
+  readonly term?: number;
+  /** The client operation whose response was the violation. */
+  readonly operation?: Operation | undefined;
+  /** The trace lines that prove it. */
+  readonly proof?: readonly NodeTraceEvent[];
+  /** True if the evidence holds in whatever order the messages were observed, and so on an overloaded machine too. */
+  readonly isTimingIndependent?: boolean;
+}
+
+/**
+ * What a `ViolationError` can name: a Raft rule, or a check outside the catalogue.
+ * - `answers`: the responses to clients fit no sequential execution.
+ * - `messages`: a message is malformed.
+ * - `runs-on`: the node crashed.
+ * - undefined: the rule of the running test case, which the test runner fills in.
+ */
+export type ViolatedCheck = RaftRuleName | 'answers' | 'messages' | 'runs-on' | undefined;
+
+/** Aborts a test case, or a simulated node, at a violation. */
+export class ViolationError extends Error {
+  override readonly name = 'ViolationError';
+  readonly violation: Violation<ViolatedCheck>;
+
+  constructor(violation: Violation<ViolatedCheck>) {
+    const { expected, message } = violation;
+    super(expected === undefined ? `${message}.` : `expected ${expected}, saw ${message}`);
+    this.violation = violation;
+  }
+}
