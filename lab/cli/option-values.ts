@@ -28,12 +28,17 @@ export const rateOption = (max: number, usual: number): Option =>
 const unitsMs = { s: 1_000, m: 60_000, h: 3_600_000 } as const;
 const durationMaxMs = 24 * unitsMs.h;
 
-/** `30s`, `5m` or `1h`, in milliseconds. */
-export function duration(text: string): number {
+/** An option that takes a duration such as `30s`, `5m` or `1h`. Its value is in milliseconds. */
+export function durationOption(flags: string, description: string): Option {
+  const option = new Option(flags, description);
+  return option.argParser((text) => duration(text, undefined, option.long));
+}
+
+export function duration(text: string, _previous?: unknown, flag = '--for'): number {
   const [, count, unit = ''] = /^(\d+)([smh])$/.exec(text) ?? [];
   const ms = Number(count) * unitsMs[unit as keyof typeof unitsMs];
   if (ms > 0 && ms <= durationMaxMs) return ms;
-  throw usage(`--for takes a time such as 30s, 5m or 1h, up to 24h, not "${text}".`);
+  throw usage(`${flag} takes a duration such as 30s, 5m or 1h, up to 24h, not "${text}".`);
 }
 
 /** Nodes run in containers or as processes; `auto` takes whichever this machine has. */
