@@ -25,30 +25,41 @@ import { clusterOption, numberOption } from './option-values.ts';
 import { addNodeOptions, addSpeaksOption, type NodeOptions } from './run-options.ts';
 import { say } from './say.ts';
 
-interface AgainOptions extends NodeOptions {
+interface ReproducerOptions extends NodeOptions {
   readonly cluster: 'auto' | 'docker' | 'process';
   readonly times: number;
   readonly junit?: string;
 }
 
+/** Defines `again`, the hidden former name of `replay FILES`. */
 export function defineAgain(command: Command, finish: (exitCode: number) => void): void {
-  addSpeaksOption(
-    addNodeOptions(command.argument('<files...>', 'small tests, such as my-bug.json'), 'play them to'),
-  )
-    .addOption(
-      numberOption('--times <count>', 'how often each is played, side by side', [1, 100], timesUsual),
-    )
+  command.argument('<files...>', 'reproducer files, such as my-bug.json');
+  addReproducerOptions(addSpeaksOption(addNodeOptions(command, 'replay them against')))
     .addOption(clusterOption())
-    .option('--junit <file>', 'write the results for a CI system as well')
-    .action(async (files: readonly string[], options: AgainOptions) => finish(await again(files, options)));
+    .action(async (files: readonly string[], options: ReproducerOptions) =>
+      finish(await replayReproducers(files, options)),
+    );
 }
 
-async function again(files: readonly string[], options: AgainOptions): Promise<number> {
-  // A mistake in the last file shows before the first is played.
+/** Adds the flags that apply only to reproducer files. */
+export function addReproducerOptions(command: Command): Command {
+  return command
+    .addOption(
+      numberOption('--times <count>', 'how many parallel replays each reproducer gets', [1, 100], timesUsual),
+    )
+    .option('--junit <file>', 'also write the results of the reproducers as JUnit XML');
+}
+
+/** Replays the files one after another, prints each result, and returns the exit code. */
+export async function replayReproducers(
+  files: readonly string[],
+  options: ReproducerOptions,
+): Promise<number> {
+  // Validate all files first, so that an error in the last one is reported before any node starts.
   const tests = await Promise.all(files.map((file) => prepare(file, options)));
   const { junit } = options;
   if (junit !== undefined && files.some((file) => resolve(file) === resolve(junit)))
-    throw usage(`--junit would overwrite the small test ${junit}. Name another file.`);
+    throw usage(`--junit would overwrite the reproducer ${junit}. Name another file.`);
   if (junit !== undefined) await openOutputFile(junit, '--junit');
   using interrupt = interruptSignal();
   const played: PlayedFile[] = [];
@@ -64,11 +75,15 @@ async function again(files: readonly string[], options: AgainOptions): Promise<n
     if (interrupt.signal.aborted) break;
   }
   if (junit !== undefined)
-    await replaceFile(junit, playsToJunit(played), 'Make room, or name another place with --junit.');
+    await replaceFile(
+      junit,
+      playsToJunit(played),
+      'Free some disk space, or choose another path with --junit.',
+    );
   return exitCodeOfPlays(played);
 }
 
-async function prepare(file: string, options: AgainOptions) {
+async function prepare(file: string, options: ReproducerOptions) {
   const test = await readReproducer(file);
   for (const step of test.steps) if (step.do === 'question') caseNamed(step.name);
   return { file, test, node: chosenNode(file, test.node, options) };
@@ -77,7 +92,7 @@ async function prepare(file: string, options: AgainOptions) {
 async function playFile(
   test: Reproducer,
   { choice, env }: NamedNode,
-  { times, cluster }: AgainOptions,
+  { times, cluster }: ReproducerOptions,
   signal: AbortSignal,
 ): Promise<Play> {
   const node = await chooseNode(

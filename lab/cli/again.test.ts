@@ -2,6 +2,7 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test as inTurn } from '@jest/globals';
+import { renderSteps } from '../conformance/report/render-reproducer.ts';
 import { smallTest, writeReproducer } from '../conformance/reproducer/reproducer.ts';
 import { nodeRecord } from '../results/run-store/node-record.ts';
 import { brief, directory, folder, latest, raftLab } from './testdata/command-line.ts';
@@ -26,8 +27,8 @@ test(
     await writeReproducer(file, forgotten);
     const wrong = await raftLab(['again', file, '--mutant', 'forgets-log', '--junit', junit]);
     expect(wrong).toMatchObject({ exitCode: 1 });
-    expect(wrong.stdout).toMatch(/2\. n1 is killed, and started again\.\nFAIL {2}n1 refuses/);
-    expect(await readFile(junit, 'utf8')).toContain('failures="1"');
+    expect(wrong.stdout).toContain(`${renderSteps(forgotten)}\nFAIL  `);
+    expect(await readFile(junit, 'utf8')).toMatch(/failures="1".*type="log-/s);
     const right = await raftLab(['again', file, '--mutant', 'stale-reads', '--junit', junit]);
     expect(right).toMatchObject({ exitCode: 0 });
     expect(await readFile(junit, 'utf8')).toContain('failures="0" errors="0"');
@@ -39,11 +40,11 @@ test('a file that names no node, and one of another format, are refused', async 
   const file = join(directory, 'nameless.json');
   await writeReproducer(file, forgotten);
   const nameless = await raftLab(['again', file]);
-  expect(nameless).toMatchObject({ exitCode: 64, stderr: expect.stringContaining('Name it with --cmd') });
+  expect(nameless).toMatchObject({ exitCode: 64, stderr: expect.stringContaining('--cmd') });
   const other = join(directory, 'other.json');
   await writeFile(other, '{}');
   const refused = await raftLab(['again', other]);
-  expect(refused).toMatchObject({ exitCode: 64, stderr: expect.stringContaining('is no small test') });
+  expect(refused).toMatchObject({ exitCode: 64, stderr: expect.stringContaining(forgotten.format) });
 });
 
 test('a file from another machine is refused with the way out, and its command is shown before it runs', async () => {
@@ -56,7 +57,7 @@ test('a file from another machine is refused with the way out, and its command i
   const elsewhere = join(directory, 'elsewhere');
   expect(await withNodeIn('foreign.json', elsewhere)).toMatchObject({
     exitCode: 64,
-    stderr: expect.stringContaining(`${elsewhere}, which is not here; name yours with --cmd`),
+    stderr: expect.stringMatching(new RegExp(`${elsewhere}.*--cmd`)),
   });
   expect((await withNodeIn('local.json', directory)).stderr).toContain('no-such-program --flag');
 });
@@ -78,7 +79,7 @@ test('a place that cannot take the results is refused before any node starts', a
     expect(await raftLab([...args, '--cmd', 'no-such-program'], cwd)).toMatchObject({
       exitCode: 64,
       stdout: '',
-      stderr: expect.stringMatching(new RegExp(`nothing can be kept in .* with ${args.at(-2)}`)),
+      stderr: expect.stringMatching(new RegExp(`${args.at(-1)?.split('/')[0]}.*${args.at(-2)}`)),
     });
 });
 
@@ -99,14 +100,14 @@ test(
       ['test', '--cluster', 'process', '--mutant', 'elected-by-half', ...brief, '--nodes', '3'],
       cwd,
       (pid, _, stderr) => {
-        if (isInterrupted || !stderr().includes('Making a small test')) return;
+        if (isInterrupted || !stderr().includes('--no-shrink')) return;
         isInterrupted = true;
         process.kill(pid, 'SIGINT');
       },
     );
     expect(said).toMatchObject({
       exitCode: 1,
-      stderr: expect.stringContaining('the search was interrupted'),
+      stderr: expect.stringContaining('SIGINT'),
     });
     expect(said.stdout).toMatch(/^FAIL /m);
     expect(JSON.parse(await latest(cwd, 'results.json'))).toMatchObject({ exitCode: 1 });

@@ -1,15 +1,14 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
-import { Option, type Command } from 'commander';
+import type { Command } from 'commander';
 import * as z from 'zod';
 import { chooseNode, requireReadable } from '../course/choose-node.ts';
 import { readHistory } from '../formats/history/read-history.ts';
-import { labCommand } from '../support/lab-command.ts';
+import { againCommand, labCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
 import { openOutputFile } from '../support/open-output-file.ts';
 import { parseJson } from '../support/parse-json.ts';
 import { readText } from '../support/read-text.ts';
-import { shellWord } from '../support/shell-word.ts';
 import { readStoredPlan } from '../formats/plan/read-plan-file.ts';
 import { NodeNotTestable } from '../conformance/runner/learn-from.ts';
 import { clusterKindForSuite } from '../conformance/runner/test-node.ts';
@@ -20,15 +19,16 @@ import { writeReproducer, type Reproducer } from '../conformance/reproducer/repr
 import { nodeRecord, readNodeRecord } from '../results/run-store/node-record.ts';
 import { judgeStored } from '../results/run-store/stored-run.ts';
 import { chosenNode } from './chosen-node.ts';
+import { addFlagAlias } from './flag-alias.ts';
 import { interruptSignal } from './interrupt.ts';
-import { clusterOption, duration } from './option-values.ts';
+import { clusterOption, durationOption } from './option-values.ts';
 import { addNodeOptions, addSpeaksOption, type NodeOptions } from './run-options.ts';
 import { say } from './say.ts';
 
 interface ShrinkOptions extends NodeOptions {
   readonly cluster: 'auto' | 'docker' | 'process';
   readonly out: string;
-  readonly for: number;
+  readonly timeLimit: number;
 }
 
 const undecidedExitCode = 3;
@@ -45,9 +45,13 @@ export function defineShrink(command: Command, finish: (exitCode: number) => voi
     .addOption(clusterOption())
     .option('--out <file>', 'the small test', 'my-bug.json')
     .addOption(
-      new Option('--for <time>', 'give up after 30s, 5m, 1h').argParser(duration).default(120_000, '2m'),
+      durationOption('--time-limit <time>', 'stop searching after this time, such as 30s or 5m').default(
+        120_000,
+        '2m',
+      ),
     )
     .action(async (run: string, options: ShrinkOptions) => finish(await shrink(run, options)));
+  addFlagAlias(command, '--time-limit', '--for');
 }
 
 async function shrink(run: string, options: ShrinkOptions): Promise<number> {
@@ -72,7 +76,7 @@ async function shrink(run: string, options: ShrinkOptions): Promise<number> {
     const shrunk = await shrinkRun(
       judgement,
       { ...node, env },
-      { record, signal: interrupt.signal, searchMs: options.for },
+      { record, signal: interrupt.signal, searchMs: options.timeLimit },
     );
     if ('whyNot' in shrunk) {
       say(`No small test was made: ${shrunk.whyNot}.`);
@@ -96,9 +100,7 @@ async function shrink(run: string, options: ShrinkOptions): Promise<number> {
 
 async function keep(test: Reproducer, how: string, { out }: ShrinkOptions): Promise<void> {
   await writeReproducer(out, test);
-  process.stdout.write(
-    `${how}\n${renderSteps(test)}\n${test.seen}\n\n  ${labCommand} again ${shellWord(out)}\n`,
-  );
+  process.stdout.write(`${how}\n${renderSteps(test)}\n${test.seen}\n\n  ${againCommand(out)}\n`);
 }
 
 const answersSchema = z.object({
