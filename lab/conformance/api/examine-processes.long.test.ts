@@ -87,8 +87,9 @@ describe('a program', () => {
     const findings = await findingsOf([pathOf('testdata/ends-on-write.mjs')], 30_000, limits);
     const [first] = failuresIn(findings);
     expect(first).toMatchObject({ check: 'reads-what-was-written', expected: '200 {}' });
-    expect(first?.seen).toContain('n1 ended with exit code 1 during this check');
-    expect(first?.output).toContain('writes are not implemented');
+    expect(first?.seen).toMatch(/^n1\b.*\bcode 1\b/);
+    const thrownByFixture = 'writes are not implemented';
+    expect(first?.output).toContain(thrownByFixture);
     expect(findings.find(({ outcome }) => outcome === 'not-tried')).toBeDefined();
   });
 

@@ -58,18 +58,15 @@ describe('connections that are', () => {
 });
 
 describe('a node that', () => {
-  test.each(Object.entries(plantedFaults))(
-    '%s is found out',
-    async (_name, { fails, hint = '', ...fault }) => {
-      await using cluster = new FaultyCluster(fault);
-      const findings = await findingsOf(cluster);
-      const failed = findings.filter((finding) => finding.outcome === 'fail');
-      expect(failed.map(({ check }) => check)).toEqual(fails);
-      for (const finding of failed) expect(finding.hint).toContain(hint);
-      expect(findings.map(({ check }) => check)).toEqual(catalogue.map(({ name }) => name));
-      expect(exitCodeOf(findings)).toBe(1);
-    },
-  );
+  test.each(Object.entries(plantedFaults))('%s is found out', async (_name, { fails, hint, ...fault }) => {
+    await using cluster = new FaultyCluster(fault);
+    const findings = await findingsOf(cluster);
+    const failed = findings.filter((finding) => finding.outcome === 'fail');
+    expect(failed.map(({ check }) => check)).toEqual(fails);
+    if (hint !== undefined) expect(failed.map((finding) => finding.hint)).toEqual(fails.map(() => hint));
+    expect(findings.map(({ check }) => check)).toEqual(catalogue.map(({ name }) => name));
+    expect(exitCodeOf(findings)).toBe(1);
+  });
 
   test('every check has a fault that it finds', () => {
     const found = new Set([
@@ -127,11 +124,12 @@ describe('no check passes without evidence:', () => {
 describe('an examination', () => {
   test('goes on when the lab fails, and says so', async () => {
     await using cluster = new FaultyCluster();
-    cluster.stop = () => Promise.reject(new Error('the engine is gone'));
+    const message = 'the Docker engine is unreachable';
+    cluster.stop = () => Promise.reject(new Error(message));
     const findings = await findingsOf(cluster);
     const notTried = findings.filter(isTried).filter(({ outcome }) => outcome === 'not-tried');
     expect(notTried).toMatchObject([
-      { check: 'sigterm-ends-it', cause: 'lab', reason: 'the lab failed: the engine is gone' },
+      { check: 'sigterm-ends-it', cause: 'lab', reason: expect.stringContaining(message) },
       { check: 'restart-keeps-data', cause: 'lab' },
     ]);
     expect(exitCodeOf(findings)).toBe(4);
@@ -139,8 +137,9 @@ describe('an examination', () => {
 
   test('has nothing to say when the lab cannot start the nodes', async () => {
     await using cluster = new FaultyCluster();
-    cluster.start = () => Promise.reject(new Error('no port is free'));
-    await expect(findingsOf(cluster)).rejects.toThrow('no port is free');
+    const error = new Error('no port is free');
+    cluster.start = () => Promise.reject(error);
+    await expect(findingsOf(cluster)).rejects.toBe(error);
   });
 
   test('ends soon if a node lets calls wait', async () => {
@@ -151,7 +150,8 @@ describe('an examination', () => {
     const notTried = findings.flatMap((one) => (one.outcome === 'not-tried' ? [one] : []));
     expect(notTried.findLast(({ cause }) => cause !== 'no-evidence')).toMatchObject({
       cause: 'earlier-failure',
-      reason: expect.stringMatching(/^2\d calls have waited in vain so far, 5 s each$/),
+      // The number of timeouts, and the duration of each.
+      reason: expect.stringMatching(/^2\d\b.*\b5 s\b/),
     });
     expect(exitCodeOf(findings)).toBe(1);
     expect(cluster.clock.nowNs() / 1e9).toBeLessThan(180);

@@ -1,6 +1,8 @@
-import { describe, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
+import { expectGolden } from '../../support/testing/golden.ts';
 import type { Exchange } from './exchange.ts';
-import { holds, notSwapped, problemTypeOf, refused, swapped } from './expectations.ts';
+import { holds, notSwapped, problemTypeOf, refused, swapped, type Expectation } from './expectations.ts';
+import { Mismatch } from './mismatch.ts';
 
 const answered = (status: number, body: string): Exchange => ({
   node: 'n1',
@@ -9,47 +11,29 @@ const answered = (status: number, body: string): Exchange => ({
 });
 const closed: Exchange = { ...answered(0, ''), outcome: { kind: 'none', code: 'closed', message: '' } };
 
-describe('a mismatch names the expected answer and the actual one', () => {
-  test.each<readonly [string, () => void, string]>([
-    [
-      'another value',
-      () => holds('one')(answered(200, '{"value":"two"}')),
-      'expected 200 {"value":"one"}, saw 200 {"value":"two"}',
-    ],
-    [
-      'a long value that differs late',
-      () => holds('a'.repeat(100))(answered(200, JSON.stringify({ value: `${'a'.repeat(99)}b` }))),
-      'saw a value of 100 instead of 100 UTF-16 units, which differs from unit 99 on: "aaaaaaaab" instead of "aaaaaaaaa"',
-    ],
-    [
-      'another status',
-      () => swapped(answered(409, '{"swapped":true}')),
-      'expected 200 {"swapped":true}, saw 409 {"swapped":true}',
-    ],
-    [
-      'no value beside a comparison that did not match',
-      () => notSwapped('one')(answered(200, '{"swapped":false}')),
-      'expected 200 {"swapped":false,"value":"one"}, saw 200 {"swapped":false}',
-    ],
-    [
-      'a type with the status of another one',
-      () => refused('too-large', 'bad-request')(answered(400, '{"type":"too-large"}')),
-      'expected 413 {"type":"too-large"} or 400 {"type":"bad-request"}, saw 400 {"type":"too-large"}',
-    ],
-    [
-      'no answer',
-      () => holds(null)(closed),
-      'expected 200 {"value":null}, saw the connection was closed without a whole answer',
-    ],
-    [
-      'an empty answer',
-      () => holds(null)(answered(200, '')),
-      'expected 200 {"value":null}, saw 200 without a body',
-    ],
-    ['an array', () => holds(null)(answered(200, '[null]')), 'expected 200 {"value":null}, saw 200 [null]'],
-  ])('%s', (_what, expectation, message) => {
-    expect(expectation).toThrow(message);
+const longValue = 'a'.repeat(100);
+const mismatches: Readonly<Record<string, readonly [Expectation, Exchange]>> = {
+  'different value': [holds('one'), answered(200, '{"value":"two"}')],
+  'long value': [holds(longValue), answered(200, JSON.stringify({ value: `${longValue.slice(1)}b` }))],
+  'different status': [swapped, answered(409, '{"swapped":true}')],
+  'missing current value': [notSwapped('one'), answered(200, '{"swapped":false}')],
+  'type and status disagree': [refused('too-large', 'bad-request'), answered(400, '{"type":"too-large"}')],
+  'no response': [holds(null), closed],
+  'empty body': [holds(null), answered(200, '')],
+  'array body': [holds(null), answered(200, '[null]')],
+};
+
+test('a mismatch describes the expected and the actual response', () => {
+  const lines = Object.entries(mismatches).map(([name, [expectation, exchange]]) => {
+    try {
+      expectation(exchange);
+    } catch (error) {
+      if (error instanceof Mismatch) return `${name}: ${error.message}\n`;
+      throw error;
+    }
+    throw new Error(`${name}: no mismatch`);
   });
+  expectGolden(lines.join(''), new URL('testdata/mismatches.txt', import.meta.url));
 });
 
 test('a refusal is one only if its type belongs to its status', () => {

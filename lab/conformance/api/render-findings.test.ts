@@ -1,4 +1,6 @@
+import { Readable } from 'node:stream';
 import { describe, expect, test } from '@jest/globals';
+import { expectGolden } from '../../support/testing/golden.ts';
 import { examinedOf } from '../testdata/examined.ts';
 import type { Exchange } from './exchange.ts';
 import type { CheckFinding } from './finding.ts';
@@ -10,7 +12,7 @@ import {
   renderTogether,
 } from './render-findings.ts';
 
-const point = { says: 'A point of the contract.', link: 'docs/contract.md#values' };
+const point = { says: 'A requirement of the contract.', link: 'docs/contract.md#values' };
 const exchange: Exchange = {
   node: 'n2',
   request: {
@@ -20,7 +22,7 @@ const exchange: Exchange = {
     body: `{"value":"${'a'.repeat(500)}"}`,
     timeoutMs: 5_000,
   },
-  outcome: { kind: 'none', code: 'timeout', message: 'no whole answer' },
+  outcome: { kind: 'none', code: 'timeout', message: 'timed out' },
 };
 const examined = examinedOf({ responses: 1 });
 const passed: CheckFinding = { ...point, check: 'one', outcome: 'pass', examined };
@@ -38,41 +40,27 @@ const failed: CheckFinding = {
   check: 'three',
   outcome: 'fail',
   expected: '200 {}',
-  seen: 'no answer within 5000 ms',
+  seen: 'no response within 5000 ms',
   exchanges: [exchange],
-  hint: 'Answer.',
+  hint: 'Respond.',
   output: `first line\n${'line\n'.repeat(30)}panic: index out of range\n`,
 };
 
 describe('findings as text', () => {
-  test('show the expected answer, the request, the actual answer, and advice', () => {
-    const findings = [passed, untried, failed];
-    const text = [...findings.map(renderFinding), renderSummary(findings)].join('\n');
-    expect(text.split('\n').slice(0, 10)).toEqual([
-      'ok   one',
-      'skip two  (not listed. List it.)',
-      'FAIL three',
-      '     contract  A point of the contract.',
-      '               docs/contract.md#values',
-      '     expected  200 {}',
-      '     seen      no answer within 5000 ms',
-      expect.stringMatching(
-        /^ {7}asked {3}n2 PUT \/registers\/x \[content-type: application\/json\] \[authorization: Bearer …\] \{"value":"a+… \(512 characters\)$/,
-      ),
-      '               → no answer within 5000 ms',
-      '     hint      Answer.',
-    ]);
-    expect(text).toContain('panic: index out of range');
-    expect(text).not.toContain('first line');
-    expect(text).not.toContain('secret');
-    expect(text.trimEnd().split('\n').at(-1)).toBe(
-      '1 ok, 1 failed, 1 skipped. Begin with the first failure, three: later ones often follow from it.',
+  test('match the golden file', () => {
+    const blocked: CheckFinding = { ...untried, cause: 'earlier-failure' };
+    const summaries = [untried, failed, blocked, labFailed].map((finding) =>
+      renderSummary([passed, finding]),
     );
+    const lines = [...[passed, untried, failed].map(renderFinding), ...summaries, ''];
+    expectGolden(lines.join('\n'), new URL('testdata/findings.txt', import.meta.url));
   });
 
-  test('blame nobody for a failure of the lab', () => {
-    expect(renderSummary([passed, labFailed])).toContain('The lab itself failed');
-    expect(renderSummary([passed, untried])).toContain('keeps the contract');
+  test('omit the token, and show only the end of the output', () => {
+    const text = renderFinding(failed);
+    expect(text).toContain('panic');
+    expect(text).not.toContain('first line');
+    expect(text).not.toContain('secret');
   });
 });
 
@@ -98,11 +86,6 @@ const untriedFor = (check: string, reason: string): CheckFinding => ({
   remedy: 'Do so.',
 });
 
-// eslint-disable-next-line @typescript-eslint/require-await -- findings come as they are found
-async function* asTheyCome(findings: readonly CheckFinding[]): AsyncGenerator<CheckFinding> {
-  yield* findings;
-}
-
 test('checks that were not tried for one reason make one line', async () => {
   const findings = [
     passOf('a'),
@@ -115,17 +98,11 @@ test('checks that were not tried for one reason make one line', async () => {
   ];
   const lines: string[] = [];
   const all: CheckFinding[] = [];
-  for await (const group of groupFindings(asTheyCome(findings))) {
+  for await (const group of groupFindings(Readable.from(findings))) {
     lines.push(renderTogether(group));
     all.push(...group);
   }
-  expect(lines).toEqual([
-    'ok   a',
-    'ok   b',
-    'skip c, d, e, f, g and 2 more  (not up. Do so.)',
-    'skip j  (not listed. Do so.)',
-    'ok   k',
-    'skip l, m  (not listed. Do so.)',
-  ]);
+  expectGolden(`${lines.join('\n')}\n`, new URL('testdata/grouped-findings.txt', import.meta.url));
+  expect(lines).toHaveLength(6);
   expect(all).toEqual(findings);
 });

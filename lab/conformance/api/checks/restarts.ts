@@ -10,15 +10,17 @@ import type { ExaminedNodes } from '../examined-nodes.ts';
 /** How long a node may take to end after SIGTERM. */
 const stopLimitMs = 5_000;
 
-const forgottenHint =
-  'An acknowledged write has to be in RAFT_DATA, with fsync, before the answer, and to be applied again after the start before you answer a read. lastLogIndex and commitIndex in the leader’s /status tell which of the two is missing.';
-
-const notThere =
-  'The log did not come back. Write term, vote and log into RAFT_DATA and fsync them before you answer; read them again at the start. RAFT_VOTERS counts only while the directory is empty.';
-const notCommitted =
-  'The log did come back, and the new leader has not committed it. A leader commits entries of earlier terms only together with one of its own (Raft §5.4.2): let it append a no-op entry when it is elected, and answer reads once that is committed (§8).';
-const notApplied =
-  'The log did come back, and is committed. Apply it, from the latest snapshot on, before you answer a read.';
+/** Hints for an acknowledged write that is missing after a restart, by what `/status` shows about the cause. */
+export const lostWriteHints = {
+  unknown:
+    'Write an entry to RAFT_DATA and fsync it before you acknowledge it. After a restart, apply it again before you serve reads. lastLogIndex and commitIndex in the leader’s /status show which step is missing.',
+  notPersisted:
+    'The log was not restored. Write currentTerm, votedFor and the log to RAFT_DATA and fsync them before you respond, and load them at startup. RAFT_VOTERS applies only while the directory is empty.',
+  notCommitted:
+    'The log was restored, but the new leader has not committed it. A leader commits entries from earlier terms only by committing an entry from its own term (Raft §5.4.2). Append a no-op entry after each election, and serve reads once that entry is committed (§8).',
+  notApplied:
+    'The log was restored and is committed. Apply it, starting from the latest snapshot, before you serve reads.',
+} as const;
 
 /**
  * Why restarted nodes do not read an acknowledged write.
@@ -29,10 +31,10 @@ const notApplied =
 function whyForgotten(before: Exchange, after: Exchange): string {
   const { commitIndex: committed } = jsonObjectOf(before) ?? {};
   const { lastLogIndex, commitIndex } = jsonObjectOf(after) ?? {};
-  if (typeof committed !== 'number' || typeof lastLogIndex !== 'number') return forgottenHint;
-  if (lastLogIndex < committed) return notThere;
-  if (typeof commitIndex !== 'number') return forgottenHint;
-  return commitIndex < committed ? notCommitted : notApplied;
+  if (typeof committed !== 'number' || typeof lastLogIndex !== 'number') return lostWriteHints.unknown;
+  if (lastLogIndex < committed) return lostWriteHints.notPersisted;
+  if (typeof commitIndex !== 'number') return lostWriteHints.unknown;
+  return commitIndex < committed ? lostWriteHints.notCommitted : lostWriteHints.notApplied;
 }
 
 /** A register that holds `value`, and how it came to hold it. */
@@ -100,14 +102,14 @@ export const restartChecks: readonly Check[] = [
     name: 'restart-keeps-data',
     says: 'What was acknowledged is still there after all nodes were stopped and started again.',
     section: 'ends',
-    hint: forgottenHint,
+    hint: lostWriteHints.unknown,
     run: (nodes) => survivesRestart(nodes, 'stop'),
   },
   {
     name: 'kill-keeps-data',
     says: 'What was acknowledged is still there after SIGKILL of all nodes at once.',
     section: 'ends',
-    hint: forgottenHint,
+    hint: lostWriteHints.unknown,
     run: (nodes) => survivesRestart(nodes, 'kill'),
   },
   {

@@ -3,12 +3,13 @@ import { NodeStartError } from '../../../cluster/cluster.ts';
 import { parseJson } from '../../../support/parse-json.ts';
 import { EndpointError, type EndpointResponse, type EndpointRequest } from '../../../cluster/adapters/endpoint.ts';
 import { statusOfProblem, type ProblemType } from '../../../cluster/adapters/problem-types.ts';
+import { lostWriteHints } from '../checks/restarts.ts';
 import type { FaultyCluster, Fault, Reply } from './faulty-cluster.ts';
 
 export interface PlantedFault extends Fault {
   /** The checks that fail, in the order of the catalogue. */
   readonly fails: readonly string[];
-  /** A part of the hint of each of them. */
+  /** The hint that each of these checks must give. */
   readonly hint?: string;
 }
 
@@ -259,9 +260,9 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
   },
   'fails on what is not JSON': {
     fails: ['body-not-json'],
-    reply: answering(({ body }) =>
-      body.includes('is not JSON') ? { status: 500, headers: {}, body: 'SyntaxError' } : undefined,
-    ),
+reply: answering(({ status: code }, { body }) =>
+code === 400 && body !== undefined && parseJson(body) === undefined ? { status: 500, headers: {}, body: 'SyntaxError' } : undefined,
+),
   },
   'ends on a body of null': {
     fails: ['body-not-an-object'],
@@ -434,22 +435,22 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
   'ignores SIGTERM': { fails: ['sigterm-ends-it'], ignoresSigterm: true },
   'forgets its log': {
     fails: ['restart-keeps-data', 'kill-keeps-data'],
-    hint: 'The log did not come back',
+hint: lostWriteHints.notPersisted,
     mutant: 'forgets-log',
     // Otherwise its trace gives it away, too.
     reply: status(() => ({ features: [] })),
   },
   'commits its log with the next write only': {
     ...remembersLate({ commitIndex: 0, appliedIndex: 0 }),
-    hint: 'append a no-op entry',
+hint: lostWriteHints.notCommitted,
   },
   'applies its log with the next write only': {
     ...remembersLate({ appliedIndex: 0 }),
-    hint: 'Apply it, from the latest snapshot on',
+hint: lostWriteHints.notApplied,
   },
   'forgets, and tells no places of its log': {
     ...remembersLate({ lastLogIndex: undefined, commitIndex: undefined }),
-    hint: 'tell which of the two is missing',
+hint: lostWriteHints.unknown,
   },
   'keeps its sessions in memory': {
     fails: ['repeated-after-restart'],
