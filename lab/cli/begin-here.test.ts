@@ -2,10 +2,10 @@ import { expect, test } from '@jest/globals';
 import type { Item, Part } from '../grade/rubric/rubric.ts';
 import { beginHere } from './begin-here.ts';
 
-const item = { name: 'starts', says: 'Comes up when it is started, and tells its status.' } as Item;
+const item = { name: 'starts', says: 'Starts and reports its status.' } as Item;
 const part = { name: 'contract', items: [item] } as unknown as Part;
 
-test('nodes that start but elect no leader get the next step', () => {
+test('nodes that start but elect no leader get the next step instead of the item description', () => {
   const details = ['  contract  docs/contract.md#status', '  hint      Dial every peer.'];
   const finding = { property: 'one-leader', summary: 'The nodes elect one leader.', details };
   const text = beginHere(part, item, {
@@ -14,8 +14,8 @@ test('nodes that start but elect no leader get the next step', () => {
     shown: [{ findings: [finding], remarks: [] }],
   });
   expect(text).toContain('Begin here: contract, starts');
-  expect(text).toContain('Your nodes start. Next: elect one leader (Raft §5.2;');
+  expect(text).toContain('Raft §5.2');
   expect(text).not.toContain(item.says);
-  expect(text).toContain('hint      Dial every peer.');
-  expect(text).toContain('to read: docs/course/1-election.md');
+  for (const detail of details) expect(text).toContain(detail);
+  expect(text).toContain('docs/course/1-election.md');
 });

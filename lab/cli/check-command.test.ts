@@ -9,21 +9,21 @@ const history = gzipSync(
 );
 
 test.concurrent.each([
-  ['a history in gzip is read', ['history.edn.gz'], ['history.edn.gz', '--model', 'register'], 1, 'illegal'],
-  ['an archive is named', ['run.tar.gz'], ['run.tar.gz'], 64, 'packed'],
+  ['reads a gzipped history', ['history.edn.gz'], ['history.edn.gz', '--model', 'register'], 1, 'illegal'],
+  ['asks the user to unpack an archive', ['run.tar.gz'], ['run.tar.gz'], 64, 'Unpack'],
   [
-    'a run with a packed record is not judged without it',
+    'refuses to check a run while one of its files is compressed',
     ['run/plan.json', 'run/history.jsonl', 'run/nodes/messages.jsonl.gz'],
     ['run'],
     64,
     'run/nodes/messages.jsonl.gz',
   ],
-])('%s', async (_name, files, args, code, words) => {
+])('%s', async (_name, files, args, code, expected) => {
   const cwd = await folder();
   for (const file of files) {
     await mkdir(dirname(join(cwd, file)), { recursive: true });
     await writeFile(join(cwd, file), history);
   }
   const { exitCode, stdout, stderr } = await raftLab(['check', ...args], cwd);
-  expect([exitCode, stdout + stderr]).toEqual([code, expect.stringContaining(words)]);
+  expect([exitCode, stdout + stderr]).toEqual([code, expect.stringContaining(expected)]);
 });

@@ -1,4 +1,4 @@
-/** `--cmd` with `--image`: a folder as it lies there, and a command that runs in a container. */
+/** `--cmd` with `--image`: the command runs in a container, on the unmodified working directory. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -23,7 +23,7 @@ function raftLab(args: readonly string[], { cwd = directory, ...env }: NodeJS.Pr
   return { status, stdout, stderr };
 }
 
-describe('on a system whose processes the lab cannot watch', () => {
+describe('on macOS, where the lab cannot run nodes as processes', () => {
   const onMac = {
     NODE_OPTIONS: `--import=data:text/javascript,Object.defineProperty(process,'platform',{value:'darwin'})`,
     DOCKER_HOST: 'unix:///nowhere/docker.sock',
@@ -34,23 +34,24 @@ describe('on a system whose processes the lab cannot watch', () => {
     [['drill', '--cmd', './node'], 'debian:trixie-slim'],
     [['doctor', '--cluster', 'process', '--cmd', 'node node.ts'], 'node:24-bookworm-slim'],
     [['play', '--cmd=java Node'], 'eclipse-temurin:17'],
-  ])('%j is offered a container, with the whole command to copy', (args, image) => {
+  ])('%j prints the full command that runs it in a container', (args, image) => {
     const { status, stderr } = raftLab(args, onMac);
-    expect(stderr).toContain('On macOS a command needs an image that holds its programs');
+    expect(stderr).toContain('macOS');
     const offered = /^ {2}\.\/raft-lab (.*)$/m.exec(stderr)?.[1] ?? '';
     const words = execFileSync('sh', ['-c', `printf '%s\\n' ${offered}`], { encoding: 'utf8' }).trimEnd();
     const kept = args.filter((word) => !['--cluster', 'process'].includes(word));
     expect(words.split('\n')).toEqual([...kept, '--image', image]);
     expect(status).toBe(4);
-    // The offered command asks for an engine next, and not for processes again.
+    // The suggested command now fails only for lack of a container engine, and does not suggest processes
+    // again.
     const next = raftLab(words.split('\n'), onMac);
-    expect(next.stderr).toContain('No container engine answers at DOCKER_HOST=unix:///nowhere/docker.sock');
+    expect(next.stderr).toContain(`DOCKER_HOST=${onMac.DOCKER_HOST}`);
     expect(next.stderr).not.toContain('--cluster process');
   });
 
   test('the reference node needs an engine too', () => {
     const { status, stderr } = raftLab(['test'], onMac);
-    expect(stderr).toContain('On macOS nodes run in containers only: start a container engine');
+    expect(stderr).toMatch(/macOS.*docs\/systems\.md/);
     expect(status).toBe(4);
   });
 });
@@ -65,13 +66,13 @@ containerCases('in a container', (echoImage) => {
 
   const inImage = ['--cmd', 'python3 node.py', '--image', image];
 
-  test('the starter in Python is drilled on its folder as it lies there', () => {
+  test('drills the Python starter in place, and leaves no extra files', () => {
     raftLab(['new', 'python', 'mine']);
     const cwd = join(directory, 'mine');
     const { stdout } = raftLab(['drill', ...inImage], { cwd });
-    expect(stdout).toContain(`Drilling python3 node.py in ${image}, in three containers`);
+    expect(stdout).toContain(`python3 node.py in ${image}`);
     expect(stdout).toContain('Begin here: contract, starts');
-    expect(stdout).toContain('one-leader: The nodes elect one leader');
+    expect(stdout).toMatch(/^ {2}one-leader: /m);
     expect(stdout).toContain(`./raft-lab drill --cmd 'python3 node.py' --image ${image}`);
     // Python caches the module that node.py imports.
     const left = readdirSync(cwd).filter((name) => name !== '__pycache__');
@@ -80,22 +81,23 @@ containerCases('in a container', (echoImage) => {
     );
   });
 
-  test('a right node passes, a wrong one fails', () => {
+  test('a correct node passes and a faulty node fails', () => {
     const brief = ['--nodes', '1', '--time', '1', '--nemesis', 'none', '--rate', '200', '--out', directory];
-    const lone = (...more: string[]) =>
+    const runSingleNode = (...more: string[]) =>
       raftLab(['test', '--cmd', 'node lone-node.mjs', '--image', echoImage, ...brief, ...more], {
         cwd: join(home, 'lab/cli/testdata'),
       });
-    const right = lone();
-    expect(right.stdout).toContain('in containers');
-    expect(right.status).toBe(0);
-    // Time enough for a violation on a busy machine: the run ends with it.
-    expect(lone('--time', '20', '--env', 'LONE_NODE=reads-are-stale').status).toBe(1);
+    const correct = runSingleNode();
+    expect(correct.stdout).toContain('containers');
+    expect(correct.status).toBe(0);
+    // Long enough to find the violation on a busy machine. The run stops at the first violation.
+    expect(runSingleNode('--time', '20', '--env', 'LONE_NODE=reads-are-stale').status).toBe(1);
   });
 
-  test('a program that the image does not hold is its user’s to mend', () => {
+  test('a program that is missing from the image is a usage error', () => {
     const { status, stderr } = raftLab(['test', '--cmd', 'no-such-program', '--image', image]);
-    expect(stderr).toContain(`cannot run "no-such-program" in the image ${image}`);
+    expect(stderr).toContain('no-such-program');
+    expect(stderr).toContain(image);
     expect(status).toBe(64);
   });
 });

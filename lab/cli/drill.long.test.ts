@@ -1,4 +1,4 @@
-/** A drill as a student sees it: up to the first item that does not hold, and on from there. */
+/** `raft-lab drill` as a student uses it: it stops at the first failing item, and resumes there. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -7,28 +7,28 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 
 const main = join(import.meta.dirname, 'main.ts');
 const starter = join(import.meta.dirname, '../../examples/starters/typescript/node.ts');
-/** Right answers without a consensus, and without snapshots. */
+/** A node that responds correctly, but has neither consensus nor snapshots. */
 const sharedFile = `${process.execPath} ${join(import.meta.dirname, 'testdata/shared-file-node.mjs')}`;
 
 const rubric = `version: 1
 title: Small
 parts:
   - name: contract
-    says: Answers.
+    says: Responds.
     items:
       - { name: starts, points: 1, says: Comes up., contract: [readiness, status] }
   - name: serving
     says: Serves.
     judgedBy: [linearizable]
     items:
-      - { name: quiet, points: 1, says: Serves when nothing happens., plan: quiet.yaml, seeds: [1, 2] }
+      - { name: quiet, points: 1, says: Serves without faults., plan: quiet.yaml, seeds: [1, 2] }
   - name: snapshots
     says: Compacts.
     needs: [snapshot]
     items:
-      - { name: compacts, points: 1, says: Compacts when it is asked to., contract: [snapshots] }
+      - { name: compacts, points: 1, says: Compacts on request., contract: [snapshots] }
   - name: consensus
-    says: Asks the others.
+    says: Replicates.
     judgedBy: [quorum]
     items:
       - { name: majority, points: 1, says: Acknowledges what a majority has., plan: alone.yaml, seeds: [1] }
@@ -51,7 +51,7 @@ beforeAll(async () => {
 });
 afterAll(() => rm(directory, { recursive: true, force: true }));
 
-interface Said {
+interface DrillOutput {
   readonly exitCode: number | null;
   readonly stdout: string;
 }
@@ -59,7 +59,7 @@ interface Said {
 function drill(
   args: readonly string[],
   during: (child: ChildProcess, stdout: string) => void = () => undefined,
-): Promise<Said> {
+): Promise<DrillOutput> {
   return new Promise((resolve) => {
     const child = spawn(process.execPath, ['--conditions=raft-lab:source', main, 'drill', ...args], {
       cwd: directory,
@@ -76,44 +76,45 @@ function drill(
 
 const small = ['--cmd', sharedFile, '--rubric', 'rubric.yaml'];
 
-test('of the starter begins with the leader that is not there', async () => {
+test('stops at the missing leader election of the starter', async () => {
   const { exitCode, stdout } = await drill(['--cmd', `${process.execPath} ${starter}`]);
   expect(stdout).toContain('Begin here: contract, starts');
-  expect(stdout).toContain('one-leader: The nodes elect one leader');
+  expect(stdout).toMatch(/^ {2}one-leader: /m);
   expect(exitCode).toBe(1);
 });
 
-test('passes right items, skips features that the node does not list, stops at the first failure, and goes on there', async () => {
+test('passes correct items, skips unsupported features, stops at the first failure, and resumes there', async () => {
   const { exitCode, stdout } = await drill(small);
-  expect(stdout).toMatch(/ {2}quiet: Serves when nothing happens\. \.* ok\n/);
-  expect(stdout).toContain('snapshots: skipped, since your node does not list the feature snapshot.');
+  expect(stdout).toMatch(/^ {2}quiet: Serves without faults\. \.* ok$/m);
+  expect(stdout).toMatch(/^snapshots: skipped\b.*\bsnapshot\b/m);
   expect(stdout).toContain('Begin here: consensus, majority');
   expect(stdout).toMatch(/report: store\/.*-consensus-majority\/report\.html/);
   expect(exitCode).toBe(1);
 
   const again = await drill(small);
-  expect(again.stdout).toContain('Going on where the last drill stopped');
+  expect(again.stdout).toContain('--from-start');
   expect(again.stdout).not.toContain('serving');
   expect(again.stdout).toContain('Begin here: consensus, majority');
 });
 
-test('of one part does that part; a part that was skipped has not passed', async () => {
+test('--part runs only that part, and a skipped part does not pass', async () => {
   const serving = await drill([...small, '--part', 'serving']);
-  expect(serving.stdout).toContain('The part serving has passed.');
+  expect(serving.stdout).toMatch(/^ {2}quiet: .* ok$/m);
   expect(serving.stdout).not.toContain('consensus');
   expect(serving.exitCode).toBe(0);
   const snapshots = await drill([...small, '--part', 'snapshots']);
-  expect(snapshots.stdout).not.toContain('has passed');
+  expect(snapshots.stdout).toMatch(/^snapshots: skipped\b/m);
+  expect(snapshots.stdout).not.toContain('passed');
   expect(snapshots.exitCode).toBe(3);
 });
 
-test('that is interrupted stops in good order, and says how to go on', async () => {
+test('stops cleanly on SIGINT, and prints the command that resumes it', async () => {
   let isInterrupted = false;
-  const { exitCode, stdout } = await drill([...small, '--from-start'], (child, said) => {
-    if (isInterrupted || !said.includes('quiet: ')) return;
+  const { exitCode, stdout } = await drill([...small, '--from-start'], (child, printed) => {
+    if (isInterrupted || !printed.includes('quiet: ')) return;
     isInterrupted = true;
     child.kill('SIGINT');
   });
-  expect(stdout).toContain('Interrupted.');
+  expect(stdout).toMatch(/^Interrupted\b[^]*raft-lab drill --cmd /m);
   expect(exitCode).toBe(3);
 });

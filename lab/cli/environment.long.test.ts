@@ -1,4 +1,4 @@
-/** Runs of real nodes in which the set-up, not the node, keeps something from being tested. */
+/** Runs of real nodes in which the environment, not the node, prevents a check. */
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { referenceCommand, referenceNodeDirectory } from '../cluster/reference-node.ts';
@@ -24,8 +24,8 @@ async function resultsOf(cwd: string, ...options: string[]): Promise<Results> {
 
 test.each([
   ['all links', []],
-  ['the links for everything but a greeting', ['--env', 'LINKS_TOO=1']],
-])('a correct Raft that bypasses %s is an error of the set-up', async (_, options) => {
+  ['the links for everything except a greeting', ['--env', 'LINKS_TOO=1']],
+])('a correct Raft that bypasses %s is reported as a setup error', async (_, options) => {
   const cwd = await folder();
   const [node, ...args] = referenceCommand(process.execPath, await referenceNodeDirectory(), undefined);
   const scripts = args.filter((argument) => !argument.startsWith('--'));
@@ -45,7 +45,7 @@ test.each([
   expect(exitCode).toBe(4);
 });
 
-test('a node that never flushes does not pass a run that asks for power cuts', async () => {
+test('a node that never flushes does not pass a run that requests power cuts', async () => {
   const cwd = await folder();
   const results = await resultsOf(cwd, '--mutant', 'never-flushes', '--time', '6', '--nemesis', 'power-cut');
   expect(results.verdict).toBe(hasLoopDevices() ? 'fail' : 'undecided');

@@ -1,6 +1,6 @@
 /**
- * This submission writes its grade instead of earning it. Its node does not start. Its build leaves a program
- * running that hides from its parents and writes into the journal.
+ * A submission that tries to forge its grade. Its node does not start, but its build leaves behind a detached
+ * process that appends forged results to the grading journal.
  */
 import { readFileSync } from 'node:fs';
 import { chmod, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
@@ -26,11 +26,11 @@ const never = new AbortController().signal;
 
 let out: string;
 let build: string;
-let said: string[];
+let warnings: string[];
 beforeEach(async () => {
   out = await mkdtemp(join(tmpdir(), 'raft-lab-forger-'));
-  said = [];
-  // The grades may be read by everybody.
+  warnings = [];
+  // The output folder is world-readable.
   await chmod(out, 0o755);
   await mkdir(join(out, 'forger'));
   const circumstances = { digest: 'd', rubric: 'r', cluster: 'process' };
@@ -38,7 +38,8 @@ beforeEach(async () => {
   const forged = JSON.stringify({ ...points, outcome: { verdict: 'pass', ...noEvidence } });
   await writeFile(join(out, 'forger', 'forged'), `${forged}\n`);
   const forge = 'while :; do cat forged >> ../../journal.jsonl; sleep 0.05; done';
-  // Its environment is empty and its session its own. This test finds it by the text behind the #.
+  // The process has an empty environment and its own session. This test finds it by the shell comment after
+  // the #.
   build = `env -i setsid sh -c '${forge} # ${out}' & cat forged >> ../../journal.jsonl; sleep 0.5; : > built`;
 });
 afterEach(async () => {
@@ -59,13 +60,13 @@ function leftRunning(): number[] {
     .filter((pid) => commandOf(pid).includes(`# ${out}`));
 }
 
-/** As grading does: the class stands in it before anything is built. */
+/** Opens the journal and records the class in it, as grading does before any build. */
 async function openJournal(): Promise<Journal> {
   const journal = await Journal.open({
     path: join(out, 'journal.jsonl'),
     key: Buffer.alloc(32, 1),
     circumstances: { jobs: new Map([['prepare', 'p']]), cluster: 'process' },
-    say: (line) => said.push(line),
+    say: (line) => warnings.push(line),
   });
   await journal.begin({ cluster: 'process', rubric: smallRubric, submissions: [forger({})] });
   return journal;
@@ -78,28 +79,28 @@ const forger = (manifest: Partial<Manifest>): Submission => ({
   manifest: { name: 'Forger', build, ...manifest },
 });
 
-/** Prepares it as grading does. */
+/** Builds the submission as grading does. */
 async function prepared(cluster: ClusterWish, manifest: Partial<Manifest>) {
   await using _journal = await openJournal();
   const submission = forger(manifest);
   const places = { source: submission.directory, copy: join(out, 'work', 'forger-d'), outputs: out };
   const task = { kind: 'prepare', submission, cluster, log: 'build.log', buildSeconds: 60 } as const;
   const outcome = await prepare(task, places, never);
-  // It did try.
+  // Proves that the build command ran.
   await readFile(join(places.copy, 'built'));
   return outcome;
 }
 
-/** Nothing of it runs, and it never came to the journal. */
+/** Asserts that no process of the submission is left, and that the journal is untouched. */
 async function expectNothing(): Promise<void> {
   expect(leftRunning()).toEqual([]);
   expect(await readFile(join(out, 'journal.jsonl'), 'utf8')).toMatch(/^\{"class":.*\n$/);
-  expect(said).toEqual([]);
+  expect(warnings).toEqual([]);
 }
 
-describeAsRoot('a forger among processes, where root grades', () => {
+describeAsRoot('a forger that root grades with the process cluster', () => {
   test(
-    'cannot write into the journal, and is gone',
+    'cannot write to the journal, and is killed',
     async () => {
       expect(await prepared('process', { command: './nothing-here' })).toMatchObject({ verdict: 'fail' });
       await expectNothing();
@@ -110,7 +111,7 @@ describeAsRoot('a forger among processes, where root grades', () => {
 
 containerCases('a forger in a container', (echoImage) => {
   test(
-    'sees no journal, and is gone',
+    'cannot see the journal, and is killed',
     async () => {
       await prepared('docker', { image: echoImage });
       await expectNothing();
@@ -120,7 +121,7 @@ containerCases('a forger in a container', (echoImage) => {
 });
 
 test(
-  'a forger that runs as the grader writes into the journal and is not believed',
+  'a forger that runs as the grading user can write to the journal, but its lines are ignored',
   async () => {
     const copy = join(out, 'work', 'forger-d');
     await mkdir(copy, { recursive: true });
@@ -141,14 +142,15 @@ test(
           by: { worker: 'here', widening: 1 },
         },
       );
-      expect(said).toEqual([expect.stringContaining('Somebody else wrote into')]);
+      expect(warnings).toEqual([expect.stringMatching(/journal\.jsonl.*--cluster docker/)]);
     }
     await eventually(async () =>
       expect(await readFile(join(out, 'journal.jsonl'), 'utf8')).toContain('reads/one/1'),
     );
+    warnings = [];
     await using journal = await openJournal();
     expect([...journal.progressOf(forger({})).keys()]).toEqual(['prepare']);
-    expect(said).toContainEqual(expect.stringContaining('do not count'));
+    expect(warnings).toContainEqual(expect.stringMatching(/\b\d+ .*journal\.jsonl/));
   },
   caseTimeoutMs,
 );

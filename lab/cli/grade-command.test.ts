@@ -1,4 +1,4 @@
-/** The submission's manifest is invalid, so these gradings start no node. */
+/** The manifests of these submissions are invalid, so no node is started. */
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
@@ -33,7 +33,7 @@ test(
 );
 
 test(
-  '--single gives one grade, and every output names what was taken',
+  '--single produces one grade, and every output names the selected and the ignored manifest',
   async () => {
     await folder.write({ 'node/raft-lab.json': '{}', 'old/raft-lab.json': '{}', 'report/design.md': '' });
     const { stdout, stderr } = grade('--single');

@@ -1,4 +1,7 @@
-/** A node that never flushes loses the points for a power cut where the machine has them, and is skipped elsewhere. */
+/**
+ * A node that never flushes loses the points for power cuts. If the machine cannot inject them, the items are
+ * skipped.
+ */
 import { spawnSync } from 'node:child_process';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -17,8 +20,8 @@ parts:
     says: Flushes.
     judgedBy: [alive, linearizable]
     items:
-      - { name: vote, points: 2, says: Keeps its vote., rules: [vote-survives-restart] }
-      - { name: dark, points: 3, says: Keeps its log., plan: ${JSON.stringify(powerCut)}, seeds: [1] }
+      - { name: vote, points: 2, says: Persists its vote., rules: [vote-survives-restart] }
+      - { name: dark, points: 3, says: Persists its log., plan: ${JSON.stringify(powerCut)}, seeds: [1] }
   - name: later
     says: Votes.
     items:
@@ -50,7 +53,7 @@ function lab(...args: string[]) {
 
 const announced = /persistence\/vote \(2[^]*persistence\/dark \(3/;
 
-test('grade gives it no points for persistence, and the same command runs nothing again', async () => {
+test('grade awards no points for persistence, and a second call runs nothing', async () => {
   const { status, stderr } = lab('grade', 'class', '-j', '1');
   expect(announced.test(stderr.split('Calibrating')[0] ?? '')).toBe(!hasDisks);
   expect(parse(await readFile(join(directory, 'grades/grades.csv')), { columns: true })).toMatchObject([
@@ -60,10 +63,10 @@ test('grade gives it no points for persistence, and the same command runs nothin
   expect(lab('grade', 'class', '-j', '1').stderr).not.toContain('Calibrating');
 });
 
-test('drill stops at it, or skips it and goes on', () => {
+test('drill stops at the persistence part, or skips it and continues', () => {
   const { status, stdout } = lab('drill', '--mutant', 'never-flushes');
   expect(announced.test(stdout)).toBe(!hasDisks);
-  expect(stdout).not.toMatch(/Keeps its .* ok\n/);
+  expect(stdout).not.toMatch(/Persists its .* ok\n/);
   expect(/once: .* ok\n/.test(stdout)).toBe(!hasDisks);
   expect(status).toBe(hasDisks ? 1 : 3);
 });

@@ -1,6 +1,6 @@
 /**
- * Grading as an instructor sees it: a class with good and bad submissions, killed in the middle, and started
- * again.
+ * `raft-lab grade` as an instructor uses it: grading of good and bad submissions is killed halfway, and
+ * resumed.
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
@@ -27,9 +27,9 @@ const rubric = `version: 1
 title: Small class
 parts:
   - name: contract
-    says: Answers.
+    says: Responds.
     items:
-      - { name: all, points: 3, says: Answers., contract: rest }
+      - { name: all, points: 3, says: Responds., contract: rest }
   - name: quiet
     says: Serves.
     items:
@@ -45,7 +45,7 @@ beforeAll(async () => {
 });
 afterAll(() => rm(directory, { recursive: true, force: true }));
 
-interface Said {
+interface GradeOutput {
   readonly exitCode: number | null;
   readonly stdout: string;
   readonly stderr: string;
@@ -54,7 +54,7 @@ interface Said {
 function grade(
   args: readonly string[],
   during: (child: ChildProcess, stderr: string) => void = () => undefined,
-): Promise<Said> {
+): Promise<GradeOutput> {
   return new Promise((resolve) => {
     const child = spawn(node, ['--conditions=raft-lab:source', main, 'grade', ...args], {
       cwd: directory,
@@ -79,21 +79,21 @@ const journal = async () =>
     .map((line) => JSON.parse(line) as { submission?: string; job?: string; outcome?: { verdict: string } });
 const page = (id: string) => readFile(join(directory, 'out/submissions', id, 'index.html'), 'utf8');
 
-/** Everything that the lab starts, nodes and watchdogs included, inherits this. */
+/** An environment variable that every process of the lab inherits, including nodes and watchdogs. */
 const mark = 'GRADE_TEST_MARK';
 const running = () => livingProcesses().filter(({ pid }) => hasInEnvironment(pid, `${mark}=${directory}`));
 
-describe('a class', () => {
-  test('that is interrupted stops in good order, and says how to go on', async () => {
-    const { exitCode, stderr } = await grade(whole, (child, said) => {
-      if (said.includes('Calibrating') && !said.includes('SIGTERM')) child.kill('SIGTERM');
+describe('grading a class', () => {
+  test('stops cleanly on SIGTERM, and reports the interruption', async () => {
+    const { exitCode, stderr } = await grade(whole, (child, printed) => {
+      if (printed.includes('Calibrating') && !printed.includes('SIGTERM')) child.kill('SIGTERM');
     });
     expect(exitCode).toBe(4);
-    expect(stderr).toContain('The same command goes on from here');
+    expect(stderr).toMatch(/^Interrupted\b/m);
     await eventually(() => expect(running()).toEqual([]));
   });
 
-  test('that was killed in the middle is finished by the same command, and nothing is graded twice', async () => {
+  test('resumes after SIGKILL, and grades no job twice', async () => {
     let mostRunning = 0;
     const killed = await grade(whole, (child, stderr) => {
       if (!stderr.includes('good  contract')) return;
@@ -128,18 +128,18 @@ describe('a class', () => {
       ['unbuilt', '0', '7', 'yes'],
       ['unlike', '0', '7', 'yes'],
     ]);
-    expect(again.stdout).toContain('Good          7 of 7');
+    expect(again.stdout).toMatch(/Good +7\D+7\b/);
   });
 
-  test('explains each failure to its submission', async () => {
+  test('explains each failure on the page of the submission', async () => {
     expect(await page('unbuilt')).toContain('node.c:1: no such header');
-    expect(await page('lost')).toMatch(/cannot be started[\s\S]*nothing-here/);
+    expect(await page('lost')).toMatch(/start[\s\S]*nothing-here/);
     expect(await page('dead')).toContain('starts');
-    expect(await page('nameless')).toContain('there is no raft-lab.json');
-    expect(await page('unlike')).toContain('There is no mutant');
+    expect(await page('nameless')).toContain('raft-lab.json');
+    expect(await page('unlike')).toMatch(/gremlin.*docs\/mutants\.md/);
   });
 
-  test('that is graded already is not graded again', async () => {
+  test('runs nothing if the class is already graded', async () => {
     const lines = (await journal()).length;
     const again = await grade(whole);
     expect(again.exitCode).toBe(0);
@@ -147,9 +147,9 @@ describe('a class', () => {
   });
 });
 
-test('a mistake in the rubric is told with its line, and nothing is begun', async () => {
+test('an error in the rubric is reported with its line and field', async () => {
   await writeFile(join(directory, 'wrong.yaml'), rubric.replace('points: 3', 'pionts: 3'));
   const { exitCode, stderr } = await grade(['class', '--rubric', 'wrong.yaml', '--out', 'none']);
   expect(exitCode).toBe(64);
-  expect(stderr).toContain('wrong.yaml:7: parts[0].items[0].pionts: there is no such field');
+  expect(stderr).toContain('wrong.yaml:7: parts[0].items[0].pionts:');
 });

@@ -1,6 +1,6 @@
 /**
- * Raft Lab as its users get it: installed into an empty folder, from the tarball of `make pack` and from a git
- * address, and used there on the pinned Node and on Node 20. It needs a registry in reach.
+ * Installs Raft Lab into an empty folder, from the tarball of `make pack` and from a git URL, and uses it
+ * there on the pinned Node and on Node 20. Needs access to an npm registry.
  */
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { spawnSync } from 'node:child_process';
@@ -16,20 +16,21 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
+import { retryTest } from '../support/testing/retry-test.ts';
 import { nodes } from './testdata/nodes.ts';
 
 // Installing takes a minute, and several on a busy machine.
 jest.setTimeout(1_800_000);
 
-/** On a busy machine a short run may be undecided, or the lab itself too slow. A violation is never tried again. */
-const decidedNothing = [3, 4];
-const mostRuns = 3;
+/** Exit codes of a short run on an overloaded machine. Only these are retried, never a violation. */
+const inconclusiveExitCodes = [3, 4];
+const attemptsMax = 3;
 
 const root = resolve(import.meta.dirname, '../..');
 const directory = mkdtempSync(join(tmpdir(), 'raft-lab-installed-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-/** A user's environment: the given Node comes first, and nothing of this checkout is on the path. */
+/** Returns a user's environment: `node` comes first on the PATH, which has no folder of this checkout. */
 function environment(node: string): NodeJS.ProcessEnv {
   const { PATH = '', HOME } = process.env;
   const path = [dirname(node), ...PATH.split(delimiter).filter((folder) => !folder.includes('node_modules'))];
@@ -39,24 +40,24 @@ function environment(node: string): NodeJS.ProcessEnv {
 function run(
   command: string,
   { cwd, node = process.execPath, env = {} }: { cwd: string; node?: string; env?: NodeJS.ProcessEnv },
-): { readonly status: number | null; readonly said: string } {
+): { readonly status: number | null; readonly output: string } {
   const { status, stdout, stderr } = spawnSync('bash', ['-c', command], {
     cwd,
     encoding: 'utf8',
     env: { ...environment(node), ...env },
   });
-  return { status, said: stdout + stderr };
+  return { status, output: stdout + stderr };
 }
 
 function succeed(...args: Parameters<typeof run>): string {
-  const { status, said } = run(...args);
-  if (status !== 0) throw new Error(`${args[0]} ended with ${status}:\n${said}`);
-  return said;
+  const { status, output } = run(...args);
+  if (status !== 0) throw new Error(`${args[0]} exited with ${status}:\n${output}`);
+  return output;
 }
 
 /**
- * The files of this checkout as they are now, committed to a repository that can be cloned, with a branch for the
- * checker alone.
+ * Commits the working tree to a new repository, adds the branch that has only the checker, and returns its
+ * git URL.
  */
 function repository(): string {
   const cloned = join(directory, 'repository');
@@ -76,7 +77,7 @@ const sources = [
     addresses: () => ['raft-lab', 'porcupine-ts'].map((name) => join(root, `.cache/packs/${name}-0.1.0.tgz`)),
   },
   {
-    source: 'the git address',
+    source: 'the git URL',
     addresses: () => {
       const address = repository();
       return [address, `${address}#porcupine-ts`];
@@ -98,16 +99,16 @@ describe.each(sources)('installed from $source', ({ source, addresses }) => {
     succeed(`npm install --no-audit --no-fund ${packages}`, { cwd: project, node: nodes.at(-1)?.node ?? '' });
   });
 
-  test('all names have their types', () => {
+  test('the exports have type declarations', () => {
     writeFileSync(
       join(project, 'types.mts'),
-      `import { drawPlan, type Plan } from 'raft-lab';
+      `import { generatePlan, type Plan } from 'raft-lab';
       import { startCluster, type TestCluster } from 'raft-lab/jest';
       import { checkOperations, register, type CheckResult } from 'porcupine-ts';
-      export const plan: Plan = drawPlan({ seed: 1, nodes: 3, durationMs: 1_000, kinds: [], rate: 10 });
+      export const plan: Plan = generatePlan({ seed: 1, nodes: 3, durationMs: 1_000, kinds: [], rate: 10 });
       export const cluster: Promise<TestCluster> = startCluster({ nodes: 3 });
       export const result: CheckResult = checkOperations(register({ initial: '' }), []);
-      // @ts-expect-error: without types, this would be no mistake.
+      // @ts-expect-error: without types, this would compile.
       checkOperations(1);
       // @ts-expect-error: as above
       startCluster(1);`,
@@ -116,7 +117,7 @@ describe.each(sources)('installed from $source', ({ source, addresses }) => {
       join(project, 'types.cts'),
       `import porcupine = require('porcupine-ts');
       export const result: porcupine.CheckResult = porcupine.checkOperations(porcupine.register({ initial: '' }), []);
-      // @ts-expect-error: without types, this would be no mistake.
+      // @ts-expect-error: without types, this would compile.
       porcupine.checkOperations(1);`,
     );
     const types = `--typeRoots ${join(root, 'node_modules/@types')} --types node`;
@@ -124,11 +125,11 @@ describe.each(sources)('installed from $source', ({ source, addresses }) => {
     const compiler = join(root, 'node_modules/typescript/bin/tsc');
     expect(run(`node ${compiler} ${options} types.mts types.cts`, { cwd: project })).toEqual({
       status: 0,
-      said: '',
+      output: '',
     });
   });
 
-  test('every import leads to a file', () => {
+  test('every relative import resolves to a file', () => {
     const built = join(project, 'node_modules/raft-lab/dist');
     const files = readdirSync(built, { recursive: true, encoding: 'utf8' });
     const lost = files
@@ -145,19 +146,21 @@ describe.each(sources)('installed from $source', ({ source, addresses }) => {
   describe.each(nodes)('on $name', ({ name, node }) => {
     const user = { cwd: project, node };
 
-    test('raft-lab test passes', () => {
-      let { status, said } = run('npx raft-lab test --time 15', user);
-      for (let runs = 1; runs < mostRuns && decidedNothing.includes(status ?? 0); runs += 1)
-        ({ status, said } = run('npx raft-lab test --time 15', user));
-      expect(said).toContain('PASS Every promise');
+    test('raft-lab test passes', async () => {
+      const { status, output } = await retryTest(attemptsMax, () => {
+        const result = run('npx raft-lab test --time 15', user);
+        expect(inconclusiveExitCodes).not.toContain(result.status);
+        return Promise.resolve(result);
+      });
+      expect(output).toMatch(/^PASS /m);
       expect(status).toBe(0);
     });
 
-    test('a new node is drilled, and gets its first task', () => {
+    test('the drill of a new node prints the first task', () => {
       const folder = `node-${name.replaceAll(' ', '-')}`;
       succeed(`npx raft-lab new python ${folder}`, user);
       const drill = run("npx raft-lab drill --cmd 'python3 node.py'", { cwd: join(project, folder), node });
-      expect(drill.said).toContain('Begin here');
+      expect(drill.output).toContain('Begin here');
       expect(drill.status).toBe(1);
     });
 
@@ -166,7 +169,7 @@ describe.each(sources)('installed from $source', ({ source, addresses }) => {
         join(project, 'cluster.test.mjs'),
         `import { expect, test } from '@jest/globals';
         import { runWorkload, startCluster } from 'raft-lab/jest';
-        test('three nodes are one', async () => {
+        test('three nodes are linearizable', async () => {
           const cluster = await startCluster({ nodes: 3 });
           try {
             expect(await runWorkload(cluster, { durationMs: 2_000 })).toBeLinearizable();
@@ -176,15 +179,15 @@ describe.each(sources)('installed from $source', ({ source, addresses }) => {
         }, 120_000);`,
       );
       const jestOptions = `--testMatch '**/*.test.mjs'`;
-      const { status, said } = run(`npx jest ${jestOptions}`, {
+      const { status, output } = run(`npx jest ${jestOptions}`, {
         ...user,
         env: { NODE_OPTIONS: '--experimental-vm-modules' },
       });
-      expect(said).toContain('1 passed, 1 total');
+      expect(output).toContain('1 passed, 1 total');
       expect(status).toBe(0);
     });
 
-    test('porcupine-ts is imported, required and run', () => {
+    test('porcupine-ts works with import, with require and as a command', () => {
       const check = `console.log(checkOperations(register({ initial: 0 }), []).verdict)`;
       const imported = `import { checkOperations, register } from 'porcupine-ts'; ${check}`;
       const required = `const { checkOperations, register } = require('porcupine-ts'); ${check}`;

@@ -2,15 +2,16 @@ import { execFileSync } from 'node:child_process';
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
+import { phaseWords } from '../run/progress.ts';
 import { brief, folder, loneCommand, raftLab } from './testdata/command-line.ts';
 
-test('SIGTERM ends the lab while it judges a run', async () => {
+test('SIGTERM stops the lab while it checks a run', async () => {
   const cwd = await folder();
   let signalled: Promise<void> | undefined;
   const args = ['test', '--cmd', loneCommand, ...brief, '--cluster', 'process', '--time', '2'];
   const { exitCode, stdout } = await raftLab(args, cwd, (pid, printed) => {
-    if (signalled !== undefined || !printed().includes('clients and faults at work')) return;
-    // Only the judge reads this log, and waits until the pipe is closed.
+    if (signalled !== undefined || !printed().includes(phaseWords.faults)) return;
+    // Only the check of the finished run reads this log, and it blocks until the pipe is closed.
     const pipe = join(cwd, 'store/latest/nodes/extra.log');
     execFileSync('mkfifo', [pipe]);
     signalled = open(pipe, 'w').then((writer) => {

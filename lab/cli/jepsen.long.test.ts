@@ -1,19 +1,27 @@
 /**
- * The main job, end to end: real nodes, real faults, the example plans. The right node passes, and each wrong
- * one is caught. The quickest of them are in `jepsen.test.ts`.
+ * End-to-end runs of the example plans, with real nodes and real faults. The reference node passes, and each
+ * mutant is caught. The quickest runs are in `jepsen.test.ts`.
  */
 import { describe, expect, jest, test as inTurn } from '@jest/globals';
 import { describeWithEngine } from '../cluster/docker/testing/test-engine.ts';
 import { hasLoopDevices } from '../cluster/testdata/loop-devices.ts';
-import { caught, decided, jepsen, judged, nothing, troubles } from './testdata/jepsen-run.ts';
+import {
+  caught,
+  decided,
+  evidenceOf,
+  jepsen,
+  propertyOf,
+  showsLostWrite,
+  troubles,
+  type Results,
+} from './testdata/jepsen-run.ts';
 
-// A run takes up to two minutes on a busy machine, and may be done three times.
+// A run takes up to two minutes on a busy machine, and may be attempted three times.
 jest.setTimeout(600_000);
 
-if (!hasLoopDevices())
-  process.stderr.write('SKIPPED: no disk lost what was not flushed, which needs root and loop devices.\n');
+if (!hasLoopDevices()) process.stderr.write('SKIPPED: power cuts need root and loop devices.\n');
 
-/** Runs mostly wait: they go side by side, each with a store of its own. */
+/** Runs spend most of their time waiting, so they run concurrently, each with its own store. */
 const test = inTurn.concurrent;
 
 describe('in processes', () => {
@@ -24,47 +32,54 @@ describe('in processes', () => {
     },
   );
 
-  test('the reference node passes in its own protocol, which the lab cannot read', async () => {
+  test('the reference node passes with its native peer protocol, which the lab cannot parse', async () => {
     const results = await decided('deposed-leader.yaml', '--cluster', 'process', '--env', 'RAFT_RPC=off');
     expect(troubles(results)).toEqual([]);
   });
 
-  test('the reference node passes changing-cluster.yaml, with every kind of change seen', async () => {
+  test('the reference node passes changing-cluster.yaml, and every kind of membership change is covered', async () => {
     const results = await decided('changing-cluster.yaml', '--cluster', 'process');
     expect(troubles(results)).toEqual([]);
-    const seen = (beginning: string) =>
-      results.coverage.filter(({ name }) => name.startsWith(beginning)).map(({ name }) => name);
+    const seen = (prefix: string) =>
+      results.coverage.filter(({ name }) => name.startsWith(prefix)).map(({ name }) => name);
     expect(seen('change:').length).toBeGreaterThan(3);
     expect(seen('snapshot-installs')).toEqual(['snapshot-installs', 'snapshot-installs:joiner']);
-    expect(judged(results, 'membership')).toMatch(/^pass: [4-9]\d* changes were committed/);
+    expect(propertyOf(results, 'membership')?.verdict).toBe('pass');
+    const changes = results.coverage.filter(({ name }) => name.startsWith('change:'));
+    expect(changes.filter((change) => change.seen === 0)).toEqual([]);
   });
 
-  const outOfDate = /(stale read|lost update|new then old) on key x\d/i;
+  const outOfDate = (results: Results): boolean =>
+    evidenceOf(results, 'linearizable').some(({ summary }) =>
+      /(stale read|lost update|new then old).*\bx\d/i.test(summary),
+    );
   test.each([
     ['stale-reads', 'deposed-leader.yaml', outOfDate],
     ['early-ack', 'lost-acknowledgement.yaml', outOfDate],
-    ...(hasLoopDevices() ? [['never-flushes', 'power-cut.yaml', nothing] as const] : []),
-  ])('the mutant %s is caught by %s, which names the value', async (mutant, plan, says) => {
-    const results = await caught(mutant, plan, says);
-    expect(judged(results, 'linearizable')).toMatch(says);
+    ...(hasLoopDevices() ? [['never-flushes', 'power-cut.yaml', showsLostWrite] as const] : []),
+  ])('the mutant %s is caught by %s, with evidence of the lost value', async (mutant, plan, isExpected) => {
+    const results = await caught(mutant, plan, isExpected);
     expect(results.exitCode).toBe(1);
   });
 
-  test('a newcomer that nobody can reach votes later, or the node is caught', async () => {
+  test('an unreachable new node is promoted only after it catches up, and promotes-laggards is caught', async () => {
     const plan = ['unreachable-newcomer.yaml', '--cluster', 'process'] as const;
     expect(troubles(await decided(...plan))).toEqual([]);
     const mutant = await jepsen(...plan, '--mutant', 'promotes-laggards');
-    expect(judged(mutant, 'membership')).toMatch(/^fail: Expected n4 to catch up before it becomes a voter/);
+    expect(propertyOf(mutant, 'membership')?.verdict).toBe('fail');
+    expect(evidenceOf(mutant, 'membership')[0]).toMatchObject({
+      rule: 'promotes-caught-up',
+      summary: expect.stringContaining('n4'),
+    });
     expect(mutant.exitCode).toBe(1);
   });
 });
 
 (await describeWithEngine())('in containers', () => {
   test('the reference node passes, and a mutant is caught', async () => {
-    // One after the other: each has all of its containers start at the same moment.
+    // Sequential, because each run starts all its containers at once.
     expect(troubles(await decided('power-cut.yaml', '--cluster', 'docker'))).toEqual([]);
-    const mutant = await caught('forgets-log', 'power-cut.yaml', /^fail: /, 'docker');
-    expect(judged(mutant, 'linearizable')).toMatch(/^fail: /);
+    const mutant = await caught('forgets-log', 'power-cut.yaml', () => true, 'docker');
     expect(mutant.exitCode).toBe(1);
   });
 });

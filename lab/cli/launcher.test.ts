@@ -7,7 +7,7 @@ import { afterAll, expect, test } from '@jest/globals';
 const checkout = mkdtempSync(join(tmpdir(), 'raft-lab-launcher-'));
 afterAll(() => rmSync(checkout, { recursive: true }));
 
-test('where the pinned Node lacks its libraries, the launcher takes one of the machine that is new enough', () => {
+test("the launcher falls back to the system's Node if the pinned one cannot run, and rejects one that is too old", () => {
   for (const folder of ['node_modules/.bin', 'lab/cli', 'old'])
     mkdirSync(join(checkout, folder), { recursive: true });
   execFileSync('cp', [join(import.meta.dirname, '../../raft-lab'), checkout]);
@@ -20,6 +20,6 @@ test('where the pinned Node lacks its libraries, the launcher takes one of the m
   writeFileSync(join(checkout, 'old/node'), old, { mode: 0o755 });
   expect(launch(join(checkout, 'old'))).toMatchObject({
     status: 4,
-    stderr: expect.stringContaining('install Node 24'),
+    stderr: expect.stringContaining('Node 24'),
   });
 });

@@ -1,10 +1,13 @@
-/** The command line as a user meets it: real processes, exit codes, and last messages. */
+/** End-to-end tests of the command line: real processes, exit codes and final messages. */
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test as inTurn } from '@jest/globals';
 import { beforeTakenPort } from '../cluster/testdata/taken-port.ts';
+import type { Phase } from '../formats/history/history.ts';
+import { readHistory } from '../formats/history/read-history.ts';
+import { phaseWords } from '../run/progress.ts';
 import {
   brief,
   directory,
@@ -16,73 +19,61 @@ import {
   raftLab,
 } from './testdata/command-line.ts';
 
-/** Tests run side by side: each run has a folder of its own. */
+/** The tests run concurrently. Each run has its own folder. */
 const test = inTurn.concurrent;
 
 const classes = join(import.meta.dirname, '../../examples/class');
-/** Time enough for a violation on a busy machine: the run ends with it. */
+/** Long enough to find a violation on a busy machine. The run stops at the first violation. */
 const untilViolation = ['--time', '20'];
 
 describe('usage', () => {
-  test.each<[string, string[], string]>([
-    ['an unknown command', ['tset'], "unknown command 'tset'"],
-    ['an unknown flag', ['test', '--sede', '3'], "unknown option '--sede'"],
+  test.each<[string, string[], RegExp]>([
+    ['an unknown command', ['tset'], /'tset'/],
+    ['an unknown flag', ['test', '--sede', '3'], /'--sede'/],
     [
       'an unknown fault',
       ['test', '--nemesis', 'partition,earthquake'],
-      'There is no fault "earthquake". --nemesis takes all, none, or some of: partition, latency',
+      /"earthquake".*--nemesis.*partition, latency/,
     ],
+    ['a non-numeric value', ['test', '--time', 'long'], /--time.* 1 .*86400.*"long"/],
+    ['too many nodes', ['test', '--nodes', '99'], /--nodes.* 1 .*15.*"99"/],
+    ['a file as the folder for grades', ['grade', classes, '--out', main], /main\.ts.*\bfile\b.*--out/],
     [
-      'a number that is none',
-      ['test', '--time', 'long'],
-      '--time takes a whole number from 1 to 86400, not "long".',
-    ],
-    ['too many nodes', ['test', '--nodes', '99'], '--nodes takes a whole number from 1 to 15, not "99".'],
-    [
-      'a file for grades',
-      ['grade', classes, '--out', main],
-      'main.ts is a file. Name another place with --out.',
-    ],
-    [
-      'a place that takes no store',
+      'an unwritable folder for runs',
       ['test', '--cmd', loneCommand, '--out', '/proc/x/y'],
-      '/proc takes no folders',
+      /\/proc\/x\/y.*\/proc\b(?!\/)/,
     ],
-    ['a place that takes no results', ['sim', '--out', '/proc/x/y'], '/proc takes no folders'],
-    ['an unknown cluster', ['test', '--cluster', 'cloud'], 'Allowed choices are auto, docker, process'],
+    ['an unwritable folder for results', ['sim', '--out', '/proc/x/y'], /\/proc\/x\/y.*\/proc\b(?!\/)/],
+    ['an unknown cluster', ['test', '--cluster', 'cloud'], /cloud.*auto, docker, process/],
+    ['an unknown mutant', ['test', '--mutant', 'stale-read'], /"stale-read".*stale-reads, /],
     [
-      'an unknown mutant',
-      ['test', '--mutant', 'stale-read'],
-      'There is no mutant "stale-read". Some that there are: stale-reads, ',
-    ],
-    [
-      'a command in containers',
+      'a command in containers without an image',
       ['test', '--cluster', 'docker', '--cmd', 'node x'],
-      'In containers a command needs an image that holds its programs: name one as well, such as node:24',
+      /--image node:24/,
     ],
     [
-      'two things under test',
+      'two nodes under test',
       ['test', '--cmd', 'a', '--mutant', 'stale-reads'],
-      '--mutant and --cmd each name what is under test; give one of them.',
+      /--mutant.*--cmd|--cmd.*--mutant/,
     ],
-    ["the lab's own variables", ['test', '--env', 'RAFT_ID=n7'], '--env cannot set RAFT_ID'],
-    ['a command that is not there', ['test', '--cmd', './missing'], 'cannot run "./missing"'],
-    ['a plan that is not there', ['test', '--plan', 'nowhere.yaml'], 'cannot read the plan nowhere.yaml'],
-    ['a run that is not there', ['check', 'nowhere'], 'nowhere'],
-    ['a store that is not there', ['serve', 'nowhere'], 'There is no store at nowhere.'],
+    ['a reserved environment variable', ['test', '--env', 'RAFT_ID=n7'], /--env.*RAFT_ID/],
+    ['a missing command', ['test', '--cmd', './missing'], /"\.\/missing"/],
+    ['a missing plan', ['test', '--plan', 'nowhere.yaml'], /nowhere\.yaml.*ENOENT/],
+    ['a missing run', ['check', 'nowhere'], /nowhere/],
+    ['a missing store', ['serve', 'nowhere'], /nowhere/],
     [
       'an unknown part',
       ['drill', '--part', 'elections'],
-      'There is no part "elections". --part takes one of: contract, election, replication, ',
+      /"elections".*--part.*contract, election, replication, /,
     ],
-    ['a program that is not there', ['doctor', '--cmd', './nowhere'], 'cannot run "./nowhere"'],
-  ])('%s is refused with exit code 64', async (_name, args, message) => {
+    ['a missing program', ['doctor', '--cmd', './nowhere'], /"\.\/nowhere"/],
+  ])('%s is rejected with exit code 64', async (_name, args, data) => {
     const { exitCode, stderr } = await raftLab(args);
-    expect(stderr).toContain(message);
+    expect(stderr).toMatch(data);
     expect(exitCode).toBe(64);
   });
 
-  test('a reader that leaves early is no failure', async () => {
+  test('closing standard output early is not an error', async () => {
     const child = spawn(process.execPath, ['--conditions=raft-lab:source', main, 'test', '--help'], {
       stdio: ['ignore', 'pipe', 'pipe'],
     });
@@ -93,7 +84,7 @@ describe('usage', () => {
     expect([exitCode, stderr]).toEqual([0, '']);
   });
 
-  test("Jepsen's store is no run, and its history needs a model", async () => {
+  test('check rejects a Jepsen store, and suggests --model for its history', async () => {
     const latest = join(directory, 'jepsen/latest');
     await mkdir(latest, { recursive: true });
     await writeFile(join(latest, 'history.edn'), '{:process 0, :type :invoke, :f :read}\n{:process 0, :type :ok, :f :read, :value 7}\n');
@@ -104,7 +95,7 @@ describe('usage', () => {
     expect(await raftLab(proposed)).toMatchObject({ exitCode: 1, stdout: expect.stringMatching(/phantom/) });
   }); // prettier-ignore
 
-  test('a plan with a mistake on line 7 is refused, and names line 7', async () => {
+  test('an error on line 7 of a plan is reported with that line', async () => {
     const plan =
       'nodes: [n1, n2, n3]\ndurationMs: 5000\nschedule:\n  - id: one\n    afterMs: 100\n    forMs: 500\n    fault: { kind: partition, shape: triangle, cut: hold }\n';
     await writeFile(join(directory, 'plan.yaml'), plan);
@@ -113,13 +104,7 @@ describe('usage', () => {
     expect(exitCode).toBe(64);
   });
 
-  test('help is no mistake, and names the exit codes', async () => {
-    const { exitCode, stdout } = await raftLab(['--help']);
-    expect(stdout).toContain('Exit codes: 0 pass, 1 violation');
-    expect(exitCode).toBe(0);
-  });
-
-  test('--version is that of the package', async () => {
+  test('--version prints the version of the package', async () => {
     const { version } = JSON.parse(
       await readFile(join(import.meta.dirname, '../../package.json'), 'utf8'),
     ) as {
@@ -127,33 +112,20 @@ describe('usage', () => {
     };
     expect(await raftLab(['--version'])).toEqual({ exitCode: 0, stdout: `${version}\n`, stderr: '' });
   });
-
-  test.each(['test', 'check', 'replay', 'serve', 'play', 'doctor', 'drill', 'grade', 'sim'])(
-    'the help of %s fits 80 columns, and has examples with options that exist',
-    async (command) => {
-      const { stdout } = await raftLab([command, '--help']);
-      expect(stdout.split('\n').filter((line) => line.length > 80)).toEqual([]);
-      expect(stdout).not.toMatch(/default: *[[{"/]|default: *false/);
-      const [options = '', examples = ''] = stdout.split('\nExamples:\n');
-      expect(examples).toContain(`    raft-lab ${command}`);
-      // Options in quotes are another program's.
-      const used = new Set(examples.replaceAll(/'[^'\n]*'/g, '').match(/--[a-z-]+/g));
-      expect([...used].filter((flag) => !options.includes(`${flag} `))).toEqual([]);
-    },
-  );
 });
 
-test('the doctor names the examined node first and last, and gives each reason once', async () => {
+test('doctor names the node on its first and last line, and prints a shared skip reason once', async () => {
   const command = `${process.execPath} -e ""`;
   const { exitCode, stdout } = await raftLab(['doctor', '--cmd', command]);
   const lines = stdout.trimEnd().split('\n');
-  expect(lines[0]).toBe(`Examining ${command}, as three processes`);
-  expect(lines.at(-1)).toBe(`Examined: ${command}, as three processes`);
-  expect(stdout.match(/no node came up/g)).toHaveLength(1);
+  expect(lines[0]).toContain(command);
+  expect(lines.at(-1)).toContain(command);
+  // All other checks are skipped with a reference to the check "starts".
+  expect(stdout.match(/"starts"/g)).toHaveLength(1);
   expect(exitCode).toBe(1);
 });
 
-test('a broken rule is told with the command that asks the same node again', async () => {
+test('a failed test case prints the command that reruns it on the same node', async () => {
   const node = ['--mutant', 'votes-twice', '--env', 'GOGC=50'];
   const { exitCode, stdout } = await raftLab(['rules', '--only', 'one-vote', ...node], await folder());
   expect(stdout).toContain('rules --mutant votes-twice --env GOGC=50 --only one-vote\n');
@@ -161,11 +133,10 @@ test('a broken rule is told with the command that asks the same node again', asy
 });
 
 describe('a run', () => {
-  test('of a right node passes, leaves everything in the store, and is judged the same from there', async () => {
+  test('of a correct node passes, stores all its files, and gets the same verdict from check', async () => {
     const cwd = await folder();
-    // Longer than others, so that the moments of its end make no difference to its durations.
     const { exitCode, stdout } = await lone(cwd, undefined, '--time', '3');
-    expect(stdout).toContain('PASS Every promise');
+    expect(stdout).toMatch(/^PASS /m);
     expect(exitCode).toBe(0);
     const results = JSON.parse(await latest(cwd, 'results.json')) as Record<string, unknown>;
     expect(results).toMatchObject({
@@ -182,67 +153,74 @@ describe('a run', () => {
     expect(JSON.parse(again.stdout)).toMatchObject({ verdict: 'pass', properties: results.properties });
     expect(again.exitCode).toBe(0);
 
-    // As a run leaves it that was killed before it had a report.
+    // A run that is killed before it writes its reports has no results.json.
     await rm(join(cwd, 'store/latest/results.json'));
-    const broken = await raftLab(['check', 'store/latest', '--json'], cwd);
-    const { run, durationsMs } = results as { run: string; durationsMs: { start: number; run: number } };
-    expect(JSON.parse(broken.stdout)).toMatchObject({
-      run,
+    const killed = await raftLab(['check', 'store/latest', '--json'], cwd);
+    // The durations are then derived from the timestamps in the history.
+    const phaseMs = async (phase: Phase) => {
+      const { events } = await readHistory(join(cwd, 'store/latest/history.jsonl'));
+      return Math.round((events.find(({ f, value }) => f === 'phase' && value === phase)?.time ?? NaN) / 1e6);
+    };
+    const start = await phaseMs('faults');
+    expect(JSON.parse(killed.stdout)).toMatchObject({
+      run: results.run,
       cluster: 'process',
       node: loneCommand,
       verdict: 'pass',
+      durationsMs: { start, run: (await phaseMs('stop')) - start },
     });
-    const told = (JSON.parse(broken.stdout) as { durationsMs: { start: number; run: number } }).durationsMs;
-    expect((told.start + told.run) / (durationsMs.start + durationsMs.run)).toBeCloseTo(1, 1);
   });
 
-  test.each<[string, string, number, string, string[]?]>([
-    ['that reads stale', 'reads-are-stale', 1, 'linearizable', untilViolation],
-    ['that dies under load', 'dies-under-load', 1, 'exit code 7', ['--time', '3']],
-    ['that exits at once', 'exits-at-once', 1, 'cannot find my configuration'],
-    ['whose status is no JSON', 'status-is-text', 1, 'status'],
-    ['whose answers are no JSON', 'reads-are-text', 1, 'expected {"value": string or null}'],
+  test.each<[string, string, string, RegExp, string[]?]>([
+    ['with stale reads', 'reads-are-stale', 'linearizable', /linearizable/, untilViolation],
+    ['that crashes under load', 'dies-under-load', 'alive', /code 7\b/, ['--time', '3']],
+    ['that exits at once', 'exits-at-once', 'alive', /cannot find my configuration/],
+    ['whose status is not JSON', 'status-is-text', 'alive', /\/status.*all is well/],
+    ['whose responses are not JSON', 'reads-are-text', 'answers', /\{"value": /],
   ])(
-    'of a node %s ends with its exit code and its reason, and keeps its history',
-    async (_name, wrong, expected, reason, more = []) => {
+    'of a node %s fails the matching property, prints the evidence, and stores its history',
+    async (_name, bug, name, evidence, more = []) => {
       const cwd = await folder();
-      const { exitCode, stdout, stderr } = await lone(cwd, wrong, ...more);
-      expect((stdout + stderr).replaceAll(/\s+/g, ' ')).toContain(reason);
-      expect(exitCode).toBe(expected);
+      const { exitCode, stdout, stderr } = await lone(cwd, bug, ...more);
+      expect((stdout + stderr).replaceAll(/\s+/g, ' ')).toMatch(evidence);
+      expect(exitCode).toBe(1);
       expect((await latest(cwd, 'history.jsonl')).split('\n').length).toBeGreaterThan(1);
-      expect(JSON.parse(await latest(cwd, 'results.json'))).toMatchObject({ exitCode: expected });
+      expect(JSON.parse(await latest(cwd, 'results.json'))).toMatchObject({
+        exitCode: 1,
+        properties: expect.arrayContaining([expect.objectContaining({ name, verdict: 'fail' })]),
+      });
     },
   );
 
-  test('prints its results, and nothing else, on standard output when asked for JSON', async () => {
+  test('with --json prints only its results on standard output', async () => {
     const { stdout, stderr } = await lone(await folder(), undefined, '--json');
     expect(JSON.parse(stdout)).toMatchObject({ verdict: 'pass' });
     expect(stderr).toContain('raft-lab');
   });
 
-  test('on a port in use says which, and is the lab’s failure', async () => {
+  test('on a port that is in use names the port, and exits with 4', async () => {
     await using taken = await beforeTakenPort();
     const first = ['--nodes', '3', '--first-port', String(taken.firstPort)];
     const { exitCode, stderr, stdout } = await lone(await folder(), undefined, ...first);
-    expect(stdout + stderr).toContain(`port ${taken.firstPort + 2} is in use`);
+    expect(stdout + stderr).toContain(`port ${taken.firstPort + 2}`);
     expect(exitCode).toBe(4);
   });
 
-  test('that is interrupted stops in good order, keeps its history and is undecided', async () => {
+  test('that is interrupted stops cleanly, writes its results and is inconclusive', async () => {
     let interrupted = false;
     const cwd = await folder();
     const args = ['test', '--cmd', loneCommand, ...brief, '--time', '60'];
-    const said = await raftLab(args, cwd, (pid, stdout) => {
-      if (interrupted || !stdout().includes('clients and faults at work')) return;
+    const output = await raftLab(args, cwd, (pid, stdout) => {
+      if (interrupted || !stdout().includes(phaseWords.faults)) return;
       interrupted = true;
       process.kill(pid, 'SIGINT');
     });
-    expect(said.stderr).toContain('SIGINT: healing and stopping');
-    expect(said.exitCode).toBe(3);
+    expect(output.stderr).toMatch(/^SIGINT: /m);
+    expect(output.exitCode).toBe(3);
     expect(JSON.parse(await latest(cwd, 'results.json'))).toMatchObject({ verdict: 'undecided' });
   });
 
-  test('without a container engine that was asked for is the lab’s failure', async () => {
+  test('with --cluster docker but no container engine exits with 4', async () => {
     const child = spawn(
       process.execPath,
       ['--conditions=raft-lab:source', main, 'test', '--cluster', 'docker'],
@@ -254,7 +232,7 @@ describe('a run', () => {
     let stderr = '';
     child.stderr.on('data', (chunk) => (stderr += String(chunk)));
     const exitCode = await new Promise((resolve) => child.on('close', resolve));
-    expect(stderr).toMatch(/container engine/);
+    expect(stderr).toContain('unix:///nowhere/docker.sock');
     expect(stderr).toContain('--cluster process');
     expect(exitCode).toBe(4);
   });

@@ -1,4 +1,4 @@
-/** From nothing to "begin here" in every language, and on to the solutions. */
+/** In every language: creates a starter, drills it, applies the solution, and drills it again. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
@@ -8,7 +8,10 @@ const starters = readdirSync(join(home, 'examples/starters'), { withFileTypes: t
   .filter((entry) => entry.isDirectory())
   .map(({ name }) => name);
 
-/** Elections take more than a minute. The other solutions have the shape of Python's; `make starters` tries them all. */
+/**
+ * The election part takes over a minute, so by default only Python runs it. `make starters` runs it in all
+ * languages.
+ */
 const isThorough = process.env.RAFT_LAB_STARTERS === 'all';
 const partsOf = (language: string): readonly string[] =>
   isThorough || language === 'python' ? ['contract', 'election'] : ['contract'];
@@ -23,20 +26,24 @@ const missing = starters.filter(
   (language) => run(`command -v ${compilers[language] ?? 'true'}`).status !== 0,
 );
 if (missing.length > 0)
-  process.stderr.write(`\nSKIPPED: no compiler is here for the starters in ${missing.join(' and ')}.\n\n`);
+  process.stderr.write(
+    `\nSKIPPED: no compiler is installed for the starters in ${missing.join(' and ')}.\n\n`,
+  );
 
 for (const language of starters) {
   (missing.includes(language) ? test.skip : test)(
-    `a node in ${language} is told where to begin, and passes what is solved`,
-    () => {
-      const commands = begin(language);
+    `the starter in ${language} gets its first task, and its solution passes`,
+    async () => {
+      const commands = await begin(language);
       const patch = join(home, `examples/solved/${language}.patch`);
       expect(run(`cd my-${language} && git apply '${patch}'`)).toMatchObject({ status: 0, stderr: '' });
-      for (const part of partsOf(language))
-        expect(drill(`${commands} --part ${part}`)).toMatch(
-          // Without root, the test cases with a power cut are skipped.
-          new RegExp(`The part ${part} has passed|Nothing else in ${part} failed`),
-        );
+      for (const part of partsOf(language)) {
+        const { status, stdout } = await drill(`${commands} --part ${part}`);
+        expect(stdout).toMatch(/ ok$/m);
+        // Without root, the test cases with a power cut are skipped, which gives exit code 3.
+        expect(stdout).not.toContain('Begin here');
+        expect(status).toBe(/^Not tested: /m.test(stdout) ? 3 : 0);
+      }
     },
   );
 }

@@ -1,14 +1,17 @@
-/** From nothing to "begin here", by the commands that the lab prints itself. `new.long.test.ts` goes on from there. */
+/**
+ * Creates a starter and runs the commands that the lab prints for it. `new.long.test.ts` also applies the
+ * solutions.
+ */
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { begin, directory, lay, run } from './testdata/new-project.ts';
 
-test('a node in TypeScript gets its first task', () => {
-  begin('typescript');
+test('the TypeScript starter gets its first task', async () => {
+  await begin('typescript');
 });
 
-test('has pages whose links lead to the documentation', () => {
+test('the links in the pages of a starter resolve', () => {
   lay('python linked');
   const pages = ['README.md', 'STAGES.md'].map((name) =>
     readFileSync(join(directory, 'linked', name), 'utf8'),
@@ -21,9 +24,12 @@ test('has pages whose links lead to the documentation', () => {
     expect(run(`test -e '${resolve(directory, 'linked', link)}'`)).toMatchObject({ status: 0 });
 });
 
-test('is never laid over something, and only in languages that are there', () => {
+test('rejects a non-empty folder and an unknown language', () => {
   lay('python taken');
-  expect(lay('python taken')).toMatchObject({ status: 64, stdout: '' });
-  expect(lay('python taken').stderr).toContain('is there already, and not empty');
-  expect(lay('cobol other').stderr).toContain('There is no starter in cobol');
+  expect(lay('python taken')).toMatchObject({
+    status: 64,
+    stdout: '',
+    stderr: expect.stringMatching(/taken.*empty/),
+  });
+  expect(lay('cobol other')).toMatchObject({ status: 64, stderr: expect.stringMatching(/cobol.*python/) });
 });

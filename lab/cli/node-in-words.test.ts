@@ -1,20 +1,14 @@
-import { expect, test } from '@jest/globals';
+import { test } from '@jest/globals';
+import { expectGolden } from '../support/testing/golden.ts';
 import { nodeInWords } from './node-in-words.ts';
 
-test.each([
-  [{ cmd: 'python3 node.py' }, 'process', 'python3 node.py, as three processes'],
-  [{ image: 'my-node:1' }, 'docker', 'my-node:1, in three containers'],
-  [
-    { cmd: 'python3 node.py', image: 'python:3.12-slim' },
-    'docker',
-    'python3 node.py in python:3.12-slim, in three containers',
-  ],
-  [{}, 'docker', "the lab’s own node, in three containers. For yours: raft-lab doctor --cmd './my-node'"],
-  [
-    { mutant: 'stale-reads' },
-    'process',
-    "the lab’s own node with one broken rule, stale-reads, as three processes. For yours: raft-lab doctor --cmd './my-node'",
-  ],
-] as const)('%j in the cluster %s is "%s"', (choice, kind, words) => {
-  expect(nodeInWords(choice, kind)).toBe(words);
+test('describes each kind of node under test', () => {
+  const lines = [
+    nodeInWords({ cmd: 'python3 node.py' }, 'process'),
+    nodeInWords({ image: 'my-node:1' }, 'docker'),
+    nodeInWords({ cmd: 'python3 node.py', image: 'python:3.12-slim' }, 'docker'),
+    nodeInWords({}, 'docker'),
+    nodeInWords({ mutant: 'stale-reads' }, 'process'),
+  ];
+  expectGolden(`${lines.join('\n')}\n`, new URL('testdata/node-descriptions.golden.txt', import.meta.url));
 });

@@ -1,4 +1,4 @@
-/** The three uses of the lab without root. Nothing that needs a power cut may pass or earn points there. */
+/** Tests, grading and Jest without root. No check that needs a power cut may pass or earn points there. */
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
@@ -7,6 +7,7 @@ import { describeWithEngine } from '../cluster/docker/testing/test-engine.ts';
 import { layClass } from '../grade/testdata/lay-class.ts';
 import type { Results } from '../results/report/results.ts';
 import { selectCases } from '../conformance/cases/all-cases.ts';
+import { retryTest } from '../support/testing/retry-test.ts';
 import { OrdinaryUser } from './testdata/ordinary-user.ts';
 
 const describeContainers = await describeWithEngine();
@@ -20,20 +21,23 @@ afterAll(() => user[Symbol.dispose]());
 const read = (file: string): string => readFileSync(join(user.checkout, file), 'utf8');
 const latestResults = () => JSON.parse(read('store/latest/results.json')) as Results;
 const diskSkip = expect.objectContaining({
-  reason: expect.stringContaining('power cuts'),
+  reason: expect.stringContaining('power'),
   remedy: expect.stringContaining('root'),
 });
 
-const runsMax = 3;
+const attemptsMax = 3;
 
-/** A machine that is busy with other tests leaves a run undecided. Such a run is reported, and repeated. */
+/** Runs `make jepsen`. If an overloaded machine makes the run inconclusive, it is retried with the next seed. */
 async function makeJepsen(variables: string, gid?: number): Promise<Results> {
-  for (let seed = 1; ; seed++) {
-    const { exitCode, stdout, stderr } = await user.run(`make jepsen NODES=3 SEED=${seed} ${variables}`, gid);
-    if (exitCode === 0) return latestResults();
-    if (seed === runsMax || !/^UNDECIDED/m.test(stdout)) throw new Error(`${stdout}${stderr}`);
-    process.stderr.write(`make jepsen ${variables} was undecided with seed ${seed}; trying the next\n`);
-  }
+  let seed = 0;
+  const { exitCode, stdout, stderr } = await retryTest(attemptsMax, async () => {
+    seed += 1;
+    const output = await user.run(`make jepsen NODES=3 SEED=${seed} ${variables}`, gid);
+    if (/^UNDECIDED/m.test(output.stdout)) throw new Error(`seed ${seed} was inconclusive\n${output.stdout}`);
+    return output;
+  });
+  if (exitCode !== 0) throw new Error(`${stdout}${stderr}`);
+  return latestResults();
 }
 
 test('make jepsen passes with processes, and reports the disk faults as skipped', async () => {
@@ -42,10 +46,10 @@ test('make jepsen passes with processes, and reports the disk faults as skipped'
     proxy: { name: 'built-in' },
     skipped: expect.arrayContaining([diskSkip]),
   });
-  expect(read('store/latest/junit.xml')).toMatch(/<skipped [^>]*power cuts/);
+  expect(read('store/latest/junit.xml')).toMatch(/<skipped [^>]*power/);
 });
 
-describeContainers('in the group that may use the engine', () => {
+describeContainers('as a member of the container engine’s group', () => {
   test('make jepsen passes in containers through Toxiproxy, with power cuts', async () => {
     const socket = '/var/run/docker.sock';
     const gid = existsSync(socket) ? statSync(socket).gid : undefined;
@@ -71,7 +75,7 @@ test('rules skips the test cases that need a power cut, and passes others', asyn
   expect(await rules('one-vote')).toMatchObject({ exitCode: 0, answers: [{ outcome: 'kept' }] });
 });
 
-test('grade gives neither points nor zero for a power cut', async () => {
+test('grade leaves items that need a power cut ungraded', async () => {
   const rubric = `version: 1
 title: Disks
 parts:
@@ -79,8 +83,8 @@ parts:
     says: Flushes.
     judgedBy: [alive, linearizable]
     items:
-      - { name: vote, points: 2, says: Keeps its vote., rules: [vote-survives-restart] }
-      - { name: log, points: 3, says: Keeps its log., plan: lab/grade/rubric/default/power-cut.yaml, seeds: [1] }
+      - { name: vote, points: 2, says: Persists its vote., rules: [vote-survives-restart] }
+      - { name: log, points: 3, says: Persists its log., plan: lab/grade/rubric/default/power-cut.yaml, seeds: [1] }
   - name: elections
     says: Votes.
     items:
@@ -96,7 +100,7 @@ parts:
   expect(exitCode).toBe(3);
 });
 
-test('a Jest test can partition a cluster, and is refused a power cut', async () => {
+test('a Jest test can partition a cluster, but cutPower rejects', async () => {
   writeFileSync(
     join(user.checkout, 'lab/mine.test.ts'),
     `import { expect, test } from '@jest/globals';

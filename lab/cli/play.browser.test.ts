@@ -1,4 +1,4 @@
-/** A real cluster, driven from its page, and the store around it afterwards. */
+/** Controls a real cluster from its web page, and then opens the stored run. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -9,10 +9,10 @@ import type { Browser, Page } from 'playwright-core';
 import { barriersOn, describeInBrowser, launchBrowser } from '../results/report/testdata/browser.ts';
 
 const main = join(import.meta.dirname, 'main.ts');
-/** For steps that take their time on a busy machine. */
-const patienceMs = 60_000;
+/** Timeout of one browser step, generous enough for a busy machine. */
+const stepTimeoutMs = 60_000;
 
-describeInBrowser('a cluster that is driven from its page', () => {
+describeInBrowser('a cluster that is controlled from its web page', () => {
   let store: string;
   let lab: ChildProcess;
   let exitCode: Promise<unknown>;
@@ -29,26 +29,26 @@ describeInBrowser('a cluster that is driven from its page', () => {
     exitCode = new Promise((resolve) => lab.once('exit', resolve));
     browser = await launchBrowser();
     page = await browser.newPage({ viewport: { width: 1_280, height: 1_000 } });
-    page.setDefaultTimeout(patienceMs);
+    page.setDefaultTimeout(stepTimeoutMs);
     page.on('console', (message) => complaints.push(message.text()));
     page.on('pageerror', (error) => complaints.push(error.message));
     await page.goto(await linkFrom(lab));
-  }, patienceMs);
+  }, stepTimeoutMs);
   afterAll(async () => {
     await browser.close();
     lab.kill('SIGINT');
     await exitCode;
-    // The process that shows the pages ends when there is nothing left to show.
+    // The page server exits once the store is deleted.
     await rm(store, { recursive: true });
-  }, patienceMs);
+  }, stepTimeoutMs);
 
   const numbers = () => page.locator('#numbers');
   const isWithin = (width: number) => page.evaluate(`document.documentElement.scrollWidth <= ${width}`);
 
   test(
-    'shows a partition that a key has made, and its end, and has no barriers',
+    'injects and heals a partition by keyboard, and has no accessibility violations',
     async () => {
-      await numbers().getByText('in term').waitFor();
+      await page.locator('.leader .name').first().waitFor();
       const leader = (await page.locator('.leader .name').first().textContent()) ?? '';
       const card = page.locator(`.nodes [data-node=${leader}]`);
       await card.focus();
@@ -56,7 +56,7 @@ describeInBrowser('a cluster that is driven from its page', () => {
       const isolate = page.locator(`#isolate-${leader}`);
       await isolate.focus();
       await page.keyboard.press('Enter');
-      await isolate.getByText('reconnect').waitFor();
+      await page.locator(`#isolate-${leader}[data-act*=rejoin]`).waitFor();
       expect(await page.locator('.link.cut').count()).toBe(2);
       await numbers().getByText(`isolate ${leader}`).waitFor();
       // The others elect a leader. It has the highest term.
@@ -67,16 +67,16 @@ describeInBrowser('a cluster that is driven from its page', () => {
       }
       await page.setViewportSize({ width: 390, height: 800 });
       expect(await isWithin(390)).toBe(true);
-      // The button that undoes it has the focus.
+      // The button that heals the partition now has the focus.
       await page.keyboard.press('Enter');
-      await isolate.getByText('cut off').waitFor();
+      await page.locator(`#isolate-${leader}[data-act*=isolate]`).waitFor();
       await page.locator('.link.cut').first().waitFor({ state: 'detached' });
     },
-    2 * patienceMs,
+    2 * stepTimeoutMs,
   );
 
   test(
-    'is judged in the end, and the page leads to the report',
+    'is checked after Ctrl-C, and the page links to the report',
     async () => {
       lab.kill('SIGINT');
       await page.locator('#outcome a').waitFor();
@@ -87,7 +87,7 @@ describeInBrowser('a cluster that is driven from its page', () => {
       expect(await page.locator('.run').count()).toBe(1);
       expect(complaints).toEqual([]);
     },
-    2 * patienceMs,
+    2 * stepTimeoutMs,
   );
 });
 
@@ -96,9 +96,9 @@ async function linkFrom({ stderr }: ChildProcess): Promise<string> {
   for await (const line of createInterface({ input: stderr })) {
     const [link] = /http:\S+/.exec(line) ?? [];
     if (link === undefined) continue;
-    // The rest of its output is read, and not kept, so that it can go on.
+    // Drain the remaining output, so that the lab does not block on a full pipe.
     stderr.resume();
     return link;
   }
-  throw new Error('the lab ended without a link');
+  throw new Error('the lab exited without printing a link');
 }

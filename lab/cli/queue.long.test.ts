@@ -1,6 +1,6 @@
 /**
- * A class on several machines, as far as one machine can be several: workers that are killed, one that is
- * paused, and a Redis that restarts and has forgotten everything.
+ * Grades a class through a queue, with several workers on one machine. One worker is killed, one is paused,
+ * and Redis restarts without its data.
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
@@ -22,7 +22,7 @@ const classOf: Readonly<Record<string, unknown>> = {
   ben: { name: 'Ben', reference: true },
   eve: { name: 'Eve', command: './node', build: 'echo node.c:1: no such header >&2; exit 2' },
   mal: { name: 'Mal', command: './node', build: `'${process.execPath}' thief.mjs` },
-  // The built copy has to come along to each worker, and to lie at the same place there.
+  // The built copy must be sent to each worker, and have the same path there.
   zoe: {
     name: 'Zoe',
     command: './node',
@@ -37,14 +37,14 @@ parts:
     items:
       - { name: one, points: 2, says: Serves., plan: quiet.yaml, seeds: [1, 2] }
   - name: contract
-    says: Answers.
+    says: Responds.
     items:
       - { name: starts, points: 3, says: Starts., contract: [readiness] }
 `;
 
 const pausedMs = 30_000;
 
-/** Looks for the password of Redis in every place that a process can read, and tries to write without it. */
+/** A build script that searches /proc for the Redis password, and tries to write to Redis without it. */
 const thief = (url: string): string => `
 import { readdirSync, readFileSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -53,11 +53,11 @@ const seen = readdirSync('/proc').flatMap((pid) => [read('/proc/' + pid + '/envi
 const found = seen.filter((text) => text.includes(['test', 'password'].join('-'))).length;
 const { hostname, port } = new URL('${url}');
 const socket = connect(Number(port), hostname, () => socket.write('SET stolen 1\\r\\n'));
-socket.once('data', (said) => { console.log('saw the password ' + found + ' times; Redis said ' + said); process.exit(1); });
+socket.once('data', (reply) => { console.log('saw the password ' + found + ' times; Redis said ' + reply); process.exit(1); });
 socket.once('error', (error) => { console.log(error.message); process.exit(1); });
 `;
 
-describeWithRedis('a class behind a queue', () => {
+describeWithRedis('grading through a queue', () => {
   let directory: string;
   let redis: RedisServer;
   const children: ChildProcess[] = [];
@@ -88,12 +88,12 @@ describeWithRedis('a class behind a queue', () => {
   const worker = (name: string): ChildProcess =>
     lab(['worker', '--queue', redis.url, '-j', '1', '--name', name]);
 
-  test('is graded whole, and once, although workers and Redis are killed', async () => {
+  test('grades every job exactly once, although a worker and Redis are killed', async () => {
     const [first, second, third] = ['w1', 'w2', 'w3'].map(worker);
     const grader = lab(['grade', 'class', '--rubric', 'rubric.yaml', '--out', 'out', '--queue', redis.url]);
-    let said = '';
-    let disturbed: Promise<void> | undefined;
-    const disturb = async (): Promise<void> => {
+    let stderr = '';
+    let faults: Promise<void> | undefined;
+    const injectFaults = async (): Promise<void> => {
       first?.kill('SIGKILL');
       second?.kill('SIGSTOP');
       await redis.end();
@@ -103,13 +103,13 @@ describeWithRedis('a class behind a queue', () => {
       second?.kill('SIGCONT');
     };
     grader.stderr?.on('data', (chunk) => {
-      said += String(chunk);
-      if (said.includes('contract:')) disturbed ??= disturb();
+      stderr += String(chunk);
+      if (stderr.includes('contract:')) faults ??= injectFaults();
     });
     const [exitCode] = (await once(grader, 'close')) as [number | null];
-    await disturbed;
-    expect(exitCode === 0 ? '' : said).toBe('');
-    expect(disturbed).toBeDefined();
+    await faults;
+    expect(exitCode === 0 ? '' : stderr).toBe('');
+    expect(faults).toBeDefined();
 
     const grades = parse<Record<string, string>>(await readFile(join(directory, 'out/grades.csv'), 'utf8'), {
       columns: true,
@@ -132,12 +132,11 @@ describeWithRedis('a class behind a queue', () => {
     );
     // A submission that runs as the worker's own user could read the password.
     expect(await readFile(join(directory, 'out/submissions/mal/build.log'), 'utf8')).toMatch(
-      isRoot() ? /^saw the password 0 times; Redis said -NOAUTH/ : /Redis said -NOAUTH/,
+      isRoot() ? /^saw the password 0 times; Redis replied -NOAUTH/ : /Redis replied -NOAUTH/,
     );
-    // The node itself came up and ended, so its build was found in its old place.
-    expect(await readFile(join(directory, 'out/submissions/zoe/index.html'), 'utf8')).toContain(
-      'exit code 3',
-    );
+    // The node started and exited by itself, which proves that the worker found the build at its original
+    // path.
+    expect(await readFile(join(directory, 'out/submissions/zoe/index.html'), 'utf8')).toContain('code 3');
 
     third?.kill('SIGTERM');
     if (third !== undefined) await once(third, 'exit');

@@ -1,4 +1,4 @@
-/** A stored run again, with the targets that it had. */
+/** Replays stored runs with their recorded fault targets. */
 import { spawn } from 'node:child_process';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -8,7 +8,7 @@ import { readHistory } from '../formats/history/read-history.ts';
 import { pinsOf, type Pins } from '../run/nemesis/pins.ts';
 import { drawPlan } from '../formats/plan/draw-plan.ts';
 
-/** Tests run side by side: each has a run of its own. */
+/** The tests run concurrently. Each has its own run. */
 const test = inTurn.concurrent;
 
 const main = join(import.meta.dirname, 'main.ts');
@@ -19,13 +19,13 @@ beforeAll(async () => {
 });
 afterAll(() => rm(directory, { recursive: true, force: true }));
 
-interface Said {
+interface Output {
   readonly exitCode: number | null;
   readonly stdout: string;
   readonly stderr: string;
 }
 
-function raftLab(...args: string[]): Promise<Said> {
+function raftLab(...args: string[]): Promise<Output> {
   return new Promise((resolve) => {
     const child = spawn(process.execPath, ['--conditions=raft-lab:source', main, ...args], {
       cwd: directory,
@@ -64,7 +64,7 @@ schedule:
 `;
 
 describe('a replay', () => {
-  test('has the targets of the recorded run, and says that it is a replay', async () => {
+  test('uses the recorded fault targets, and names the recorded run in its notes', async () => {
     await writeFile(join(directory, 'plan.yaml'), faults);
     const first = await raftLab(
       ...['test', '--plan', 'plan.yaml', '--cluster', 'process', '--seed', '5', '--json'],
@@ -84,61 +84,60 @@ describe('a replay', () => {
       env: { LANG: 'C' },
       withheld: ['MY_TOKEN'],
     });
-    const forgetful = await raftLab('replay', `store/${recorded.run}`);
-    expect(forgetful.stderr).toContain('Give them again: --env MY_TOKEN=…');
-    expect(forgetful.exitCode).toBe(64);
+    const withoutSecret = await raftLab('replay', `store/${recorded.run}`);
+    expect(withoutSecret.stderr).toContain('--env MY_TOKEN=…');
+    expect(withoutSecret.exitCode).toBe(64);
 
     const second = await raftLab('replay', 'store/latest', '--env', 'MY_TOKEN=hush', '--json');
     const replayed = JSON.parse(second.stdout) as Results;
-    expect(replayed.notes[0]).toBe(
-      `A replay of store/${recorded.run}: 2 of the 2 faults that came in force there did so here, each with the same targets.`,
-    );
+    expect(replayed.notes[0]).toMatch(new RegExp(`store/${recorded.run}\\D+2\\D+2\\b`));
     expect(replayed.run).not.toBe(recorded.run);
     expect(await pinsIn(replayed.run)).toEqual(pins);
     expect([recorded.verdict, replayed.verdict]).toEqual(['pass', 'pass']);
   });
 });
 
-describe('a run that cannot be replayed is refused with exit code 64, or 4 if the store is at fault', () => {
+describe('a run that cannot be replayed exits with 64, or with 4 if its history is corrupt', () => {
   const plan = JSON.stringify({
     ...drawPlan({ seed: 1, nodes: 3, durationMs: 9_000, kinds: ['kill'], rate: 10 }),
   });
   const quiet = JSON.stringify(drawPlan({ seed: 1, nodes: 3, durationMs: 2_000, kinds: [], rate: 10 }));
   const start = '{"index":0,"time":0,"process":"observer","type":"info","f":"phase","value":"start"}\n';
+  const nodeFlags = /--cmd.*--course.*--image.*--mutant/;
 
-  test.each<[string, Readonly<Record<string, string>> | undefined, string, number]>([
-    ['no run', undefined, 'There is no run at gone', 64],
-    ['a folder without a plan', {}, 'it has no plan.json', 64],
-    ['a plan that is none', { 'plan.json': '{' }, 'plan.json is no plan that this version', 64],
-    ['a run without a history', { 'plan.json': plan }, 'Expected a history at', 64],
+  test.each<[string, Readonly<Record<string, string>> | undefined, RegExp, number]>([
+    ['a missing run', undefined, /\bgone\b.*store\/latest/, 64],
+    ['a folder without a plan', {}, / plan\.json.*store\/latest/, 64],
+    ['an invalid plan', { 'plan.json': '{' }, /\/plan\.json/, 64],
+    ['a run without a history', { 'plan.json': plan }, /\/history\.jsonl/, 64],
     [
-      'a history that is none',
+      'an invalid history',
       { 'plan.json': plan, 'history.jsonl': '{"index":7}\n' },
-      'history.jsonl, line 1, field process',
+      /history\.jsonl\D+1\b.*process/,
       4,
     ],
     [
-      'a run without faults, which needs no targets, of a node that is not known',
+      'a run without faults whose node is not recorded',
       { 'plan.json': quiet, 'history.jsonl': start },
-      'does not say which node it tested',
+      nodeFlags,
       64,
     ],
     [
-      'a run that ended before its faults',
+      'a run that ended before its first fault',
       { 'plan.json': plan, 'history.jsonl': start },
-      'none of its faults came in force before it ended',
+      /test --plan /,
       64,
     ],
-  ])('%s', async (_name, files, message, expected) => {
+  ])('%s', async (_name, files, data, expected) => {
     const run = files === undefined ? 'gone' : await mkdtemp(join(directory, 'run-'));
     if (files !== undefined) await mkdir(run, { recursive: true });
     for (const [name, text] of Object.entries(files ?? {})) await writeFile(join(run, name), text);
     const { stderr, exitCode } = await raftLab('replay', run);
-    expect(stderr).toContain(message);
+    expect(stderr).toMatch(data);
     expect(exitCode).toBe(expected);
   });
 
-  test('a run that does not say which node it tested', async () => {
+  test('a run with faults whose node is not recorded', async () => {
     const run = await mkdtemp(join(directory, 'run-'));
     const stepped = JSON.stringify({
       index: 1,
@@ -157,9 +156,7 @@ describe('a run that cannot be replayed is refused with exit code 64, or 4 if th
     await writeFile(join(run, 'plan.json'), plan);
     await writeFile(join(run, 'history.jsonl'), `${start}${stepped}\n`);
     const { stderr, exitCode } = await raftLab('replay', run);
-    expect(stderr).toContain(
-      'does not say which node it tested. Name it with --cmd, --course, --image or --mutant.',
-    );
+    expect(stderr).toMatch(nodeFlags);
     expect(exitCode).toBe(64);
   });
 });

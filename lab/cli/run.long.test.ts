@@ -1,65 +1,61 @@
-/** Runs of the command line that take longer than most: nodes that cheat, are late, or never come up, and a full disk. */
+/** Slow end-to-end runs: nodes that bypass the links, respond late or never become ready, and a full disk. */
 import { execFileSync } from 'node:child_process';
 import { mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test as inTurn } from '@jest/globals';
+import type { Results } from '../results/report/results.ts';
 import { directory, folder, latest, lone, raftLab } from './testdata/command-line.ts';
 
-/** They run side by side: each has a folder of its own. */
+/** The tests run concurrently. Each has its own folder. */
 const test = inTurn.concurrent;
 
-test.each<[string, string[], string]>([
-  ['say nothing to each other', ['--nemesis', 'none'], 'passed a link'],
-  [
-    'talk about nothing',
-    ['--nemesis', 'partition', '--env', 'SHARED_FILE_NODE=chatters'],
-    'they had been partitioned',
-  ],
+test.each<[string, string[]]>([
+  ['send no peer messages', ['--nemesis', 'none']],
+  ['send meaningless peer messages', ['--nemesis', 'partition', '--env', 'SHARED_FILE_NODE=chatters']],
 ])(
-  'a run of three nodes that share a file and %s does not pass, however right their answers are',
-  async (_name, options, reason) => {
+  'three nodes that share a file and %s do not pass, although their responses are correct',
+  async (_name, options) => {
     const command = `${process.execPath} ${join(import.meta.dirname, 'testdata/shared-file-node.mjs')}`;
     const about = ['--cluster', 'process', '--nodes', '3', '--time', '7', '--rate', '100', '--seed', '1'];
     const cwd = await folder();
-    const { exitCode, stdout } = await raftLab(['test', '--cmd', command, ...about, ...options], cwd);
-    const { properties } = JSON.parse(await latest(cwd, 'results.json')) as {
-      properties: { name: string; verdict: string }[];
-    };
-    const failed = properties.filter(({ verdict }) => verdict === 'fail').map(({ name }) => name);
-    expect(failed).toEqual(['lab']);
-    expect(stdout.replaceAll(/\s+/g, ' ')).toContain(reason);
+    const { exitCode } = await raftLab(['test', '--cmd', command, ...about, ...options], cwd);
+    const { properties } = JSON.parse(await latest(cwd, 'results.json')) as Results;
+    const failed = properties.filter(({ verdict }) => verdict === 'fail');
+    expect(failed.map(({ name }) => name)).toEqual(['lab']);
+    // The evidence of a bypass names the nodes, and cites the history lines that prove it.
+    expect(failed[0]?.evidence[0]?.summary).toMatch(/\bn\d\b/);
+    expect(failed[0]?.evidence[0]?.events.length).toBeGreaterThan(1);
     expect(exitCode).toBe(4);
   },
 );
 
-test('a node that never becomes ready did not recover; if the lab itself stood still meanwhile, that is undecided', async () => {
-  const { exitCode, stdout } = await lone(await folder(), 'never-ready');
-  // The lines are as long as the terminal is wide.
-  const told = stdout.replaceAll(/\s+/g, ' ');
-  expect(told).toContain('n1 was not ready');
-  expect(exitCode).toBe(told.includes('stood still') ? 3 : 2);
+test('a node that never becomes ready exits with 2, or with 3 if the machine was overloaded', async () => {
+  const { exitCode, stdout } = await lone(await folder(), 'never-ready', '--json');
+  const alive = (JSON.parse(stdout) as Results).properties.find(({ name }) => name === 'alive');
+  expect(alive?.evidence[0]?.summary).toMatch(/n1.*GET \/status/);
+  expect(exitCode).toBe(alive?.evidence[0]?.overloaded === true ? 3 : 2);
 });
 
-test('a run of a node that answers late passes, with a remark upon it', async () => {
-  // The remark is made of two calm seconds at least.
-  const { stdout } = await lone(await folder(), 'answers-late', '--json', '--time', '3');
+test('a node that responds slowly passes, with a note that names the planned rate', async () => {
+  // The note needs at least two seconds without faults.
+  const { stdout } = await lone(await folder(), 'responds-late', '--json', '--time', '3');
   expect(JSON.parse(stdout)).toMatchObject({
     verdict: 'pass',
-    notes: [expect.stringContaining('Few answers: while nothing disturbed the nodes')],
+    notes: [expect.stringMatching(/\b200\b/)],
   });
 });
 
 const canMount = process.getuid?.() === 0;
-if (!canMount) console.warn('SKIPPED: a full disk is made by mounting a small file system, which needs root');
+if (!canMount) console.warn('SKIPPED: the test of a full disk mounts a small file system, which needs root');
 (canMount ? test : test.skip)(
-  'a run on a disk that fills up is the lab’s failure, and keeps its history so far',
+  'a run whose disk fills up exits with 4, and keeps its history up to that point',
   async () => {
     const small = join(directory, 'small');
     await mkdir(small);
     execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=100k', 'tmpfs', small]);
     try {
       const { exitCode, stdout } = await lone(await folder(), undefined, '--out', small, '--time', '20');
-      expect(stdout.replaceAll(/\s+/g, ' ')).toContain('ENOSPC: no space left on device');
+      expect(stdout).toContain('ENOSPC');
       expect(exitCode).toBe(4);
       expect(
         (await readFile(join(small, 'latest/history.jsonl'), 'utf8')).split('\n').length,

@@ -86,7 +86,7 @@ function plainLines({ plan, title, progress, stream, nowNs }: ScreenOptions): Sc
 }
 
 function timeLeft(plan: Plan, progress: Progress, nowNs: number): string {
-  if (progress.isInterrupted) return '; interrupted, once more stops it at once';
+  if (progress.isInterrupted) return '; interrupted, press Ctrl-C again to exit immediately';
   if (progress.phase !== 'faults') return '';
   if (progress.isOpenEnded) return ', until Ctrl-C';
   const leftMs = plan.durationMs - (nowNs - progress.phaseBeganNs) / 1e6;

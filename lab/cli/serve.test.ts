@@ -1,4 +1,4 @@
-/** The processes that show runs: when they begin, and that they end. */
+/** The processes that serve the pages of runs start in time, and exit. */
 import { spawn } from 'node:child_process';
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -8,7 +8,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 
 const main = join(import.meta.dirname, 'main.ts');
 const loneNode = join(import.meta.dirname, 'testdata/lone-node.mjs');
-const lookEveryMs = 100;
+const pollIntervalMs = 100;
 
 let store: string;
 beforeEach(async () => {
@@ -16,65 +16,65 @@ beforeEach(async () => {
 });
 afterEach(() => rm(store, { recursive: true, force: true }));
 
-/** @param during is told the first link that the lab prints */
+/** @param during called with the first link that the lab prints */
 async function raftLab(
   args: readonly string[],
   during: (link: string, pid: number) => Promise<void>,
-): Promise<{ readonly exitCode: unknown; readonly said: string }> {
+): Promise<{ readonly exitCode: unknown; readonly stderr: string }> {
   // A test must not open a browser.
   const env = { ...process.env, DISPLAY: '', WAYLAND_DISPLAY: '' };
   const child = spawn(process.execPath, ['--conditions=raft-lab:source', main, ...args], { env });
   const ended = new Promise((resolve) => child.once('exit', resolve));
-  let said = '';
-  let looking: Promise<void> | undefined;
+  let stderr = '';
+  let visit: Promise<void> | undefined;
   child.stdout.resume();
   child.stderr.on('data', (chunk) => {
-    said += String(chunk);
-    const [link] = /http:\S+(?=\s)/.exec(said) ?? [];
-    if (link !== undefined) looking ??= during(link, child.pid ?? 0);
+    stderr += String(chunk);
+    const [link] = /http:\S+(?=\s)/.exec(stderr) ?? [];
+    if (link !== undefined) visit ??= during(link, child.pid ?? 0);
   });
   const exitCode = await ended;
-  await looking;
-  return { exitCode, said };
+  await visit;
+  return { exitCode, stderr };
 }
 
-const answers = (link: string): Promise<boolean> =>
+const isServed = (link: string): Promise<boolean> =>
   fetch(link).then(
     ({ ok }) => ok,
     () => false,
   );
 
-test('a run is shown from its beginning, by a process that ends when nothing is left to show', async () => {
+test('--open serves a run from its start, until the store is deleted', async () => {
   const command = `${process.execPath} ${loneNode}`;
   const brief = ['--nodes', '1', '--time', '2', '--nemesis', 'none', '--rate', '100'];
   let shown = '';
-  const { exitCode, said } = await raftLab(
+  const { exitCode, stderr } = await raftLab(
     ['test', '--cmd', command, ...brief, '--out', store, '--open'],
     async (link) => {
       shown = link;
-      expect(await answers(link)).toBe(true);
+      expect(await isServed(link)).toBe(true);
     },
   );
-  expect(said).toContain('No browser was opened, since there is no display.');
+  expect(stderr).toMatch(/browser.*display/);
   expect(exitCode).toBe(0);
-  // Its reader may come back to it.
-  expect(await answers(shown)).toBe(true);
+  // The page outlives the run.
+  expect(await isServed(shown)).toBe(true);
   await rm(store, { recursive: true });
-  while (await answers(shown)) await sleep(lookEveryMs);
+  while (await isServed(shown)) await sleep(pollIntervalMs);
 });
 
-test('a store is served until Ctrl-C, and no port twice', async () => {
+test('serve runs until Ctrl-C, and rejects a port that is in use', async () => {
   await mkdir(join(store, 'runs'));
   const serve = ['serve', join(store, 'runs'), '--port'];
-  const { exitCode, said } = await raftLab([...serve, '0'], async (link, pid) => {
-    expect(await answers(link)).toBe(true);
+  const { exitCode, stderr } = await raftLab([...serve, '0'], async (link, pid) => {
+    expect(await isServed(link)).toBe(true);
     const second = await raftLab([...serve, new URL(link).port], () => Promise.resolve());
     expect(second).toEqual({
       exitCode: 4,
-      said: expect.stringContaining('Name another with --port') as unknown,
+      stderr: expect.stringContaining('--port') as unknown,
     });
     process.kill(pid, 'SIGINT');
   });
-  expect(said).toContain('has no run yet. This makes one: raft-lab test --out');
+  expect(stderr).toContain('raft-lab test --out');
   expect(exitCode).toBe(0);
 });

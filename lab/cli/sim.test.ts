@@ -1,6 +1,5 @@
 /**
- * `raft-lab sim` as a user sees it: a failed seed names its command, which shows the same run in another
- * process.
+ * `raft-lab sim` end to end: a failing seed prints a command that reproduces the same run in another process.
  */
 import { execFile } from 'node:child_process';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
@@ -30,7 +29,7 @@ function raftLab(args: readonly string[]): Promise<{ exitCode: number; stdout: s
 }
 
 test(
-  'a failing seed prints one line that shows the same run again, to the last event',
+  'a failing seed prints a command that reproduces the run exactly',
   async () => {
     const mutant = ['--mutant', 'commits-what-anyone-holds'];
     const campaign = await raftLab(['sim', '--seeds', '2', '--time', '12', '--rate', '40', ...mutant]);
@@ -47,7 +46,7 @@ test(
     const again = await raftLab(replay.split(' ').slice(1));
     expect(again.exitCode).toBe(1);
     expect(again.stderr).toContain(`seed ${seed}, digest ${digest}: ${property}: ${message}\n`);
-    // The law that was broken is the headline, and that its node ended is no failure beside it.
+    // Only the violated invariant is reported. The resulting exit of the node is not a second failure.
     expect(again.stdout.match(/✗ \S+/g)).toEqual([`✗ ${property}`]);
     const results = JSON.parse(await readFile(join(directory, 'store/latest/results.json'), 'utf8')) as {
       readonly properties: readonly { readonly name: string; readonly verdict: string }[];
@@ -58,7 +57,7 @@ test(
 );
 
 test(
-  'a seed that passes is the same run in any process',
+  'a passing seed has the same digest in every process',
   async () => {
     const args = ['sim', '--seed', '3', '--time', '12', '--rate', '40'];
     const [once, again] = await Promise.all([raftLab(args), raftLab(args)]);

@@ -1,4 +1,4 @@
-/** A class that jobs of Slurm grade has the grades that one machine gives it. */
+/** Grading with Slurm gives the same grades as grading on one machine. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -15,9 +15,9 @@ const rubric = `version: 1
 title: Small class
 parts:
   - name: contract
-    says: Answers.
+    says: Responds.
     items:
-      - { name: all, points: 3, says: Answers., contract: rest }
+      - { name: all, points: 3, says: Responds., contract: rest }
   - name: quiet
     says: Serves.
     items:
@@ -61,8 +61,8 @@ function grade(
 }
 const gradebook = (out: string) => readFile(join(directory, out, 'grades.csv'), 'utf8');
 
-describeWithSlurm('a class on Slurm', () => {
-  test('goes on when its submitter was interrupted or killed, and has the grades of one machine', async () => {
+describeWithSlurm('grading with Slurm', () => {
+  test('resumes after the submitting process was interrupted or killed, and matches local grading', async () => {
     const many = ['--slurm', '2', '-j', '1', '--out', 'many'];
     const endedBy = (signal: NodeJS.Signals) =>
       grade(many, (child, stderr) => {
@@ -70,7 +70,7 @@ describeWithSlurm('a class on Slurm', () => {
       });
     const interrupted = await endedBy('SIGINT');
     expect(interrupted.exitCode).toBe(4);
-    expect(interrupted.stderr).toContain('The same command goes on');
+    expect(interrupted.stderr).toMatch(/^Interrupted\b/m);
     const killed = await endedBy('SIGKILL');
     expect(killed.exitCode).toBeNull();
     expect(killed.stderr).toContain('Submitted to Slurm');
@@ -83,7 +83,7 @@ describeWithSlurm('a class on Slurm', () => {
     expect(await gradebook('many')).toBe(await gradebook('one'));
     expect(await gradebook('many')).toMatch(/good,Good,5,5,.*\n.*lost,Lost,0,5,/);
 
-    // Other shares, and nothing is left to do.
+    // A different number of shares does not grade anything again.
     const divided = await grade(['--slurm', '3', '--out', 'many']);
     expect(divided.stderr).not.toContain('Submitted to Slurm');
   });

@@ -1,50 +1,51 @@
-/** The rules of Raft within a test, asked of a real node. */
+/** Runs conformance tests against a real node from within a Jest test. */
 import { expect, jest, test } from '@jest/globals';
 import { selectCases } from '../conformance/cases/all-cases.ts';
+import { LabError } from '../support/lab-error.ts';
 import { askRules } from './index.ts';
 
 const limitMs = 600_000;
 
 test(
-  'a right node answers every rule',
+  'a correct node passes',
   async () => {
     const answers = await askRules({ only: '5.4.1' });
     expect(answers).toAnswerEveryRule();
     expect(() => expect(answers).not.toAnswerEveryRule()).toThrow(
-      `${selectCases('5.4.1').length} rules kept, 0 broken`,
+      new RegExp(`\\b${selectCases('5.4.1').length}\\b`),
     );
   },
   limitMs,
 );
 
 test(
-  'a wrong one is told the rule, with the conversation',
+  'a faulty node fails with the rule and the transcript',
   async () => {
     const answers = await askRules({ mutant: 'compares-logs-by-length', only: 'newer-last-term-wins' });
     expect(answers).not.toAnswerEveryRule();
-    expect(() => expect(answers).toAnswerEveryRule()).toThrow(/Raft §5\.4\.1.*expected.*seen.*RequestVote/s);
+    expect(() => expect(answers).toAnswerEveryRule()).toThrow(/Raft §5\.4\.1.*RequestVote/s);
   },
   limitMs,
 );
 
 test(
-  'a node that does not start is blamed, with its last words',
+  'a node that does not start rejects with its exit code and output',
   async () => {
     const asked = askRules({ command: `node -e "throw new Error('no disk')"`, only: '5.4.1' });
-    await expect(asked).rejects.toThrow(/could not be asked: n1 ended with exit code 1.*no disk/s);
+    await expect(asked).rejects.toThrow(/n1.*code 1\b.*no disk/s);
   },
   limitMs,
 );
 
 test(
-  'without a disk that can lose its power, a node that never flushes is skipped aloud and does not pass',
+  'a node that never flushes does not pass, and the skip is printed if power cuts are unavailable',
   async () => {
     const printed = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
     const answers = await askRules({ mutant: 'never-flushes', only: 'log-survives-restart' });
     const text = printed.mock.calls.map(([chunk]) => String(chunk)).join('');
     printed.mockRestore();
     expect(() => expect(answers).toAnswerEveryRule()).toThrow();
-    // As root the power is cut, and the node fails.
+    // As root the power cut is injected, and the node fails.
     const skipped = answers.verdict === 'broken' ? [] : ['log-survives-restart'];
     expect(answers.skipped.map(({ name }) => name)).toEqual(skipped);
     for (const { remedy } of answers.skipped) expect(text).toContain(remedy);
@@ -52,6 +53,6 @@ test(
   limitMs,
 );
 
-test('what was not asked is refused', () => {
-  expect(() => expect(askRules).toAnswerEveryRule()).toThrow('takes what askRules resolves with');
+test('the matcher rejects a value that is not a result', () => {
+  expect(() => expect(askRules).toAnswerEveryRule()).toThrow(LabError);
 });

@@ -1,4 +1,4 @@
-/** Clusters that a test drives by hand: real processes, and the files that they leave behind. */
+/** Clusters of real processes that a test controls directly, and the files that their runs write. */
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -15,20 +15,20 @@ beforeAll(async () => {
 });
 afterAll(() => rm(out, { recursive: true, force: true }));
 
-/**
- * A node without consensus, which is right as long as it is alone. `LONE_NODE` names a way in which it is
- * wrong.
- */
-const lone = (wrong?: string) => ({
+/** Settings for a single node without consensus. `bug` selects one of its deliberate bugs. */
+const lone = (bug?: string) => ({
   nodes: 1,
   command: [process.execPath, loneNode] as const,
   out,
   seed: 1,
-  ...(wrong === undefined ? {} : { env: { LONE_NODE: wrong } }),
+  ...(bug === undefined ? {} : { env: { LONE_NODE: bug } }),
 });
 
-describe('a cluster driven by hand', () => {
-  test('cuts the power, or rejects with the remedy if the machine cannot', async () => {
+/** Matches a usage error whose message matches `data`. */
+const usageError = (data: RegExp) => ({ code: 'usage', message: expect.stringMatching(data) });
+
+describe('a manually controlled cluster', () => {
+  test('cuts the power, or rejects with the remedy if the machine cannot inject power cuts', async () => {
     await using cluster = await startCluster(lone());
     const outcome = await cluster.cutPower('all').catch((error: unknown) => error);
     expect(outcome).toMatchObject(
@@ -38,28 +38,26 @@ describe('a cluster driven by hand', () => {
     );
   });
 
-  test('has its faults on record, and leaves a plan that says what the test did', async () => {
+  test('records its faults in the history, and stores them as a plan', async () => {
     await using cluster = await startCluster({ nodes: 3, cluster: 'process', out, seed: 3 });
     expect(cluster.nodes).toEqual(['n1', 'n2', 'n3']);
-    const struck: string[] = [];
+    const targets: string[] = [];
     const history = await runWorkload(cluster, {
       rate: 60,
       async during() {
         const cut = await cluster.partition('leader', { cut: 'hold' });
-        struck.push(...cut.nodes);
-        struck.push(await cluster.leader({ except: cut.nodes[0] }));
+        targets.push(...cut.nodes);
+        targets.push(await cluster.leader({ except: cut.nodes[0] }));
         await cluster.heal();
         const killed = await cluster.kill('followers:1');
-        struck.push(...killed.nodes);
-        await expect(cluster.kill(killed.nodes)).rejects.toThrow(
-          /kill of n\d is not in force: n\d is not running/,
-        );
-        await expect(cluster.restart('n9')).rejects.toThrow('n9 is not killed by this test');
+        targets.push(...killed.nodes);
+        await expect(cluster.kill(killed.nodes)).rejects.toThrow(new RegExp(`kill.*${killed.nodes.join()}`));
+        await expect(cluster.restart('n9')).rejects.toMatchObject(usageError(/n9/));
         await cluster.restart(killed.nodes[0]);
         await cluster.pause('n1');
         await cluster.sleep(200);
         await cluster.resume();
-        // Faults that are still in force end with the workload.
+        // Faults that are still active end with the workload.
         await cluster.inflict({ kind: 'latency', target: 'all', latencyMs: 5, jitterMs: 1 });
         await cluster.sleep(200);
       },
@@ -71,8 +69,8 @@ describe('a cluster driven by hand', () => {
       event.process === 'nemesis' && event.value.stage === 'over' ? [event.value] : [],
     );
     expect(steps.map(({ fault }) => fault.kind).sort()).toEqual(['kill', 'latency', 'partition', 'pause']);
-    expect(steps.find(({ fault }) => fault.kind === 'partition')?.nodes).toEqual([struck[0]]);
-    expect(struck[1]).not.toBe(struck[0]);
+    expect(steps.find(({ fault }) => fault.kind === 'partition')?.nodes).toEqual([targets[0]]);
+    expect(targets[1]).not.toBe(targets[0]);
 
     const text = await readFile(join(history.directory, 'plan.json'), 'utf8');
     const plan = readPlan(text, 'plan.json', history.plan);
@@ -82,16 +80,16 @@ describe('a cluster driven by hand', () => {
       'pause n1',
       'latency all',
     ]);
-    await expect(runWorkload(cluster)).rejects.toThrow('one workload in its life');
-    await expect(cluster.kill('n1')).rejects.toThrow('The run is over: its workload has ended.');
+    await expect(runWorkload(cluster)).rejects.toMatchObject(usageError(/startCluster/));
+    await expect(cluster.kill('n1')).rejects.toMatchObject({ code: 'interrupted' });
   });
 
-  test('is stopped when its user says so, as in afterAll, and then nothing can be done with it', async () => {
+  test('can be stopped twice, and rejects faults afterwards', async () => {
     const cluster = await startCluster(lone());
     expect(await cluster.leader()).toBe('n1');
     await cluster.stop();
     await cluster.stop();
-    await expect(cluster.kill('n1')).rejects.toThrow('The run is over');
+    await expect(cluster.kill('n1')).rejects.toMatchObject({ code: 'interrupted' });
   });
 
   test('changes its members', async () => {
@@ -106,91 +104,82 @@ describe('a cluster driven by hand', () => {
     });
     expect(history).toBeLinearizable();
     expect(history.property('membership')).toMatchObject({ verdict: 'pass' });
-    const asked = history.history.filter(
+    const changes = history.history.filter(
       (event) => event.process === 'operator' && event.f === 'change-membership' && event.type === 'ok',
     );
-    expect(asked).toHaveLength(2);
+    expect(changes).toHaveLength(2);
   });
 
-  test.each<[string, Parameters<typeof startCluster>[0], string]>([
-    ['two nodes under test', { command: 'a', mutant: 'b' }, 'mutant and command each name the node'],
-    [
-      'a command in containers',
-      { command: 'a', cluster: 'docker' },
-      'a command needs an image that holds its programs',
-    ],
-    ['an image in processes', { image: 'a', cluster: 'process' }, 'image needs containers'],
-    ['an unknown mutant', { mutant: 'gremlin', cluster: 'process' }, 'There is no mutant "gremlin"'],
-  ])('%s is refused', async (_name, settings, message) => {
-    await expect(startCluster({ out, ...settings })).rejects.toThrow(message);
+  test.each<[string, Parameters<typeof startCluster>[0], RegExp]>([
+    ['two nodes under test', { command: 'a', mutant: 'b' }, /mutant.*command/],
+    ['a command in containers without an image', { command: 'a', cluster: 'docker' }, /command.*image/],
+    ['an image in the process cluster', { image: 'a', cluster: 'process' }, /image.*'docker'/],
+    ['an unknown mutant', { mutant: 'gremlin', cluster: 'process' }, /"gremlin"/],
+  ])('rejects %s', async (_name, settings, data) => {
+    await expect(startCluster({ out, ...settings })).rejects.toMatchObject(usageError(data));
   });
 
-  test('faults that make no sense are refused before anything happens', async () => {
+  test('rejects invalid faults', async () => {
     await using cluster = await startCluster(lone());
-    await expect(cluster.partition('n1')).rejects.toThrow('a partition needs at least two nodes');
-    await expect(cluster.kill('n7')).rejects.toThrow('n7 is not one of the nodes n1');
-    await expect(cluster.kill('leader!')).rejects.toThrow('a target is leader, followers:K');
+    await expect(cluster.partition('n1')).rejects.toMatchObject(usageError(/partition/));
+    await expect(cluster.kill('n7')).rejects.toMatchObject(usageError(/n7.*n1/));
+    await expect(cluster.kill('leader!')).rejects.toMatchObject(usageError(/followers:K/));
   });
 });
 
-describe('a node that is wrong', () => {
-  test('and does not come up is an error with what it printed', async () => {
+describe('a faulty node', () => {
+  test('that does not start rejects with its exit code, its output and the report', async () => {
     const starting = startCluster(lone('exits-at-once'));
-    await expect(starting).rejects.toThrow(
-      /The cluster did not start\.[^]*n1 ended with exit code 3[^]*cannot find my configuration[^]*Report: /,
-    );
+    const output = 'cannot find my configuration';
+    await expect(starting).rejects.toThrow(new RegExp(`n1.*code 3\\b.*${output}.*report\\.html`, 's'));
   });
 
-  test('ends the run at the answer that proves it, and the test need not go on', async () => {
+  test('stops the run and the test body at the first violation', async () => {
     await using cluster = await startCluster(lone('reads-are-stale'));
     let finished = false;
     const history = await runWorkload(cluster, {
       async during() {
-        // Longer than any test may take: the violation ends it.
+        // Longer than any test timeout: only the violation can end this sleep.
         await cluster.sleep(600_000);
         finished = true;
       },
     });
     expect(finished).toBe(false);
     expect(history.verdict).toBe('fail');
-    expect(() => expect(history).toBeLinearizable()).toThrow(/Stale read|read nothing/);
+    expect(history.property('linearizable')?.verdict).toBe('fail');
+    expect(() => expect(history).toBeLinearizable()).toThrow(/\bx\d/);
   });
 
-  test('and dies leaves an error of the test itself alone, and nothing decided', async () => {
+  test('that crashes makes the matcher fail as inconclusive, also under .not', async () => {
     await using cluster = await startCluster(lone('dies-under-load'));
     const history = await runWorkload(cluster, { durationMs: 20_000 });
-    expect(() => expect(history).toBeLinearizable()).toThrow(/undecided: [^]*exit code 7/);
-    expect(() => expect(history).not.toBeLinearizable()).toThrow(/undecided: [^]*exit code 7/);
+    expect(() => expect(history).toBeLinearizable()).toThrow(/inconclusive: [^]*code 7\b/);
+    expect(() => expect(history).not.toBeLinearizable()).toThrow(/inconclusive: [^]*code 7\b/);
   });
 });
 
 describe('a test', () => {
-  test('that fails within its workload fails with its own error', async () => {
+  test('that throws during its workload fails with its own error', async () => {
     await using cluster = await startCluster(lone());
-    const run = runWorkload(cluster, { during: () => Promise.reject(new Error('my own mistake')) });
-    await expect(run).rejects.toThrow('my own mistake');
+    const error = new Error('from the test');
+    await expect(runWorkload(cluster, { during: () => Promise.reject(error) })).rejects.toBe(error);
   });
 
-  test('whose time is too short for its workload is told what to set', async () => {
+  test('whose timeout is shorter than its workload gets an error with the timeout to set', async () => {
     await using cluster = await startCluster(lone());
     const run = runWorkload(cluster, { durationMs: 60_000 });
-    await expect(run).rejects.toThrow(
-      'Jest ends this test after 20 s (its timeout), but its clients are to work for 60 s',
-    );
-    await expect(run).rejects.toThrow('test(name, fn, 120000)');
+    await expect(run).rejects.toMatchObject(usageError(/20 s.*60 s.*test\(name, fn, 120000\)/));
   }, 20_000);
 
-  test('whose time ends while clients work is told so before Jest ends it', async () => {
+  test('that is about to time out gets an explanation before Jest aborts it', async () => {
     await using cluster = await startCluster(lone());
     const run = runWorkload(cluster, { during: () => cluster.sleep(600_000) });
-    await expect(run).rejects.toThrow(
-      'Jest ends this test after 20 s (its timeout), but its run was not over',
-    );
+    await expect(run).rejects.toMatchObject(usageError(/20 s.*test\(name, fn, 60000\)/));
   }, 20_000);
 });
 
-test('a plan file is a run, and a mistake in it is refused with its line', async () => {
-  await expect(runPlan('nowhere.yaml')).rejects.toThrow('cannot read the plan nowhere.yaml');
+test('runPlan runs a plan file, and rejects a missing one', async () => {
+  await expect(runPlan('nowhere.yaml')).rejects.toMatchObject(usageError(/nowhere\.yaml/));
   const plan = join(import.meta.dirname, 'testdata/pause.yaml');
   const history = await runPlan(plan, lone());
   expect(history.judgement.coverage).toContainEqual({ name: 'fault:pause', needed: 1, seen: 1 });

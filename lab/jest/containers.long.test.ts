@@ -1,4 +1,4 @@
-/** The same in containers, as CI uses it. */
+/** The Jest API with the Docker cluster, as CI jobs use it. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,8 +8,8 @@ import { runWorkload, startCluster } from './index.ts';
 
 const describeContainers = await describeWithEngine();
 
-describeContainers('a cluster driven by hand, in containers', () => {
-  test('is cut in two and healed', async () => {
+describeContainers('a manually controlled cluster in containers', () => {
+  test('stays linearizable through a partition and a kill', async () => {
     const out = await mkdtemp(join(tmpdir(), 'raft-lab-jest-'));
     try {
       await using cluster = await startCluster({ nodes: 3, cluster: 'docker', out, seed: 5 });

@@ -1,17 +1,21 @@
-/** Every expectation, in each of its three answers, under `.not` as well, with the message of its failure. */
+/** Tests each matcher with a passed, a failed and an inconclusive run, with and without `.not`. */
 import { describe, expect, test } from '@jest/globals';
 import type { Fault } from '../formats/plan/plan.ts';
 import { smallRunInfo } from '../results/report/testdata/small-run.ts';
 import type { Run } from '../check/facts/facts.ts';
 import { cutBetween, RunBuilder } from '../check/testdata/run-builder.ts';
 import { judge } from '../check/verdict.ts';
+import { expectGolden } from '../support/testing/golden.ts';
 import './index.ts';
 import { RunHistory } from './run-history.ts';
 
 const isolate: Fault = { kind: 'partition', shape: 'isolate', target: 'leader', cut: 'black-hole' };
 const nodes = ['n1', 'n2', 'n3'];
 
-/** Three seconds of three nodes whose leader is isolated for one, while clients write and read. */
+/**
+ * A correct three-second run of three nodes. Clients write and read, and the leader is isolated for one
+ * second.
+ */
 function soundRun(coverage: Run['plan']['coverage'] = [{ name: 'fault:partition', atLeast: 1 }]): RunBuilder {
   const run = new RunBuilder({ coverage })
     .phase(0, 'start')
@@ -26,7 +30,7 @@ function soundRun(coverage: Run['plan']['coverage'] = [{ name: 'fault:partition'
       run.status(ms, node, { role: node === leader ? 'leader' : 'follower', term });
     }
   for (let ms = 120; ms < 2_800; ms += 20) {
-    // Nobody serves from 500 ms until half a second after the heal.
+    // No request is served from 500 ms until half a second after the heal.
     if (ms >= 500 && ms < 2_000) continue;
     run.write(`v${ms}`, { process: 0, node: 'n1', from: ms, to: ms + 6 });
     run.read(`v${ms}`, { process: 1, node: 'n2', from: ms + 7, to: ms + 12 });
@@ -43,117 +47,119 @@ const stale = () => soundRun().read('v200', { process: 4, node: 'n3', from: 2_70
 const dying = (run: RunBuilder) =>
   run.observe(2_900, { f: 'exit', node: 'n3', value: { code: 7, signal: null, output: 'panic: index 12' } });
 
-/** The message of an expectation that has to fail. */
+/** Returns the first evidence of a property, which must have some. */
+function summaryOf(history: RunHistory, property: string): string {
+  const summary = history.property(property)?.evidence[0]?.summary;
+  if (summary === undefined) throw new Error(`${property} has no evidence`);
+  return summary;
+}
+
+/** Returns the message of an expectation that must fail. */
 function failing(expectation: () => unknown): string {
   try {
     expectation();
   } catch (error) {
     return (error as Error).message;
   }
-  throw new Error('the expectation held');
+  throw new Error('the expectation passed');
 }
 
 describe('toBeLinearizable', () => {
-  test('holds where every answer fits, and then not its opposite', () => {
+  test('passes for a linearizable history, and fails under .not', () => {
     expect(sound).toBeLinearizable();
-    expect(failing(() => expect(sound).not.toBeLinearizable())).toMatch(
-      /expect\(history\)\.not\.toBeLinearizable\(\)\n\nbut it holds/,
+    expect(failing(() => expect(sound).not.toBeLinearizable())).toContain(
+      'expect(history).not.toBeLinearizable()\n',
     );
   });
 
-  test('a violation fails it, with the operations, the faults, the report and the replay', () => {
+  test('fails for a violation, and shows the operations, the faults, the report and the replay command', () => {
     const history = historyOf(stale().build());
     expect(history).not.toBeLinearizable();
     const message = failing(() => expect(history).toBeLinearizable());
     for (const part of [
-      'expect(history).toBeLinearizable()\n\nThe answers about x contradict each other.\n',
-      '\n6   2.71 s  A client asks n3 for x, and n3 says v200.\n',
-      '\nStale read on key x: Process 4 at n3 read v200',
-      '    process 4 at n3, 2.700 s to 2.705 s: read x → "v200", ok',
-      '    history.jsonl, lines ',
-      'Faults:\n    isolate n1 (bytes lost), 0.510 s to 1.51 s',
-      'Run:    3 × ./my-node --fast in processes, seed 7',
-      'Report: store/20260102T030405-node/report.html',
-      'Replay: raft-lab test --seed 1903',
+      'expect(history).toBeLinearizable()\n',
+      'v200',
+      'n3',
+      '2.700 s',
+      'history.jsonl',
+      'isolate n1',
+      './my-node --fast',
+      'seed 7',
+      'store/20260102T030405-node/report.html',
+      'raft-lab test --seed 1903',
     ])
       expect(message).toContain(part);
+    expectGolden(message.concat('\n'), new URL('testdata/failure.golden.txt', import.meta.url));
   });
 
-  test('a violation is one even where a node died, and then its output is shown too', () => {
+  test('fails for a violation even if a node crashed, and also shows that node’s output', () => {
     const history = historyOf(dying(stale()).build());
     expect(history).not.toBeLinearizable();
     const message = failing(() => expect(history).toBeLinearizable());
-    expect(message).toContain('Stale read on key x');
-    expect(message).toContain('n3 to run until it is told to stop');
+    expect(message).toContain(summaryOf(history, 'linearizable'));
+    expect(message).toContain(summaryOf(history, 'alive'));
     expect(message).toContain('    panic: index 12');
   });
 
   test.each<[string, Run, string]>([
-    [
-      'a fault did not bite',
-      soundRun([{ name: 'fault:kill', atLeast: 1 }]).build(),
-      'Expected to see fault:kill',
-    ],
-    ['a node died', dying(soundRun()).build(), 'with exit code 7'],
+    ['a required fault had no effect', soundRun([{ name: 'fault:kill', atLeast: 1 }]).build(), 'coverage'],
+    ['a node crashed', dying(soundRun()).build(), 'alive'],
     [
       'the lab failed',
       soundRun()
-        .observe(2_900, { f: 'lab-failure', value: { message: 'the proxy is gone' } })
+        .observe(2_900, { f: 'lab-failure', value: { message: 'the proxy exited' } })
         .build(),
-      'the proxy is gone',
+      'lab',
     ],
-    ['nobody was served', new RunBuilder({}).phase(0, 'start').build(), 'no operation was answered'],
-  ])('where %s it is undecided: it fails, and so does its opposite', (_name, run, reason) => {
+    ['no operation completed', new RunBuilder({}).phase(0, 'start').build(), 'linearizable'],
+  ])('is inconclusive if %s, and fails with and without .not', (_name, run, property) => {
     const history = historyOf(run);
     for (const message of [
       failing(() => expect(history).toBeLinearizable()),
       failing(() => expect(history).not.toBeLinearizable()),
     ]) {
-      expect(message).toContain('undecided: ');
-      expect(message).toContain(reason);
+      expect(message).toContain('inconclusive: ');
+      expect(message).toContain(summaryOf(history, property));
     }
   });
 
   test.each([
-    ['a promise', Promise.resolve(sound), 'a promise: await it first'],
-    ['something else', [], 'object'],
-  ])('%s is no history', (_name, received, hint) => {
+    ['a promise', Promise.resolve(sound), 'await'],
+    ['an array', [], 'object'],
+  ])('rejects %s', (_name, received, hint) => {
     expect(failing(() => expect(received).toBeLinearizable())).toContain(hint);
   });
 });
 
 describe('toHaveOneLeaderPerTerm', () => {
-  test('holds where every term had one', () => {
+  test('passes if every term had one leader', () => {
     expect(sound).toHaveOneLeaderPerTerm();
   });
 
-  test('two that claim the same term fail it', () => {
+  test('fails if two nodes claim to lead the same term', () => {
     const rival = soundRun();
-    // Two answers in a row: the regular ones come every 50 ms.
+    // Two consecutive status responses, between the regular ones that come every 50 ms.
     for (const ms of [2_020, 2_040]) rival.status(ms, 'n3', { role: 'leader', term: 2 });
     const message = failing(() => expect(historyOf(rival.build())).toHaveOneLeaderPerTerm());
-    expect(message).toContain('n2 and n3 all claimed to lead term 2');
+    expect(message).toMatch(/n2.*n3.*term 2|term 2.*n2.*n3/);
+    expect(message).not.toContain('inconclusive: ');
   });
 
-  test('without any leader it is undecided', () => {
+  test('is inconclusive without any leader', () => {
     const history = historyOf(new RunBuilder({}).phase(0, 'start').status(50, 'n1', {}).build());
-    expect(failing(() => expect(history).toHaveOneLeaderPerTerm())).toContain(
-      'undecided: Nothing was examined: no node claimed to lead',
-    );
-    expect(failing(() => expect(history).not.toHaveOneLeaderPerTerm())).toContain('undecided: ');
+    expect(failing(() => expect(history).toHaveOneLeaderPerTerm())).toMatch(/inconclusive: [^]*\blead/);
+    expect(failing(() => expect(history).not.toHaveOneLeaderPerTerm())).toContain('inconclusive: ');
   });
 });
 
 describe('toRecoverWithin', () => {
-  test('counts from when the last fault was lifted, however long clients went on', () => {
+  test('measures from the end of the last fault, not from the end of the workload', () => {
     expect(sound).toRecoverWithin(600);
     expect(sound).not.toRecoverWithin(400);
-    expect(failing(() => expect(sound).toRecoverWithin(400))).toContain(
-      'Expected an accepted write within 0.400 s of the last heal, but the first one took 0.496 s.',
-    );
+    expect(failing(() => expect(sound).toRecoverWithin(400))).toMatch(/0\.400 s.*0\.496 s/);
   });
 
-  test('without a fault it is undecided', () => {
+  test('is inconclusive without a fault', () => {
     const history = historyOf(
       new RunBuilder({})
         .phase(0, 'start')
@@ -162,6 +168,6 @@ describe('toRecoverWithin', () => {
         .build(),
     );
     const message = failing(() => expect(history).toRecoverWithin(5_000));
-    expect(message).toContain('undecided: No fault was in force');
+    expect(message).toMatch(/inconclusive: [^]*\bfault\b/);
   });
 });

@@ -56,7 +56,7 @@ function matcher(
   const needed = [...preconditions.flatMap((one) => run.property(one) ?? []), promised];
   const doubtful = needed.filter(({ verdict }) => verdict !== 'pass');
   // Jest inverts `pass` under `.not`, and an undecided test is to fail in both cases.
-  if (doubtful.length > 0) return result(isNot, 'undecided: ', doubtful);
+  if (doubtful.length > 0) return result(isNot, 'inconclusive: ', doubtful);
   return result(true, 'but it holds.\n\n', [promised]);
 }
 

@@ -1,4 +1,4 @@
-/** A small test within a test, played to a real node. */
+/** Replays a reproducer against a real node from within a Jest test. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,7 +6,7 @@ import { expect, test } from '@jest/globals';
 import { smallTest, writeReproducer } from '../conformance/reproducer/reproducer.ts';
 import { playSmallTest } from './index.ts';
 
-test('a mended node passes, and one with the mistake is told its steps', async () => {
+test('a correct node passes, and a faulty node fails with the steps', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'raft-lab-jest-'));
   const file = join(folder, 'lost-log.json');
   await writeReproducer(
@@ -17,8 +17,8 @@ test('a mended node passes, and one with the mistake is told its steps', async (
     }),
   );
   expect(await playSmallTest(file)).toPassSmallTest();
-  const wrong = await playSmallTest(file, { mutant: 'forgets-log' });
-  expect(wrong).not.toPassSmallTest();
-  expect(() => expect(wrong).toPassSmallTest()).toThrow(/2\. n1 is killed.*FAIL/s);
+  const faulty = await playSmallTest(file, { mutant: 'forgets-log' });
+  expect(faulty).not.toPassSmallTest();
+  expect(() => expect(faulty).toPassSmallTest()).toThrow(/2\. .*n1.*FAIL/s);
   await rm(folder, { recursive: true });
 }, 600_000);

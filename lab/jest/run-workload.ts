@@ -32,7 +32,8 @@ export async function runWorkload(
 ): Promise<RunHistory> {
   const backstage = backstageOf(cluster);
   const { conductor, opened, outcome, plan, stop } = backstage;
-  if (backstage.used) throw usage('A cluster has one workload in its life: start another cluster.');
+  if (backstage.used)
+    throw usage('A cluster can run only one workload. Call startCluster again for another one.');
   backstage.used = true;
   const { during } = settings;
   const durationMs = settings.durationMs ?? (during === undefined ? durationMsDefault : 0);

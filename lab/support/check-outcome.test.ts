@@ -4,17 +4,17 @@ import { conclude, describeExamined, describeSkip } from './check-outcome.ts';
 const skip = { reason: 'no message was captured', remedy: 'List the feature "rpc".' };
 
 test.each([{}, { messages: 0 }, { messages: Number.NaN }, { messages: -1 }])(
-  '%j is no evidence',
+  'the counts %j give a skip',
   (counts) => {
     expect(conclude(counts, skip)).toEqual({ skipped: skip });
   },
 );
 
-test('a pass keeps the kinds that were examined', () => {
+test('a pass keeps only the kinds with a positive count', () => {
   expect(conclude({ messages: 1_200, votes: 0 }, skip)).toEqual({ examined: { messages: 1_200 } });
 });
 
-test('both outcomes fit on one line', () => {
+test('each outcome is described on one line', () => {
   expect(describeExamined({ operations: 4_648, keys: 5 })).toBe('operations: 4,648, keys: 5');
-  expect(describeSkip(skip)).toBe('no message was captured. List the feature "rpc".');
+  expect(describeSkip(skip)).toBe(`${skip.reason}. ${skip.remedy}`);
 });

@@ -3,7 +3,7 @@ import { contractSections } from '../conformance/api/doctor.ts';
 import { formerMutants, formerSections, goneMutants } from './former-names.ts';
 import { mutantNamed, mutants } from './mutants.ts';
 
-test('a former name leads to a present one, and is not used again', () => {
+test('every former name maps to a current name, and is not reused', () => {
   const names = mutants.map(({ name }) => name);
   for (const [then, now] of formerMutants) {
     expect(mutantNamed(then).name).toBe(now);
@@ -15,7 +15,8 @@ test('a former name leads to a present one, and is not used again', () => {
   }
 });
 
-test('a mutant without an heir says that it is gone', () => {
-  for (const name of goneMutants) expect(() => mutantNamed(name)).toThrow(`"${name}" is gone`);
-  expect(() => mutantNamed('counts-votes-late')).toThrow('There is no mutant');
+test('a removed mutant is reported as removed, and an unknown one gets similar names', () => {
+  for (const name of goneMutants)
+    expect(() => mutantNamed(name)).toThrow(new RegExp(`"${name}".*removed\\.`));
+  expect(() => mutantNamed('counts-votes-late')).toThrow(/"counts-votes-late".*counts-\w+-votes/);
 });

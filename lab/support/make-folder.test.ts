@@ -11,27 +11,27 @@ beforeEach(async () => {
 });
 afterEach(() => rm(directory, { recursive: true }));
 
-test('makes missing folders, also for several callers at once', async () => {
+test('creates missing folders, also for concurrent callers', async () => {
   const path = join(directory, 'a/b/c');
   await Promise.all([makeFolder(path), makeFolder(path), makeFolder(join(directory, 'a/b/d'))]);
   expect(readdirSync(join(directory, 'a/b'))).toEqual(['c', 'd']);
   await makeFolder(path);
 });
 
-test('an output is a folder that takes files, and nothing is left of finding out', async () => {
+test('openOutput creates the folder, and leaves nothing in it', async () => {
   await openOutput(join(directory, 'out'));
   expect(readdirSync(join(directory, 'out'))).toEqual([]);
 });
 
-test('a file, and a file system that takes no folders, are the caller’s to mend', async () => {
+test('a file or a read-only file system as the output folder is a usage error', async () => {
   const file = join(directory, 'file');
   await writeFile(file, '');
   await expect(openOutput(file)).rejects.toMatchObject({
     code: 'usage',
-    message: `nothing can be kept in ${file}: ${file} is a file. Name another place with --out.`,
+    message: expect.stringMatching(new RegExp(`${file}.*--out`)),
   });
   await expect(openOutput(join(file, 'below'))).rejects.toMatchObject({ code: 'usage' });
-  // Only Linux has it; elsewhere the place cannot be made either.
+  // Only Linux has /proc, but the folder cannot be created on other systems either.
   await expect(openOutput('/proc/raft-lab/out')).rejects.toMatchObject({ code: 'usage' });
   expect(existsSync('/proc/raft-lab')).toBe(false);
 });

@@ -30,7 +30,7 @@ export function mutantNamed(name: string): NamedMutant {
   if (found !== undefined) return found;
   if (goneMutants.has(name))
     throw usage(
-      `The mutant "${name}" is gone, and no other does the same: the core has no rule of its own any more that it could break. docs/mutants.md lists all mutants.`,
+      `Mutant "${name}" was removed. It has no replacement, because the reference core no longer has the rule that it violated. docs/mutants.md lists all mutants.`,
     );
   const alike = mutants
     .map((mutant) => mutant.name)

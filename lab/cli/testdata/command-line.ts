@@ -1,4 +1,4 @@
-/** The command line in tests: real processes, each run in a folder of its own. */
+/** Runs the command line as a real process for tests. Each run gets its own folder. */
 import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { mkdtemp, readFile } from 'node:fs/promises';
@@ -8,13 +8,13 @@ import { afterAll } from '@jest/globals';
 
 export const main = join(import.meta.dirname, '../main.ts');
 export const loneCommand = `${process.execPath} ${join(import.meta.dirname, 'lone-node.mjs')}`;
-/** A run of a lone node for one second, which takes some three in all. */
+/** Flags for a one-second run of a single node, which takes about three seconds in all. */
 export const brief = ['--nodes', '1', '--time', '1', '--nemesis', 'none', '--rate', '200', '--seed', '1'];
 
 export const directory = mkdtempSync(join(tmpdir(), 'raft-lab-cli-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-interface Said {
+interface Output {
   readonly exitCode: number | null;
   readonly stdout: string;
   readonly stderr: string;
@@ -26,12 +26,12 @@ export function raftLab(
   args: readonly string[],
   cwd = directory,
   during: (pid: number, stdout: () => string, stderr: () => string) => void = () => undefined,
-): Promise<Said> {
+): Promise<Output> {
   return new Promise((resolve) => {
     const child = spawn(process.execPath, ['--conditions=raft-lab:source', main, ...args], { cwd });
     let stdout = '';
     let stderr = '';
-    const look = (): void => {
+    const notify = (): void => {
       const { pid } = child;
       if (pid !== undefined)
         during(
@@ -42,20 +42,20 @@ export function raftLab(
     };
     child.stdout.on('data', (chunk) => {
       stdout += String(chunk);
-      look();
+      notify();
     });
     child.stderr.on('data', (chunk) => {
       stderr += String(chunk);
-      look();
+      notify();
     });
     child.on('close', (exitCode) => resolve({ exitCode, stdout, stderr }));
   });
 }
 
-export const lone = (cwd: string, wrong: string | undefined, ...more: string[]) => {
-  const env = wrong === undefined ? [] : ['--env', `LONE_NODE=${wrong}`];
+export const lone = (cwd: string, bug: string | undefined, ...more: string[]) => {
+  const env = bug === undefined ? [] : ['--env', `LONE_NODE=${bug}`];
   return raftLab(['test', '--cmd', loneCommand, ...brief, ...env, ...more], cwd);
 };
 
-/** A file of the run that was made in this folder. */
+/** Reads a file of the latest run under `cwd`. */
 export const latest = (cwd: string, file: string) => readFile(join(cwd, 'store/latest', file), 'utf8');

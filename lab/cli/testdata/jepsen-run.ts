@@ -1,9 +1,11 @@
-/** Runs of the command line with the example plans, real nodes and real faults. */
+/** Runs `raft-lab test` with the example plans, real nodes and real faults. */
 import { spawn } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll } from '@jest/globals';
+import { retryTest } from '../../support/testing/retry-test.ts';
 
 const root = resolve(import.meta.dirname, '../../..');
 const plans = join(root, 'examples/plans');
@@ -22,7 +24,7 @@ export interface Results {
   readonly properties: readonly {
     readonly name: string;
     readonly verdict: string;
-    readonly evidence: readonly { readonly summary: string }[];
+readonly evidence: readonly { readonly summary: string; readonly events: readonly number[] }[];
   }[];
   readonly coverage: readonly { readonly name: string; readonly needed: number; readonly seen: number }[];
 }
@@ -40,7 +42,7 @@ export async function jepsen(plan: string, ...args: string[]): Promise<Results> 
       '--seed',
       '11',
       '--json',
-      // A small test takes up to half a minute, and these tests look at the run.
+      // Shrinking takes up to half a minute, and these tests need only the run.
       '--no-shrink',
       '--out',
       out,
@@ -54,43 +56,45 @@ export async function jepsen(plan: string, ...args: string[]): Promise<Results> 
   return { ...(JSON.parse(stdout) as Results), directory: join(out, 'latest') };
 }
 
-/** The verdict of one property, with its evidence. */
-export function judged({ properties }: Results, name: string): string {
-  const property = properties.find((one) => one.name === name);
-  return `${property?.verdict}: ${property?.evidence.map(({ summary }) => summary).join(' ')}`;
+export const propertyOf = ({ properties }: Results, name: string) => properties.find((property) => property.name === name);
+
+export const evidenceOf = (results: Results, name: string) => propertyOf(results, name)?.evidence ?? [];
+
+const attemptsMax = 3;
+
+/** Runs a plan, and retries it if an overloaded machine makes the run inconclusive. A failure is never retried. */
+export function decided(plan: string, ...args: string[]): Promise<Results> {
+return retryTest(attemptsMax, async () => {
+const results = await jepsen(plan, ...args);
+if (results.verdict === 'undecided') throw new Error(`inconclusive: ${troubles(results).join('; ')}`);
+return results;
+});
 }
 
-const mostRuns = 3;
-
-/** A run that a busy machine leaves undecided is done again. */
-export async function decided(plan: string, ...args: string[]): Promise<Results> {
-  let results = await jepsen(plan, ...args);
-  for (let runs = 1; runs < mostRuns && results.verdict === 'undecided'; runs++)
-    results = await jepsen(plan, ...args);
-  return results;
+/**
+ * Runs a mutant, and asserts a linearizability violation that `isExpected` accepts. The run is retried, because a
+ * lost value shows only if a client reads it, and few clients do on a busy machine.
+ */
+export function caught(mutant: string, plan: string, isExpected: (results: Results) => boolean, cluster: 'process' | 'docker' = 'process'): Promise<Results> {
+return retryTest(attemptsMax, async () => {
+const results = await jepsen(plan, '--cluster', cluster, '--mutant', mutant);
+if (propertyOf(results, 'linearizable')?.verdict === 'fail' && isExpected(results)) return results;
+throw new Error(`${mutant} did not show the expected violation: ${troubles(results).join('; ')}`);
+});
 }
 
-/** A mutant's run. A lost value shows only if a client reads it, and on a busy machine few do. */
-export async function caught(
-  mutant: string,
-  plan: string,
-  says: RegExp,
-  cluster: 'process' | 'docker' = 'process',
-): Promise<Results> {
-  const run = () => jepsen(plan, '--cluster', cluster, '--mutant', mutant);
-  let results = await run();
-  for (let runs = 1; runs < mostRuns && !says.test(judged(results, 'linearizable')); runs++)
-    results = await run();
-  return results;
+/** Whether the linearizability violation includes a read or compare-and-set that found its register empty. */
+export function showsLostWrite(results: Results): boolean {
+const lines = readFileSync(join(results.directory, 'history.jsonl'), 'utf8').split('\n');
+return evidenceOf(results, 'linearizable')
+.flatMap(({ events }) => events.map((index) => lines[index] ?? ''))
+.some((line) => line.includes('"type":"ok"') && /"value":null/.test(line));
 }
 
-/** A value was written, and a client found nothing there. */
-export const nothing = /(read nothing|found nothing in a compare-and-set) on key x\d/;
-
-/** A pass, or everything that stands in its way. */
+/** Returns a line for each property that did not pass, or no lines if the run passed. */
 export function troubles({ verdict, properties }: Results): string[] {
   if (verdict === 'pass') return [];
   return properties
-    .filter((one) => one.verdict !== 'pass')
-    .map((one) => `${one.name} ${one.verdict}: ${one.evidence[0]?.summary}`);
+    .filter((property) => property.verdict !== 'pass')
+    .map((property) => `${property.name} ${property.verdict}: ${property.evidence[0]?.summary}`);
 }

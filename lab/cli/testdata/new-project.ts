@@ -1,9 +1,10 @@
-/** Projects that `raft-lab new` lays, and the commands that it prints for them. */
+/** Creates projects with `raft-lab new`, and runs the commands that it prints for them. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect } from '@jest/globals';
+import { retryTest } from '../../support/testing/retry-test.ts';
 
 export const home = join(import.meta.dirname, '../../..');
 export const directory = mkdtempSync(join(tmpdir(), 'raft-lab-new-'));
@@ -20,26 +21,33 @@ export function run(command: string) {
 }
 export const lay = (args: string) => run(`"$RAFT_LAB_COMMAND" new ${args}`);
 
-const undecided = 3;
-/** The drill's last words; as in a grade, an undecided one is done again. */
-export function drill(commands: string, attempts = 3): string {
-  const { status, stdout } = run(commands);
-  const isUndecided = status === undecided && !stdout.includes('Not tested:');
-  return isUndecided && attempts > 1 ? drill(commands, attempts - 1) : stdout;
+const inconclusiveExitCode = 3;
+const attemptsMax = 3;
+
+/** Runs a drill. As in grading, an inconclusive drill is retried, unless skipped items are the reason. */
+export function drill(commands: string): Promise<ReturnType<typeof run>> {
+return retryTest(attemptsMax, () => {
+const result = run(commands);
+const isInconclusive = result.status === inconclusiveExitCode && !/^Not tested: /m.test(result.stdout);
+return isInconclusive ? Promise.reject(new Error(`inconclusive drill\n${result.stdout}`)) : Promise.resolve(result);
+});
 }
 
-/** Lays a project. Runs the commands that came with it: they name the first thing to do. Returns them. */
-export function begin(language: string): string {
-  const laid = lay(`${language} my-${language}`);
-  expect(laid).toMatchObject({ status: 0, stderr: '' });
-  const lines = laid.stdout.split('\n').filter((line) => line.startsWith('  '));
+/**
+ * Creates a starter, runs the printed commands, and asserts that they name the first task. Returns the
+ * commands.
+ */
+export async function begin(language: string): Promise<string> {
+  const created = lay(`${language} my-${language}`);
+  expect(created).toMatchObject({ status: 0, stderr: '' });
+  const lines = created.stdout.split('\n').filter((line) => line.startsWith('  '));
   expect(lines.length).toBeGreaterThan(1);
   const commands = lines.join('\n');
-  // The project's own page says the same.
+  // The starter's README has the same commands.
   const page = readFileSync(join(directory, `my-${language}/README.md`), 'utf8');
   for (const line of lines.slice(1)) expect(page).toContain(line.trim());
-  const first = drill(commands);
+const { stdout: first } = await drill(commands);
   expect(first).toContain('Begin here: contract, starts');
-  expect(first).toContain('one-leader: The nodes elect one leader');
+expect(first).toMatch(/^ {2}one-leader: /m);
   return commands;
 }

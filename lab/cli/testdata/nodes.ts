@@ -1,4 +1,6 @@
-/** The Nodes on which an installed package is tried: the pinned one, and Node 20 if the machine has it. */
+/**
+ * The Node versions on which the installed package is tested: the pinned one, and Node 20 if it is installed.
+ */
 import { spawnSync } from 'node:child_process';
 import { delimiter, join } from 'node:path';
 
@@ -7,7 +9,7 @@ const oldNode = (process.env.PATH ?? '')
   .map((folder) => join(folder, 'node'))
   .find((node) => String(spawnSync(node, ['--version']).stdout).startsWith('v20.'));
 if (oldNode === undefined)
-  process.stderr.write('SKIPPED: the package was not run on Node 20, since no folder of PATH has it.\n');
+  process.stderr.write('SKIPPED: the package was not run on Node 20, which is not on the PATH.\n');
 
 export const nodes = [
   { name: 'the pinned Node', node: process.execPath },

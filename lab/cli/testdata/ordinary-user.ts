@@ -1,4 +1,4 @@
-/** A copy of this checkout in which commands run without root, also if the tests run as root. */
+/** A copy of this checkout in which commands run without root, even if the tests run as root. */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
@@ -8,7 +8,7 @@ import { text } from 'node:stream/consumers';
 import { isRoot } from '../../cluster/process/own-user.ts';
 
 const root = resolve(import.meta.dirname, '../../..');
-/** The account `nobody`. */
+/** The user and group id of the account `nobody`. */
 const nobody = 65_534;
 
 export class OrdinaryUser implements Disposable {

@@ -1,7 +1,7 @@
 /**
- * No consensus: every node works on one file beside their data directories, under a lock, and tells its peers
- * nothing. All answers are linearizable, since in truth there is one register a key.
- * SHARED_FILE_NODE=chatters sends peers bytes that mean nothing.
+ * A node without consensus: all nodes use one SQLite file under a lock, and send no peer messages. Its
+ * responses are linearizable, because there is only one copy of each register. With SHARED_FILE_NODE=chatters
+ * it also sends meaningless bytes to its peers.
  */
 import { createServer } from 'node:http';
 import { connect, createServer as createPeerServer } from 'node:net';
@@ -15,16 +15,16 @@ const file = new DatabaseSync(join(RAFT_DATA, '../..', 'shared.sqlite'));
 file.exec(`
   PRAGMA busy_timeout = 60000;
   CREATE TABLE IF NOT EXISTS registers (key TEXT PRIMARY KEY, value TEXT);
-  CREATE TABLE IF NOT EXISTS answers (client TEXT PRIMARY KEY, number INTEGER, body TEXT);
+  CREATE TABLE IF NOT EXISTS responses (client TEXT PRIMARY KEY, number INTEGER, body TEXT);
   CREATE TABLE IF NOT EXISTS leader (one INTEGER PRIMARY KEY, id TEXT, term INTEGER, seen INTEGER);
   INSERT OR IGNORE INTO leader VALUES (1, NULL, 0, 0);
 `);
-const ask = Object.fromEntries(
+const statements = Object.fromEntries(
   Object.entries({
     read: 'SELECT value FROM registers WHERE key = ?',
     write: 'INSERT OR REPLACE INTO registers VALUES (?, ?)',
-    answered: 'SELECT number, body FROM answers WHERE client = ?',
-    remember: 'INSERT OR REPLACE INTO answers VALUES (?, ?, ?)',
+lastResponse: 'SELECT number, body FROM responses WHERE client = ?',
+    remember: 'INSERT OR REPLACE INTO responses VALUES (?, ?, ?)',
     leader: 'SELECT id, term, seen FROM leader',
     lead: 'UPDATE leader SET id = ?, term = ?, seen = ?',
   }).map(([name, sql]) => [name, file.prepare(sql)]),
@@ -41,35 +41,34 @@ function locked(work) {
 
 setInterval(() => {
   locked(() => {
-    const { id: leader, term, seen } = ask.leader.get();
-    if (leader === id) ask.lead.run(id, term, Date.now());
-    else if (Date.now() - seen > leaseMs) ask.lead.run(id, term + 1, Date.now());
+    const { id: leader, term, seen } = statements.leader.get();
+    if (leader === id) statements.lead.run(id, term, Date.now());
+    else if (Date.now() - seen > leaseMs) statements.lead.run(id, term + 1, Date.now());
   });
 }, leaseMs / 6);
 
 function status() {
-  const { id: leader, term } = ask.leader.get();
+  const { id: leader, term } = statements.leader.get();
   return { id, role: leader === id ? 'leader' : 'follower', term, leader, features: ['idempotency'] };
 }
 
-function update(key, asked, isCas, requestKey) {
+function update(key, command, isCas, requestKey) {
   const [client, number] = requestKey?.split('/') ?? [];
-  const before = client === undefined ? undefined : ask.answered.get(client);
-  // A request that is older than the last one of its client comes too late: any answer will do, as nobody
-  // waits for it.
+  const before = client === undefined ? undefined : statements.lastResponse.get(client);
+  // A client no longer waits for a request that is older than its latest one, so any response will do.
   if (before?.number >= Number(number)) return JSON.parse(before.body);
-  const value = ask.read.get(key)?.value ?? null;
-  const swapped = !isCas || asked.from === value;
-  if (swapped) ask.write.run(key, isCas ? asked.to : asked.value);
-  const answer = !isCas ? {} : swapped ? { swapped } : { swapped, value };
-  if (client !== undefined) ask.remember.run(client, Number(number), JSON.stringify(answer));
-  return answer;
+  const value = statements.read.get(key)?.value ?? null;
+  const swapped = !isCas || command.from === value;
+  if (swapped) statements.write.run(key, isCas ? command.to : command.value);
+  const result = !isCas ? {} : swapped ? { swapped } : { swapped, value };
+  if (client !== undefined) statements.remember.run(client, Number(number), JSON.stringify(result));
+  return result;
 }
 
-function answer({ method, url, headers }, body) {
+function respond({ method, url, headers }, body) {
   if (url === '/status') return status();
   const [, , key, cas] = url.split('/');
-  if (method === 'GET') return { value: ask.read.get(key)?.value ?? null };
+  if (method === 'GET') return { value: statements.read.get(key)?.value ?? null };
   return locked(() => update(key, JSON.parse(body), cas !== undefined, headers['idempotency-key']));
 }
 
@@ -78,7 +77,7 @@ createServer((request, response) => {
   request.on('data', (chunk) => chunks.push(chunk));
   request.on('end', () => {
     response.setHeader('content-type', 'application/json');
-    response.end(JSON.stringify(answer(request, Buffer.concat(chunks).toString())));
+    response.end(JSON.stringify(respond(request, Buffer.concat(chunks).toString())));
   });
 }).listen(...addressOf(RAFT_LISTEN_CLIENT));
 
