@@ -2,6 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { conclude } from '../support/check-outcome.ts';
 import { allOf, doubt, late, property, requiredProperty, violation, type Finding } from './property.ts';
 import { RunBuilder } from './testdata/run-builder.ts';
+import { mentioning } from './testdata/evidence.ts';
 
 const facts = new RunBuilder().build();
 const second = 1e9;
@@ -36,7 +37,7 @@ describe('the worst findings of a property decide, and are its evidence', () => 
   test('the first eight violations are shown, and the others counted', () => {
     const { evidence: shown } = judged(...Array.from({ length: 10 }, () => violation(evidence('wrong'))));
     expect(shown).toHaveLength(9);
-    expect(shown.at(-1)?.summary).toContain('2 more of the same kind');
+    expect(shown.at(-1)?.summary).toMatch(mentioning(2));
   });
 });
 
@@ -94,6 +95,6 @@ describe('a busy machine excuses a node only if that leaves open whether it had 
   test('the evidence says why', () => {
     const { evidence: said } = after(8, busy(400));
     expect(said.overloaded).toBe(true);
-    expect(said.summary).toContain('it is not certain that the node had its 5 s');
+    expect(said.summary).toMatch(mentioning('5 s'));
   });
 });

@@ -4,6 +4,7 @@ import type { Facts } from '../facts/facts.ts';
 import { RunBuilder } from '../testdata/run-builder.ts';
 import { judge } from '../verdict.ts';
 import { notesOn } from './notes.ts';
+import { mentioning } from '../testdata/evidence.ts';
 
 const workload = { name: 'registers', rate: 400, concurrency: 4, keys: 2, retries: true } as const;
 const pause = { kind: 'pause', target: 'leader' } as const;
@@ -50,8 +51,7 @@ test('a run at its rate, with elections only after faults, has no remark', () =>
 test('slow answers are remarked upon, and faults do not count', () => {
   const [remark, ...others] = notesOn(runOf({ answerMs: 140, disturbedMs: 10 }));
   expect(others).toEqual([]);
-  expect(remark).toContain('they gave at most 32 a second where the plan asks for 400');
-  expect(remark).toContain('Half of the answers took 140 ms or more.');
+  expect(remark).toMatch(mentioning(32, 400, '140 ms'));
   expect(remark).not.toContain('Nagle');
 });
 
@@ -62,7 +62,7 @@ test('about 40 ms an answer has a likely cause', () => {
 test('elections without a fault are remarked upon, unless the machine stood still', () => {
   const elections = [4_000, 5_000, 16_000, 17_000];
   expect(notesOn(runOf({ answerMs: 8, elections }))).toEqual([
-    expect.stringContaining('another leader was seen at 4 s, 5 s, 16 s and later, 4 in all'),
+    expect.stringMatching(mentioning('4 s', '5 s', '16 s')),
   ]);
   expect(notesOn(runOf({ answerMs: 8, elections: [4_000] }))).toEqual([]);
   expect(notesOn(runOf({ answerMs: 8, elections, lags: [4_000, 5_000, 16_000] }))).toEqual([]);
@@ -80,9 +80,7 @@ test('a node that stood still is remarked upon, with the line at which it waits,
   const log = `${stacksMark}\ngoroutine 7 gp=0x1 m=nil [chan send]:\nraft.apply()\n\t/home/ann/raft/raft.go:147 +0x1\n`;
   const still = { ...run, logs: new Map([['n2', log]]) };
   expect(notesOn(still)).toEqual([
-    expect.stringMatching(
-      /^n2 stood still from .* It waited here: 1 goroutine \[chan send\] raft\/raft.go:147\.$/,
-    ),
+    expect.stringMatching(mentioning('n2', '1 goroutine', '[chan send]', 'raft/raft.go:147')),
   ]);
   expect(judge(still).properties).toEqual(judge(run).properties);
 });

@@ -5,6 +5,7 @@ import { faultKinds } from '../../formats/plan/plan.ts';
 import { RunBuilder } from '../testdata/run-builder.ts';
 import { chanceWithin } from './chance.ts';
 import { expectedShown, isPowerEstimate, measuredPower, worthOf, worthwhileRuns } from './worth.ts';
+import { expectWording, mentioning } from '../testdata/evidence.ts';
 
 test('the chance that some runs show the same mistake as others', () => {
   expect(chanceWithin(1, 2, 4)).toBeCloseTo(1 / 2);
@@ -44,9 +45,7 @@ const worthWith = (options: Partial<typeof drawn>, listed?: readonly string[]) =
 
 test('a pass of a default run is told with its worth, and no other run', () => {
   const shown = Math.round(expectedShown(1, 12));
-  expect(worthWith({})).toContain(
-    `Of ${measuredPower.length} known mistakes a run like this one shows about ${shown}`,
-  );
+  expect(worthWith({})).toMatch(mentioning(measuredPower.length, shown));
   expect(worthWith({ nodes: 3 })).toBeUndefined();
   expect(worthWith({ kinds: ['kill'] })).toBeUndefined();
   expect(worthWith({}, ['snapshot'])).toBeUndefined();
@@ -55,8 +54,8 @@ test('a pass of a default run is told with its worth, and no other run', () => {
 const short = { durationMs: 5_000 };
 
 test('a run that took long to end claims no more than its faults can show', () => {
-  expect(worthOf(runOf(short).phase(70_000, 'stop').build())).toContain(
-    `about ${Math.round(expectedShown(1, 15))} `,
+  expect(worthOf(runOf(short).phase(70_000, 'stop').build())).toMatch(
+    mentioning(Math.round(expectedShown(1, 15))),
   );
 });
 
@@ -66,7 +65,9 @@ test('a run with few responses, or without disk faults, claims no figure', () =>
     runOf(short, features, 30),
     runOf(short).observe(2, { f: 'setup', value: { skippedDiskFaults } }),
   ];
-  for (const run of weak) expect(worthOf(run.build())).toMatch(/^This run finds fewer bugs/);
+  const notes = weak.map((run) => worthOf(run.build()));
+  for (const note of notes) expect(note).not.toMatch(mentioning(measuredPower.length));
+  expectWording('weak-runs', ...notes);
 });
 
 test('both forms of the estimate are recognised among stored notes', () => {

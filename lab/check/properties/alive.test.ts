@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { alive } from './alive.ts';
 import { RunBuilder } from '../testdata/run-builder.ts';
+import { mentioning } from '../testdata/evidence.ts';
 
 const exit = {
   f: 'exit',
@@ -24,10 +25,9 @@ describe('alive', () => {
     expect(result).toMatchObject({ verdict: 'fail', concern: 'safety' });
     expect(result).toHaveProperty('evidence', [
       {
-        summary:
-          'Expected n2 to run until it is told to stop, but at 1.23 s it ended by itself, with exit code 70.',
+        summary: expect.stringMatching(mentioning('n2', '1.23 s', 70)),
         events: [3],
-        details: ['panic', 'index out of range'],
+        details: exit.value.output.trimEnd().split('\n'),
       },
     ]);
   });
@@ -38,7 +38,7 @@ describe('alive', () => {
     expect(alive(new RunBuilder().allUp(1).observe(1234, ended).build())).toMatchObject({
       verdict: 'fail',
       concern: 'safety',
-      evidence: [{ summary: expect.stringContaining(`at 1.23 s it was ended, since ${limit}.`) }],
+      evidence: [{ summary: expect.stringMatching(mentioning('1.23 s', limit)) }],
     });
   });
 

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { available, isStuck } from './available.ts';
 import { cutBetween, RunBuilder } from '../testdata/run-builder.ts';
+import { mentioning, summaryOf } from '../testdata/evidence.ts';
 
 const nodes = ['n1', 'n2', 'n3'];
 const endMs = 20_000;
@@ -49,14 +50,14 @@ describe('available', () => {
   test('a majority that never serves fails', () => {
     const result = available(load(isolated(), nodes, 150, 19_000, 'fail').build());
     expect(result).toMatchObject({ verdict: 'fail', concern: 'liveness' });
-    expect(JSON.stringify(result)).toContain('Expected n2 and n3, a majority that was connected');
+    expect(summaryOf(result)).toMatch(mentioning('n2 and n3'));
   });
 
   test('one that serves and then falls silent fails as well', () => {
     const run = load(isolated(), ['n2', 'n3'], 1_100, 8_000, 'ok');
     const result = available(load(run, ['n2', 'n3'], 8_000, 19_000, 'fail').build());
     expect(result).toMatchObject({ verdict: 'fail' });
-    expect(JSON.stringify(result)).toContain('from 7.92 s to 19 s');
+    expect(summaryOf(result)).toMatch(mentioning('7.92 s', '19 s'));
   });
 
   test('answers of the minority do not count as service', () => {
@@ -76,7 +77,8 @@ describe('available', () => {
       }
     const result = available(run.build());
     expect(result).toMatchObject({ verdict: 'fail' });
-    expect(JSON.stringify(result)).not.toContain('no read was served');
+    expect(summaryOf(result)).toMatch(mentioning('write'));
+    expect(summaryOf(result)).not.toMatch(mentioning('read'));
   });
 
   test('is not judged if a node of the majority was never asked: it might have led', () => {

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { budget, peerBytesSent } from './budget.ts';
 import { RunBuilder } from '../testdata/run-builder.ts';
+import { mentioning } from '../testdata/evidence.ts';
 
 const usage = (peerBytesSent: Record<string, number>) => ({
   f: 'usage',
@@ -23,7 +24,7 @@ describe('budget', () => {
       ),
     ).toMatchObject({
       verdict: 'pass',
-      evidence: [{ summary: 'n2 sent 9 KiB to its peers, 900 bytes for each of 10 answered operations.' }],
+      evidence: [{ summary: expect.stringMatching(mentioning('n2', '9 KiB', 900, 10)) }],
     });
   });
 

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { compaction } from './compaction.ts';
 import { cutBetween, RunBuilder } from '../testdata/run-builder.ts';
+import { expectWording, mentioning, summaryOf } from '../testdata/evidence.ts';
 
 const said = (appliedIndex: number, snapshotIndex: number | undefined) =>
   new RunBuilder()
@@ -58,15 +59,13 @@ describe('a node that was left behind', () => {
   test('and never comes back fails', () => {
     const result = compaction(healed(300, 300).build());
     expect(result).toMatchObject({ verdict: 'fail', concern: 'liveness' });
-    expect(JSON.stringify(result)).toContain(
-      'whose log ended at 300 when the others had compacted up to 500',
-    );
+    expect(summaryOf(result)).toMatch(mentioning('n3', 300, 500));
   });
 
   test('and comes back passes, and the evidence says that there was one', () => {
     expect(compaction(healed(300, 510).build())).toMatchObject({
       verdict: 'pass',
-      evidence: [{ summary: 'Left behind what the others had compacted, and back again: n3.' }],
+      evidence: [{ summary: expect.stringMatching(mentioning('n3')) }],
     });
   });
 
@@ -91,9 +90,9 @@ describe('while nobody certainly votes at the end', () => {
       .status(10, 'n1', { features: ['snapshot'], appliedIndex: 5_000, snapshotIndex: 0 });
 
   test('no log is judged, and the reason is told', () => {
-    expect(compaction(uncertain().build())).toMatchObject({
-      notJudged: expect.stringContaining('which configuration was in force at the end is uncertain'),
-    });
+    const result = compaction(uncertain().build());
+    expect(result).toHaveProperty('notJudged');
+    expectWording('compaction-skipped', summaryOf(result));
   });
 
   test('disks are', () => {

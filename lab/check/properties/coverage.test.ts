@@ -2,13 +2,14 @@ import { describe, expect, test } from '@jest/globals';
 import { coverage, coverageCounts, seenCounts } from './coverage.ts';
 import { describeNeed } from '../needs.ts';
 import { RunBuilder } from '../testdata/run-builder.ts';
+import { mentioning } from '../testdata/evidence.ts';
 
 const needs = (...names: string[]) => ({ coverage: names.map((name) => ({ name, atLeast: 1 })) });
 
 describe('coverage', () => {
   test('explains names that need it', () => {
-    expect(describeNeed('change:joint')).toBe('change:joint (several voters change at once)');
-    expect(describeNeed('fault:partition:black-hole')).toBe('fault:partition:black-hole (bytes lost)');
+    expect(describeNeed('change:joint')).toMatch(/^change:joint \(.+\)$/);
+    expect(describeNeed('fault:partition:black-hole')).toMatch(/^fault:partition:black-hole \(.+\)$/);
     expect(describeNeed('fault:kill')).toBe('fault:kill');
   });
 
@@ -82,29 +83,30 @@ describe('coverage', () => {
 
   test('says why a step was skipped', () => {
     const fault = { kind: 'kill', target: 'leader' } as const;
+    const reason = 'no leader';
     const run = new RunBuilder(needs('fault:kill', 'fault:pause'))
       .stage(100, 's4', 'begins', fault)
-      .stage(101, 's4', 'skipped', fault, { reason: 'nobody leads' });
+      .stage(101, 's4', 'skipped', fault, { reason });
     expect(coverage(run.build())).toMatchObject({
       evidence: [
         {
-          summary:
-            'Expected to see fault:kill at least once, saw it never. Step s4 was skipped: nobody leads. A longer run, or another seed, would decide it.',
+          summary: expect.stringMatching(mentioning('fault:kill', 's4', reason)),
           events: [1],
         },
-        { summary: expect.not.stringContaining('skipped') },
+        { summary: expect.not.stringMatching(mentioning('s4')) },
       ],
     });
   });
 
   test('a change that was not granted in time is why it was not seen', () => {
     const fault = { kind: 'membership', change: 'add', target: 'spare' } as const;
+    const reason = 'timed out after 12 s: 504 maybe';
     const run = new RunBuilder(needs('change:add'))
       .stage(100, 's1', 'begins', fault)
-      .stage(900, 's1', 'skipped', fault, { reason: 'it was given up after 12 s; at last: 504 maybe' });
+      .stage(900, 's1', 'skipped', fault, { reason });
     expect(coverage(run.build())).toMatchObject({
       verdict: 'undecided',
-      evidence: [{ summary: expect.stringContaining('Step s1 was skipped: it was given up after 12 s') }],
+      evidence: [{ summary: expect.stringMatching(mentioning('s1', reason)) }],
     });
   });
 

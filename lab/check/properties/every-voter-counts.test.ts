@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { everyVoterCounts } from './every-voter-counts.ts';
 import { RunBuilder } from '../testdata/run-builder.ts';
+import { mentioning, summaryOf } from '../testdata/evidence.ts';
 
 const voters = ['n1', 'n2', 'n3'];
 const roundMs = 6_000;
@@ -56,8 +57,7 @@ describe('every voter counts', () => {
   test('fails when a majority that was asked did not answer', () => {
     const result = everyVoterCounts(run([...whole.slice(0, 2), silent('n3')]).build());
     expect(result).toMatchObject({ verdict: 'fail', concern: 'liveness' });
-    expect(JSON.stringify(result)).toContain('with n3 cut off');
-    expect(JSON.stringify(result)).toContain('x and y could not be read through the rest');
+    expect(summaryOf(result)).toMatch(mentioning('n3', 'x', 'y'));
   });
 
   test('a read through the node that is cut off is no read through the rest', () => {
@@ -76,7 +76,8 @@ describe('every voter counts', () => {
     };
     const result = everyVoterCounts(run([...whole.slice(0, 2), half]).build());
     expect(result).toMatchObject({ verdict: 'fail' });
-    expect(JSON.stringify(result)).toContain('y could not be read through the rest');
+    expect(summaryOf(result)).toMatch(mentioning('y'));
+    expect(summaryOf(result)).not.toMatch(mentioning('x'));
   });
 
   test.each<[string, (rounds: Round[]) => RunBuilder]>([
@@ -133,7 +134,7 @@ describe('every voter counts', () => {
       ] as const;
       expect(without(changed(swapped), rounds)).toMatchObject({
         verdict: 'undecided',
-        evidence: [{ summary: expect.stringContaining('n4 was never cut off') }],
+        evidence: [{ summary: expect.stringMatching(mentioning('n4')) }],
       });
       expect(without(changed(swapped), [...rounds, ['n4', 'n2']])).toMatchObject({ verdict: 'pass' });
     });

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { linearizable } from './linearizable.ts';
 import { RunBuilder } from '../testdata/run-builder.ts';
+import { expectWording, mentioning, summaryOf } from '../testdata/evidence.ts';
 
 const at = (process: number, node: string, from: number, to: number) => ({ process, node, from, to });
 
@@ -25,12 +26,15 @@ describe('linearizable', () => {
     const result = linearizable(run);
     expect(result).toMatchObject({ verdict: 'fail', concern: 'safety' });
     const [evidence] = 'evidence' in result ? result.evidence : [];
-    expect(evidence?.summary).toContain('tale read on key x');
+    expect(evidence?.summary).toMatch(/stale read/i);
+    expect(evidence?.summary).toMatch(mentioning('x'));
     for (const word of ['"a"', '"b"', 'process 1 at n2', '0.050 s'])
       expect(JSON.stringify(evidence).replaceAll('\\"', '"')).toContain(word);
     const stale = run.history.findIndex((event) => event.process === 1);
     expect(evidence?.events).toContain(stale);
-    expect(evidence?.details).toContain('process 1 at n2, 0.050 s to 0.060 s: read x → "a", ok');
+    expect(evidence?.details).toContainEqual(
+      expect.stringMatching(mentioning('n2', '0.050 s', '0.060 s', 'read', '"a"')),
+    );
   });
 
   test('a refused write that is read fails', () => {
@@ -39,7 +43,7 @@ describe('linearizable', () => {
       .read('a', at(1, 'n2', 30, 40))
       .build();
     expect(linearizable(run)).toMatchObject({ verdict: 'fail' });
-    expect(JSON.stringify(linearizable(run))).toContain('borted read on key x');
+    expect(summaryOf(linearizable(run))).toMatch(/aborted read/i);
   });
 
   test('an operation that was sent more than once says so, with the result of each attempt', () => {
@@ -51,12 +55,7 @@ describe('linearizable', () => {
       .build();
     const result = linearizable(run);
     const [evidence] = 'evidence' in result ? result.evidence : [];
-    expect(evidence?.summary).toBe(
-      'Aborted read on key x: Process 2 at n3 saw the value b on key x (ended at 0.060 s), but only the compare-and-set of process 1 at n1 would have written it, and that was answered "not swapped", so it must never take effect. The cas of process 1 was sent 3 times: n2 timeout, n1 503 not-leader, n1 ok.',
-    );
-    expect(evidence?.details).toContain(
-      'process 1 at n1, 0.030 s to 0.040 s: cas x "z" → "b": not swapped, saw "a", ok (sent 3 times: n2 timeout, n1 503 not-leader, n1 ok)',
-    );
+    expectWording('aborted-read', evidence?.summary, ...(evidence?.details ?? []));
   });
 
   test('a write of unknown outcome may be read late, or never', () => {

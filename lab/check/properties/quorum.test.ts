@@ -4,6 +4,7 @@ import type { Fault } from '../../formats/plan/plan.ts';
 import { factsOf } from '../facts/facts.ts';
 import { quorum } from './quorum.ts';
 import { cutBetween, RunBuilder } from '../testdata/run-builder.ts';
+import { expectWording, mentioning, summaryOf } from '../testdata/evidence.ts';
 
 const five = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const isolate: Fault = { kind: 'partition', shape: 'isolate', target: 'n1', cut: 'black-hole' };
@@ -32,9 +33,11 @@ describe('a write that is acknowledged while links are cut', () => {
     const run = cut(cutBetween(['n1'], all)).write('v', { process: 0, from: 1_100, to: 1_110 });
     const result = quorum(run.build());
     expect(result).toMatchObject({ verdict: 'fail', concern: 'safety' });
-    const said = JSON.stringify(result);
-    expect(said).toContain('n1 acknowledged one, between 1.100 s and 1.110 s, that only n1 can have');
-    expect(said).toContain('nothing came through from n1 to n2, n3, n4 and n5');
+    expect(summaryOf(result)).toMatch(mentioning('n1', '1.100 s', '1.110 s'));
+    expect(result).toHaveProperty(
+      'evidence.0.details',
+      expect.arrayContaining([expect.stringMatching(mentioning('n1', 'n2, n3, n4 and n5'))]),
+    );
   });
 
   test('a compare-and-set that swapped is a write; one that did not, and a read, may be answered by a lease', () => {
@@ -169,8 +172,10 @@ describe('a node that has sent its peers nothing', () => {
   test('cannot acknowledge a write: no one else has heard of it', () => {
     const result = quorum(counted(none, none, none).write('v', { process: 0, from: 300, to: 310 }).build());
     expect(result).toMatchObject({ verdict: 'fail' });
-    expect(JSON.stringify(result)).toContain(
-      'n1, n2 and n3 had sent no byte to any other node since the run began',
+    expectWording(
+      'no-bytes-sent',
+      summaryOf(result),
+      ...('evidence' in result ? (result.evidence[0]?.details ?? []) : []),
     );
     // That the others talk to each other does not help: they have not heard of it from n1.
     expect(verdictOf(counted(none, { n1: 0, n2: 9, n3: 9 }, none), 300, 310)).toBe('fail');

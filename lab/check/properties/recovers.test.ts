@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { recovers } from './recovers.ts';
 import { RunBuilder } from '../testdata/run-builder.ts';
+import { expectWording, mentioning, summaryOf } from '../testdata/evidence.ts';
 
 const healed = 10_000;
 const undisturbed = () => new RunBuilder().allUp(1).phase(10, 'faults');
@@ -17,7 +18,7 @@ describe('recovers', () => {
       .build();
     expect(recovers(run)).toMatchObject({
       verdict: 'pass',
-      evidence: [{ summary: 'A write was accepted 0.312 s after the last heal.' }],
+      evidence: [{ summary: expect.stringMatching(mentioning('0.312 s')) }],
     });
   });
 
@@ -51,7 +52,7 @@ describe('recovers', () => {
     const run = ended(undisturbed())
       .write('a', call(0, healed + 100, healed + 7_200))
       .phase(healed + 8_000, 'stop');
-    expect(JSON.stringify(recovers(run.build()))).toContain('within 5 s of the end of the planned time, but');
+    expectWording('no-recovery-without-faults', summaryOf(recovers(run.build())));
   });
 
   test('a write that comes too late fails and says how late', () => {
@@ -60,7 +61,7 @@ describe('recovers', () => {
       .phase(healed + 8_000, 'stop')
       .build();
     expect(recovers(run)).toMatchObject({ verdict: 'fail' });
-    expect(JSON.stringify(recovers(run))).toContain('the first one took 7.20 s');
+    expect(summaryOf(recovers(run))).toMatch(mentioning('7.20 s'));
   });
 
   test('is undecided if processes waited for a processor, as far as that explains the delay', () => {
@@ -71,7 +72,7 @@ describe('recovers', () => {
       return JSON.stringify(recovers(run.phase(healed + 20_000, 'stop').build()));
     };
     expect(after(6_900)).toContain('"undecided"');
-    expect(after(6_900)).toContain('waited for a processor');
+    expect(after(6_900)).toContain('"overloaded":true');
     expect(after(7_100)).toContain('"fail"');
   });
 

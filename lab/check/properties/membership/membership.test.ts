@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { RunBuilder } from '../../testdata/run-builder.ts';
 import { membership } from './membership.ts';
+import { expectWording, mentioning, summaryOf } from '../../testdata/evidence.ts';
 
 const five = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const four = ['n1', 'n2', 'n3', 'n4'];
@@ -28,20 +29,16 @@ function saying(
 }
 
 test('is not judged without a request for a change, and says why', () => {
-  expect(membership(run().build())).toMatchObject({
-    name: 'membership',
-    notJudged: 'no other configuration was asked for in this run',
-  });
-  expect(membership(new RunBuilder().status(2, 'n1', {}).build())).toMatchObject({
-    name: 'membership',
-    notJudged: 'no node lists the feature "membership"',
-  });
+  const results = [run(), new RunBuilder().status(2, 'n1', {})].map((built) => membership(built.build()));
+  for (const result of results)
+    expect(result).toMatchObject({ name: 'membership', notJudged: expect.any(String) });
+  expectWording('membership-skipped', ...results.map(summaryOf));
 });
 
 test('passes if a change is granted, and counts the changes', () => {
   expect(membership(run().change(200, 300, { from: five, to: four }).build())).toMatchObject({
     verdict: 'pass',
-    evidence: [{ summary: expect.stringContaining('1 changes were committed (1 × remove)') }],
+    evidence: [{ summary: expect.stringContaining('1 × remove') }],
   });
 });
 
@@ -54,7 +51,7 @@ describe('granted', () => {
     expect(membership(run().change(200, 300, { from: five, to: four, answer }).build())).toMatchObject({
       verdict: 'fail',
       concern: 'safety',
-      evidence: [{ summary: expect.stringMatching(/^Expected n1 to answer 200 to a change once voters/) }],
+      evidence: [{ summary: expect.stringMatching(mentioning('n1', 200)) }],
     });
   });
 });
@@ -66,9 +63,7 @@ describe('refused', () => {
   test('and committed all the same, it fails', () => {
     const result = membership(refused(run()).status(400, 'n3', committed).build());
     expect(result).toMatchObject({ verdict: 'fail', concern: 'safety' });
-    expect(JSON.stringify(result)).toContain(
-      'n3 said that voters n1, n2, n3 and n4 are committed at index 8',
-    );
+    expect(summaryOf(result)).toMatch(mentioning('n3', 'n1, n2, n3 and n4', 8));
   });
 
   test('may be in force as soon as it is appended', () => {
@@ -136,7 +131,7 @@ describe('a newcomer', () => {
   test('that never applies the commits before it joined fails', () => {
     const result = membership(joined(() => 49).build());
     expect(result).toMatchObject({ verdict: 'fail', concern: 'liveness' });
-    expect(JSON.stringify(result)).toContain('Expected n6, a voter since 0.300 s, to apply');
+    expect(summaryOf(result)).toMatch(mentioning('n6', '0.300 s'));
   });
 
   test('that does passes, and so does one that had no time', () => {
@@ -165,7 +160,9 @@ describe('a newcomer that no other node can reach', () => {
   test('is no voter yet', () => {
     const result = membership(granted(300).build());
     expect(result).toMatchObject({ verdict: 'fail', concern: 'safety' });
-    expect(JSON.stringify(result)).toContain('Expected n6 to catch up before it becomes a voter');
+    expect(result).toMatchObject({
+      evidence: [{ rule: 'promotes-caught-up', summary: expect.stringMatching(mentioning('n6')) }],
+    });
   });
 
   test('is one once it could be reached, after the cut or before it', () => {
@@ -200,9 +197,9 @@ describe('a removed node', () => {
   test('and makes one election after another fails', () => {
     const result = membership(disturbed(removed(), climbing).build());
     expect(result).toMatchObject({ verdict: 'fail', concern: 'liveness' });
-    expect(JSON.stringify(result)).toContain(
-      'Expected n5, which is outside the configuration, to disturb nobody',
-    );
+    expect(result).toMatchObject({
+      evidence: [{ rule: 'removed-ignored', summary: expect.stringMatching(mentioning('n5')) }],
+    });
   });
 
   test('is to blame on a busy machine too, as soon as that does not explain its elections', () => {

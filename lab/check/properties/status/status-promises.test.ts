@@ -3,6 +3,7 @@ import type { Status } from '../../../formats/history/history.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { RunBuilder } from '../../testdata/run-builder.ts';
 import { statusPromises } from './status-promises.ts';
+import { mentioning, summaryOf } from '../../testdata/evidence.ts';
 
 const leads = (term: number) => ({ role: 'leader' as const, term });
 
@@ -24,8 +25,9 @@ describe('one leader a term', () => {
       .status(40, 'n2', leads(3))
       .build();
     expect(statusPromises(run)).toMatchObject({ verdict: 'fail', concern: 'safety' });
+    expect(statusPromises(run)).toMatchObject({ evidence: [{ rule: 'one-leader-a-term' }] });
     expect(reasons(run)).toEqual([
-      'Expected at most one leader in a term, but n1 and n2 all claimed to lead term 3: n1 said so at 0.010 s and 0.020 s and n2 said so at 0.030 s and 0.040 s.',
+      expect.stringMatching(mentioning('n1', 'n2', 3, '0.010 s', '0.020 s', '0.030 s', '0.040 s')),
     ]);
   });
 
@@ -79,9 +81,7 @@ describe('values that never go back', () => {
         .status(10, 'n1', { [field]: 9 })
         .status(20, 'n1', { [field]: 8 })
         .build();
-      expect(reasons(run)).toEqual([
-        expect.stringContaining(`Expected ${field} of n1 never to go back, while a process lives`),
-      ]);
+      expect(reasons(run)).toEqual([expect.stringMatching(mentioning(field, 'n1', 9, 8))]);
     },
   );
 
@@ -92,7 +92,7 @@ describe('values that never go back', () => {
       .life(15, 'n1', 'up', 2)
       .status(20, 'n1', { [field]: 8 }, { life: 2 })
       .build();
-    expect(reasons(run)).toEqual([expect.stringContaining('not even across a restart')]);
+    expect(reasons(run)).toEqual([expect.stringMatching(mentioning(field, 'n1', 9, 8, 'restart'))]);
   });
 
   test.each(['commitIndex', 'appliedIndex'] as const)('%s may, across a restart', (field) => {
@@ -132,9 +132,7 @@ describe('values that never go back', () => {
         .status(20, 'n1', { commitIndex: 5, lastLogIndex: to })
         .build();
     expect(statusPromises(shrinks(5))).toMatchObject({ verdict: 'pass' });
-    expect(reasons(shrinks(4))).toEqual([
-      expect.stringContaining('its lastLogIndex was 4 although it had said that 5 is committed'),
-    ]);
+    expect(reasons(shrinks(4))).toEqual([expect.stringMatching(mentioning('lastLogIndex', 4, 5))]);
   });
 });
 
@@ -150,7 +148,7 @@ describe('equal hashes', () => {
       .status(520, 'n2', applied('bb'));
     expect(statusPromises(run.build())).toMatchObject({ verdict: 'fail', concern: 'safety' });
     expect(reasons(run.build())).toEqual([
-      expect.stringContaining('n1 had aa (at 0.010 s) and n2 had bb (at 0.520 s)'),
+      expect.stringMatching(mentioning('n1', 'aa', '0.010 s', 'n2', 'bb', '0.520 s')),
     ]);
   });
 
@@ -160,7 +158,7 @@ describe('equal hashes', () => {
       run
         .status(at * 10, 'n1', applied(`a${at}`, at))
         .status(at * 10 + 1, 'n2', applied(at < 9 ? `a${at}` : 'b', at));
-    expect(reasons(run.build())).toEqual([expect.stringContaining('n1 had a9 (at 0.090 s)')]);
+    expect(reasons(run.build())).toEqual([expect.stringMatching(mentioning('n1', 'a9', '0.090 s'))]);
   });
 
   test('a restarted node that applies the same again agrees with itself', () => {
@@ -248,9 +246,7 @@ describe('configurations at quiet', () => {
       .status(20, 'n2', known(['n1', 'n2'], 7))
       .build();
     expect(statusPromises(run)).toMatchObject({ verdict: 'fail', concern: 'safety' });
-    expect(reasons(run)[0]).toContain(
-      'to know the same configuration, but n1 said at 0.020 s: voters n1, n2 and n3',
-    );
+    expect(reasons(run)[0]).toMatch(mentioning('n1', '0.020 s', 'n1, n2 and n3'));
   });
 
   test('early statuses do not count, nor those of a voter that is still behind', () => {
@@ -294,9 +290,9 @@ describe('configurations at any time', () => {
   test('one that is committed has the same members at every node', () => {
     const result = told(at(7, 7, three), at(7, 30, two));
     expect(result).toMatchObject({ verdict: 'fail', concern: 'safety' });
-    expect(JSON.stringify(result)).toContain(
-      'Expected the configuration at index 7 to be the same at every node',
-    );
+    expect(result).toMatchObject({
+      evidence: [{ rule: 'committed-never-changes', summary: expect.stringMatching(mentioning(7)) }],
+    });
     expect(told(at(7, 7, two, ['n3']), at(7, 30, two))).toMatchObject({ verdict: 'fail' });
     expect(told(at(7, 7, three), at(7, 30, three.toReversed()))).toMatchObject({ verdict: 'pass' });
   });
@@ -318,9 +314,7 @@ describe('configurations at any time', () => {
     };
     const forgetful = run(knows(8, 4), knows(9, 4));
     expect(forgetful).toMatchObject({ verdict: 'fail', concern: 'safety' });
-    expect(JSON.stringify(forgetful)).toContain(
-      'Expected n2 to know the configuration at index 7, which n1 called committed at 0.010 s: it had applied everything up to 8 at 0.020 s, and went by the one at index 4 at 0.030 s.',
-    );
+    expect(summaryOf(forgetful)).toMatch(mentioning('n2', 7, 'n1', '0.010 s', 8, '0.020 s', 4, '0.030 s'));
     expect(run(knows(6, 4), knows(9, 4))).toMatchObject({ verdict: 'pass' });
     const numberedByLab = { ...knows(8, 4), features: [] };
     expect(run(numberedByLab, numberedByLab)).toMatchObject({ verdict: 'pass' });
@@ -345,7 +339,7 @@ describe('a removed leader', () => {
   test('leaves within a second, or fails', () => {
     expect(saying(removed, 1_000)).toEqual([]);
     expect(saying(removed, 1_300)).toEqual([
-      'Expected n1 to leave once its removal is committed, but from 0.010 s to 1.11 s it said that it leads, and that the configuration at index 10, without it, is committed.',
+      expect.stringMatching(mentioning('n1', '0.010 s', '1.11 s', 10)),
     ]);
   });
 

@@ -1,0 +1,19 @@
+/** Assertions on the text of evidence that survive a change of its wording. */
+import { expectGolden } from '../../support/testing/golden.ts';
+import type { PropertyResult, UnjudgedProperty } from '../property.ts';
+
+/** Returns the summaries of a result, one per line, or the reason why the property was skipped. */
+export function summaryOf(result: PropertyResult | UnjudgedProperty): string {
+  return 'evidence' in result ? result.evidence.map(({ summary }) => summary).join('\n') : result.notJudged;
+}
+
+/** Matches a text that contains each of these names and numbers as a whole word, in any order. */
+export function mentioning(...data: readonly (string | number)[]): RegExp {
+  const escaped = data.map((datum) => String(datum).replaceAll(/[^\w ]/g, '\\$&'));
+  return new RegExp(`^${escaped.map((datum) => `(?=.*(?<![\\w.])${datum}(?!\\w|\\.\\d))`).join('')}`, 's');
+}
+
+/** Compares texts with `golden/<name>.txt`. For cases that differ in nothing but their wording. */
+export function expectWording(name: string, ...texts: readonly (string | undefined)[]): void {
+  expectGolden(`${texts.join('\n')}\n`, new URL(`golden/${name}.txt`, import.meta.url));
+}
