@@ -61,7 +61,7 @@ test('a copy that is gone is built again, and a failure of that build costs no p
   await rm(copies(), { recursive: true });
   const { done, said } = await grade([fail, fail, fail]);
   expect(done).toEqual(['prepare', 'prepare', 'prepare']);
-  expect(said).toMatch(/ada {2}not finished: its built copy is gone, .* \(fail, linearizable\)/);
+  expect(said).toMatch(/^ada {2}not finished.*linearizable/m);
 
   const again = await grade([fail, pass]);
   expect(again.done).toEqual(['prepare', 'prepare', 'plan', 'plan', 'plan', 'plan']);

@@ -41,5 +41,8 @@ test('passed items are kept for each node alone', async () => {
   expect([...(await readPassed(store, '--cmd ./mine'))]).toEqual(['contract/starts']);
   expect([...(await readPassed(store, '--cmd ./another'))]).toEqual([]);
   await writeFile(join(store, 'drill.json'), '{"--cmd ./mine": 3}');
-  await expect(readPassed(store, '--cmd ./mine')).rejects.toThrow('Delete it, and every drill begins anew.');
+  await expect(readPassed(store, '--cmd ./mine')).rejects.toMatchObject({
+    code: 'usage',
+    message: expect.stringContaining(join(store, 'drill.json')),
+  });
 });

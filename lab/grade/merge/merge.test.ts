@@ -138,37 +138,46 @@ describe('a submission in several folders', () => {
     await graded('old', all(ada));
     await graded('new', contract(changed));
     expect((await merged('old', 'new')).ada).toMatchObject({ digest: 'changed', earned: 3 });
-    expect(said).toEqual([`ada was graded in two versions. That in ${at('new')} counts.`]);
+    expect(said).toEqual([expect.stringMatching(/^ada /)]);
+    expect(said[0]).toContain(at('new'));
   });
 });
 
 describe('is refused:', () => {
   beforeEach(() => graded('a', all(ada)));
+  const usageError = (message: RegExp) => ({ code: 'usage', message: expect.stringMatching(message) });
 
   test('another rubric', async () => {
     await graded('b', all(bob), { rubric: { ...smallRubric, digest: 'other' } });
-    await expect(merged('a', 'b')).rejects.toThrow(/a and .*b were graded by different rubrics\. Grade into/);
+    await expect(merged('a', 'b')).rejects.toMatchObject(usageError(/\/a .*\/b .*--regrade/));
   });
 
   test('another cluster', async () => {
     await graded('b', all(bob), { cluster: 'docker' });
-    await expect(merged('a', 'b')).rejects.toThrow(/--cluster process, and .*b with --cluster docker/);
+    await expect(merged('a', 'b')).rejects.toMatchObject(
+      usageError(/\/a .*--cluster process.*\/b .*--cluster docker/),
+    );
   });
 
   test('another key', async () => {
     await graded('b', all(bob), { key: 'another' });
-    await expect(merged('a', 'b')).rejects.toThrow(
-      /b.journal\.jsonl is signed with another key.*RAFT_LAB_JOURNAL_KEY/,
+    await expect(merged('a', 'b')).rejects.toMatchObject(
+      usageError(/\/b\/journal\.jsonl .*RAFT_LAB_JOURNAL_KEY/),
     );
   });
 
   test('a folder without a journal', async () => {
-    await expect(merged('a', 'none')).rejects.toThrow(/none holds no grades.*each the --out of a share/);
+    await expect(merged('a', 'none')).rejects.toMatchObject({
+      ...usageError(/\/none .*--out/),
+      cause: { code: 'ENOENT' },
+    });
   });
 
   test('a journal that does not know its class', async () => {
     await mkdir(at('b'));
     await writeFile(at('b', journalName), '');
-    await expect(merged('a', 'b')).rejects.toThrow(/does not say what was graded.*again/);
+    await expect(merged('a', 'b')).rejects.toMatchObject(
+      usageError(/^(?!.*RAFT_LAB_JOURNAL_KEY).*\/b\/journal\.jsonl .*\/b /),
+    );
   });
 });

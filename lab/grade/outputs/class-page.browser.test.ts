@@ -11,8 +11,9 @@ import type { Grade } from '../score/grade.ts';
 import type { WorkerNote } from '../work/workforce.ts';
 import { outputsIn } from './outputs.ts';
 
+const calibration = { factor: 1.5, says: 'It was up in 6.0 s.' };
 const workers: readonly WorkerNote[] = [
-  { name: 'lab-1', processes: 2, busy: 2, measured: { factor: 1.5, says: 'It was up in 6.0 s.' } },
+  { name: 'lab-1', processes: 2, busy: 2, measured: calibration },
   { name: 'lab-2', processes: 1, busy: 1, measured: undefined },
 ];
 /** Called by their ids. */
@@ -99,7 +100,8 @@ describeInBrowser('the page of a class', () => {
     const renewed = page.waitForEvent('load');
     await page.clock.runFor(6_000);
     await renewed;
-    expect(await page.locator('header').innerText()).toContain('finished, with items not graded');
+    expect(await page.locator('#under-way').count()).toBe(0);
+    expect(await page.locator('#not-graded').count()).toBe(1);
     expect(await tableTop()).toBeCloseTo(Number(topBefore), 0);
     expect(await page.getByRole('status').innerText()).toBe('40 of 120');
     await page.keyboard.type('da');
@@ -117,9 +119,9 @@ describeInBrowser('the page of a class', () => {
     await open('#lost=reads&renewed=no');
     await page.clock.resume();
     await page.locator('summary', { hasText: 'lab-1' }).click();
-    expect(await page.locator('#under-way').innerText()).toMatch(
-      /It was up in 6.0 s[\s\S]*lab-2.*not measured/,
-    );
+    const [calibrated, uncalibrated] = await page.locator('#under-way li').allInnerTexts();
+    expect(calibrated).toContain(calibration.says);
+    expect(uncalibrated).toMatch(/^lab-2[^×]*$/);
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(390);
     for (const colorScheme of ['light', 'dark'] as const) {
       await page.emulateMedia({ colorScheme });

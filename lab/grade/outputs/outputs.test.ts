@@ -6,9 +6,11 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { Ajv } from 'ajv';
 import { parse } from 'csv-parse/sync';
 import { parse as parseJunit } from 'junit2json';
+import { expectGolden } from '../../support/testing/golden.ts';
 import { smallClass } from '../testdata/small-class.ts';
 import { renderAutolab, renderGradescope, renderPrairieLearn } from './autograders.ts';
 import { outputsIn, renderAll } from './outputs.ts';
+import { summaryLines } from './summary.ts';
 import type { ClassInfo } from './class-page.ts';
 
 const info: ClassInfo = {
@@ -67,7 +69,7 @@ describe('results.json', () => {
     expect(lost).toHaveLength(1);
     expect(lost[0]?.output).toContain('linearizable: Stale read of "x" < y.');
     expect(lost[0]?.output).toContain('process 3 at n1');
-    expect(lost[0]?.output).toContain('again: raft-lab replay');
+    expect(lost[0]?.output).toContain('raft-lab replay submissions/ada/runs/reads-deposed-1');
   });
 });
 
@@ -97,7 +99,6 @@ describe('a submission that the lab could not grade', () => {
   test('has no score if nothing was graded, so that it is graded again', () => {
     const nothing = without(whole.parts.length);
     const gradescope = json(renderGradescope(nothing));
-    expect(gradescope).toMatchObject({ output: expect.stringContaining('Run the autograder again.') });
     expect(gradescope).not.toHaveProperty('score');
     expect(gradescope).not.toHaveProperty('tests');
     const prairieLearn = json(renderPrairieLearn(nothing));
@@ -107,7 +108,16 @@ describe('a submission that the lab could not grade', () => {
     expect(renderAutolab(nothing)).toMatch(/\n\{"scores":\{"contract":null,"reads":null,"once":null\}\}\n$/);
   });
 
-  test('has no score before anything is graded: the lab may fail right then', () => {
+  test('matches the golden text of the autograder output and the terminal summary', () => {
+    const samples = [
+      ...grades.filter(({ id }) => ['ada', 'broken', 'unlucky', 'begun'].includes(id)),
+      without(whole.parts.length),
+    ];
+    const rendered = [...samples.map(renderAutolab), ...summaryLines(samples), ''].join('\n');
+    expectGolden(rendered, new URL('testdata/reports.golden.txt', import.meta.url));
+  });
+
+  test('has no score before grading starts, in case the lab fails at that point', () => {
     expect(json(text('submissions/waiting/results.json'))).not.toHaveProperty('score');
     expect(json(text('submissions/waiting/prairielearn.json'))).toMatchObject({ gradable: false });
     expect(text('submissions/waiting/autolab.txt')).toContain('"contract":null');
@@ -208,11 +218,11 @@ describe('pages', () => {
   });
 
   test('list the ungraded items for the instructor', () => {
-    expect(text('index.html')).toMatch(/Not graded[\s\S]*reads: fresh[\s\S]*Saw nothing/);
+    expect(text('index.html')).toMatch(/id="not-graded"[\s\S]*reads: fresh[\s\S]*Saw nothing/);
   });
 
   test('name the first thing to mend, and an obstacle', () => {
-    expect(text('submissions/ada/index.html')).toMatch(/Begin here[\s\S]*reads: deposed/);
+    expect(text('submissions/ada/index.html')).toMatch(/class="begin broken"[\s\S]*reads: deposed/);
     expect(text('submissions/broken/index.html')).toContain('node.c:1: error');
     expect(text('submissions/nameless/index.html')).toContain('raft-lab.json:2: name: is missing');
   });

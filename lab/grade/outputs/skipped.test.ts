@@ -64,10 +64,11 @@ test('earned points show what was examined', () => {
 });
 
 test('a lost item says why its reproducer is missing', () => {
-  const lost = { ...outcomes, 'reads/deposed/1': { ...fail, reproducerError: 'The search broke down.' } };
+  const reproducerError = 'Shrinking crashed.';
+  const lost = { ...outcomes, 'reads/deposed/1': { ...fail, reproducerError } };
   const all = renderAll([gradeOf(smallRubric, submission(), progress(lost))], info);
   for (const name of ['index.html', 'results.json'])
-    expect(all.get(`submissions/ada/${name}`)).toContain('The search broke down.');
+    expect(all.get(`submissions/ada/${name}`)).toContain(reproducerError);
 });
 
 test('a few graded items do not stand for a rubric on which the lab mostly failed', () => {

@@ -67,7 +67,7 @@ describeWithRedis('a queue', () => {
     } as const;
     const places = { source: join(folder, 'source'), copy: join(folder, 'copy'), outputs: folder };
     const done = workforce.do(task, places, { attempt: 1, rank: 1 });
-    await eventually(() => expect(said.join('\n')).toMatch(/Redis: OOM .* goes on when/));
+    await eventually(() => expect(said.join('\n')).toMatch(/Redis: OOM /));
     expect(await queue.getPrioritizedCount()).toBe(0);
 
     await redis.config('SET', 'maxmemory', '0');

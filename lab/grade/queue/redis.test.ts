@@ -11,29 +11,35 @@ describeWithRedis('the way to Redis', () => {
   test('leads there with the password alone', async () => {
     await using server = await RedisServer.start();
     expect(await redisAt(server.url, never, right)).toMatchObject({ host: '127.0.0.1', password });
-    await expect(redisAt(server.url, never, {})).rejects.toThrow('wants a password. Name it in');
+    await expect(redisAt(server.url, never, {})).rejects.toThrow(/NOAUTH.*RAFT_LAB_REDIS_PASSWORD/);
     await expect(redisAt(server.url, never, { RAFT_LAB_REDIS_PASSWORD: 'x' })).rejects.toThrow(
-      'does not take the password',
+      /RAFT_LAB_REDIS_PASSWORD.*WRONGPASS/,
     );
   });
 
   test('does not lead to a server that lets everybody in', async () => {
     await using server = await RedisServer.start([]);
-    await expect(redisAt(server.url, never, right)).rejects.toThrow('answers without a password');
+    await expect(redisAt(server.url, never, right)).rejects.toThrow('requirepass');
   });
 
   test('ends with a message if no server answers', async () => {
     await using server = await RedisServer.start();
     await server.end();
-    await expect(redisAt(server.url, never, right)).rejects.toThrow(/cannot be reached: .*ECONNREFUSED/);
+    await expect(redisAt(server.url, never, right)).rejects.toMatchObject({
+      code: 'environment',
+      message: expect.stringContaining('ECONNREFUSED'),
+    });
   });
 });
 
 test.each([
-  ['localhost:6379', 'not "localhost:6379"'],
-  ['http://localhost', 'not "http://localhost"'],
-  ['redis://:secret@localhost', 'which every user of this machine could read'],
-  ['redis://localhost/grades', 'a number for the database, not "grades"'],
+  ['localhost:6379', '"localhost:6379"'],
+  ['http://localhost', '"http://localhost"'],
+  ['redis://:secret@localhost', 'RAFT_LAB_REDIS_PASSWORD'],
+  ['redis://localhost/grades', '"grades"'],
 ])('%s is no address of a queue', async (url, why) => {
-  await expect(redisAt(url, never, right)).rejects.toThrow(why);
+  await expect(redisAt(url, never, right)).rejects.toMatchObject({
+    code: 'usage',
+    message: expect.stringContaining(why),
+  });
 });

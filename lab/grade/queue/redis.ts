@@ -28,9 +28,12 @@ export async function redisAt(url: string, over: AbortSignal, environment: NodeJ
     );
   const password = environment[passwordVariable];
   if (password === undefined || password === '')
-    throw usage(`${where} wants a password. Name it in the environment variable ${passwordVariable}.`);
-  if ((await pinged(where, { ...address, password })) !== undefined)
-    throw usage(`${where} does not take the password in ${passwordVariable}.`);
+    throw usage(
+      `${where} requires a password (${stranger}). Set the environment variable ${passwordVariable}.`,
+    );
+  const rejection = await pinged(where, { ...address, password });
+  if (rejection !== undefined)
+    throw usage(`${where} rejected the password in ${passwordVariable}: ${rejection}`);
   const retryStrategy = (times: number): number | null =>
     over.aborted ? null : Math.min(100 * times, reconnectAfterMsMax);
   // Null: a command waits for as long as Redis is away.

@@ -99,12 +99,12 @@ describe('a rubric', () => {
     [
       'an unknown field',
       whole.replace('says: Reads.', 'say: Reads.'),
-      '10: parts[1].say: there is no such field',
+      expect.stringMatching(/^10: parts\[1\]\.say: /),
     ],
     [
       'a missing field',
       whole.replace('        points: 3.5\n', ''),
-      '14: parts[1].items[0].points: is missing',
+      expect.stringMatching(/^14: parts\[1\]\.items\[0\]\.points: /),
     ],
     [
       'points that are none',
@@ -119,42 +119,42 @@ describe('a rubric', () => {
     [
       'an unknown property',
       whole.replace('alive]', 'lively]'),
-      expect.stringMatching(/^12: parts\[1\]\.judgedBy\[1\]: a property is one of linearizable, /),
+      expect.stringMatching(/^12: parts\[1\]\.judgedBy\[1\]: .*linearizable, /),
     ],
     [
       'an unknown section',
       whole.replace('[status]', '[state]'),
-      expect.stringMatching(/^7: parts\[0\]\.items\[0\]\.contract\[0\]: a section of the contract/),
+      expect.stringMatching(/^7: parts\[0\]\.items\[0\]\.contract\[0\]: .*readiness, /),
     ],
     [
       'sections that are neither a list nor the rest',
       whole.replace('contract: rest', 'contract: Rest'),
-      '8: parts[0].items[1].contract: takes rest, or a list of sections of docs/contract.md',
+      expect.stringMatching(/^8: parts\[0\]\.items\[1\]\.contract: .*rest.*docs\/contract\.md/),
     ],
     [
       'a rule that does not exist',
       whole.replace('contract: rest', 'rules: [one-vote, two-votes]'),
-      expect.stringMatching(/^8: parts\[0\]\.items\[1\]\.rules\[1\]: .*called "two-votes"/),
+      expect.stringMatching(/^8: parts\[0\]\.items\[1\]\.rules\[1\]: .*"two-votes"/),
     ],
     [
       'a section without quotes',
       whole.replace('contract: rest', 'rules: [5.4]'),
-      "8: parts[0].items[1].rules[0]: a section of the paper stands in quotes, such as '5.4'",
+      expect.stringMatching(/^8: parts\[0\]\.items\[1\]\.rules\[0\]: .*'5\.4'/),
     ],
     [
       'a plan without seeds',
       whole.replace('        seeds: [4, 5]\n', ''),
-      '14: parts[1].items[0]: a plan needs seeds, such as seeds: [1]',
+      expect.stringMatching(/^14: parts\[1\]\.items\[0\]: .*seeds: \[1\]/),
     ],
     [
       'neither plan nor contract',
       whole.replace(', contract: rest', ''),
-      '8: parts[0].items[1]: an item has either a plan, or rules, or sections of the contract',
+      expect.stringMatching(/^8: parts\[0\]\.items\[1\]: .*plan.*rules.*contract/),
     ],
     [
       'a name that is there twice',
       whole.replace('name: all-else', 'name: status'),
-      '8: parts[0].items[1].name: "status" is there twice',
+      expect.stringMatching(/^8: parts\[0\]\.items\[1\]\.name: .*"status"/),
     ],
   ])('with %s is refused with line and field', async (_, text, problem) => {
     expect(await problemsOf(text)).toContainEqual(problem);
@@ -162,15 +162,13 @@ describe('a rubric', () => {
 
   test('whose plan is empty, or has lost its letters, earns nobody points', async () => {
     await writeFile(join(directory, 'empty.yaml'), '');
-    await expect(read(whole.replace('quiet.yaml', 'empty.yaml'))).rejects.toThrow(
-      'empty.yaml: the plan is empty',
-    );
+    await expect(read(whole.replace('quiet.yaml', 'empty.yaml'))).rejects.toThrow(/empty\.yaml: .*empty/);
     await writeFile(join(directory, 'old.yaml'), '# für alle\nnodes: [n1]\n', 'latin1');
     await expect(read(whole.replace('quiet.yaml', 'old.yaml'))).rejects.toMatchObject({
       code: 'usage',
-      message: expect.stringContaining('old.yaml: line 1 is not UTF-8 text'),
+      message: expect.stringMatching(/old\.yaml: .*\b1\b.*UTF-8/),
     });
-    expect(await problemsOf('')).toEqual(['undefined: the rubric is empty']);
+    expect(await problemsOf('')).toEqual([expect.stringMatching(/^undefined: .*empty/)]);
   });
 
   test('that is no YAML is refused with the line', async () => {
@@ -179,8 +177,10 @@ describe('a rubric', () => {
 
   test('with a mistake in one of its plans is refused with that plan’s line', async () => {
     const text = whole.replace('plan: quiet.yaml', 'plan: wrong.yaml');
-    await expect(read(text)).rejects.toThrow(/wrong\.yaml:2: sede: there is no such field/);
-    await expect(read(whole.replace('quiet.yaml', 'none.yaml'))).rejects.toThrow('cannot read the plan');
+    await expect(read(text)).rejects.toThrow(/wrong\.yaml:2: sede: /);
+    await expect(read(whole.replace('quiet.yaml', 'none.yaml'))).rejects.toThrow(
+      /none\.yaml.*ENOENT|ENOENT.*none\.yaml/,
+    );
   });
 });
 

@@ -52,7 +52,7 @@ describe('a node that lists rpc', () => {
       'fail',
       {
         state: 'lost',
-        why: 'The node breaks the rule one-vote-a-term.',
+        why: expect.stringContaining('one-vote-a-term'),
         shown: [
           { findings: [{ property: 'one-vote', details: ['Give one vote.', 'seen two'] }], seen: 'two' },
         ],

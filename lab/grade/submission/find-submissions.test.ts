@@ -7,6 +7,7 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { contentDigest } from './content-digest.ts';
 import { readFolder } from '../../support/read-folder.ts';
 import { findSubmissions } from './find-submissions.ts';
+import { missingManifest } from './select-node.ts';
 import { isLeftOut } from './read-submission.ts';
 import { submissionLimits, type Submission } from './submission.ts';
 
@@ -59,12 +60,11 @@ describe('a class', () => {
     await handIn('ada', '{"name": "Ada", "image": "ada:1"}');
     await handIn('grades');
     expect(await findSubmissions(directory, join(directory, 'grades'))).toHaveLength(1);
-    await expect(findSubmissions(directory, join(directory, 'ada/grades'))).rejects.toThrow(
-      'lies in the submission ada',
-    );
-    await expect(findSubmissions(join(directory, 'ada'), join(directory, 'ada/grades'))).rejects.toThrow(
-      'lies in',
-    );
+    const inAda = { code: 'usage', message: expect.stringMatching(/ada\/grades .* ada\b.*--out/) };
+    await expect(findSubmissions(directory, join(directory, 'ada/grades'))).rejects.toMatchObject(inAda);
+    await expect(
+      findSubmissions(join(directory, 'ada'), join(directory, 'ada/grades')),
+    ).rejects.toMatchObject(inAda);
   });
 
   test('may be larger than the number of files that a process may open', async () => {
@@ -84,10 +84,14 @@ describe('a class', () => {
   }, 60_000);
 
   test('that is empty, or not there, is a mistake', async () => {
-    await expect(findSubmissions(directory, '/elsewhere')).rejects.toThrow('holds no submissions');
-    await expect(findSubmissions(join(directory, 'x'), '/elsewhere')).rejects.toThrow(
-      'cannot read the submissions',
-    );
+    await expect(findSubmissions(directory, '/elsewhere')).rejects.toMatchObject({
+      code: 'usage',
+      message: expect.stringContaining('docs/submissions.md'),
+    });
+    await expect(findSubmissions(join(directory, 'x'), '/elsewhere')).rejects.toMatchObject({
+      code: 'usage',
+      cause: { code: 'ENOENT' },
+    });
   });
 });
 
@@ -110,7 +114,7 @@ describe('a class as a course system hands it out', () => {
     expect(await found()).toEqual([
       ['101', 'Ada'],
       ['102', 'Ada'],
-      ['103', 'there are several nodes, my-raft/raft-lab.json, older/raft-lab.json. Hand in one'],
+      ['103', expect.stringContaining('my-raft/raft-lab.json, older/raft-lab.json')],
     ]);
   });
 
@@ -135,8 +139,8 @@ describe('a class as a course system hands it out', () => {
     const expected = [
       ['bob.tar.gz', 'Ada'],
       ['cyd', 'Ada'],
-      ['dan.zip', expect.stringMatching(/^dan\.zip cannot be unpacked: /)],
-      ['eve.rar', expect.stringMatching(/^eve\.rar cannot be unpacked here/)],
+      ['dan.zip', expect.stringMatching(/^dan\.zip /)],
+      ['eve.rar', expect.stringMatching(/^eve\.rar .*zip.*tar/)],
       ['packed', 'Ada'],
     ];
     expect(await found()).toEqual(expected);
@@ -156,8 +160,8 @@ describe('a class as a course system hands it out', () => {
     expect(await found()).toEqual([
       ['ada', 'Ada'],
       ['link.tar.gz', 'Ada'],
-      ['up.tar.gz', expect.stringMatching(/^up\.tar\.gz cannot be unpacked: /)],
-      ['vast.tar.gz', expect.stringMatching(/^Its files hold more than 1024 MiB/)],
+      ['up.tar.gz', expect.stringMatching(/^up\.tar\.gz .*tar: .*\.\./)],
+      ['vast.tar.gz', expect.stringContaining('1024 MiB')],
     ]);
     expect((await readdir(directory)).toSorted()).toEqual([
       'ada',
@@ -173,7 +177,7 @@ describe('a class as a course system hands it out', () => {
     await mkdir(join(directory, 'eve/src'), { recursive: true });
     await mkdir(join(directory, 'eve/tests'));
     await writeFile(join(directory, 'eve/src/node.py'), '');
-    expect(await found('eve')).toEqual([['eve', 'there is no raft-lab.json in the folder']]);
+    expect(await found('eve')).toEqual([['eve', missingManifest.problem]]);
   });
 
   test('has Rafts for MIT’s course, which need no raft-lab.json', async () => {
@@ -185,23 +189,23 @@ describe('a class as a course system hands it out', () => {
     const submissions = await findSubmissions(directory, out());
     expect(submissions.map(({ manifest }) => manifest)).toEqual([
       { name: 'ada', course: 'src/raft1' },
-      { problem: 'there is no raft-lab.json in the folder' },
+      missingManifest,
     ]);
   });
 });
 
 describe('a raft-lab.json', () => {
   test.each([
-    [undefined, 'there is no raft-lab.json'],
-    ['', 'raft-lab.json: the file is empty'],
-    ['{"name": ', 'raft-lab.json:1: '],
-    ['{\n"name": "Ada",\n"comand": "./node"\n}', 'raft-lab.json:3: comand: there is no such field'],
-    ['{\n"command": "./node"\n}', 'raft-lab.json:1: name: is missing'],
-    ['{"name": "Ada"}', 'must have one of command, image, dockerfile'],
-    ['{"name": "Ada", "image": "a", "dockerfile": "Dockerfile"}', 'has image and dockerfile'],
-    ['{"name": "Ada", "command": []}', 'command: a command is a line of text, or a list'],
-  ])('%j is graded with what is wrong with it', async (text, problem) => {
-    expect(await manifestOf(text)).toEqual({ problem: expect.stringContaining(problem) });
+    [undefined, new RegExp(`^${missingManifest.problem}$`)],
+    ['', /^raft-lab\.json: .*empty/],
+    ['{"name": ', /^raft-lab\.json:1: /],
+    ['{\n"name": "Ada",\n"comand": "./node"\n}', /^raft-lab\.json:3: comand: /m],
+    ['{\n"command": "./node"\n}', /^raft-lab\.json:1: name: /],
+    ['{"name": "Ada"}', /command, image, dockerfile/],
+    ['{"name": "Ada", "image": "a", "dockerfile": "Dockerfile"}', /image and dockerfile/],
+    ['{"name": "Ada", "command": []}', /^raft-lab\.json:1: command: /],
+  ])('%j is graded with its error message', async (text, problem) => {
+    expect(await manifestOf(text)).toEqual({ problem: expect.stringMatching(problem) });
   });
 
   test('is read as Windows saves it, and never in a wrong alphabet', async () => {
@@ -209,7 +213,7 @@ describe('a raft-lab.json', () => {
     expect(await manifestOf(text)).toMatchObject({ name: 'Zoë' });
     expect(await manifestOf(Buffer.from(text, 'utf16le'))).toMatchObject({ name: 'Zoë' });
     expect(await manifestOf(Buffer.from(text.slice(1), 'latin1'))).toEqual({
-      problem: expect.stringContaining('raft-lab.json: line 1 is not UTF-8 text'),
+      problem: expect.stringMatching(/^raft-lab\.json: .*\b1\b.*UTF-8/),
     });
   });
 
@@ -242,12 +246,12 @@ describe('a folder that nobody could have meant to hand in', () => {
       ['a: &a-1 [x]', ...laughs].join('\n'),
       /^raft-lab\.json: Excessive alias count/,
     ],
+    ['more text than fields could need', `{"name": "${'x'.repeat(20_000)}"}`, /20012.*16384/],
     [
-      'more text than fields could need',
-      `{"name": "${'x'.repeat(20_000)}"}`,
-      /has 20012 bytes, and may have 16384/,
+      'a name of two lines',
+      String.raw`{"name": "Ada\nEve", "command": "./node"}`,
+      /^raft-lab\.json:1: name: /,
     ],
-    ['a name of two lines', String.raw`{"name": "Ada\nEve", "command": "./node"}`, /a name is one line/],
   ])('has a raft-lab.json with %s', async (_, manifest, problem) => {
     await handIn('odd', manifest);
     expect(await said()).toMatch(problem);
@@ -257,19 +261,19 @@ describe('a folder that nobody could have meant to hand in', () => {
     await handIn('odd', good);
     await writeFile(join(odd(), 'core'), '');
     await truncate(join(odd(), 'core'), 3 * 2 ** 30);
-    expect(await said()).toMatch(/^Its files hold more than 1024 MiB, of which core has 3072\. Leave out/);
+    expect(await said()).toMatch(/1024 MiB.*core.*3072/);
   });
 
   test('has a name that is not UTF-8', async () => {
     await handIn('odd', good);
     await writeFile(Buffer.from(`${odd()}/caf\xe9`, 'latin1'), '');
-    expect(await said()).toMatch(/^The name of caf%E9 is not UTF-8 text: names outside ASCII/);
+    expect(await said()).toMatch(/caf%E9.*UTF-8/);
   });
 
   test.each(['raft-lab.json', 'control'])('has a pipe for %s, which nobody waits for', async (name) => {
     await handIn('odd');
     execFileSync('mkfifo', [join(odd(), name)]);
-    expect(await said()).toMatch(new RegExp(`^${name} is a pipe, a socket or a device`));
+    expect(await said()).toMatch(new RegExp(`^${name} .*pipe`));
   });
 
   test('has a socket', async () => {
@@ -277,7 +281,7 @@ describe('a folder that nobody could have meant to hand in', () => {
     const server = createServer();
     await new Promise<void>((resolve) => server.listen(join(odd(), 'control'), resolve));
     try {
-      expect(await said()).toMatch(/^control is a pipe, a socket or a device/);
+      expect(await said()).toMatch(/^control .*socket/);
     } finally {
       server.close();
     }
@@ -287,9 +291,9 @@ describe('a folder that nobody could have meant to hand in', () => {
     await writeFile(join(directory, 'secret'), 'the-secret: of the host');
     await handIn('odd');
     await symlink(join(directory, 'secret'), join(odd(), 'raft-lab.json'));
-    expect(await said()).toBe(
-      'raft-lab.json is a link, and links are not followed. Hand in the file itself.',
-    );
+    const problem = await said();
+    expect(problem).toMatch(/^raft-lab\.json .*link/);
+    expect(problem).not.toContain('secret');
   });
 
   test('has links that lead out, which count as links', async () => {
@@ -308,7 +312,7 @@ describe('a folder that nobody could have meant to hand in', () => {
     const found = await findSubmissions(directory, '/elsewhere');
     expect(found.map(({ id }) => id)).toEqual(['ada', 'jos%25E9', 'jos%E9']);
     expect(found.at(-1)?.manifest).toEqual({
-      problem: expect.stringMatching(/^The name of the submission's folder, jos%E9, is not UTF-8 text/),
+      problem: expect.stringMatching(/jos%E9.*UTF-8/),
       cause: 'lab',
     });
   });

@@ -25,7 +25,7 @@ describe('a build', () => {
 
   test('that fails is told with its exit code and its last words', async () => {
     expect(await build('echo no such header >&2; exit 2')).toEqual({
-      problem: 'it ended with exit code 2',
+      problem: expect.stringMatching(/code 2$/),
       output: 'no such header\n',
     });
   });
@@ -45,14 +45,14 @@ describe('a build', () => {
 describe('a build that does not know its limits', () => {
   test('of time', async () => {
     const { problem } = await build('sleep 600', { timeMs: 200 });
-    expect(problem).toBe('it did not end within 0.2 s');
+    expect(problem).toContain('0.2 s');
   });
 
   test('of output', async () => {
     const { problem, output } = await build('while :; do echo more and more and more; done', {
       outputBytes: 100_000,
     });
-    expect(problem).toMatch(/^it printed more than/);
+    expect(problem).toMatch(/print|output/);
     expect(output.length).toBeLessThan(20_000);
   });
 
@@ -60,27 +60,27 @@ describe('a build that does not know its limits', () => {
     const eats = `node -e "const all = []; for (let i = 0; i < 600; i += 1) all.push(Buffer.alloc(1 << 20, 1)); console.log('ate it all')"`;
     expect((await build(eats)).output).toContain('ate it all');
     const { problem, output } = await build(eats, { memoryBytes: 300 * 2 ** 20 });
-    expect(problem).toMatch(/^it (ended with exit code|was ended by)/);
+    expect(problem).toMatch(/code \d+$|SIG[A-Z]+$/);
     expect(output).not.toContain('ate it all');
   });
 
   test('of files', async () => {
     const { problem } = await build('head -c 3000000 /dev/zero > large', { fileBytes: 2 ** 20 });
-    expect(problem).toMatch(/^it (ended with exit code|was ended by)/);
+    expect(problem).toMatch(/code \d+$|SIG[A-Z]+$/);
   });
 
   test('of the disk, be it in many files', async () => {
     const some =
       'mkdir many; for i in 0 1 2 3 4 5 6 7 8 9; do head -c 300000 /dev/zero > many/$i; done; sleep 600';
-    expect((await build(some, { diskBytes: 2 ** 20 })).problem).toBe('it wrote more than 1 MiB');
-    expect((await build(some, { files: 5 })).problem).toBe('it made more than 5 files');
+    expect((await build(some, { diskBytes: 2 ** 20 })).problem).toContain('1 MiB');
+    expect((await build(some, { files: 5 })).problem).toContain('5 files');
   });
 
   test('that is interrupted', async () => {
     const interrupt = new AbortController();
     const building = build('sleep 600', {}, interrupt.signal);
     interrupt.abort();
-    expect((await building).problem).toBe('grading was interrupted');
+    expect((await building).problem).toContain('interrupted');
   });
 });
 

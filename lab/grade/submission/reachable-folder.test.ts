@@ -25,12 +25,11 @@ describeAsRoot('before root grades', () => {
     try {
       expect(dirname(elsewhere)).toBe(tmpdir());
       expect((await stat(elsewhere)).mode & 0o777).toBe(0o711);
-      expect(said.at(-1)).toContain(
-        `cannot get into ${join(out, 'work')}, so their copies lie in ${elsewhere}`,
-      );
+      expect(said.at(-1)).toContain(join(out, 'work'));
+      expect(said.at(-1)).toContain(elsewhere);
       expect(await reachableWork(out, () => undefined)).toBe(elsewhere);
       await chown(elsewhere, 12_345, 12_345);
-      await expect(reachableWork(out, () => undefined)).rejects.toThrow('is not a folder of this user');
+      await expect(reachableWork(out, () => undefined)).rejects.toThrow(elsewhere);
     } finally {
       await rm(elsewhere, { recursive: true });
     }
@@ -46,7 +45,8 @@ describeAsRoot('before root grades', () => {
     process.env.PATH = ['/usr/bin', programs, '/not/there'].join(delimiter);
     const said: string[] = [];
     await reachableWork(out, (line) => said.push(line));
-    expect(said).toEqual([expect.stringContaining(`do not find the programs in ${programs},`)]);
+    expect(said).toEqual([expect.stringContaining(programs)]);
+    expect(said[0]).not.toContain('/usr/bin');
     expect(programOnPath('my-compiler')).toBe(join(programs, 'my-compiler'));
     expect(programOnPath('./my-compiler')).toBeUndefined();
   });

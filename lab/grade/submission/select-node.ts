@@ -25,7 +25,9 @@ export interface Selection {
   readonly isEmpty: boolean;
 }
 
-/** Some systems pack what was packed already. */
+export const missingManifest: ManifestProblem = { problem: `there is no ${manifestName} in the folder` };
+
+/** Maximum depth of nested archives. Some learning management systems wrap a student's archive in another one. */
 const nestingMax = 3;
 /** Of one folder or archive of the class: each may take a gigabyte when it is unpacked. */
 const archivesMax = 6;
@@ -108,7 +110,7 @@ async function inFolder(directory: string, search: Search): Promise<Selection> {
   if (unread !== undefined) return unread;
   const [only, ...more] = failed;
   if (only !== undefined && more.length === 0) return within(only[0].entry.path, only[1]);
-  const empty = await without({ problem: `there is no ${manifestName} in the folder` }, true);
+  const empty = await without(missingManifest, true);
   return {
     ...empty,
     others: ownEntries(entries).map(({ path, kind }) => (kind === 'link' ? `${path} (a link)` : path)),

@@ -9,9 +9,9 @@ test('shares are disjoint, spread neighbours, and leave nothing out', () => {
 });
 
 test.each([
-  ['9/8', 'from 1/8 to 8/8, not "9/8"'],
-  ['0/8', 'from 1/8 to 8/8, not "0/8"'],
-  ['1/0', 'such as 2/8, the second of eight, not "1/0"'],
-  ['x', 'such as 2/8, the second of eight, not "x"'],
-  ['1/8/2', 'not "1/8/2"'],
-])('%s is no share', (text, told) => expect(() => shareNamed(text)).toThrow(told));
+  ['9/8', /1\/8.*8\/8.*"9\/8"/],
+  ['0/8', /1\/8.*8\/8.*"0\/8"/],
+  ['1/0', /2\/8.*"1\/0"/],
+  ['x', /2\/8.*"x"/],
+  ['1/8/2', /2\/8.*"1\/8\/2"/],
+])('rejects the share %s', (text, message) => expect(() => shareNamed(text)).toThrow(message));

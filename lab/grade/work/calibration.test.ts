@@ -9,7 +9,7 @@ describe('limits', () => {
   test('stay as they are on a machine that is fast enough', () => {
     expect(wideningFor([fast, { ...fast, startMs: 4_000 }])).toMatchObject({
       factor: 1,
-      says: expect.stringContaining('are as the contract'),
+      says: expect.stringMatching(/^(?!.*\d times).*4\.0 s/),
     });
   });
 

@@ -108,7 +108,7 @@ describe('a line that the grader did not write', () => {
   test('does not count, and the user is told', async () => {
     await appendFile(file, `${forged}nonsense\n`);
     expect((await reopened()).of()).toHaveProperty('reads/deposed/1', 'fail');
-    expect(said).toEqual([expect.stringMatching(/^2 lines of .* do not count/)]);
+    expect(said).toEqual([expect.stringMatching(/^2 lines .*journal\.jsonl/)]);
     {
       await using journal = await open();
       await journal.done(ada, 'reads/fresh/1', pass, took(5));
@@ -130,7 +130,7 @@ describe('a line that the grader did not write', () => {
       await using journal = await open();
       await appendFile(file, forged);
       await journal.done(ada, 'reads/fresh/1', pass, took(5));
-      expect(said).toEqual([expect.stringContaining('Somebody else wrote into')]);
+      expect(said).toEqual([expect.stringMatching(/journal\.jsonl.*--cluster docker/)]);
       await appendFile(file, forged);
     }
     expect(said).toHaveLength(1);
@@ -151,9 +151,7 @@ test('the key is made once, and only its user can read it', async () => {
 test('a key from the environment replaces the user’s, and is refused if it is short', async () => {
   const key = 'x'.repeat(32);
   expect(await journalKey({ RAFT_LAB_JOURNAL_KEY: key })).toEqual(Buffer.from(key));
-  await expect(journalKey({ RAFT_LAB_JOURNAL_KEY: '' })).rejects.toThrow(
-    /has 0 characters, and needs 32.*secret/,
-  );
+  await expect(journalKey({ RAFT_LAB_JOURNAL_KEY: '' })).rejects.toThrow(/RAFT_LAB_JOURNAL_KEY.* 0 .* 32\b/);
 });
 
 test('the class is written when grading begins, and again only if it has changed', async () => {

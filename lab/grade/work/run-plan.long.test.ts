@@ -19,10 +19,9 @@ test('a failure keeps the reason why the search for its reproducer broke down', 
   const item = parts.flatMap(({ items }) => items).find(({ name }) => name === 'lonely-leader');
   if (item?.kind !== 'plan') throw new Error('the default rubric has this plan');
   const node = await gradedNode({ cluster: 'process', mutant: 'early-ack' });
+  const message = 'no port is free';
   const create: CreateCluster = (options) =>
-    options.alone === undefined
-      ? node.create(options)
-      : Promise.reject(new LabError('port', 'no port is free'));
+    options.alone === undefined ? node.create(options) : Promise.reject(new LabError('port', message));
   const task = {
     ...({ kind: 'plan', cluster: 'process', submission: submission(), buildSeconds: 1 } as const),
     ...{ plan: { ...item.plan, seed: 1 }, judgedBy: ['linearizable', 'quorum', 'messages'] },
@@ -37,6 +36,6 @@ test('a failure keeps the reason why the search for its reproducer broke down', 
   );
   expect(outcome).toMatchObject({
     verdict: 'fail',
-    reproducerError: expect.stringContaining('no port is free'),
+    reproducerError: expect.stringContaining(message),
   });
 });

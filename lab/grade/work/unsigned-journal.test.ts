@@ -65,7 +65,7 @@ test('the jobs of an unsigned journal count, and are signed once', async () => {
       checks: before.checks.map(() => ({ section: 'outcomes' })),
     });
   }
-  expect(said).toEqual([expect.stringMatching(/^4 finished jobs .* signed now/)]);
+  expect(said).toEqual([expect.stringMatching(/^4 .*journal\.jsonl\.unsigned/)]);
   expect(await readFile(`${file}.unsigned`, 'utf8')).toBe(unsigned);
   expect(await verdicts()).toEqual(all);
   expect(said).toEqual([]);
@@ -75,7 +75,7 @@ test('unsigned lines behind signed ones do not count', async () => {
   await verdicts();
   await appendFile(file, line('reads/deposed/1', pass));
   expect(await verdicts()).toEqual(all);
-  expect(said).toEqual([expect.stringMatching(/^1 lines of .* do not count/)]);
+  expect(said).toEqual([expect.stringMatching(/^1 lines .*journal\.jsonl/)]);
 });
 
 test('a job that a later version did again counts as that one found it', async () => {
@@ -87,13 +87,13 @@ test('a job that a later version did again counts as that one found it', async (
   }
   await writeFile(file, unsigned + (await readFile(file, 'utf8')));
   expect(await verdicts()).toEqual({ ...all, 'reads/deposed/1': 'pass' });
-  expect(said).toEqual([expect.stringMatching(/^2 finished jobs/)]);
+  expect(said).toEqual([expect.stringMatching(/^2 .*journal\.jsonl\.unsigned/)]);
 });
 
 test.each([
-  ['by another rubric', () => Promise.resolve(), 'another', /by another rubric.*--rubric.*--out/],
-  ['that everybody can write', () => chmod(file, 0o666), rubric, /everybody can write.*copy the folder/],
-  ['in a folder for everybody', () => chmod(folder, 0o777), rubric, /everybody can write.*copy the folder/],
+  ['for another rubric', () => Promise.resolve(), 'another', /--rubric.*--out/],
+  ['that is world-writable', () => chmod(file, 0o666), rubric, /^(?!.*--rubric).*--out/],
+  ['in a world-writable folder', () => chmod(folder, 0o777), rubric, /^(?!.*--rubric).*--out/],
 ])('an unsigned journal %s is refused, and nothing is changed', async (_, spoil, formerRubric, message) => {
   await spoil();
   await expect(open(formerRubric)).rejects.toMatchObject({

@@ -23,7 +23,7 @@ test('a worker that breaks down has failed, and the next task finds another one'
   const first = await worker.do(answers);
   expect(await worker.do(breaksDown)).toEqual({
     kind: 'failed',
-    message: 'the worker ended with exit code 7',
+    message: expect.stringMatching(/code 7$/),
   });
   const second = await worker.do(answers);
   expect(first).toMatchObject({ kind: 'failed', message: expect.stringMatching(/^pid/) });
