@@ -1,8 +1,8 @@
-/** The calls of the contract, as requests. The caller encodes the keys. */
+/** Builders for the register requests of the contract. The caller percent-encodes the keys. */
 import type { EndpointRequest } from '../../cluster/adapters/endpoint.ts';
 
-/** A request as a check writes it: `json` becomes the body, with its content type. */
-export interface Ask {
+/** An HTTP request of a check. If `json` is set, it is sent as the body with the JSON content type. */
+export interface ApiRequest {
   readonly method: EndpointRequest['method'];
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>>;
@@ -10,16 +10,21 @@ export interface Ask {
   readonly body?: string;
 }
 
-export const read = (key: string): Ask => ({ method: 'GET', path: `/registers/${key}` });
+export const read = (key: string): ApiRequest => ({ method: 'GET', path: `/registers/${key}` });
 
-export const write = (key: string, value: unknown, headers: Ask['headers'] = {}): Ask => ({
+export const write = (key: string, value: unknown, headers: ApiRequest['headers'] = {}): ApiRequest => ({
   method: 'PUT',
   path: `/registers/${key}`,
   json: { value },
   headers,
 });
 
-export const cas = (key: string, from: unknown, to: unknown, headers: Ask['headers'] = {}): Ask => ({
+export const cas = (
+  key: string,
+  from: unknown,
+  to: unknown,
+  headers: ApiRequest['headers'] = {},
+): ApiRequest => ({
   method: 'POST',
   path: `/registers/${key}/cas`,
   json: { from, to },

@@ -6,17 +6,17 @@ import { catalogue } from './catalogue.ts';
 import { statusOfProblem } from '../../cluster/adapters/problem-types.ts';
 
 describe('the catalogue', () => {
-  test('names each check once', () => {
+  test('has unique check names', () => {
     const names = catalogue.map(({ name }) => name);
     expect(new Set(names).size).toBe(names.length);
   });
 
-  test('points at sections of the contract that are there', () => {
+  test('links only to sections that exist in the contract', () => {
     const anchors = anchorsIn('contract.md');
     expect(catalogue.filter(({ section }) => !anchors.has(section)).map(({ name }) => name)).toEqual([]);
   });
 
-  test('knows the problem types of openapi.yaml', () => {
+  test('uses the same problem types as openapi.yaml', () => {
     const document = parse(readFileSync(new URL('../../../docs/openapi.yaml', import.meta.url), 'utf8')) as {
       components: { schemas: { ProblemType: { enum: string[] } } };
     };

@@ -1,11 +1,11 @@
 /**
- * Every check, in the order of trying. Later checks need the earlier ones, and the last ones disturb the
- * cluster.
+ * All checks, in the order in which they run. Later checks rely on the behaviour that earlier ones verify,
+ * and the checks that kill nodes come near the end.
  */
 import type { Feature } from '../../formats/history/features.ts';
 import type { Check } from './check.ts';
-import { callsAreAnswered } from './checks/calls.ts';
-import { clusterCallChecks, newVotersCatchUp } from './checks/cluster-calls.ts';
+import { rpcCheck } from './checks/calls.ts';
+import { adminChecks, newVotersCatchUp } from './checks/cluster-calls.ts';
 import { connectionChecks } from './checks/connections.ts';
 import { contentTypeChecks, errorChecks } from './checks/errors.ts';
 import { followerChecks } from './checks/followers.ts';
@@ -13,15 +13,15 @@ import { idempotencyChecks } from './checks/idempotency.ts';
 import { keyChecks } from './checks/keys.ts';
 import { casChecks, registerChecks } from './checks/registers.ts';
 import { restartChecks } from './checks/restarts.ts';
-import { nodesElectOne, nodesStart } from './checks/start.ts';
-import { statusChecks, statusNeverGoesBack } from './checks/status.ts';
+import { nodesElectLeader, nodesStart } from './checks/start.ts';
+import { statusChecks, statusNeverDecreases } from './checks/status.ts';
 import { traceChecks } from './checks/trace.ts';
 import { valueChecks } from './checks/values.ts';
 
 export const catalogue: readonly Check[] = [
   nodesStart,
   ...statusChecks,
-  nodesElectOne,
+  nodesElectLeader,
   ...registerChecks,
   ...casChecks,
   ...valueChecks,
@@ -30,22 +30,22 @@ export const catalogue: readonly Check[] = [
   ...followerChecks,
   ...connectionChecks,
   ...idempotencyChecks,
-  ...clusterCallChecks,
+  ...adminChecks,
   newVotersCatchUp,
   ...restartChecks,
-  callsAreAnswered,
+  rpcCheck,
   ...traceChecks,
   ...contentTypeChecks,
-  statusNeverGoesBack,
+  statusNeverDecreases,
 ];
 
-/** They help the author of a node, and neither earn nor cost any points. */
-const worthNothing: readonly (Feature | undefined)[] = ['trace', 'rpc'];
+/** Checks of these features help with debugging, but do not affect a grade. */
+const ungradedFeatures: readonly (Feature | undefined)[] = ['trace', 'rpc'];
 
 /** The sections of `docs/contract.md` with checks that can earn points. */
 export const contractSections: readonly string[] = [
   ...new Set(
-    catalogue.filter(({ feature }) => !worthNothing.includes(feature)).map(({ section }) => section),
+    catalogue.filter(({ feature }) => !ungradedFeatures.includes(feature)).map(({ section }) => section),
   ),
 ];
 
@@ -53,7 +53,10 @@ export function checksIn(sections: readonly string[]): readonly Check[] {
   return catalogue.filter(({ section }) => sections.includes(section));
 }
 
-/** The checks for a system with an API of its own: all but those of the form of calls and answers. */
+/**
+ * The checks for a system that is tested through an adapter. Checks of the HTTP request and response format
+ * are omitted.
+ */
 export const checksOfSystems: readonly Check[] = checksIn([
   ...['readiness', 'status', 'promises', 'registers', 'compare-and-set', 'reading', 'outcomes'],
   ...['asking-a-node-that-does-not-lead', 'leadership-transfer', 'ends', 'the-cluster-as-a-whole'],

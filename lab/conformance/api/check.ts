@@ -1,37 +1,37 @@
 import type { Feature } from '../../formats/history/features.ts';
-import type { Ask } from './asks.ts';
+import type { ApiRequest } from './asks.ts';
 import type { ExaminedNodes } from './examined-nodes.ts';
 import type { Exchange } from './exchange.ts';
 import type { Expectation } from './expectations.ts';
 
-/** One point of the contract, and how to find out whether a node keeps it. */
+/** One requirement of the contract, and the code that tests it. */
 export interface Check {
   readonly name: string;
-  /** The contract's words, in one sentence. */
+  /** The requirement, in one sentence. */
   readonly says: string;
   /** The anchor in `docs/contract.md`. */
   readonly section: string;
-  /** The change that a node's author usually has to make. */
+  /** The usual fix, shown when the check fails. */
   readonly hint: string;
-  /** Only tried when the node lists this feature. */
+  /** The check is skipped unless every node lists this feature. */
   readonly feature?: Feature;
-  /** Tried even when not all nodes came up. Every other check finds all nodes running. */
-  readonly triesAnyway?: true;
+  /** Run the check even if some nodes failed to start. All other checks begin with every node running. */
+  readonly runsWithNodesDown?: true;
   /**
-   * Returns when the node keeps the point. Throws `Mismatch` when it does not, and `NotTriedError` when that
-   * cannot be told. Its evidence is every response that it got, unless it returns its own.
+   * Throws `Mismatch` if a node violates the requirement, and `SkipError` if the check cannot decide. If
+   * it returns no evidence, the number of responses received during the check is used.
    */
   readonly run: (nodes: ExaminedNodes) => Promise<Evidence> | Promise<void> | Evidence;
 }
 
-/** What a check has examined, for `conclude`. With no count above zero the check is skipped. */
+/** Counts of what a check examined. If all counts are zero, the check is skipped instead of passed. */
 export interface Evidence {
   readonly counts: Readonly<Record<string, number>>;
-  /** The reason for that skip. */
-  readonly ifNone?: string;
+  /** The skip reason to report if all counts are zero. */
+  readonly skipReason?: string;
 }
 
-/** Checks of one section of the contract, and what else they have in common. */
+/** Adds the contract section and other shared fields to each check. */
 export function inSection(
   shared: Pick<Check, 'section' | 'feature' | 'triesAnyway'>,
   checks: readonly Omit<Check, 'section'>[],
@@ -39,17 +39,17 @@ export function inSection(
   return checks.map((check) => ({ ...shared, ...check }));
 }
 
-/** A request to the leader, and the expected answer. */
-export type Probe = readonly [ask: Ask, expected: Expectation];
+/** A request to the leader, and the expected response. */
+export type Probe = readonly [request: ApiRequest, expected: Expectation];
 
 /**
- * Asks the leader one thing after the other. With an answer that is wrong, the exchange before it is shown.
- * @param calls is given a key that no check has used; keys that begin with it are as new
+ * Builds a check that sends requests to the leader in sequence. A failure also shows the preceding exchange.
+ * @param probes receives an unused key; any key with that prefix is unused too
  */
-export const inTurn =
-  (calls: (key: string) => readonly Probe[]): Check['run'] =>
+export const sequence =
+  (probes: (key: string) => readonly Probe[]): Check['run'] =>
   async (nodes) => {
     let earlier: readonly Exchange[] = [];
-    for (const [ask, expected] of calls(nodes.freshKey()))
-      earlier = [await nodes.expect(ask, expected, earlier)];
+    for (const [request, expected] of probes(nodes.freshKey()))
+      earlier = [await nodes.expect(request, expected, earlier)];
   };

@@ -1,4 +1,4 @@
-/** The doctor's side that the commands use. */
+/** The exports of the doctor that the CLI and grading use. */
 export { checksIn, checksOfSystems, contractSections } from './catalogue.ts';
 export { features } from '../../formats/history/features.ts';
 export { defaultLimits } from './limits.ts';

@@ -1,17 +1,17 @@
-/** The doctor on real processes: the reference node, which is well, and programs that are hardly nodes. */
+/** Runs the doctor on real processes: the reference node, and several badly broken programs. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, describe, expect, test as inTurn } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test as jestTest } from '@jest/globals';
 import { createProcessCluster } from '../../cluster/process/process-cluster.ts';
 import { catalogue } from './catalogue.ts';
 import { examine, examinedEnvironment } from './examine.ts';
 import type { FailedCheck, CheckFinding } from './finding.ts';
 import type { DoctorLimits } from './limits.ts';
 
-/** Examinations mostly wait: they go side by side, each of a cluster of its own. */
-const test = inTurn.concurrent;
+/** These tests mostly wait, so they run concurrently, each with its own cluster. */
+const test = jestTest.concurrent;
 
 const pathOf = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
 const referenceNode = ['--conditions=raft-lab:source', pathOf('../../../node/main.ts')];
@@ -50,40 +50,40 @@ async function findingsOf(
 const failuresIn = (findings: readonly CheckFinding[]): FailedCheck[] =>
   findings.filter((finding): finding is FailedCheck => finding.outcome === 'fail');
 
-describe('a program', () => {
-  test('that is the reference node keeps the contract', async () => {
+describe('the doctor', () => {
+  test('passes the reference node', async () => {
     const findings = await findingsOf(referenceNode, 30_000, { callMs: 20_000, leaderMs: 60_000 });
     expect(failuresIn(findings)).toEqual([]);
-    const untried = findings.filter((finding) => finding.outcome === 'not-tried');
-    // It forwards writes, and so refuses none.
-    expect(untried.filter(({ cause }) => cause !== 'feature')).toMatchObject([
+    const skipped = findings.filter((finding) => finding.outcome === 'not-tried');
+    // The reference node forwards writes, so it never responds with `not-leader`.
+    expect(skipped.filter(({ cause }) => cause !== 'feature')).toMatchObject([
       { check: 'refusal-names-the-leader', cause: 'no-evidence' },
     ]);
   });
 
-  /** For programs that are hardly nodes. */
+  /** Short timeouts, because the broken programs make many checks time out. */
   const limits = { callMs: 2_000, leaderMs: 500, effectMs: 500 };
 
-  test('that ends at once', async () => {
+  test('fails a program that exits immediately', async () => {
     const failures = failuresIn(await findingsOf([pathOf('testdata/ends-at-once.mjs')], 30_000, limits));
     expect(failures.map(({ check }) => check)).toEqual(['starts']);
     expect(failures[0]?.seen).toContain('3');
     expect(failures[0]?.output).toContain('quorum.conf: no such file');
   });
 
-  test('that is never ready', async () => {
+  test('fails a program that never becomes ready', async () => {
     const failures = failuresIn(await findingsOf([pathOf('testdata/never-ready.mjs')], 2_000, limits));
     expect(failures.map(({ check }) => check)).toEqual(['starts']);
     expect(failures[0]?.seen).toContain('GET /status');
   });
 
-  test('that speaks no HTTP', async () => {
+  test('fails a program that does not respond with HTTP', async () => {
     const failures = failuresIn(await findingsOf([pathOf('testdata/speaks-no-http.mjs')], 2_000, limits));
     expect(failures.map(({ check }) => check)).toEqual(['starts']);
     expect(failures[0]?.seen).toContain('GET /status');
   });
 
-  test('that ends on every write', async () => {
+  test('fails a program that crashes on every write', async () => {
     const findings = await findingsOf([pathOf('testdata/ends-on-write.mjs')], 30_000, limits);
     const [first] = failuresIn(findings);
     expect(first).toMatchObject({ check: 'reads-what-was-written', expected: '200 {}' });
@@ -93,7 +93,7 @@ describe('a program', () => {
     expect(findings.find(({ outcome }) => outcome === 'not-tried')).toBeDefined();
   });
 
-  test('that agrees to everything', async () => {
+  test('fails a program that returns 200 for every request', async () => {
     const findings = await findingsOf([pathOf('testdata/agrees-to-everything.mjs')], 30_000, limits);
     const failed = failuresIn(findings).map(({ check }) => check);
     expect(failed.slice(0, 6)).toEqual([

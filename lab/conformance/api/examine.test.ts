@@ -10,7 +10,7 @@ import { examine, type ExamineOptions } from './examine.ts';
 import { exitCodeOf, type CheckFinding } from './finding.ts';
 import { plantedFaults, problem, refusing } from './testdata/faults.ts';
 import { FaultyCluster } from './testdata/faulty-cluster.ts';
-import { liberties } from './testdata/liberties.ts';
+import { allowedVariants } from './testdata/liberties.ts';
 
 async function findingsOf(cluster: FaultyCluster, options?: ExamineOptions): Promise<CheckFinding[]> {
   const findings: CheckFinding[] = [];
@@ -18,38 +18,41 @@ async function findingsOf(cluster: FaultyCluster, options?: ExamineOptions): Pro
   return findings;
 }
 
-/** The simulator has no network, and the reference node forwards writes instead of refusing them. */
+/** The simulator has no sockets, and the reference node forwards writes instead of rejecting them. */
 const notApplicable = [...connectionChecks.map(({ name }) => name), 'refusal-names-the-leader'];
-const isTried = ({ check }: CheckFinding): boolean => !notApplicable.includes(check);
+const isApplicable = ({ check }: CheckFinding): boolean => !notApplicable.includes(check);
 const passedIn = (findings: readonly CheckFinding[]): string[] =>
   findings.flatMap(({ outcome, check }) => (outcome === 'pass' ? check : []));
 
-describe('finds nothing wrong with a node that', () => {
-  test.each(Object.entries({ 'is the reference node': {}, ...liberties }))('%s', async (_name, liberty) => {
-    await using cluster = new FaultyCluster(liberty);
-    const findings = await findingsOf(cluster);
-    expect(findings.filter(isTried).filter(({ outcome }) => outcome !== 'pass')).toEqual([]);
-    expect(findings.map(({ check }) => check)).toEqual(catalogue.map(({ name }) => name));
-    expect(exitCodeOf(findings)).toBe(0);
-  });
+describe('the doctor passes a node that', () => {
+  test.each(Object.entries({ 'is the reference node': {}, ...allowedVariants }))(
+    '%s',
+    async (_name, variant) => {
+      await using cluster = new FaultyCluster(variant);
+      const findings = await findingsOf(cluster);
+      expect(findings.filter(isApplicable).filter(({ outcome }) => outcome !== 'pass')).toEqual([]);
+      expect(findings.map(({ check }) => check)).toEqual(catalogue.map(({ name }) => name));
+      expect(exitCodeOf(findings)).toBe(0);
+    },
+  );
 });
 
-/** A server answers in the place of the nodes, since the simulated ones have no network. */
-const connections: readonly (readonly [kept: string, change: (server: Server) => void, fails: string[]])[] = [
-  ['kept', () => undefined, []],
-  ['closed after each answer', (server) => (server.maxRequestsPerSocket = 1), ['keep-alive']],
-  ['a hundred at most', (server) => (server.maxConnections = 100), ['many-connections']],
+/** Simulated nodes have no sockets, so the connection checks run against a plain HTTP server. */
+const connections: readonly (readonly [name: string, change: (server: Server) => void, fails: string[]])[] = [
+  ['kept alive', () => undefined, []],
+  ['closed after each response', (server) => (server.maxRequestsPerSocket = 1), ['keep-alive']],
+  ['limited to 100', (server) => (server.maxConnections = 100), ['many-connections']],
 ];
 
-describe('connections that are', () => {
-  test.each(connections)('%s', async (_kept, change, fails) => {
+describe('connection checks, when connections are', () => {
+  test.each(connections)('%s', async (_name, change, fails) => {
     const server = createServer((_request, response) => response.end('{}'));
     using cleanup = new DisposableStack();
     cleanup.defer(() => server.close().closeAllConnections());
     change(server);
     await once(server.listen(0, '127.0.0.1'), 'listening');
     const { port } = server.address() as AddressInfo;
-    // The clock of the simulated nodes hurries on while the server answers.
+    // Virtual time keeps advancing while the real server responds, so the timeouts must be long.
     const limits = { callMs: 60_000, checkMs: Infinity };
     await using cluster = new FaultyCluster({ origin: `http://127.0.0.1:${port}` });
     const findings = await findingsOf(cluster, { checks: connectionChecks, limits });
@@ -57,18 +60,21 @@ describe('connections that are', () => {
   });
 });
 
-describe('a node that', () => {
-  test.each(Object.entries(plantedFaults))('%s is found out', async (_name, { fails, hint, ...fault }) => {
-    await using cluster = new FaultyCluster(fault);
-    const findings = await findingsOf(cluster);
-    const failed = findings.filter((finding) => finding.outcome === 'fail');
-    expect(failed.map(({ check }) => check)).toEqual(fails);
-    if (hint !== undefined) expect(failed.map((finding) => finding.hint)).toEqual(fails.map(() => hint));
-    expect(findings.map(({ check }) => check)).toEqual(catalogue.map(({ name }) => name));
-    expect(exitCodeOf(findings)).toBe(1);
-  });
+describe('planted faults', () => {
+  test.each(Object.entries(plantedFaults))(
+    'detects a node that %s',
+    async (_name, { fails, hint, ...fault }) => {
+      await using cluster = new FaultyCluster(fault);
+      const findings = await findingsOf(cluster);
+      const failed = findings.filter((finding) => finding.outcome === 'fail');
+      expect(failed.map(({ check }) => check)).toEqual(fails);
+      if (hint !== undefined) expect(failed.map((finding) => finding.hint)).toEqual(fails.map(() => hint));
+      expect(findings.map(({ check }) => check)).toEqual(catalogue.map(({ name }) => name));
+      expect(exitCodeOf(findings)).toBe(1);
+    },
+  );
 
-  test('every check has a fault that it finds', () => {
+  test('every check detects at least one planted fault', () => {
     const found = new Set([
       ...Object.values(plantedFaults).flatMap(({ fails }) => fails),
       ...connections.flatMap(([, , fails]) => fails),
@@ -80,25 +86,27 @@ describe('a node that', () => {
 describe('no check passes without evidence:', () => {
   test('a node that never starts passes none', async () => {
     await using cluster = new FaultyCluster({
-      start: (node) => new NodeStartError(node, 'exited', 'it ended', ''),
+      start: (node) => new NodeStartError(node, 'exited', 'n1 exited', ''),
     });
     expect(passedIn(await findingsOf(cluster))).toEqual([]);
   });
 
-  test('a node that serves only /status passes no check of its errors', async () => {
+  test('a node that serves only /status passes no register or error check', async () => {
     await using cluster = new FaultyCluster({
-      reply: (request, obeyed) =>
-        request.path === '/status' ? obeyed() : { status: 500, headers: {}, body: '' },
+      reply: (request, forward) =>
+        request.path === '/status' ? forward() : { status: 500, headers: {}, body: '' },
     });
     expect(passedIn(await findingsOf(cluster)).filter((name) => !name.includes('status'))).toEqual([
       ...['starts', 'one-leader', 'sigterm-ends-it', 'calls-are-answered', 'content-type-of-answers'],
     ]);
   });
 
-  test('followers that only say "maybe" pass no check of followers', async () => {
+  test('followers that only respond with "maybe" pass no follower check', async () => {
     await using cluster: FaultyCluster = new FaultyCluster({
-      reply: (request, obeyed, node) =>
-        request.path === '/status' || node === cluster.leader ? obeyed() : problem('maybe', 'who knows'),
+      reply: (request, forward, node) =>
+        request.path === '/status' || node === cluster.leader
+          ? forward()
+          : problem('maybe', 'unknown outcome'),
     });
     const findings = await findingsOf(cluster, { checks: followerChecks });
     expect(findings).toMatchObject(
@@ -106,7 +114,7 @@ describe('no check passes without evidence:', () => {
     );
   });
 
-  test('the name in a refusal is checked only if there is a refusal', async () => {
+  test('the leader name is checked only if a follower responds with not-leader', async () => {
     const checks = followerChecks.filter(({ name }) => name === 'refusal-names-the-leader');
     await using forwards = new FaultyCluster();
     expect(await findingsOf(forwards, { checks })).toMatchObject([
@@ -122,33 +130,33 @@ describe('no check passes without evidence:', () => {
 });
 
 describe('an examination', () => {
-  test('goes on when the lab fails, and says so', async () => {
+  test('continues after an error in the lab, and reports that error', async () => {
     await using cluster = new FaultyCluster();
     const message = 'the Docker engine is unreachable';
     cluster.stop = () => Promise.reject(new Error(message));
     const findings = await findingsOf(cluster);
-    const notTried = findings.filter(isTried).filter(({ outcome }) => outcome === 'not-tried');
-    expect(notTried).toMatchObject([
+    const skipped = findings.filter(isApplicable).filter(({ outcome }) => outcome === 'not-tried');
+    expect(skipped).toMatchObject([
       { check: 'sigterm-ends-it', cause: 'lab', reason: expect.stringContaining(message) },
       { check: 'restart-keeps-data', cause: 'lab' },
     ]);
     expect(exitCodeOf(findings)).toBe(4);
   });
 
-  test('has nothing to say when the lab cannot start the nodes', async () => {
+  test('throws if the lab cannot start the nodes', async () => {
     await using cluster = new FaultyCluster();
     const error = new Error('no port is free');
     cluster.start = () => Promise.reject(error);
     await expect(findingsOf(cluster)).rejects.toBe(error);
   });
 
-  test('ends soon if a node lets calls wait', async () => {
+  test('stops early if requests keep timing out', async () => {
     await using cluster: FaultyCluster = new FaultyCluster({
-      reply: (request, obeyed) => (request.path === '/status' ? obeyed() : cluster.silence(request)),
+      reply: (request, forward) => (request.path === '/status' ? forward() : cluster.silence(request)),
     });
     const findings = await findingsOf(cluster);
-    const notTried = findings.flatMap((one) => (one.outcome === 'not-tried' ? [one] : []));
-    expect(notTried.findLast(({ cause }) => cause !== 'no-evidence')).toMatchObject({
+    const skipped = findings.flatMap((finding) => (finding.outcome === 'not-tried' ? [finding] : []));
+    expect(skipped.findLast(({ cause }) => cause !== 'no-evidence')).toMatchObject({
       cause: 'earlier-failure',
       // The number of timeouts, and the duration of each.
       reason: expect.stringMatching(/^2\d\b.*\b5 s\b/),
@@ -157,20 +165,20 @@ describe('an examination', () => {
     expect(cluster.clock.nowNs() / 1e9).toBeLessThan(180);
   });
 
-  test('leaves out features that the node does not list', async () => {
+  test('skips the checks of features that the node does not list', async () => {
     await using cluster = new FaultyCluster({
-      reply: async (request, obeyed) => {
-        const answer = await obeyed();
-        if (request.path !== '/status' || request.method !== 'GET') return answer;
-        const { id, role, term, leader } = JSON.parse(answer.body) as Record<string, unknown>;
-        return { ...answer, body: JSON.stringify({ id, role, term, leader, features: [] }) };
+      reply: async (request, forward) => {
+        const response = await forward();
+        if (request.path !== '/status' || request.method !== 'GET') return response;
+        const { id, role, term, leader } = JSON.parse(response.body) as Record<string, unknown>;
+        return { ...response, body: JSON.stringify({ id, role, term, leader, features: [] }) };
       },
     });
     const findings = await findingsOf(cluster);
     expect(findings.filter(({ outcome }) => outcome === 'fail')).toEqual([]);
-    const untried = findings.filter(isTried).filter((finding) => finding.outcome === 'not-tried');
-    expect(new Set(untried.map(({ cause }) => cause))).toEqual(new Set(['feature', 'unreported']));
-    expect(untried.map(({ check }) => check)).toEqual(
+    const skipped = findings.filter(isApplicable).filter((finding) => finding.outcome === 'not-tried');
+    expect(new Set(skipped.map(({ cause }) => cause))).toEqual(new Set(['feature', 'unreported']));
+    expect(skipped.map(({ check }) => check)).toEqual(
       [
         'status-log-places',
         'status-applied-hash',
@@ -195,7 +203,7 @@ describe('an examination', () => {
   });
 });
 
-function byCatalogue(one: string, other: string): number {
-  const place = (name: string): number => catalogue.findIndex((check) => check.name === name);
-  return place(one) - place(other);
+function byCatalogue(a: string, b: string): number {
+  const position = (name: string): number => catalogue.findIndex((check) => check.name === name);
+  return position(a) - position(b);
 }

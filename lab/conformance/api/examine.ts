@@ -1,7 +1,7 @@
 /**
- * `raft-lab doctor`: goes through the contract point by point on a cluster that has not been started yet, and
- * names each difference. The examination always ends: every wait has a limit, and a node that dies is started
- * again.
+ * `raft-lab doctor`: starts a cluster, checks each requirement of the contract, and reports every violation.
+ * The doctor always terminates, because every wait has a timeout. Nodes that crash are restarted between
+ * checks.
  */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -11,29 +11,31 @@ import type { Cluster, ClusterOptions } from '../../cluster/cluster.ts';
 import { catalogue } from './catalogue.ts';
 import type { Check } from './check.ts';
 import type { CheckFinding } from './finding.ts';
-import { judge, notTried } from './judge.ts';
+import { runCheck, skippedFinding } from './judge.ts';
 import { defaultLimits, type DoctorLimits } from './limits.ts';
-import { Mismatch, NotTriedError } from './mismatch.ts';
+import { Mismatch, SkipError } from './mismatch.ts';
 import { ExaminedNodes } from './examined-nodes.ts';
 import { drawPlan } from '../../formats/plan/draw-plan.ts';
 
-/** When nodes have ended by themselves this many times, the rest is not tried. */
+/** After this many unexpected node exits, the remaining checks are skipped. */
 const exitsMax = 10;
-/** After this many calls without a whole answer, the rest is not tried: each call takes `callMs`. */
+/**
+ * After this many request timeouts, the remaining checks are skipped, because each timeout costs `callMs`.
+ */
 const timeoutsMax = 20;
 
-/** Three nodes show everything that the contract asks of one, and of one among others. */
-const examinedNodes = 3;
+/** Three nodes are enough to check the whole contract, including elections and forwarding. */
+const nodeCount = 3;
 const { nodes, voters, heartbeatMs, electionMs, snapshotEntries } = drawPlan({
   seed: 0,
-  nodes: examinedNodes,
+  nodes: nodeCount,
   durationMs: 1_000,
   kinds: [],
   rate: 1,
 });
-/** The options of a cluster to examine that do not depend on the node. */
+/** The cluster options that are the same for every implementation. */
 export const examinedCluster = { nodes, voters, heartbeatMs, electionMs, snapshotEntries };
-/** The environment of its nodes: those that can are to talk in the calls of `docs/rpc.md`. */
+/** Makes nodes that support the RPCs of `docs/rpc.md` use them. */
 export const examinedEnvironment = { RAFT_RPC: 'on' };
 
 /** @param cleanup removes the cluster and its logs */
@@ -50,58 +52,61 @@ export async function clusterToExamine(
 
 export interface ExamineOptions {
   readonly limits?: Partial<DoctorLimits>;
-  /** When it is aborted, the check under way is finished, and the others are reported as not tried. */
+  /** On abort, the current check finishes and the remaining checks are reported as skipped. */
   readonly signal?: AbortSignal;
-  /** The checks to try, instead of all. */
+  /** The checks to run. The default is all checks. */
   readonly checks?: readonly Check[] | undefined;
 }
 
 /**
- * Yields one finding for each check, as they come. Starts and stops nodes as needed; the caller disposes of
- * the cluster. Throws if the lab cannot start the nodes at all, as with a command that is no program. From
- * then on it never throws: a failure of the lab becomes findings that were not tried.
+ * Runs the checks, and yields one finding for each. Starts and stops nodes as needed; the caller disposes of
+ * the cluster. Throws only if the lab cannot launch the nodes at all, for example if the command does not
+ * exist. Later errors in the lab are reported as skipped checks.
  */
 export async function* examine(cluster: Cluster, options: ExamineOptions = {}): AsyncGenerator<CheckFinding> {
   const nodes = new ExaminedNodes(cluster, { ...defaultLimits, ...options.limits });
-  let obstacle = await admit(nodes);
+  let blocker = await startCluster(nodes);
   for (const check of options.checks ?? catalogue) {
-    if (options.signal?.aborted) obstacle = new NotTriedError('lab', 'the examination was interrupted');
-    const triesAnyway = check.triesAnyway === true && obstacle?.why !== 'lab';
-    if (obstacle !== undefined && !triesAnyway) {
-      yield notTried(check, obstacle);
+    if (options.signal?.aborted) blocker = new SkipError('lab', 'the examination was interrupted');
+    const runsWithNodesDown = check.runsWithNodesDown === true && blocker?.skipCause !== 'lab';
+    if (blocker !== undefined && !runsWithNodesDown) {
+      yield skippedFinding(check, blocker);
       continue;
     }
-    yield await judge(nodes, check);
-    obstacle ??= await revive(nodes);
+    yield await runCheck(nodes, check);
+    blocker ??= await recoverNodes(nodes);
   }
 }
 
-/** The first start. Returns the obstacle to most checks, if there is one. */
-async function admit(nodes: ExaminedNodes): Promise<NotTriedError | undefined> {
+/** Starts all nodes. If any fails to start, returns the reason to skip the checks that need all nodes. */
+async function startCluster(nodes: ExaminedNodes): Promise<SkipError | undefined> {
   await nodes.startAll();
   const missing = nodes.names.filter((node) => nodes.starts.get(node) !== 'up');
   if (missing.length === 0) return undefined;
-  return new NotTriedError('earlier-failure', `not up: ${missing.join(', ')} (see the check "starts")`);
+  return new SkipError('earlier-failure', `failed to start: ${missing.join(', ')} (see the check "starts")`);
 }
 
-/** Brings back nodes that ended or fell silent, so that the next check finds all of them. */
-async function revive(nodes: ExaminedNodes): Promise<NotTriedError | undefined> {
+/**
+ * Restarts crashed or unresponsive nodes before the next check. Returns a reason to skip the remaining
+ * checks, if there is one.
+ */
+async function recoverNodes(nodes: ExaminedNodes): Promise<SkipError | undefined> {
   const exits = nodes.records.exits.length;
   if (exits >= exitsMax) {
-    return new NotTriedError('earlier-failure', `nodes have ended by themselves ${exits} times so far`);
+    return new SkipError('earlier-failure', `nodes have exited unexpectedly ${exits} times so far`);
   }
   const { timeouts } = nodes.records;
   if (timeouts >= timeoutsMax)
-    return new NotTriedError(
+    return new SkipError(
       'earlier-failure',
-      `${timeouts} calls have waited in vain so far, ${nodes.limits.callMs / 1_000} s each`,
+      `${timeouts} requests have timed out so far, after ${nodes.limits.callMs / 1_000} s each`,
     );
   try {
-    await nodes.end(await nodes.silent(), 'kill');
+    await nodes.end(await nodes.unresponsive(), 'kill');
     await nodes.restart(nodes.down);
     return undefined;
   } catch (error) {
-    if (!(error instanceof Mismatch)) return NotTriedError.from(error);
-    return new NotTriedError('earlier-failure', `${error.seen}, when it was to be started again`);
+    if (!(error instanceof Mismatch)) return SkipError.from(error);
+    return new SkipError('earlier-failure', `a restart failed: ${error.seen}`);
   }
 }

@@ -1,15 +1,15 @@
-/** The nodes under examination: they can be asked, stopped and started, with a limit on every wait. */
+/** The cluster as the checks use it: sends requests, and stops and starts nodes. Every wait has a timeout. */
 import { NodeStartError, type Cluster, type Entrance } from '../../cluster/cluster.ts';
 import type { EndpointRequest } from '../../cluster/adapters/endpoint.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import type { Ask } from './asks.ts';
+import type { ApiRequest } from './asks.ts';
 import { exchange, jsonObjectOf, type Exchange } from './exchange.ts';
 import { problemTypeOf, type Expectation } from './expectations.ts';
 import type { DoctorLimits } from './limits.ts';
-import { Mismatch, NotTriedError } from './mismatch.ts';
+import { Mismatch, SkipError } from './mismatch.ts';
 import { Records } from './records.ts';
 
-/** Between two looks at something that is waited for. */
+/** The interval for polling and retries. */
 const pollMs = 50;
 
 export type StartOutcome = 'up' | NodeStartError;
@@ -20,9 +20,9 @@ export class ExaminedNodes {
   readonly names: readonly NodeId[];
   /** How long to wait for a leader. */
   leaderMs: number;
-  /** Observations of the whole examination. */
+  /** Observations collected across all checks. */
   readonly records = new Records();
-  /** How the first start of each node ended. */
+  /** The outcome of each node's first start. */
   readonly starts = new Map<NodeId, StartOutcome>();
   readonly #running = new Set<NodeId>();
   #leader: NodeId | undefined;
@@ -39,7 +39,7 @@ export class ExaminedNodes {
     });
   }
 
-  /** A key that no check has used. */
+  /** Returns a key that no check has used. */
   freshKey(): string {
     this.#keysUsed += 1;
     return `doctor-${this.#keysUsed}`;
@@ -47,7 +47,7 @@ export class ExaminedNodes {
 
   get first(): NodeId {
     const [first] = this.names;
-    if (first === undefined) throw new NotTriedError('lab', 'the cluster has no nodes');
+    if (first === undefined) throw new SkipError('lab', 'the cluster has no nodes');
     return first;
   }
 
@@ -63,120 +63,129 @@ export class ExaminedNodes {
     return this.names.filter((other) => other !== node);
   }
 
-  /** One request to one node. */
-  ask(node: NodeId, { json, ...ask }: Ask): Promise<Exchange> {
-    const request = { timeoutMs: this.limits.callMs, ...ask };
-    if (json === undefined) return this.#send(node, 'clients', request);
-    const headers = { 'content-type': 'application/json', ...ask.headers };
-    return this.#send(node, 'clients', { ...request, body: JSON.stringify(json), headers });
+  /** Sends one request to one node, without retries. */
+  send(node: NodeId, { json, ...fields }: ApiRequest): Promise<Exchange> {
+    const request = { timeoutMs: this.limits.callMs, ...fields };
+    if (json === undefined) return this.#exchange(node, 'clients', request);
+    const headers = { 'content-type': 'application/json', ...fields.headers };
+    return this.#exchange(node, 'clients', { ...request, body: JSON.stringify(json), headers });
   }
 
-  /** The same with the cluster token. */
-  async askWithToken(node: NodeId, ask: Ask): Promise<Exchange> {
-    const headers = { authorization: `Bearer ${this.cluster.token}`, ...ask.headers };
-    return this.ask(node, { ...ask, headers });
+  /** Like `send`, but authenticates with the cluster token. */
+  async sendWithToken(node: NodeId, request: ApiRequest): Promise<Exchange> {
+    const headers = { authorization: `Bearer ${this.cluster.token}`, ...request.headers };
+    return this.send(node, { ...request, headers });
   }
 
   /**
-   * Asks the leader, as the lab's clients do: follows the name in a refusal, and asks again while no node
-   * leads. Tries again after an unknown outcome too, except for a compare-and-set, which may not match its
-   * own effect. Returns the last exchange.
+   * Sends a request to the leader, as the lab's clients do: follows `not-leader` redirects, and retries while
+   * there is no leader. Also retries after an unknown outcome, except for a compare-and-set, whose retry
+   * would fail if the first attempt took effect. Returns the last exchange.
    */
-  async askLeader(ask: Ask, send = (node: NodeId) => this.ask(node, ask)): Promise<Exchange> {
+  async sendToLeader(
+    request: ApiRequest,
+    send = (node: NodeId) => this.send(node, request),
+  ): Promise<Exchange> {
     const until = this.#deadline(this.leaderMs);
-    let node = this.running.find((one) => one === this.#leader) ?? this.running[0] ?? this.first;
+    let node = this.running.find((name) => name === this.#leader) ?? this.running[0] ?? this.first;
     for (;;) {
-      const answer = await send(node);
-      const type = problemTypeOf(answer);
+      const response = await send(node);
+      const type = problemTypeOf(response);
       const mayTryAgain =
         type === 'not-leader' ||
         type === 'no-leader' ||
-        (type === 'maybe' && !(ask.method === 'POST' && ask.path.startsWith('/registers/')));
+        (type === 'maybe' && !(request.method === 'POST' && request.path.startsWith('/registers/')));
       if (!mayTryAgain) {
         this.#leader = node;
-        return answer;
+        return response;
       }
-      if (this.cluster.clock.nowNs() > until) return answer;
-      node = this.#nodeNamedBy(answer) ?? (await this.#claimant()) ?? this.#after(node);
-      if (node === answer.node || type !== 'not-leader') await this.cluster.clock.sleep(pollMs);
+      if (this.cluster.clock.nowNs() > until) return response;
+      node = this.#nodeNamedBy(response) ?? (await this.#reportedLeader()) ?? this.#after(node);
+      if (node === response.node || type !== 'not-leader') await this.cluster.clock.sleep(pollMs);
     }
   }
 
-  /** Asks the leader, and checks the answer. Returns the exchange. */
-  async expect(ask: Ask, expected: Expectation, earlier: readonly Exchange[] = []): Promise<Exchange> {
-    const answer = await this.askLeader(ask);
-    expected(answer, earlier);
-    return answer;
+  /** Sends a request to the leader, checks the response, and returns the exchange. */
+  async expect(
+    request: ApiRequest,
+    expected: Expectation,
+    earlier: readonly Exchange[] = [],
+  ): Promise<Exchange> {
+    const response = await this.sendToLeader(request);
+    expected(response, earlier);
+    return response;
   }
 
-  /** `GET /status`, remembered: a term or an index must not go back during the whole examination. */
+  /** Sends `GET /status`, and records the response for the check that terms and indexes never decrease. */
   async status(node: NodeId): Promise<Exchange> {
     const timeoutMs = this.limits.callMs;
-    const answer = await this.#send(node, 'observer', { method: 'GET', path: '/status', timeoutMs });
-    this.records.addStatus(node, answer);
-    return answer;
+    const response = await this.#exchange(node, 'observer', { method: 'GET', path: '/status', timeoutMs });
+    this.records.addStatus(node, response);
+    return response;
   }
 
   statuses(nodes = this.running): Promise<readonly Exchange[]> {
     return Promise.all(nodes.map((node) => this.status(node)));
   }
 
-  /** The nodes among these that do not answer `GET /status`. */
-  async silent(nodes = this.running): Promise<readonly NodeId[]> {
+  /** Returns the given nodes that do not respond to `GET /status`. */
+  async unresponsive(nodes = this.running): Promise<readonly NodeId[]> {
     return (await this.statuses(nodes))
       .filter(({ outcome }) => outcome.kind === 'none')
       .map(({ node }) => node);
   }
 
   /**
-   * The node that claims to lead in two consecutive answers. Throws `NotTriedError` after `leaderMs` without
-   * one.
+   * Waits until the same node reports that it is the leader in two consecutive polls. Throws `SkipError`
+   * after `leaderMs`.
    */
   async leader(): Promise<NodeId> {
     const leader = await this.eventually(this.leaderMs, async () => {
-      const claimant = await this.#claimant();
-      return claimant === (await this.#claimant()) ? claimant : undefined;
+      const reportedLeader = await this.#reportedLeader();
+      return reportedLeader === (await this.#reportedLeader()) ? reportedLeader : undefined;
     });
     if (leader === undefined) {
-      throw new NotTriedError(
+      throw new SkipError(
         'earlier-failure',
-        `no node led in two consecutive answers within ${this.leaderMs} ms`,
+        `no node was the leader in two consecutive polls within ${this.leaderMs} ms`,
       );
     }
     this.#leader = leader;
     return leader;
   }
 
-  /** The nodes that do not lead, while one does. */
+  /** Waits for a leader, and returns the other nodes. */
   async followers(): Promise<readonly NodeId[]> {
     return this.othersThan(await this.leader());
   }
 
   async follower(): Promise<NodeId> {
     const [follower] = await this.followers();
-    if (follower === undefined) throw new NotTriedError('impossible', 'the cluster has one node only');
+    if (follower === undefined) throw new SkipError('impossible', 'the cluster has only one node');
     return follower;
   }
 
-  /** Looks until there is something to see, or something holds, for at most `limitMs`. */
-  async eventually<T>(limitMs: number, look: () => Promise<T | false | undefined>): Promise<T | undefined> {
+  /**
+   * Polls until the result is neither false nor undefined, and returns it. Returns undefined after `limitMs`.
+   */
+  async eventually<T>(limitMs: number, poll: () => Promise<T | false | undefined>): Promise<T | undefined> {
     const until = this.#deadline(limitMs);
     for (;;) {
-      const answer = await look();
-      if (answer !== undefined && answer !== false) return answer;
+      const result = await poll();
+      if (result !== undefined && result !== false) return result;
       if (this.cluster.clock.nowNs() > until) return undefined;
       await this.cluster.clock.sleep(pollMs);
     }
   }
 
-  /** The first start, of all nodes at once. Its outcomes are kept for the checks to judge. */
+  /** Starts all nodes in parallel, and records the outcomes in `starts`. */
   async startAll(): Promise<void> {
     await Promise.all(this.names.map(async (node) => this.starts.set(node, await this.#start(node))));
   }
 
   /**
-   * Starts those of the nodes that are down, on their own disks. A node that does not come up is a
-   * `Mismatch`.
+   * Restarts the given nodes, if they are down, with their existing data. Throws `Mismatch` if one fails to
+   * start.
    */
   async restart(nodes: readonly NodeId[]): Promise<void> {
     await Promise.all(
@@ -186,15 +195,15 @@ export class ExaminedNodes {
           this.records.newIncarnation(node);
           const start = await this.#start(node);
           if (start === 'up') return;
-          throw new Mismatch(`${node} to start again on its own disk and ports`, start.message, [], {
+          throw new Mismatch(`${node} to restart with its existing data and ports`, start.message, [], {
             output: start.output,
-            hint: 'A node must start on the files that it left in RAFT_DATA, even if SIGKILL broke off its last write. Its output is below.',
+            hint: 'A node must be able to start from its files in RAFT_DATA, even if SIGKILL interrupted its last write. Its output is below.',
           });
         }),
     );
   }
 
-  /** Ends nodes by SIGKILL, or by SIGTERM (and SIGKILL 5 s later). */
+  /** Terminates nodes: `kill` sends SIGKILL, and `stop` sends SIGTERM, followed by SIGKILL after 5 s. */
   async end(nodes: readonly NodeId[], how: 'kill' | 'stop'): Promise<void> {
     await Promise.all(
       nodes.map(async (node) => {
@@ -215,20 +224,20 @@ export class ExaminedNodes {
     }
   }
 
-  async #send(node: NodeId, entrance: Entrance, request: EndpointRequest): Promise<Exchange> {
-    const answer = await exchange(node, this.cluster.endpoint(node, entrance), request);
-    this.records.addExchange(answer);
-    return answer;
+  async #exchange(node: NodeId, entrance: Entrance, request: EndpointRequest): Promise<Exchange> {
+    const response = await exchange(node, this.cluster.endpoint(node, entrance), request);
+    this.records.addExchange(response);
+    return response;
   }
 
   #deadline(limitMs: number): number {
     return this.cluster.clock.nowNs() + limitMs * 1e6;
   }
 
-  async #claimant(): Promise<NodeId | undefined> {
-    const claims = (await this.statuses()).flatMap((answer) => {
-      const { role, term } = jsonObjectOf(answer) ?? {};
-      return role === 'leader' && typeof term === 'number' ? [{ node: answer.node, term }] : [];
+  async #reportedLeader(): Promise<NodeId | undefined> {
+    const claims = (await this.statuses()).flatMap((response) => {
+      const { role, term } = jsonObjectOf(response) ?? {};
+      return role === 'leader' && typeof term === 'number' ? [{ node: response.node, term }] : [];
     });
     return claims.sort((a, b) => b.term - a.term)[0]?.node;
   }

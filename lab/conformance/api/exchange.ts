@@ -18,7 +18,10 @@ export interface Exchange {
     | { readonly kind: 'none'; readonly code: EndpointErrorCode; readonly message: string };
 }
 
-/** Sends a request once. A node's failure becomes part of the exchange; a failure of the lab is thrown. */
+/**
+ * Sends a request once. Connection errors and timeouts are returned in the exchange; errors in the lab are
+ * thrown.
+ */
 export async function exchange(
   node: NodeId,
   endpoint: Endpoint,
@@ -32,36 +35,36 @@ export async function exchange(
   }
 }
 
-/** Undefined if no whole answer came. */
-export function answerOf({ outcome }: Exchange): EndpointResponse | undefined {
+/** Returns undefined if no complete response arrived. */
+export function responseOf({ outcome }: Exchange): EndpointResponse | undefined {
   return outcome.kind === 'answer' ? outcome.answer : undefined;
 }
 
-/** The answer's body as a JSON object, or undefined if there is none or it is something else. */
+/** Returns the response body if it is a JSON object, and undefined otherwise. */
 export function jsonObjectOf(exchange: Exchange): Readonly<Record<string, unknown>> | undefined {
-  const body = parseJson(answerOf(exchange)?.body ?? '');
+  const body = parseJson(responseOf(exchange)?.body ?? '');
   const isObject = typeof body === 'object' && body !== null && !Array.isArray(body);
   return isObject ? (body as Readonly<Record<string, unknown>>) : undefined;
 }
 
-/** The features that every one of these statuses lists; none without a status. */
+/** Returns the features that all these statuses list, or none if there are no statuses. */
 export function featuresIn(statuses: readonly Exchange[]): readonly Feature[] {
-  const lists = statuses.map((answer) => jsonObjectOf(answer)?.features);
-  const areListed = (feature: Feature) => lists.every((one) => Array.isArray(one) && one.includes(feature));
+  const lists = statuses.map((status) => jsonObjectOf(status)?.features);
+  const areListed = (feature: Feature) =>
+    lists.every((list) => Array.isArray(list) && list.includes(feature));
   return lists.length === 0 ? [] : features.filter(areListed);
 }
 
 const excerptLengthMax = 160;
 
-/** Text short enough for a report, which says how much was left out. */
+/** Truncates long text for a report, and appends its full length. */
 export function excerpt(text: string): string {
   if (text.length <= excerptLengthMax) return text;
-  // Half a surrogate pair is no character.
+  // Do not cut a surrogate pair in half.
   const begin = text.slice(0, excerptLengthMax).replace(/[\uD800-\uDBFF]$/, '');
   return `${begin}… (${text.length} characters)`;
 }
 
-/** The outcome of a request, in words. */
 export function describeOutcome({ outcome, request }: Exchange): string {
   if (outcome.kind === 'answer') {
     const { status, body } = outcome.answer;
@@ -69,10 +72,10 @@ export function describeOutcome({ outcome, request }: Exchange): string {
   }
   switch (outcome.code) {
     case 'not-sent':
-      return 'no connection could be made';
+      return 'the connection could not be established';
     case 'closed':
-      return 'the connection was closed without a whole answer';
+      return 'the connection closed before the response was complete';
     case 'timeout':
-      return `no answer within ${request.timeoutMs} ms`;
+      return `no response within ${request.timeoutMs} ms`;
   }
 }

@@ -4,23 +4,26 @@ import type { Exchange } from './exchange.ts';
 import { holds, notSwapped, problemTypeOf, refused, swapped, type Expectation } from './expectations.ts';
 import { Mismatch } from './mismatch.ts';
 
-const answered = (status: number, body: string): Exchange => ({
+const respondedWith = (status: number, body: string): Exchange => ({
   node: 'n1',
   request: { method: 'GET', path: '/registers/x', timeoutMs: 1_000 },
   outcome: { kind: 'answer', answer: { status, headers: {}, body } },
 });
-const closed: Exchange = { ...answered(0, ''), outcome: { kind: 'none', code: 'closed', message: '' } };
+const closed: Exchange = { ...respondedWith(0, ''), outcome: { kind: 'none', code: 'closed', message: '' } };
 
 const longValue = 'a'.repeat(100);
 const mismatches: Readonly<Record<string, readonly [Expectation, Exchange]>> = {
-  'different value': [holds('one'), answered(200, '{"value":"two"}')],
-  'long value': [holds(longValue), answered(200, JSON.stringify({ value: `${longValue.slice(1)}b` }))],
-  'different status': [swapped, answered(409, '{"swapped":true}')],
-  'missing current value': [notSwapped('one'), answered(200, '{"swapped":false}')],
-  'type and status disagree': [refused('too-large', 'bad-request'), answered(400, '{"type":"too-large"}')],
+  'different value': [holds('one'), respondedWith(200, '{"value":"two"}')],
+  'long value': [holds(longValue), respondedWith(200, JSON.stringify({ value: `${longValue.slice(1)}b` }))],
+  'different status': [swapped, respondedWith(409, '{"swapped":true}')],
+  'missing current value': [notSwapped('one'), respondedWith(200, '{"swapped":false}')],
+  'type and status disagree': [
+    refused('too-large', 'bad-request'),
+    respondedWith(400, '{"type":"too-large"}'),
+  ],
   'no response': [holds(null), closed],
-  'empty body': [holds(null), answered(200, '')],
-  'array body': [holds(null), answered(200, '[null]')],
+  'empty body': [holds(null), respondedWith(200, '')],
+  'array body': [holds(null), respondedWith(200, '[null]')],
 };
 
 test('a mismatch describes the expected and the actual response', () => {
@@ -36,10 +39,10 @@ test('a mismatch describes the expected and the actual response', () => {
   expectGolden(lines.join(''), new URL('testdata/mismatches.txt', import.meta.url));
 });
 
-test('a refusal is one only if its type belongs to its status', () => {
-  expect(problemTypeOf(answered(503, '{"type":"not-leader"}'))).toBe('not-leader');
-  expect(problemTypeOf(answered(500, '{"type":"not-leader"}'))).toBeUndefined();
-  expect(problemTypeOf(answered(503, '{"type":"toString"}'))).toBeUndefined();
-  expect(problemTypeOf(answered(503, ''))).toBeUndefined();
+test('a problem type is recognised only with its matching HTTP status', () => {
+  expect(problemTypeOf(respondedWith(503, '{"type":"not-leader"}'))).toBe('not-leader');
+  expect(problemTypeOf(respondedWith(500, '{"type":"not-leader"}'))).toBeUndefined();
+  expect(problemTypeOf(respondedWith(503, '{"type":"toString"}'))).toBeUndefined();
+  expect(problemTypeOf(respondedWith(503, ''))).toBeUndefined();
   expect(problemTypeOf(closed)).toBeUndefined();
 });

@@ -1,5 +1,5 @@
-/** Expectations of an answer. Each throws a `Mismatch` that names the expected answer and the actual one. */
-import { answerOf, describeOutcome, jsonObjectOf, type Exchange, excerpt } from './exchange.ts';
+/** Assertions on responses. Each throws a `Mismatch` with the expected and the actual response. */
+import { responseOf, describeOutcome, jsonObjectOf, type Exchange, excerpt } from './exchange.ts';
 import { Mismatch } from './mismatch.ts';
 import { isProblemType, statusOfProblem, type ProblemType } from '../../cluster/adapters/problem-types.ts';
 
@@ -10,24 +10,24 @@ function fail(expected: string, exchange: Exchange, earlier: readonly Exchange[]
   throw new Mismatch(expected, describeOutcome(exchange), [...earlier, exchange]);
 }
 
-/** This status, with any body. */
-export const answeredWith =
+/** Expects this HTTP status, with any body. */
+export const hasStatus =
   (status: number): Expectation =>
   (exchange, earlier) => {
-    if (answerOf(exchange)?.status !== status) fail(`${status}`, exchange, earlier);
+    if (responseOf(exchange)?.status !== status) fail(`${status}`, exchange, earlier);
   };
 
-/** 200 and a JSON object. `expected` is for the message. */
+/** Expects 200 with a JSON object, and returns the object. `expected` is the text for the failure message. */
 export function expectObject(
   exchange: Exchange,
   expected: string,
   earlier: readonly Exchange[] = [],
 ): Readonly<Record<string, unknown>> {
-  const body = answerOf(exchange)?.status === 200 ? jsonObjectOf(exchange) : undefined;
+  const body = responseOf(exchange)?.status === 200 ? jsonObjectOf(exchange) : undefined;
   return body ?? fail(expected, exchange, earlier);
 }
 
-/** A read's answer. */
+/** Expects a read to return `value`. */
 export const holds =
   (value: string | null): Expectation =>
   (exchange, earlier = []) => {
@@ -42,26 +42,29 @@ export const holds =
 const shortLengthMax = 80;
 const contextLength = 8;
 
-/** The first difference of two long values, which excerpts would not show. Undefined for short ones. */
+/**
+ * Describes the first difference between two long values, which truncation would hide. Returns undefined for
+ * short values.
+ */
 function differenceOf(wanted: string, text: string): string | undefined {
   if (wanted.length <= shortLengthMax) return undefined;
-  let place = 0;
-  while (place < wanted.length && wanted[place] === text[place]) place += 1;
+  let offset = 0;
+  while (offset < wanted.length && wanted[offset] === text[offset]) offset += 1;
   const near = (value: string): string =>
-    JSON.stringify(value.slice(Math.max(0, place - contextLength), place + contextLength));
-  return `a value of ${text.length} instead of ${wanted.length} UTF-16 units, which differs from unit ${place} on: ${near(text)} instead of ${near(wanted)}`;
+    JSON.stringify(value.slice(Math.max(0, offset - contextLength), offset + contextLength));
+  return `a value of ${text.length} UTF-16 units (expected ${wanted.length}) that first differs at offset ${offset}: ${near(text)} instead of ${near(wanted)}`;
 }
 
-/** A write's answer. */
+/** Expects a write to succeed. */
 export const written: Expectation = (exchange, earlier) => void expectObject(exchange, '200 {}', earlier);
 
-/** The answer of a compare-and-set that matched. */
+/** Expects a compare-and-set to swap. */
 export const swapped: Expectation = (exchange, earlier) => {
   const expected = '200 {"swapped":true}';
   if (expectObject(exchange, expected, earlier).swapped !== true) fail(expected, exchange, earlier);
 };
 
-/** The answer of a compare-and-set that found `value` instead. */
+/** Expects a compare-and-set not to swap, and to report `value` as the current value. */
 export const notSwapped =
   (value: string | null): Expectation =>
   (exchange, earlier) => {
@@ -70,17 +73,24 @@ export const notSwapped =
     if (isSwapped !== false || found !== value) fail(expected, exchange, earlier);
   };
 
-/** The listed type of a refusal, if it is one: a problem whose type belongs to its status. */
+/**
+ * Returns the problem type of an error response, or undefined if the type is unknown or does not match the
+ * HTTP status.
+ */
 export function problemTypeOf(exchange: Exchange): ProblemType | undefined {
   const type = jsonObjectOf(exchange)?.type;
-  return isProblemType(type) && statusOfProblem[type] === answerOf(exchange)?.status ? type : undefined;
+  return isProblemType(type) && statusOfProblem[type] === responseOf(exchange)?.status ? type : undefined;
 }
 
-/** A problem with one of these types and the status that belongs to it. */
+/** Expects an error response with one of these problem types, and the matching HTTP status. */
 export const refused =
   (...allowed: readonly [ProblemType, ...ProblemType[]]): Expectation =>
   (exchange, earlier) => {
     const type = problemTypeOf(exchange);
     if (type !== undefined && allowed.includes(type)) return;
-    fail(allowed.map((one) => `${statusOfProblem[one]} {"type":"${one}"}`).join(' or '), exchange, earlier);
+    fail(
+      allowed.map((name) => `${statusOfProblem[name]} {"type":"${name}"}`).join(' or '),
+      exchange,
+      earlier,
+    );
   };

@@ -1,4 +1,7 @@
-/** A failed check as reports show it and journals keep it: long texts are cut, and the token is left out. */
+/**
+ * A failed check in the form that reports and grading journals use: long texts are truncated, and the token
+ * is redacted.
+ */
 import * as z from 'zod';
 import { describeOutcome, excerpt, type Exchange } from './exchange.ts';
 import type { FailedCheck } from './finding.ts';
@@ -9,7 +12,7 @@ export const failureSchema = z.strictObject({
   seen: z.string(),
   calls: z.array(z.strictObject({ request: z.string(), outcome: z.string() })),
   hint: z.string(),
-  /** The last lines of a node that ended or did not start. */
+  /** The last output lines of a node that exited or failed to start. */
   output: z.array(z.string()).optional(),
 });
 export type Failure = z.infer<typeof failureSchema>;
@@ -19,22 +22,25 @@ const outputLineLengthMax = 300;
 const labelWidth = 10;
 
 export function failureOf({ link, expected, seen, exchanges, hint, output }: FailedCheck): Failure {
-  const calls = exchanges.map((one) => ({ request: describeRequest(one), outcome: describeOutcome(one) }));
+  const calls = exchanges.map((exchange) => ({
+    request: describeRequest(exchange),
+    outcome: describeOutcome(exchange),
+  }));
   return { link, expected, seen, calls, hint, output: output === undefined ? undefined : lastLines(output) };
 }
 
-/** @param says the contract's words, unless the reader has them before the lines already */
+/** @param requirement the violated requirement; omit it if the caller has already printed it */
 export function failureLines(
   { link, expected, seen, calls, hint, output }: Failure,
-  says?: string,
+  requirement?: string,
 ): string[] {
   return [
-    ...labelled('contract', says === undefined ? [link] : [says, link]),
+    ...labelled('contract', requirement === undefined ? [link] : [requirement, link]),
     ...labelled('expected', [expected]),
     ...labelled('seen', [seen]),
-    ...calls.flatMap(({ request, outcome }) => labelled('  asked', [request, `→ ${outcome}`])),
+    ...calls.flatMap(({ request, outcome }) => labelled('  request', [request, `→ ${outcome}`])),
     ...labelled('hint', [hint]),
-    ...labelled('output', output?.length === 0 ? ['(it printed nothing)'] : output),
+    ...labelled('output', output?.length === 0 ? ['(no output)'] : output),
   ];
 }
 

@@ -1,51 +1,58 @@
-/** The doctor's finding about one point of the contract. */
+/** The result of one check of the doctor. */
 import type { Examined } from '../../support/check-outcome.ts';
 import type { Exchange } from './exchange.ts';
 
-interface Point {
+interface CheckInfo {
   /** The check's name, unique among the checks. */
   readonly check: string;
-  /** The contract's words, in one sentence. */
+  /** The requirement, in one sentence. */
   readonly says: string;
-  /** The section of the contract: a page of this repository with an anchor. */
+  /** The path and anchor of the contract section, such as `docs/contract.md#values`. */
   readonly link: string;
 }
 
-export interface PassedCheck extends Point {
+export interface PassedCheck extends CheckInfo {
   readonly outcome: 'pass';
   readonly examined: Examined;
 }
 
-export interface FailedCheck extends Point {
+export interface FailedCheck extends CheckInfo {
   readonly outcome: 'fail';
   readonly expected: string;
   readonly seen: string;
-  /** The requests that show it, with their answers, in order. */
+  /** The requests and responses that show the violation, in order. */
   readonly exchanges: readonly Exchange[];
-  /** The change that a node's author usually has to make. */
+  /** The usual fix. */
   readonly hint: string;
-  /** The last lines of a node that ended meanwhile or did not start. */
+  /** The output of a node that exited during the check, or failed to start. */
   readonly output?: string;
 }
 
 /**
- * Why a check was not tried: the node does not list the `feature`, or leaves out an expected field
- * (`unreported`); an `earlier-failure` stands in the way; this kind of cluster offers no way (`impossible`);
- * the node did nothing that the check is about (`no-evidence`); or the `lab` failed.
+ * Why a check was skipped.
+ * - `feature`: a node does not list the feature that the check needs.
+ * - `unreported`: a node omits an optional status field.
+ * - `earlier-failure`: an earlier failure prevents the check from running.
+ * - `impossible`: this kind of cluster does not support the check.
+ * - `no-evidence`: the situation that the check tests never arose.
+ * - `lab`: an error occurred in the lab itself.
  */
-export type NotTriedCause =
+export type CheckSkipCause =
   'feature' | 'unreported' | 'earlier-failure' | 'impossible' | 'no-evidence' | 'lab';
 
-export interface UntriedCheck extends Point {
+export interface SkippedCheck extends CheckInfo {
   readonly outcome: 'not-tried';
-  readonly cause: NotTriedCause;
+  readonly cause: CheckSkipCause;
   readonly reason: string;
   readonly remedy: string;
 }
 
-export type CheckFinding = PassedCheck | FailedCheck | UntriedCheck;
+export type CheckFinding = PassedCheck | FailedCheck | SkippedCheck;
 
-/** 0: nothing fails. 1: something does. Nothing does, but checks were kept from running: 3 by the node, 4 by the lab. */
+/**
+ * Returns 1 if a check failed. Otherwise returns 4 after an error in the lab, 3 if the node prevented checks
+ * from running or all were skipped, and 0 for success.
+ */
 export function exitCodeOf(findings: readonly CheckFinding[]): 0 | 1 | 3 | 4 {
   if (findings.some(({ outcome }) => outcome === 'fail')) return 1;
   const causes = findings.flatMap((finding) => (finding.outcome === 'not-tried' ? finding.cause : []));

@@ -1,111 +1,120 @@
-/** Tries one check on a node and words the finding. */
+/** Runs one check, and converts its outcome into a finding. */
 import { conclude } from '../../support/check-outcome.ts';
 import type { Check, Evidence } from './check.ts';
 import { featuresIn } from './exchange.ts';
 import { problemTypeOf } from './expectations.ts';
-import type { FailedCheck, CheckFinding, NotTriedCause, UntriedCheck } from './finding.ts';
-import { Mismatch, NotTriedError } from './mismatch.ts';
+import type { FailedCheck, CheckFinding, CheckSkipCause, SkippedCheck } from './finding.ts';
+import { Mismatch, SkipError } from './mismatch.ts';
 import type { ExaminedNodes } from './examined-nodes.ts';
 
-/** How long the cluster may take to report that a node has ended, after the node stopped answering. */
+/** How long to wait for the exit event of a node that has stopped responding. */
 const exitNoticeMs = 1_000;
 
-/** A node that ends or falls silent during a check fails it, even if the check itself found nothing. */
-export async function judge(nodes: ExaminedNodes, check: Check): Promise<CheckFinding> {
+/** Runs a check. It also fails if a node exits or stops responding meanwhile. */
+export async function runCheck(nodes: ExaminedNodes, check: Check): Promise<CheckFinding> {
   const exitsBefore = nodes.records.exits.length;
-  const finding = await judgeAlone(nodes, check);
+  const finding = await attemptCheck(nodes, check);
   if (finding.outcome === 'not-tried' && finding.cause === 'lab') return finding;
-  // Asked twice: a busy machine may keep a node from answering for a while.
-  const [silent] = await nodes.silent(await nodes.silent());
-  if (silent !== undefined)
+  // Poll twice, because an overloaded machine can delay a response.
+  const [unresponsive] = await nodes.unresponsive(await nodes.unresponsive());
+  if (unresponsive !== undefined)
     await nodes.eventually(exitNoticeMs, () => Promise.resolve(nodes.records.exits.length > exitsBefore));
   const exit = nodes.records.exits[exitsBefore];
   if (exit !== undefined) {
-    const how = exit.signal === null ? `with exit code ${exit.code}` : `by ${exit.signal}`;
-    return blame(check, finding, nodes, `${exit.node} ended ${how}`, exit.output);
+    const how = exit.signal === null ? `with code ${exit.code}` : `on signal ${exit.signal}`;
+    return nodeFailure(check, finding, nodes, `${exit.node} exited ${how}`, exit.output);
   }
-  if (silent === undefined) return finding;
-  const output = await nodes.cluster.output(silent);
-  return blame(check, finding, nodes, `${silent} no longer answers GET /status`, output);
+  if (unresponsive === undefined) return finding;
+  const output = await nodes.cluster.output(unresponsive);
+  return nodeFailure(check, finding, nodes, `${unresponsive} stopped responding to GET /status`, output);
 }
 
-const remedies: Readonly<Record<NotTriedCause, string>> = {
-  feature: 'The feature is optional: implement it and list it in /status.',
-  unreported: 'The fields are optional: report them in /status.',
+const remedies: Readonly<Record<CheckSkipCause, string>> = {
+  feature: 'The feature is optional. To test it, implement it and list it in /status.',
+  unreported: 'The fields are optional. To test them, report them in /status.',
   'earlier-failure': 'Fix that first, and run the doctor again.',
   impossible: 'Run the nodes as processes or in containers.',
   'no-evidence': 'There is nothing to fix if the other checks pass.',
-  lab: 'Run the doctor again; this says nothing about the node.',
+  lab: 'This is not a problem with the node. Run the doctor again.',
 };
 
-export function notTried(check: Check, { why, message }: NotTriedError): UntriedCheck {
-  return { ...point(check), outcome: 'not-tried', cause: why, reason: message, remedy: remedies[why] };
+export function skippedFinding(check: Check, { skipCause, message }: SkipError): SkippedCheck {
+  return {
+    ...checkInfo(check),
+    outcome: 'not-tried',
+    cause: skipCause,
+    reason: message,
+    remedy: remedies[skipCause],
+  };
 }
 
-/** How often a check is tried while a node answers `maybe`: a busy machine is reason enough for that. */
+/** Maximum attempts of a check that fails with a `maybe` response, which an overloaded machine can cause. */
 const triesMax = 3;
 
-async function judgeAlone(nodes: ExaminedNodes, check: Check, tries = 1): Promise<CheckFinding> {
+async function attemptCheck(nodes: ExaminedNodes, check: Check, tries = 1): Promise<CheckFinding> {
   const { feature } = check;
   nodes.records.beginCheck();
   try {
     if (feature !== undefined && !featuresIn(await nodes.statuses()).includes(feature)) {
-      return notTried(check, new NotTriedError('feature', `not all nodes list the feature ${feature}`));
+      return skippedFinding(check, new SkipError('feature', `not all nodes list the feature ${feature}`));
     }
     const before = nodes.records.responses;
-    const own = await withinLimit(nodes, check);
-    const { counts, ifNone = 'no node responded' } = own ?? {
+    const evidence = await withinLimit(nodes, check);
+    const { counts, skipReason = 'no node responded' } = evidence ?? {
       counts: { responses: nodes.records.responses - before },
     };
-    const outcome = conclude(counts, { reason: ifNone, remedy: remedies['no-evidence'] });
-    if ('examined' in outcome) return { ...point(check), outcome: 'pass', ...outcome };
-    return { ...point(check), outcome: 'not-tried', cause: 'no-evidence', ...outcome.skipped };
+    const outcome = conclude(counts, { reason: skipReason, remedy: remedies['no-evidence'] });
+    if ('examined' in outcome) return { ...checkInfo(check), outcome: 'pass', ...outcome };
+    return { ...checkInfo(check), outcome: 'not-tried', cause: 'no-evidence', ...outcome.skipped };
   } catch (error) {
-    if (!(error instanceof Mismatch)) return notTried(check, NotTriedError.from(error));
+    if (!(error instanceof Mismatch)) return skippedFinding(check, SkipError.from(error));
     const last = error.exchanges.at(-1);
     const isUncertain = last !== undefined && problemTypeOf(last) === 'maybe';
-    return isUncertain && tries < triesMax ? judgeAlone(nodes, check, tries + 1) : failed(check, error);
+    return isUncertain && tries < triesMax ? attemptCheck(nodes, check, tries + 1) : failed(check, error);
   }
 }
 
-/** The steps of a check have limits of their own; this one only makes sure. */
+/** Runs a check with an overall timeout. This is a safety net, since each step has its own timeout. */
 async function withinLimit(nodes: ExaminedNodes, check: Check): Promise<Evidence | undefined> {
   const { checkMs } = nodes.limits;
-  const over = new AbortController();
-  const limit = nodes.cluster.clock.sleep(checkMs, over.signal).then(
+  const finished = new AbortController();
+  const limit = nodes.cluster.clock.sleep(checkMs, finished.signal).then(
     () => {
-      throw new NotTriedError('lab', `${check.name} did not come to an end within ${checkMs} ms`);
+      throw new SkipError('lab', `${check.name} did not finish within ${checkMs} ms`);
     },
     () => undefined,
   );
   try {
-    const own = await Promise.race([check.run(nodes), limit]);
-    return typeof own === 'object' ? own : undefined;
+    const evidence = await Promise.race([check.run(nodes), limit]);
+    return typeof evidence === 'object' ? evidence : undefined;
   } finally {
-    over.abort();
+    finished.abort();
   }
 }
 
-/** A finding for a node that ended or fell silent. It keeps what the check itself found, if that failed too. */
-function blame(
+/**
+ * Returns a failure for a node that exited or stopped responding. If the check had already failed, both
+ * causes are reported.
+ */
+function nodeFailure(
   check: Check,
   finding: CheckFinding,
   nodes: ExaminedNodes,
   event: string,
   output: string,
 ): FailedCheck {
-  const hint = 'No request and no peer may end or block a node. Its last output is below.';
+  const hint = 'A node must not crash or hang, whatever a client or a peer sends. Its last output is below.';
   const seen = `${event} during this check`;
-  if (finding.outcome === 'fail') return { ...finding, seen: `${seen}; and ${finding.seen}`, hint, output };
-  const expected = 'every node to go on running and answering';
+  if (finding.outcome === 'fail') return { ...finding, seen: `${seen}; also, ${finding.seen}`, hint, output };
+  const expected = 'every node to keep running and responding';
   return failed(check, new Mismatch(expected, seen, nodes.records.latestOfCheck, { hint, output }));
 }
 
-function failed(check: Check, { expected, seen, exchanges, more }: Mismatch): FailedCheck {
-  return { ...point(check), outcome: 'fail', expected, seen, exchanges, hint: check.hint, ...more };
+function failed(check: Check, { expected, seen, exchanges, overrides }: Mismatch): FailedCheck {
+  return { ...checkInfo(check), outcome: 'fail', expected, seen, exchanges, hint: check.hint, ...overrides };
 }
 
-const point = ({ name, says, section }: Check) => ({
+const checkInfo = ({ name, says, section }: Check) => ({
   check: name,
   says,
   link: `docs/contract.md#${section}`,

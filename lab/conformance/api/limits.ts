@@ -1,12 +1,19 @@
-/** The doctor's limits. Every wait has one, so that no node can hang it. */
+/** The doctor's timeouts. Every wait has one, so that a faulty node cannot hang the doctor. */
 export const defaultLimits = {
-  /** For one answer. The lab's clients wait 2 s; here a slow machine must not look like a wrong node. */
+  /**
+   * Timeout for one request. It is longer than the 2 s of a run's clients, so that a slow machine does not
+   * fail a correct node.
+   */
   callMs: 5_000,
-  /** For a leader to emerge, after the start and whenever one is needed; a tenth of it once none emerged. */
+  /** Timeout for electing a leader. It is cut to a tenth if the first election fails. */
   leaderMs: 15_000,
-  /** For work that a node does after its answer, as compacting after `POST /snapshot`. */
+  /**
+   * Timeout for work that a node does after responding, such as compacting its log after `POST /snapshot`.
+   */
   effectMs: 10_000,
-  /** For one check as a whole. Every step has a limit of its own, so beyond this one the lab is to blame. */
+  /**
+   * Timeout for a whole check. Each step has its own timeout, so exceeding this one is an error in the lab.
+   */
   checkMs: 180_000,
 };
 export type DoctorLimits = Readonly<typeof defaultLimits>;

@@ -1,43 +1,43 @@
 import type { Exchange } from './exchange.ts';
 import { messageOf } from '../../support/lab-error.ts';
-import type { FailedCheck, NotTriedCause } from './finding.ts';
+import type { FailedCheck, CheckSkipCause } from './finding.ts';
 
-/** Thrown by a check: the node does not keep the contract. */
+/** Thrown by a check when a node violates the contract. */
 export class Mismatch extends Error {
   override readonly name = 'Mismatch';
   readonly expected: string;
   readonly seen: string;
   readonly exchanges: readonly Exchange[];
-  /** The output of a node that is to blame by not running, and a better hint than the check's own. */
-  readonly more: Partial<Pick<FailedCheck, 'hint' | 'output'>>;
+  /** The output of a node that crashed or hung, and a hint that overrides the check's default hint. */
+  readonly overrides: Partial<Pick<FailedCheck, 'hint' | 'output'>>;
 
   constructor(
     expected: string,
     seen: string,
     exchanges: readonly Exchange[] = [],
-    more: Mismatch['more'] = {},
+    overrides: Mismatch['more'] = {},
   ) {
     super(`expected ${expected}, saw ${seen}`);
     this.expected = expected;
     this.seen = seen;
     this.exchanges = exchanges;
-    this.more = more;
+    this.overrides = overrides;
   }
 }
 
-/** Thrown by a check that cannot come to a judgement, with the reason. */
-export class NotTriedError extends Error {
+/** Thrown by a check that can neither pass nor fail. The message is the reason for skipping it. */
+export class SkipError extends Error {
   override readonly name = 'NotTriedError';
-  readonly why: NotTriedCause;
+  readonly skipCause: CheckSkipCause;
 
-  constructor(why: NotTriedCause, reason: string) {
+  constructor(skipCause: CheckSkipCause, reason: string) {
     super(reason);
-    this.why = why;
+    this.skipCause = skipCause;
   }
 
-  /** The error itself if it is one of these; any other is a failure of the lab. */
-  static from(error: unknown): NotTriedError {
-    if (error instanceof NotTriedError) return error;
-    return new NotTriedError('lab', `the lab failed: ${messageOf(error)}`);
+  /** Returns a `SkipError` unchanged, and wraps any other error as an error in the lab. */
+  static from(error: unknown): SkipError {
+    if (error instanceof SkipError) return error;
+    return new SkipError('lab', `error in the lab: ${messageOf(error)}`);
   }
 }

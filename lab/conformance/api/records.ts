@@ -1,20 +1,20 @@
-/** The doctor's observations of the whole examination, for the checks that judge them at the end. */
+/** Observations collected across all checks. The last checks in the catalogue evaluate them. */
 import type { NodeExit } from '../../cluster/cluster.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { jsonObjectOf, type Exchange } from './exchange.ts';
 import { problemTypeOf } from './expectations.ts';
 
-const growing = {
-  /** Never go back while a process lives. */
-  inAnIncarnation: ['term', 'commitIndex', 'appliedIndex', 'snapshotIndex'],
-  /** Never go back across restarts either. */
-  forEver: ['term', 'snapshotIndex'],
+const monotonicFields = {
+  /** Status fields that never decrease while a process runs. */
+  withinIncarnation: ['term', 'commitIndex', 'appliedIndex', 'snapshotIndex'],
+  /** Status fields that do not decrease across restarts either. */
+  acrossRestarts: ['term', 'snapshotIndex'],
 } as const;
 
-/** How many exchanges are shown for a check that ended with a dead node. */
+/** How many exchanges to show when a node crashes or hangs during a check. */
 const latestMax = 2;
 
-interface StepBack {
+interface Decrease {
   readonly field: string;
   readonly before: Exchange;
   readonly after: Exchange;
@@ -22,37 +22,37 @@ interface StepBack {
 
 export class Records {
   readonly exits: NodeExit[] = [];
-  readonly stepsBack: StepBack[] = [];
-  /** The first typed refusal that did not come as `application/problem+json`. */
-  refusalInOtherType: Exchange | undefined;
-  /** The first JSON answer of 200 that did not come as `application/json`. */
-  answerInOtherType: Exchange | undefined;
-  /** Calls to which no whole answer came in time. */
+  readonly decreases: Decrease[] = [];
+  /** The first error response whose content type was not `application/problem+json`. */
+  mislabelledProblem: Exchange | undefined;
+  /** The first 200 response with a JSON body whose content type was not `application/json`. */
+  mislabelledSuccess: Exchange | undefined;
+  /** The number of requests that timed out. */
   timeouts = 0;
   responses = 0;
-  /** The responses that `answerInOtherType` and `refusalInOtherType` were looked for in. */
+  /** The numbers of successful and of error responses whose content type was checked. */
   jsonResponses = 0;
   problemResponses = 0;
-  /** Values of `/status` that were compared with an earlier one of the same node. */
+  /** How many `/status` values were compared with an earlier value from the same node. */
   comparisons = 0;
-  readonly #ofCheck: Exchange[] = [];
+  readonly #checkExchanges: Exchange[] = [];
   readonly #latest = new Map<
     NodeId,
     { readonly exchange: Exchange; readonly isOfThisIncarnation: boolean }
   >();
 
-  /** The last exchanges of the check under way, `GET /status` left out. */
+  /** The last exchanges of the current check, excluding `GET /status`. */
   get latestOfCheck(): readonly Exchange[] {
-    return this.#ofCheck.slice(-latestMax);
+    return this.#checkExchanges.slice(-latestMax);
   }
 
   beginCheck(): void {
-    this.#ofCheck.length = 0;
+    this.#checkExchanges.length = 0;
   }
 
   addExchange(exchange: Exchange): void {
     const { outcome, request } = exchange;
-    if (request.path !== '/status') this.#ofCheck.push(exchange);
+    if (request.path !== '/status') this.#checkExchanges.push(exchange);
     if (outcome.kind === 'none') {
       if (outcome.code === 'timeout') this.timeouts += 1;
       return;
@@ -61,10 +61,10 @@ export class Records {
     const type = (outcome.answer.headers['content-type'] ?? '').split(';')[0]?.trim().toLowerCase();
     if (outcome.answer.status === 200 && jsonObjectOf(exchange) !== undefined) {
       this.jsonResponses += 1;
-      if (type !== 'application/json') this.answerInOtherType ??= exchange;
+      if (type !== 'application/json') this.mislabelledSuccess ??= exchange;
     } else if (problemTypeOf(exchange) !== undefined) {
       this.problemResponses += 1;
-      if (type !== 'application/problem+json') this.refusalInOtherType ??= exchange;
+      if (type !== 'application/problem+json') this.mislabelledProblem ??= exchange;
     }
   }
 
@@ -73,18 +73,20 @@ export class Records {
     if (latest !== undefined) this.#latest.set(node, { ...latest, isOfThisIncarnation: false });
   }
 
-  /** Statuses of one node are added in the order in which they were asked for. */
+  /** Records any field that has decreased. Callers must add a node's statuses in request order. */
   addStatus(node: NodeId, exchange: Exchange): void {
     const status = jsonObjectOf(exchange);
     if (status === undefined) return;
     const latest = this.#latest.get(node);
     if (latest !== undefined) {
       const before = jsonObjectOf(latest.exchange) ?? {};
-      for (const field of latest.isOfThisIncarnation ? growing.inAnIncarnation : growing.forEver) {
+      for (const field of latest.isOfThisIncarnation
+        ? monotonicFields.withinIncarnation
+        : monotonicFields.acrossRestarts) {
         const [was, is] = [before[field], status[field]];
         if (typeof was !== 'number' || typeof is !== 'number') continue;
         this.comparisons += 1;
-        if (is < was) this.stepsBack.push({ field, before: latest.exchange, after: exchange });
+        if (is < was) this.decreases.push({ field, before: latest.exchange, after: exchange });
       }
     }
     this.#latest.set(node, { exchange, isOfThisIncarnation: true });

@@ -12,7 +12,7 @@ import {
   renderTogether,
 } from './render-findings.ts';
 
-const point = { says: 'A requirement of the contract.', link: 'docs/contract.md#values' };
+const checkInfo = { says: 'A requirement of the contract.', link: 'docs/contract.md#values' };
 const exchange: Exchange = {
   node: 'n2',
   request: {
@@ -25,18 +25,18 @@ const exchange: Exchange = {
   outcome: { kind: 'none', code: 'timeout', message: 'timed out' },
 };
 const examined = examinedOf({ responses: 1 });
-const passed: CheckFinding = { ...point, check: 'one', outcome: 'pass', examined };
-const untried: CheckFinding = {
-  ...point,
+const passed: CheckFinding = { ...checkInfo, check: 'one', outcome: 'pass', examined };
+const skipped: CheckFinding = {
+  ...checkInfo,
   check: 'two',
   outcome: 'not-tried',
   cause: 'feature',
   reason: 'not listed',
   remedy: 'List it.',
 };
-const labFailed: CheckFinding = { ...untried, cause: 'lab', reason: 'the lab failed: no disk' };
+const labFailed: CheckFinding = { ...skipped, cause: 'lab', reason: 'error in the lab: no disk' };
 const failed: CheckFinding = {
-  ...point,
+  ...checkInfo,
   check: 'three',
   outcome: 'fail',
   expected: '200 {}',
@@ -48,11 +48,11 @@ const failed: CheckFinding = {
 
 describe('findings as text', () => {
   test('match the golden file', () => {
-    const blocked: CheckFinding = { ...untried, cause: 'earlier-failure' };
-    const summaries = [untried, failed, blocked, labFailed].map((finding) =>
+    const blocked: CheckFinding = { ...skipped, cause: 'earlier-failure' };
+    const summaries = [skipped, failed, blocked, labFailed].map((finding) =>
       renderSummary([passed, finding]),
     );
-    const lines = [...[passed, untried, failed].map(renderFinding), ...summaries, ''];
+    const lines = [...[passed, skipped, failed].map(renderFinding), ...summaries, ''];
     expectGolden(lines.join('\n'), new URL('testdata/findings.txt', import.meta.url));
   });
 
@@ -64,21 +64,21 @@ describe('findings as text', () => {
   });
 });
 
-test('findings as JSON keep all fields and say the exit code', () => {
+test('findings as JSON include all fields and the exit code', () => {
   expect(JSON.parse(findingsToJson([passed, failed]))).toEqual({ exitCode: 1, findings: [passed, failed] });
   expect(JSON.parse(findingsToJson([labFailed]))).toMatchObject({ exitCode: 4 });
-  expect(JSON.parse(findingsToJson([passed, untried]))).toMatchObject({ exitCode: 0 });
+  expect(JSON.parse(findingsToJson([passed, skipped]))).toMatchObject({ exitCode: 0 });
 });
 
-test('checks that the node kept from running leave the result undecided', () => {
-  const blocked: CheckFinding = { ...untried, cause: 'earlier-failure' };
+test('the exit code is 3 if the node prevented checks from running, or all were skipped', () => {
+  const blocked: CheckFinding = { ...skipped, cause: 'earlier-failure' };
   expect(JSON.parse(findingsToJson([passed, blocked]))).toMatchObject({ exitCode: 3 });
-  expect(JSON.parse(findingsToJson([untried]))).toMatchObject({ exitCode: 3 });
+  expect(JSON.parse(findingsToJson([skipped]))).toMatchObject({ exitCode: 3 });
 });
 
-const passOf = (check: string): CheckFinding => ({ ...point, check, outcome: 'pass', examined });
-const untriedFor = (check: string, reason: string): CheckFinding => ({
-  ...point,
+const passOf = (check: string): CheckFinding => ({ ...checkInfo, check, outcome: 'pass', examined });
+const skippedFor = (check: string, reason: string): CheckFinding => ({
+  ...checkInfo,
   check,
   outcome: 'not-tried',
   cause: 'feature',
@@ -86,15 +86,15 @@ const untriedFor = (check: string, reason: string): CheckFinding => ({
   remedy: 'Do so.',
 });
 
-test('checks that were not tried for one reason make one line', async () => {
+test('consecutive checks that were skipped for the same reason share one line', async () => {
   const findings = [
     passOf('a'),
     passOf('b'),
-    ...['c', 'd', 'e', 'f', 'g', 'h', 'i'].map((check) => untriedFor(check, 'not up')),
-    untriedFor('j', 'not listed'),
+    ...['c', 'd', 'e', 'f', 'g', 'h', 'i'].map((check) => skippedFor(check, 'not up')),
+    skippedFor('j', 'not listed'),
     passOf('k'),
-    untriedFor('l', 'not listed'),
-    untriedFor('m', 'not listed'),
+    skippedFor('l', 'not listed'),
+    skippedFor('m', 'not listed'),
   ];
   const lines: string[] = [];
   const all: CheckFinding[] = [];

@@ -1,11 +1,11 @@
-/** Findings as text for a terminal, and as JSON for programs. Pure. */
+/** Formats findings as terminal text and as JSON. */
 import { describeSkip } from '../../support/check-outcome.ts';
 import { failureLines, failureOf } from './failure.ts';
-import { exitCodeOf, type CheckFinding, type UntriedCheck } from './finding.ts';
+import { exitCodeOf, type CheckFinding, type SkippedCheck } from './finding.ts';
 
 const mark = { pass: 'ok  ', fail: 'FAIL', 'not-tried': 'skip' } as const;
 
-/** One finding: a line, and for a failure the expected answer, the actual one, and advice. */
+/** Formats a finding as one line. A failure is followed by the expected and actual behaviour, and a hint. */
 export function renderFinding(finding: CheckFinding): string {
   const { outcome, check } = finding;
   const line = `${mark[outcome]} ${check}`;
@@ -20,28 +20,28 @@ export function renderFinding(finding: CheckFinding): string {
 }
 
 /**
- * Yields findings as they come, each alone. Findings in a row that were not tried for the same reason come
- * together.
+ * Groups consecutive findings that were skipped for the same reason. Every other finding is yielded
+ * immediately, as a group of one.
  */
 export async function* groupFindings(
   findings: AsyncIterable<CheckFinding>,
 ): AsyncGenerator<readonly [CheckFinding, ...CheckFinding[]]> {
-  let untried: [UntriedCheck, ...UntriedCheck[]] | undefined;
+  let skipped: [SkippedCheck, ...SkippedCheck[]] | undefined;
   for await (const finding of findings) {
-    if (finding.outcome === 'not-tried' && finding.reason === untried?.[0].reason) {
-      untried.push(finding);
+    if (finding.outcome === 'not-tried' && finding.reason === skipped?.[0].reason) {
+      skipped.push(finding);
       continue;
     }
-    if (untried !== undefined) yield untried;
-    untried = finding.outcome === 'not-tried' ? [finding] : undefined;
-    if (untried === undefined) yield [finding];
+    if (skipped !== undefined) yield skipped;
+    skipped = finding.outcome === 'not-tried' ? [finding] : undefined;
+    if (skipped === undefined) yield [finding];
   }
-  if (untried !== undefined) yield untried;
+  if (skipped !== undefined) yield skipped;
 }
 
 const namesMax = 5;
 
-/** A group of findings as one. */
+/** Formats a group from `groupFindings` as a single finding. */
 export function renderTogether(findings: readonly [CheckFinding, ...CheckFinding[]]): string {
   const names = findings.map(({ check }) => check);
   const more = names.length - namesMax;
@@ -50,27 +50,27 @@ export function renderTogether(findings: readonly [CheckFinding, ...CheckFinding
 }
 
 /**
- * The last lines: the counts, and the next step.
+ * Formats the summary: the counts, and what to do next.
  * @param test the command that tests the same node under faults
  */
 export function renderSummary(findings: readonly CheckFinding[], test = 'raft-lab test'): string {
   const count = (outcome: CheckFinding['outcome']): number =>
     findings.filter((finding) => finding.outcome === outcome).length;
-  const counts = `${count('pass')} ok, ${count('fail')} failed, ${count('not-tried')} skipped`;
+  const counts = `${count('pass')} passed, ${count('fail')} failed, ${count('not-tried')} skipped`;
   const [first] = findings.filter(({ outcome }) => outcome === 'fail');
   switch (exitCodeOf(findings)) {
     case 0:
-      return `${counts}. The node keeps the contract as far as it was tried; now disturb it: ${test}`;
+      return `${counts}. The node satisfies the contract in every check that ran. Next, test it under faults: ${test}`;
     case 1:
-      return `${counts}. Begin with the first failure, ${first?.check}: later ones often follow from it.`;
+      return `${counts}. Start with the first failure, ${first?.check}: it often causes the later ones.`;
     case 3:
-      return `${counts}. Undecided: the node kept checks from running; the reasons are above.`;
+      return `${counts}. Inconclusive: the node prevented checks from running. The reasons are listed above.`;
     case 4:
-      return `${counts}. The lab itself failed; this says nothing about the node.`;
+      return `${counts}. An error occurred in the lab itself. This is not a problem with the node.`;
   }
 }
 
-/** All findings as JSON: `{exitCode, findings}`, with the findings' own fields. */
+/** Formats all findings as the JSON object `{exitCode, findings}`. */
 export function findingsToJson(findings: readonly CheckFinding[]): string {
   return `${JSON.stringify({ exitCode: exitCodeOf(findings), findings }, undefined, 2)}\n`;
 }

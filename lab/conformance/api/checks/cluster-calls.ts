@@ -1,13 +1,15 @@
-/** Calls that change the cluster: the token, membership, snapshots, leadership transfer. */
-import { write, type Ask } from '../asks.ts';
+/**
+ * Checks the administrative requests: authentication, membership changes, snapshots and leadership transfer.
+ */
+import { write, type ApiRequest } from '../asks.ts';
 import { inSection, type Check } from '../check.ts';
 import type { Feature } from '../../../formats/history/features.ts';
-import { answerOf, jsonObjectOf, type Exchange } from '../exchange.ts';
-import { answeredWith, expectObject, problemTypeOf, refused } from '../expectations.ts';
-import { Mismatch, NotTriedError } from '../mismatch.ts';
+import { responseOf, jsonObjectOf, type Exchange } from '../exchange.ts';
+import { hasStatus, expectObject, problemTypeOf, refused } from '../expectations.ts';
+import { Mismatch, SkipError } from '../mismatch.ts';
 import type { ExaminedNodes } from '../examined-nodes.ts';
 
-const putMembership = (voters: unknown, ifMatch: string | undefined, learners: unknown = []): Ask => ({
+const putMembership = (voters: unknown, ifMatch: string | undefined, learners: unknown = []): ApiRequest => ({
   method: 'PUT',
   path: '/membership',
   json: { voters, learners },
@@ -15,135 +17,138 @@ const putMembership = (voters: unknown, ifMatch: string | undefined, learners: u
 });
 
 /**
- * A call with the token, sent to the leader. A write comes first: a leader may take no change before an entry
- * of its term is committed, and need not make that entry itself.
+ * Sends a request with the cluster token to the leader. It writes first, because a leader may reject changes
+ * until it has committed an entry from its term, and it is not required to append a no-op entry.
  */
-async function command(nodes: ExaminedNodes, ask: Ask): Promise<Exchange> {
-  await nodes.askLeader(write('doctor-command', 'first'));
-  return nodes.askLeader(ask, (node) => nodes.askWithToken(node, ask));
+async function sendAdminRequest(nodes: ExaminedNodes, request: ApiRequest): Promise<Exchange> {
+  await nodes.sendToLeader(write('doctor-command', 'first'));
+  return nodes.sendToLeader(request, (node) => nodes.sendWithToken(node, request));
 }
 
-const etagOf = (exchange: Exchange): string | undefined => answerOf(exchange)?.headers.etag;
+const etagOf = (exchange: Exchange): string | undefined => responseOf(exchange)?.headers.etag;
 
-/** Names in one order, to compare them as sets. */
-const inOrder = (names: readonly unknown[]): string => names.map(String).sort().join(', ');
+/** Sorts and joins node names, so that two lists can be compared as sets. */
+const sortedNames = (names: readonly unknown[]): string => names.map(String).sort().join(', ');
 
-/** The configuration that a node reports, checked field by field. */
+/** Fetches a node's configuration, and validates its fields and its ETag. */
 async function configuration(nodes: ExaminedNodes, node: string) {
-  const answer = await nodes.ask(node, { method: 'GET', path: '/membership' });
+  const response = await nodes.send(node, { method: 'GET', path: '/membership' });
   const expected = '200 {"index":…,"voters":[…],"learners":[…],"joint":null} with ETag "<index>"';
-  const { index, voters, learners, joint } = expectObject(answer, expected);
-  const tag = etagOf(answer);
-  const isWhole =
+  const { index, voters, learners, joint } = expectObject(response, expected);
+  const tag = etagOf(response);
+  const isValid =
     typeof index === 'number' && Array.isArray(voters) && Array.isArray(learners) && joint === null;
-  if (!isWhole) throw new Mismatch(expected, JSON.stringify(jsonObjectOf(answer)), [answer]);
+  if (!isValid) throw new Mismatch(expected, JSON.stringify(jsonObjectOf(response)), [response]);
   if (tag !== `"${index}"`) {
-    throw new Mismatch(`ETag: "${index}"`, tag === undefined ? 'no ETag' : `ETag: ${tag}`, [answer]);
+    throw new Mismatch(`ETag: "${index}"`, tag === undefined ? 'no ETag' : `ETag: ${tag}`, [response]);
   }
-  return { answer, tag, voters: voters.map(String) };
+  return { response, tag, voters: voters.map(String) };
 }
 
-/** The call is refused without the token and with a wrong one. */
-const guarded = (feature: Feature, ask: Ask): Check => ({
-  name: `token-guards-${ask.path.slice(1)}`,
-  says: `${ask.method} ${ask.path} without the cluster token, or with another one, is 401 unauthorized.`,
+/** Builds a check that the request is rejected both without a token and with an incorrect one. */
+const requiresToken = (feature: Feature, request: ApiRequest): Check => ({
+  name: `token-guards-${request.path.slice(1)}`,
+  says: `${request.method} ${request.path} returns 401 unauthorized if the cluster token is missing or incorrect.`,
   section: 'calls-that-change-the-cluster',
-  hint: 'Compare Authorization with "Bearer " and RAFT_CLUSTER_TOKEN before you look at anything else.',
+  hint: 'Before any other validation, check that the Authorization header is "Bearer " followed by RAFT_CLUSTER_TOKEN.',
   feature,
   run: async (nodes) => {
-    refused('unauthorized')(await nodes.ask(nodes.first, ask));
-    const headers = { ...ask.headers, authorization: `Bearer ${'0'.repeat(32)}` };
-    refused('unauthorized')(await nodes.ask(nodes.first, { ...ask, headers }));
+    refused('unauthorized')(await nodes.send(nodes.first, request));
+    const headers = { ...request.headers, authorization: `Bearer ${'0'.repeat(32)}` };
+    refused('unauthorized')(await nodes.send(nodes.first, { ...request, headers }));
   },
 });
 
-/** Asks again while the node says that it cannot take one now. */
-async function askForSnapshot(nodes: ExaminedNodes, node: string): Promise<Exchange> {
-  const ask = () => nodes.askWithToken(node, { method: 'POST', path: '/snapshot' });
+/** Requests a snapshot, and retries while the node responds with `change-in-progress`. */
+async function requestSnapshot(nodes: ExaminedNodes, node: string): Promise<Exchange> {
+  const attempt = () => nodes.sendWithToken(node, { method: 'POST', path: '/snapshot' });
   const settled = await nodes.eventually(nodes.limits.effectMs, async () => {
-    const answer = await ask();
-    return problemTypeOf(answer) === 'change-in-progress' ? undefined : answer;
+    const response = await attempt();
+    return problemTypeOf(response) === 'change-in-progress' ? undefined : response;
   });
-  return settled ?? ask();
+  return settled ?? attempt();
 }
 
-/** No configuration has it, so that a node without a guard does not change its voters either. */
+/**
+ * An ETag that matches no configuration, so that even a node that ignores the token leaves its voters
+ * unchanged.
+ */
 const staleTag = '"1000000000"';
 
 const membershipChecks = inSection({ section: 'membership', feature: 'membership' }, [
   {
     name: 'membership-is-reported',
-    says: 'Any node answers GET /membership with index, voters, learners, joint, and the index in quotes as its ETag.',
-    hint: 'index is the log index of the configuration’s entry, the same on every node, and equals configIndex in /status.',
+    says: 'On every node, GET /membership returns index, voters, learners and joint, with the quoted index as the ETag.',
+    hint: 'index is the log index of the configuration entry. It is the same on every node, and equals configIndex in /status.',
     run: async (nodes) => {
       await nodes.leader();
       for (const node of nodes.names) {
-        const { answer, voters } = await configuration(nodes, node);
-        if (inOrder(voters) === inOrder(nodes.names)) continue;
-        throw new Mismatch(`the voters ${inOrder(nodes.names)}`, voters.join(', '), [answer]);
+        const { response, voters } = await configuration(nodes, node);
+        if (sortedNames(voters) === sortedNames(nodes.names)) continue;
+        throw new Mismatch(`the voters ${sortedNames(nodes.names)}`, voters.join(', '), [response]);
       }
     },
   },
   {
     name: 'membership-needs-if-match',
-    says: 'PUT /membership without If-Match is 428 precondition-required; with a stale one it is 412 stale-configuration.',
-    hint: 'Compare If-Match with the ETag of the configuration in force, before anything is proposed.',
+    says: 'PUT /membership returns 428 precondition-required without If-Match, and 412 stale-configuration with a stale If-Match.',
+    hint: 'Compare If-Match with the ETag of the current configuration before you propose the change.',
     run: async (nodes) => {
       const { voters } = await configuration(nodes, await nodes.leader());
-      refused('precondition-required')(await command(nodes, putMembership(voters, undefined)));
-      refused('stale-configuration')(await command(nodes, putMembership(voters.slice(1), staleTag)));
+      refused('precondition-required')(await sendAdminRequest(nodes, putMembership(voters, undefined)));
+      refused('stale-configuration')(await sendAdminRequest(nodes, putMembership(voters.slice(1), staleTag)));
     },
   },
   {
     name: 'membership-in-force',
-    says: 'PUT /membership with the configuration that is in force already is 200, with the body and ETag of GET.',
-    hint: 'Compare as sets, and answer without proposing anything.',
+    says: 'PUT /membership with the current configuration returns 200, with the same body and ETag as GET.',
+    hint: 'Compare the lists as sets. If nothing changes, respond without proposing an entry.',
     run: async (nodes) => {
       const { voters, tag } = await configuration(nodes, await nodes.leader());
-      const answer = await command(nodes, putMembership([...voters].reverse(), tag));
-      const answered: unknown = expectObject(answer, '200 with the configuration').voters;
-      const isSame = Array.isArray(answered) && inOrder(answered) === inOrder(voters);
-      if (!isSame) throw new Mismatch(`"voters" ${voters.join()}`, JSON.stringify(answered), [answer]);
-      if (etagOf(answer) === undefined)
-        throw new Mismatch('an ETag, as GET /membership has', 'no ETag', [answer]);
+      const response = await sendAdminRequest(nodes, putMembership([...voters].reverse(), tag));
+      const reported: unknown = expectObject(response, '200 with the configuration').voters;
+      const isSame = Array.isArray(reported) && sortedNames(reported) === sortedNames(voters);
+      if (!isSame) throw new Mismatch(`"voters" ${voters.join()}`, JSON.stringify(reported), [response]);
+      if (etagOf(response) === undefined)
+        throw new Mismatch('an ETag, as in GET /membership', 'no ETag', [response]);
     },
   },
   {
     name: 'membership-refuses-nonsense',
-    says: 'A name that is not in RAFT_PEERS, no voters, and a name in both lists are 400 bad-request.',
+    says: 'PUT /membership returns 400 bad-request for a name that is not in RAFT_PEERS, an empty voter list, or a name in both lists.',
     hint: 'Validate the lists before you propose the change.',
     run: async (nodes) => {
       const { voters, tag } = await configuration(nodes, await nodes.leader());
-      for (const ask of [
+      for (const request of [
         putMembership([...voters, 'nobody'], tag),
         putMembership([], tag),
         putMembership(voters, tag, voters.slice(0, 1)),
         putMembership('n1', tag),
       ]) {
-        refused('bad-request')(await command(nodes, ask));
+        refused('bad-request')(await sendAdminRequest(nodes, request));
       }
     },
   },
 ]);
 
-export const clusterCallChecks: readonly Check[] = [
-  guarded('membership', putMembership(['n1'], staleTag)),
-  guarded('snapshot', { method: 'POST', path: '/snapshot' }),
-  guarded('transfer', { method: 'POST', path: '/leader', json: { to: 'n1' } }),
+export const adminChecks: readonly Check[] = [
+  requiresToken('membership', putMembership(['n1'], staleTag)),
+  requiresToken('snapshot', { method: 'POST', path: '/snapshot' }),
+  requiresToken('transfer', { method: 'POST', path: '/leader', json: { to: 'n1' } }),
   ...membershipChecks,
   {
     name: 'snapshot-compacts',
-    says: 'POST /snapshot answers 202, and the asked node compacts: its snapshotIndex reaches what it had applied.',
+    says: 'POST /snapshot returns 202, and the node compacts its log: snapshotIndex reaches the appliedIndex that it had before the request.',
     section: 'snapshots',
-    hint: 'Each node takes its own snapshot, leader or not, and reports its last index as snapshotIndex.',
+    hint: 'Every node, leader or not, takes its own snapshot, and reports the last included index as snapshotIndex.',
     feature: 'snapshot',
     run: async (nodes) => {
       for (const node of nodes.names) {
         const before = await nodes.status(node);
         const applied = jsonObjectOf(before)?.appliedIndex;
         if (typeof applied !== 'number')
-          throw new NotTriedError('unreported', `the status of ${node} leaves out appliedIndex`);
-        answeredWith(202)(await askForSnapshot(nodes, node));
+          throw new SkipError('unreported', `the status of ${node} omits appliedIndex`);
+        hasStatus(202)(await requestSnapshot(nodes, node));
         let latest = before;
         const done = await nodes.eventually(nodes.limits.effectMs, async () => {
           latest = await nodes.status(node);
@@ -158,57 +163,59 @@ export const clusterCallChecks: readonly Check[] = [
   },
   {
     name: 'transfer-leads',
-    says: 'POST /leader {"to": "n2"} answers 200 when n2 leads.',
+    says: 'POST /leader {"to": "n2"} returns 200 once n2 is the leader.',
     section: 'leadership-transfer',
-    hint: 'Bring the other one up to date, tell it to campaign at once, and answer when you hear it lead.',
+    hint: 'Bring the target’s log up to date, send it TimeoutNow, and respond when you learn that it is the leader.',
     feature: 'transfer',
     run: async (nodes) => {
       const to = await nodes.follower();
-      const ask: Ask = { method: 'POST', path: '/leader', json: { to } };
-      const transfer = await command(nodes, ask);
-      answeredWith(200)(transfer);
-      const answer = await nodes.status(to);
-      const { role } = jsonObjectOf(answer) ?? {};
+      const request: ApiRequest = { method: 'POST', path: '/leader', json: { to } };
+      const transfer = await sendAdminRequest(nodes, request);
+      hasStatus(200)(transfer);
+      const response = await nodes.status(to);
+      const { role } = jsonObjectOf(response) ?? {};
       if (role !== 'leader')
-        throw new Mismatch(`${to} to lead`, `its role is ${String(role)}`, [transfer, answer]);
+        throw new Mismatch(`${to} to be the leader`, `its role is ${String(role)}`, [transfer, response]);
     },
   },
 ];
 
-/** Asks until these are the voters: another change may be open, or the leader new. */
-async function change(nodes: ExaminedNodes, voters: readonly string[]): Promise<void> {
-  let answer: Exchange | undefined;
+/**
+ * Changes the voters, with retries: another change may be in progress, or the leader may be newly elected.
+ */
+async function changeVoters(nodes: ExaminedNodes, voters: readonly string[]): Promise<void> {
+  let response: Exchange | undefined;
   const done = await nodes.eventually(nodes.leaderMs, async () => {
     const now = await configuration(nodes, await nodes.leader());
-    if (inOrder(now.voters) === inOrder(voters)) return true;
-    answer = await command(nodes, putMembership(voters, now.tag));
-    return answerOf(answer)?.status === 200;
+    if (sortedNames(now.voters) === sortedNames(voters)) return true;
+    response = await sendAdminRequest(nodes, putMembership(voters, now.tag));
+    return responseOf(response)?.status === 200;
   });
-  if (done === undefined && answer !== undefined) answeredWith(200)(answer);
+  if (done === undefined && response !== undefined) hasStatus(200)(response);
 }
 
 export const newVotersCatchUp: Check = {
   name: 'new-voters-catch-up',
-  says: 'A new voter first catches up as a learner: a node that is down does not become a voter.',
+  says: 'A new server catches up as a learner first, so a node that is down does not become a voter.',
   section: 'membership',
-  hint: 'Send the log to a new voter before you propose the configuration in which it votes; after 30 s without success answer 504 maybe.',
+  hint: 'Replicate the log to a new server before you propose the configuration that makes it a voter. If it has not caught up after 30 s, return 504 maybe.',
   feature: 'membership',
   run: async (nodes) => {
-    const gone = await nodes.follower();
+    const removed = await nodes.follower();
     const { voters } = await configuration(nodes, await nodes.leader());
-    const others = voters.filter((voter) => voter !== gone);
-    await change(nodes, others);
-    await nodes.end([gone], 'kill');
+    const others = voters.filter((voter) => voter !== removed);
+    await changeVoters(nodes, others);
+    await nodes.end([removed], 'kill');
     const leader = await nodes.leader();
     const { tag } = await configuration(nodes, leader);
-    // A node that keeps the contract leaves this call open until its limit.
-    const request = await nodes.askWithToken(leader, putMembership(voters, tag));
+    // A correct node keeps this request pending until it times out.
+    const promotion = await nodes.sendWithToken(leader, putMembership(voters, tag));
     const after = await configuration(nodes, leader);
-    if (after.voters.includes(gone)) {
-      const expected = `${gone}, which was removed and is down, to be no voter before it has caught up`;
-      throw new Mismatch(expected, `the voters ${after.voters.join(', ')}`, [request, after.answer]);
+    if (after.voters.includes(removed)) {
+      const expected = `${removed}, which was removed and is down, not to become a voter before it has caught up`;
+      throw new Mismatch(expected, `the voters ${after.voters.join(', ')}`, [promotion, after.response]);
     }
-    await nodes.restart([gone]);
-    await change(nodes, voters);
+    await nodes.restart([removed]);
+    await changeVoters(nodes, voters);
   },
 };

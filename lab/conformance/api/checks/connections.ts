@@ -1,78 +1,84 @@
-/** How many connections a node holds open, and whether it keeps them. */
+/** Checks HTTP keep-alive and the number of simultaneous connections. */
 import { once } from 'node:events';
 import { Agent, get, type IncomingMessage } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 import { messageOf } from '../../../support/lab-error.ts';
 import { inSection } from '../check.ts';
-import { Mismatch, NotTriedError } from '../mismatch.ts';
+import { Mismatch, SkipError } from '../mismatch.ts';
 import type { ExaminedNodes } from '../examined-nodes.ts';
 
 const connectionsMin = 256;
 
 interface StatusCall {
-  /** Whether its connection had served another call before. */
+  /** Whether the request reused the connection of an earlier request. */
   readonly isReused: boolean;
   readonly problem: string | undefined;
 }
 
-/** One call of `GET /status`. Its connection stays open. */
-async function ask(agent: Agent, url: string, limitMs: number): Promise<StatusCall> {
+/** Sends one `GET /status`, and leaves the connection open. */
+async function getStatus(agent: Agent, url: string, limitMs: number): Promise<StatusCall> {
   const signal = AbortSignal.timeout(limitMs);
   const request = get(url, { agent, signal });
-  // The answer, too, fails with the request.
+  // The `catch` below handles errors, because a failed request also fails the response.
   request.on('error', () => undefined);
   try {
-    const [answer] = (await once(request, 'response')) as [IncomingMessage];
-    await buffer(answer);
-    const { statusCode } = answer;
+    const [response] = (await once(request, 'response')) as [IncomingMessage];
+    await buffer(response);
+    const { statusCode } = response;
     const problem = statusCode === 200 ? undefined : `status ${statusCode}`;
     return { isReused: request.reusedSocket, problem };
   } catch (error) {
-    return { isReused: false, problem: signal.aborted ? `no answer within ${limitMs} ms` : messageOf(error) };
+    return {
+      isReused: false,
+      problem: signal.aborted ? `no response within ${limitMs} ms` : messageOf(error),
+    };
   }
 }
 
 function statusUrl(nodes: ExaminedNodes): string {
   const { origin } = nodes.cluster.endpoint(nodes.first, 'clients');
   if (origin !== undefined) return `${origin}/status`;
-  throw new NotTriedError('impossible', 'this kind of cluster has no network to open connections on');
+  throw new SkipError('impossible', 'this kind of cluster has no network to open connections on');
 }
 
 export const connectionChecks = inSection({ section: 'connections' }, [
   {
     name: 'keep-alive',
-    says: 'HTTP/1.1 with keep-alive: a connection serves many requests, one after the other.',
-    hint: 'Answer as HTTP/1.1, with a content-length or chunked, and do not close. (Python: protocol_version = "HTTP/1.1".)',
+    says: 'The node supports HTTP/1.1 keep-alive: one connection serves many requests in sequence.',
+    hint: 'Respond with HTTP/1.1, use content-length or chunked encoding, and keep the connection open. (Python: protocol_version = "HTTP/1.1".)',
     run: async (nodes) => {
       const url = statusUrl(nodes);
       using cleanup = new DisposableStack();
-      const agent = cleanup.adopt(new Agent({ keepAlive: true, maxSockets: 1 }), (one) => one.destroy());
+      const agent = cleanup.adopt(new Agent({ keepAlive: true, maxSockets: 1 }), (pool) => pool.destroy());
       const calls: StatusCall[] = [];
-      for (let call = 0; call < 5; call += 1) calls.push(await ask(agent, url, nodes.limits.callMs));
-      const broken = calls.find(({ problem }) => problem !== undefined)?.problem;
+      for (let call = 0; call < 5; call += 1) calls.push(await getStatus(agent, url, nodes.limits.callMs));
+      const firstProblem = calls.find(({ problem }) => problem !== undefined)?.problem;
       const reused = calls.filter(({ isReused }) => isReused).length;
-      if (broken === undefined && reused === calls.length - 1) return { counts: { responses: calls.length } };
+      if (firstProblem === undefined && reused === calls.length - 1)
+        return { counts: { responses: calls.length } };
       throw new Mismatch(
-        '5 requests on one connection, one after the other',
-        broken ?? `the connection was kept ${reused} times out of ${calls.length - 1}`,
+        '5 requests in sequence on one connection',
+        firstProblem ?? `the connection was reused ${reused} times out of ${calls.length - 1}`,
       );
     },
   },
   {
     name: 'many-connections',
-    says: 'At least 256 connections are open at a time, most of them idle.',
-    hint: 'Raise the limit of connections or threads: an idle connection must not occupy a worker.',
+    says: 'The node supports at least 256 open connections, most of them idle.',
+    hint: 'Raise the connection or thread limit. An idle connection must not tie up a worker.',
     run: async (nodes) => {
       const url = statusUrl(nodes);
       using cleanup = new DisposableStack();
       const options = { keepAlive: true, maxFreeSockets: connectionsMin };
-      const agent = cleanup.adopt(new Agent(options), (one) => one.destroy());
-      const calls = Array.from({ length: connectionsMin }, () => ask(agent, url, nodes.limits.callMs * 2));
+      const agent = cleanup.adopt(new Agent(options), (pool) => pool.destroy());
+      const calls = Array.from({ length: connectionsMin }, () =>
+        getStatus(agent, url, nodes.limits.callMs * 2),
+      );
       const problems = (await Promise.all(calls)).flatMap(({ problem }) => problem ?? []);
       if (problems.length === 0) return { counts: { connections: calls.length } };
       throw new Mismatch(
-        `${connectionsMin} connections, each answered and then left open`,
-        `${connectionsMin - problems.length} answered; the others: ${problems[0]}`,
+        `a response on each of ${connectionsMin} connections that stay open`,
+        `${connectionsMin - problems.length} responses; the first error was: ${problems[0]}`,
       );
     },
   },

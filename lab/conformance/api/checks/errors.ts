@@ -1,30 +1,30 @@
-/** Requests that make no sense: a node refuses them. A refused write must not have happened. */
-import { read, write, type Ask } from '../asks.ts';
-import { inTurn, type Probe, type Check } from '../check.ts';
-import { answerOf, describeOutcome, type Exchange } from '../exchange.ts';
+/** Checks that a node rejects malformed requests, and that a rejected write has no effect. */
+import { read, write, type ApiRequest } from '../asks.ts';
+import { sequence, type Probe, type Check } from '../check.ts';
+import { responseOf, describeOutcome, type Exchange } from '../exchange.ts';
 import { holds, refused, written } from '../expectations.ts';
 import { Mismatch } from '../mismatch.ts';
 import type { ProblemType } from '../../../cluster/adapters/problem-types.ts';
 
 const json = { 'content-type': 'application/json' };
 
-/** Each of these requests on a register that holds a value is refused with `type`, and the value stays. */
-const refuses = (type: ProblemType, asks: (key: string) => readonly Ask[]): Check['run'] =>
-  inTurn((key) => [
+/** Builds a check that each request is rejected with `type`, and leaves the register unchanged. */
+const refuses = (type: ProblemType, requests: (key: string) => readonly ApiRequest[]): Check['run'] =>
+  sequence((key) => [
     [write(key, 'before'), written],
-    ...asks(key).flatMap((ask): readonly Probe[] => [
-      [ask, refused(type)],
+    ...requests(key).flatMap((request): readonly Probe[] => [
+      [request, refused(type)],
       [read(key), holds('before')],
     ]),
   ]);
 
-const put = (key: string, body: string, headers: Readonly<Record<string, string>> = json): Ask => ({
+const put = (key: string, body: string, headers: Readonly<Record<string, string>> = json): ApiRequest => ({
   method: 'PUT',
   path: `/registers/${key}`,
   body,
   headers,
 });
-const post = (key: string, body: string): Ask => ({
+const post = (key: string, body: string): ApiRequest => ({
   method: 'POST',
   path: `/registers/${key}/cas`,
   body,
@@ -33,14 +33,14 @@ const post = (key: string, body: string): Ask => ({
 
 const badBody = {
   section: 'errors',
-  hint: 'Validate the whole body before the request goes anywhere, and turn your parser’s exception into a problem document.',
+  hint: 'Validate the whole body before you forward or propose the request, and convert parser exceptions into a problem document.',
 } as const;
 
 export const errorChecks: readonly Check[] = [
   {
     ...badBody,
     name: 'body-not-json',
-    says: 'A body that is not JSON is 400 bad-request, and changes nothing.',
+    says: 'A body that is not valid JSON is rejected with 400 bad-request, and changes nothing.',
     run: refuses('bad-request', (key) => [
       put(key, '{"value":'),
       put(key, 'one'),
@@ -51,7 +51,7 @@ export const errorChecks: readonly Check[] = [
   {
     ...badBody,
     name: 'body-not-an-object',
-    says: 'JSON that is not an object is 400 bad-request.',
+    says: 'A JSON body that is not an object is rejected with 400 bad-request.',
     run: refuses('bad-request', (key) => [
       put(key, '["after"]'),
       put(key, '"after"'),
@@ -62,7 +62,7 @@ export const errorChecks: readonly Check[] = [
   {
     ...badBody,
     name: 'body-missing-field',
-    says: 'A missing field is 400 bad-request: value, and both from and to.',
+    says: 'A write without "value", or a compare-and-set without "from" or "to", is rejected with 400 bad-request.',
     run: refuses('bad-request', (key) => [
       put(key, '{}'),
       post(key, '{"from":"before"}'),
@@ -72,7 +72,7 @@ export const errorChecks: readonly Check[] = [
   {
     ...badBody,
     name: 'body-unknown-field',
-    says: 'An unknown field is 400 bad-request.',
+    says: 'A body with an unknown field is rejected with 400 bad-request.',
     run: refuses('bad-request', (key) => [
       put(key, '{"value":"after","ttl":5}'),
       post(key, '{"from":"before","to":"after","value":"x"}'),
@@ -80,9 +80,9 @@ export const errorChecks: readonly Check[] = [
   },
   {
     name: 'body-other-media-type',
-    says: 'A body that is not application/json is 415 unsupported-media-type.',
+    says: 'A body that is not application/json is rejected with 415 unsupported-media-type.',
     section: 'errors',
-    hint: 'Look at the content type before you parse.',
+    hint: 'Check the content type before you parse the body.',
     run: refuses('unsupported-media-type', (key) => [
       put(key, '{"value":"after"}', { 'content-type': 'text/plain' }),
       put(key, 'value=after', { 'content-type': 'application/x-www-form-urlencoded' }),
@@ -90,10 +90,10 @@ export const errorChecks: readonly Check[] = [
   },
   {
     name: 'body-with-charset',
-    says: 'application/json may come with charset=utf-8.',
+    says: 'The content type application/json is also accepted with charset=utf-8.',
     section: 'registers',
-    hint: 'Compare the media type alone, without its parameters and without regard to case.',
-    run: inTurn((key) =>
+    hint: 'Compare only the media type, ignoring its parameters and its case.',
+    run: sequence((key) =>
       ['application/json; charset=utf-8', 'Application/JSON;charset=UTF-8'].map((type) => [
         put(key, '{ "value" : "one" }\n', { 'content-type': type }),
         written,
@@ -102,10 +102,10 @@ export const errorChecks: readonly Check[] = [
   },
   {
     name: 'no-such-route',
-    says: 'A path that is no route is 404 not-found.',
+    says: 'An unknown path returns 404 not-found.',
     section: 'errors',
-    hint: 'Replace the page that your framework shows for unknown routes.',
-    run: inTurn(() =>
+    hint: 'Replace your framework’s default 404 page with a problem document.',
+    run: sequence(() =>
       ['/', '/nowhere', '/registers', '/registers/x/y', '/status/x'].map((path) => [
         { method: 'GET', path },
         refused('not-found'),
@@ -114,54 +114,63 @@ export const errorChecks: readonly Check[] = [
   },
   {
     name: 'no-such-method',
-    says: 'A route with another method is 405 method-not-allowed.',
+    says: 'A known path with an unsupported method returns 405 method-not-allowed.',
     section: 'errors',
-    hint: 'Many routers answer 404 here, and some take any method.',
-    run: inTurn((key) => {
-      const asks: readonly Ask[] = [
+    hint: 'Check the method explicitly: many routers return 404 here, and some accept any method.',
+    run: sequence((key) => {
+      const requests: readonly ApiRequest[] = [
         { method: 'DELETE', path: `/registers/${key}` },
         { method: 'POST', path: `/registers/${key}`, json: { value: 'one' } },
         { method: 'PUT', path: `/registers/${key}/cas`, json: { from: null, to: 'one' } },
         { method: 'GET', path: `/registers/${key}/cas` },
         { method: 'PUT', path: '/status', json: {} },
       ];
-      return [...asks.map((ask): Probe => [ask, refused('method-not-allowed')]), [read(key), holds(null)]];
+      return [
+        ...requests.map((request): Probe => [request, refused('method-not-allowed')]),
+        [read(key), holds(null)],
+      ];
     }),
   },
 ];
 
-/** Judged at the end, over every answer that came. */
+/** These checks run at the end, and cover the responses to all earlier checks. */
 export const contentTypeChecks: readonly Check[] = [
   {
     name: 'content-type-of-answers',
-    says: 'JSON answers are application/json.',
+    says: 'Successful JSON responses have the content type application/json.',
     section: 'registers',
-    hint: 'Set the header on every answer.',
-    triesAnyway: true,
+    hint: 'Set the content-type header on every response.',
+    runsWithNodesDown: true,
     run: ({ records }) => {
-      hasNo(records.answerInOtherType, 'application/json on every answer of 200 with JSON');
-      return { counts: { responses: records.jsonResponses }, ifNone: 'no node responded with 200 and JSON' };
+      failIfMislabelled(
+        records.mislabelledSuccess,
+        'application/json on every 200 response with a JSON body',
+      );
+      return {
+        counts: { responses: records.jsonResponses },
+        skipReason: 'no node responded with 200 and JSON',
+      };
     },
   },
   {
     name: 'content-type-of-problems',
-    says: 'Errors are application/problem+json.',
+    says: 'Error responses have the content type application/problem+json.',
     section: 'errors',
-    hint: 'Set the header wherever you answer with a problem type.',
-    triesAnyway: true,
+    hint: 'Set the content-type header on every response that has a problem type.',
+    runsWithNodesDown: true,
     run: ({ records }) => {
-      hasNo(records.refusalInOtherType, 'application/problem+json on every problem');
+      failIfMislabelled(records.mislabelledProblem, 'application/problem+json on every error response');
       return {
         counts: { responses: records.problemResponses },
-        ifNone: 'no node responded with a problem type',
+        skipReason: 'no node responded with a problem type',
       };
     },
   },
 ];
 
-function hasNo(exchange: Exchange | undefined, expected: string): void {
+function failIfMislabelled(exchange: Exchange | undefined, expected: string): void {
   if (exchange === undefined) return;
-  const type = answerOf(exchange)?.headers['content-type'];
+  const type = responseOf(exchange)?.headers['content-type'];
   const header = type === undefined ? 'no content-type' : `content-type: ${type}`;
   throw new Mismatch(`content-type: ${expected}`, `${header} on ${describeOutcome(exchange)}`, [exchange]);
 }

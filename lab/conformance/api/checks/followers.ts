@@ -1,7 +1,7 @@
-/** Nodes that do not lead forward calls, or refuse them truthfully. */
+/** Checks that a follower either forwards a request to the leader, or rejects it without any effect. */
 import { cas, read, write } from '../asks.ts';
 import type { Check, Evidence } from '../check.ts';
-import { answerOf, jsonObjectOf, type Exchange } from '../exchange.ts';
+import { responseOf, jsonObjectOf, type Exchange } from '../exchange.ts';
 import { holds, problemTypeOf, refused, swapped, written } from '../expectations.ts';
 import { Mismatch } from '../mismatch.ts';
 import type { ExaminedNodes } from '../examined-nodes.ts';
@@ -9,10 +9,11 @@ import type { ExaminedNodes } from '../examined-nodes.ts';
 const readRounds = 10;
 
 /**
- * Whether a node that does not lead forwarded the request, and was answered with 200. A refusal must be true.
+ * Returns true if the response is 200, and false if it is an error that a follower may return. Throws
+ * `Mismatch` for any other response.
  */
 function forwards(nodes: ExaminedNodes, exchange: Exchange): boolean {
-  if (answerOf(exchange)?.status === 200) return true;
+  if (responseOf(exchange)?.status === 200) return true;
   refused('not-leader', 'no-leader', 'maybe')(exchange);
   if (problemTypeOf(exchange) !== 'not-leader') return false;
   const name = jsonObjectOf(exchange)?.leader;
@@ -20,114 +21,114 @@ function forwards(nodes: ExaminedNodes, exchange: Exchange): boolean {
   throw new Mismatch('"leader": a node’s name or null', `"leader": ${JSON.stringify(name)}`, [exchange]);
 }
 
-/** `maybe` promises nothing, so it is evidence of nothing. */
-function definite(exchanges: readonly Exchange[]): Evidence {
+/** Counts the responses other than `maybe`. A `maybe` guarantees nothing, so it is not evidence. */
+function countDefinite(exchanges: readonly Exchange[]): Evidence {
   const responses = exchanges.filter((exchange) => problemTypeOf(exchange) !== 'maybe').length;
-  return { counts: { responses }, ifNone: 'every response of a follower was "maybe"' };
+  return { counts: { responses }, skipReason: 'the followers only responded with "maybe"' };
 }
 
 const hint =
-  'Forward to the leader and pass its answer on, or answer 503 {"type":"not-leader","leader":"n2"}. Never serve a read from a follower’s memory.';
+  'Forward the request to the leader and relay its response, or return 503 {"type":"not-leader","leader":"n2"}. Never serve a read from a follower’s local state alone.';
 
 export const followerChecks: readonly Check[] = [
   {
     name: 'follower-writes',
-    says: 'A node that does not lead forwards a write, or refuses it with 503 not-leader and the leader’s name.',
+    says: 'A follower forwards a write, or rejects it with 503 not-leader and the leader’s name.',
     section: 'asking-a-node-that-does-not-lead',
     hint,
     run: async (nodes) => {
       const leader = await nodes.leader();
-      const seen: Exchange[] = [];
+      const exchanges: Exchange[] = [];
       for (const node of nodes.names) {
         const key = nodes.freshKey();
-        const exchange = await nodes.ask(node, write(key, 'one'));
-        if (node !== leader) seen.push(exchange);
+        const exchange = await nodes.send(node, write(key, 'one'));
+        if (node !== leader) exchanges.push(exchange);
         if (!forwards(nodes, exchange)) continue;
         await nodes.expect(read(key), holds('one'), [exchange]);
       }
-      return definite(seen);
+      return countDefinite(exchanges);
     },
   },
   {
     name: 'follower-refusals-are-true',
-    says: 'A refused write did not happen and never will.',
+    says: 'A rejected write never takes effect.',
     section: 'outcomes',
-    hint: 'Refuse with 503 only what was certainly not appended anywhere; once it was passed on or appended, and its fate is unknown, answer 504 maybe.',
+    hint: 'Return 503 only if the write was certainly not appended to any log. If it was forwarded or appended and its outcome is unknown, return 504 maybe.',
     run: async (nodes) => {
       const counts = { refusals: 0, forwardedWrites: 0 };
       for (const node of await nodes.followers()) {
         const key = nodes.freshKey();
-        const exchange = await nodes.ask(node, write(key, 'refused'));
+        const exchange = await nodes.send(node, write(key, 'refused'));
         const type = problemTypeOf(exchange);
-        // A follower that forwards has no refusals. Its response is compared with the register just the same.
-        const isForwarded = answerOf(exchange)?.status === 200;
+        // A follower that forwards writes never rejects one, so check that the forwarded write took effect.
+        const isForwarded = responseOf(exchange)?.status === 200;
         if (!isForwarded && type !== 'not-leader' && type !== 'no-leader') continue;
         await nodes.expect(read(key), holds(isForwarded ? 'refused' : null), [exchange]);
         counts[isForwarded ? 'forwardedWrites' : 'refusals'] += 1;
       }
-      return { counts, ifNone: 'no follower refused or forwarded a write' };
+      return { counts, skipReason: 'no follower rejected or forwarded a write' };
     },
   },
   {
     name: 'follower-reads-are-current',
-    says: 'A read returns the latest acknowledged write, whichever node is asked.',
+    says: 'A read at any node returns the latest acknowledged write.',
     section: 'reading',
     hint,
     run: async (nodes) => {
       const followers = await nodes.followers();
       const key = nodes.freshKey();
-      const seen: Exchange[] = [];
+      const exchanges: Exchange[] = [];
       for (let round = 1; round <= readRounds; round += 1) {
         const value = `round-${round}`;
         const acknowledged = await nodes.expect(write(key, value), written);
         for (const node of followers) {
-          const exchange = await nodes.ask(node, read(key));
+          const exchange = await nodes.send(node, read(key));
           if (forwards(nodes, exchange)) holds(value)(exchange, [acknowledged]);
-          seen.push(exchange);
+          exchanges.push(exchange);
         }
       }
-      return definite(seen);
+      return countDefinite(exchanges);
     },
   },
   {
     name: 'follower-cas',
-    says: 'A compare-and-set at a node that does not lead is forwarded, or refused, like a write.',
+    says: 'A follower forwards or rejects a compare-and-set, as it does a write.',
     section: 'asking-a-node-that-does-not-lead',
     hint,
     run: async (nodes) => {
-      const seen: Exchange[] = [];
+      const exchanges: Exchange[] = [];
       for (const node of await nodes.followers()) {
         const key = nodes.freshKey();
-        const exchange = await nodes.ask(node, cas(key, null, 'one'));
-        seen.push(exchange);
+        const exchange = await nodes.send(node, cas(key, null, 'one'));
+        exchanges.push(exchange);
         if (forwards(nodes, exchange)) swapped(exchange);
         else if (problemTypeOf(exchange) !== 'maybe') {
           await nodes.expect(read(key), holds(null), [exchange]);
         }
       }
-      return definite(seen);
+      return countDefinite(exchanges);
     },
   },
   {
     name: 'refusal-names-the-leader',
-    says: 'A refusal names the node that leads, or null.',
+    says: 'A not-leader response names the current leader, or null.',
     section: 'asking-a-node-that-does-not-lead',
-    hint: 'Name the node that you hear heartbeats from in this term, by its name in RAFT_PEERS, and null when there is none.',
+    hint: 'Use the RAFT_PEERS name of the node that sends heartbeats in the current term, or null if there is none.',
     run: async (nodes) => {
       const leader = await nodes.leader();
       let refusals = 0;
       for (const node of nodes.othersThan(leader)) {
-        const answer = await nodes.ask(node, write(nodes.freshKey(), 'one'));
-        const name = jsonObjectOf(answer)?.leader;
-        if (problemTypeOf(answer) !== 'not-leader') continue;
+        const response = await nodes.send(node, write(nodes.freshKey(), 'one'));
+        const name = jsonObjectOf(response)?.leader;
+        if (problemTypeOf(response) !== 'not-leader') continue;
         refusals += 1;
         if (name === null || name === leader) continue;
-        // Leadership may have moved in between; then the refusal was right when it was given.
+        // If the leader has changed since, the name may have been correct when it was sent.
         if ((await nodes.leader()) !== leader)
-          return { counts: {}, ifNone: 'the leader changed during the check' };
-        throw new Mismatch(`${leader}, which leads, or null`, `"leader": ${JSON.stringify(name)}`, [answer]);
+          return { counts: {}, skipReason: 'the leader changed during the check' };
+        throw new Mismatch(`the leader ${leader}, or null`, `"leader": ${JSON.stringify(name)}`, [response]);
       }
-      return { counts: { refusals }, ifNone: 'no follower refused a write with not-leader' };
+      return { counts: { refusals }, skipReason: 'no follower rejected a write with not-leader' };
     },
   },
 ];

@@ -1,33 +1,40 @@
-/** Exactly once: the same key takes effect at most once, and gets the first answer again. */
-import { cas, read, write, type Ask } from '../asks.ts';
-import { inSection, inTurn, type Probe } from '../check.ts';
+/**
+ * Checks exactly-once semantics: a retry with the same `Idempotency-Key` has no effect, and returns the
+ * original response.
+ */
+import { cas, read, write, type ApiRequest } from '../asks.ts';
+import { inSection, sequence, type Probe } from '../check.ts';
 import type { ExaminedNodes } from '../examined-nodes.ts';
 import type { Exchange } from '../exchange.ts';
 import { holds, notSwapped, refused, swapped, written, type Expectation } from '../expectations.ts';
 import { Mismatch } from '../mismatch.ts';
 
 const sessionsHint =
-  'Keep, for each client, the last number and its answer in the replicated state, and look there when an entry is applied: not in a map of one node, and not before it is in the log.';
+  'Store each client’s last request number and its response in the replicated state machine, and check for duplicates when an entry is applied. A map on one node, or a check before the append, is not enough.';
 
-/** A client by its name; each call of the result makes the header of its next request. */
+/** Returns a function that builds the `Idempotency-Key` header for request `n` of the named client. */
 const client = (name: string) => (n: number) => ({ 'idempotency-key': `${name}/${n}` });
 
 const isOk = ({ outcome }: Exchange): boolean => outcome.kind === 'answer' && outcome.answer.status < 300;
 
-/** Sends the same request to every node once more; those that do not lead may refuse it. */
-async function repeatEverywhere(nodes: ExaminedNodes, ask: Ask, expected: Expectation): Promise<void> {
+/** Resends a request to every node, and then to the leader. Followers may reject it. */
+async function repeatEverywhere(
+  nodes: ExaminedNodes,
+  request: ApiRequest,
+  expected: Expectation,
+): Promise<void> {
   for (const node of nodes.names) {
-    const answer = await nodes.ask(node, ask);
-    if (isOk(answer)) expected(answer);
-    else refused('not-leader', 'no-leader', 'maybe')(answer);
+    const response = await nodes.send(node, request);
+    if (isOk(response)) expected(response);
+    else refused('not-leader', 'no-leader', 'maybe')(response);
   }
-  await nodes.expect(ask, expected);
+  await nodes.expect(request, expected);
 }
 
 export const idempotencyChecks = inSection({ section: 'exactly-once', feature: 'idempotency' }, [
   {
     name: 'repeated-write',
-    says: 'A write that comes again with the same Idempotency-Key is answered 2xx again and has no second effect, at any node.',
+    says: 'A write that is retried at any node with the same Idempotency-Key returns 2xx again, and is not applied twice.',
     hint: sessionsHint,
     run: async (nodes) => {
       const key = nodes.freshKey();
@@ -40,7 +47,7 @@ export const idempotencyChecks = inSection({ section: 'exactly-once', feature: '
   },
   {
     name: 'repeated-cas',
-    says: 'A compare-and-set that comes again gets the first answer, swapped or not, even if the register has changed.',
+    says: 'A retried compare-and-set returns its original result, even if the register has changed since.',
     hint: sessionsHint,
     run: async (nodes) => {
       const key = nodes.freshKey();
@@ -57,24 +64,24 @@ export const idempotencyChecks = inSection({ section: 'exactly-once', feature: '
   },
   {
     name: 'lower-number',
-    says: 'Once a number has taken effect, a lower one of the same client never does.',
-    hint: 'Refuse a number below the client’s last one, unless you still know its own answer.',
+    says: 'Once a request has taken effect, no request of the same client with a lower number takes effect.',
+    hint: 'Reject a request whose number is below the client’s last one, unless you still have its original response.',
     run: async (nodes) => {
       const key = nodes.freshKey();
       const mine = client(`${key}-mine`);
       const ten = await nodes.expect(write(key, 'ten', mine(10)), written);
-      // Asked once: an honest "maybe" is a fine answer here, and must not be waited out.
-      const nine = await nodes.ask(await nodes.leader(), write(key, 'nine', mine(9)));
+      // `sendToLeader` would retry after "maybe", which is a valid response here.
+      const nine = await nodes.send(await nodes.leader(), write(key, 'nine', mine(9)));
       await nodes.expect(read(key), holds('ten'), [ten, nine]);
       if (!isOk(nine)) return;
-      throw new Mismatch('no 2xx for a number that can no longer take effect', '200', [ten, nine]);
+      throw new Mismatch('an error for an outdated request number', '200', [ten, nine]);
     },
   },
   {
     name: 'numbers-skip',
-    says: 'Request numbers grow and may skip; another client’s numbers are its own.',
-    hint: 'Compare with the last number of this client only, and do not wait for the numbers between.',
-    run: inTurn((key) => {
+    says: 'Request numbers increase and may have gaps. Each client has its own sequence.',
+    hint: 'Compare only with the last number of the same client, and do not wait for skipped numbers.',
+    run: sequence((key) => {
       const [mine, other] = [client(`${key}-mine`), client(`${key}-other`)];
       const requests = { a: mine(1), b: mine(7), c: other(1), d: mine(100_000) };
       return Object.entries(requests).flatMap(([value, headers]): readonly Probe[] => [
@@ -85,9 +92,9 @@ export const idempotencyChecks = inSection({ section: 'exactly-once', feature: '
   },
   {
     name: 'errors-are-not-remembered',
-    says: 'A refused request can be sent again with the same key, and is then served.',
-    hint: 'Remember applied requests only.',
-    run: inTurn((key) => [
+    says: 'A rejected request can be retried with the same Idempotency-Key, and is then executed.',
+    hint: 'Store responses only for requests that were applied.',
+    run: sequence((key) => [
       [write(key, 7, client(`${key}-mine`)(1)), refused('bad-request')],
       [write(key, 'one', client(`${key}-mine`)(1)), written],
       [read(key), holds('one')],

@@ -1,15 +1,18 @@
-/** Which keys there are, and how they are written in a path. */
+/** Checks which keys are valid, and how they are encoded in a URL path. */
 import { read, write } from '../asks.ts';
-import { inSection, inTurn, type Probe } from '../check.ts';
-import { answeredWith, holds, refused, written } from '../expectations.ts';
+import { inSection, sequence, type Probe } from '../check.ts';
+import { hasStatus, holds, refused, written } from '../expectations.ts';
 
-/** As they stand in the path: one character too many, and characters that are not allowed. */
+/** Invalid keys, percent-encoded: one that is a character too long, and some with forbidden characters. */
 const badKeys = ['k'.repeat(257), 'a%20b', 'a%2Fb', 'a%00b', '%C3%A9', 'a:b', 'a~b'];
-/** No percent-encoding at all. Many HTTP servers refuse this path themselves, in words of their own. */
+/**
+ * An invalid percent escape. Many HTTP servers reject it themselves, so only the status is checked, not the
+ * body.
+ */
 const brokenEscape = '%zz';
 const dots = ['%2E', '%2E%2E', '%2e%2e'];
 
-const cannotBeUsed = (
+const rejectsKeys = (
   keys: readonly string[],
   ...types: readonly ['bad-request', ...'not-found'[]]
 ): readonly Probe[] =>
@@ -21,13 +24,13 @@ const cannotBeUsed = (
 export const keyChecks = inSection({ section: 'keys' }, [
   {
     name: 'keys-allowed',
-    says: 'A key is 1 to 256 characters out of A-Z a-z 0-9 . _ -, but not . and not ..',
-    hint: 'Names with dots, such as ... or .a, are keys as well; upper and lower case differ.',
-    run: inTurn((unique) => {
+    says: 'A key has 1 to 256 characters from A-Z a-z 0-9 . _ -, and is neither "." nor "..".',
+    hint: 'Other names with dots, such as "..." or ".a", are valid keys. Keys are case-sensitive.',
+    run: sequence((unique) => {
       const keys = [`${unique}.A`, `${unique}.a`, `.${unique}-_.`, unique.padEnd(256, 'k')];
       return [
-        ...keys.map((key, place): Probe => [write(key, `at ${place}`), written]),
-        ...keys.map((key, place): Probe => [read(key), holds(`at ${place}`)]),
+        ...keys.map((key, index): Probe => [write(key, `at ${index}`), written]),
+        ...keys.map((key, index): Probe => [read(key), holds(`at ${index}`)]),
         ...['z', '...', '__proto__', 'constructor'].flatMap((key): readonly Probe[] => [
           [read(key), holds(null)],
           [write(key, 'one'), written],
@@ -38,9 +41,9 @@ export const keyChecks = inSection({ section: 'keys' }, [
   },
   {
     name: 'keys-percent-encoded',
-    says: 'A percent-encoded character in the path is that character.',
-    hint: 'Decode the path after it was split at its slashes, and then compare with what a key may be.',
-    run: inTurn((key) => [
+    says: 'A percent-encoded key refers to the same register as the decoded key.',
+    hint: 'Split the path at its slashes first, then decode the key, and then validate it.',
+    run: sequence((key) => [
       [write(key.replace('d', '%64'), 'one'), written],
       [read(key), holds('one')],
       [read(key.replace('-', '%2D')), holds('one')],
@@ -48,14 +51,14 @@ export const keyChecks = inSection({ section: 'keys' }, [
   },
   {
     name: 'keys-refused',
-    says: 'Any other key is 400 bad-request, percent-encoded or not.',
-    hint: 'Test the decoded key against ^[A-Za-z0-9._-]{1,256}$, and treat an escape that cannot be decoded as a bad key.',
-    run: inTurn(() => [...cannotBeUsed(badKeys, 'bad-request'), [read(brokenEscape), answeredWith(400)]]),
+    says: 'An invalid key is rejected with 400 bad-request, whether or not it is percent-encoded.',
+    hint: 'Match the decoded key against ^[A-Za-z0-9._-]{1,256}$, and treat an invalid percent escape as an invalid key.',
+    run: sequence(() => [...rejectsKeys(badKeys, 'bad-request'), [read(brokenEscape), hasStatus(400)]]),
   },
   {
     name: 'keys-dots-refused',
-    says: '. and .. are no keys: 400 bad-request, or 404 not-found where the path was folded.',
-    hint: 'Refuse these two by name after decoding; never hand a key to the file system.',
-    run: inTurn(() => cannotBeUsed(dots, 'bad-request', 'not-found')),
+    says: 'The keys "." and ".." are rejected with 400 bad-request, or with 404 not-found if the server normalises the path.',
+    hint: 'Reject these two keys explicitly after decoding. Never use a key as a file name.',
+    run: sequence(() => rejectsKeys(dots, 'bad-request', 'not-found')),
   },
 ]);

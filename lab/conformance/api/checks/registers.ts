@@ -1,23 +1,23 @@
-/** Read, write, compare-and-set, on the leader, one after the other. */
+/** Checks sequential reads, writes and compare-and-sets on the leader. */
 import { cas, read, write } from '../asks.ts';
-import { inSection, inTurn } from '../check.ts';
+import { inSection, sequence } from '../check.ts';
 import { holds, notSwapped, swapped, written } from '../expectations.ts';
 
 const casHint =
-  'Compare when the entry is applied, not when the request comes in. A comparison that did not match is an answer: 200.';
+  'Compare when the entry is applied, not when the request arrives. A failed comparison is not an error: return 200.';
 
 export const registerChecks = inSection({ section: 'registers' }, [
   {
     name: 'never-written-is-null',
     says: 'A key that was never written reads as {"value": null}.',
-    hint: 'Not 404, and not an empty object: the field is there and is null.',
-    run: inTurn((key) => [[read(key), holds(null)]]),
+    hint: 'Return 200 with an explicit null value, not 404 or an empty object.',
+    run: sequence((key) => [[read(key), holds(null)]]),
   },
   {
     name: 'reads-what-was-written',
-    says: 'A write is answered with {} once it is committed, and then read.',
-    hint: 'Answer a write after it was applied, and a read after everything committed before it was applied.',
-    run: inTurn((key) => [
+    says: 'A write returns {} once it is committed, and later reads return its value.',
+    hint: 'Respond to a write after applying it, and to a read after applying everything that was committed before the read.',
+    run: sequence((key) => [
       [write(key, 'one'), written],
       [read(key), holds('one')],
       [write(key, 'two'), written],
@@ -26,9 +26,9 @@ export const registerChecks = inSection({ section: 'registers' }, [
   },
   {
     name: 'keys-are-apart',
-    says: 'Each key is a register of its own.',
-    hint: 'Look at how the key is taken out of the path.',
-    run: inTurn((key) => [
+    says: 'Each key is a separate register.',
+    hint: 'Check how you extract the key from the path.',
+    run: sequence((key) => [
       [write(key, 'one'), written],
       [read(`${key}-other`), holds(null)],
     ]),
@@ -38,9 +38,9 @@ export const registerChecks = inSection({ section: 'registers' }, [
 export const casChecks = inSection({ section: 'compare-and-set' }, [
   {
     name: 'cas-swaps',
-    says: 'A compare-and-set whose from is the value in the register writes to, and answers {"swapped": true}.',
+    says: 'A compare-and-set whose "from" equals the current value writes "to", and returns {"swapped": true}.',
     hint: casHint,
-    run: inTurn((key) => [
+    run: sequence((key) => [
       [write(key, 'one'), written],
       [cas(key, 'one', 'two'), swapped],
       [read(key), holds('two')],
@@ -48,9 +48,9 @@ export const casChecks = inSection({ section: 'compare-and-set' }, [
   },
   {
     name: 'cas-mismatch-answers',
-    says: 'A compare-and-set that does not match answers 200 {"swapped": false, "value": current}, and changes nothing.',
+    says: 'A compare-and-set whose "from" differs from the current value returns 200 {"swapped": false, "value": current}, and changes nothing.',
     hint: casHint,
-    run: inTurn((key) => [
+    run: sequence((key) => [
       [write(key, 'one'), written],
       [cas(key, 'other', 'two'), notSwapped('one')],
       [read(key), holds('one')],
@@ -58,17 +58,17 @@ export const casChecks = inSection({ section: 'compare-and-set' }, [
   },
   {
     name: 'cas-from-null',
-    says: 'from may be null: it matches a key that was never written, and no other.',
-    hint: 'Tell null from a field that is missing, and from the string "null".',
-    run: inTurn((key) => [
+    says: 'A "from" of null matches only a key that was never written.',
+    hint: 'Distinguish null from a missing field, and from the string "null".',
+    run: sequence((key) => [
       [cas(key, null, 'one'), swapped],
       [cas(key, null, 'two'), notSwapped('one')],
     ]),
   },
   {
     name: 'cas-on-never-written',
-    says: 'A compare-and-set on a key that was never written finds null.',
-    hint: 'The answer is 200 {"swapped":false,"value":null}, also when from is the string "null" or empty.',
-    run: inTurn((key) => ['one', 'null', ''].map((from) => [cas(key, from, 'two'), notSwapped(null)])),
+    says: 'A compare-and-set treats a key that was never written as null.',
+    hint: 'Return 200 {"swapped":false,"value":null}, even if "from" is the string "null" or the empty string.',
+    run: sequence((key) => ['one', 'null', ''].map((from) => [cas(key, from, 'two'), notSwapped(null)])),
   },
 ]);

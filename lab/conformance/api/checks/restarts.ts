@@ -1,13 +1,13 @@
-/** SIGTERM and SIGKILL, and the data that must survive them. */
+/** Checks shutdown by SIGTERM, and that data survives SIGTERM and SIGKILL. */
 import type { NodeId } from '../../../formats/history/history.ts';
 import { cas, read, write } from '../asks.ts';
 import type { Check } from '../check.ts';
 import { jsonObjectOf, type Exchange } from '../exchange.ts';
 import { holds, swapped, written } from '../expectations.ts';
-import { Mismatch, NotTriedError } from '../mismatch.ts';
+import { Mismatch, SkipError } from '../mismatch.ts';
 import type { ExaminedNodes } from '../examined-nodes.ts';
 
-/** How long a node may take to end after SIGTERM. */
+/** How long a node may take to exit after SIGTERM. */
 const stopLimitMs = 5_000;
 
 /** Hints for an acknowledged write that is missing after a restart, by what `/status` shows about the cause. */
@@ -23,12 +23,11 @@ export const lostWriteHints = {
 } as const;
 
 /**
- * Why restarted nodes do not read an acknowledged write.
- * @param before the status of the node that had acknowledged the write
+ * Returns the most specific hint for a lost write that the two statuses justify.
+ * @param before the status of the node that acknowledged the write
  * @param after the status of the leader after the restart
- * @returns a hint that says no more than the two statuses tell
  */
-function whyForgotten(before: Exchange, after: Exchange): string {
+function lostWriteHint(before: Exchange, after: Exchange): string {
   const { commitIndex: committed } = jsonObjectOf(before) ?? {};
   const { lastLogIndex, commitIndex } = jsonObjectOf(after) ?? {};
   if (typeof committed !== 'number' || typeof lastLogIndex !== 'number') return lostWriteHints.unknown;
@@ -37,57 +36,57 @@ function whyForgotten(before: Exchange, after: Exchange): string {
   return commitIndex < committed ? lostWriteHints.notCommitted : lostWriteHints.notApplied;
 }
 
-/** A register that holds `value`, and how it came to hold it. */
-async function acknowledged(nodes: ExaminedNodes, value: string): Promise<readonly [key: string, Exchange]> {
+/** Writes `value` to an unused key, and returns the key and the exchange. */
+async function writeFreshKey(nodes: ExaminedNodes, value: string): Promise<readonly [key: string, Exchange]> {
   const key = nodes.freshKey();
   return [key, await nodes.expect(write(key, value), written)];
 }
 
 /**
- * A write that was acknowledged before a restart of all nodes is still there afterwards. If it is not, the
- * statuses before and after say why.
+ * Checks that an acknowledged write survives a restart of all nodes. On failure, the statuses from before and
+ * after the restart select the hint.
  */
 async function survivesRestart(nodes: ExaminedNodes, how: 'kill' | 'stop'): Promise<void> {
-  const [key, first] = await acknowledged(nodes, 'before');
+  const [key, first] = await writeFreshKey(nodes, 'before');
   const before = await nodes.status(first.node);
   await nodes.end(nodes.names, how);
   await nodes.restart(nodes.names);
-  const answer = await nodes.askLeader(read(key));
+  const response = await nodes.sendToLeader(read(key));
   try {
-    holds('before')(answer, [first]);
+    holds('before')(response, [first]);
   } catch (error) {
     const after = await statusOfLeader(nodes);
     if (!(error instanceof Mismatch) || after === undefined) throw error;
-    const exchanges = [first, before, answer, after];
-    throw new Mismatch(error.expected, error.seen, exchanges, { hint: whyForgotten(before, after) });
+    const exchanges = [first, before, response, after];
+    throw new Mismatch(error.expected, error.seen, exchanges, { hint: lostWriteHint(before, after) });
   }
-  await acknowledged(nodes, 'after');
+  await writeFreshKey(nodes, 'after');
 }
 
 async function statusOfLeader(nodes: ExaminedNodes): Promise<Exchange | undefined> {
   try {
     return await nodes.status(await nodes.leader());
   } catch (error) {
-    if (error instanceof NotTriedError) return undefined;
+    if (error instanceof SkipError) return undefined;
     throw error;
   }
 }
 
 async function stopInTime(nodes: ExaminedNodes, node: NodeId): Promise<void> {
   const { clock } = nodes.cluster;
-  const beganNs = clock.nowNs();
+  const startNs = clock.nowNs();
   await nodes.end([node], 'stop');
-  if ((clock.nowNs() - beganNs) / 1e6 < stopLimitMs) return;
-  const expected = `${node} to end within ${stopLimitMs} ms after SIGTERM`;
+  if ((clock.nowNs() - startNs) / 1e6 < stopLimitMs) return;
+  const expected = `${node} to exit within ${stopLimitMs} ms after SIGTERM`;
   throw new Mismatch(expected, 'it had to be killed', [], { output: await nodes.cluster.output(node) });
 }
 
 export const restartChecks: readonly Check[] = [
   {
     name: 'sigterm-ends-it',
-    says: 'SIGTERM asks a node to stop; it is gone within 5 s.',
+    says: 'A node exits within 5 s of SIGTERM.',
     section: 'ends',
-    hint: 'Handle SIGTERM, and do not wait for idle connections to close by themselves. A shell script in between must use exec.',
+    hint: 'Handle SIGTERM, and do not wait for idle connections to close. A wrapper shell script must start the node with exec.',
     run: async (nodes) => {
       const node = await nodes.follower();
       try {
@@ -100,41 +99,41 @@ export const restartChecks: readonly Check[] = [
   },
   {
     name: 'restart-keeps-data',
-    says: 'What was acknowledged is still there after all nodes were stopped and started again.',
+    says: 'Acknowledged writes survive stopping and restarting all nodes.',
     section: 'ends',
     hint: lostWriteHints.unknown,
     run: (nodes) => survivesRestart(nodes, 'stop'),
   },
   {
     name: 'kill-keeps-data',
-    says: 'What was acknowledged is still there after SIGKILL of all nodes at once.',
+    says: 'Acknowledged writes survive SIGKILL of all nodes at once.',
     section: 'ends',
     hint: lostWriteHints.unknown,
     run: (nodes) => survivesRestart(nodes, 'kill'),
   },
   {
     name: 'majority-goes-on',
-    says: 'A running majority serves, even if the other nodes are down; a node that was killed comes back on the same ports.',
+    says: 'The cluster serves requests while a majority is up, and a killed node restarts on the same ports.',
     section: 'the-cluster-as-a-whole',
-    hint: 'Followers campaign when they hear no leader; the new one commits with the votes of a majority. Set SO_REUSEADDR on both listeners.',
+    hint: 'Followers must start an election when heartbeats stop, and the new leader must need only a majority to commit. Set SO_REUSEADDR on both listeners.',
     run: async (nodes) => {
       const leader = await nodes.leader();
-      const [key, first] = await acknowledged(nodes, 'before');
+      const [key, first] = await writeFreshKey(nodes, 'before');
       await nodes.end([leader], 'kill');
       try {
-        await acknowledged(nodes, 'without the old leader');
+        await writeFreshKey(nodes, 'without the old leader');
       } finally {
         await nodes.restart([leader]);
       }
       await nodes.expect(read(key), holds('before'), [first]);
-      await acknowledged(nodes, 'after');
+      await writeFreshKey(nodes, 'after');
     },
   },
   {
     name: 'repeated-after-restart',
-    says: 'The second request with the same Idempotency-Key gets the first answer across leader changes and restarts too.',
+    says: 'A retry with the same Idempotency-Key returns the original response, even after leader changes and restarts.',
     section: 'exactly-once',
-    hint: 'The sessions belong into the replicated state: rebuilt from the log, and kept in snapshots.',
+    hint: 'Client sessions are part of the replicated state: rebuild them from the log, and include them in snapshots.',
     feature: 'idempotency',
     run: async (nodes) => {
       const key = nodes.freshKey();

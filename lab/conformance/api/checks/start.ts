@@ -1,4 +1,4 @@
-/** Nodes come up, and elect a leader. Without that, nothing else can be tried. */
+/** Checks that the nodes start and elect a leader. Most other checks depend on this. */
 import type { Check } from '../check.ts';
 import { describeOutcome, jsonObjectOf } from '../exchange.ts';
 import { Mismatch } from '../mismatch.ts';
@@ -6,14 +6,14 @@ import type { ExaminedNodes } from '../examined-nodes.ts';
 
 export const nodesStart: Check = {
   name: 'starts',
-  says: 'A node is up when GET /status answers 200, within 10 s of its start, with or without peers.',
+  says: 'GET /status returns 200 within 10 s of a node’s start, whether or not its peers are up.',
   section: 'readiness',
-  hint: 'Serve HTTP on RAFT_LISTEN_CLIENT before you look for peers, and listen on all of 0.0.0.0 if it says so. The output of the node is below.',
-  triesAnyway: true,
+  hint: 'Serve HTTP on RAFT_LISTEN_CLIENT before you connect to peers, and listen on all interfaces if the host is 0.0.0.0. The node’s output is below.',
+  runsWithNodesDown: true,
   run: (nodes) => {
     for (const [node, start] of nodes.starts) {
       if (start === 'up') continue;
-      throw new Mismatch(`${node} to answer GET /status with 200`, start.message, [], {
+      throw new Mismatch(`${node} to respond to GET /status with 200`, start.message, [], {
         output: start.output,
       });
     }
@@ -21,32 +21,34 @@ export const nodesStart: Check = {
   },
 };
 
-/** Whether exactly one node leads, and every node is in its term and names it. */
-async function agreeOnOne(nodes: ExaminedNodes): Promise<boolean> {
-  const answers = await nodes.statuses(nodes.names);
-  const [leader, ...rivals] = answers.filter((answer) => jsonObjectOf(answer)?.role === 'leader');
+/** Returns whether there is exactly one leader, and every node reports that leader and its term. */
+async function agreeOnLeader(nodes: ExaminedNodes): Promise<boolean> {
+  const responses = await nodes.statuses(nodes.names);
+  const [leader, ...rivals] = responses.filter((response) => jsonObjectOf(response)?.role === 'leader');
   if (leader === undefined || rivals.length > 0) return false;
   const term = jsonObjectOf(leader)?.term;
-  return answers.map(jsonObjectOf).every((status) => status?.leader === leader.node && status.term === term);
+  return responses
+    .map(jsonObjectOf)
+    .every((status) => status?.leader === leader.node && status.term === term);
 }
 
-export const nodesElectOne: Check = {
+export const nodesElectLeader: Check = {
   name: 'one-leader',
-  says: 'The nodes elect one leader, and all of them name it in /status.',
+  says: 'The nodes elect one leader, and all of them report it in /status.',
   section: 'status',
-  hint: 'Dial every peer at its address in RAFT_PEERS, again at least twice a second; draw each election timeout anew out of RAFT_ELECTION_MS; set leader from the heartbeats.',
+  hint: 'Connect to every peer at its address in RAFT_PEERS, and retry at least twice a second. Pick a new random timeout from RAFT_ELECTION_MS for each election. Set "leader" when a heartbeat arrives.',
   run: async (nodes) => {
     const agreed = await nodes.eventually(
       nodes.limits.leaderMs,
-      async () => (await agreeOnOne(nodes)) && (await agreeOnOne(nodes)),
+      async () => (await agreeOnLeader(nodes)) && (await agreeOnLeader(nodes)),
     );
     if (agreed) return;
-    // The other checks do not wait as long in vain.
+    // Shorten the timeout, so that later checks do not each wait this long for a leader.
     nodes.leaderMs = nodes.limits.leaderMs / 10;
-    const answers = await nodes.statuses(nodes.names);
+    const responses = await nodes.statuses(nodes.names);
     throw new Mismatch(
-      `one leader within ${nodes.limits.leaderMs} ms, in one term, named by all nodes in two consecutive answers`,
-      answers.map((answer) => `${answer.node}: ${describeOutcome(answer)}`).join('; '),
+      `all nodes to report the same leader and term in two consecutive polls, within ${nodes.limits.leaderMs} ms`,
+      responses.map((response) => `${response.node}: ${describeOutcome(response)}`).join('; '),
     );
   },
 };

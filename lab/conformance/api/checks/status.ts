@@ -1,78 +1,84 @@
-/** `GET /status`, field by field, at every node that answers it. */
+/** Checks each field of `GET /status`, on every node that responds. */
 import * as z from 'zod';
 import { inSection, type Check } from '../check.ts';
 import { features } from '../../../formats/history/features.ts';
 import { statusSchema } from '../../../formats/history/history.ts';
 import { describeOutcome, jsonObjectOf, type Exchange } from '../exchange.ts';
 import { expectObject } from '../expectations.ts';
-import { Mismatch, NotTriedError } from '../mismatch.ts';
+import { Mismatch, SkipError } from '../mismatch.ts';
 import type { ExaminedNodes } from '../examined-nodes.ts';
 
 const name = z.string().min(1);
-const different = <Item extends z.ZodType>(item: Item) =>
+const distinct = <Item extends z.ZodType>(item: Item) =>
   z.array(item).refine((items) => new Set(items).size === items.length);
-/** The lab puts up with other names in the status of a node that it tests. */
+/**
+ * The status fields, validated more strictly than in a run: for example, a run ignores unknown feature names.
+ */
 const fields = statusSchema.required().extend({
   leader: name.nullable(),
-  features: different(z.enum(features)),
-  voters: different(name),
-  learners: different(name),
+  features: distinct(z.enum(features)),
+  voters: distinct(name),
+  learners: distinct(name),
 }).shape;
 type Field = keyof typeof fields;
-const isAsWorded = (field: Field, value: unknown): boolean => fields[field].safeParse(value).success;
+const isValidField = (field: Field, value: unknown): boolean => fields[field].safeParse(value).success;
 
-const places = ['snapshotIndex', 'appliedIndex', 'commitIndex', 'lastLogIndex'] as const;
+const logIndexFields = ['snapshotIndex', 'appliedIndex', 'commitIndex', 'lastLogIndex'] as const;
 const index = 'an integer ≥ 0';
 
-const inWords = (value: unknown): string => (value === undefined ? 'no such field' : JSON.stringify(value));
+const describeValue = (value: unknown): string =>
+  value === undefined ? 'no such field' : JSON.stringify(value);
 
-/** A node that did not come up was ended by the lab, and has been judged already. */
-function upIn({ running }: ExaminedNodes): ExaminedNodes['running'] {
+/**
+ * Returns the running nodes. A node that failed to start has been killed, and the check `starts` has reported
+ * it.
+ */
+function runningNodes({ running }: ExaminedNodes): ExaminedNodes['running'] {
   if (running.length > 0) return running;
-  throw new NotTriedError('earlier-failure', 'no node came up (see the check "starts")');
+  throw new SkipError('earlier-failure', 'no node started (see the check "starts")');
 }
 
 async function statuses(nodes: ExaminedNodes): Promise<readonly Exchange[]> {
-  const answers = await nodes.statuses(upIn(nodes));
-  const readable = answers.filter((answer) => jsonObjectOf(answer) !== undefined);
+  const responses = await nodes.statuses(runningNodes(nodes));
+  const readable = responses.filter((response) => jsonObjectOf(response) !== undefined);
   if (readable.length > 0) return readable;
-  throw new NotTriedError('earlier-failure', 'no node answered GET /status with a JSON object');
+  throw new SkipError('earlier-failure', 'no node responded to GET /status with a JSON object');
 }
 
-/** Every node has the field, as the contract words it. */
+/** Builds a check that every node reports a valid value for a required field. */
 const requires =
   (
     field: Field,
     expected: string,
-    holds = (value: unknown, _node: string, _role: unknown): boolean => isAsWorded(field, value),
+    accepts = (value: unknown, _node: string, _role: unknown): boolean => isValidField(field, value),
   ) =>
   async (nodes: ExaminedNodes): Promise<void> => {
-    for (const answer of await statuses(nodes)) {
-      const { [field]: value, role } = jsonObjectOf(answer) ?? {};
-      if (holds(value, answer.node, role)) continue;
-      throw new Mismatch(`"${field}": ${expected}`, `"${field}": ${inWords(value)}`, [answer]);
+    for (const response of await statuses(nodes)) {
+      const { [field]: value, role } = jsonObjectOf(response) ?? {};
+      if (accepts(value, response.node, role)) continue;
+      throw new Mismatch(`"${field}": ${expected}`, `"${field}": ${describeValue(value)}`, [response]);
     }
   };
 
-/** The same for fields that a node may leave out. The lab can use them, so it says which are missing. */
-const expects =
-  (expected: string, ...some: readonly Field[]) =>
+/** Builds a check of optional fields. If a node omits any of them, the check is skipped and lists them. */
+const optional =
+  (expected: string, ...names: readonly Field[]) =>
   async (nodes: ExaminedNodes): Promise<void> => {
-    for (const field of some)
-      await requires(field, expected, (value) => value === undefined || isAsWorded(field, value))(nodes);
-    const answers = (await statuses(nodes)).map(jsonObjectOf);
-    const missing = some.filter((field) => answers.some((answer) => answer?.[field] === undefined));
+    for (const field of names)
+      await requires(field, expected, (value) => value === undefined || isValidField(field, value))(nodes);
+    const responses = (await statuses(nodes)).map(jsonObjectOf);
+    const missing = names.filter((field) => responses.some((response) => response?.[field] === undefined));
     if (missing.length === 0) return;
-    throw new NotTriedError('unreported', `/status leaves out ${missing.join(', ')}, which the lab can use`);
+    throw new SkipError('unreported', `/status omits ${missing.join(', ')}, which other checks can use`);
   };
 
-export const statusChecks = inSection({ section: 'status', triesAnyway: true }, [
+export const statusChecks = inSection({ section: 'status', runsWithNodesDown: true }, [
   {
     name: 'status-is-an-object',
-    says: 'Every node answers GET /status with 200 and a JSON object, at any time, from local state.',
-    hint: 'Answer from memory, without asking the leader and without waiting for one.',
+    says: 'Every node responds to GET /status at any time, from its local state, with 200 and a JSON object.',
+    hint: 'Respond from memory. Do not contact the leader or wait for an election.',
     run: async (nodes) => {
-      for (const node of upIn(nodes)) {
+      for (const node of runningNodes(nodes)) {
         expectObject(await nodes.status(node), '200 with a JSON object');
       }
     },
@@ -80,64 +86,64 @@ export const statusChecks = inSection({ section: 'status', triesAnyway: true }, 
   {
     name: 'status-id',
     says: 'id is the node’s name, RAFT_ID.',
-    hint: 'Take the name from RAFT_ID, and not from the host, the port, or the place in RAFT_PEERS.',
+    hint: 'Use RAFT_ID, not the host, the port or the position in RAFT_PEERS.',
     run: requires('id', 'the name in RAFT_ID', (value, node) => value === node),
   },
   {
     name: 'status-role',
     says: 'role is leader, follower, candidate, learner or idle.',
-    hint: 'Role names are lower case, and a pre-candidate is a candidate.',
+    hint: 'Role names are lower case. Report a pre-candidate as candidate.',
     run: requires('role', 'leader, follower, candidate, learner or idle'),
   },
   {
     name: 'status-term',
-    says: 'term is an integer, not negative.',
+    says: 'term is a non-negative integer.',
     hint: 'Write it as a JSON number, not as a string.',
     run: requires('term', index),
   },
   {
     name: 'status-leader',
-    says: 'leader is the name of the node that leads in this term, or null.',
-    hint: 'Give a name out of RAFT_PEERS, not an address; null when unknown, and do not leave the field out. A leader names itself.',
+    says: 'leader is the name of the leader of the current term, or null.',
+    hint: 'Report a name from RAFT_PEERS, not an address. If the leader is unknown, report null instead of omitting the field. A leader reports its own name.',
     run: requires('leader', 'a node’s name or null', (value, node, role) =>
-      role === 'leader' ? value === node : isAsWorded('leader', value),
+      role === 'leader' ? value === node : isValidField('leader', value),
     ),
   },
   {
     name: 'status-features',
-    says: 'features is an array of the names of the features that the lab may use.',
+    says: 'features is an array of the optional features that the node implements.',
     hint: `The names are ${features.join(', ')}. An empty array is fine.`,
-    run: requires('features', `an array out of ${features.join(', ')}`),
+    run: requires('features', `an array of distinct names from ${features.join(', ')}`),
   },
   {
     name: 'status-log-places',
-    says: 'commitIndex, appliedIndex, lastLogIndex and snapshotIndex are integers, in one consistent picture.',
-    hint: 'Take all fields at one moment: snapshotIndex ≤ appliedIndex ≤ commitIndex ≤ lastLogIndex. A snapshot moves all four.',
+    says: 'commitIndex, appliedIndex, lastLogIndex and snapshotIndex are integers that are consistent with each other.',
+    hint: 'Read all four fields atomically, so that snapshotIndex ≤ appliedIndex ≤ commitIndex ≤ lastLogIndex. Installing a snapshot updates all four.',
     run: async (nodes) => {
-      await expects(index, ...places)(nodes);
-      for (const answer of await statuses(nodes)) {
-        const values = places.map((place) => Number(jsonObjectOf(answer)?.[place]));
+      await optional(index, ...logIndexFields)(nodes);
+      for (const response of await statuses(nodes)) {
+        const values = logIndexFields.map((field) => Number(jsonObjectOf(response)?.[field]));
         if (values.every((value, position) => value >= (values[position - 1] ?? 0))) continue;
-        throw new Mismatch(places.join(' ≤ '), values.join(', '), [answer]);
+        throw new Mismatch(logIndexFields.join(' ≤ '), values.join(', '), [response]);
       }
     },
   },
   {
     name: 'status-applied-hash',
-    says: 'appliedHash is a string: a hash of everything that was applied.',
-    hint: 'Chain it: hash the previous hash with the entry, at each entry applied, and keep it in snapshots.',
-    run: expects('a string', 'appliedHash'),
+    says: 'appliedHash is a string: a hash of all applied entries.',
+    hint: 'Use a hash chain: when you apply an entry, hash it together with the previous hash. Include the hash in snapshots.',
+    run: optional('a string', 'appliedHash'),
   },
   {
     name: 'status-counters',
-    says: 'snapshotsInstalled and electionsStarted count since the process started.',
+    says: 'snapshotsInstalled and electionsStarted are counts since the process started.',
     hint: 'Write them as JSON numbers.',
-    run: expects(index, 'snapshotsInstalled', 'electionsStarted'),
+    run: optional(index, 'snapshotsInstalled', 'electionsStarted'),
   },
   {
     name: 'status-configuration',
     says: 'A node with the feature membership reports voters, learners and configIndex.',
-    hint: 'Report the configuration that is in force on this node, and the log index of its entry.',
+    hint: 'Report the configuration that this node currently uses, and the log index of its entry.',
     feature: 'membership',
     run: async (nodes) => {
       await requires('voters', 'an array of names')(nodes);
@@ -147,23 +153,23 @@ export const statusChecks = inSection({ section: 'status', triesAnyway: true }, 
   },
 ]);
 
-/** Judged once more at the end, over everything that was seen. */
-export const statusNeverGoesBack: Check = {
+/** This check runs last, and covers the statuses that all earlier checks received. */
+export const statusNeverDecreases: Check = {
   name: 'status-never-goes-back',
-  says: 'term, commitIndex, appliedIndex and snapshotIndex never go back while a process lives; term and snapshotIndex never at all.',
+  says: 'term, commitIndex, appliedIndex and snapshotIndex never decrease while a process runs. term and snapshotIndex do not decrease across restarts either.',
   section: 'promises',
-  hint: 'term must be on disk before it is reported or sent to anyone; the snapshot is found again at the start.',
-  triesAnyway: true,
+  hint: 'Persist the term before you report it or send it to a peer, and load the snapshot at startup.',
+  runsWithNodesDown: true,
   run: ({ records }) => {
-    const [step] = records.stepsBack;
-    if (step === undefined)
+    const [decrease] = records.decreases;
+    if (decrease === undefined)
       return {
         counts: { comparisons: records.comparisons },
-        ifNone: 'no node reported a term or an index twice',
+        skipReason: 'no node reported a term or an index twice',
       };
-    throw new Mismatch(`${step.field} at least as high as before`, describeOutcome(step.after), [
-      step.before,
-      step.after,
+    throw new Mismatch(`${decrease.field} not to decrease`, describeOutcome(decrease.after), [
+      decrease.before,
+      decrease.after,
     ]);
   },
 };

@@ -1,4 +1,7 @@
-/** The lines of a node's trace (`docs/trace.md`): they are there, and they agree with its disk. */
+/**
+ * Checks that a node prints the trace lines of `docs/trace.md`, and that they agree with its persistent
+ * state.
+ */
 import { incarnationMark, readTrace, type TraceLine } from '../../../formats/history/trace.ts';
 import type { NodeId } from '../../../formats/history/history.ts';
 import { write } from '../asks.ts';
@@ -9,28 +12,38 @@ import { Mismatch } from '../mismatch.ts';
 
 type Kind = TraceLine['raft'];
 
-/** The lines that a node with a disk prints for each write. */
-const ofEachWrite: readonly Kind[] = ['append', 'commit', 'apply'];
-const ofEachNode: readonly Kind[] = ['start', 'vote'];
-/** Somebody was elected, and somebody followed. */
-const ofTheCluster: readonly Kind[] = ['leader', 'ack'];
+/** The kinds of line that every node prints for each write. */
+const kindsPerWrite: readonly Kind[] = ['append', 'commit', 'apply'];
+const kindsPerNode: readonly Kind[] = ['start', 'vote'];
+/**
+ * The kinds of line that at least one node prints: a leader was elected, and a follower acknowledged entries.
+ */
+const kindsPerCluster: readonly Kind[] = ['leader', 'ack'];
 
 async function traceOf(nodes: ExaminedNodes, node: NodeId): Promise<TraceLine[]> {
   return readTrace(await nodes.cluster.log(node)).map(({ line }) => line);
 }
 
-/** The first line that is not as `docs/trace.md` words it fails the check, and is shown. */
-async function checkForm(nodes: ExaminedNodes, node: NodeId): Promise<void> {
+/** Throws `Mismatch` for the first line that does not match the format in `docs/trace.md`. */
+async function checkFormat(nodes: ExaminedNodes, node: NodeId): Promise<void> {
   const log = await nodes.cluster.log(node);
   readTrace(log, (at, problem) => {
     const line = log.split('\n')[at - 1]?.trim() ?? '';
-    throw new Mismatch('lines as docs/trace.md words them', `one of ${node}: ${problem}`, [], {
-      output: line,
-    });
+    throw new Mismatch(
+      'lines in the format of docs/trace.md',
+      `an invalid line from ${node}: ${problem}`,
+      [],
+      {
+        output: line,
+      },
+    );
   });
 }
 
-/** Which of the kinds do not come, although there was time. */
+/**
+ * Waits for a line of each kind. Returns the kinds that are still missing after `effectMs`, or undefined if
+ * there are none.
+ */
 async function missing(
   nodes: ExaminedNodes,
   kinds: readonly Kind[],
@@ -45,7 +58,7 @@ async function missing(
   return absent.length === 0 ? undefined : absent.map((kind) => `"${kind}"`).join(', ');
 }
 
-/** The part of the disk that the lines tell of. */
+/** The persistent state that can be reconstructed from a trace. */
 interface DiskState {
   readonly term: number;
   readonly vote: NodeId | null;
@@ -74,8 +87,11 @@ function diskAfter(lines: readonly TraceLine[]): DiskState {
   );
 }
 
-/** The disk may hold more than the lines tell of: a node can be killed between a write and its line. */
-const holds = (disk: DiskState, trace: DiskState): boolean =>
+/**
+ * The disk may be ahead of the trace, because a node can be killed after a write but before it prints the
+ * line.
+ */
+const covers = (disk: DiskState, trace: DiskState): boolean =>
   disk.last >= trace.last &&
   (disk.term > trace.term || (disk.term === trace.term && [null, disk.vote].includes(trace.vote)));
 
@@ -85,34 +101,34 @@ const describe = ({ term, vote, last }: DiskState): string =>
 export const traceChecks = inSection({ section: 'trace', feature: 'trace' }, [
   {
     name: 'trace-tells',
-    says: 'With RAFT_TRACE=on a node prints a line at each moment that counts, with the fields of its kind, and at once.',
-    hint: 'docs/trace.md has the table of lines. Flush each one: what waits in a buffer is lost when the node is killed. Print it with one call.',
+    says: 'With RAFT_TRACE=on, a node immediately prints a line for each event in docs/trace.md, with the fields listed there.',
+    hint: 'docs/trace.md lists the lines. Print each line with a single call and flush it, because buffered output is lost when the node is killed.',
     run: async (nodes) => {
       const before = new Map<NodeId, number>();
       for (const node of nodes.running) before.set(node, (await traceOf(nodes, node)).length);
-      const exchange = await nodes.expect(write(nodes.freshKey(), 'told'), written);
+      const exchange = await nodes.expect(write(nodes.freshKey(), 'traced'), written);
       for (const node of nodes.running) {
-        const ofWrite = await missing(nodes, ofEachWrite, async () =>
+        const missingForWrite = await missing(nodes, kindsPerWrite, async () =>
           (await traceOf(nodes, node)).slice(before.get(node)),
         );
-        await checkForm(nodes, node);
-        const absent = ofWrite ?? (await missing(nodes, ofEachNode, () => traceOf(nodes, node)));
+        await checkFormat(nodes, node);
+        const absent = missingForWrite ?? (await missing(nodes, kindsPerNode, () => traceOf(nodes, node)));
         if (absent === undefined) continue;
-        const when = ofWrite === undefined ? 'since it was first started' : 'after this write';
+        const when = missingForWrite === undefined ? 'since it was first started' : 'after this write';
         throw new Mismatch(`a line of each kind from ${node}`, `no ${absent} ${when}`, [exchange]);
       }
       const all = async () => (await Promise.all(nodes.running.map((node) => traceOf(nodes, node)))).flat();
-      const absent = await missing(nodes, ofTheCluster, all);
+      const absent = await missing(nodes, kindsPerCluster, all);
       if (absent === undefined) return;
-      throw new Mismatch('a leader that says so, and followers that acknowledge', `no ${absent}`);
+      throw new Mismatch('a "leader" line from the leader, and "ack" lines from followers', `no ${absent}`);
     },
   },
   {
     name: 'trace-survives',
-    says: 'After a restart the line "start" comes first, and shows what the lines before told of; the entries follow.',
-    hint: 'Save, print, answer: a line tells of what the disk has already. "start" tells what was read from RAFT_DATA, before anything else happens.',
+    says: 'After a restart, the first line is "start", which shows the state that was traced before the restart. An "append" line follows for each restored entry.',
+    hint: 'Persist first, then print the line, then respond. Print "start" before any other line, with the state that was loaded from RAFT_DATA.',
     run: async (nodes) => {
-      await nodes.expect(write(nodes.freshKey(), 'told'), written);
+      await nodes.expect(write(nodes.freshKey(), 'traced'), written);
       const node = await nodes.follower();
       await nodes.end([node], 'kill');
       const before = diskAfter(await traceOf(nodes, node));
@@ -127,18 +143,21 @@ export const traceChecks = inSection({ section: 'trace', feature: 'trace' }, [
         const line = start === undefined ? 'nothing' : JSON.stringify(start);
         throw new Mismatch(`"start" as the first line of ${node} after a restart`, line);
       }
-      if (!holds(start, before)) {
-        throw new Mismatch(`${node} to find what it had told of: ${describe(before)}`, describe(start));
+      if (!covers(start, before)) {
+        throw new Mismatch(
+          `${node} to restore the state that it had traced: ${describe(before)}`,
+          describe(start),
+        );
       }
       const entries = start.last - start.snapshot;
       const appended = await nodes.eventually(nodes.limits.effectMs, async () => {
         const indices = (await fresh()).flatMap((line) => (line.raft === 'append' ? [line.index] : []));
         return indices.length >= entries ? indices.slice(0, entries) : undefined;
       });
-      if (appended?.every((index, place) => index === start.snapshot + 1 + place) === true) return;
+      if (appended?.every((index, offset) => index === start.snapshot + 1 + offset) === true) return;
       throw new Mismatch(
-        `${node} to tell of each entry that it found, from ${start.snapshot + 1} to ${start.last}`,
-        appended === undefined ? 'fewer "append" lines' : `"append" lines of ${appended.join(', ')}`,
+        `an "append" line from ${node} for each restored entry, from ${start.snapshot + 1} to ${start.last}`,
+        appended === undefined ? 'fewer "append" lines' : `"append" lines for ${appended.join(', ')}`,
       );
     },
   },

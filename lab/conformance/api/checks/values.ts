@@ -1,12 +1,12 @@
-/** The longest, the shortest and the strangest values. */
+/** Checks edge cases of register values: empty, very large, Unicode and non-string values. */
 import { cas, read, write } from '../asks.ts';
-import { inSection, inTurn, type Probe } from '../check.ts';
+import { inSection, sequence, type Probe } from '../check.ts';
 import { holds, refused, swapped, written } from '../expectations.ts';
 
 const valueBytesMax = 65_536;
 
-/** Strings that get lost between languages, encodings and careless parsers. */
-const awkward = [
+/** Strings that are often corrupted by encoding conversions or careless parsers. */
+const trickyValues = [
   'zwölf Boxkämpfer jagen Viktor',
   '水 🜄 🏳️‍🌈 e\u0301',
   'null',
@@ -17,19 +17,19 @@ const awkward = [
   '__proto__',
 ];
 
-/** Each value is written to a key of its own, and read. */
+/** Writes each value to a separate key, and reads it back. */
 const roundTrips = (key: string, values: readonly string[]): readonly Probe[] =>
-  values.flatMap((value, place): readonly Probe[] => [
-    [write(`${key}-${place}`, value), written],
-    [read(`${key}-${place}`), holds(value)],
+  values.flatMap((value, index): readonly Probe[] => [
+    [write(`${key}-${index}`, value), written],
+    [read(`${key}-${index}`), holds(value)],
   ]);
 
 export const valueChecks = inSection({ section: 'values' }, [
   {
     name: 'value-empty',
-    says: 'The empty string is a value, and not null.',
-    hint: 'Look for tests such as `if (!value)` that take the empty string for nothing.',
-    run: inTurn((key) => [
+    says: 'The empty string is a valid value, distinct from null.',
+    hint: 'Look for conditions such as `if (!value)` that treat the empty string as missing.',
+    run: sequence((key) => [
       ...roundTrips(key, ['']),
       [cas(key, null, ''), swapped],
       [cas(key, '', 'one'), swapped],
@@ -37,15 +37,15 @@ export const valueChecks = inSection({ section: 'values' }, [
   },
   {
     name: 'value-unicode',
-    says: 'Values are UTF-8 strings and come back exactly as they were written.',
-    hint: 'Use a JSON library for both directions, do not trim or normalise, and write UTF-8 to log and socket.',
-    run: inTurn((key) => roundTrips(key, awkward)),
+    says: 'Values are UTF-8 strings, and reads return them exactly as they were written.',
+    hint: 'Use a JSON library to parse and serialise, do not trim or normalise values, and write UTF-8 to the log and to sockets.',
+    run: sequence((key) => roundTrips(key, trickyValues)),
   },
   {
     name: 'value-64-kib',
     says: 'Values of up to 65,536 bytes of UTF-8 are accepted, however long their escaped form is.',
-    hint: 'Raise your framework’s limit for bodies: escaped, such a value takes several times as many bytes, and a compare-and-set carries two. Count the value itself.',
-    run: inTurn((key) => {
+    hint: 'Raise your framework’s body size limit: escaping can multiply the size of a value, and a compare-and-set carries two values. Apply the limit to the decoded value.',
+    run: sequence((key) => {
       const filledWith = (unit: string): string => unit.repeat(valueBytesMax / Buffer.byteLength(unit));
       return [
         ...roundTrips(key, ['a', '"', '🜄'].map(filledWith)),
@@ -56,9 +56,9 @@ export const valueChecks = inSection({ section: 'values' }, [
   },
   {
     name: 'value-too-large',
-    says: 'A value above 65,536 bytes of UTF-8 is 413 too-large, and is not written.',
-    hint: 'Count bytes, not characters, and answer a body above your framework’s limit with the same problem document.',
-    run: inTurn((key) =>
+    says: 'A value above 65,536 bytes of UTF-8 is rejected with 413 too-large, and is not written.',
+    hint: 'Count bytes, not characters. Return the same problem document if the body exceeds your framework’s limit.',
+    run: sequence((key) =>
       ['a'.repeat(valueBytesMax + 1), '水'.repeat(30_000)].flatMap((value): readonly Probe[] => [
         [write(key, value), refused('too-large')],
         [read(key), holds(null)],
@@ -67,12 +67,12 @@ export const valueChecks = inSection({ section: 'values' }, [
   },
   {
     name: 'value-is-a-string',
-    says: 'null, numbers, booleans, objects and arrays cannot be written: 400 bad-request.',
-    hint: 'Check the type of value (and of to) before the request goes into the log.',
-    run: inTurn((key) => [
+    says: 'Writing null, a number, a boolean, an object or an array is rejected with 400 bad-request.',
+    hint: 'Check the types of "value" and "to" before you append the request to the log.',
+    run: sequence((key) => [
       ...[null, 7, true, {}, ['one']]
         .flatMap((value) => [write(key, value), cas(key, null, value)])
-        .map((ask): Probe => [ask, refused('bad-request')]),
+        .map((request): Probe => [request, refused('bad-request')]),
       [cas(key, 7, 'one'), refused('bad-request')],
       [read(key), holds(null)],
     ]),

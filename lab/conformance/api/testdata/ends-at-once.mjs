@@ -1,3 +1,3 @@
-// Ends right after it was started.
+// A faulty node that exits immediately with an error.
 console.error('quorum.conf: no such file');
 process.exit(3);

@@ -1,4 +1,4 @@
-// Ends whenever a client writes.
+// A faulty node that crashes on every write.
 import { createServer } from 'node:http';
 const [host, port] = process.env.RAFT_LISTEN_CLIENT.split(':');
 const id = process.env.RAFT_ID;

@@ -1,4 +1,4 @@
-/** Nodes that break one rule each, and the checks that must find them: all of these and no others. */
+/** Nodes with one contract violation each, and the exact set of checks that each must fail. */
 import { NodeStartError } from '../../../cluster/cluster.ts';
 import { parseJson } from '../../../support/parse-json.ts';
 import { EndpointError, type EndpointResponse, type EndpointRequest } from '../../../cluster/adapters/endpoint.ts';
@@ -27,52 +27,55 @@ export const problem = (type: ProblemType, title: string, fields: Body = {}): En
   body: JSON.stringify({ type, title, status: statusOfProblem[type], ...fields }),
 });
 
-/** Answers requests that match in another way, unless `change` leaves them to the node. */
+/**
+ * Intercepts requests with this method and path. If `change` returns undefined, the reference node handles
+ * the request.
+ */
 export const on =
   (method: string, path: RegExp, change: Reply<EndpointResponse | undefined>): Reply =>
-  async (request, obeyed, node, cluster) => {
+  async (request, forward, node, cluster) => {
     const matches = request.method === method && path.test(request.path);
-    return (matches ? await change(request, obeyed, node, cluster) : undefined) ?? obeyed();
+    return (matches ? await change(request, forward, node, cluster) : undefined) ?? forward();
   };
 
-/** Changes the answers of the node. */
-export const answering =
+/** Rewrites the node's responses. If `change` returns undefined, the response is unchanged. */
+export const rewriteResponses =
   (
     change: (
-      answer: EndpointResponse,
+      response: EndpointResponse,
       request: EndpointRequest,
       node: string,
       cluster: FaultyCluster,
     ) => EndpointResponse | undefined,
   ): Reply =>
-  async (request, obeyed, node, cluster) => {
-    const answer = await obeyed();
-    return change(answer, request, node, cluster) ?? answer;
+  async (request, forward, node, cluster) => {
+    const response = await forward();
+    return change(response, request, node, cluster) ?? response;
   };
 
 const parsed = (text: string): Body => JSON.parse(text) as Body;
-/** An object in JSON; undefined if the text is something else. */
+/** Returns undefined unless the text is a JSON object or array. */
 const objectIn = (text = ''): Body | undefined => {
   const body = parseJson(text);
   return typeof body === 'object' && body !== null ? (body as Body) : undefined;
 };
 
-/** Changes fields of the status; undefined leaves a field out. */
+/** Overrides fields of the status. A value of undefined omits the field. */
 export const status = (change: (node: string) => Body): Reply =>
-  on('GET', /^\/status$/, async (_request, obeyed, node) =>
-    ok({ ...parsed((await obeyed()).body), ...change(node) }),
+  on('GET', /^\/status$/, async (_request, forward, node) =>
+    ok({ ...parsed((await forward()).body), ...change(node) }),
   );
 
-/** Changes the bodies of writes before the node sees them. */
+/** Rewrites the body of each write before it reaches the node. */
 const written = (change: (body: Body) => Body): Reply =>
-  on('PUT', register, ({ body }, obeyed) => {
+  on('PUT', register, ({ body }, forward) => {
     const object = objectIn(body);
-    return object && obeyed({ body: JSON.stringify(change(object)) });
+    return object && forward({ body: JSON.stringify(change(object)) });
   });
 
-/** Nodes that do not lead refuse writes, each in its own way. */
+/** Makes followers respond to writes with the result of `refusal`. */
 export const refusing = (refusal: (node: string, leader: string) => EndpointResponse | undefined): Reply =>
-  on('PUT', register, (_request, _obeyed, node, { leader = '' }) =>
+  on('PUT', register, (_request, _forward, node, { leader = '' }) =>
     node === leader ? undefined : refusal(node, leader),
   );
 
@@ -96,46 +99,46 @@ const membershipCalls = [
 ];
 
 export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
-  'ends at once': {
+  'exits immediately': {
     fails: ['starts'],
     start: (node) =>
       node === 'n2'
-        ? new NodeStartError(node, 'exited', 'n2 ended with exit code 1', 'no such file')
+        ? new NodeStartError(node, 'exited', 'n2 exited with code 1', 'no such file')
         : undefined,
   },
-  'answers its status with an array': {
+  'returns an array as its status': {
     fails: ['status-is-an-object', 'one-leader'],
-    reply: on('GET', /^\/status$/, (_request, _obeyed, node) => (node === 'n3' ? ok([]) : undefined)),
+    reply: on('GET', /^\/status$/, (_request, _forward, node) => (node === 'n3' ? ok([]) : undefined)),
   },
-  'has another name': { fails: ['status-id'], reply: status(() => ({ id: 'node' })) },
-  'has a role of its own': {
+  'reports an incorrect id': { fails: ['status-id'], reply: status(() => ({ id: 'node' })) },
+  'reports an unknown role': {
     fails: ['status-role'],
     reply: status((node) => (node === 'n3' ? { role: 'pre-candidate' } : {})),
   },
-  'writes its term as a string': {
+  'reports its term as a string': {
     fails: ['status-term', 'one-leader'],
     reply: status((node) => (node === 'n3' ? { term: '1' } : {})),
   },
-  'names the leader by its address': {
+  'reports the leader by its address': {
     fails: ['status-leader', 'one-leader'],
     reply: status((node) => (node === 'n3' ? { leader: { address: '10.0.1.9:7001' } } : {})),
   },
   'misspells a feature': { fails: ['status-features'], reply: status(() => ({ features: ['idempotence'] })) },
-  'has a commit beyond its log': {
+  'reports a commitIndex beyond its log': {
     fails: ['status-log-places'],
     reply: status(() => ({ commitIndex: 1_000_000 })),
   },
-  'hashes to a number': { fails: ['status-applied-hash'], reply: status(() => ({ appliedHash: 17 })) },
-  'counts in words': { fails: ['status-counters'], reply: status(() => ({ electionsStarted: 'two' })) },
-  'keeps its voters to itself': {
+  'reports appliedHash as a number': { fails: ['status-applied-hash'], reply: status(() => ({ appliedHash: 17 })) },
+  'reports a counter as a string': { fails: ['status-counters'], reply: status(() => ({ electionsStarted: 'two' })) },
+  'omits its voters from its status': {
     fails: ['status-configuration'],
     reply: status(() => ({ voters: undefined })),
   },
-  'claims to lead beside the leader': {
+  'claims to be a second leader': {
     fails: ['one-leader'],
     reply: status((node) => (node === 'n3' ? { role: 'leader', leader: 'n3' } : {})),
   },
-  'does not know keys that were never written': {
+  'returns 404 for keys that were never written': {
     fails: [
       'never-written-is-null',
       'keys-are-apart',
@@ -144,11 +147,11 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
       'keys-allowed',
       'no-such-method',
     ],
-    reply: answering(({ body }) =>
+    reply: rewriteResponses(({ body }) =>
       body === '{"value":null}' ? problem('not-found', 'no such key') : undefined,
     ),
   },
-  'keeps the first value of a key': {
+  'never overwrites a key': {
     fails: [
       'reads-what-was-written',
       'follower-reads-are-current',
@@ -157,14 +160,14 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
       'lower-number',
       'numbers-skip',
     ],
-    reply: on('PUT', register, async ({ body = '', headers = {} }, obeyed) => {
+    reply: on('PUT', register, async ({ body = '', headers = {} }, forward) => {
       const isPlain = /^\{"value":"[^"]*"\}$/.test(body) && headers['content-type'] === 'application/json';
       if (!isPlain) return undefined;
-      const held = await obeyed({ method: 'GET' });
+      const held = await forward({ method: 'GET' });
       return typeof objectIn(held.body)?.value === 'string' ? ok({}) : undefined;
     }),
   },
-  'has one register': {
+  'maps all keys to one register': {
     fails: [
       'keys-are-apart',
       'cas-from-null',
@@ -179,39 +182,39 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
       'majority-goes-on',
       'repeated-after-restart',
     ],
-    reply: ({ path }, obeyed) =>
-      obeyed({ path: path.replace(/^\/registers\/[\w.-]{3,250}(?=\/|$)/, '/registers/the-one') }),
+    reply: ({ path }, forward) =>
+      forward({ path: path.replace(/^\/registers\/[\w.-]{3,250}(?=\/|$)/, '/registers/shared') }),
   },
-  'compares and does not set': {
+  'reports a swap without writing': {
     fails: ['cas-swaps', 'cas-from-null', 'value-empty', 'repeated-cas'],
-    reply: on('POST', cas, async ({ path, body }, obeyed) => {
+    reply: on('POST', cas, async ({ path, body }, forward) => {
       const { from, to, ...others } = objectIn(body) ?? {};
-      const isWhole = typeof to === 'string' && Object.keys(others).length === 0;
-      const held = await obeyed({ method: 'GET', path: path.replace(cas, '') });
-      return isWhole && objectIn(held.body)?.value === from ? ok({ swapped: true }) : undefined;
+      const isValid = typeof to === 'string' && Object.keys(others).length === 0;
+      const held = await forward({ method: 'GET', path: path.replace(cas, '') });
+      return isValid && objectIn(held.body)?.value === from ? ok({ swapped: true }) : undefined;
     }),
   },
-  'calls a mismatch a conflict': {
+  'returns 409 for a failed comparison': {
     fails: ['cas-mismatch-answers', 'cas-from-null', 'cas-on-never-written', 'repeated-cas'],
-    reply: answering((answer) =>
-      answer.body.startsWith('{"swapped":false') ? { ...answer, status: 409 } : undefined,
+    reply: rewriteResponses((response) =>
+      response.body.startsWith('{"swapped":false') ? { ...response, status: 409 } : undefined,
     ),
   },
-  'takes null for missing': {
+  'treats a null "from" as missing': {
     fails: ['cas-from-null', 'value-empty', 'follower-cas', 'repeated-after-restart'],
     reply: on('POST', cas, ({ body }) =>
       objectIn(body)?.from === null ? problem('bad-request', 'from is missing') : undefined,
     ),
   },
-  'takes the string null for null': {
+  'treats the string "null" as null': {
     fails: ['cas-on-never-written'],
-    reply: on('POST', cas, ({ body }, obeyed) =>
+    reply: on('POST', cas, ({ body }, forward) =>
       objectIn(body)?.from === 'null'
-        ? obeyed({ body: JSON.stringify({ ...objectIn(body), from: null }) })
+        ? forward({ body: JSON.stringify({ ...objectIn(body), from: null }) })
         : undefined,
     ),
   },
-  'takes the empty string for nothing': {
+  'treats the empty string as missing': {
     fails: ['value-empty'],
     reply: on('PUT', register, ({ body }) =>
       objectIn(body)?.value === '' ? problem('bad-request', 'value is missing') : undefined,
@@ -230,122 +233,122 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
       body.length > 102_400 ? problem('too-large', 'the body is too large') : undefined,
     ),
   },
-  'counts characters': {
+  'limits values by characters instead of bytes': {
     fails: ['value-too-large'],
-    reply: answering(({ status: seen }, { body }) => {
-      const value = seen === 413 ? objectIn(body)?.value : undefined;
+    reply: rewriteResponses(({ status: code }, { body }) => {
+      const value = code === 413 ? objectIn(body)?.value : undefined;
       return typeof value === 'string' && value.length <= 65_536 ? ok({}) : undefined;
     }),
   },
-  'writes anything': {
+  'accepts values that are not strings': {
     fails: ['value-is-a-string', 'errors-are-not-remembered'],
     reply: written((body) => ('value' in body ? { ...body, value: asString(body.value) } : body)),
   },
-  'knows no capital letters': {
+  'treats keys as case-insensitive': {
     fails: ['keys-allowed'],
-    reply: ({ path }, obeyed) => obeyed({ path: path.replaceAll('.A', '.a') }),
+    reply: ({ path }, forward) => forward({ path: path.replaceAll('.A', '.a') }),
   },
   'does not decode its paths': {
     fails: ['keys-percent-encoded'],
-    reply: (request, obeyed) => (request.path.includes('%') ? problem('bad-request', 'not a key') : obeyed()),
+    reply: (request, forward) => (request.path.includes('%') ? problem('bad-request', 'not a key') : forward()),
   },
-  'takes any key': {
+  'accepts invalid keys': {
     fails: ['keys-refused'],
-    reply: ({ path }, obeyed) =>
-      obeyed({ path: path.replace(/a%20b|a%2Fb|%C3%A9|%zz|a:b|a~b|k{257}/, 'any') }),
+    reply: ({ path }, forward) =>
+      forward({ path: path.replace(/a%20b|a%2Fb|%C3%A9|%zz|a:b|a~b|k{257}/, 'any') }),
   },
-  'takes dots for keys': {
+  'accepts "." and ".." as keys': {
     fails: ['keys-dots-refused'],
-    reply: ({ path }, obeyed) => obeyed({ path: path.replace(/^\/registers\/(%2e)+/i, '/registers/dots') }),
+    reply: ({ path }, forward) => forward({ path: path.replace(/^\/registers\/(%2e)+/i, '/registers/dots') }),
   },
-  'fails on what is not JSON': {
+  'returns 500 for invalid JSON': {
     fails: ['body-not-json'],
-reply: answering(({ status: code }, { body }) =>
+reply: rewriteResponses(({ status: code }, { body }) =>
 code === 400 && body !== undefined && parseJson(body) === undefined ? { status: 500, headers: {}, body: 'SyntaxError' } : undefined,
 ),
   },
-  'ends on a body of null': {
+  'crashes on a body of null': {
     fails: ['body-not-an-object'],
-    reply: on('PUT', register, ({ body }, _obeyed, node, cluster) =>
+    reply: on('PUT', register, ({ body }, _forward, node, cluster) =>
       body === 'null' ? cluster.exit(node) : undefined,
     ),
   },
-  'needs no from': {
+  'accepts a compare-and-set without "from"': {
     fails: ['body-missing-field'],
-    reply: on('POST', cas, ({ body }, obeyed) => {
+    reply: on('POST', cas, ({ body }, forward) => {
       const fields = objectIn(body) ?? {};
-      return 'to' in fields ? obeyed({ body: JSON.stringify({ from: null, ...fields }) }) : undefined;
+      return 'to' in fields ? forward({ body: JSON.stringify({ from: null, ...fields }) }) : undefined;
     }),
   },
-  'ignores fields that it does not know': {
+  'ignores unknown fields': {
     fails: ['body-unknown-field'],
     reply: written((body) => ('ttl' in body ? { value: body.value } : body)),
   },
-  'does not look at the content type': {
+  'ignores the content type': {
     fails: ['body-other-media-type'],
-    reply: (request, obeyed) => obeyed(withHeaders(request, { 'content-type': 'application/json' })),
+    reply: (request, forward) => forward(withHeaders(request, { 'content-type': 'application/json' })),
   },
-  'allows no charset': {
+  'rejects a charset parameter': {
     fails: ['body-with-charset'],
-    reply: ({ headers }, obeyed) =>
-      headers?.['content-type']?.includes('charset') ? problem('unsupported-media-type', 'no') : obeyed(),
+    reply: ({ headers }, forward) =>
+      headers?.['content-type']?.includes('charset') ? problem('unsupported-media-type', 'no') : forward(),
   },
-  'shows the page of its framework': {
+  'returns the default 404 page of its framework': {
     fails: ['no-such-route'],
-    reply: answering((answer) =>
-      answer.status === 404
+    reply: rewriteResponses((response) =>
+      response.status === 404
         ? { status: 404, headers: { 'content-type': 'text/html' }, body: '<pre>Cannot GET /</pre>' }
         : undefined,
     ),
   },
-  'has no routes for other methods': {
+  'returns 404 for unsupported methods': {
     fails: ['no-such-method'],
-    reply: answering((answer) => (answer.status === 405 ? problem('not-found', 'no such route') : undefined)),
+    reply: rewriteResponses((response) => (response.status === 405 ? problem('not-found', 'no such route') : undefined)),
   },
-  'hangs on DELETE': {
+  'never responds to DELETE': {
     fails: ['no-such-method'],
-    reply: on('DELETE', register, (request, _obeyed, _node, cluster) => cluster.silence(request)),
+    reply: on('DELETE', register, (request, _forward, _node, cluster) => cluster.silence(request)),
   },
-  'stands still after DELETE': {
+  'stalls after DELETE': {
     fails: ['no-such-method'],
-    reply: on('DELETE', register, async (_request, obeyed, node, cluster) => {
+    reply: on('DELETE', register, async (_request, forward, node, cluster) => {
       await cluster.pause(node);
-      return obeyed();
+      return forward();
     }),
   },
-  'hangs up on DELETE': {
+  'closes the connection on DELETE': {
     fails: ['no-such-method'],
     reply: on('DELETE', register, () => {
-      throw new EndpointError('closed', 'the connection ended');
+      throw new EndpointError('closed', 'the connection closed');
     }),
   },
-  'names an address instead of the leader': {
+  'puts an address instead of a name in not-leader': {
     fails: ['follower-writes', 'refusal-names-the-leader'],
     reply: refusing(() => problem('not-leader', 'elsewhere', { leader: '10.0.1.9:8080' })),
   },
-  'refuses without a type': {
+  'rejects writes without a problem type': {
     fails: ['follower-writes', 'repeated-write', 'majority-goes-on', 'trace-survives'],
     reply: refusing(() => ({ status: 503, headers: {}, body: '' })),
   },
-  'refuses and writes all the same': {
+  'applies writes that it rejected': {
     fails: ['follower-refusals-are-true', 'repeated-write'],
-    reply: on('PUT', register, async (_request, obeyed, node, { leader }) => {
+    reply: on('PUT', register, async (_request, forward, node, { leader }) => {
       if (node === leader) return undefined;
-      await obeyed({ headers: { 'content-type': 'application/json' }, body: '{"value":"refused"}' });
+      await forward({ headers: { 'content-type': 'application/json' }, body: '{"value":"refused"}' });
       return problem('not-leader', 'elsewhere', { leader });
     }),
   },
-  'reads from the memory of a follower': {
+  'serves reads from the local state of a follower': {
     fails: ['follower-reads-are-current', 'restart-keeps-data', 'kill-keeps-data'],
     mutant: 'reads-at-followers',
   },
-  'serves compare-and-set on its leader only': {
+  'returns 404 for a compare-and-set at a follower': {
     fails: ['follower-cas', 'repeated-cas', 'repeated-after-restart'],
-    reply: on('POST', cas, (_request, _obeyed, node, { leader }) =>
+    reply: on('POST', cas, (_request, _forward, node, { leader }) =>
       node === leader ? undefined : problem('not-found', 'not here'),
     ),
   },
-  'names itself as the leader': {
+  'names itself as the leader in not-leader': {
     fails: ['refusal-names-the-leader'],
     reply: refusing((node) => problem('not-leader', `try ${node}`, { leader: node })),
   },
@@ -353,150 +356,150 @@ code === 400 && body !== undefined && parseJson(body) === undefined ? { status: 
     fails: ['repeated-write', 'repeated-cas', 'lower-number', 'repeated-after-restart'],
     mutant: 'applies-twice',
   },
-  'compares again': {
+  'executes a retried compare-and-set again': {
     fails: ['repeated-cas', 'repeated-after-restart'],
-    reply: on('POST', cas, (_request, obeyed) => obeyed({ headers: { 'content-type': 'application/json' } })),
+    reply: on('POST', cas, (_request, forward) => forward({ headers: { 'content-type': 'application/json' } })),
   },
-  'says yes to an old number': {
+  'acknowledges an outdated request number': {
     fails: ['lower-number'],
-    reply: answering(({ status: seen }, { headers = {} }) =>
-      seen === 504 && 'idempotency-key' in headers ? ok({}) : undefined,
+    reply: rewriteResponses(({ status: code }, { headers = {} }) =>
+      code === 504 && 'idempotency-key' in headers ? ok({}) : undefined,
     ),
   },
-  'waits for every number': {
+  'rejects gaps in request numbers': {
     fails: ['lower-number', 'numbers-skip'],
     reply: (() => {
       const last = new Map<string, number>();
-      return ({ headers = {} }, obeyed) => {
+      return ({ headers = {} }, forward) => {
         const [client = '', n = '0'] = (headers['idempotency-key'] ?? '').split('/');
         if (Number(n) > (last.get(client) ?? 0) + 1) return problem('bad-request', 'a number is missing');
         last.set(client, Number(n));
-        return obeyed();
+        return forward();
       };
     })(),
   },
-  'remembers errors': {
+  'caches error responses by idempotency key': {
     fails: ['errors-are-not-remembered'],
     reply: (() => {
       const errors = new Map<string, EndpointResponse>();
-      return async ({ headers = {} }, obeyed) => {
+      return async ({ headers = {} }, forward) => {
         const id = headers['idempotency-key'] ?? '';
-        const answer = errors.get(id) ?? (await obeyed());
-        if (id !== '' && answer.status === 400) errors.set(id, answer);
-        return answer;
+        const response = errors.get(id) ?? (await forward());
+        if (id !== '' && response.status === 400) errors.set(id, response);
+        return response;
       };
     })(),
   },
-  'asks nobody for the token': {
+  'does not check the cluster token': {
     fails: ['token-guards-membership', 'token-guards-snapshot', 'token-guards-leader'],
-    reply: (request, obeyed, _node, { token }) =>
-      obeyed(withHeaders(request, { authorization: `Bearer ${token}` })),
+    reply: (request, forward, _node, { token }) =>
+      forward(withHeaders(request, { authorization: `Bearer ${token}` })),
   },
   'sends no ETag': {
     fails: membershipCalls,
-    reply: answering(({ headers, ...answer }) => ({
-      ...answer,
+    reply: rewriteResponses(({ headers, ...response }) => ({
+      ...response,
       headers: { 'content-type': headers['content-type'] ?? '' },
     })),
   },
-  'needs no If-Match': {
+  'does not require If-Match': {
     fails: ['membership-needs-if-match'],
-    reply: on('PUT', membership, async (request, obeyed) => {
-      const { etag = '' } = (await obeyed({ method: 'GET' })).headers;
-      return obeyed(withHeaders(request, { 'if-match': request.headers?.['if-match'] ?? etag }));
+    reply: on('PUT', membership, async (request, forward) => {
+      const { etag = '' } = (await forward({ method: 'GET' })).headers;
+      return forward(withHeaders(request, { 'if-match': request.headers?.['if-match'] ?? etag }));
     }),
   },
-  'knows no change to what is': {
+  'rejects a membership change to the current configuration': {
     fails: ['membership-in-force'],
-    reply: on('PUT', membership, async (_request, obeyed) => {
-      const before = await obeyed({ method: 'GET' });
-      const answer = await obeyed();
-      const isSame = answer.status === 200 && answer.headers.etag === before.headers.etag;
-      return isSame ? problem('change-in-progress', 'nothing to change') : answer;
+    reply: on('PUT', membership, async (_request, forward) => {
+      const before = await forward({ method: 'GET' });
+      const response = await forward();
+      const isSame = response.status === 200 && response.headers.etag === before.headers.etag;
+      return isSame ? problem('change-in-progress', 'nothing to change') : response;
     }),
   },
-  'takes strangers in': {
+  'accepts a member that is not in RAFT_PEERS': {
     fails: ['membership-refuses-nonsense'],
-    reply: on('PUT', membership, ({ body = '' }, obeyed) => obeyed({ body: body.replace(',"nobody"', '') })),
+    reply: on('PUT', membership, ({ body = '' }, forward) => forward({ body: body.replace(',"nobody"', '') })),
   },
-  'lets anybody vote at once': { fails: ['new-voters-catch-up'], mutant: 'promotes-laggards' },
-  'promises a snapshot': {
+  'promotes a learner before it has caught up': { fails: ['new-voters-catch-up'], mutant: 'promotes-laggards' },
+  'accepts a snapshot request but takes no snapshot': {
     fails: ['snapshot-compacts'],
-    reply: on('POST', /^\/snapshot$/, (request, _obeyed, _node, cluster) =>
+    reply: on('POST', /^\/snapshot$/, (request, _forward, _node, cluster) =>
       hasToken(request, cluster) ? ok({}, 202) : undefined,
     ),
   },
-  'promises to hand over': {
+  'acknowledges a leadership transfer without performing it': {
     fails: ['transfer-leads'],
-    reply: on('POST', /^\/leader$/, (request, _obeyed, _node, cluster) =>
+    reply: on('POST', /^\/leader$/, (request, _forward, _node, cluster) =>
       hasToken(request, cluster) ? ok({}) : undefined,
     ),
   },
   'ignores SIGTERM': { fails: ['sigterm-ends-it'], ignoresSigterm: true },
-  'forgets its log': {
+  'loses its log on restart': {
     fails: ['restart-keeps-data', 'kill-keeps-data'],
 hint: lostWriteHints.notPersisted,
     mutant: 'forgets-log',
-    // Otherwise its trace gives it away, too.
+    // List no features, because the trace checks would also detect the lost log.
     reply: status(() => ({ features: [] })),
   },
-  'commits its log with the next write only': {
-    ...remembersLate({ commitIndex: 0, appliedIndex: 0 }),
+  'commits its restored log only after the next write': {
+    ...restoresLate({ commitIndex: 0, appliedIndex: 0 }),
 hint: lostWriteHints.notCommitted,
   },
-  'applies its log with the next write only': {
-    ...remembersLate({ appliedIndex: 0 }),
+  'applies its restored log only after the next write': {
+    ...restoresLate({ appliedIndex: 0 }),
 hint: lostWriteHints.notApplied,
   },
-  'forgets, and tells no places of its log': {
-    ...remembersLate({ lastLogIndex: undefined, commitIndex: undefined }),
+  'loses writes on restart and reports no log indexes': {
+    ...restoresLate({ lastLogIndex: undefined, commitIndex: undefined }),
 hint: lostWriteHints.unknown,
   },
-  'keeps its sessions in memory': {
+  'does not persist client sessions': {
     fails: ['repeated-after-restart'],
     ...(() => {
       let starts = 0;
-      const reply: Reply = (request, obeyed) => {
+      const reply: Reply = (request, forward) => {
         const id = request.headers?.['idempotency-key'];
-        return obeyed(id === undefined ? {} : withHeaders(request, { 'idempotency-key': `${starts}-${id}` }));
+        return forward(id === undefined ? {} : withHeaders(request, { 'idempotency-key': `${starts}-${id}` }));
       };
       return { reply, restarts: () => (starts += 1) };
     })(),
   },
-  'tells an old status now and then': {
+  'occasionally reports an outdated status': {
     fails: ['status-never-goes-back'],
     reply: (() => {
-      let asked = 0;
+      let count = 0;
       return status(() => {
-        asked += 1;
-        return asked % 20 === 0 ? { commitIndex: 0, appliedIndex: 0, snapshotIndex: 0 } : {};
+        count += 1;
+        return count % 20 === 0 ? { commitIndex: 0, appliedIndex: 0, snapshotIndex: 0 } : {};
       });
     })(),
   },
-  'waits for the old leader': {
+  'serves no requests until the old leader is back': {
     fails: ['majority-goes-on', 'repeated-after-restart'],
-    reply: ({ path }, obeyed, _node, { running }) =>
-      running.size < 3 && path.startsWith('/registers/') ? problem('no-leader', 'waiting') : obeyed(),
+    reply: ({ path }, forward, _node, { running }) =>
+      running.size < 3 && path.startsWith('/registers/') ? problem('no-leader', 'waiting') : forward(),
   },
-  'forgets the number of its call': {
+  'omits the id from its RPCs': {
     fails: ['calls-are-answered'],
-    calls: 'a call has no "id"',
+    badLineProblem: 'a call has no "id"',
   },
-  'tells its places in words': {
+  'traces indexes as strings': {
     fails: ['trace-tells'],
-    tells: (line) => (line.raft === 'apply' ? { ...line, index: String(line.index) } : line),
+    rewriteTrace: (line) => (line.raft === 'apply' ? { ...line, index: String(line.index) } : line),
   },
-  'never says what it commits': {
+  'does not trace commits': {
     fails: ['trace-tells'],
-    tells: (line) => (line.raft === 'commit' ? undefined : line),
+    rewriteTrace: (line) => (line.raft === 'commit' ? undefined : line),
   },
-  'tells of votes that its disk never had': {
+  'traces votes that it does not restore': {
     fails: ['trace-survives'],
-    tells: (line) => (line.raft === 'start' ? { ...line, term: 0, vote: null } : line),
+    rewriteTrace: (line) => (line.raft === 'start' ? { ...line, term: 0, vote: null } : line),
   },
-  'keeps to itself which entries it found': {
+  'does not trace its restored entries': {
     fails: ['trace-survives'],
-    tells: (() => {
+    rewriteTrace: (() => {
       let found = 0;
       return (line) => {
         if (line.raft === 'start') found = Number(line.last);
@@ -504,19 +507,19 @@ hint: lostWriteHints.unknown,
       };
     })(),
   },
-  'answers in plain text': {
+  'labels its responses as text/plain': {
     fails: ['content-type-of-answers'],
-    reply: answering((answer, { path }) =>
-      answer.status === 200 && register.test(path)
-        ? { ...answer, headers: { 'content-type': 'text/plain' } }
+    reply: rewriteResponses((response, { path }) =>
+      response.status === 200 && register.test(path)
+        ? { ...response, headers: { 'content-type': 'text/plain' } }
         : undefined,
     ),
   },
-  'sends its problems as JSON': {
+  'labels its errors as application/json': {
     fails: ['content-type-of-problems'],
-    reply: answering((answer) =>
-      answer.headers['content-type'] === 'application/problem+json'
-        ? { ...answer, headers: { 'content-type': 'application/json' } }
+    reply: rewriteResponses((response) =>
+      response.headers['content-type'] === 'application/problem+json'
+        ? { ...response, headers: { 'content-type': 'application/json' } }
         : undefined,
     ),
   },
@@ -527,19 +530,19 @@ function asString(value: unknown): string {
 }
 
 /**
- * After a restart of all nodes, reads find nothing until the next write, and the status has the fields of
- * `told`.
+ * After a restart of all nodes, reads return null until the next write, and `overrides` replaces fields of
+ * the status.
  */
-function remembersLate(told: Body): PlantedFault {
+function restoresLate(overrides: Body): PlantedFault {
   let isBehind = false;
   return {
     fails: ['restart-keeps-data', 'kill-keeps-data'],
     restarts: ({ running }) => (isBehind ||= running.size === 0),
-    reply: async ({ method, path }, obeyed) => {
+    reply: async ({ method, path }, forward) => {
       if (method !== 'GET') isBehind = false;
-      const answer = await obeyed();
-      if (!isBehind || answer.status !== 200) return answer;
-      return ok(path === '/status' ? { ...parsed(answer.body), ...told } : { value: null });
+      const response = await forward();
+      if (!isBehind || response.status !== 200) return response;
+      return ok(path === '/status' ? { ...parsed(response.body), ...overrides } : { value: null });
     },
   };
 }

@@ -1,4 +1,7 @@
-/** A simulated cluster of reference nodes, with a fault planted between them and the doctor. */
+/**
+ * A simulated cluster of reference nodes. An interceptor between the nodes and the doctor adds a contract
+ * violation.
+ */
 import { NodeStartError, type Entrance, type NodeExit } from '../../../cluster/cluster.ts';
 import type { PeerEvents, PeerSimulator } from '../../../cluster/played-peers.ts';
 import { incarnationMark } from '../../../formats/history/trace.ts';
@@ -15,43 +18,42 @@ import {
 } from '../../../cluster/adapters/endpoint.ts';
 import { examinedCluster } from '../examine.ts';
 
-/** Sends the request to the node itself, changed if wanted. */
-export type Obeyed = (changed?: Partial<EndpointRequest>) => Promise<EndpointResponse>;
+/** Forwards the request to the reference node, with the given fields overridden. */
+export type Forward = (changed?: Partial<EndpointRequest>) => Promise<EndpointResponse>;
 
-export type Reply<Answered = EndpointResponse> = (
+export type Reply<Result = EndpointResponse> = (
   request: EndpointRequest,
-  obeyed: Obeyed,
+  forward: Forward,
   node: NodeId,
   cluster: FaultyCluster,
-) => Promise<Answered> | Answered;
+) => Promise<Result> | Result;
 
-type Told = Extract<WorldEvent, { readonly kind: 'told' }>['lines'][number];
+type TraceFields = Extract<WorldEvent, { readonly kind: 'told' }>['lines'][number];
 
 /** One deviation from the contract. */
 export interface Fault {
-  /** The wrong node that runs in the place of the reference node, by its name. */
+  /** The name of a mutant to run instead of the reference node. */
   readonly mutant?: string;
   readonly reply?: Reply;
-  /** Called when a node is about to start, from its second start on. */
+  /** Called before every restart of a node. */
   readonly restarts?: (cluster: FaultyCluster) => unknown;
-  /** How a node ends by SIGTERM: not at all. */
   readonly ignoresSigterm?: true;
-  /** Why a node does not come up. */
+  /** Returns an error to make the start of a node fail. */
   readonly start?: (node: NodeId) => NodeStartError | undefined;
-  /** Changes a line of the trace before it is printed; undefined leaves it out. */
-  readonly tells?: (line: Told) => object | undefined;
-  /** A line that it sends to a peer. */
-  readonly calls?: string;
-  /** The address of a server for the checks that need a network. */
+  /** Rewrites a trace line before it is printed. Returning undefined drops the line. */
+  readonly rewriteTrace?: (line: TraceFields) => object | undefined;
+  /** Reported to the doctor as the problem with a malformed line that the node sent to a peer. */
+  readonly badLineProblem?: string;
+  /** The address of a real HTTP server, for the checks that open sockets. */
   readonly origin?: string;
 }
 
-/** How long SIGTERM waits for a node that ignores it. */
+/** How long `stop` waits before it kills a node that ignores SIGTERM. */
 const stopMs = 5_000;
 
 export class FaultyCluster extends SimCluster {
   readonly running = new Set<NodeId>();
-  /** The latest node that was elected. */
+  /** The most recently elected leader. */
   leader: NodeId | undefined;
   readonly #fault: Fault;
   readonly #logs = new Map<NodeId, string>();
@@ -68,7 +70,7 @@ export class FaultyCluster extends SimCluster {
       ...(mutant === undefined ? {} : { mutant: mutantNamed(mutant) }),
     });
     this.#fault = fault;
-    this.onEvent((event) => this.#see(event));
+    this.onEvent((event) => this.#onWorldEvent(event));
   }
 
   override async start(node: NodeId): Promise<void> {
@@ -83,18 +85,18 @@ export class FaultyCluster extends SimCluster {
     await super.stop(node);
   }
 
-  /** The node ends by itself. */
+  /** Simulates a crash of the node during a request. */
   async exit(node: NodeId): Promise<never> {
     await this.kill(node);
     for (const listener of this.#exitListeners)
-      listener({ node, code: 1, signal: null, output: `${node}: panic: cannot go on` });
-    throw new EndpointError('closed', 'the connection ended');
+      listener({ node, code: 1, signal: null, output: `${node}: panic: fatal error` });
+    throw new EndpointError('closed', 'the connection closed');
   }
 
-  /** A request that is never answered. */
+  /** Simulates a request that times out. */
   async silence({ timeoutMs }: EndpointRequest): Promise<never> {
     await this.clock.sleep(timeoutMs);
-    throw new EndpointError('timeout', `no whole answer within ${timeoutMs} ms`);
+    throw new EndpointError('timeout', `no complete response within ${timeoutMs} ms`);
   }
 
   override onExit(listener: (exit: NodeExit) => void): void {
@@ -104,19 +106,19 @@ export class FaultyCluster extends SimCluster {
 
   override endpoint(node: NodeId, entrance: Entrance): Endpoint {
     const { reply, origin } = this.#fault;
-    const way = super.endpoint(node, entrance);
+    const endpoint = super.endpoint(node, entrance);
     return {
       ...(origin === undefined ? {} : { origin }),
       send: async (request) => {
-        const obeyed: Obeyed = (changed) => way.send({ ...request, ...changed });
-        return this.running.has(node) && reply !== undefined ? reply(request, obeyed, node, this) : obeyed();
+        const forward: Forward = (changed) => endpoint.send({ ...request, ...changed });
+        return this.running.has(node) && reply !== undefined ? reply(request, forward, node, this) : forward();
       },
     };
   }
 
   override async playPeers(node: NodeId, events: PeerEvents): Promise<PeerSimulator> {
-    const { calls } = this.#fault;
-    if (calls !== undefined) events.onBadLine('n2', calls);
+    const { badLineProblem } = this.#fault;
+    if (badLineProblem !== undefined) events.onBadLine('n2', badLineProblem);
     return super.playPeers(node, events);
   }
 
@@ -124,15 +126,15 @@ export class FaultyCluster extends SimCluster {
     return Promise.resolve(this.#logs.get(node) ?? '');
   }
 
-  #see(event: WorldEvent): void {
+  #onWorldEvent(event: WorldEvent): void {
     if (event.kind === 'state') {
       if (event.state === 'down') this.running.delete(event.node);
       else this.running.add(event.node);
       if (event.state === 'starting') this.#print(event.node, incarnationMark);
     } else if (event.kind === 'told') {
       if (event.lines.some(({ raft }) => raft === 'leader')) this.leader = event.node;
-      const { tells = (line: Told) => line } = this.#fault;
-      const lines = event.lines.map(tells).filter((line) => line !== undefined);
+      const { rewriteTrace = (line: TraceFields) => line } = this.#fault;
+      const lines = event.lines.map(rewriteTrace).filter((line) => line !== undefined);
       for (const line of lines) this.#print(event.node, JSON.stringify(line));
     }
   }

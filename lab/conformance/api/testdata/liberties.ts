@@ -1,10 +1,10 @@
-/** Choices that the contract leaves to a node. The doctor must find nothing wrong with them. */
-import { answering, hasToken, on, problem, refusing, status } from './faults.ts';
+/** Behaviours that the contract allows. The doctor must pass a node with any of them. */
+import { rewriteResponses, hasToken, on, problem, refusing, status } from './faults.ts';
 import type { Fault } from './faulty-cluster.ts';
 
-export const liberties: Readonly<Record<string, Fault>> = {
-  'leaves broken escapes to its HTTP server': {
-    reply: answering((_answer, { path }) =>
+export const allowedVariants: Readonly<Record<string, Fault>> = {
+  'lets its HTTP server reject invalid percent escapes': {
+    reply: rewriteResponses((_response, { path }) =>
       path.includes('%zz')
         ? {
             status: 400,
@@ -14,50 +14,51 @@ export const liberties: Readonly<Record<string, Fault>> = {
         : undefined,
     ),
   },
-  'refuses writes that it does not forward': {
+  'rejects writes at followers instead of forwarding them': {
     reply: refusing((_node, leader) => problem('not-leader', `${leader} leads`, { leader })),
   },
-  'has an empty hash before its first entry': { reply: status(() => ({ appliedHash: '' })) },
-  'tells the places of its own entries only': { reply: status(() => ({ lastLogIndex: 1_000_000 })) },
-  'refuses an old number': {
-    reply: answering(({ status: seen }, { headers = {} }) =>
-      seen === 504 && 'idempotency-key' in headers ? problem('bad-request', 'an old number') : undefined,
+  'reports an empty appliedHash': { reply: status(() => ({ appliedHash: '' })) },
+  'reports a lastLogIndex far above its commitIndex': { reply: status(() => ({ lastLogIndex: 1_000_000 })) },
+  'rejects an outdated request number with 400': {
+    reply: rewriteResponses(({ status: code }, { headers = {} }) =>
+      code === 504 && 'idempotency-key' in headers ? problem('bad-request', 'an old number') : undefined,
     ),
   },
-  'does not know now and then what became of a compare-and-set': {
+  'occasionally reports an unknown outcome for a compare-and-set': {
     reply: (() => {
-      let asked = 0;
-      return answering(({ status: seen }, { path }) => {
+      let count = 0;
+      return rewriteResponses(({ status: code }, { path }) => {
         if (!path.endsWith('/cas')) return undefined;
-        asked += 1;
-        return asked % 11 === 0 && seen === 200 ? problem('maybe', 'it took too long') : undefined;
+        count += 1;
+        return count % 11 === 0 && code === 200 ? problem('maybe', 'it took too long') : undefined;
       });
     })(),
   },
-  'compares If-Match before it looks who leads': {
-    reply: async (request, obeyed, node, { leader, nodes, token }) => {
-      const answer = await obeyed();
-      if (request.path !== '/membership') return answer;
-      const { etag } = (await obeyed({ method: 'GET' })).headers;
-      // A leader that was asked for the configuration leads no more when it is asked for a change.
+  'checks If-Match before it checks that it is the leader': {
+    reply: async (request, forward, node, { leader, nodes, token }) => {
+      const response = await forward();
+      if (request.path !== '/membership') return response;
+      const { etag } = (await forward({ method: 'GET' })).headers;
+      // Transfer leadership after each GET, so that the following PUT reaches a node that is no longer the
+      // leader.
       if (request.method === 'GET' && leader === node)
-        await obeyed({
+        await forward({
           method: 'POST',
           path: '/leader',
           headers: { 'content-type': 'application/json', authorization: `Bearer ${token}` },
           body: JSON.stringify({ to: nodes.find((other) => other !== node) }),
         });
       const isStale = ![undefined, etag].includes(request.headers?.['if-match']);
-      return isStale && answer.status === 503 ? problem('stale-configuration', 'not in force') : answer;
+      return isStale && response.status === 503 ? problem('stale-configuration', 'stale ETag') : response;
     },
   },
-  'takes no snapshot while another is under way': {
+  'rejects a snapshot request while another snapshot is in progress': {
     reply: (() => {
-      const asked = new Set<string>();
-      return on('POST', /^\/snapshot$/, (request, _obeyed, node, cluster) => {
-        if (!hasToken(request, cluster) || asked.has(node)) return undefined;
-        asked.add(node);
-        return problem('change-in-progress', 'another snapshot is under way');
+      const requested = new Set<string>();
+      return on('POST', /^\/snapshot$/, (request, _forward, node, cluster) => {
+        if (!hasToken(request, cluster) || requested.has(node)) return undefined;
+        requested.add(node);
+        return problem('change-in-progress', 'another snapshot is in progress');
       });
     })(),
   },

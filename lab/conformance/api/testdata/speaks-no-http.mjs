@@ -1,4 +1,4 @@
-// Answers every request with bytes that are not HTTP.
+// A faulty node that responds to every request with bytes that are not HTTP.
 import { createServer } from 'node:net';
 const [host, port] = process.env.RAFT_LISTEN_CLIENT.split(':');
 createServer((socket) => {
