@@ -4,8 +4,8 @@
  */
 import type { Feature } from '../../formats/history/features.ts';
 import type { Check } from './check.ts';
-import { rpcCheck } from './checks/calls.ts';
-import { adminChecks, newVotersCatchUp } from './checks/cluster-calls.ts';
+import { rpcCheck } from './checks/rpc.ts';
+import { adminChecks, newVotersCatchUp } from './checks/admin.ts';
 import { connectionChecks } from './checks/connections.ts';
 import { contentTypeChecks, errorChecks } from './checks/errors.ts';
 import { followerChecks } from './checks/followers.ts';

@@ -1,5 +1,5 @@
 import type { Feature } from '../../formats/history/features.ts';
-import type { ApiRequest } from './asks.ts';
+import type { ApiRequest } from './requests.ts';
 import type { ExaminedNodes } from './examined-nodes.ts';
 import type { Exchange } from './exchange.ts';
 import type { Expectation } from './expectations.ts';
@@ -33,7 +33,7 @@ export interface Evidence {
 
 /** Adds the contract section and other shared fields to each check. */
 export function inSection(
-  shared: Pick<Check, 'section' | 'feature' | 'triesAnyway'>,
+  shared: Pick<Check, 'section' | 'feature' | 'runsWithNodesDown'>,
   checks: readonly Omit<Check, 'section'>[],
 ): readonly Check[] {
   return checks.map((check) => ({ ...shared, ...check }));

@@ -78,13 +78,13 @@ describe('the doctor', () => {
   });
 
   test('fails a program that does not respond with HTTP', async () => {
-    const failures = failuresIn(await findingsOf([pathOf('testdata/speaks-no-http.mjs')], 2_000, limits));
+    const failures = failuresIn(await findingsOf([pathOf('testdata/not-http.mjs')], 2_000, limits));
     expect(failures.map(({ check }) => check)).toEqual(['starts']);
     expect(failures[0]?.seen).toContain('GET /status');
   });
 
   test('fails a program that crashes on every write', async () => {
-    const findings = await findingsOf([pathOf('testdata/ends-on-write.mjs')], 30_000, limits);
+    const findings = await findingsOf([pathOf('testdata/crashes-on-write.mjs')], 30_000, limits);
     const [first] = failuresIn(findings);
     expect(first).toMatchObject({ check: 'reads-what-was-written', expected: '200 {}' });
     expect(first?.seen).toMatch(/^n1\b.*\bcode 1\b/);
@@ -94,7 +94,7 @@ describe('the doctor', () => {
   });
 
   test('fails a program that returns 200 for every request', async () => {
-    const findings = await findingsOf([pathOf('testdata/agrees-to-everything.mjs')], 30_000, limits);
+    const findings = await findingsOf([pathOf('testdata/always-200.mjs')], 30_000, limits);
     const failed = failuresIn(findings).map(({ check }) => check);
     expect(failed.slice(0, 6)).toEqual([
       'status-id',

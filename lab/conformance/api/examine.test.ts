@@ -10,7 +10,7 @@ import { examine, type ExamineOptions } from './examine.ts';
 import { exitCodeOf, type CheckFinding } from './finding.ts';
 import { plantedFaults, problem, refusing } from './testdata/faults.ts';
 import { FaultyCluster } from './testdata/faulty-cluster.ts';
-import { allowedVariants } from './testdata/liberties.ts';
+import { allowedVariants } from './testdata/allowed-variants.ts';
 
 async function findingsOf(cluster: FaultyCluster, options?: ExamineOptions): Promise<CheckFinding[]> {
   const findings: CheckFinding[] = [];

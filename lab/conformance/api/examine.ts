@@ -11,7 +11,7 @@ import type { Cluster, ClusterOptions } from '../../cluster/cluster.ts';
 import { catalogue } from './catalogue.ts';
 import type { Check } from './check.ts';
 import type { CheckFinding } from './finding.ts';
-import { runCheck, skippedFinding } from './judge.ts';
+import { runCheck, skippedFinding } from './run-check.ts';
 import { defaultLimits, type DoctorLimits } from './limits.ts';
 import { Mismatch, SkipError } from './mismatch.ts';
 import { ExaminedNodes } from './examined-nodes.ts';

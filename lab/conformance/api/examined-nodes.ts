@@ -2,7 +2,7 @@
 import { NodeStartError, type Cluster, type Entrance } from '../../cluster/cluster.ts';
 import type { EndpointRequest } from '../../cluster/adapters/endpoint.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import type { ApiRequest } from './asks.ts';
+import type { ApiRequest } from './requests.ts';
 import { exchange, jsonObjectOf, type Exchange } from './exchange.ts';
 import { problemTypeOf, type Expectation } from './expectations.ts';
 import type { DoctorLimits } from './limits.ts';

@@ -15,7 +15,7 @@ export class Mismatch extends Error {
     expected: string,
     seen: string,
     exchanges: readonly Exchange[] = [],
-    overrides: Mismatch['more'] = {},
+    overrides: Mismatch['overrides'] = {},
   ) {
     super(`expected ${expected}, saw ${seen}`);
     this.expected = expected;
@@ -27,7 +27,7 @@ export class Mismatch extends Error {
 
 /** Thrown by a check that can neither pass nor fail. The message is the reason for skipping it. */
 export class SkipError extends Error {
-  override readonly name = 'NotTriedError';
+  override readonly name = 'SkipError';
   readonly skipCause: CheckSkipCause;
 
   constructor(skipCause: CheckSkipCause, reason: string) {

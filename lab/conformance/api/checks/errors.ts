@@ -1,5 +1,5 @@
 /** Checks that a node rejects malformed requests, and that a rejected write has no effect. */
-import { read, write, type ApiRequest } from '../asks.ts';
+import { read, write, type ApiRequest } from '../requests.ts';
 import { sequence, type Probe, type Check } from '../check.ts';
 import { responseOf, describeOutcome, type Exchange } from '../exchange.ts';
 import { holds, refused, written } from '../expectations.ts';

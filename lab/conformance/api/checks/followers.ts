@@ -1,5 +1,5 @@
 /** Checks that a follower either forwards a request to the leader, or rejects it without any effect. */
-import { cas, read, write } from '../asks.ts';
+import { cas, read, write } from '../requests.ts';
 import type { Check, Evidence } from '../check.ts';
 import { responseOf, jsonObjectOf, type Exchange } from '../exchange.ts';
 import { holds, problemTypeOf, refused, swapped, written } from '../expectations.ts';

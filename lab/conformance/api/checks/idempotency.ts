@@ -2,7 +2,7 @@
  * Checks exactly-once semantics: a retry with the same `Idempotency-Key` has no effect, and returns the
  * original response.
  */
-import { cas, read, write, type ApiRequest } from '../asks.ts';
+import { cas, read, write, type ApiRequest } from '../requests.ts';
 import { inSection, sequence, type Probe } from '../check.ts';
 import type { ExaminedNodes } from '../examined-nodes.ts';
 import type { Exchange } from '../exchange.ts';

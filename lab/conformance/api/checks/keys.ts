@@ -1,5 +1,5 @@
 /** Checks which keys are valid, and how they are encoded in a URL path. */
-import { read, write } from '../asks.ts';
+import { read, write } from '../requests.ts';
 import { inSection, sequence, type Probe } from '../check.ts';
 import { hasStatus, holds, refused, written } from '../expectations.ts';
 

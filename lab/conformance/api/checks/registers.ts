@@ -1,5 +1,5 @@
 /** Checks sequential reads, writes and compare-and-sets on the leader. */
-import { cas, read, write } from '../asks.ts';
+import { cas, read, write } from '../requests.ts';
 import { inSection, sequence } from '../check.ts';
 import { holds, notSwapped, swapped, written } from '../expectations.ts';
 

@@ -1,6 +1,6 @@
 /** Checks shutdown by SIGTERM, and that data survives SIGTERM and SIGKILL. */
 import type { NodeId } from '../../../formats/history/history.ts';
-import { cas, read, write } from '../asks.ts';
+import { cas, read, write } from '../requests.ts';
 import type { Check } from '../check.ts';
 import { jsonObjectOf, type Exchange } from '../exchange.ts';
 import { holds, swapped, written } from '../expectations.ts';

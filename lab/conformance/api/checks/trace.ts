@@ -4,7 +4,7 @@
  */
 import { incarnationMark, readTrace, type TraceLine } from '../../../formats/history/trace.ts';
 import type { NodeId } from '../../../formats/history/history.ts';
-import { write } from '../asks.ts';
+import { write } from '../requests.ts';
 import { inSection } from '../check.ts';
 import type { ExaminedNodes } from '../examined-nodes.ts';
 import { written } from '../expectations.ts';

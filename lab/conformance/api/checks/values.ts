@@ -1,5 +1,5 @@
 /** Checks edge cases of register values: empty, very large, Unicode and non-string values. */
-import { cas, read, write } from '../asks.ts';
+import { cas, read, write } from '../requests.ts';
 import { inSection, sequence, type Probe } from '../check.ts';
 import { holds, refused, swapped, written } from '../expectations.ts';
 

@@ -1,7 +1,7 @@
 /**
  * Checks the administrative requests: authentication, membership changes, snapshots and leadership transfer.
  */
-import { write, type ApiRequest } from '../asks.ts';
+import { write, type ApiRequest } from '../requests.ts';
 import { inSection, type Check } from '../check.ts';
 import type { Feature } from '../../../formats/history/features.ts';
 import { responseOf, jsonObjectOf, type Exchange } from '../exchange.ts';
