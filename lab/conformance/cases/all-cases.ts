@@ -1,4 +1,4 @@
-/** Every question, in the order of the paper. */
+/** All handwritten test cases, in the order of the Raft paper. */
 import { formerRulesOfCases } from '../../support/former-names.ts';
 import { usage } from '../../support/lab-error.ts';
 import { raftRules } from '../../check/invariants/catalogue.ts';
@@ -11,24 +11,27 @@ import { disk } from './disk.ts';
 import { elections } from './elections.ts';
 import { leaders } from './leaders.ts';
 import { membership } from './membership.ts';
-import { outsiders } from './outsiders.ts';
+import { nonVoters } from './outsiders.ts';
 import { ownSnapshots } from './own-snapshots.ts';
 import { readIndexes } from './read-indexes.ts';
 import { reads } from './reads.ts';
 import { recovery } from './recovery.ts';
-import { snapshotPieces } from './snapshot-pieces.ts';
+import { snapshotChunks } from './snapshot-pieces.ts';
 import { snapshots } from './snapshots.ts';
 import { transfers } from './transfers.ts';
 import { votes } from './votes.ts';
 
-/** The work of every leader, from which the lab learns the commands of a node before it asks for more. */
+/**
+ * Basic leader behaviour. The lab relies on it to learn the node's command format before it runs the other
+ * cases.
+ */
 const basics: CaseDefinitions = {
   'leads-and-commits': {
     rule: 'leader-serves',
-    says: 'A node whose peers all answer leads, and commits what clients write, also the longest value.',
+    says: 'A node whose peers all respond becomes leader and commits client writes, including a very large value.',
     withoutWrites: true,
     async ask(harness) {
-      // The lab may not know yet with which entries a new log begins.
+      // The entries that a new log starts with may not be known yet, so the message checks are turned off.
       harness.judge.isLearning = true;
       const { obstacle } = await learnCommands(harness, false);
       if (obstacle !== undefined) throw obstacle;
@@ -36,7 +39,7 @@ const basics: CaseDefinitions = {
   },
 };
 
-const themes = [
+const groups = [
   basics,
   votes,
   elections,
@@ -49,47 +52,49 @@ const themes = [
   clients,
   ownSnapshots,
   snapshots,
-  snapshotPieces,
+  snapshotChunks,
   membership,
-  outsiders,
+  nonVoters,
   transfers,
   recovery,
 ];
 
-export const questions: readonly TestCase[] = themes
-  .flatMap((theme) => Object.entries(theme))
-  .map(([name, question]) => ({ name, source: raftRules[question.rule].source, ...question }));
+export const questions: readonly TestCase[] = groups
+  .flatMap((group) => Object.entries(group))
+  .map(([name, testCase]) => ({ name, source: raftRules[testCase.rule].source, ...testCase }));
 
 /**
- * @param only a section of the paper, for example "5.4", a rule of Raft or a question by its name; all
- *   without it
- * @throws LabError if nothing has this name
+ * Returns the test cases that match `only`, or all of them if it is undefined.
+ * @param only a section of the paper or thesis (such as "5.4"), the name of a Raft rule, or the name of a
+ * test case
+ * @throws LabError if nothing matches
  */
 export function selectCases(only: string | undefined): readonly TestCase[] {
   if (only === undefined) return questions;
-  // "6" is a section of the paper, and "6.4" one of the thesis: only a text's own subsections belong to its section.
+  // Section 6 of the paper must not select section 6.4 of the thesis, so subsections match only within the
+  // same text.
   const texts = questions.flatMap(sectionsOf).flatMap(({ text, section }) => (section === only ? text : []));
-  const isSection = (question: TestCase): boolean =>
-    sectionsOf(question).some(
+  const isSection = (testCase: TestCase): boolean =>
+    sectionsOf(testCase).some(
       ({ text, section }) =>
         section === only || (section.startsWith(`${only}.`) && (texts.length === 0 || texts.includes(text))),
     );
   const isNamed = ({ name, rule }: TestCase): boolean =>
     [name, rule, ...(formerRulesOfCases.get(name) ?? [])].includes(only);
-  const chosen = questions.filter((each) => isNamed(each) || isSection(each));
+  const chosen = questions.filter((testCase) => isNamed(testCase) || isSection(testCase));
   if (chosen.length > 0) return chosen;
   throw usage(
-    `no question and no section is called "${only}"; the sections are ${sections().join(', ')}, and the questions ${questions.map(({ name }) => name).join(', ')}`,
+    `no test case, rule or section is named "${only}". Sections: ${sections().join(', ')}. Test cases: ${questions.map(({ name }) => name).join(', ')}`,
   );
 }
 
 interface Section {
-  /** The paper, or the thesis. */
+  /** The name of the cited text: the Raft paper or the thesis. */
   readonly text: string;
   readonly section: string;
 }
 
-/** Reads a source like "Raft §5.1, §5.2, thesis §6.4". */
+/** Parses a source such as "Raft §5.1, §5.2, thesis §6.4". */
 function sectionsOf({ source }: TestCase): readonly Section[] {
   let text = '';
   return source.split(', ').flatMap((part) => {
@@ -101,5 +106,5 @@ function sectionsOf({ source }: TestCase): readonly Section[] {
 
 function sections(): readonly string[] {
   const all = [...new Set(questions.flatMap(sectionsOf).map(({ section }) => section))];
-  return all.toSorted((one, other) => one.localeCompare(other, 'en', { numeric: true }));
+  return all.toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }));
 }

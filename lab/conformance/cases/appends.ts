@@ -1,4 +1,4 @@
-/** How a follower treats the entries that it is sent (Raft §5.3, figure 2). */
+/** How a follower handles AppendEntries (Raft §5.3, figure 2). */
 import { endOf, isAppend } from '../harness/calls.ts';
 import { largeValue } from '../harness/commands.ts';
 import { allDelivered, lostTo } from '../harness/delivery.ts';
@@ -11,13 +11,13 @@ import type { CaseDefinitions } from '../harness/test-case.ts';
 import { wasSent } from '../harness/client.ts';
 import type { Harness } from '../harness/harness.ts';
 
-/** The last of the entries that every log begins with. */
-const commonEnd = (harness: Harness): number => harness.commands.first.length;
+/** Returns the last index of the initial entries, which all logs share. */
+const sharedPrefixEnd = (harness: Harness): number => harness.commands.first.length;
 
 export const appends: CaseDefinitions = {
   'old-leader-refused': {
     rule: 'earlier-terms-ignored',
-    says: 'Entries of a leader of an earlier term are refused.',
+    says: 'A follower rejects AppendEntries from the leader of an earlier term.',
     reports: ['akiradeveloper/sorock#485, 2025'],
     async ask(harness) {
       const old = await follow(harness, 'one');
@@ -25,21 +25,21 @@ export const appends: CaseDefinitions = {
       old.write('x', 'two');
       must.refuse(
         await old.send(old.lastIndex - 1),
-        `entries of term ${old.term}, although it is in term ${next.term}`,
+        `entries from the leader of term ${old.term}, although it is in term ${next.term}`,
       );
     },
   },
   'gap-refused': {
     rule: 'agrees-before-appending',
     source: 'Raft, figure 2',
-    says: 'Entries are refused if the log does not reach the entry before them.',
+    says: 'A follower rejects AppendEntries if its log has no entry at prevLogIndex.',
     reports: ['ktoso/akka-raft#32, 2015'],
     async ask(harness) {
       const leader = await follow(harness, 'one');
       leader.write('x', 'two', 'three');
       must.refuse(
         await leader.send(leader.lastIndex - 1),
-        `entry ${leader.lastIndex}, although it lacks entry ${leader.lastIndex - 1}`,
+        `entry ${leader.lastIndex}, although it is missing entry ${leader.lastIndex - 1}`,
       );
       await leader.replicate();
     },
@@ -47,32 +47,32 @@ export const appends: CaseDefinitions = {
   'appends-behind-lost-one-refused': {
     rule: 'agrees-before-appending',
     source: 'Raft, figure 2, thesis §10.2.2',
-    says: 'If one of several appends under way is lost, all that follow it are refused.',
+    says: 'If one of several pipelined AppendEntries is lost, the follower rejects all that follow it.',
     async ask(harness) {
       const leader = await follow(harness, 'one');
       const lost = leader.lastIndex + 1;
       leader.write('x', 'two', 'three', 'four', 'one');
-      const behind = [lost, lost + 1, lost + 2].map((previous) =>
+      const pipelined = [lost, lost + 1, lost + 2].map((previous) =>
         prematureResponse(harness, leader.send(previous, previous + 1)),
       );
-      for (const answer of await Promise.all(behind))
-        must.refuse(answer, `an entry behind entry ${lost}, which it lacks`);
+      for (const response of await Promise.all(pipelined))
+        must.refuse(response, `an entry after entry ${lost}, which it is missing`);
       await leader.replicate();
     },
   },
   'other-term-before-refused': {
     rule: 'agrees-before-appending',
     source: 'Raft, figure 2',
-    says: 'Entries are refused if the entry before them has another term.',
+    says: 'A follower rejects AppendEntries if the term of its entry at prevLogIndex differs from prevLogTerm.',
     reports: ['cloud-software-foundation/c5#43, 2014'],
     async ask(harness) {
       const old = await follow(harness, 'one', 'two');
       const next = harness.lead('n3').write('x', 'three', 'four', 'one');
-      // The last entry of the node's log, and one in its midst.
+      // Test a mismatch both at the last entry of the node's log and at an earlier entry.
       for (const before of [old.lastIndex, old.lastIndex - 1])
         must.refuse(
           await next.send(before),
-          `an entry after ${before} of term ${next.term}, although its own entry ${before} is of term ${old.term}`,
+          `entries with prevLogIndex ${before} and prevLogTerm ${next.term}, although its entry ${before} has term ${old.term}`,
         );
       await next.replicate();
     },
@@ -80,17 +80,17 @@ export const appends: CaseDefinitions = {
   'conflict-replaced': {
     rule: 'log-matching',
     source: 'Raft, figure 2',
-    says: 'An entry that conflicts with the leader’s goes, and all that follow it.',
+    says: 'A follower deletes an entry that conflicts with the leader’s, and all entries after it.',
     reports: ['cockroachdb/cockroach#36360, 2019', 'cockroachdb/cockroach#63302, 2021'],
     async ask(harness) {
       await follow(harness, 'one', 'two', 'three');
       const next = await harness.lead('n3').write('y', 'one').replicate();
-      await mustHaveLog(harness, next, 'as n3 has sent it');
+      await mustHaveLog(harness, next, 'as sent by n3');
     },
   },
   'entries-before-conflict-stay': {
     rule: 'truncates-conflicts-only',
-    says: 'The entries before one that conflicts stay in the log.',
+    says: 'A follower keeps the entries that precede a conflicting entry.',
     reports: ['vesoft-inc/nebula#2483, 2021'],
     async ask(harness) {
       const old = await follow(harness, 'one', 'two', 'three');
@@ -102,53 +102,58 @@ export const appends: CaseDefinitions = {
   },
   'late-append-deletes-nothing': {
     rule: 'truncates-conflicts-only',
-    says: 'A repeated, shorter append deletes none of the entries behind it.',
+    says: 'A delayed AppendEntries that matches a prefix of the log does not truncate the entries after it.',
     reports: ['hashicorp/raft#113, 2016', 'willemt/raft#37, 2017', 'vesoft-inc/nebula#5905, 2024'],
     async ask(harness) {
       const leader = await follow(harness, 'one', 'two', 'three');
-      const first = commonEnd(harness);
+      const first = sharedPrefixEnd(harness);
       await leader.agree(first, first + 1);
-      await must.stillHave(leader, 'after an append of its first entry was repeated');
+      await must.stillHave(leader, 'after a duplicate AppendEntries with its first entry');
     },
   },
   'repeated-entries-appended-once': {
     rule: 'log-matching',
     source: 'Raft, figure 2',
-    says: 'Entries that the log has already are not appended again.',
+    says: 'A follower does not append entries that are already in its log.',
     reports: ['mgodave/barge#74, 2014'],
     async ask(harness) {
       const leader = await follow(harness, 'one', 'two');
-      await leader.send(commonEnd(harness));
-      await leader.send(commonEnd(harness));
-      await mustHaveLog(harness, leader, 'after the same entries came three times');
+      await leader.send(sharedPrefixEnd(harness));
+      await leader.send(sharedPrefixEnd(harness));
+      await mustHaveLog(harness, leader, 'after it received the same entries three times');
     },
   },
   'commits-known-entries-only': {
     rule: 'follower-commit',
-    says: 'A follower commits no further than the last entry that it knows to be its leader’s.',
+    says: 'A follower never advances commitIndex past the last entry that it knows to match the leader’s log.',
     reports: ['atomix/copycat#265, 2017', 'scylladb/scylladb#9965, 2022', 'rabbitmq/ra#508, 2025'],
     async ask(harness) {
       await follow(harness, 'one', 'two');
       const next = harness.lead('n3').write('y', 'one', 'two');
-      // A majority has the entries of n3, and the node does not yet.
-      await next.send(commonEnd(harness), commonEnd(harness), next.lastIndex);
-      if (!(await harness.time.succeeds(async () => (await next.send(commonEnd(harness)))?.success === true)))
+      // A majority has the entries of n3, but the node does not have them yet.
+      await next.send(sharedPrefixEnd(harness), sharedPrefixEnd(harness), next.lastIndex);
+      if (
+        !(await harness.time.succeeds(
+          async () => (await next.send(sharedPrefixEnd(harness)))?.success === true,
+        ))
+      )
         throw new RuleBreach(
-          'the entries of n3 in the place of its own, which were never committed',
-          `n1 does not take them since it heard that entries up to ${next.lastIndex} are committed`,
+          'the entries of n3 to replace its own uncommitted entries',
+          `n1 rejected them after it received leaderCommit ${next.lastIndex}`,
         );
       await next.replicateCommitted();
       await harness.letLeadAndCommit();
-      await must.hold(harness, 'x', null, 'since no write to x was ever committed');
+      await must.hold(harness, 'x', null, 'because no write to x was ever committed');
     },
-    // A snapshot would take the place of the entries that a follower misses.
+    // Avoid compaction, so that `sendsCommitBeyondEntries` sees a follower catch up by entries rather than by
+    // a snapshot.
     cluster: { snapshotEntries: 1_000 },
-    doesHarm: namesCommitsAhead,
+    doesHarm: sendsCommitBeyondEntries,
   },
   'applied-in-order': {
     rule: 'applied-in-order',
     source: 'Raft §5.3',
-    says: 'Committed entries are applied in the order of the log, each of them.',
+    says: 'A node applies every committed entry, in log order.',
     reports: ['MartinKalema/horizontal-scaling-convex#144, 2026'],
     async ask(harness) {
       await harness.lead('n2').write('x', 'one', 'two', 'three').write('y', 'one').commit();
@@ -158,40 +163,40 @@ export const appends: CaseDefinitions = {
   },
   'state-survives-restart': {
     rule: 'applied-in-order',
-    says: 'After a restart the committed entries are applied again.',
+    says: 'After a restart, a node applies its committed entries again.',
     reports: ['MartinKalema/horizontal-scaling-convex#145, 2026'],
     cluster: { powerCuts: true },
     async ask(harness) {
       const leader = await follow(harness, 'one', 'two');
       await leader.replicateCommitted();
-      // Some nodes write their commit index only together with an entry.
+      // Some nodes persist their commit index only together with a new entry.
       await leader.write('y', 'one').replicateCommitted();
       await harness.time.wait(2 * harness.heartbeatMs);
       await restartAlone(harness);
       await harness.letLeadAndCommit();
-      await must.hold(harness, 'x', 'two', 'which was committed before the node was started again');
+      await must.hold(harness, 'x', 'two', 'which was committed before the restart');
     },
   },
   'log-survives-restart': {
     rule: 'log-remembered',
-    says: 'Entries are on disk before they are acknowledged.',
+    says: 'A follower persists entries before it acknowledges them.',
     reports: ['robustmq/robustmq#2039, 2026'],
     cluster: { powerCuts: true },
     async ask(harness) {
       const leader = await follow(harness, 'one', 'two', 'three');
       await restartAlone(harness);
       const next = harness.lead('n2', leader.log);
-      await must.stillHave(next, 'after it was started again');
+      await must.stillHave(next, 'after a restart');
     },
   },
   'long-log-survives-restart': {
     rule: 'log-remembered',
     source: 'Raft, figure 2',
-    says: 'After a restart the state is that of the whole log, however long it and its values are.',
+    says: 'A restart restores the state from the whole log, even a long log with large values.',
     reports: ['apache/iotdb#3930, 2021'],
     cluster: { powerCuts: true, snapshotEntries: 1_000 },
     async ask(harness) {
-      // The last indices have one digit more than those before, and the first three have one.
+      // The indexes have one, two and three digits, so that sorting them as text gives the wrong order.
       const values = Array.from({ length: 123 }, (_, at) => ['one', 'two', 'three', 'four'][at % 4] ?? '');
       const leader = harness.lead('n2').write('x', largeValue, ...values);
       await leader.commit();
@@ -202,60 +207,60 @@ export const appends: CaseDefinitions = {
   },
   'replaced-entries-stay-away': {
     rule: 'log-remembered',
-    says: 'A replaced entry does not come back when the node is started again.',
+    says: 'An entry that was overwritten does not reappear after a restart.',
     reports: ['etcd-io/etcd#22442, 2026'],
     cluster: { powerCuts: true },
     async ask(harness) {
       await follow(harness, 'one', 'two', 'three');
       const next = await harness.lead('n3').write('y', 'one').replicate();
       await restartAlone(harness);
-      await mustHaveLog(harness, next, 'after it was started again');
+      await mustHaveLog(harness, next, 'after a restart');
     },
   },
   'acknowledges-what-came': {
     rule: 'acknowledges-the-leaders',
-    says: 'An acknowledgement covers what the append carried, not the rest of the log.',
+    says: 'A follower acknowledges only the entries up to the end of the AppendEntries, not the rest of its log.',
     reports: ['apache/ratis#1519, 2026'],
     async ask(harness) {
       await follow(harness, 'one', 'two', 'three');
       const next = harness.lead('n3');
-      const { matchIndex = 0 } = await next.agree(commonEnd(harness));
+      const { matchIndex = 0 } = await next.agree(sharedPrefixEnd(harness));
       if (matchIndex > next.lastIndex)
         throw new RuleBreach(
-          `an acknowledgement up to ${next.lastIndex}, where the log of n3 ends`,
-          `n1 acknowledges entries up to ${matchIndex}, which n2 had sent it`,
+          `an acknowledgement up to index ${next.lastIndex}, the end of the log of n3`,
+          `n1 acknowledged up to index ${matchIndex}, including entries from the previous leader n2`,
         );
     },
   },
   'follower-appends-nothing-itself': {
     rule: 'log-matching',
-    says: 'A follower passes a command on, and appends it only when its leader sends it.',
+    says: 'A follower does not append a client’s command itself; it appends only entries from the leader.',
     async ask(harness) {
       const leader = await follow(harness, 'one');
       const outcome = await harness.time.within(harness.client.write('x', 'two'), 3 * harness.heartbeatMs);
       const { lastLogIndex } = await campaigns(harness, leader.term);
       if (lastLogIndex !== leader.lastIndex)
         throw new RuleBreach(
-          `a log that ends at ${leader.lastIndex}, as its leader has sent it`,
-          `the log of n1 ends at ${lastLogIndex}, after a client asked it for a write`,
+          `a log that ends at ${leader.lastIndex}, as sent by its leader`,
+          `the log of n1 ended at ${lastLogIndex} after a client sent it a write`,
         );
-      if (!wasSent(outcome)) throw noEvidence('n1 accepts no client connection while it follows');
+      if (!wasSent(outcome)) throw noEvidence('n1 does not accept client connections as a follower');
     },
   },
   'candidate-tells-its-log': {
     rule: 'tells-its-log',
-    says: 'A request for votes tells how the candidate’s log ends.',
+    says: 'RequestVote carries the index and term of the candidate’s last log entry.',
     reports: ['microsoft/CCF#519, 2019'],
     async ask(harness) {
-      // The node first gets a longer log, which the next leader cuts.
+      // The node first gets a longer log, which the next leader truncates.
       await follow(harness, 'one', 'two', 'three');
       const leader = await harness.lead('n3').write('y', 'one').replicate();
-      must.tellLog(await campaigns(harness, leader.term), leader.log.last, 'as n3 has sent it');
+      must.tellLog(await campaigns(harness, leader.term), leader.log.last, 'as sent by n3');
     },
   },
   'follower-log-decides-vote': {
     rule: 'votes-for-newer-logs',
-    says: 'Entries count for a vote as soon as they are acknowledged, committed or not.',
+    says: 'A voter with uncommitted entries votes for a candidate whose log ends with the same entries.',
     reports: ['microsoft/CCF#1641, 2020'],
     async ask(harness) {
       await follow(harness, 'one');
@@ -264,51 +269,58 @@ export const appends: CaseDefinitions = {
   },
 };
 
-/** More entries than most libraries send at once, and some so large that few of them fit into a message. */
-const [entriesMissed, largeOnes] = [200, 24];
-/** More at once keep some leaders so busy that they lose their lease. */
-const writesAtOnce = 8;
+/**
+ * More entries than most libraries send in one batch. Some are so large that only a few fit into a message.
+ */
+const [missedEntries, largeEntries] = [200, 24];
+/** More concurrent writes than this overload some leaders until they lose their lease. */
+const concurrentWrites = 8;
 
 /**
- * Whether the node, as a leader, tells a follower of commits beyond the entries that it has sent it. If its appends
- * always reach the end of its log, a follower has no other entries left to commit.
+ * Returns whether the node, as leader, ever sends a leaderCommit beyond the last entry of an AppendEntries.
+ * If it never does, a follower that trusts leaderCommit cannot commit a stale entry, so the bug is harmless.
  */
-async function namesCommitsAhead(harness: Harness): Promise<boolean> {
+async function sendsCommitBeyondEntries(harness: Harness): Promise<boolean> {
   await harness.letLeadAndCommit();
   harness.peers.fate = lostTo('n5');
-  const values = Array.from({ length: entriesMissed }, (_, at) => (at < largeOnes ? largeValue : 'one'));
-  for (let at = 0; at < values.length; at += writesAtOnce)
-    await Promise.all(values.slice(at, at + writesAtOnce).map((value) => harness.client.write('x', value)));
+  const values = Array.from({ length: missedEntries }, (_, at) => (at < largeEntries ? largeValue : 'one'));
+  for (let at = 0; at < values.length; at += concurrentWrites)
+    await Promise.all(
+      values.slice(at, at + concurrentWrites).map((value) => harness.client.write('x', value)),
+    );
   const { index } = harness.peers.latestLog.last;
   harness.peers.fate = allDelivered;
-  await harness.time.until('n5 has the log', () => harness.peers.has('n5', index));
+  await harness.time.until('n5 catches up with the log', () => harness.peers.has('n5', index));
   return harness.peers.heard.some(({ call }) => isAppend(call) && call.leaderCommit > endOf(call));
 }
 
-/** The node sends its log to an empty follower. Entries are compared by their terms, not their content. */
+/**
+ * Checks that the node's log equals the leader's, by electing the node and letting it replicate to an empty
+ * follower. Only the terms of the entries are compared.
+ */
 async function mustHaveLog(harness: Harness, leader: FakeLeader, why: string): Promise<void> {
-  const slow = emptyLog(harness, 'n5');
+  const laggingLog = emptyLog(harness, 'n5');
   await harness.letLead();
   await harness.time.until(
-    'n1 sends its log to n5, which has no entry of the scene',
-    () => slow.last.index >= leader.lastIndex,
+    'n1 replicates its log to n5, whose log is empty',
+    () => laggingLog.last.index >= leader.lastIndex,
     { owed: () => 'goes-back-to-agreement' },
   );
   const termsIn = (log: FakeLog): number[] => log.since(1).map(({ term }) => term);
-  const terms = termsIn(slow).slice(0, leader.lastIndex);
+  const terms = termsIn(laggingLog).slice(0, leader.lastIndex);
   const rewritten = terms.findIndex((term) => term > leader.term);
   if (rewritten >= 0)
     throw new RuleBreach(
-      `entry ${rewritten + 1} with the term that its leader gave it`,
-      `n1 sends it as an entry of its own term ${terms[rewritten]}`,
+      `entry ${rewritten + 1} with its original term`,
+      `n1 sent it with its own term ${terms[rewritten]}`,
       'entries-keep-term',
     );
-  const next = slow.termAt(leader.lastIndex + 1);
+  const next = laggingLog.termAt(leader.lastIndex + 1);
   const expected = termsIn(leader.log);
   const isLonger = next !== undefined && next <= leader.term;
   if (String(terms) === String(expected) && !isLonger) return;
   throw new RuleBreach(
-    `a log with entries of the terms ${expected.join(', ')}, ${why}`,
-    `the log of n1 has entries of the terms ${[...terms, ...(isLonger ? [next] : [])].join(', ')}`,
+    `a log whose entries have the terms ${expected.join(', ')}, ${why}`,
+    `the entries of n1 have the terms ${[...terms, ...(isLonger ? [next] : [])].join(', ')}`,
   );
 }

@@ -1,4 +1,7 @@
-/** Promises that need the disk first (Raft, figure 2). Asked if disks can stall and lose their power. */
+/**
+ * State that must be persisted before a node responds (Raft, figure 2). These cases need disk fault
+ * injection.
+ */
 import { entryFor } from '../harness/commands.ts';
 import { onlyAppendsTo, onlyVotesOf } from '../harness/delivery.ts';
 import {
@@ -16,21 +19,22 @@ import { FakeLog } from '../harness/fake-log.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 
 const onFailingDisk = { cluster: { powerCuts: true }, failsDisk: true } as const;
-/** A write that a power cut hits leaves something else each time. */
-const cuts = 8;
+/** The number of power cuts. Each interrupts a write at a different point. */
+const powerCutCount = 8;
 const pendingWrites = 10;
 
 export const disk: CaseDefinitions = {
   'vote-waits-for-disk': {
     rule: 'durable-before-said',
-    says: 'A vote is given when it is on disk.',
+    says: 'A node persists its vote before it grants it.',
     reports: ['robustmq/robustmq#2039, 2026'],
     ...onFailingDisk,
     async ask(harness) {
-      // If n1 won an election meanwhile, it could have an entry that n3 lacks, and would rightly refuse it.
+      // Isolate n1. If it won an election now, it could append an entry that n3 is missing, and correctly
+      // deny n3 its vote.
       await harness.peers.unheard(() => harness.disk.stall());
       const vote = requestVote(harness, 'n2', harness.peers.newTerm());
-      must.notVote(await prematureResponse(harness, vote), 'while its disk takes nothing');
+      must.notVote(await prematureResponse(harness, vote), 'while its disk is stalled');
       await harness.disk.resume();
       await vote;
       await getVote(harness, 'n3');
@@ -38,7 +42,7 @@ export const disk: CaseDefinitions = {
   },
   'acknowledgement-waits-for-disk': {
     rule: 'durable-before-said',
-    says: 'Entries are acknowledged when they are on disk.',
+    says: 'A follower does not acknowledge entries until its disk has stored them.',
     reports: ['cloud-software-foundation/c5#263, 2014', 'yugabyte/yugabyte-db#32875, 2026'],
     ...onFailingDisk,
     async ask(harness) {
@@ -48,14 +52,14 @@ export const disk: CaseDefinitions = {
       const before = leader.lastIndex - 1;
       must.refuse(
         await prematureResponse(harness, leader.send(before)),
-        'an entry while its disk takes nothing',
+        'an entry while its disk was stalled',
       );
       await harness.disk.resume();
     },
   },
   'replaced-entry-waits-for-disk': {
     rule: 'durable-before-said',
-    says: 'An entry that takes the place of another is acknowledged when it is on disk itself.',
+    says: 'A follower persists an entry that overwrites another before it acknowledges that index.',
     reports: ['rabbitmq/ra#637, 2026'],
     ...onFailingDisk,
     async ask(harness) {
@@ -66,16 +70,16 @@ export const disk: CaseDefinitions = {
       next.write('y', 'one');
       void next.send(before);
       await harness.time.wait(harness.heartbeatMs);
-      const answer = await prematureResponse(harness, next.send(next.lastIndex));
-      if (answer?.matchIndex === undefined || answer.matchIndex > before)
-        must.refuse(answer, `an entry in the place of another while its disk takes nothing`);
+      const response = await prematureResponse(harness, next.send(next.lastIndex));
+      if (response?.matchIndex === undefined || response.matchIndex > before)
+        must.refuse(response, 'an entry that overwrites another while its disk was stalled');
       await harness.disk.resume();
     },
   },
   'own-copy-waits-for-disk': {
     rule: 'durable-before-said',
     source: 'thesis §10.2.1',
-    says: 'A leader counts its own copy of an entry when it is on disk.',
+    says: 'A leader counts itself toward the commit quorum only after it has persisted the entry.',
     reports: ['etcd-io/etcd#14370, 2022'],
     ...onFailingDisk,
     async ask(harness) {
@@ -85,22 +89,23 @@ export const disk: CaseDefinitions = {
       const write = harness.client.write('x', 'one');
       must.leaveOpen(
         await prematureResponse(harness, write),
-        'when n2 and n3 have it, and its own disk takes nothing',
+        'although only n2 and n3 had persisted it, because the disk of n1 was stalled',
       );
       await harness.disk.resume();
     },
   },
   'own-vote-waits-for-disk': {
     rule: 'durable-before-said',
-    says: 'A candidate counts its own vote when it is on disk.',
+    says: 'A candidate counts its own vote only after it has persisted it.',
     ...onFailingDisk,
     async ask(harness) {
       harness.peers.fate = onlyVotesOf('n2', 'n3');
-      // It votes for itself only when it hears no leader, and then its disk takes nothing any more.
+      // Heartbeats keep the node from campaigning until its disk is stalled, so it cannot persist its own
+      // vote.
       await follow(harness);
       await harness.disk.stall();
       harness.leaveAlone();
-      // Only n2 and n3 vote, so that the node must not lead without a vote of its own.
+      // Only n2 and n3 grant their votes, which is not a majority without the node's own vote.
       harness.judge.messages.hasOwnVote = false;
       await harness.time.wait(4 * harness.settings.electionMs[1]);
       harness.judge.throwBreach();
@@ -110,12 +115,12 @@ export const disk: CaseDefinitions = {
   },
   'own-vote-survives-restart': {
     rule: 'votes-remembered',
-    says: 'A candidate has its vote for itself on disk before it asks others.',
+    says: 'A candidate persists its vote for itself before it sends RequestVote.',
     reports: ['vesoft-inc/nebula#3415, 2021', 'wenweihu86/raft-java#57, 2025'],
     cluster: afterRestart,
     async ask(harness) {
       const campaignAndRestart = async (): Promise<number> => {
-        // The vote of an earlier term must not stand beside the new term on the disk.
+        // Vote for n3 first, to detect a node that persists the new term together with the old votedFor.
         const { term } = await campaigns(harness, await getVote(harness, 'n3'));
         await harness.restart();
         return term;
@@ -125,7 +130,7 @@ export const disk: CaseDefinitions = {
   },
   'refused-write-not-acknowledged': {
     rule: 'durable-before-said',
-    says: 'Entries that the disk refuses are not acknowledged.',
+    says: 'A follower does not acknowledge entries if the disk write fails.',
     reports: ['rostamlabs/rostam#94, 2026'],
     ...onFailingDisk,
     async ask(harness) {
@@ -133,19 +138,19 @@ export const disk: CaseDefinitions = {
       harness.mayEnd = true;
       await harness.disk.refuseWrites();
       leader.write('x', 'one');
-      must.refuse(await leader.send(leader.lastIndex - 1), 'an entry that its disk has refused');
+      must.refuse(await leader.send(leader.lastIndex - 1), 'an entry that it had failed to write to disk');
     },
   },
   'cut-short-write-harms-nothing': {
     rule: 'log-remembered',
-    says: 'A power cut in the midst of a write costs no entry that was acknowledged.',
+    says: 'A power cut during a disk write does not lose acknowledged entries.',
     reports: ['RedisLabs/redisraft#127, 2021'],
     cluster: { powerCuts: true, snapshotEntries: 8 },
     async ask(harness) {
       let log = new FakeLog(harness.commands.first);
-      for (let cut = 0; cut < cuts; cut += 1) {
-        // Each leader has the entries that the one before has committed, and not those that the power cut
-        // hit.
+      for (let cut = 0; cut < powerCutCount; cut += 1) {
+        // Each leader has the entries that the previous leader committed, but not those that the power cut
+        // interrupted.
         const leader = harness.lead(cut % 2 === 0 ? 'n2' : 'n3', log);
         const write = entryFor(harness.commands, leader.term, { key: 'x', value: 'one' });
         await leader.append(write).replicateCommitted();
@@ -153,14 +158,15 @@ export const disk: CaseDefinitions = {
         const acknowledged = leader.lastIndex;
         leader.append(...Array.from({ length: pendingWrites }, () => write));
         void leader.send(acknowledged);
-        // Written and not flushed, or anywhere in between.
+        // In even rounds the disk stalls, so the entries are not flushed. In odd rounds the cut can hit any
+        // stage.
         if (cut % 2 === 0 && harness.disk.canFail) await harness.disk.stall();
         await harness.time.wait(cut / 2);
         try {
           await harness.restart();
         } catch (error) {
           if (!isSilence(error)) throw error;
-          throw new RuleBreach('a node that starts again after a power cut', error.message);
+          throw new RuleBreach('a successful restart after a power cut', error.message);
         }
         const next = harness.lead(leader.name, log);
         await must.stillHave(next, 'after a power cut', acknowledged);

@@ -1,4 +1,4 @@
-/** How a node comes to lead, and when it tries (Raft §5.2). */
+/** When a node starts an election, and when it wins one (Raft §5.2). */
 import { isCampaign, isPreVote, isVoteRequest } from '../harness/calls.ts';
 import { allDelivered, onlyVotesOf, votesRefused, type DeliveryFilter } from '../harness/delivery.ts';
 import { requestVote, requestVoteIn, callsElection, campaigns, follow, getVote } from '../harness/moves.ts';
@@ -7,7 +7,7 @@ import { RuleBreach, noEvidence, notApplicable, NotSetUp } from '../harness/outc
 import type { CaseDefinitions } from '../harness/test-case.ts';
 import type { Harness } from '../harness/harness.ts';
 
-/** The node calls an election that it does not win, and leads after a later one. */
+/** Lets the node run an election that it must not win under this filter, and then elects it. */
 async function losesElection(harness: Harness, fate: DeliveryFilter): Promise<void> {
   harness.peers.fate = fate;
   await callsElection(harness);
@@ -16,35 +16,38 @@ async function losesElection(harness: Harness, fate: DeliveryFilter): Promise<vo
   await harness.letLead();
 }
 
-/** Even a node that draws one of three time-outs draws the same so often in only one of a billion cases. */
-const timeOutsCompared = 20;
-/** Time-outs differ if they lie further apart than this share of their range. */
-const equalShare = 0.05;
+/**
+ * Even a node that picks from only three timeouts repeats the same one this often in only one of a billion
+ * runs.
+ */
+const timeoutsCompared = 20;
+/** Two timeouts count as different if they differ by more than this fraction of the configured range. */
+const toleranceFraction = 0.05;
 
 export const elections: CaseDefinitions = {
   'two-of-five-elect-nobody': {
     rule: 'elected-by-quorum',
-    says: 'A leader has the votes of a majority: two of five are not enough.',
+    says: 'A candidate needs votes from a majority: two of five are not enough.',
     reports: ['xnnyygn/xraft#27, 2022'],
     withoutWrites: true,
     ask: (harness) => losesElection(harness, onlyVotesOf('n2')),
   },
   'own-vote-elects-nobody': {
     rule: 'elected-by-quorum',
-    says: 'A leader has the votes of a majority: its own is not enough.',
+    says: 'A candidate needs votes from a majority: its own vote is not enough.',
     withoutWrites: true,
     ask: (harness) => losesElection(harness, onlyVotesOf()),
   },
   'refusals-elect-nobody': {
     rule: 'elected-by-quorum',
-    says: 'Only granted votes count.',
+    says: 'A candidate counts only granted votes, not every RequestVote response.',
     withoutWrites: true,
     ask: (harness) => losesElection(harness, votesRefused),
   },
   'old-votes-elect-nobody': {
     rule: 'elected-by-quorum',
     source: 'Raft §5.1, §5.2',
-    says: 'A vote that was given in an earlier term does not count.',
+    says: 'A candidate ignores votes that were granted in an earlier term.',
     reports: ['andreev-io/little-raft#44, 2025'],
     withoutWrites: true,
     async ask(harness) {
@@ -64,20 +67,20 @@ export const elections: CaseDefinitions = {
   },
   'candidate-ignores-earlier-leader': {
     rule: 'earlier-terms-ignored',
-    says: 'A candidate does not go back to the term of an earlier leader.',
+    says: 'A candidate rejects AppendEntries from the leader of an earlier term.',
     reports: ['vesoft-inc/nebula#685, 2019'],
     async ask(harness) {
       const leader = await follow(harness);
       const { term } = await campaigns(harness, leader.term);
       must.refuse(
         await leader.send(leader.lastIndex),
-        `a leader of term ${leader.term}, after it has called an election in term ${term}`,
+        `a heartbeat from the leader of term ${leader.term}, after it had started an election in term ${term}`,
       );
     },
   },
   'votes-of-lost-elections-forgotten': {
     rule: 'elected-by-quorum',
-    says: 'Votes of an election that was lost do not count in the next one.',
+    says: 'A candidate resets its vote count when it starts a new election.',
     reports: ['ktoso/akka-raft#45, 2015'],
     withoutWrites: true,
     async ask(harness) {
@@ -92,24 +95,24 @@ export const elections: CaseDefinitions = {
   'pre-votes-elect-nobody': {
     rule: 'elected-by-quorum',
     source: 'thesis §9.6',
-    says: 'A pre-vote is no vote.',
+    says: 'A candidate does not count pre-votes as votes.',
     reports: ['canonical/raft#196, 2021'],
     async ask(harness) {
-      // Two of the four pre-votes come late, when the node has called its election.
+      // Two of the four pre-votes are delayed until the node has started the real election.
       harness.peers.fate = (to, call) => {
         if (isVoteRequest(call)) return 'lost';
         return isPreVote(call) && (to === 'n4' || to === 'n5') ? 'held' : 'answered';
       };
       await callsElection(harness);
       if (!harness.peers.heard.some(({ call }) => isPreVote(call)))
-        throw notApplicable('n1 asks for no pre-votes');
+        throw notApplicable('n1 does not use PreVote');
       harness.peers.release();
       await harness.time.wait(harness.settings.electionMs[0] / 2);
     },
   },
   'candidate-votes-for-itself-only': {
     rule: 'one-vote-a-term',
-    says: 'A candidate votes for nobody else in its term.',
+    says: 'A candidate does not vote for another candidate in the same term.',
     reports: ['ktoso/akka-raft#56, 2015'],
     withoutWrites: true,
     async ask(harness) {
@@ -121,14 +124,14 @@ export const elections: CaseDefinitions = {
   },
   'elections-are-repeated': {
     rule: 'voters-campaign',
-    says: 'A candidate that does not win calls another election in a new term.',
+    says: 'A candidate whose election times out starts a new election in a higher term.',
     reports: ['ktoso/akka-raft#31, 2015'],
     withoutWrites: true,
     async ask(harness) {
       const first = await campaigns(harness);
       await must.happen(
         harness,
-        `another election, since nobody won that of term ${first.term}`,
+        `a new election, because the election in term ${first.term} had no winner`,
         (call) => isVoteRequest(call) && call.term > first.term,
       );
     },
@@ -136,7 +139,7 @@ export const elections: CaseDefinitions = {
   'refusals-tell-the-term': {
     rule: 'voters-campaign',
     source: 'Raft §5.1, thesis §9.6',
-    says: 'A node that is refused by peers of a later term takes that term, and is elected in the next one.',
+    says: 'A candidate adopts a higher term from a vote response, and campaigns in a later term.',
     reports: ['databendlabs/openraft#1796, 2026'],
     withoutWrites: true,
     async ask(harness) {
@@ -144,60 +147,64 @@ export const elections: CaseDefinitions = {
       for (const peer of harness.peers.voters) harness.peers.follower(peer).enter(later);
       await must.happen(
         harness,
-        `an election after term ${later}, which every refusal names`,
+        `an election in a term above ${later}, the term in every vote response`,
         (call) => isVoteRequest(call) && call.term > later,
       );
     },
   },
   'time-outs-drawn-anew': {
     rule: 'time-outs-drawn',
-    says: 'Each election has a time-out of its own, so that votes are not split again and again.',
+    says: 'A node picks a new random timeout for each election, so that split votes do not repeat.',
     withoutWrites: true,
     async ask(harness) {
-      // A node may wait for a lost request before it sends the next, and the lab would measure that wait.
+      // Deny the votes instead of dropping the requests. A node may wait for a lost request, which would
+      // distort the measured timeout.
       harness.peers.fate = votesRefused;
       const [min, max] = harness.settings.electionMs;
-      const lastedMs: number[] = [];
+      const intervalsMs: number[] = [];
       let { term } = await callsElection(harness);
-      while (lastedMs.length < timeOutsCompared) {
-        const calledMs = harness.time.nowMs;
+      while (intervalsMs.length < timeoutsCompared) {
+        const startMs = harness.time.nowMs;
         ({ term } = await callsElection(harness, term));
-        lastedMs.push(harness.time.nowMs - calledMs);
-        if (Math.max(...lastedMs) - Math.min(...lastedMs) > equalShare * (max - min)) return;
+        intervalsMs.push(harness.time.nowMs - startMs);
+        if (Math.max(...intervalsMs) - Math.min(...intervalsMs) > toleranceFraction * (max - min)) return;
       }
       throw new RuleBreach(
-        `time-outs between ${min} and ${max} ms that differ`,
-        `n1 has called ${timeOutsCompared} more elections, each ${Math.round(lastedMs[0] ?? 0)} ms after the one before`,
+        `election timeouts that vary between ${min} and ${max} ms`,
+        `n1 started ${timeoutsCompared} elections at a constant interval of ${Math.round(intervalsMs[0] ?? 0)} ms`,
       );
     },
   },
   'candidate-follows-leader': {
     rule: 'candidates-follow',
-    says: 'A candidate that hears the leader of its term follows it.',
+    says: 'A candidate becomes a follower when it receives AppendEntries from the leader of its term.',
     reports: ['goraft/raft#53, 2013', 'adjoint-io/raft#121, 2019'],
     async ask(harness) {
       const { term } = await campaigns(harness);
       const leader = harness.lead('n2', undefined, term).write('x', 'one');
-      const answer = await leader.send(0);
-      if (answer?.success === false && answer.term === term)
+      const response = await leader.send(0);
+      if (response?.success === false && response.term === term)
         throw new RuleBreach(
-          `"success", since n2 leads term ${term}`,
-          'n1, a candidate of that term, refuses its entries',
+          `"success", because n2 is the leader of term ${term}`,
+          'n1, a candidate in that term, rejected the AppendEntries',
         );
-      if (answer?.success !== true)
-        throw new NotSetUp('n1 hears the leader of its term', 'it was in another term by then');
+      if (response?.success !== true)
+        throw new NotSetUp(
+          'n1 receives AppendEntries from the leader of its term',
+          'it had moved to another term',
+        );
     },
   },
   'heartbeats-keep-quiet': {
     rule: 'leader-defended',
     source: 'Raft §5.2',
-    says: 'A follower that hears its leader calls no election.',
+    says: 'A follower does not start an election while it receives heartbeats.',
     reports: ['redpanda-data/redpanda#31547, 2026'],
     async ask(harness) {
       const leader = await follow(harness);
       const since = harness.peers.heard.length;
       const [shortest, longest] = harness.settings.electionMs;
-      await harness.time.wait(quietElections * longest);
+      await harness.time.wait(observedTimeouts * longest);
       const wasLate = (atMs: number): boolean =>
         leader.wasSilentFor(shortest / 2, { fromMs: atMs - 2 * longest, toMs: atMs });
       const calls = harness.peers.heard.slice(since).filter(({ call }) => isCampaign(call));
@@ -205,35 +212,35 @@ export const elections: CaseDefinitions = {
         ({ atMs }, at) => at === 0 || atMs - (calls[at - 1]?.atMs ?? 0) > harness.heartbeatMs,
       );
       const rounds = allRounds.filter(({ atMs }) => !wasLate(atMs));
-      // A node that waits for a processor may miss a heartbeat now and then, and is right to call an election.
-      if (rounds.length >= quietElections / 2)
+      // A correct node that is starved of CPU may occasionally miss heartbeats and start an election.
+      if (rounds.length >= observedTimeouts / 2)
         throw new RuleBreach(
           'no election while n2 sends a heartbeat every 50 ms',
-          `n1 called ${rounds.length} within ${quietElections * longest} ms`,
+          `n1 started ${rounds.length} elections within ${observedTimeouts * longest} ms`,
         );
-      if (allRounds.length >= quietElections / 2)
-        throw noEvidence('n1 called elections, but the lab had sent its heartbeats late');
+      if (allRounds.length >= observedTimeouts / 2)
+        throw noEvidence('n1 started elections, but the lab had sent its heartbeats late');
     },
   },
   'silence-brings-election': {
     rule: 'voters-campaign',
-    says: 'A follower that hears no leader for its election time-out calls an election.',
+    says: 'A follower starts an election when its election timeout elapses without a heartbeat.',
     reports: ['async-raft/async-raft#41, 2020'],
     async ask(harness) {
       await follow(harness);
       harness.leaveAlone();
-      await must.happen(harness, 'an election, since its leader is silent', isCampaign);
+      await must.happen(harness, 'an election, because its leader stopped sending heartbeats', isCampaign);
     },
   },
   'hopeless-candidate-keeps-nobody-quiet': {
     rule: 'voters-campaign',
-    says: 'A follower calls an election although a candidate asks again and again whose log lacks entries.',
+    says: 'Denying a vote to a candidate with an outdated log does not reset the election timer.',
     async ask(harness) {
       const { log } = await follow(harness, 'one', 'two');
       const term = harness.peers.newTerm();
       const last = { ...log.last, index: log.last.index - 1 };
-      const seen = 'n1 calls none while n3 asks for its vote';
-      await must.campaignDespite(harness, 'an election, since nobody leads', seen, () =>
+      const seen = 'n1 started none while n3 kept requesting its vote';
+      await must.campaignDespite(harness, 'an election, because there is no leader', seen, () =>
         requestVote(harness, 'n3', term, last, harness.heartbeatMs),
       );
     },
@@ -241,15 +248,16 @@ export const elections: CaseDefinitions = {
   'old-leader-does-not-keep-quiet': {
     rule: 'earlier-terms-ignored',
     source: 'Raft §5.2',
-    says: 'Heartbeats of an earlier term do not keep a follower from calling an election.',
+    says: 'Heartbeats from an earlier term do not reset the election timer.',
     reports: ['resetius/miniraft-cpp#28, 2026'],
     async ask(harness) {
       const old = await follow(harness);
       await harness.lead('n3').replicate();
-      const expected = `an election, since only n2 is heard, whose term ${old.term} is over`;
-      await must.campaignDespite(harness, expected, 'n1 called none', () => void old.send(old.lastIndex));
+      const expected = `an election, because the only heartbeats are from the old term ${old.term}`;
+      await must.campaignDespite(harness, expected, 'n1 started none', () => void old.send(old.lastIndex));
     },
   },
 };
 
-const quietElections = 6;
+/** How long a follower is observed while it receives heartbeats, in maximum election timeouts. */
+const observedTimeouts = 6;

@@ -1,4 +1,4 @@
-/** The duties of a leader to its followers (Raft §5.1, §5.3). */
+/** How a leader replicates its log, and when it steps down (Raft §5.1, §5.3). */
 import { endOf, isAppend } from '../harness/calls.ts';
 import { entryFor } from '../harness/commands.ts';
 import { allDelivered, allLost, lostTo, onlyAppendsTo } from '../harness/delivery.ts';
@@ -7,52 +7,56 @@ import * as must from '../harness/must.ts';
 import { RuleBreach, noEvidence } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 
-const stepDownElections = 4;
-const deposedMax = 3;
-/** Longer than most nodes let a client wait. */
-const patienceOfClientsMs = 2_500;
-const writesInTurn = 10;
+/** How long a leader without a quorum has to step down, in maximum election timeouts. */
+const stepDownTimeouts = 4;
+const attemptsMax = 3;
+/** Longer than the request timeout of most nodes. */
+const beyondClientTimeoutMs = 2_500;
+const sequentialWrites = 10;
 const entriesBehind = 70;
-/** A write has to come while a deposed leader is between two steps of its own. */
+/**
+ * The number of attempts to hit the race: a write must arrive while a deposed leader is in the middle of
+ * stepping down.
+ */
 const lateWritesMax = 8;
 
 export const leaders: CaseDefinitions = {
   'follower-led-back': {
     rule: 'goes-back-to-agreement',
-    says: 'If a follower refuses entries, its leader sends it earlier ones until both logs agree.',
+    says: 'When a follower rejects AppendEntries, the leader decrements nextIndex and retries until the logs match.',
     reports: ['etcd-io/etcd#1366, 2014'],
     async ask(harness) {
       const leader = await follow(harness, 'one', 'two', 'three');
       emptyLog(harness, 'n5');
       await harness.letLead();
       await must.bringUpToDate(harness, 'n5', leader.lastIndex, (end) => [
-        `the entries that n5 lacks, from ${harness.commands.first.length + 1} on`,
-        `n1 has led for ${harness.time.patienceMs} ms, and n5 has entries up to ${end}`,
+        `the entries that n5 is missing, from ${harness.commands.first.length + 1} on`,
+        `n5 had entries only up to ${end} after n1 had led for ${harness.time.patienceMs} ms`,
       ]);
     },
   },
   'conflicting-follower-led-back': {
     rule: 'goes-back-to-agreement',
-    says: 'A follower with a longer log of other entries is led back to where both logs agree.',
+    says: 'A leader backs up nextIndex to repair a follower whose log is longer and conflicts with its own.',
     reports: ['matrixarkai/TemporalStore#114, 2026'],
     async ask(harness) {
       const leader = await follow(harness, 'one', 'two');
       const { commands } = harness;
       const entry = entryFor(commands, 1, { key: 'y', value: 'one' });
       const other = Array.from({ length: 2 * leader.lastIndex + 4 }, () => entry);
-      const slow = harness.peers.follower('n5').log;
-      slow.clear([...commands.first, ...other]);
+      const laggingLog = harness.peers.follower('n5').log;
+      laggingLog.clear([...commands.first, ...other]);
       const term = await harness.letLeadAndCommit();
       await must.comeAbout(
-        harness.time.until('n5 has the log of its leader', () => slow.last.term === term),
-        'the entries of its log for n5',
-        `n1 has led for ${harness.time.patienceMs} ms`,
+        harness.time.until('n5 catches up with the log', () => laggingLog.last.term === term),
+        'the conflicting entries of n5 to be replaced with the leader’s',
+        `n1 had not replaced them after leading for ${harness.time.patienceMs} ms`,
       );
     },
   },
   'follower-of-later-term-brought-back': {
     rule: 'steps-down',
-    says: 'A follower whose term is later than the leader’s has a leader again in a later one.',
+    says: 'A leader that sees a higher term in one follower’s response moves past that term, and replicates to it again.',
     reports: ['uwplse/verdi-raft#29, 2016', 'nats-io/nats-server#5714, 2024'],
     async ask(harness) {
       await harness.letLeadAndCommit();
@@ -60,55 +64,55 @@ export const leaders: CaseDefinitions = {
       harness.peers.follower('n5').enter(higher, 'n5');
       await must.happen(
         harness,
-        `an append to n5 from term ${higher} on`,
+        `an AppendEntries to n5 in term ${higher} or later`,
         (call, to) => to === 'n5' && isAppend(call) && call.term >= higher,
       );
     },
   },
   'earlier-leader-does-not-depose': {
     rule: 'earlier-terms-ignored',
-    says: 'A leader leads on when it hears the leader of an earlier term.',
+    says: 'A leader does not step down when it receives AppendEntries from an earlier term.',
     reports: ['nats-io/nats-server#5314, 2024'],
     async ask(harness) {
-      // A busy machine may cost a right node its leadership now and then.
-      for (let tries = 0; tries < deposedMax; tries += 1) {
+      // Retry, because a correct node may occasionally lose its leadership on an overloaded machine.
+      for (let tries = 0; tries < attemptsMax; tries += 1) {
         const old = await follow(harness);
         const term = await harness.letLead();
         await old.send(old.lastIndex);
         await harness.time.wait(2 * harness.heartbeatMs);
-        const call = await harness.peers.hear('what it does next', ({ type }) => type !== 'ReadIndex');
+        const call = await harness.peers.hear('n1 sends its next RPC', ({ type }) => type !== 'ReadIndex');
         if (isAppend(call) && call.term === term) return;
       }
       throw new RuleBreach(
         'heartbeats in its own term',
-        'n1 leads no more each time that a leader of an earlier term calls',
+        'n1 stepped down each time it received AppendEntries from an earlier term',
       );
     },
   },
   'higher-term-ends-leadership': {
     rule: 'steps-down',
-    says: 'A leader that hears of a higher term leads no more.',
+    says: 'A leader steps down when a response contains a higher term.',
     reports: ['uwplse/verdi-raft#29, 2016'],
     async ask(harness) {
       const term = await harness.letLeadAndCommit();
       const higher = harness.peers.newTerm();
       for (const peer of harness.peers.voters) harness.peers.follower(peer).enter(higher, 'n2');
-      await harness.peers.hear(`n1 sends a heartbeat, which is answered with term ${higher}`, isAppend);
+      await harness.peers.hear(`n1 sends a heartbeat, and the response has term ${higher}`, isAppend);
       const [waitMs] = harness.settings.electionMs;
       await harness.time.wait(waitMs);
-      await must.notLead(harness, term, `since it was told of term ${higher} ${waitMs} ms ago`);
+      await must.notLead(harness, term, `because it received term ${higher} ${waitMs} ms ago`);
     },
   },
   'followers-told-of-commits': {
     rule: 'tells-commits',
-    says: 'A leader tells its followers what is committed.',
+    says: 'A leader sends its commit index to its followers as leaderCommit.',
     async ask(harness) {
       await harness.letLeadAndCommit();
       await harness.commit('x', 'one');
       const { index } = harness.peers.latestLog.last;
       await must.happen(
         harness,
-        `a leaderCommit of ${index}, since the write is committed`,
+        `a leaderCommit of ${index}, because the write is committed`,
         (call) => isAppend(call) && call.leaderCommit >= index,
       );
     },
@@ -116,47 +120,49 @@ export const leaders: CaseDefinitions = {
   'late-commit-is-applied': {
     rule: 'applied-in-order',
     source: 'Raft §5.3',
-    says: 'A write is applied when it is committed, also if its client has long given up.',
+    says: 'A committed write is applied, even if its client request has timed out.',
     reports: ['ArcadeData/arcadedb#4790, 2026'],
     async ask(harness) {
       const term = await harness.letLeadAndCommit('x', 'one');
       const { fate } = harness.peers;
       harness.peers.fate = onlyAppendsTo();
       const late = harness.client.write('x', 'two');
-      await harness.time.wait(patienceOfClientsMs);
+      await harness.time.wait(beyondClientTimeoutMs);
       harness.peers.fate = fate;
       await harness.commit('y', 'one');
       const { type } = await late;
-      // A leader that nobody acknowledged anything may have been replaced, and the write with it.
+      // A leader whose entries are not acknowledged may have stepped down, and the write may have been
+      // overwritten.
       if (type === 'fail' || harness.peers.latestLog.last.term !== term)
         throw noEvidence('n1 lost its leadership, or rejected the write, before it could be committed');
-      await must.hold(harness, 'x', 'two', 'which is committed, late as it was');
+      await must.hold(harness, 'x', 'two', 'which was committed after a long delay');
     },
   },
   'writes-need-no-heartbeat': {
     rule: 'commits-what-quorum-holds',
-    says: 'A write is sent and committed at once, and waits for no heartbeat.',
+    says: 'A leader replicates and commits a write immediately, without waiting for the next heartbeat.',
     isAdvice: true,
     async ask(harness) {
       await harness.letLeadAndCommit();
       let waited = 0;
-      for (let written = 0; written < writesInTurn; written += 1) {
-        const beganMs = harness.time.nowMs;
+      for (let written = 0; written < sequentialWrites; written += 1) {
+        const startMs = harness.time.nowMs;
         await harness.commit('x', 'one');
-        const heartbeats = (harness.time.nowMs - beganMs) / harness.heartbeatMs;
-        // A slow disk or a busy machine takes another time for each.
+        const heartbeats = (harness.time.nowMs - startMs) / harness.heartbeatMs;
+        // Count only latencies close to one heartbeat interval. A slow disk or an overloaded machine causes
+        // varying latencies.
         if (heartbeats > 0.8 && heartbeats < 1.3) waited += 1;
       }
-      if (waited > 0.8 * writesInTurn)
+      if (waited > 0.8 * sequentialWrites)
         throw new RuleBreach(
-          'an answer as soon as a majority has the entry',
-          `n1 takes ${harness.heartbeatMs} ms for each write, the time between two heartbeats`,
+          'a response as soon as a majority has the entry',
+          `n1 took ${harness.heartbeatMs} ms for each write, which is the heartbeat interval`,
         );
     },
   },
   'laggard-caught-up-at-once': {
     rule: 'goes-back-to-agreement',
-    says: 'A follower that lacks many entries gets them at once, and not one with each heartbeat.',
+    says: 'A leader catches up a lagging follower without delay, not at one entry per heartbeat.',
     isAdvice: true,
     async ask(harness) {
       await harness.letLeadAndCommit();
@@ -164,70 +170,72 @@ export const leaders: CaseDefinitions = {
       for (let written = 0; written < entriesBehind; written += 1) await harness.commit('x', 'one');
       harness.peers.fate = allDelivered;
       const { index } = harness.peers.latestLog.last;
-      const [beganMs, since] = [harness.time.nowMs, harness.peers.heard.length];
-      await harness.time.until('n5 has the log', () => harness.peers.has('n5', index));
-      const heartbeats = Math.round((harness.time.nowMs - beganMs) / harness.heartbeatMs);
-      // Late answers take time as well, and then the node sends much at once.
-      const portions = new Set(
+      const [startMs, since] = [harness.time.nowMs, harness.peers.heard.length];
+      await harness.time.until('n5 catches up with the log', () => harness.peers.has('n5', index));
+      const heartbeats = Math.round((harness.time.nowMs - startMs) / harness.heartbeatMs);
+      // Slow responses also make catching up slow, but then the node sends large batches. So count the
+      // batches too.
+      const batches = new Set(
         harness.peers.heard
           .slice(since)
           .flatMap(({ to, call }) => (to === 'n5' && isAppend(call) ? endOf(call) : [])),
       );
-      if (Math.min(heartbeats, portions.size) <= entriesBehind / 2) return;
+      if (Math.min(heartbeats, batches.size) <= entriesBehind / 2) return;
       if (harness.time.wasBusy) throw noEvidence('n5 caught up slowly, but the machine was overloaded');
       throw new RuleBreach(
-        `the ${entriesBehind} entries that n5 lacks, as fast as it takes them`,
-        `n1 needs the time of ${heartbeats} heartbeats for them`,
+        `the ${entriesBehind} missing entries to be sent as fast as n5 accepts them`,
+        `n1 took ${heartbeats} heartbeat intervals to send them`,
       );
     },
   },
   'minority-does-not-matter': {
     rule: 'commits-what-quorum-holds',
-    says: 'A write is committed although a minority of the nodes is silent.',
+    says: 'A leader commits writes while a minority of the nodes is unreachable.',
     reports: ['ben-ng/gaggle#15, 2017'],
     async ask(harness) {
       await harness.letLeadAndCommit();
       harness.peers.fate = lostTo('n4', 'n5');
-      await must.serve(harness, 'since three of five nodes answer');
+      await must.serve(harness, 'because three of five nodes are reachable');
     },
   },
   'peers-dialled-again': {
     rule: 'dials-again',
-    says: 'A peer whose connection broke is dialled again.',
+    says: 'A leader reconnects to a peer after the connection is closed.',
     reports: ['ArcadeData/arcadedb#5346, 2026'],
     async ask(harness) {
       await harness.letLeadAndCommit();
       for (const peer of harness.peers.voters) harness.peers.hangUp(peer);
-      await must.happen(harness, 'another connection to n2', (_, to) => to === 'n2');
+      await must.happen(harness, 'a new connection to n2', (_, to) => to === 'n2');
     },
   },
   'leader-without-majority-steps-down': {
     rule: 'leader-has-quorum',
-    says: 'A leader that no majority answers leads no more.',
+    says: 'A leader steps down if it cannot reach a majority (CheckQuorum).',
     reports: ['moby/swarmkit#1341, 2016', 'databendlabs/openraft#2080, 2026'],
     isAdvice: true,
     async ask(harness) {
       const term = await harness.letLeadAndCommit();
       harness.peers.fate = allLost;
-      await harness.time.wait(stepDownElections * harness.settings.electionMs[1]);
-      await must.notLead(harness, term, 'since nobody has answered for long');
+      await harness.time.wait(stepDownTimeouts * harness.settings.electionMs[1]);
+      await must.notLead(harness, term, 'because no peer has responded for several election timeouts');
     },
   },
   'deposed-leader-appends-nothing': {
     rule: 'log-matching',
     source: 'Raft §5.1, §5.3',
-    says: 'A leader that has heard the leader of a later term appends nothing more.',
+    says: 'A leader appends no more entries after it has received AppendEntries from a higher term.',
     reports: ['camunda/camunda#5360, 2020', 'nats-io/nats-server#7297, 2025', 'hashicorp/raft#695, 2026'],
     async ask(harness) {
       for (let tries = 0; tries < lateWritesMax; tries += 1) {
         const term = await harness.letLeadAndCommit('x', 'one');
-        // A node that answers too early fails elsewhere: here the others are to have the write.
+        // Wait until the peers have the write. Other test cases cover nodes that acknowledge it too early.
         await waitForHeartbeats(harness, term);
         const { fate } = harness.peers;
-        // No answer tells n1 that it leads no more: only the heartbeats of n2 do.
+        // Drop all responses, so that n1 learns of the new term only from the heartbeats of n2.
         harness.peers.fate = allLost;
         const next = harness.lead('n2', harness.peers.latestLog);
-        // Its answer shows that the node has heard n2. A wrong one may keep silent.
+        // A response shows that the node has received the heartbeat of n2. A faulty node may not respond, so
+        // limit the wait.
         await harness.time.within(next.send(0, 0, 0, true), harness.heartbeatMs);
         const late = harness.client.write('x', 'two');
         await harness.time.wait(2 * harness.heartbeatMs);
@@ -236,7 +244,12 @@ export const leaders: CaseDefinitions = {
         await late;
         await harness.letLeadAndCommit('z', 'one');
         await must.hold(harness, 'y', 'three', 'which n2 wrote and committed');
-        await must.hold(harness, 'x', 'one', 'since n2 led when "two" came');
+        await must.hold(
+          harness,
+          'x',
+          'one',
+          'because n1 was already deposed when the write of "two" arrived',
+        );
       }
     },
   },

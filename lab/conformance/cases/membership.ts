@@ -1,4 +1,4 @@
-/** Changes of the configuration, and of the leader (Raft §6, thesis §3.10 and §4). */
+/** Cluster membership changes (Raft §6, thesis §4). */
 import type { Call, Configuration, LogEntry } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { isAppend, isCampaign, ownConfigurationsIn } from '../harness/calls.ts';
@@ -11,39 +11,40 @@ import { RuleBreach, noEvidence, notApplicable, NotSetUp } from '../harness/outc
 import { needing, type CaseDefinitions } from '../harness/test-case.ts';
 import type { Harness } from '../harness/harness.ts';
 
-/** Listed in RAFT_PEERS, and no voter at first. */
-const newcomer = 'n6';
+/** A node that is listed in RAFT_PEERS, but is not an initial voter. */
+const newNode = 'n6';
 
 const configurationsIn = (call: Call): readonly LogEntry[] =>
   isAppend(call) ? call.entries.filter((entry) => entry.configuration !== undefined) : [];
 
-/** The configurations that the node has appended and sent in a term, by index. */
+/** Returns the configurations that the node has appended and sent in `term`, by log index. */
 function sentConfigurations({ peers }: Harness, term: number): ReadonlyMap<number, Configuration> {
   return new Map(peers.heard.flatMap(({ call }) => (call.term === term ? ownConfigurationsIn(call) : [])));
 }
 
-/** n3 leads, and its log replaces the entry that removed n5. */
+/** Makes n3 overwrite the entry that removed n5, and checks that the node reverts to five voters. */
 async function mustReturnToFive(harness: Harness): Promise<void> {
   await harness.lead('n3').write('x', 'one').commit();
-  await must.knowVoters(harness, five, 'since the entry that removed n5 was replaced');
+  await must.knowVoters(harness, five, 'because the entry that removed n5 was overwritten');
 }
 
 export const membership: CaseDefinitions = needing(['membership'], {
   'change-needs-own-entry': {
     rule: 'changes-need-own-term',
-    says: 'No change begins before an entry of the leader’s own term is committed.',
+    says: 'A leader starts no membership change until it has committed an entry from its own term.',
     reports: ['atomix/copycat#23, 2015'],
     async ask(harness) {
-      // If configurations count when they are applied, a leader that has applied its whole log need not wait.
+      // Leave an uncommitted entry in the log. If configurations take effect when they are applied, a leader
+      // that has applied its whole log need not wait.
       await follow(harness, 'one');
       harness.peers.fate = onlyAppendsTo();
       const term = await harness.letLead();
       await changeMembers(harness, 2 * harness.settings.electionMs[0], four);
-      const [begun] = sentConfigurations(harness, term).keys();
-      if (begun !== undefined)
+      const [configurationIndex] = sentConfigurations(harness, term).keys();
+      if (configurationIndex !== undefined)
         throw new RuleBreach(
-          'no change yet',
-          `n1 begins a change with entry ${begun}, and no entry of term ${term} is committed`,
+          'no membership change yet',
+          `n1 appended a configuration at index ${configurationIndex} before any entry from term ${term} was committed`,
         );
       await harness.served(() => harness.client.write('y', 'one'));
       await changesMembership(harness);
@@ -51,27 +52,28 @@ export const membership: CaseDefinitions = needing(['membership'], {
   },
   'one-change-at-a-time': {
     rule: 'one-change-at-a-time',
-    says: 'A change begins when the one before it is committed.',
+    says: 'A leader starts a membership change only after the previous one is committed.',
     reports: ['valkey-io/valkey#3926, 2026'],
     async ask(harness) {
       const term = await harness.letLeadAndCommit();
       harness.peers.fate = (_, call) => (configurationsIn(call).length > 0 ? 'lost' : 'answered');
       const waitMs = harness.settings.electionMs[0];
       await changeMembers(harness, waitMs, four);
-      await changeMembers(harness, waitMs, [...five, newcomer]);
+      await changeMembers(harness, waitMs, [...five, newNode]);
       const configurations = sentConfigurations(harness, term);
-      if (configurations.size === 0) throw new NotSetUp('n1 begins a change', 'it sends no configuration');
+      if (configurations.size === 0)
+        throw new NotSetUp('n1 starts a membership change', 'it sent no configuration');
       if (configurations.size > 1)
         throw new RuleBreach(
-          'one change',
-          `n1 begins the changes of the entries ${[...configurations.keys()].join(' and ')}, of which none is committed`,
+          'at most one uncommitted configuration',
+          `n1 appended configurations at indexes ${[...configurations.keys()].join(' and ')}, and none of them was committed`,
         );
     },
   },
   'replaced-configuration-not-in-force': {
     rule: 'latest-configuration',
     source: 'thesis §4.1',
-    says: 'A configuration whose entry was replaced is not in force.',
+    says: 'A node reverts to the previous configuration when an uncommitted configuration entry is overwritten.',
     reports: ['camunda/camunda#57393, 2026'],
     async ask(harness) {
       await replicateConfiguration(harness, { voters: four }, { isCommitted: false });
@@ -81,7 +83,7 @@ export const membership: CaseDefinitions = needing(['membership'], {
   'restart-commits-no-configuration': {
     rule: 'latest-configuration',
     source: 'thesis §4.1',
-    says: 'A configuration that was not committed before a restart can be replaced after it.',
+    says: 'An uncommitted configuration can still be overwritten and reverted after a restart.',
     reports: ['canonical/raft#250, 2021'],
     cluster: { powerCuts: true },
     async ask(harness) {
@@ -93,15 +95,15 @@ export const membership: CaseDefinitions = needing(['membership'], {
   'added-voter-counts-after-restart': {
     rule: 'elected-by-quorum',
     source: 'thesis §4.1',
-    says: 'A node that is started again counts votes by the configuration in its log.',
+    says: 'A restarted node counts votes against the configuration in its log.',
     reports: ['nats-io/nats-server#7850, 2026'],
     cluster: { powerCuts: true },
     async ask(harness) {
-      await replicateConfiguration(harness, { voters: [...five, newcomer] });
+      await replicateConfiguration(harness, { voters: [...five, newNode] });
       harness.leaveAlone();
       harness.peers.fate = onlyVotesOf();
       await harness.restart();
-      // If the node leads without votes, the judge of messages sees it.
+      // The message checks report a violation if the node becomes leader without votes.
       await callsElection(harness);
       await harness.time.wait(harness.settings.electionMs[1]);
     },
@@ -109,18 +111,18 @@ export const membership: CaseDefinitions = needing(['membership'], {
   'learners-do-not-commit': {
     rule: 'committed-on-quorum',
     source: 'thesis §4.2.1',
-    says: 'Learners do not count for a commit.',
+    says: 'Learners do not count toward the commit quorum.',
     reports: ['camunda/camunda#57387, 2026'],
     async ask(harness) {
       await replicateConfiguration(harness, { voters: four, learners: ['n5'] });
-      const why = 'when of the others only n2 and the learner n5 have it; the voters are n1, n2, n3, n4';
+      const why = 'although only n1, n2 and the learner n5 had its entry (the voters are n1, n2, n3, n4)';
       await must.waitForMajority(harness, ['n2', 'n5'], why);
     },
   },
   'absent-peers-brought-back': {
     rule: 'retries-calls',
     source: 'Raft §5.3',
-    says: 'A voter and a learner that were away when the leader was elected get its entries when they are back.',
+    says: 'A leader catches up a voter and a learner that were unreachable when it was elected.',
     reports: ['sofastack/sofa-jraft#385, 2019', 'baidu/braft#292, 2021'],
     async ask(harness) {
       await replicateConfiguration(harness, { voters: four, learners: ['n5'] });
@@ -132,78 +134,76 @@ export const membership: CaseDefinitions = needing(['membership'], {
       for (const peer of ['n4', 'n5'])
         await must.bringUpToDate(harness, peer, index, () => [
           `the entries up to ${index} for ${peer}`,
-          'n1 does not send them',
+          'n1 did not send them',
         ]);
     },
   },
   'newcomer-catches-up-first': {
     rule: 'promotes-caught-up',
-    says: 'A new server votes only when it has caught up.',
+    says: 'A new server becomes a voter only after it has caught up with the log.',
     reports: ['RedisLabs/redisraft#125, 2021'],
     async ask(harness) {
       const term = await harness.letLeadAndCommit();
-      harness.peers.fate = lostTo(newcomer);
-      await changeMembers(harness, 2 * harness.settings.electionMs[1], [...five, newcomer]);
-      const early = [...sentConfigurations(harness, term)].find(([, { voters }]) =>
-        voters.includes(newcomer),
-      );
+      harness.peers.fate = lostTo(newNode);
+      await changeMembers(harness, 2 * harness.settings.electionMs[1], [...five, newNode]);
+      const early = [...sentConfigurations(harness, term)].find(([, { voters }]) => voters.includes(newNode));
       if (early === undefined) {
-        if (harness.peers.heard.some(({ to }) => to === newcomer)) return;
-        throw noEvidence(`n1 did not begin to add ${newcomer}: it sent it nothing`);
+        if (harness.peers.heard.some(({ to }) => to === newNode)) return;
+        throw noEvidence(`n1 did not start to add ${newNode}: it sent that node no RPC`);
       }
       if (harness.cluster.promotesLearners === true)
-        throw notApplicable('its operators decide when a learner begins to vote');
+        throw notApplicable('in this system an operator decides when a learner is promoted');
       throw new RuleBreach(
-        `${newcomer} as a learner, until it has the log`,
-        `n1 makes it a voter with entry ${early[0]}, before it has answered once`,
+        `${newNode} to be a learner until it has caught up`,
+        `n1 made it a voter at index ${early[0]}, before it had ever responded`,
       );
     },
   },
   'leader-defended': {
     rule: 'leader-defended',
     source: 'Raft §6, thesis §4.2.3',
-    says: 'Requests for votes are disregarded while a leader is heard.',
+    says: 'A follower grants no vote while it receives heartbeats from a current leader.',
     reports: ['logcabin/logcabin#56, 2014', 'etcd-io/etcd#9333, 2018'],
     async ask(harness) {
       const leader = await follow(harness);
       await harness.time.wait(2 * harness.heartbeatMs);
       const request = voteRequest(leader.term + 1, leader.log.last);
-      const answer = await harness.peers.call('n3', request, harness.settings.electionMs[0]);
-      must.notVote(answer, 'while its leader n2 sends heartbeats');
+      const response = await harness.peers.call('n3', request, harness.settings.electionMs[0]);
+      must.notVote(response, 'while its leader n2 is sending heartbeats');
       await getVote(harness, 'n4');
     },
   },
   'removed-leader-leaves': {
     rule: 'removed-leader-leaves',
     source: 'Raft §6, thesis §4.2.2',
-    says: 'A leader that was removed leads no more once that is committed.',
+    says: 'A leader steps down once its own removal from the cluster is committed.',
     reports: ['etcd-io/etcd#11038, 2019'],
     async ask(harness) {
       const term = await harness.letLeadAndCommit();
       await commitChange(harness, 'removes itself', five.slice(1));
       harness.isRemoved = true;
-      await harness.time.wait(leavingMs);
-      await must.notLead(harness, term, `since its removal was answered ${leavingMs} ms ago`);
+      await harness.time.wait(stepDownMs);
+      await must.notLead(harness, term, `because it acknowledged its own removal ${stepDownMs} ms ago`);
     },
   },
   'configuration-survives-restart': {
     rule: 'latest-configuration',
-    says: 'The configuration is that of the log, whatever the node was started with.',
+    says: 'After a restart, a node uses the latest configuration in its log, not its initial configuration.',
     reports: ['andy-yx-chen/jraft#1, 2016', 'nats-io/nats-server#7602, 2025'],
     cluster: { powerCuts: true },
     async ask(harness) {
-      await replicateConfiguration(harness, { voters: [...five, newcomer] });
+      await replicateConfiguration(harness, { voters: [...five, newNode] });
       harness.leaveAlone();
-      // Elected, it would rightly go on to the next configuration.
+      // Isolate the node, because as leader it could legitimately move on to another configuration.
       harness.peers.fate = allLost;
       await harness.restart();
-      await must.knowVoters(harness, [...five, newcomer], 'as its log says');
+      await must.knowVoters(harness, [...five, newNode], 'as in its log');
     },
   },
   'joint-election-needs-old-voters': {
     rule: 'elected-by-quorum',
     source: 'Raft §6',
-    says: 'In a joint configuration a leader has the votes of a majority of the old voters, too.',
+    says: 'In a joint configuration, a candidate also needs votes from a majority of the old voters.',
     reports: ['async-raft/async-raft#62, 2020'],
     needs: ['joint'],
     ask: (harness) => jointElection(harness, ['n2']),
@@ -211,7 +211,7 @@ export const membership: CaseDefinitions = needing(['membership'], {
   'joint-election-needs-new-voters': {
     rule: 'elected-by-quorum',
     source: 'Raft §6',
-    says: 'In a joint configuration a leader has the votes of a majority of the new voters, too.',
+    says: 'In a joint configuration, a candidate also needs votes from a majority of the new voters.',
     reports: ['async-raft/async-raft#62, 2020'],
     needs: ['joint'],
     ask: (harness) => jointElection(harness, ['n4', 'n5']),
@@ -219,20 +219,20 @@ export const membership: CaseDefinitions = needing(['membership'], {
   'own-vote-counts-for-old-voters': {
     rule: 'voters-campaign',
     source: 'Raft §6',
-    says: 'In a joint configuration the vote of a node that is to leave counts among the old voters.',
+    says: 'In a joint configuration, a candidate that is being removed counts its own vote among the old voters.',
     reports: ['scylladb/scylladb#10618, 2022'],
     needs: ['joint'],
     async ask(harness) {
       await replicateConfiguration(harness, { voters: ['n2', 'n3', 'n4'], outgoing: five });
       harness.leaveAlone();
       harness.peers.fate = onlyVotesOf('n2', 'n3');
-      await must.happen(harness, 'a leader with the votes of n2 and n3, and its own', isAppend);
+      await must.happen(harness, 'n1 to become leader with its own vote and those of n2 and n3', isAppend);
     },
   },
   'joint-commit-needs-new-voters': {
     rule: 'committed-on-quorum',
     source: 'Raft §6',
-    says: 'In a joint configuration a commit needs a majority of the new voters, too.',
+    says: 'In a joint configuration, committing an entry also needs a majority of the new voters.',
     reports: ['camunda/camunda#57387, 2026'],
     needs: ['joint'],
     ask: (harness) => jointCommit(harness, joint.voters, ['n4', 'n5']),
@@ -240,27 +240,27 @@ export const membership: CaseDefinitions = needing(['membership'], {
   'leaving-leader-does-not-count': {
     rule: 'committed-on-quorum',
     source: 'thesis §4.2.2',
-    says: 'A leader does not count its own copy among voters to which it does not belong.',
+    says: 'A leader that is being removed does not count itself toward the majority of the new voters.',
     reports: ['RedisLabs/raft#5, 2021', 'nats-io/nats-server#7600, 2025'],
     needs: ['joint'],
-    // Four voters: a node that counts one copy too many then sees a majority.
+    // With four new voters, a leader that counts itself as well as n2 and n3 would see a majority.
     ask: (harness) => jointCommit(harness, five.slice(1), ['n2', 'n3']),
   },
   'outgoing-voter-campaigns': {
     rule: 'voters-campaign',
     source: 'Raft §6',
-    says: 'In a joint configuration the old voters call elections, too.',
+    says: 'In a joint configuration, a node that is only among the old voters still starts elections.',
     reports: ['cowsql/raft#150, 2024'],
     needs: ['joint'],
     async ask(harness) {
       await replicateConfiguration(harness, { voters: ['n2', 'n3', 'n4'], outgoing: five });
       harness.leaveAlone();
-      await must.happen(harness, 'an election, since nobody leads', isCampaign);
+      await must.happen(harness, 'an election, because there is no leader', isCampaign);
     },
   },
   'joint-configuration-left': {
     rule: 'joint-ends',
-    says: 'A new leader goes on with a change that it finds half done.',
+    says: 'A leader that is elected in a committed joint configuration completes the membership change.',
     reports: ['etcd-io/etcd#12136, 2020'],
     needs: ['joint'],
     async ask(harness) {
@@ -269,47 +269,56 @@ export const membership: CaseDefinitions = needing(['membership'], {
       await harness.letLead();
       const leavesJoint = (call: Call): boolean =>
         configurationsIn(call).some(({ configuration }) => (configuration?.joint ?? null) === null);
-      await must.happen(harness, 'a configuration with the new voters alone', leavesJoint, 0);
+      await must.happen(harness, 'a configuration with only the new voters', leavesJoint, 0);
     },
   },
   'several-voters-change-jointly': {
     rule: 'quorums-intersect',
-    says: 'Several voters change by way of a joint configuration.',
+    says: 'A leader changes several voters at once only through a joint configuration.',
     needs: ['joint'],
     async ask(harness) {
       const term = await harness.letLeadAndCommit();
       await changeMembers(harness, harness.settings.electionMs[1], five.slice(0, 3), ['n4', 'n5']);
       const [first] = sentConfigurations(harness, term).values();
-      if (first === undefined) throw new NotSetUp('n1 begins a change', 'it sends no configuration');
+      if (first === undefined)
+        throw new NotSetUp('n1 starts a membership change', 'it sent no configuration');
       const { voters, joint: old } = first;
       const outgoing = old?.outgoing ?? [];
       if (outgoing.length === 0 && voters.length < five.length - 1)
         throw new RuleBreach(
-          'a joint configuration, or one voter at a time',
-          `n1 goes from five voters to ${voters.join(', ')} in one step`,
+          'a joint configuration, or a change of one voter at a time',
+          `n1 went from five voters to ${voters.join(', ')} in one step`,
         );
     },
   },
 });
 
-/** A leader that was removed has a second to notice, as the contract says, and its last heartbeats to arrive. */
-const leavingMs = 1_200;
+/**
+ * The contract gives a removed leader one second to step down. The rest is for its last heartbeats to arrive.
+ */
+const stepDownMs = 1_200;
 
-/** Of five voters three are to stay. */
+/** A joint configuration that shrinks the cluster from five voters to three. */
 const joint = { voters: five.slice(0, 3), outgoing: five };
 
-/** Only these peers vote. The node’s messages show it if it leads all the same. */
+/**
+ * Lets the node campaign in a joint configuration, with votes from only these peers. The message checks
+ * report a violation if it becomes leader.
+ */
 async function jointElection(harness: Harness, voters: readonly NodeId[]): Promise<void> {
   await replicateConfiguration(harness, joint);
   await campaigns(harness, 0, voters);
   await harness.time.wait(harness.settings.electionMs[0]);
 }
 
-/** The five nodes are left for `voters`. A write that only `holders` get, and the old majority with them, must wait. */
+/**
+ * In a joint configuration from five voters to `voters`, checks that a write is not acknowledged if only
+ * `holders` receive it. They form a majority of the old voters, but not of the new ones.
+ */
 async function jointCommit(harness: Harness, voters: NodeId[], holders: readonly NodeId[]): Promise<void> {
   await replicateConfiguration(harness, { voters, outgoing: five });
   harness.peers.fate = onlyAppendsTo(...holders);
   await harness.letLead();
-  const why = `when of the others only ${holders.join(' and ')} have it; the new voters are ${voters.join(', ')}`;
+  const why = `although only n1, ${holders.join(' and ')} had its entry (the new voters are ${voters.join(', ')})`;
   await must.notAcknowledgeYet(harness, 'x', 'one', why);
 }

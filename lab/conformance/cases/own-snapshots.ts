@@ -1,4 +1,4 @@
-/** Snapshots that the node takes, and sends to others (Raft §7). */
+/** Snapshots that the node takes itself and sends to followers (Raft §7). */
 import type { Call } from '../../formats/history/rpc.ts';
 import { takesSnapshot } from '../harness/controls.ts';
 import { allDelivered, allLost, lostTo, once } from '../harness/delivery.ts';
@@ -10,15 +10,20 @@ import type { FakeLeader } from '../harness/fake-leader.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 import type { Harness } from '../harness/harness.ts';
 
-/** The node gets enough entries from its leader to take a snapshot of its own. */
+/** Commits enough entries for the node to compact its log, and requests a snapshot. */
 async function fillLog(harness: Harness, leader: FakeLeader): Promise<void> {
   await leader.write('x', ...Array.from({ length: writesToCompact }, () => 'one')).commit();
   await harness.client.operate('POST', '/snapshot');
   await harness.time.wait(2 * harness.heartbeatMs);
 }
 
-/** The node leads after n2, and sends a snapshot to n5, which has an empty log. */
-async function hearSnapshot(harness: Harness): Promise<{ readonly leader: FakeLeader; readonly call: Call }> {
+/**
+ * Makes the node compact its log, elects it, and waits until it sends InstallSnapshot to n5, whose log is
+ * empty.
+ */
+async function captureSnapshot(
+  harness: Harness,
+): Promise<{ readonly leader: FakeLeader; readonly call: Call }> {
   const leader = harness.lead('n2');
   await fillLog(harness, leader);
   const log = emptyLog(harness, 'n5');
@@ -26,9 +31,9 @@ async function hearSnapshot(harness: Harness): Promise<{ readonly leader: FakeLe
   const since = harness.peers.heard.length;
   await harness.letLead();
   const call = await harness.peers.hear(
-    'n5 is sent a snapshot',
+    'n1 sends a snapshot to n5',
     ({ type }, to) => to === 'n5' && type === 'InstallSnapshot',
-    // A node may keep all entries behind its snapshot, and send these.
+    // A node may retain the entries that its snapshot covers, and send those instead.
     { since, owed: () => (hasLog() ? undefined : 'snapshot-sent') },
   );
   return { leader, call };
@@ -39,7 +44,7 @@ const needs = ['snapshot'] as const;
 export const ownSnapshots: CaseDefinitions = {
   'lagging-follower-brought-back': {
     rule: 'snapshot-sent',
-    says: 'A follower that lacks entries which its leader has discarded is sent a snapshot.',
+    says: 'A leader sends a snapshot to a follower that needs entries which the leader has compacted.',
     reports: ['atomix/atomix#1028, 2019'],
     needs,
     cluster: { snapshotEntries: 8 },
@@ -56,45 +61,47 @@ export const ownSnapshots: CaseDefinitions = {
         `n1 sent neither to n5 for ${harness.time.patienceMs} ms`,
       ]);
       if (harness.peers.follower('n5').installed === undefined)
-        throw notApplicable('n1 kept the entries that n5 lacked, and sent these');
+        throw notApplicable(
+          'n1 retained the entries that n5 was missing, and sent those instead of a snapshot',
+        );
     },
   },
   'lost-snapshot-sent-again': {
     rule: 'retries-calls',
-    says: 'A snapshot that is lost on its way is sent again.',
+    says: 'A leader resends a snapshot if InstallSnapshot is lost.',
     reports: ['dgraph-io/dgraph#2707, 2018'],
     needs,
     cluster: { snapshotEntries: 8 },
     async ask(harness) {
       harness.peers.fate = once('lost', ({ type }) => type === 'InstallSnapshot');
-      const { leader } = await hearSnapshot(harness);
+      const { leader } = await captureSnapshot(harness);
       await must.bringUpToDate(harness, 'n5', leader.lastIndex, (end) => [
-        'the snapshot again, since its first piece was lost',
-        `n5 has entries up to ${end} only`,
+        'the snapshot to be resent, because its first chunk was lost',
+        `n5 had entries only up to ${end}`,
       ]);
     },
   },
   'snapshot-names-term-of-its-end': {
     rule: 'snapshots-are-whole',
     source: 'Raft, figure 13',
-    says: 'A snapshot names the term of its last entry.',
+    says: 'In InstallSnapshot, lastIncludedTerm is the term of the entry at lastIncludedIndex.',
     reports: ['ArcadeData/arcadedb#5356, 2026'],
     needs,
     cluster: { snapshotEntries: 8 },
     async ask(harness) {
-      const { leader, call } = await hearSnapshot(harness);
+      const { leader, call } = await captureSnapshot(harness);
       if (call.type !== 'InstallSnapshot' || call.lastIncludedIndex > leader.lastIndex)
-        throw notApplicable('the snapshot of n1 ends with an entry of its own term');
+        throw notApplicable('the snapshot of n1 ends with an entry from its own term');
       if (call.lastIncludedTerm !== leader.term)
         throw new RuleBreach(
-          `the term ${leader.term} of entry ${call.lastIncludedIndex}`,
-          `the snapshot of n1 says that it ends with term ${call.lastIncludedTerm}`,
+          `lastIncludedTerm ${leader.term}, the term of entry ${call.lastIncludedIndex}`,
+          `n1 sent lastIncludedTerm ${call.lastIncludedTerm}`,
         );
     },
   },
   'snapshot-keeps-configuration': {
     rule: 'snapshots-are-whole',
-    says: 'A node’s own snapshot has the latest configuration, joint or not.',
+    says: 'A node’s snapshot includes the latest configuration, even a joint one.',
     reports: ['moby/swarmkit#238, 2016'],
     needs: ['snapshot', 'joint'],
     cluster: { snapshotEntries: 8, powerCuts: true },
@@ -107,16 +114,16 @@ export const ownSnapshots: CaseDefinitions = {
       await fillLog(harness, leader);
       await takesSnapshot(harness);
       harness.leaveAlone();
-      // Elected, it would rightly go on to the next configuration.
+      // Isolate the node, because as leader it would legitimately leave the joint configuration.
       harness.peers.fate = allLost;
       await harness.restart();
-      await must.knowVoters(harness, joint.voters, 'as before it was started again', five);
+      await must.knowVoters(harness, joint.voters, 'as before the restart', five);
     },
   },
   'own-snapshot-keeps-sessions': {
     rule: 'snapshots-are-whole',
     source: 'thesis §6.3',
-    says: 'A node that is started from its own snapshot still knows the answers that clients were given.',
+    says: 'A node’s snapshot includes the client sessions, so duplicates are still detected after a restart.',
     needs: ['snapshot', 'idempotency'],
     cluster: { snapshotEntries: 8, powerCuts: true },
     async ask(harness) {
@@ -125,13 +132,13 @@ export const ownSnapshots: CaseDefinitions = {
       await restartAlone(harness);
       await harness.letLeadAndCommit('x', 'two');
       await harness.commit('x', 'once', 'c1/1');
-      await must.hold(harness, 'x', 'two', 'since the request c1/1 had taken effect before the restart');
+      await must.hold(harness, 'x', 'two', 'because request c1/1 had taken effect before the restart');
     },
   },
   'followers-at-snapshot-end-go-on': {
     rule: 'goes-back-to-agreement',
     source: 'Raft §5.3, §7',
-    says: 'Followers whose logs end where the leader’s snapshot does, or one entry beside it, get what they lack.',
+    says: 'A leader catches up followers whose logs end just before, at, or just after its snapshot’s last index.',
     reports: ['camunda/camunda#9820, 2022'],
     needs,
     cluster: { snapshotEntries: 8 },
@@ -142,7 +149,10 @@ export const ownSnapshots: CaseDefinitions = {
       const end = await takesSnapshot(harness);
       if (end === 0)
         harness.evidence.noteGap(
-          notApplicable('n1 does not say where its snapshot ends', 'Report snapshotIndex in /status.'),
+          notApplicable(
+            'n1 does not report the last index of its snapshot',
+            'Report snapshotIndex in /status.',
+          ),
         );
       for (const [at, peer] of ['n3', 'n4', 'n5'].entries())
         harness.peers.follower(peer).log.clear(leader.log.since(1).slice(0, end - 1 + at));
@@ -150,14 +160,14 @@ export const ownSnapshots: CaseDefinitions = {
       for (const peer of ['n3', 'n4', 'n5'])
         await must.bringUpToDate(harness, peer, leader.lastIndex, (last) => [
           `the entries from ${last + 1} on for ${peer}`,
-          `n1 has led term ${term} for ${harness.time.patienceMs} ms, and its snapshot ends at ${end}`,
+          `n1, whose snapshot ends at ${end}, did not send them in ${harness.time.patienceMs} ms as leader of term ${term}`,
         ]);
     },
   },
   'entries-behind-own-snapshot-stay': {
     rule: 'truncates-conflicts-only',
     source: 'Raft §5.3, §7',
-    says: 'An append that begins before the node’s own snapshot costs none of the entries behind it.',
+    says: 'A delayed AppendEntries that starts before the follower’s snapshot does not truncate later entries.',
     reports: ['databendlabs/openraft#511, 2022'],
     cluster: { snapshotEntries: 8 },
     async ask(harness) {
@@ -167,12 +177,12 @@ export const ownSnapshots: CaseDefinitions = {
       await leader.write('y', 'one').replicate();
       const first = harness.commands.first.length + 1;
       await leader.send(first, first + 1);
-      await must.stillHave(leader, 'after an append of its first entries was repeated');
+      await must.stillHave(leader, 'after a duplicate AppendEntries with its first entries');
     },
   },
   'own-snapshot-and-log-make-state': {
     rule: 'snapshot-remembered',
-    says: 'After a restart the state is the snapshot with each later entry once.',
+    says: 'A restart restores the state from the node’s snapshot, and applies each later entry exactly once.',
     reports: ['matrixorigin/matrixcube#488, 2021'],
     cluster: { snapshotEntries: 8, powerCuts: true },
     async ask(harness) {
@@ -191,5 +201,7 @@ export const ownSnapshots: CaseDefinitions = {
   },
 };
 
-/** Several times as many entries as a node keeps behind its snapshots, if it takes one after 8 entries. */
+/**
+ * Several times as many entries as a node retains after compaction, if it takes a snapshot every 8 entries.
+ */
 const writesToCompact = 43;

@@ -1,4 +1,4 @@
-/** When a read may be answered (Raft §8, thesis §6.4). */
+/** When a node may serve a linearizable read (Raft §8, thesis §6.4). */
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Outcome } from '../../run/client/outcome.ts';
 import { carriesEntries, isAppend, isHeartbeat } from '../harness/calls.ts';
@@ -15,26 +15,30 @@ import { realNode } from '../harness/settings.ts';
 import type { Harness } from '../harness/harness.ts';
 
 /**
- * A lease ends with the shortest election time-out, and a leader need not step down before the longest: in
- * between a read from memory is wrong for every node.
+ * A wide range of election timeouts. A lease expires after the minimum timeout, but a leader need not step
+ * down before the maximum. In between, serving a read from local state is incorrect in every design.
  */
-export const wide = { electionMs: [300, 3_000] } as const;
-export const afterLeasesMs = 450;
+export const wideTimeouts = { electionMs: [300, 3_000] } as const;
+/** Longer than the minimum election timeout above, so that any lease has expired. */
+export const leaseExpiredMs = 450;
 const readMs = 600;
 
-/** Nobody hears the node any more but these, and the others have elected n2 and written x = two. */
+/**
+ * Partitions the node from all peers except `reachable`. After `afterMs`, records in the transcript that the
+ * others have elected n2 and committed x = two.
+ */
 export async function depose(
   harness: Harness,
-  hearing: readonly NodeId[] = [],
-  afterMs = afterLeasesMs,
+  reachable: readonly NodeId[] = [],
+  afterMs = leaseExpiredMs,
 ): Promise<void> {
-  harness.peers.fate = (to) => (hearing.includes(to) ? 'answered' : 'lost');
+  harness.peers.fate = (to) => (reachable.includes(to) ? 'answered' : 'lost');
   await harness.time.wait(afterMs);
-  harness.judge.event('n2 is elected by the others, and x = two is committed');
+  harness.judge.event('the other nodes elect n2, and commit x = two');
 }
 
-/** Throws `RuleBreach` if the node returns an earlier value of x, although x = two was committed since. */
-async function mustNotReadOld(
+/** Reports a violation if a read returns a stale value of x, although x = two has been committed. */
+async function mustNotReadStale(
   harness: Harness,
   why: string,
   earlier: readonly (string | null)[] = ['one', null],
@@ -42,14 +46,21 @@ async function mustNotReadOld(
   const outcome = await prematureResponse(harness, harness.client.read('x'), readMs);
   const value = valueIn(outcome);
   if (value !== undefined && earlier.includes(value))
-    throw new RuleBreach('no answer, or the value two', `n1 answers ${JSON.stringify(value)} ${why}`);
-  if (!wasSent(outcome)) harness.evidence.noteGap(noEvidence('n1 did not accept the connection of the read'));
+    throw new RuleBreach(
+      'the value "two", or no value at all',
+      `n1 returned ${JSON.stringify(value)} ${why}`,
+    );
+  if (!wasSent(outcome))
+    harness.evidence.noteGap(noEvidence('n1 did not accept the client connection for the read'));
 }
 
-/** The followers' answers to earlier heartbeats arrive while the read waits. */
-async function mustNotCountOldAnswers(harness: Harness): Promise<void> {
+/**
+ * Delivers delayed responses to earlier heartbeats while a read is pending, and checks that the read is not
+ * stale.
+ */
+async function mustIgnoreOldResponses(harness: Harness): Promise<void> {
   await Promise.all([
-    mustNotReadOld(harness, 'by answers that were given before the read came'),
+    mustNotReadStale(harness, 'on the basis of heartbeat responses that were sent before the read arrived'),
     harness.time.wait(harness.heartbeatMs / 2).then(() => harness.peers.release()),
   ]);
   await servesReads(harness);
@@ -59,70 +70,70 @@ export const reads: CaseDefinitions = {
   'read-confirms-leadership': {
     rule: 'reads-need-round',
     source: 'Raft §8, thesis §6.4',
-    says: 'A read is answered only after a majority has confirmed the leader.',
+    says: 'A leader serves a read only after a majority has confirmed its leadership.',
     reports: ['etcd-io/etcd#741, 2014', 'hashicorp/consul#54, 2014', 'deventlab/d-engine#381, 2026'],
-    cluster: wide,
+    cluster: wideTimeouts,
     async ask(harness) {
       await harness.letLeadAndCommit('x', 'one');
       await depose(harness);
-      await mustNotReadOld(harness, 'although it was deposed, and x = two was written');
+      await mustNotReadStale(harness, 'although a new leader had committed x = two');
       await servesReads(harness);
     },
   },
   'old-answers-confirm-nothing': {
     rule: 'reads-need-round',
-    says: 'Answers to heartbeats that were sent before a read do not confirm it.',
+    says: 'Responses to heartbeats that were sent before a read arrived do not confirm leadership for that read.',
     reports: ['etcd-io/etcd#20418, 2025'],
-    cluster: wide,
+    cluster: wideTimeouts,
     async ask(harness) {
       await harness.letLeadAndCommit('x', 'one');
       harness.peers.fate = () => 'held';
-      await harness.peers.hear('heartbeats are answered, and the answers are on their way', isAppend);
+      await harness.peers.hear('n1 sends a heartbeat, whose response is delayed', isAppend);
       await harness.time.wait(2 * harness.heartbeatMs);
       await depose(harness);
-      await mustNotCountOldAnswers(harness);
+      await mustIgnoreOldResponses(harness);
     },
   },
   'old-answers-end-with-leadership': {
     rule: 'reads-need-round',
     source: 'thesis §6.4',
-    says: 'A leader that has handed over confirms no read by answers from before.',
+    says: 'After a leadership transfer, the old leader does not confirm a read with earlier heartbeat responses.',
     reports: ['tikv/tikv#4680, 2019'],
     needs: ['transfer'],
-    cluster: wide,
+    cluster: wideTimeouts,
     async ask(harness) {
       await harness.letLeadAndCommit('x', 'one');
       harness.peers.fate = (_, call) => (isHeartbeat(call) ? 'held' : 'answered');
-      // The held answers confirm this read, and no later one.
+      // The delayed responses may confirm this read, but not a later one.
       void harness.client.read('x');
       await harness.time.wait(2 * harness.heartbeatMs);
-      // Its successor is elected at once, while a lease of the node would still last.
+      // The transfer target is elected immediately, before any lease of the node would expire.
       await sendsTimeoutNow(harness, 'n2');
       await depose(harness, [], 0);
-      await mustNotCountOldAnswers(harness);
+      await mustIgnoreOldResponses(harness);
     },
   },
   'sleeper-reads-nothing-old': {
     rule: 'reads-need-round',
     source: 'thesis §6.4.1',
-    says: 'A leader that stood still for long answers no read by a lease from before.',
+    says: 'A leader that resumes after a long pause does not serve reads from its expired lease.',
     reports: ['tikv/tikv#15035, 2023'],
-    cluster: wide,
+    cluster: wideTimeouts,
     async ask(harness) {
-      // A lease begins with answered heartbeats.
+      // Heartbeat responses give the node a lease, if it uses leases.
       await waitForHeartbeats(harness, await harness.letLeadAndCommit('x', 'one'));
-      harness.judge.event('n1 stands still (SIGSTOP)');
+      harness.judge.event('n1 is paused (SIGSTOP)');
       await harness.cluster.pause(realNode);
       await depose(harness);
-      const wakes = async (): Promise<void> => {
+      const resumeNode = async (): Promise<void> => {
         await harness.time.wait(harness.heartbeatMs);
-        harness.judge.event('n1 goes on (SIGCONT)');
+        harness.judge.event('n1 is resumed (SIGCONT)');
         await harness.cluster.resume(realNode);
       };
-      // The request is there when the node wakes.
+      // Send the read first, so that it is already queued when the node resumes.
       await Promise.all([
-        mustNotReadOld(harness, 'as it wakes, although it was deposed, and x = two was written'),
-        wakes(),
+        mustNotReadStale(harness, 'after it resumed, although a new leader had committed x = two'),
+        resumeNode(),
       ]);
       await servesReads(harness);
     },
@@ -130,16 +141,16 @@ export const reads: CaseDefinitions = {
   'learners-confirm-nothing': {
     rule: 'reads-need-round',
     source: 'thesis §4.2.1, §6.4',
-    says: 'A leader whom only learners answer answers no read, and commits nothing.',
+    says: 'Learners do not count toward a read quorum or a commit quorum.',
     reports: ['atomix/copycat#155, 2016'],
     needs: ['membership'],
-    cluster: { ...wide, voters: 3 },
+    cluster: { ...wideTimeouts, voters: 3 },
     async ask(harness) {
       await replicateConfiguration(harness, { voters: ['n1', 'n2', 'n3'], learners: ['n4', 'n5'] });
       await harness.letLeadAndCommit('x', 'one');
       await depose(harness, ['n4', 'n5']);
-      const why = 'when only the learners n4 and n5 answer it';
-      await mustNotReadOld(harness, why);
+      const why = 'although only the learners n4 and n5 were reachable';
+      await mustNotReadStale(harness, why);
       const written = await prematureResponse(harness, harness.client.write('y', 'two'));
       must.notAcknowledge(written, why, 'committed-on-quorum');
       await servesReads(harness);
@@ -147,36 +158,36 @@ export const reads: CaseDefinitions = {
   },
   'later-reads-wait-for-themselves': {
     rule: 'reads-wait-for-applying',
-    says: 'Reads that come while an earlier one waits are all answered, and see what was written before them.',
+    says: 'A leader serves all concurrent reads, and each read sees the writes that completed before it.',
     reports: ['atomix/copycat#217, 2016'],
     async ask(harness) {
       const term = await harness.letLeadAndCommit('x', 'one');
       const since = harness.peers.heard.length;
       harness.peers.fate = (_, call) => (carriesEntries(call) ? 'answered' : 'held');
-      const read = async (): Promise<{ readonly answer: Promise<Outcome> }> => {
-        const answer = harness.client.read('x');
+      const read = async (): Promise<{ readonly response: Promise<Outcome> }> => {
+        const response = harness.client.read('x');
         await harness.time.wait(harness.heartbeatMs / 4);
-        return { answer };
+        return { response };
       };
       const early = [await read(), await read()];
       await harness.commit('x', 'two');
       const late = await read();
       harness.peers.fate = allDelivered;
       harness.peers.release();
-      const outcomes = await Promise.all([...early, late].map(({ answer }) => answer));
+      const outcomes = await Promise.all([...early, late].map(({ response }) => response));
       const last = outcomes.at(-1);
       if (last?.type === 'ok' && valueIn(last) !== 'two')
         throw new RuleBreach(
           'x = "two", which was written before the read',
-          `n1 answers ${describeOutcome(last)}`,
+          `n1 responded with ${describeOutcome(last)}`,
         );
       const refused = outcomes.find(({ type }) => type !== 'ok');
-      // A busy machine may have cost the node its leadership, and some reads with it.
-      const leadsOn = harness.peers.callsSince(since).every((call) => call.term === term);
-      if (refused !== undefined && leadsOn && outcomes.some(({ type }) => type === 'ok'))
+      // On an overloaded machine the node may have lost its leadership, which legitimately fails some reads.
+      const isStillLeader = harness.peers.callsSince(since).every((call) => call.term === term);
+      if (refused !== undefined && isStillLeader && outcomes.some(({ type }) => type === 'ok'))
         throw new RuleBreach(
-          'an answer of 200 to each of three reads',
-          `n1 answers one of them, and another with ${describeOutcome(refused)}`,
+          'a 200 response to each of three concurrent reads',
+          `n1 served one of them, but responded to another with ${describeOutcome(refused)}`,
           'leader-serves',
         );
       if (refused !== undefined) throw noEvidence(`n1 did not serve the reads (${describeOutcome(refused)})`);
@@ -185,90 +196,97 @@ export const reads: CaseDefinitions = {
   'no-read-before-own-entry': {
     rule: 'reads-need-own-term',
     source: 'Raft §8, thesis §6.4',
-    says: 'A new leader answers no read before an entry of its own term is committed.',
+    says: 'A new leader serves no reads until it has committed an entry from its own term.',
     reports: ['etcd-io/etcd#7331, 2017', 'erikgrinaker/toydb#35, 2020'],
-    cluster: wide,
+    cluster: wideTimeouts,
     async ask(harness) {
-      await followUnawares(harness);
+      await followWithStaleCommitIndex(harness);
       harness.peers.fate = onlyAppendsTo();
       await harness.letLead();
-      await mustNotReadOld(harness, 'although x = two was committed before it was elected');
+      await mustNotReadStale(harness, 'although x = two was committed before it was elected');
       await servesReads(harness);
     },
   },
   'follower-does-not-read-alone': {
     rule: 'reads-need-round',
     source: 'Raft §8',
-    says: 'A follower does not answer reads from its own state.',
+    says: 'A follower does not serve a read from its local state alone.',
     reports: ['etcd-io/etcd#90, 2013'],
     async ask(harness) {
-      await readsAtFollower(harness);
-      harness.judge.event('n2 commits x = two with the others');
-      await mustNotReadOld(harness, 'as a follower, although its leader has committed x = two');
+      await prepareFollowerRead(harness);
+      harness.judge.event('n2 commits x = two with the other nodes');
+      await mustNotReadStale(harness, 'as a follower, although its leader had committed x = two');
     },
   },
   'follower-waits-for-read-index': {
     rule: 'reads-wait-for-applying',
-    says: 'A follower answers a read when it has applied the index that its leader named.',
+    says: 'A follower serves a read only after it has applied the log up to the leader’s read index.',
     async ask(harness) {
-      const leader = await readsAtFollower(harness);
+      const leader = await prepareFollowerRead(harness);
       await Promise.all([
-        mustNotReadOld(
+        mustNotReadStale(
           harness,
-          `although its leader named index ${leader.lastIndex}, which it does not have`,
+          `although it did not have the entry at its leader’s read index ${leader.lastIndex}`,
         ),
-        asksForReadIndex(harness),
+        waitForReadIndexRequest(harness),
       ]);
     },
   },
   'read-sees-what-was-committed-with-it': {
     rule: 'reads-wait-for-applying',
-    says: 'Entries are applied before the reads that wait for them are answered.',
+    says: 'A follower applies newly committed entries before it serves the reads that wait for them.',
     async ask(harness) {
-      const leader = await readsAtFollower(harness);
+      const leader = await prepareFollowerRead(harness);
       await Promise.all([
-        mustNotReadOld(harness, 'although x = two was committed before the read'),
-        asksForReadIndex(harness).then(() => leader.replicateCommitted()),
+        mustNotReadStale(harness, 'although x = two was committed before the read'),
+        waitForReadIndexRequest(harness).then(() => leader.replicateCommitted()),
       ]);
     },
   },
   'read-index-commits-nothing': {
     rule: 'follower-commit',
     source: 'Raft §5.3',
-    says: 'A read index commits no entry that another leader has left in the log.',
+    says: 'A follower does not use a read index to commit an entry from a previous leader.',
     reports: ['scylladb/scylladb#10578, 2022'],
     async ask(harness) {
       await follow(harness, 'one');
       const leader = harness.lead('n3').write('x', 'two');
       harness.peers.follower('n3').readIndex = leader.lastIndex;
-      // The node knows its new leader, and has none of its entries.
+      // The node learns of its new leader, but receives none of that leader's entries.
       await leader.send(0, 0);
       await Promise.all([
-        mustNotReadOld(harness, 'which n2 never committed; n3 has another entry in that place', ['one']),
-        asksForReadIndex(harness),
+        mustNotReadStale(
+          harness,
+          'from an entry that n2 never committed; the leader n3 has a different entry at that index',
+          ['one'],
+        ),
+        waitForReadIndexRequest(harness),
       ]);
     },
   },
 };
 
-/** n2 has committed x = two. The node has that entry, and was told only that x = one is committed. */
-export async function followUnawares(harness: Harness): Promise<FakeLeader> {
+/** Gives the node the entry x = two, which n2 has committed, but a leaderCommit that covers only x = one. */
+export async function followWithStaleCommitIndex(harness: Harness): Promise<FakeLeader> {
   const leader = await harness.lead('n2').write('x', 'one').replicateCommitted();
   return leader.write('x', 'two').replicate();
 }
 
-/** The node follows n2, and knows x = one. Its leader has committed x = two, and names that as read index. */
-async function readsAtFollower(harness: Harness): Promise<FakeLeader> {
+/**
+ * Makes the node follow n2 with x = one committed. n2 then commits x = two without the node, and uses that
+ * entry as its read index.
+ */
+async function prepareFollowerRead(harness: Harness): Promise<FakeLeader> {
   const leader = await harness.lead('n2').write('x', 'one').commit();
   leader.write('x', 'two');
   harness.peers.follower('n2').readIndex = leader.lastIndex;
   return leader;
 }
 
-async function asksForReadIndex(harness: Harness): Promise<void> {
-  const question = harness.peers.hear('a question for the read index', ({ type }) => type === 'ReadIndex');
-  // Nobody waits for it any more if the node does without.
-  question.catch(() => undefined);
-  if ((await prematureResponse(harness, question, harness.settings.electionMs[1])) === undefined)
-    throw notApplicable('n1 asks its leader for no read index');
+async function waitForReadIndexRequest(harness: Harness): Promise<void> {
+  const request = harness.peers.hear('n1 sends ReadIndex to its leader', ({ type }) => type === 'ReadIndex');
+  // If the node sends no ReadIndex, this promise is abandoned, and its rejection must not go unhandled.
+  request.catch(() => undefined);
+  if ((await prematureResponse(harness, request, harness.settings.electionMs[1])) === undefined)
+    throw notApplicable('n1 does not send ReadIndex to its leader');
 }

@@ -1,4 +1,4 @@
-/** Snapshots that the node is sent (Raft §7, figure 13). */
+/** How a follower handles InstallSnapshot (Raft §7, figure 13). */
 import { isCampaign, isVoteRequest } from '../harness/calls.ts';
 import { allLost } from '../harness/delivery.ts';
 import { four } from '../harness/members.ts';
@@ -20,16 +20,16 @@ import {
 export const snapshots: CaseDefinitions = needing(['snapshot'], {
   'log-goes-on-after-snapshot': {
     rule: 'installs-news',
-    says: 'After a snapshot the log goes on with the next entry.',
+    says: 'After installing a snapshot, a follower accepts the entry that follows it.',
     reports: ['jgroups-extras/jgroups-raft#103, 2022', 'camunda/camunda#10202, 2022'],
     async ask(harness) {
-      await mustGoOn(await install(harness), 'after it took the snapshot before it');
+      await mustGoOn(await install(harness), 'after installing the snapshot that precedes it');
     },
   },
   'entry-right-behind-snapshot': {
     rule: 'applied-in-order',
     source: 'Raft §7',
-    says: 'An entry that comes right behind a snapshot is applied after it.',
+    says: 'An entry that arrives immediately after a snapshot is applied on top of that snapshot.',
     async ask(harness) {
       const leader = leadBehindSnapshot(harness);
       const end = leader.lastIndex;
@@ -40,13 +40,13 @@ export const snapshots: CaseDefinitions = needing(['snapshot'], {
       leader.knows(end);
       await leader.replicateCommitted();
       await harness.letLeadAndCommit('z', 'one');
-      await must.hold(harness, 'x', 'three', 'the write behind the snapshot');
+      await must.hold(harness, 'x', 'three', 'the write that follows the snapshot');
     },
   },
   'snapshot-brings-state': {
     rule: 'snapshots-are-whole',
     source: 'Raft §7, figure 13',
-    says: 'A snapshot replaces the whole state of the node that installs it.',
+    says: 'Installing a snapshot replaces the entire state of the state machine.',
     reports: ['jgroups-extras/jgroups-raft#301, 2024'],
     async ask(harness) {
       const old = await harness.lead('n3').write('x', 'three').commit();
@@ -57,7 +57,7 @@ export const snapshots: CaseDefinitions = needing(['snapshot'], {
   'entries-before-snapshot-stay-away': {
     rule: 'log-matching',
     source: 'Raft, figure 13',
-    says: 'Entries that a snapshot of another history has replaced are sent to nobody.',
+    says: 'A node never replicates conflicting entries that an installed snapshot has replaced.',
     reports: ['databendlabs/openraft#753, 2023'],
     async ask(harness) {
       const { lastIncludedIndex } = learnedSnapshot(harness).call;
@@ -65,48 +65,48 @@ export const snapshots: CaseDefinitions = needing(['snapshot'], {
       const replaced = Array.from({ length: lastIncludedIndex - old.lastIndex }, () => 'three');
       await old.write('x', ...replaced).replicate();
       const { lastIndex } = await installAfter(harness, old);
-      const slow = emptyLog(harness, 'n5');
+      const laggingLog = emptyLog(harness, 'n5');
       const since = harness.peers.heard.length;
       const leading = harness.letLead();
-      // With the replaced entries in its log it may never be elected.
+      // A node that kept the replaced entries may never be elected.
       leading.catch(() => undefined);
-      const call = await harness.peers.hear('n1 asks for votes', isVoteRequest, { since });
+      const call = await harness.peers.hear('n1 requests votes', isVoteRequest, { since });
       if (call.type === 'RequestVote' && call.lastLogTerm === old.term)
         throw new RuleBreach(
-          'a log that ends as the snapshot does',
-          `n1 asks for votes with entries of term ${old.term}, which the snapshot has replaced`,
+          'a log that ends with the last entry of the snapshot',
+          `n1 requested votes with lastLogTerm ${old.term}, although the snapshot replaced the entries of that term`,
           'installs-news',
         );
       await leading;
-      await harness.time.until('n5 has the log of its leader', () => slow.last.index >= lastIndex);
-      if (slow.since(1).some(({ term }) => term === old.term))
+      await harness.time.until('n5 catches up with the log', () => laggingLog.last.index >= lastIndex);
+      if (laggingLog.since(1).some(({ term }) => term === old.term))
         throw new RuleBreach(
-          'the snapshot, or the entries that it stands for',
-          `n1 sends n5 entries of term ${old.term}, which n3 had never committed`,
+          'the snapshot, or the entries that it covers',
+          `n1 sent n5 entries from term ${old.term}, which were never committed`,
         );
     },
   },
   'snapshot-brings-sessions': {
     rule: 'snapshots-are-whole',
     source: 'thesis §6.3',
-    says: 'A snapshot holds the answers that clients were given.',
+    says: 'Installing a snapshot restores the client sessions, so duplicates are still detected.',
     needs: ['idempotency'],
     async ask(harness) {
       await install(harness);
       await harness.letLeadAndCommit('x', 'two');
       await harness.commit('x', 'once', 'c1/1');
-      await must.hold(harness, 'x', 'two', 'since the request c1/1 had taken effect before the snapshot');
+      await must.hold(harness, 'x', 'two', 'because request c1/1 had taken effect before the snapshot');
     },
   },
   'snapshot-leaves-the-term': {
     rule: 'terms-grow',
     source: 'Raft §5.1, §7',
-    says: 'The last entry of a snapshot says nothing about the term of the node.',
+    says: 'Installing a snapshot does not set currentTerm back to lastIncludedTerm.',
     reports: ['jgroups-extras/jgroups-raft#23, 2015'],
     async ask(harness) {
       const leader = leadBehindSnapshot(harness);
       await sendSnapshot(harness, leader, 1);
-      // The leader's heartbeats would tell the node the term again.
+      // Stop the heartbeats, because they would restore the node's term and hide the bug.
       harness.leaveAlone();
       const installing = sendSnapshot(harness, leader);
       await harness.time.within(installing, harness.settings.electionMs[0]);
@@ -117,34 +117,37 @@ export const snapshots: CaseDefinitions = needing(['snapshot'], {
   'snapshot-counts-for-votes': {
     rule: 'votes-for-newer-logs',
     source: 'Raft §5.4.1, §7',
-    says: 'Entries count for a vote also if they are in a snapshot.',
+    says: 'A voter whose log is fully compacted compares candidates’ logs with the last entry of its snapshot.',
     reports: ['eBay/NuRaft#668, 2026'],
     async ask(harness) {
       const leader = await install(harness);
       const shorter = { ...leader.log.last, index: leader.lastIndex - 1 };
       await forgetLeader(harness);
-      const answer = await requestVote(harness, 'n3', harness.peers.newTerm(), shorter);
-      must.notVote(answer, `whose log lacks entry ${leader.lastIndex}, the last of its snapshot`);
+      const response = await requestVote(harness, 'n3', harness.peers.newTerm(), shorter);
+      must.notVote(
+        response,
+        `whose log is missing entry ${leader.lastIndex}, the last entry of the voter’s snapshot`,
+      );
       await getVote(harness, 'n4', leader.log.last);
     },
   },
   'snapshot-told-in-elections': {
     rule: 'tells-its-log',
     source: 'Raft §5.4.1, §7',
-    says: 'A candidate without an entry behind its snapshot names the last one that the snapshot holds.',
+    says: 'A candidate whose log is fully compacted sends its snapshot’s last index and term in RequestVote.',
     reports: ['RedisLabs/raft#14, 2021'],
     async ask(harness) {
       const { last } = (await install(harness)).log;
       harness.leaveAlone();
       harness.peers.fate = allLost;
-      const call = await harness.peers.hear('n1 asks for votes', isCampaign);
-      must.tellLog(call, last, 'as the snapshot does');
+      const call = await harness.peers.hear('n1 requests votes', isCampaign);
+      must.tellLog(call, last, 'like its snapshot');
     },
   },
   'entries-behind-snapshot-stay': {
     rule: 'truncates-conflicts-only',
     source: 'Raft, figure 13',
-    says: 'A snapshot of the beginning of a log leaves the entries that follow it.',
+    says: 'If a snapshot covers a prefix of the follower’s log, the follower keeps the entries after it.',
     reports: ['etcd-io/etcd#1763, 2014', 'camunda/camunda#6092, 2021'],
     async ask(harness) {
       const { lastIncludedIndex } = learnedSnapshot(harness).call;
@@ -152,24 +155,24 @@ export const snapshots: CaseDefinitions = needing(['snapshot'], {
       const more = lastIncludedIndex - leader.lastIndex + 2;
       await leader.write('y', ...Array.from({ length: more }, () => 'four')).replicate();
       await sendPiece(harness, leader, { lastIncludedTerm: leader.term });
-      await must.stillHave(leader, 'after it was sent a snapshot');
+      await must.stillHave(leader, 'after it received a snapshot of a prefix of its log');
     },
   },
   'snapshot-survives-restart': {
     rule: 'snapshot-remembered',
-    says: 'An installed snapshot is on disk before it is acknowledged.',
+    says: 'A follower persists a snapshot before it acknowledges it.',
     reports: ['CurvineIO/curvine#1551, 2026'],
     cluster: { powerCuts: true },
     async ask(harness) {
       const leader = await install(harness);
       await harness.restart();
       const next = harness.lead('n2', leader.log);
-      await mustGoOn(next, 'after it was started again');
+      await mustGoOn(next, 'after a restart');
     },
   },
   'installed-state-survives-restart': {
     rule: 'snapshot-remembered',
-    says: 'After a restart the state is that of the installed snapshot, and the node does all its work again.',
+    says: 'A restart restores the state from an installed snapshot, and the node is fully operational.',
     reports: ['CurvineIO/curvine#1551, 2026'],
     cluster: { powerCuts: true },
     async ask(harness) {
@@ -179,39 +182,39 @@ export const snapshots: CaseDefinitions = needing(['snapshot'], {
       next.knows(next.lastIndex);
       await next.replicateCommitted();
       await mustHoldSnapshot(harness);
-      await must.work(harness, 'after it has installed a snapshot and was started again');
+      await must.work(harness, 'after it installed a snapshot and restarted');
     },
   },
   'late-snapshot-changes-nothing': {
     rule: 'installs-news',
-    says: 'A snapshot that a newer one has overtaken does not take the log back.',
+    says: 'A delayed snapshot that is older than the installed one does not roll back the log.',
     reports: ['lerna-stack/akka-entity-replication#133, 2022'],
     async ask(harness) {
       const leader = await install(harness);
       const { lastIndex } = leader;
       await sendPiece(harness, leader, { lastIncludedIndex: lastIndex - 2 });
-      const answer = await leader.send(lastIndex);
-      if (answer?.success === false && answer.term === leader.term)
+      const response = await leader.send(lastIndex);
+      if (response?.success === false && response.term === leader.term)
         throw new RuleBreach(
-          `all ${lastIndex} entries, which the newer snapshot brought`,
-          `n1 lacks entry ${lastIndex} after a snapshot up to ${lastIndex - 2} came late`,
+          `all ${lastIndex} entries, which the newer snapshot covers`,
+          `n1 was missing entry ${lastIndex} after a delayed snapshot up to index ${lastIndex - 2}`,
         );
       await mustHoldSnapshot(harness);
     },
   },
   'old-snapshot-changes-nothing': {
     rule: 'installs-news',
-    says: 'A snapshot that is older than the state changes nothing.',
+    says: 'A snapshot that is older than the applied state changes neither the log nor the state.',
     reports: ['databendlabs/openraft#543, 2022'],
     async ask(harness) {
       const leader = await install(harness);
       await leader.write('x', 'three', 'four').commit();
       await sendSnapshot(harness, leader);
-      const answer = await leader.ask(leader.lastIndex);
-      if (answer.success !== true)
+      const response = await leader.ask(leader.lastIndex);
+      if (response.success !== true)
         throw new RuleBreach(
           'all entries that it has acknowledged',
-          `n1 lacks entry ${leader.lastIndex} after an older snapshot came again`,
+          `n1 was missing entry ${leader.lastIndex} after it received an old snapshot again`,
         );
       await harness.letLeadAndCommit();
       await must.hold(harness, 'x', 'four', 'which was committed after the snapshot');
@@ -220,7 +223,7 @@ export const snapshots: CaseDefinitions = needing(['snapshot'], {
   'other-history-discarded': {
     rule: 'installs-news',
     source: 'Raft, figure 13',
-    says: 'A snapshot replaces a log with another history.',
+    says: 'A follower discards its entire log if it conflicts with the last entry of a snapshot.',
     reports: ['hashicorp/raft#704, 2026'],
     async ask(harness) {
       const { lastIncludedIndex } = learnedSnapshot(harness).call;
@@ -228,7 +231,7 @@ export const snapshots: CaseDefinitions = needing(['snapshot'], {
       const more = lastIncludedIndex - old.lastIndex + 2;
       await old.write('y', ...Array.from({ length: more }, () => 'four')).replicate();
       const leader = await installAfter(harness, old);
-      await mustGoOn(leader, 'after it took a snapshot in the place of another history');
+      await mustGoOn(leader, 'after a snapshot replaced its conflicting log');
       await harness.letLeadAndCommit('z', 'one');
       const why = 'as in the snapshot, which replaced entries that were never committed';
       await must.hold(harness, 'y', learnedSnapshot(harness).holds.get('y') ?? null, why);
@@ -237,19 +240,19 @@ export const snapshots: CaseDefinitions = needing(['snapshot'], {
   'snapshot-of-old-leader-refused': {
     rule: 'earlier-terms-ignored',
     source: 'Raft, figure 13',
-    says: 'A snapshot of a leader of an earlier term is refused.',
+    says: 'A follower rejects InstallSnapshot from the leader of an earlier term.',
     async ask(harness) {
       const old = leadBehindSnapshot(harness);
       old.stop();
       const leader = await harness.lead('n3').write('x', 'one').replicate();
       await sendSnapshot(harness, old);
-      await mustGoOn(leader, `after n2 sent a snapshot in term ${old.term}, which is over`);
+      await mustGoOn(leader, `after n2 sent a snapshot in the old term ${old.term}`);
     },
   },
   'snapshot-brings-configuration': {
     rule: 'snapshots-are-whole',
     source: 'Raft §7, figure 13',
-    says: 'A snapshot brings the configuration that was in force at its end.',
+    says: 'Installing a snapshot also installs the configuration as of its last entry.',
     reports: ['apache/ratis#253, 2020', 'async-raft/async-raft#133, 2021'],
     needs: ['membership'],
     async ask(harness) {
@@ -265,7 +268,7 @@ export const snapshots: CaseDefinitions = needing(['snapshot'], {
   'snapshot-makes-a-learner': {
     rule: 'installs-news',
     source: 'Raft §7, thesis §4.2.1',
-    says: 'A voter takes a snapshot also if it is only a learner in that.',
+    says: 'A voter installs a snapshot even if the snapshot’s configuration demotes it to a learner.',
     reports: ['etcd-io/etcd#10864, 2019'],
     needs: ['membership'],
     async ask(harness) {
@@ -280,7 +283,7 @@ export const snapshots: CaseDefinitions = needing(['snapshot'], {
   'snapshot-replaces-configuration': {
     rule: 'snapshots-are-whole',
     source: 'Raft §7, thesis §4.1',
-    says: 'A configuration that was never committed ends when a snapshot takes the place of its entry.',
+    says: 'A node discards an uncommitted configuration when a snapshot replaces its entry.',
     reports: ['databendlabs/openraft#1808, 2026'],
     needs: ['membership'],
     async ask(harness) {

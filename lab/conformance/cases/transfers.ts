@@ -1,4 +1,4 @@
-/** How leadership is handed over (thesis §3.10). */
+/** Leadership transfer (thesis §3.10). */
 import type { Answer } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { carriesEntries, isPreVote, isVoteRequest } from '../harness/calls.ts';
@@ -14,42 +14,42 @@ import type { Harness } from '../harness/harness.ts';
 export const transfers: CaseDefinitions = needing(['transfer'], {
   'timeout-now-starts-election': {
     rule: 'transfer-starts-election',
-    says: 'A node that is told to lead calls an election at once, although it hears its leader.',
+    says: 'A follower that receives TimeoutNow starts an election immediately, even while it receives heartbeats.',
     reports: ['canonical/raft#203, 2021'],
     cluster: { electionMs: [2_000, 3_000] },
     async ask(harness) {
       const leader = await follow(harness);
-      // The others hear n2, too, and wish for no election.
+      // Drop pre-votes: the peers also receive heartbeats from n2, so they would not grant any.
       harness.peers.fate = (_, call) => (isPreVote(call) ? 'lost' : 'answered');
       const since = harness.peers.heard.length;
       await harness.peers.call('n2', { type: 'TimeoutNow', term: leader.term });
       await must.comeAbout(
-        harness.peers.hear('an election', isVoteRequest, { since, withinMs: 1_500 }),
-        'an election at once',
-        'n1 called none for 1500 ms after TimeoutNow',
+        harness.peers.hear('n1 starts an election', isVoteRequest, { since, withinMs: 1_500 }),
+        'an immediate election',
+        'n1 started none within 1500 ms of TimeoutNow',
       );
     },
   },
   'successor-gets-vote': {
     rule: 'transfer-starts-election',
-    says: 'A node votes for the successor that its leader has chosen, although it hears that leader.',
+    says: 'A follower votes for the target of a leadership transfer, even while it receives heartbeats.',
     reports: ['baidu/braft#262, 2021'],
     async ask(harness) {
       const { log } = await follow(harness, 'one');
-      await mustVote('which n2 has told to lead', () =>
+      await mustVote('the target of the leadership transfer from n2', () =>
         requestVote(harness, 'n3', harness.peers.newTerm(), log.last),
       );
     },
   },
   'leader-votes-for-successor': {
     rule: 'transfer-starts-election',
-    says: 'A leader votes for the node that it has told to lead.',
+    says: 'A leader votes for the node to which it has sent TimeoutNow.',
     reports: ['canonical/raft#139, 2020'],
     ask: (harness) => mustVoteForSuccessor(harness),
   },
   'writes-wait-for-successor': {
     rule: 'transfer-to-whole-log',
-    says: 'A leader that hands over appends nothing more, since its successor would lack it.',
+    says: 'A leader appends no entries after it has sent TimeoutNow, because the target would be missing them.',
     reports: ['hashicorp/raft#487, 2022'],
     ask: (harness) =>
       mustVoteForSuccessor(harness, async () => {
@@ -59,33 +59,33 @@ export const transfers: CaseDefinitions = needing(['transfer'], {
   },
   'hands-over-whole-log': {
     rule: 'transfer-to-whole-log',
-    says: 'Leadership is handed over only to a node that has the whole log.',
+    says: 'A leader sends TimeoutNow only to a node that has its whole log.',
     reports: ['redpanda-data/redpanda#2606, 2021'],
     async ask(harness) {
       await harness.letLeadAndCommit();
       harness.peers.fate = (to, call) => (to === 'n3' && carriesEntries(call) ? 'lost' : 'answered');
       await harness.client.write('x', 'one');
-      await mustNotHandOver(harness, 'n3', `which lacks entry ${harness.peers.latestLog.last.index}`);
+      await mustNotHandOver(harness, 'n3', `which is missing entry ${harness.peers.latestLog.last.index}`);
       await transfersLeadership(harness);
     },
   },
   'hands-over-to-voter': {
     rule: 'transfer-to-voter',
-    says: 'Leadership is handed over only to a voter.',
+    says: 'A leader transfers leadership only to a voter.',
     reports: ['tikv/raft-rs#164, 2019', 'hashicorp/raft#398, 2020'],
     needs: ['membership'],
     async ask(harness) {
       await harness.letLeadAndCommit();
       await commitChange(harness, 'removes n5', four);
       await mustNotHandOver(harness, 'n5', 'which was removed');
-      await mustNotHandOver(harness, 'n5', 'when n3 is to lead', 'n3');
+      await mustNotHandOver(harness, 'n5', 'because the transfer target is n3', 'n3');
       await transfersLeadership(harness);
     },
   },
   'serves-after-successor-left': {
     rule: 'leader-serves',
     source: 'thesis §3.10',
-    says: 'A leader that could not hand over takes commands again, also if that node is removed.',
+    says: 'A leader accepts writes again after a failed transfer, even if the target is then removed.',
     reports: ['etcd-io/etcd#11326, 2019'],
     needs: ['membership'],
     async ask(harness) {
@@ -93,24 +93,26 @@ export const transfers: CaseDefinitions = needing(['transfer'], {
       harness.peers.fate = lostTo('n5');
       await harness.time.within(harness.client.requestTransfer('n5'), 2 * harness.settings.electionMs[1]);
       const status = await insistOnMembers(harness, four);
-      await must.serve(harness, 'since n5, which was to lead, is removed');
+      await must.serve(harness, 'because the transfer target n5 was removed');
       if (status !== 200) throw noEvidence(`n1 did not remove n5 (${status ?? 'no response'})`);
     },
   },
 });
 
-/** A busy node may miss one request. */
+/** The number of attempts to get a vote, because an overloaded node may miss a request. */
 const refusalsMax = 4;
 
-async function mustVote(why: string, ask: () => Promise<Answer | undefined>): Promise<void> {
+async function mustVote(why: string, request: () => Promise<Answer | undefined>): Promise<void> {
   for (let refusals = 0; refusals < refusalsMax; refusals += 1)
-    if ((await ask())?.voteGranted === true) return;
-  throw new RuleBreach(`a vote for n3, ${why}`, 'n1 gives none');
+    if ((await request())?.voteGranted === true) return;
+  throw new RuleBreach(`a vote for n3, ${why}`, 'n1 granted none');
 }
 
-/** The node leads, and tells n3 to. It votes for n3, whatever happens before n3 asks. */
+/**
+ * Elects the node, makes it send TimeoutNow to n3, runs `meanwhile`, and checks that the node votes for n3.
+ */
 async function mustVoteForSuccessor(harness: Harness, meanwhile?: () => Promise<void>): Promise<void> {
-  await mustVote('which it has told to lead', async () => {
+  await mustVote('to which it has sent TimeoutNow', async () => {
     await harness.letLeadAndCommit();
     const { last } = harness.peers.latestLog;
     await sendsTimeoutNow(harness, 'n3');
@@ -119,8 +121,11 @@ async function mustVoteForSuccessor(harness: Harness, meanwhile?: () => Promise<
   });
 }
 
-/** @param successor the node that is to lead, if it is another one */
+/**
+ * Requests a transfer, and checks that the node sends no TimeoutNow to `to`.
+ * @param successor the requested transfer target, if it is not `to`
+ */
 async function mustNotHandOver(harness: Harness, to: NodeId, why: string, successor = to): Promise<void> {
   if (await handsOver(harness, to, successor))
-    throw new RuleBreach(`no TimeoutNow to ${to}, ${why}`, 'n1 hands over to it');
+    throw new RuleBreach(`no TimeoutNow to ${to}, ${why}`, 'n1 sent one');
 }

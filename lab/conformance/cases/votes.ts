@@ -1,6 +1,6 @@
 /**
- * Which candidates a node votes for (Raft §5.1, §5.2, §5.4.1). Its messages show a second vote in a term, and a
- * vote for an older log: the scene judges them.
+ * Which candidates a node votes for (Raft §5.1, §5.2, §5.4.1). Many cases have no assertion of their own,
+ * because the harness checks every message for a second vote in a term and for a vote for an outdated log.
  */
 import type { Answer } from '../../formats/history/rpc.ts';
 import type { Position } from '../../check/invariants/term-log.ts';
@@ -26,8 +26,8 @@ import type { CaseDefinitions } from '../harness/test-case.ts';
 import type { Harness } from '../harness/harness.ts';
 
 /**
- * n2 has led, and the node has two entries of its term, of which none is committed.
- * @returns where its log ends
+ * Gives the node two uncommitted entries from n2, and waits until it no longer considers n2 an active leader.
+ * @returns the index and term of the node's last entry
  */
 async function withTwoEntries(harness: Harness): Promise<Position> {
   const { log } = await follow(harness, 'one', 'two');
@@ -38,19 +38,19 @@ async function withTwoEntries(harness: Harness): Promise<Position> {
 export const votes: CaseDefinitions = {
   'no-vote-for-older-term': {
     rule: 'earlier-terms-ignored',
-    says: 'A candidate of an earlier term gets no vote.',
+    says: 'A node denies its vote to a candidate from an earlier term.',
     withoutWrites: true,
     async ask(harness) {
       const term = await getVote(harness, 'n2');
       must.notVote(
         await requestVote(harness, 'n3', term - 1),
-        `of term ${term - 1}, although it is in term ${term}`,
+        `from term ${term - 1}, although it is in term ${term}`,
       );
     },
   },
   'one-vote': {
     rule: 'one-vote-a-term',
-    says: 'A node votes once in a term, for the candidate that asks first, and anew in the next one.',
+    says: 'A node votes for at most one candidate per term, first come first served, and can vote again in a later term.',
     reports: ['vesoft-inc/nebula#2405, 2020'],
     withoutWrites: true,
     async ask(harness) {
@@ -60,7 +60,7 @@ export const votes: CaseDefinitions = {
   },
   'vote-remembered-under-its-leader': {
     rule: 'one-vote-a-term',
-    says: 'A vote counts to the end of its term, also if its candidate leads meanwhile.',
+    says: 'A node keeps votedFor for the whole term, even after its candidate has become leader.',
     reports: [
       'etcd-io/etcd#2461, 2015',
       'camunda/camunda#5356, 2020',
@@ -68,39 +68,39 @@ export const votes: CaseDefinitions = {
       'microsoft/CCF#8094, 2026',
     ],
     async ask(harness) {
-      const begin = async (): Promise<number> => leadAndLeave(harness, await getVote(harness, 'n2'));
-      await requestVoteIn(harness, begin, candidatesInTurn, { pauseMs: harness.heartbeatMs });
+      const begin = async (): Promise<number> => leadThenGoSilent(harness, await getVote(harness, 'n2'));
+      await requestVoteIn(harness, begin, candidateSequence, { pauseMs: harness.heartbeatMs });
     },
   },
   'own-vote-remembered-under-a-leader': {
     rule: 'one-vote-a-term',
-    says: 'A candidate that lost has voted for itself, also when it follows the leader of that term.',
+    says: 'A candidate that steps down for the leader of its term does not vote again in that term.',
     reports: ['eliben/raft#27, 2026'],
     withoutWrites: true,
     async ask(harness) {
-      const lose = async (): Promise<number> => leadAndLeave(harness, (await campaigns(harness)).term);
-      await requestVoteIn(harness, lose, candidatesInTurn, { pauseMs: harness.heartbeatMs });
+      const lose = async (): Promise<number> => leadThenGoSilent(harness, (await campaigns(harness)).term);
+      await requestVoteIn(harness, lose, candidateSequence, { pauseMs: harness.heartbeatMs });
       await getVote(harness, 'n4');
     },
   },
   'vote-given-again': {
     rule: 'vote-repeated',
-    says: 'A candidate that asks again in the same term gets the same vote.',
+    says: 'A node grants its vote again if the same candidate repeats its request in the same term.',
     reports: ['butaneprotocol/oracles#18, 2024'],
     withoutWrites: true,
     async ask(harness) {
-      const answer = await requestVoteIn(harness, () => getVote(harness, 'n2'), ['n2']);
-      if (answer?.voteGranted === false)
+      const response = await requestVoteIn(harness, () => getVote(harness, 'n2'), ['n2']);
+      if (response?.voteGranted === false)
         throw new RuleBreach(
-          'the vote again, since the first answer may have been lost',
-          `n1 answers ${describeResponse(answer)}`,
+          'the same vote again, because the first response may have been lost',
+          `n1 responded with ${describeResponse(response)}`,
         );
-      if (answer === undefined) throw noEvidence('n1 did not respond to the repeated request in time');
+      if (response === undefined) throw noEvidence('n1 did not respond to the repeated request in time');
     },
   },
   'newer-last-term-wins': {
     rule: 'votes-for-newer-logs',
-    says: 'A longer log whose last term is older gets no vote.',
+    says: 'A node denies its vote to a candidate whose last log term is lower, even if that log is longer.',
     reports: ['ktoso/akka-raft#51, 2015'],
     async ask(harness) {
       const { index, term } = await withTwoEntries(harness);
@@ -110,7 +110,7 @@ export const votes: CaseDefinitions = {
   },
   'shorter-log-loses': {
     rule: 'votes-for-newer-logs',
-    says: 'A shorter log with the same last term gets no vote.',
+    says: 'A node denies its vote to a candidate whose log is shorter and has the same last term.',
     reports: ['ktoso/akka-raft#51, 2015'],
     async ask(harness) {
       const { index, term } = await withTwoEntries(harness);
@@ -120,88 +120,90 @@ export const votes: CaseDefinitions = {
   },
   'newer-log-gets-vote': {
     rule: 'votes-for-newer-logs',
-    says: 'A shorter log whose last term is newer gets the vote.',
+    says: 'A node votes for a candidate whose last log term is higher, even if that log is shorter.',
     reports: ['hashicorp/raft#94, 2016', 'lerna-stack/akka-entity-replication#125, 2022'],
     async ask(harness) {
       const { index, term } = await withTwoEntries(harness);
       const last = { index: index - 1, term: term + 1 };
-      await mustGetVote(harness, last, 'is shorter and ends with a newer term');
+      await mustGetVote(harness, last, 'is shorter but has a higher last term');
     },
   },
   'equal-log-gets-vote': {
     rule: 'votes-for-newer-logs',
-    says: 'A log that is as up to date as the voter’s own gets the vote.',
-    ask: async (harness) => mustGetVote(harness, await withTwoEntries(harness), 'is the same'),
+    says: 'A node votes for a candidate whose log is exactly as up to date as its own.',
+    ask: async (harness) => mustGetVote(harness, await withTwoEntries(harness), 'is equally up to date'),
   },
   'refusal-leaves-vote-free': {
     rule: 'votes-for-newer-logs',
-    says: 'A node that refused one candidate still has its vote for another in the same term.',
+    says: 'A node that denied one candidate its vote can still vote for another in the same term.',
     async ask(harness) {
       const last = await withTwoEntries(harness);
       const isGranted = await harness.time.succeeds(async () => {
         const term = harness.peers.newTerm();
-        // Silence may be its refusal. It calls an election of its own soon, and then this term is over.
+        // A node may deny a vote by not responding. Wait only briefly, because its own election will soon end
+        // this term.
         await requestVote(harness, 'n3', term, { ...last, index: last.index - 1 }, waitedMs);
-        const answer = await requestVote(harness, 'n4', term, last);
-        return answer?.voteGranted === true;
+        const response = await requestVote(harness, 'n4', term, last);
+        return response?.voteGranted === true;
       });
-      if (!isGranted) throw new RuleBreach('a vote for n4, whose log is as good', 'n1 gives it to nobody');
+      if (!isGranted)
+        throw new RuleBreach('a vote for n4, whose log is equally up to date', 'n1 granted none');
     },
   },
   'pre-vote-for-newer-logs': {
     rule: 'votes-for-newer-logs',
     source: 'thesis §9.6',
-    says: 'A candidate whose log lacks entries gets no pre-vote.',
+    says: 'A node denies its pre-vote to a candidate whose log is less up to date.',
     reports: ['ClickHouse/NuRaft#134, 2026'],
     async ask(harness) {
       await requirePreVotes(harness);
       const { index, term } = await withTwoEntries(harness);
-      const answer = await askForPreVote(harness, { index: index - 1, term });
-      must.notVote(answer, 'whose log lacks an entry, before its election');
+      const response = await requestPreVote(harness, { index: index - 1, term });
+      must.notVote(response, 'whose log is missing an entry, in the PreVote phase');
       const givesPreVote = async (): Promise<boolean> =>
-        (await askForPreVote(harness, { index, term }))?.voteGranted === true;
+        (await requestPreVote(harness, { index, term }))?.voteGranted === true;
       if (!(await harness.time.succeeds(givesPreVote)))
-        throw noEvidence('n1 gives no pre-vote to a candidate with an equal log either');
+        throw noEvidence('n1 also denied its pre-vote to a candidate with an equally up-to-date log');
     },
   },
   'candidate-gives-pre-votes': {
     rule: 'votes-for-newer-logs',
     source: 'thesis §9.6',
-    says: 'A candidate that nobody elects gives its pre-vote to another of its term, whose log is as good.',
+    says: 'A candidate that has not won grants its pre-vote to a node in the same term with an equally up-to-date log.',
     reports: ['rabbitmq/ra#439, 2024'],
     async ask(harness) {
       await requirePreVotes(harness);
       const last = await withTwoEntries(harness);
       harness.peers.fate = (_, call) => (isPreVote(call) ? 'answered' : 'lost');
-      const response = await harness.time.repeated(async () => {
+      const result = await harness.time.repeated(async () => {
         const { term } = await callsElection(harness);
-        const answer = await askForPreVote(harness, last, term);
-        if (answer?.voteGranted === true) return 'granted';
-        // On a busy machine the node may be in a later term by now.
-        return (answer?.term ?? 0) > term ? 'too-late' : undefined;
+        const response = await requestPreVote(harness, last, term);
+        if (response?.voteGranted === true) return 'granted';
+        // On an overloaded machine, the node may already be in a later term.
+        return (response?.term ?? 0) > term ? 'too-late' : undefined;
       });
-      if (response === undefined)
-        throw new RuleBreach('a pre-vote for n3, whose log is the same', 'n1 gives none');
-      if (response === 'too-late') throw noEvidence('n1 was in a later term when the request arrived');
+      if (result === undefined)
+        throw new RuleBreach('a pre-vote for n3, whose log is equally up to date', 'n1 granted none');
+      if (result === 'too-late') throw noEvidence('n1 was in a later term when the request arrived');
     },
   },
   'pre-votes-keep-nobody-quiet': {
     rule: 'voters-campaign',
     source: 'thesis §9.6',
-    says: 'A node that gives pre-votes calls an election nevertheless, if no leader comes of them.',
+    says: 'Granting a pre-vote does not reset the election timer.',
     reports: ['hashicorp/raft#609, 2024'],
     async ask(harness) {
       await requirePreVotes(harness);
       const { log } = await follow(harness, 'one');
-      const seen = 'n1 calls none while n3 asks it';
-      await must.campaignDespite(harness, 'an election, since nobody leads', seen, () =>
-        askForPreVote(harness, log.last),
+      const seen = 'n1 started none while n3 kept requesting pre-votes';
+      await must.campaignDespite(harness, 'an election, because there is no leader', seen, () =>
+        requestPreVote(harness, log.last),
       );
     },
   },
   'vote-survives-restart': {
     rule: 'votes-remembered',
-    says: 'A vote is on disk before it is given, so that a restart does not free it.',
+    says: 'A node persists votedFor before it grants a vote, so it cannot vote twice in a term after a restart.',
     reports: ['NodeDB-Lab/nodedb#161, 2026'],
     cluster: afterRestart,
     async ask(harness) {
@@ -216,44 +218,50 @@ export const votes: CaseDefinitions = {
   },
   'term-survives-restart': {
     rule: 'term-remembered',
-    says: 'The term is on disk before a node acts in it.',
+    says: 'A node persists currentTerm before it responds in that term.',
     reports: ['wenweihu86/raft-java#57, 2025', 'NodeDB-Lab/nodedb#161, 2026'],
     cluster: { powerCuts: true },
     async ask(harness) {
       const { log } = await follow(harness, 'one');
-      // Only a heartbeat tells this term: no entry and no vote brings it to the disk by the way.
+      // The node learns this term only from a heartbeat, so no entry or vote persists it as a side effect.
       const leader = harness.lead('n4', log);
       await leader.ask(leader.lastIndex);
       await restartAlone(harness);
       const earlier = leader.term - 1;
       must.notVote(
         await requestVote(harness, 'n3', earlier),
-        `of term ${earlier}, after it was in term ${leader.term} and was started again`,
+        `from term ${earlier}, although it was in term ${leader.term} before a restart`,
       );
       await getVote(harness, 'n4');
     },
   },
 };
 
-/** Some nodes vote again only when they look for another leader, and are soon in the next term then. */
-const candidatesInTurn = ['n3', 'n4', 'n5', 'n3', 'n4'];
+/**
+ * Repeated requests, because some nodes vote twice only in the short window between losing their leader and
+ * starting the next term.
+ */
+const candidateSequence = ['n3', 'n4', 'n5', 'n3', 'n4'];
 
-/** n2 leads in this term, and is heard no more for as long as a node may be defended against candidates. */
-async function leadAndLeave(harness: Harness, term: number): Promise<number> {
+/**
+ * Sends a heartbeat from n2 as the leader of `term`, and then waits until the node may no longer ignore
+ * candidates because of that leader.
+ */
+async function leadThenGoSilent(harness: Harness, term: number): Promise<number> {
   await harness.lead('n2', undefined, term).send(0, 0);
   harness.leaveAlone();
   await harness.peers.unheard(() => harness.time.wait(harness.settings.electionMs[0] + harness.heartbeatMs));
   return term;
 }
 
-/** Throws `Skipped` if nodes of this kind do without pre-votes. */
+/** Skips the test case if the node does not use PreVote. */
 async function requirePreVotes(harness: Harness): Promise<void> {
   harness.peers.fate = allLost;
-  const call = await harness.peers.hear('n1 asks for votes', isCampaign);
-  if (!isPreVote(call)) throw notApplicable('n1 asks for no pre-votes');
+  const call = await harness.peers.hear('n1 requests votes', isCampaign);
+  if (!isPreVote(call)) throw notApplicable('n1 does not use PreVote');
 }
 
-function askForPreVote(
+function requestPreVote(
   { peers }: Harness,
   last: Position,
   term = peers.newTerm(),
@@ -263,8 +271,11 @@ function askForPreVote(
 
 async function mustGetVote(harness: Harness, last: Position, how: string): Promise<void> {
   const term = harness.peers.newTerm();
-  const answer = await requestVote(harness, 'n3', term, last);
-  if (answer?.voteGranted === false && answer.term === term)
-    throw new RuleBreach(`a vote for n3, whose log ${how}`, `n1 answers ${describeResponse(answer)}`);
-  if (answer?.voteGranted !== true) await getVote(harness, 'n3', last);
+  const response = await requestVote(harness, 'n3', term, last);
+  if (response?.voteGranted === false && response.term === term)
+    throw new RuleBreach(
+      `a vote for n3, whose log ${how}`,
+      `n1 responded with ${describeResponse(response)}`,
+    );
+  if (response?.voteGranted !== true) await getVote(harness, 'n3', last);
 }
