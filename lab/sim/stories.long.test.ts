@@ -1,13 +1,12 @@
 /**
- * The explanations of twelve failures, as text, for readers who know the paper and not the code.
- * `GOLDEN=rewrite` writes them anew; commit only texts that read well. Six of the nodes print lines; the
- * others leave messages, or only statuses and answers. Those named `real-*` were recorded with real
- * processes.
+ * Golden tests for the stories of twelve failures, which must be clear to a reader who knows the Raft paper
+ * but not this code. In six runs the nodes print traces; the other runs have only captured messages, or only
+ * statuses and client responses. The `real-*` runs were recorded with real processes.
  */
-import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { assertions } from '@raft-lab/node/core/assert.ts';
+import { expectGolden } from '../support/testing/golden.ts';
 import { mutantNamed } from '../support/mutants.ts';
 import type { Judgement } from '../check/verdict.ts';
 import { markSigns, type StoryStep, type Story } from '../results/story/story.ts';
@@ -19,7 +18,7 @@ import { simulate } from './sim-run.ts';
 
 const testdata = join(import.meta.dirname, '../results/story/testdata');
 
-// As anybody's node, which has no assertions of the reference's.
+// Turn off the reference node's assertions, because a user's node would not have them.
 beforeAll(() => void (assertions.areOn = false));
 afterAll(() => void (assertions.areOn = true));
 
@@ -32,7 +31,7 @@ async function simulated(
   return (await simulate(options, mutantNamed(name))).judgement;
 }
 
-/** Each node as the picture has it: role, term, value of the key, and how far its log is committed and goes. */
+/** Formats each node of a step: role, term, value of the key, and commit index / last log index. */
 function nodesAt({ moment }: StoryStep): string {
   return moment.nodes
     .map(({ id, state, role, term, registers, commitIndex, lastIndex }) => {
@@ -78,11 +77,8 @@ test.each([
   ['real-forgets-all', () => recorded('real-forgets-all')],
   ['forgets-last-entry', () => simulated('forgets-last-entry', 1, undefined)],
 ] as const)('%s', async (name, run) => {
-  const file = join(testdata, `${name}.txt`);
   const story = buildStory(await run());
   if (story === undefined) throw new Error('expected a run that fails');
   expect(chineseOf(story).filter((said) => /[a-z]{2,} [a-z]{2,}/.test(said))).toEqual([]);
-  const text = textOf(story);
-  if (process.env.GOLDEN === 'rewrite') writeFileSync(file, text);
-  else expect(text).toBe(readFileSync(file, 'utf8'));
+  expectGolden(textOf(story), join(testdata, `${name}.txt`));
 });

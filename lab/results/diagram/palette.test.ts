@@ -7,7 +7,7 @@ function colour(theme: string, name: string): string {
   return new RegExp(`--${name}:(#[0-9a-f]{6})`).exec(theme)?.[1] ?? '';
 }
 
-/** WCAG 2.2: how bright a colour is to an eye that sees no hue. */
+/** Returns the relative luminance of a colour, as defined by WCAG 2.2. */
 function luminance(hex: string): number {
   const [red = 0, green = 0, blue = 0] = [1, 3, 5]
     .map((at) => Number.parseInt(hex.slice(at, at + 2), 16) / 255)
@@ -16,7 +16,7 @@ function luminance(hex: string): number {
 }
 
 function contrast(a: string, b: string): number {
-  const [dim = 0, bright = 0] = [luminance(a), luminance(b)].toSorted((one, other) => one - other);
+  const [dim = 0, bright = 0] = [luminance(a), luminance(b)].toSorted((x, y) => x - y);
   return (bright + 0.05) / (dim + 0.05);
 }
 
@@ -24,7 +24,10 @@ describe.each([
   ['light', light],
   ['dark', dark],
 ])('%s', (_, theme) => {
-  test.each(['read', 'write', 'cas', 'background'])('unknown differs from %s in brightness', (name) => {
-    expect(contrast(colour(theme, 'info'), colour(theme, name))).toBeGreaterThan(3);
-  });
+  test.each(['read', 'write', 'cas', 'background'])(
+    'the colour for unknown outcomes contrasts with %s',
+    (name) => {
+      expect(contrast(colour(theme, 'info'), colour(theme, name))).toBeGreaterThan(3);
+    },
+  );
 });

@@ -28,15 +28,15 @@ const startOf = (at: number): number => operations.from[at] ?? 0;
 const endOf = (at: number): number => operations.to[at] ?? 0;
 const [fromUs, toUs] = [1_000_000, 1_200_000];
 
-test('what is in sight is found in its lane', () => {
+test('inLane finds every operation that overlaps the time range', () => {
   const found = Array.from({ length: data.lanes }, (_, lane) => [...index.inLane(lane, fromUs, toUs)]);
   const expected = all.filter((at) => endOf(at) >= fromUs && startOf(at) <= toUs);
   expect(expected.length).toBeGreaterThan(100);
   expect(found.flat().toSorted((a, b) => a - b)).toEqual(expected);
-  expect(found.every((places, lane) => places.every((at) => operations.lane[at] === lane))).toBe(true);
+  expect(found.every((indexes, lane) => indexes.every((at) => operations.lane[at] === lane))).toBe(true);
 });
 
-test('answers are counted by when they came, the last one of the run too', () => {
+test('endsIn counts operations by completion time, including the last operation of the run', () => {
   const parts = [...index.endsIn(0, fromUs, toUs, 4)];
   const answered = all.filter((at) => operations.outcome[at] === 0);
   const within = (from: number, to: number) =>
@@ -48,7 +48,7 @@ test('answers are counted by when they came, the last one of the run too', () =>
   expect([...index.endsIn(0, 0, lastUs, 7)].reduce((sum, count) => sum + count, 0)).toBe(answered.length);
 });
 
-test('a line of the history leads to its operation, whether it began or ended it', () => {
-  const [begun, ended] = [operations.line[70] ?? 0, operations.endLine[20] ?? 0];
-  expect(index.withLines(new Set([begun, ended]))).toEqual([20, 70]);
+test('withLines finds an operation by the history line of its invocation or of its completion', () => {
+  const [invoked, completed] = [operations.line[70] ?? 0, operations.endLine[20] ?? 0];
+  expect(index.withLines(new Set([invoked, completed]))).toEqual([20, 70]);
 });

@@ -1,4 +1,4 @@
-/** The order of the page's parts on a desk and on a phone, and its accessibility. */
+/** Tests the section order and the accessibility of `report.html`, at desktop and phone widths. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -19,7 +19,7 @@ const run = smallRun({ stale: true });
 const failing = judge(run);
 const broken = failing.properties.find(({ verdict }) => verdict === 'fail');
 
-/** Three properties are broken, and each in eight places. */
+/** Returns three failed properties with eight pieces of evidence each. */
 function brokenThrice(): PropertyResult[] {
   if (broken === undefined) throw new Error('expected the stale read to be found');
   const evidence = Array.from({ length: 8 }, () => broken.evidence).flat();
@@ -28,13 +28,13 @@ function brokenThrice(): PropertyResult[] {
 
 const pages: Readonly<Record<string, Judgement>> = {
   failing,
-  'failing in many ways': {
+  'failing three properties': {
     ...failing,
     properties: [...brokenThrice(), ...failing.properties.filter(({ verdict }) => verdict !== 'fail')],
   },
-  'failing, with what the nodes told': judge({ ...run, traces: smallTraces }),
-  undecided: judge(smallRun({ stale: false })),
-  'ended at once': judge({ plan: run.plan, history: [] }),
+  'failing, with traces': judge({ ...run, traces: smallTraces }),
+  inconclusive: judge(smallRun({ stale: false })),
+  'empty history': judge({ plan: run.plan, history: [] }),
   passing: {
     ...failing,
     verdict: 'pass',
@@ -43,7 +43,7 @@ const pages: Readonly<Record<string, Judgement>> = {
   },
 };
 
-describeInBrowser('the page of a run', () => {
+describeInBrowser('the layout of report.html', () => {
   let directory: string;
   let browser: Browser;
 
@@ -64,12 +64,12 @@ describeInBrowser('the page of a run', () => {
   async function opened(name: string, width: number, height: number): Promise<Page> {
     const page = await browser.newPage({ viewport: { width, height } });
     await page.goto(pathToFileURL(join(directory, `${name}.html`)).href);
-    // The timeline has its size, and the nodes their rows, once it is drawn.
+    // The timeline is sized and the node table is filled only after the first render.
     await page.locator('#span', { hasText: /\d/ }).waitFor();
     return page;
   }
 
-  /** How far below the top of the page each of these begins. */
+  /** Returns the distance of each selected element from the top of the page. */
   function tops(page: Page, ...selectors: readonly string[]): Promise<number[]> {
     return Promise.all(
       selectors.map(
@@ -84,7 +84,7 @@ describeInBrowser('the page of a run', () => {
     expect(timeline).toBeLessThan(1_600);
   });
 
-  test('a failing one says the verdict, the story, the timeline, and then the rest', async () => {
+  test('a failed run shows the verdict, the story, the timeline and the other sections in this order', async () => {
     const page = await opened('failing', 1_280, 800);
     const found = await tops(
       page,
@@ -97,11 +97,11 @@ describeInBrowser('the page of a run', () => {
       '.tables',
     );
     expect(found).toEqual(found.toSorted((a, b) => a - b));
-    // The mistake and its steps are in sight without scrolling.
+    // The violation and the story's steps are visible without scrolling.
     expect(found[2]).toBeLessThan(800);
   });
 
-  test('a passing one has a line of ticks, and unfolds it', async () => {
+  test('a passed run lists its properties in one line that can be expanded', async () => {
     const page = await opened('passing', 1_280, 800);
     expect(await page.locator('.line.pass > summary').innerText()).toContain(
       '✓ linearizable ✓ quorum ✓ alive',
@@ -111,24 +111,24 @@ describeInBrowser('the page of a run', () => {
     expect(await page.locator('#linearizable').isVisible()).toBe(true);
   });
 
-  test.each(Object.keys(pages))('%s: no wider than a phone, folded or not', async (name) => {
+  test.each(Object.keys(pages))('%s: fits a phone screen, collapsed or expanded', async (name) => {
     const page = await opened(name, 390, 844);
     const width = () => page.evaluate('document.documentElement.scrollWidth');
     expect(await width()).toBe(390);
-    await page.evaluate('for (const one of document.querySelectorAll("details")) one.open = true');
+    await page.evaluate('for (const details of document.querySelectorAll("details")) details.open = true');
     expect(await width()).toBe(390);
   });
 
-  test.each(Object.keys(pages))('%s: has no barriers in light and dark', async (name) => {
+  test.each(Object.keys(pages))('%s: passes the accessibility check in both themes', async (name) => {
     const page = await opened(name, 1_280, 800);
-    await page.evaluate('for (const one of document.querySelectorAll("details")) one.open = true');
+    await page.evaluate('for (const details of document.querySelectorAll("details")) details.open = true');
     for (const colorScheme of ['light', 'dark'] as const) {
       await page.emulateMedia({ colorScheme });
       expect(await barriersOn(page)).toEqual([]);
     }
   });
 
-  test('the drawings of the story keep their labels inside', async () => {
+  test('labels in the story stay inside their diagrams', async () => {
     const page = await opened('failing', 1_280, 800);
     const outside = await page.evaluate(`(() => {
       return [...document.querySelectorAll('#story [data-picture]:not([hidden]) svg')].flatMap((drawing) => {

@@ -23,17 +23,17 @@ const run = new RunBuilder()
 const data = timelineData(run, []);
 const at = (node: number, ms: number) => nodeAt(data.bands[node], data.statuses[node], ms * 1_000);
 
-test('a node is what it last said, until it is paused, goes down or says something else', () => {
+test('shows a node’s latest status until the node is paused, goes down or reports a new status', () => {
   const told = { term: 2, leader: 'n1', commit: 7, applied: 6, last: 9, snapshot: 4 };
   expect(at(0, 50)).toEqual({ state: 'no answer' });
   expect(at(0, 150)).toMatchObject({ state: 'leader', ...told });
   expect(at(0, 250)).toMatchObject({ state: 'paused', ...told });
   expect(at(0, 450)).toEqual({ state: 'down' });
-  // It is up again, but its status from before the restart no longer holds.
+  // The node is up again, but its status from before the restart is out of date.
   expect(at(0, 550)).toEqual({ state: 'no answer' });
   expect(at(0, 650)).toMatchObject({ state: 'follower', term: 3, leader: null, commit: null, voters: null });
 });
 
-test('configurations are told in words', () => {
+test('lists the voters, with the learners in parentheses', () => {
   expect([0, 1].map((node) => at(node, 150).voters)).toEqual(['n1 n2 n3 (n4)', 'n1 n2 n3']);
 });

@@ -11,15 +11,15 @@ const { unpackedData } = await pageModule<{ unpackedData: (text: string) => Prom
 );
 const dataOf = (run: Facts): TimelineData => timelineData(run, []);
 
-test('the page reads what was packed', async () => {
+test('the page script unpacks the packed data', async () => {
   const data = dataOf(smallRun({ stale: true }));
   expect(await unpackedData(packedData(data))).toMatchObject(data);
 });
 
-test('an operation takes few characters', () => {
+test('an operation is packed into fewer than 17 characters', () => {
   const data = dataOf(largeRun(5_000));
   const operations = data.operations.from.length;
   expect(operations).toBeGreaterThan(4_500);
-  // 100,000 of them have to fit into 2 MB, with the page and the lines of the nodes.
+  // A report with 100,000 operations must fit into 2 MB, including the page itself and the node output.
   expect(packedData(data).length / operations).toBeLessThan(17);
 });

@@ -7,13 +7,13 @@ const directory = new URL('./page/', import.meta.url);
 
 test('the page’s modules join into one script, without imports, exports or names declared twice', () => {
   expect(pageScript).not.toMatch(/^\s*(import|export)\b/m);
-  // A module may wait at its top level.
+  // The wrapper is async because a module may use top-level await.
   const compiled = (script: string) => compileFunction(`'use strict'; async () => {\n${script}\n}`);
   expect(() => compiled(pageScript)).not.toThrow();
-  expect(() => compiled(`${pageScript}\nconst gutter = 1;`)).toThrow('already been declared');
+  expect(() => compiled(`${pageScript}\nconst gutter = 1;`)).toThrow(/'gutter'/);
 });
 
-test('every module of the page is in it', async () => {
+test('the joined script contains every module of the page', async () => {
   const modules = (await readdir(directory)).filter((name) => name.endsWith('.mjs'));
   expect(modules.length).toBeGreaterThan(5);
   for (const name of modules) {

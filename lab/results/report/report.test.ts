@@ -4,6 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, test } from '@jest/globals';
+import { expectGolden } from '../../support/testing/golden.ts';
+import { escaped } from '../../support/escape.ts';
+import { buildStory } from '../story/tell-story.ts';
+import { lexicon } from './html-page.ts';
 import { resultOf } from '../../check/testdata/results.ts';
 import type { PropertyResult } from '../../check/property.ts';
 import { factsOf } from '../../check/facts/facts.ts';
@@ -18,6 +22,14 @@ import { writeReports } from './write-reports.ts';
 const bad = smallRun({ stale: true });
 const judgement = judge(bad);
 const results = renderResults(judgement, info);
+const reproduced = {
+  ...info,
+  smallTest: {
+    steps: ['n2 is elected.', 'n1 is killed and restarted.'],
+    seen: 'n1 has lost entry 1',
+    again: 'raft-lab replay x.json',
+  },
+};
 
 function withProperties(...properties: PropertyResult[]): Judgement {
   return {
@@ -32,7 +44,7 @@ function withProperties(...properties: PropertyResult[]): Judgement {
 }
 
 describe('results.json', () => {
-  test('holds the verdict, its evidence and the numbers', () => {
+  test('contains the verdict, the evidence and the statistics', () => {
     expect(results).toMatchObject({
       version: 1,
       verdict: 'fail',
@@ -54,14 +66,14 @@ describe('results.json', () => {
     expect(results.properties[0]?.evidence[0]?.summary).toContain('v200');
   });
 
-  test('measures answers from call to completion', () => {
+  test('measures latency from invocation to completion', () => {
     expect(results.latencyMs.write).toMatchObject({ count: 79 });
     expect(results.latencyMs.write?.p50).toBeCloseTo(6, 1);
     expect(results.latencyMs.read?.p50).toBeCloseTo(5, 1);
     expect(results.latencyMs.cas).toBeUndefined();
   });
 
-  test('survives being written and read', () => {
+  test('survives a JSON round trip', () => {
     expect(JSON.parse(JSON.stringify(results))).toEqual(results);
   });
 });
@@ -73,7 +85,7 @@ describe('junit.xml', () => {
   });
   const xmlOf = (property: PropertyResult) => renderJunit(withProperties(property), results);
 
-  test('a violation is a failure, doubt and faults of the lab are errors', () => {
+  test('a violation is a failure; an inconclusive check and a lab failure are errors', () => {
     expect(xmlOf(one('fail', 'safety'))).toContain('<failure type="safety"');
     expect(xmlOf(one('fail', 'liveness'))).toContain('<failure type="liveness"');
     expect(xmlOf(one('undecided', 'safety'))).toContain('<error type="undecided"');
@@ -81,20 +93,20 @@ describe('junit.xml', () => {
     expect(xmlOf(one('pass', 'safety'))).not.toMatch(/<failure|<error/);
   });
 
-  test('what could not be judged is skipped, with the reason', () => {
-    expect(renderJunit(judgement, results)).toContain(
-      '<skipped message="no node lists the feature &quot;snapshot&quot;. Implement it',
+  test('a skipped check is a skipped test case with its reason', () => {
+    expect(renderJunit(judgement, results)).toMatch(
+      /name="compaction"><skipped message="[^"]*&quot;snapshot&quot;/,
     );
   });
 
-  test('names a property the same in each run, so that CI systems know its history', () => {
+  test('uses the same class names in every run, so that CI systems can track each property', () => {
     const again = renderResults(judgement, { ...info, runId: 'another-run' });
     const classes = [results, again].map((run) => renderJunit(judgement, run).match(/classname="[^"]*"/g));
     expect(classes[0]).toEqual(classes[1]);
     expect(renderJunit(judgement, again)).toContain('<property name="run" value="another-run"/>');
   });
 
-  test('skips what is undecided because the lab ended the run at a violation', () => {
+  test('marks inconclusive properties as skipped if the run was stopped at a violation', () => {
     const phases = new Map([...judgement.facts.phases].filter(([phase]) => phase !== 'recover'));
     const ended = { ...judgement, verdict: 'fail', facts: { ...judgement.facts, phases } } as const;
     const both = { ...ended, properties: [one('fail', 'safety'), one('undecided', 'liveness')] };
@@ -102,71 +114,68 @@ describe('junit.xml', () => {
     expect(renderJunit({ ...both, verdict: 'undecided' }, results)).toMatch(/errors="1"/);
   });
 
-  test('has the notes of the run, where there are any', () => {
-    const notes = ['Answers were slow: 5 < 400 a second.'];
+  test('contains the notes of the run, if there are any', () => {
+    const notes = ['slow: 5 < 400/s'];
     expect(renderJunit(judgement, renderResults(judgement, { ...info, notes }))).toContain(
-      '<system-out>Answers were slow: 5 &lt; 400 a second.</system-out>\n  </testsuite>',
+      '<system-out>slow: 5 &lt; 400/s</system-out>\n  </testsuite>',
     );
     expect(renderJunit(judgement, results)).not.toContain('system-out');
   });
 
-  test('escapes what nodes say', () => {
+  test('escapes text that comes from nodes', () => {
     const xml = xmlOf(one('fail', 'safety'));
     expect(xml).toContain('message="a &lt; b &amp; &quot;c&quot;\ufffd"');
     expect(xml).toContain('  &lt;x&gt;');
   });
 
-  test('counts', () => {
+  test('counts tests, failures, errors and skips', () => {
     expect(renderJunit(judgement, results)).toMatch(
       /<testsuites name="raft-lab" tests="20" failures="1" errors="2" skipped="10"/,
     );
   });
 });
 
-describe('the last screen', () => {
-  test('says the verdict, the evidence, where the report is and how to see it again', () => {
+describe('the terminal summary', () => {
+  test('shows the verdict, the story, the evidence, the report path and the replay command', () => {
     const text = renderSummary(judgement, results, info, { colour: false });
-    expect(text).toMatch(/^\nFAIL The answers about x contradict each other\.\n/);
-    expect(text).toMatch(/\n {2}6 {2}0\.812 s {2}A client asks n2 for x, and n2 says v200\.\n/);
-    expect(text).toMatch(/What was seen: Stale read on key x/);
+    expect(text).toMatch(/^\nFAIL .*\bx\b/);
+    expect(text).toMatch(/\n {2}6 {2}0\.812 s {2}.*n2.*v200/);
     expect(text).toMatch(/next +raft-lab test --seed 1903\n/);
     expect(text).toMatch(/✗ linearizable\n +process 0 at n2/);
-    expect(text).toContain('v200');
-    expect(text).toContain('report    store/20260102T030405-node/report.html');
-    expect(text).toContain('again     raft-lab check store/20260102T030405-node');
+    expect(text).toContain(`${info.directory}/report.html\n`);
+    expect(text).toContain(`raft-lab check ${info.directory}\n`);
     expect(text).not.toContain('\u001b');
   });
 
-  test('begins with the steps of a small test, if there is one', () => {
-    const steps = ['The others elect n2.', 'n1 is killed, and started again.'];
-    const small = {
-      ...info,
-      smallTest: { steps, seen: 'n1 has lost entry 1', again: 'raft-lab again x.json' },
-    };
-    const text = renderSummary(judgement, renderResults(judgement, small), small, { colour: false });
-    expect(text).toMatch(/ 2\. n1 is killed.*=> n1 has lost entry 1.*again x\.json.*0\.812 s/s);
-    expect(renderHtml(judgement, renderResults(judgement, small), small)).toContain(`<li>${steps[1]}</li>`);
+  test('shows the reproducer before the story', () => {
+    const text = renderSummary(judgement, renderResults(judgement, reproduced), reproduced, {
+      colour: false,
+    });
+    const { steps, seen, again } = reproduced.smallTest;
+    const offsets = [...steps, seen, again, '0.812 s'].map((part) => text.indexOf(part));
+    expect(offsets).not.toContain(-1);
+    expect(offsets).toEqual(offsets.toSorted((a, b) => a - b));
+    const html = renderHtml(judgement, renderResults(judgement, reproduced), reproduced);
+    expect(html).toContain(`<li>${steps[1]}</li>`);
   });
 
-  test('beside a failure, what is undecided is only named; alone, it is explained', () => {
+  test('explains inconclusive properties, but only lists their names if another property failed', () => {
     const text = renderSummary(judgement, results, info, { colour: false });
     expect(text).toContain('  ? every-voter-counts, budget');
     const good = smallRun({ stale: false });
     const doubtful = judge(good);
     const alone = renderSummary(doubtful, renderResults(doubtful, info), info, { colour: false });
     expect(alone).toMatch(/^\nUNDECIDED /);
-    expect(alone).toContain('n1 was never cut off for the final reads.');
+    expect(alone).toMatch(/\? every-voter-counts\n +.*\bn1\b/);
   });
 
-  test.each([40, 60, 80, 120])('everything but commands is broken to fit %i columns', (columns) => {
+  test.each([40, 60, 80, 120])('wraps everything except commands to %i columns', (columns) => {
     const text = renderSummary(judgement, results, info, { colour: false, columns });
-    const long = text
-      .split('\n')
-      .filter((line) => line.length > columns && !/^ {2}(report|again|replay) /.test(line));
+    const long = text.split('\n').filter((line) => line.length > columns && !line.includes(info.directory));
     expect(long).toEqual([]);
   });
 
-  describe('shows the details of what went wrong', () => {
+  describe('the details of a failure', () => {
     const shown = (details: readonly string[], columns: number) =>
       renderSummary(
         withProperties({
@@ -184,15 +193,15 @@ describe('the last screen', () => {
       (_, n) => `n${n} at 12.345 s: process 3 was refused a change of the configuration: 503 no-leader`,
     );
 
-    test.each([40, 80, 120])('whole, to the last word, at %i columns', (columns) => {
+    test.each([40, 80, 120])('are wrapped, not truncated, at %i columns', (columns) => {
       const text = shown(refusals, columns);
       expect(text.replaceAll(/\s+/g, ' ')).toContain(refusals.at(-1));
       const whole = text.match(/503\s+no-leader/g)?.length ?? 0;
-      expect(text).toContain(`… and ${20 - whole} more in report.html`);
+      expect(text).toMatch(new RegExp(`… \\D*${20 - whole}\\D*report\\.html`));
       expect(whole).toBeGreaterThan(2);
     });
 
-    test('a single line without end is cut, and cannot move the cursor', () => {
+    test('are truncated if one line is very long, and cannot contain control characters', () => {
       const text = shown([`\u001b[2J\r${'x'.repeat(10_000)}`], 80);
       expect(text).not.toMatch(/[^\P{Cc}\n]/u);
       expect(text).toContain('xxx\n      …\n');
@@ -200,39 +209,51 @@ describe('the last screen', () => {
     });
   });
 
-  test('says first in Chinese, when asked, what went wrong', () => {
+  test('shows the story in Chinese on request, and wraps it by display width', () => {
     const text = renderSummary(judgement, results, info, { colour: false, language: 'zh', columns: 60 });
-    expect(text).toMatch(/^\nFAIL 关于 x 的回答自相矛盾。\n/);
-    expect(text).toMatch(/看到了什么: 键 x 上读到了旧值/);
-    const sentence = /看到了什么: ([^]*?)\n\n/.exec(text)?.[1] ?? '';
-    for (const line of sentence.split('\n')) expect(line.trim().length).toBeLessThan(40);
+    expect(text).toMatch(/^\nFAIL \p{Script=Han}/u);
+    const chinese = text.split('\n').map((line) => line.match(/\p{Script=Han}/gu)?.length ?? 0);
+    expect(chinese.filter((count) => count > 0).length).toBeGreaterThan(6);
+    // A Chinese character is two columns wide.
+    expect(Math.max(...chinese)).toBeLessThanOrEqual(30);
   });
 
-  test('has colours when asked', () => {
+  test('matches the golden file', () => {
+    const inconclusive = judge(smallRun({ stale: false }));
+    const screens = [
+      renderSummary(judgement, results, reproduced, { colour: false }),
+      renderSummary(judgement, results, info, { colour: false, language: 'zh', columns: 60 }),
+      renderSummary(inconclusive, renderResults(inconclusive, info), info, { colour: false }),
+    ];
+    expectGolden(screens.join('\n'), new URL('testdata/summary.txt', import.meta.url));
+  });
+
+  test('uses colours on request', () => {
     expect(renderSummary(judgement, results, info, { colour: true })).toContain('\u001b[41m');
   });
 });
 
-test('every report of a failure says which rule is broken, and one of a pass that no harm was seen', () => {
+test('reports name the violated rule: in the headline of a failed run, and in a note of a passed run', () => {
   const deed = { node: 'n1', atNs: 5e8, says: 'n1 voted twice.' };
   const cause = { rule: 'one-vote-a-term', says: 'n1 voted twice.', proof: [], deed } as const;
   const failed = { ...judgement, cause };
   const inWords = (of: Judgement) => renderSummary(of, renderResults(of, info), info, { colour: false });
-  const right =
-    'A node gives one vote a term, to the first candidate that asks and has a log as good as its own (Raft §5.2).';
-  expect(inWords(failed)).toContain('FAIL n1 voted twice in one term.\n');
-  expect(inWords(failed).replaceAll(/\s+/g, ' ')).toContain(`What Raft does: ${right}`);
+  const story = buildStory(failed);
+  expect(story).toMatchObject({ rule: cause.rule, node: 'n1' });
+  const [headline, correct] = [story?.headline.en, story?.does?.en];
+  expect(correct).toContain('§5.2');
+  expect(inWords(failed)).toContain(`FAIL ${headline}\n`);
+  expect(inWords(failed).replaceAll(/\s+/g, ' ')).toContain(correct);
   const html = renderHtml(failed, renderResults(failed, info), info);
-  expect(html).toMatch(/<h1[^>]*>n1 voted twice in one term\.<\/h1>/);
-  expect(html).toContain(`>${right}</p>`);
+  expect(html).toContain(`>${escaped(headline ?? '')}</h1>`);
+  expect(html).toContain(`>${escaped(correct ?? '')}</p>`);
   const passed = { ...withProperties(), verdict: 'pass', cause } as const;
-  const harmless = 'A rule was broken, and no harm was seen: n1 voted twice.';
-  expect(inWords(passed)).toContain(harmless);
-  expect(renderHtml(passed, renderResults(passed, info), info)).toContain(harmless);
+  expect(inWords(passed).replaceAll(/\s+/g, ' ')).toContain(cause.says);
+  expect(renderHtml(passed, renderResults(passed, info), info)).toContain(cause.says);
 });
 
 describe('report.html', () => {
-  test('tells of the violation step by step, and then has the evidence', () => {
+  test('shows the story step by step, followed by the evidence', () => {
     const html = renderHtml(judgement, results, info);
     expect(html.match(/data-picture=/g)).toHaveLength(6);
     expect(html.indexOf('id="story"')).toBeLessThan(html.indexOf('id="timeline"'));
@@ -240,31 +261,29 @@ describe('report.html', () => {
     expect(html).toMatch(/data-lines="\[\d+(,\d+)*\]"/);
   });
 
-  test('what an early end left undecided is one line', () => {
+  test('collapses the inconclusive properties of a run that was stopped early into one line', () => {
     const end = bad.history.findIndex((event) => event.f === 'phase' && event.value === 'heal');
     const run = { plan: bad.plan, history: bad.history.slice(0, end) };
     const early = judge(run);
     const html = renderHtml(early, renderResults(early, info), info);
     expect(html.match(/<details class="line undecided">/g)).toHaveLength(1);
-    expect(html).toContain(
-      'Not decided, since the run ended before the cluster was healed: recovers, every-voter-counts',
-    );
-    expect(html.indexOf('Not decided')).toBeGreaterThan(html.indexOf('id="timeline"'));
+    expect(html).toMatch(/<details class="line undecided"><summary>.*: recovers, every-voter-counts/);
+    expect(html.indexOf('class="line undecided"')).toBeGreaterThan(html.indexOf('id="timeline"'));
   });
 
-  test('says where to look, and explains the words of the lab', () => {
+  test('points to the node logs, names the faults and explains the notation', () => {
     const html = renderHtml(judgement, results, info);
-    expect(html).toMatch(/read what the nodes printed from 0\.\d{3} s to 0\.\d{3} s: nodes\/n\d\.log/);
-    expect(html).toContain('isolate n1 (bytes lost)');
-    expect(html).toContain('A <b>process</b> is a client of the lab');
+    expect(html).toMatch(/0\.\d{3} s\D+0\.\d{3} s: nodes\/n\d\.log/);
+    expect(html).toMatch(/<code>isolate-1<\/code><\/td><td>isolate n1/);
+    expect(html).toContain(lexicon);
   });
 
-  test('loads nothing from anywhere', () => {
+  test('loads no external resources', () => {
     const html = renderHtml(judgement, results, info);
     expect(html).not.toMatch(/(src|href)=|@import|url\(|https?:\/\//);
   });
 
-  test('what nodes and users say cannot become markup', () => {
+  test('escapes text that comes from nodes and users', () => {
     const evil = '</script><script>alert(1)</script><!--';
     const facts = factsOf({
       plan: bad.plan,
@@ -284,15 +303,15 @@ describe('report.html', () => {
     expect(html.match(/<\/script>/g)).toHaveLength(2);
   });
 
-  test('a run that ended before anything happened has a page too', () => {
+  test('can be rendered for an empty history', () => {
     const run = { plan: bad.plan, history: [] };
     const none = judge(run);
     expect(renderHtml(none, renderResults(none, info), info)).toContain('<h1>undecided</h1>');
   });
 });
 
-describe('writing', () => {
-  test('puts the three files into the directory', async () => {
+describe('writeReports', () => {
+  test('writes the three report files', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'raft-lab-report-'));
     try {
       await writeReports(judgement, { ...info, directory });
@@ -303,14 +322,14 @@ describe('writing', () => {
     }
   });
 
-  test('whoever finds results.json finds it whole, and the page beside it', async () => {
+  test('results.json appears atomically, and only after report.html is complete', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'raft-lab-report-'));
     const [written, page] = [join(directory, 'results.json'), join(directory, 'report.html')];
     try {
       for (let round = 0; round < 20; round += 1) {
         let isWriting = true;
         const writing = writeReports(judgement, { ...info, directory }).finally(() => (isWriting = false));
-        // It looks between any two steps of the writer.
+        // Check the files between any two steps of the writer.
         while (isWriting) {
           await nextTurn();
           if (!existsSync(written)) continue;
@@ -325,7 +344,7 @@ describe('writing', () => {
     }
   });
 
-  test('a directory that cannot take them is the store’s error', async () => {
+  test('throws a store error if the directory cannot be written', async () => {
     const nowhere = join(tmpdir(), 'raft-lab-no-such-directory', 'run');
     await expect(writeReports(judgement, { ...info, directory: nowhere })).rejects.toMatchObject({
       code: 'store',

@@ -1,5 +1,6 @@
-/** Every output of a run shows what was skipped, with the reason and the remedy, and names the proxy. */
+/** Every output format must show the skipped checks with reason and remedy, and name the proxy. */
 import { describe, expect, test } from '@jest/globals';
+import { describeSkip } from '../../support/check-outcome.ts';
 import { RunBuilder } from '../../check/testdata/run-builder.ts';
 import { judge } from '../../check/verdict.ts';
 import { renderHtml } from './html.ts';
@@ -25,7 +26,7 @@ const judgement = judge(
 );
 const results = renderResults(judgement, info);
 
-test('results.json has the skips, what each pass examined, and the proxy', () => {
+test('results.json contains the skipped checks, what each passed property examined, and the proxy', () => {
   expect(results.proxy).toEqual(proxy);
   expect(results.skipped).toContainEqual({ name: 'fault:power-cut', ...diskSkip });
   expect(results.skipped).toContainEqual({ name: 'messages', ...captureSkipped });
@@ -43,8 +44,8 @@ describe.each([
   ['junit.xml', junit],
 ])('%s', (_, text) => {
   test.each([
-    ['fault:power-cut', 'no loop devices. Use sudo.'],
-    ['messages', 'no route to the lab. Use processes.'],
+    ['fault:power-cut', describeSkip(diskSkip)],
+    ['messages', describeSkip(captureSkipped)],
     ['status-promises/equal-hashes', 'appliedHash'],
   ])('lists %s as skipped', (name, why) => {
     const line = text.split('\n').find((one) => one.includes('skipped') && one.includes(name));

@@ -1,4 +1,4 @@
-/** The story of a failure on a phone: stepped through by keyboard, each picture agrees with the data. */
+/** Steps through a failure story on a phone-sized screen, and compares each step with the story's data. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -60,7 +60,7 @@ describe.each([
       values: moment.nodes.map(({ registers }) => registers.get(story.key ?? '') ?? '?'),
     });
 
-    test('begins with its end, goes on from the beginning, and back', async () => {
+    test('opens on the last step, wraps around to the first, and steps backwards', async () => {
       const [first, last] = [story.steps[0], story.steps.at(-1)];
       if (first === undefined || last === undefined) throw new Error('expected steps');
       expect(await shown()).toEqual(expected(last));
@@ -75,7 +75,7 @@ describe.each([
       expect(await shown()).toEqual(expected(first));
     });
 
-    test('fits the phone, and keeps nobody out', async () => {
+    test('fits a phone screen and passes the accessibility check', async () => {
       const width = await page
         .locator('#story')
         .evaluate((element) => (element as { scrollWidth: number }).scrollWidth);

@@ -8,7 +8,7 @@ const intervals = fc
     list.map(({ from, length }) => ({ from, to: from + length })).toSorted((a, b) => a.from - b.from),
   );
 
-test('no two intervals of a row overlap, and there are no more rows than intervals open at once', () => {
+test('packRows never overlaps two intervals in a row, and uses no more rows than there are concurrent intervals', () => {
   fc.assert(
     fc.property(intervals, (list) => {
       const rows = packRows(list);

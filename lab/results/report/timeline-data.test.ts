@@ -8,7 +8,7 @@ import { timelineData } from './timeline-data.ts';
 const run = smallRun({ stale: true });
 const data = timelineData(run, judge(run).properties);
 
-test('every operation has its column entries, times in microseconds and its lines', () => {
+test('every column has one entry per operation, with times in microseconds and history line numbers', () => {
   const { operations } = data;
   const lengths = new Set(Object.values(operations).map((column: readonly unknown[]) => column.length));
   expect([...lengths]).toEqual([161]);
@@ -30,26 +30,26 @@ test('operations of a lane never overlap', () => {
   expect(data.lanes).toBe(4);
 });
 
-test('faults say what was resolved, and when they began, bit and ended', () => {
+test('a fault has its resolved target, and the times of injection, activation, removal and end', () => {
   expect(data.faults.map(({ label, times }) => ({ label, times }))).toEqual([
-    { label: 'isolate n1 (bytes lost)', times: [300_000, 310_000, 700_000, 710_000] },
+    { label: expect.stringMatching(/^isolate n1\b/), times: [300_000, 310_000, 700_000, 710_000] },
     { label: 'kill n2', times: [900_000, 910_000, 1_200_000, 1_210_000] },
   ]);
 });
 
-test('each node has its roles, and lies down while it was dead', () => {
+test('a node has a band for each role, and for the time it was down', () => {
   const n2 = data.bands[1] ?? [];
   expect(n2.filter(([state]) => state === 'leader')).toEqual([['leader', 2, 420_000, 905_000]]);
   expect(n2.filter(([state]) => state === 'down')).toEqual([['down', 0, 905_000, 1_205_000]]);
   expect(data.lags).toEqual([[530_000, 650_000]]);
 });
 
-test('a term has the colour on the timeline that it has in every drawing', () => {
+test('a term has the same colour on the timeline as in the diagrams', () => {
   for (const term of [1, 2, 3]) expect(termColour(term)).toContain(`hsl(${data.hues[term]} `);
 });
 
-test('an operation that was sent more than once says so', () => {
+test('a retried operation lists its attempts', () => {
   const attempts = ['n1 timeout', 'n2 ok'];
   const resent = new RunBuilder().write('a', { process: 0, from: 1, to: 9, attempts }).build();
-  expect(timelineData(resent, []).operations.error).toEqual(['sent 2 times: n1 timeout, n2 ok']);
+  expect(timelineData(resent, []).operations.error).toEqual([expect.stringContaining(attempts.join(', '))]);
 });

@@ -23,23 +23,23 @@ async function judged(): Promise<Judgement> {
 
 const records = { messages: 'nodes/messages.jsonl', log: 'nodes/n1.log' };
 
-test('a run without such records is judged by its history', async () => {
+test('a run without node logs and captured messages is checked by its history alone', async () => {
   await rm(join(copy, 'nodes'), { recursive: true });
   expect(await judged()).toMatchObject({ verdict: 'pass' });
 });
 
-test.each(Object.values(records))('%s that cannot be read leaves the run open', async (record) => {
+test.each(Object.values(records))('an unreadable %s makes the run inconclusive', async (record) => {
   expect(await judged()).toMatchObject({ verdict: 'pass' });
   await rm(join(copy, record), { force: true });
-  // A folder in its place cannot be read, not even by root.
+  // Reading a directory as a file fails even for root.
   await mkdir(join(copy, record));
   const { verdict, properties } = await judged();
   expect(verdict).toBe('undecided');
   const { evidence } = properties.find(({ name }) => name === 'lab') ?? {};
-  expect(evidence).toMatchObject([{ summary: expect.stringContaining(`${record} cannot be read`) }]);
+  expect(evidence).toMatchObject([{ summary: expect.stringMatching(new RegExp(`${record}.*EISDIR`)) }]);
 });
 
-test('a record of messages that is damaged is checked up to there, and does not pass', async () => {
+test('a corrupt message file is checked up to the corrupt line, and the run does not pass', async () => {
   await appendFile(join(copy, records.messages), 'damaged\n');
   const { verdict, facts, notJudged } = await judged();
   expect(verdict).toBe('undecided');

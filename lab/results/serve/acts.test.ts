@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { faultSchema } from '../../formats/plan/plan.ts';
 import { actSchema, begunBy, isEndedBy, type ButtonAct } from './acts.ts';
 
-/** Every act that begins something lasting, and the one that takes it back. */
+/** Each action that injects a lasting fault, paired with the action that removes the fault. */
 const pairs: readonly (readonly [ButtonAct['do'], ButtonAct['do']])[] = [
   ['kill', 'start'],
   ['cut-power', 'start'],
@@ -18,7 +18,7 @@ const about = (name: ButtonAct['do'], one: string, other: string) =>
     ['cut', 'slow', 'heal'].includes(name) ? { do: name, link: [one, other] } : { do: name, node: one },
   );
 
-test.each(pairs)('what %s begins, %s ends, and nothing else does', (begins, ends) => {
+test.each(pairs)('the fault injected by %s is removed only by %s', (begins, ends) => {
   const fault = faultSchema.parse(begunBy(about(begins, 'n1', 'n2')));
   const struck = { fault, nodes: ['n1'] };
   const ending = pairs.map(([, name]) => name).filter((name) => isEndedBy(about(name, 'n1', 'n2'), struck));

@@ -12,7 +12,7 @@ beforeAll(async () => {
 });
 afterAll(() => rm(directory, { recursive: true }));
 
-test('a history is followed from before its beginning, in pieces of any length', async () => {
+test('follows a history that does not exist yet and is then appended in arbitrary chunks', async () => {
   const { history } = smallRun({ stale: false });
   const longest: HistoryEvent = {
     ...{ index: history.length, time: 3e9, process: 'observer', type: 'info', f: 'exit', node: 'n1' },
@@ -31,8 +31,11 @@ test('a history is followed from before its beginning, in pieces of any length',
   expect(seen).toEqual([...history, longest]);
 });
 
-test('a damaged line is named', async () => {
+test('reports the file and line number of a corrupt line', async () => {
   const file = join(directory, 'damaged.jsonl');
   await appendFile(file, '{"index":0\n');
-  await expect(followHistory(file, () => undefined)()).rejects.toThrow(/damaged.jsonl, line 1, is damaged/);
+  await expect(followHistory(file, () => undefined)()).rejects.toMatchObject({
+    code: 'store',
+    message: expect.stringMatching(/damaged\.jsonl\D+1\b/),
+  });
 });

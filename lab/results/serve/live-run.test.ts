@@ -11,7 +11,7 @@ function seen(run: RunBuilder): LiveRun {
   return live;
 }
 
-test('a cut is drawn while it is in force, and a slow link is none', () => {
+test('shows a link as cut only while a partition is active, and never for added latency', () => {
   const isolate = { kind: 'partition', shape: 'isolate', target: 'n1', cut: 'hold' } as const;
   const slow = { kind: 'latency', target: 'n2', latencyMs: 9, jitterMs: 0 } as const;
   const flow = { from: 'n2', to: 'n3' };
@@ -29,7 +29,7 @@ test('a cut is drawn while it is in force, and a slow link is none', () => {
   ]);
 });
 
-test('a paused node stands still until it is resumed, and a killed one is not resumed', () => {
+test('a node is shown as paused until it is resumed, and stays down if it was killed meanwhile', () => {
   const pause = { kind: 'pause', target: 'n1' } as const;
   const run = builder().stage(30, 'a', 'in-force', pause, { nodes: ['n1', 'n2'] });
   const states = () => seen(run).moment.nodes.map(({ state }) => state);

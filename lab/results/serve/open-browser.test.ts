@@ -1,8 +1,9 @@
-/** For the lab, the program that `xdg-open` starts is the user's browser. */
+/** Replaces `xdg-open` with a shell script, so that no real browser is started. */
 import { chmod, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { expectGolden } from '../../support/testing/golden.ts';
 import { openBrowser } from './open-browser.ts';
 
 const onLinux = process.platform === 'linux' ? test : test.skip;
@@ -22,15 +23,19 @@ async function layOpener(script: string): Promise<void> {
   await chmod(file, 0o755);
 }
 
-onLinux('is given the link', async () => {
+onLinux('passes the link to xdg-open', async () => {
   await layOpener(`echo "$1" > ${directory}/opened`);
   expect(await openBrowser(link, env)).toBeUndefined();
   expect(await readFile(join(directory, 'opened'), 'utf8')).toBe(`${link}\n`);
 });
 
-onLinux('may be missing, for one of three reasons', async () => {
-  expect(await openBrowser(link, env)).toBe('there is no xdg-open');
-  await layOpener('exit 3');
-  expect(await openBrowser(link, env)).toBe('xdg-open found no browser');
-  expect(await openBrowser(link, { PATH: directory })).toBe('there is no display');
-});
+onLinux(
+  'returns a different reason for a missing opener, a failed opener and a missing display',
+  async () => {
+    const missing = await openBrowser(link, env);
+    await layOpener('exit 3');
+    const reasons = [missing, await openBrowser(link, env), await openBrowser(link, { PATH: directory })];
+    expect(new Set(reasons.filter((reason) => reason !== undefined)).size).toBe(3);
+    expectGolden(`${reasons.join('\n')}\n`, new URL('testdata/no-browser.txt', import.meta.url));
+  },
+);

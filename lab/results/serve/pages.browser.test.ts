@@ -1,9 +1,10 @@
-/** The list of runs, and a run of another process, in a real browser. */
+/** Tests the run list and the live page in a real browser. */
 import { appendFile, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Browser, Page } from 'playwright-core';
+import { phaseWords } from '../../run/progress.ts';
 import { barriersOn, describeInBrowser, launchBrowser } from '../report/testdata/browser.ts';
 import { smallRun } from '../report/testdata/small-run.ts';
 import { startServer, type PageServer } from './server.ts';
@@ -32,7 +33,7 @@ describeInBrowser('the pages of a store', () => {
     await rm(store, { recursive: true });
   });
 
-  test('lead by keys from a filter to a comparison and to a report', async () => {
+  test('can be navigated by keyboard from the filter to a comparison and to a report', async () => {
     await page.goto(server.url);
     await page.locator('[type=search]').focus();
     await page.keyboard.type('linearizable');
@@ -46,13 +47,13 @@ describeInBrowser('the pages of a store', () => {
       await page.keyboard.press('Space');
     }
     await page.keyboard.press('Enter');
-    await page.getByText('In this they differ').waitFor();
+    await page.locator('.compared').first().waitFor();
     await page.locator('th a', { hasText: '2-stale' }).first().press('Enter');
-    await page.getByText('Stale read').first().waitFor();
-    expect(await page.locator('h1').textContent()).toContain('contradict each other');
+    await page.locator('#story').waitFor();
+    expect(await page.locator('#story .sides').textContent()).toContain('v200');
   });
 
-  test('follow a run while it is written, up to its verdict', async () => {
+  test('follow a run while its history is written, until it has a verdict', async () => {
     const run = smallRun({ stale: true });
     const directory = await keepRun(store, '3-running', { ...run, history: [] });
     const add = (from: number, to: number) =>
@@ -65,20 +66,20 @@ describeInBrowser('the pages of a store', () => {
       );
     await add(0, 500);
     await page.goto(`${server.url}runs/3-running/`);
-    // n1 is cut off from both others.
+    // n1 is isolated from both other nodes.
     await page.locator('.link.cut').nth(1).waitFor();
-    expect(await page.locator('#numbers').textContent()).toContain('isolate n1 (bytes lost)');
+    expect(await page.locator('#numbers').textContent()).toContain('isolate n1');
     await add(500, 1_000);
     await page.locator('.down[data-node=n2]').waitFor();
     expect(await page.locator('.link.cut').count()).toBe(0);
     await add(1_000, Infinity);
     await writeFile(join(directory, 'results.json'), await readFile(join(store, '2-stale/results.json')));
     await page.locator('#outcome .fail').waitFor();
-    expect(await page.locator('#numbers').textContent()).toContain('stopping');
+    expect(await page.locator('#numbers').textContent()).toContain(phaseWords.stop);
   });
 
   test.each(['', '?text=nothing', 'compare?run=1-calm&run=2-stale', 'runs/none/'])(
-    '/%s is no wider than a phone, and has no barriers',
+    '/%s fits a phone screen and passes the accessibility check',
     async (path) => {
       await page.setViewportSize({ width: 390, height: 800 });
       await page.goto(`${server.url}${path}`);
@@ -90,8 +91,8 @@ describeInBrowser('the pages of a store', () => {
     },
   );
 
-  test('have nothing to complain about', () => {
-    // The address of a run that is not there was asked for above.
+  test('log no errors to the console', () => {
+    // The 404 comes from the request for a missing run above.
     expect(complaints.filter((line) => !line.includes('404'))).toEqual([]);
   });
 });

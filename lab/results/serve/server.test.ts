@@ -1,9 +1,12 @@
-/** The server as a browser, another site and a careless link meet it. */
+/** Tests the server's routes, including cross-origin requests and paths outside the store. */
 import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { describeSkip } from '../../support/check-outcome.ts';
+import { escaped } from '../../support/escape.ts';
+import { judge } from '../../check/verdict.ts';
 import { smallRun } from '../report/testdata/small-run.ts';
 import type { ButtonAct } from './acts.ts';
 import { startServer, type PageServer } from './server.ts';
@@ -13,6 +16,7 @@ import { keepJudgedRun, keepRun } from './testdata/small-store.ts';
 let store: string;
 let server: PageServer;
 const acts: ButtonAct[] = [];
+const refusal = 'n1 is not running';
 
 beforeAll(async () => {
   store = await mkdtemp(join(tmpdir(), 'raft-lab-store-'));
@@ -26,7 +30,7 @@ beforeAll(async () => {
   await writeFile(join(store, 'secret'), 'secret');
   const act = (wanted: ButtonAct): Promise<void> => {
     acts.push(wanted);
-    return wanted.do === 'kill' ? Promise.reject(new Error('n1 is not running')) : Promise.resolve();
+    return wanted.do === 'kill' ? Promise.reject(new Error(refusal)) : Promise.resolve();
   };
   server = await startServer({ store, port: 0, driven: { run: '4-running', act } });
 });
@@ -40,7 +44,7 @@ interface Said {
   readonly text: string;
 }
 
-/** As it stands: `fetch` would tidy up the path, and not let the host be named. */
+/** Sends a raw request. `fetch` would normalize the path and does not allow setting the Host header. */
 function ask(path: string, headers: Record<string, string> = {}, body?: string): Promise<Said> {
   const { hostname, port, host } = new URL(server.url);
   const method = body === undefined ? 'GET' : 'POST';
@@ -56,7 +60,7 @@ function ask(path: string, headers: Record<string, string> = {}, body?: string):
 }
 
 describe('the runs', () => {
-  test('are listed once, the newest first, with their outcomes', async () => {
+  test('are listed once each, newest first, with their outcomes', async () => {
     const { text } = await ask('/');
     const rows = [...text.matchAll(/<b class="badge ([\w-]+)".*?<a href="([^"]+)"/g)];
     expect(rows.map(([, state, link]) => `${link} ${state}`)).toEqual([
@@ -79,15 +83,15 @@ describe('the runs', () => {
 
   test('are compared two at a time', async () => {
     const { text } = await ask('/compare?run=1-calm&run=2-stale');
-    const [differing = '', same = ''] = text.split('In this they are the same');
+    const [, differing = '', same = ''] = text.split('<table class="compared">');
     expect(differing).toContain('linearizable');
     expect(same).toContain('seed');
     const one = await ask('/compare?run=1-calm');
-    expect(one).toMatchObject({ status: 400, text: expect.stringContaining('1 were chosen') as unknown });
+    expect(one).toMatchObject({ status: 400, text: expect.stringMatching(/<p>[^<]*\b1\b/) as unknown });
   });
 
-  test('have their reports, and no other file', async () => {
-    expect((await ask('/runs/2-stale/report.html')).text).toContain('Stale read');
+  test('expose their report and no other file', async () => {
+    expect((await ask('/runs/2-stale/report.html')).text).toContain('v200');
     await symlink('../secret', join(store, '4-running/report.html'));
     for (const path of [
       ...['/runs/4-running/report.html', '/runs/../secret', '/runs/%2e%2e/report.html'],
@@ -97,59 +101,68 @@ describe('the runs', () => {
       expect([path, said.status]).toEqual([path, 404]);
       expect(said.text).not.toContain('secret</');
     }
-    expect((await ask('/runs/5-none/')).text).toContain('The store has no run &quot;5-none&quot;');
-    expect((await ask('/runs/3-damaged/')).text).toContain('Its results.json is damaged');
+    expect(await ask('/runs/5-none/')).toEqual({ status: 404, text: expect.stringContaining('5-none') });
+    expect(await ask('/runs/3-damaged/')).toEqual({
+      status: 500,
+      text: expect.stringContaining('results.json'),
+    });
   });
 });
 
-describe('a request to act', () => {
+describe('an action request', () => {
   const pause = JSON.stringify({ do: 'pause', node: 'n1' });
   const json = { 'content-type': 'application/json' };
   const path = '/runs/4-running/acts';
 
-  test('needs the token of the link', async () => {
+  test('requires the token from the link', async () => {
     for (const authorization of ['', 'Bearer ', 'Bearer null', `Bearer ${server.token}x`]) {
       const said = await ask(path, { ...json, authorization }, pause);
-      expect(said).toEqual({ status: 403, text: expect.stringContaining('the whole link') as unknown });
+      expect(said).toEqual({ status: 403, text: expect.stringContaining('token') as unknown });
     }
     expect(acts).toEqual([]);
     const authorization = `Bearer ${server.token}`;
     expect(await ask(path, { ...json, authorization }, pause)).toEqual({ status: 204, text: '' });
     expect(acts).toEqual([{ do: 'pause', node: 'n1' }]);
     const refused = await ask(path, { ...json, authorization }, pause.replace('pause', 'kill'));
-    expect(refused).toEqual({ status: 409, text: 'n1 is not running' });
+    expect(refused).toEqual({ status: 409, text: refusal });
     expect((await ask(path, { ...json, authorization }, '{"do":"explode"}')).status).toBe(400);
     expect((await ask('/runs/1-calm/acts', { ...json, authorization }, pause)).status).toBe(400);
   });
 
   test.each([
-    ['another site', { origin: 'http://example.org' }],
-    ['a name that leads here', { host: 'example.org' }],
-  ])('is not %s', async (_name, headers) => {
+    ['another origin', { origin: 'http://example.org' }],
+    ['a foreign Host header', { host: 'example.org' }],
+  ])('is rejected with %s, even if the token is valid', async (_name, headers) => {
     const authorization = `Bearer ${server.token}`;
     const said = await ask(path, { ...json, authorization, ...headers }, pause);
-    expect(said).toEqual({ status: 403, text: expect.stringContaining('only pages of its own') as unknown });
+    expect(said.status).toBe(403);
     expect((await ask('/', headers)).status).toBe(403);
   });
 });
 
-test('a wrong folder is refused with advice', async () => {
-  await expect(requireStore(join(store, 'nowhere'))).rejects.toThrow(/There is no store at .*nowhere/);
-  await expect(requireStore(join(store, '1-calm'))).rejects.toThrow(/is one run\. Name the store around it/);
+test('an invalid store or a busy port is rejected with the command or flag that fixes it', async () => {
+  const missing = join(store, 'nowhere');
+  await expect(requireStore(missing)).rejects.toThrow(`test --out ${missing}`);
+  await expect(requireStore(join(store, '1-calm'))).rejects.toThrow(new RegExp(`serve ${store}$`));
   const port = Number(new URL(server.url).port);
-  await expect(startServer({ store, port })).rejects.toThrow(
-    /^port \d+ cannot be used: .*EADDRINUSE.*--port/,
-  );
+  await expect(startServer({ store, port })).rejects.toMatchObject({
+    code: 'port',
+    message: expect.stringMatching(new RegExp(`${port}.*EADDRINUSE.*--port`)),
+  });
 });
 
 test('the list and the comparison show the skipped checks with their remedies', async () => {
-  for (const path of ['/', '/compare?run=1-calm&run=2-stale'])
-    expect((await ask(path)).text).toMatch(/skipped.*&quot;snapshot&quot;\. Implement it/);
+  const { skipped } = judge(smallRun({ stale: false }));
+  expect(skipped.map(({ name }) => name)).toContain('compaction');
+  for (const path of ['/', '/compare?run=1-calm&run=2-stale']) {
+    const { text } = await ask(path);
+    for (const skip of skipped) expect(text).toContain(escaped(describeSkip(skip)));
+  }
 });
 
-test('results that cannot be read are damaged, not a run in progress', async () => {
+test('a run with an unreadable results.json is damaged, not running', async () => {
   await keepRun(store, '5-unreadable', smallRun({ stale: false }));
-  // A folder in its place cannot be read, not even by root.
+  // Reading a directory as a file fails even for root.
   await mkdir(join(store, '5-unreadable/results.json'));
   expect((await runOf(store, '5-unreadable'))?.state.kind).toBe('damaged');
   await rm(join(store, '5-unreadable'), { recursive: true });

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { headline, standstill } from './step-words.ts';
 import { stacksMark } from '../../formats/history/stacks.ts';
 import type { Evidence } from '../../check/property.ts';
 import { cutBetween, RunBuilder } from '../../check/testdata/run-builder.ts';
@@ -8,7 +9,7 @@ import { buildStory } from './tell-story.ts';
 
 const cut = { kind: 'partition', shape: 'isolate', target: 'leader', cut: 'black-hole' } as const;
 
-/** n1 leads, and n2 after it; many write. */
+/** A run with many writes, in which n2 replaces n1 as leader. */
 const busy = new RunBuilder()
   .allUp(1)
   .phase(2, 'faults')
@@ -27,7 +28,7 @@ test('a run that did not fail has no story', () => {
   expect(buildStory({ ...passed, verdict: 'pass' })).toBeUndefined();
 });
 
-test('however much evidence there is, at most eight steps tell it, in the order of time', () => {
+test('a story has at most eight steps in chronological order, however much evidence there is', () => {
   const events = passed.facts.operations.map(({ invoke }) => invoke.index);
   const steps = buildStory(failedWith('linearizable', { summary: 'All of them.', events }))?.steps ?? [];
   expect(steps.length).toBeGreaterThan(4);
@@ -35,7 +36,7 @@ test('however much evidence there is, at most eight steps tell it, in the order 
   expect(steps.map(({ atNs }) => atNs)).toEqual(steps.map(({ atNs }) => atNs).toSorted((a, b) => a - b));
 });
 
-test('a node that is cut off goes on leading in the picture, since nobody told it', () => {
+test('an isolated leader is still shown as leader, because it has not seen the new term', () => {
   const events = passed.facts.operations.slice(-1).map(({ invoke }) => invoke.index);
   const last = buildStory(failedWith('linearizable', { summary: 'The last one.', events }))?.steps.at(-1);
   const leaders = last?.moment.nodes
@@ -44,12 +45,12 @@ test('a node that is cut off goes on leading in the picture, since nobody told i
   expect(leaders).toEqual(['n1 1', 'n2 2']);
 });
 
-test('evidence without a line of the history has a step, too', () => {
+test('evidence without history lines still produces a step', () => {
   const story = buildStory(failedWith('membership', { summary: 'Two changes at once.', events: [] }));
-  expect(story?.steps.at(-1)?.says.en).toBe('A change of the configuration went wrong.');
+  expect(story?.steps.at(-1)).toMatchObject({ mark: 'harm', says: headline('membership', undefined) });
 });
 
-test('what a node printed stands below its step', () => {
+test('a step includes the output of its node', () => {
   const { invoke } = passed.facts.operations.at(-1) ?? {};
   const failed = failedWith('linearizable', { summary: 'The last one.', events: [invoke?.index ?? 0] });
   const logs = new Map([['n1', '    0.980 s  2026/01/02 10:11:12 [0] takes v980\n    5.000 s  later\n']]);
@@ -60,9 +61,9 @@ test('what a node printed stands below its step', () => {
   );
 });
 
-test('a node that stood still has a step, with the lines at which it waits', () => {
+test('a stalled node gets a step with the source lines at which it is blocked', () => {
   const goroutine =
-    'goroutine 7 gp=0x1 m=nil [chan send]:\nraft.apply()\n\t/home/ann/raft/raft.go:147 +0x1\n';
+    'goroutine 7 gp=0x1 m=nil [chan send]:\nraft.apply()\n\t/home/user/raft/raft.go:147 +0x1\n';
   const log = `${stacksMark}\n${goroutine}`.replaceAll(/^/gm, '    1.100 s  ');
   const failed = failedWith('recovers', { summary: 'No write was accepted.', events: [] });
   const properties = failed.properties.map((one) => ({ ...one, concern: 'liveness' as const }));
@@ -74,7 +75,7 @@ test('a node that stood still has a step, with the lines at which it waits', () 
   const step = story?.steps.find(({ printed }) => printed !== undefined);
   expect(step).toMatchObject({
     atNs: 5e8,
-    says: { en: 'n2 answers nobody from now on, although nothing holds it.' },
+    says: standstill('n2').says,
     printed: { node: 'n2', lines: ['1 goroutine [chan send] raft/raft.go:147'] },
   });
 });

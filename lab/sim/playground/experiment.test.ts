@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { Experiment } from './experiment.ts';
 import { defaultSetup } from './open-scenario.ts';
 
-test('an action that fails is reported, and one that is merely repeated is not', async () => {
+test('reports a failed action, but ignores a repeated one', async () => {
   const experiment = new Experiment(defaultSetup);
   try {
     experiment.do({ do: 'isolate', node: 'n1' });

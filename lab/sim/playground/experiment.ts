@@ -27,6 +27,8 @@ export interface Light {
   readonly atNs: number;
   readonly says: string;
   readonly source?: string;
+  /** The violated rule. Absent for a linearizability violation. */
+  readonly ruleName?: string;
 }
 
 export interface Lights {
@@ -89,7 +91,7 @@ export class Experiment {
       this.#digest.event(event, atNs);
       if (event.kind !== 'law-broken' || event.law === 'core') return;
       const { says, source } = raftRules[event.law];
-      this.lights.rule ??= { atNs, says: `${event.message} ${says}`, source };
+      this.lights.rule ??= { atNs, says: `${event.message} ${says}`, source, ruleName: event.law };
     });
     const recorder = new Recorder(() => this.#cluster.clock.nowNs(), {
       append: (line) => this.#digest.text(line),

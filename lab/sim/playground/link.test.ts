@@ -14,7 +14,7 @@ test.each<LinkTarget>([
     ],
     atMs: 900,
   },
-])('a link leads back to %j', (linked) => {
+])('round-trips %j through a link', (linked) => {
   const link = linkTo(linked);
   expect(link).toMatch(/^#[\x21-\x7e]+$/);
   expect(linkedIn(link)).toEqual(linked);
@@ -29,4 +29,4 @@ test.each([
   '#made=%7B',
   '#made=[]',
   '#scene=a&at=soon',
-])('a damaged link is none: %s', (link) => expect(linkedIn(link)).toBeUndefined());
+])('rejects the invalid link %s', (link) => expect(linkedIn(link)).toBeUndefined());

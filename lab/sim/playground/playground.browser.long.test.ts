@@ -1,10 +1,11 @@
-/** The page as a reader uses it: scenes, an experiment by clicks and keys, and links that lead back. */
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+/** Tests the playground in a real browser: scenarios, mouse and keyboard input, and shareable links. */
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Browser, Page } from 'playwright-core';
+import { expectGolden } from '../../support/testing/golden.ts';
 import { barriersOn, describeInBrowser, launchBrowser } from '../../results/report/testdata/browser.ts';
 import { playgroundPage } from './build-page.ts';
 import { openScene } from './open-scenario.ts';
@@ -13,10 +14,10 @@ import { scenes } from './scenarios/scenarios.ts';
 
 const limitMs = 600_000;
 
-test('the pictures of the documentation are as they are drawn now', async () => {
+test('the pictures in the documentation are up to date', async () => {
   for (const [name, svg] of await drawPictures()) {
     const file = new URL(`../../../docs/pictures/${name}`, import.meta.url);
-    expect({ name, svg: await readFile(file, 'utf8') }).toEqual({ name, svg });
+    expectGolden(svg, file);
   }
 });
 
@@ -47,7 +48,7 @@ describeInBrowser('the playground', () => {
   });
 
   const open = async (hash: string): Promise<void> => {
-    // Another hash alone would not load the page anew.
+    // Changing only the hash would not reload the page.
     await page.goto('about:blank');
     await page.goto(`${url}${hash}`);
     await page.locator('.ring svg').waitFor();
@@ -57,7 +58,7 @@ describeInBrowser('the playground', () => {
     if (await button.isVisible()) await button.click();
   };
 
-  /** The leaders in the picture, as `n3 leads term 2`. */
+  /** Returns the leaders shown in the ring, formatted as `n3 leads term 2`. */
   const drawnLeaders = async (): Promise<string[]> => {
     const texts = await page.locator('.ring .leader').allTextContents();
     return texts.map((text) => text.replace(/^(n\d)term (\d+).*$/, '$1 leads term $2'));
@@ -65,12 +66,12 @@ describeInBrowser('the playground', () => {
   const claimed = /n\d leads term \d+/g;
 
   test.each([
-    ['first-election', undefined, undefined],
-    ['figure-8', /as the leader of term 3, before any entry of that term/, /Stale read on key x/],
-    ['stale-read', /answers a read/, /Stale read on key x/],
+    ['first-election', undefined],
+    ['figure-8', 'commits-own-term'],
+    ['stale-read', 'reads-need-round'],
   ])(
-    'the scene %s tells itself to its end, and the picture agrees',
-    async (name, rule, client) => {
+    'the scenario %s plays to its end, and the diagram agrees with the narration',
+    async (name, rule) => {
       const scene = scenes.find((one) => one.name === name);
       if (scene === undefined) throw new RangeError(name);
       const { experiment, steps } = await openScene(scene);
@@ -80,15 +81,18 @@ describeInBrowser('the playground', () => {
         await page.getByRole('button', { name: 'faster' }).click();
       for (const [at, { says }] of steps.entries()) {
         await page.locator('.steps [aria-current=step]', { hasText: String(at + 1) }).waitFor();
-        // It stops by itself.
+        // Playback pauses automatically at each step.
         await page.getByRole('button', { name: 'play', exact: true }).waitFor();
         expect(await page.locator('.says').innerText()).toBe(says.en);
         expect(await drawnLeaders()).toEqual(expect.arrayContaining(says.en.match(claimed) ?? []));
         if (at < steps.length - 1) await page.getByRole('button', { name: 'Continue' }).click();
       }
       const lights = page.locator('.light');
-      expect(await lights.nth(0).innerText()).toMatch(rule ?? /No rule of Raft was broken/);
-      expect(await lights.nth(1).innerText()).toMatch(client ?? /No client was told anything wrong/);
+      expect(experiment.lights.rule?.ruleName).toBe(rule);
+      for (const [at, light] of [experiment.lights.rule, experiment.lights.client].entries()) {
+        expect(await lights.nth(at).getAttribute('class')).toContain(rule === undefined ? 'pass' : 'fail');
+        if (rule !== undefined) expect(await lights.nth(at).innerText()).toContain(light?.says);
+      }
       await page.getByRole('button', { name: /^Next scene/ }).click();
       await page.locator('.steps [aria-current=step]', { hasText: '1' }).waitFor();
       expect(await page.locator('.says').innerText()).not.toBe(steps.at(-1)?.says.en);
@@ -97,7 +101,7 @@ describeInBrowser('the playground', () => {
   );
 
   test(
-    'a key that is pressed while a scene is prepared does no harm',
+    'pressing keys while a scenario is loading causes no error',
     async () => {
       await page.goto('about:blank');
       await page.goto(`${url}#scene=figure-7`, { waitUntil: 'commit' });
@@ -109,7 +113,7 @@ describeInBrowser('the playground', () => {
   );
 
   test(
-    'an experiment made by clicks opens again from its link, and is the same',
+    'the link to a manual experiment reproduces the same run',
     async () => {
       await open('#scene=a-write');
       await pause();
@@ -130,14 +134,14 @@ describeInBrowser('the playground', () => {
   );
 
   test(
-    'goes step by step with the keyboard, and back',
+    'steps forwards and backwards with the keyboard',
     async () => {
       await open('#scene=a-write');
       await pause();
       await page.locator('main').click({ position: { x: 2, y: 2 } });
       const time = page.locator('output');
       const seconds = async () => Number.parseFloat(await time.innerText());
-      /** Several steps may lie within the millisecond that is shown. */
+      /** Repeats the key, because several steps may fall within one displayed millisecond. */
       const pressUntil = async (key: string, isThere: (now: number) => boolean) => {
         for (let presses = 0; presses < 50 && !isThere(await seconds()); presses++) {
           await page.keyboard.press(key);
@@ -154,35 +158,36 @@ describeInBrowser('the playground', () => {
   );
 
   test(
-    'a mutant opens on the moment in which it is caught',
+    'a mutant link opens just before the violation',
     async () => {
       await open('#mutant=is-disturbed&seed=1');
       await page.locator('.light.fail').waitFor();
-      expect(await page.locator('.light.fail').innerText()).toMatch(/A rule of Raft was broken/);
+      expect(await page.locator('.light').first().getAttribute('class')).toContain('fail');
     },
     limitMs,
   );
 
   test(
-    'asks a node one rule, and shows the conversation',
+    'runs one conformance test case and shows its messages',
     async () => {
       await open('#scene=a-write');
       await pause();
-      await page.getByText('Ask a rule').click();
-      await page.getByRole('combobox', { name: 'Question' }).selectOption('one-vote');
-      await page.getByText('The node keeps the rule.').waitFor();
-      await page.getByRole('combobox', { name: 'node', exact: true }).selectOption('votes-twice');
-      await page.getByText('The node breaks the rule.').waitFor();
-      expect(await page.locator('pre').last().innerText()).toContain('n1 → n3  term 20, vote granted');
+      await page.locator('.test-case summary').click();
+      await page.locator('select[name=testCase]').selectOption('one-vote');
+      await page.locator('.test-case [role=status].pass').waitFor();
+      await page.locator('select[name=mutant]').selectOption('votes-twice');
+      await page.locator('.test-case [role=status].fail').waitFor();
+      expect(await page.locator('pre').last().innerText()).toMatch(/n1 → n3 .*20.*granted/);
     },
     limitMs,
   );
 
   test(
-    'a damaged link is told of, and shows the first scene',
+    'an invalid link shows a notice and opens the first scenario',
     async () => {
       await open('#made=%7B');
-      expect(await page.locator('.notice').innerText()).toMatch(/cut short/);
+      expect(await page.locator('.notice').isVisible()).toBe(true);
+      expect(await page.locator('header select').first().inputValue()).toBe(scenes[0]?.name);
     },
     limitMs,
   );
@@ -191,7 +196,7 @@ describeInBrowser('the playground', () => {
     ['light', 1_280, 'en'],
     ['dark', 390, 'zh'],
   ] as const)(
-    'keeps nobody out: %s, %i px, %s',
+    'passes the accessibility check: %s, %i px, %s',
     async (colorScheme, width, language) => {
       await page.emulateMedia({ colorScheme });
       await page.setViewportSize({ width, height: 800 });
@@ -208,7 +213,7 @@ describeInBrowser('the playground', () => {
     limitMs,
   );
 
-  test('needs no network, and complains of nothing', () => {
+  test('makes no network requests and logs no errors', () => {
     expect(requests.filter((one) => !one.startsWith('file:') && one !== 'about:blank')).toEqual([]);
     expect(complaints).toEqual([]);
   });

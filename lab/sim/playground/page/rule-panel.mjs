@@ -7,12 +7,12 @@ import { questions } from '../../../conformance/cases/all-cases.ts';
 import { renderConversation } from '../../../conformance/report/render-results.ts';
 
 export function rulePanel({ answer, say, ask }) {
-  const change = ({ currentTarget: { elements } }) => ask(elements.question.value, elements.mutant.value);
-  return html`<details class="rules">
+  const change = ({ currentTarget: { elements } }) => ask(elements.testCase.value, elements.mutant.value);
+  return html`<details class="rules test-case">
     <summary>${say('ask')}</summary>
     <p class="soft">${say('askHint')}</p>
     <form lang="en" @change=${change}>
-      <select name="question" aria-label=${say('question')}>
+      <select name="testCase" aria-label=${say('question')}>
         <option value=""></option>
         ${questions.map(({ name, source, says }) => html`<option value=${name}>${source}: ${says}</option>`)}
       </select>
@@ -26,7 +26,7 @@ export function rulePanel({ answer, say, ask }) {
 }
 
 function answerSection({ outcome, expected, seen, conversation }, say) {
-  return html`<p role="status">
+  return html`<p role="status" class=${{ kept: 'pass', broken: 'fail' }[outcome] ?? ''}>
       <b>${say(outcome)}</b>
       ${outcome === 'broken' ? html`<span lang="en">${seen}; expected ${expected}</span>` : nothing}
     </p>

@@ -1,4 +1,4 @@
-/** Every scene brings about its situation, tells it as it happens, and can be played again. */
+/** Every scenario must reach its intended situation, narrate it correctly, and replay deterministically. */
 import { existsSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { scenarioFor } from '../../../results/story/playground-scenarios.ts';
@@ -7,7 +7,7 @@ import { openScene, seedsMax, type PlayedScene } from '../open-scenario.ts';
 import { labs } from '../scenario.ts';
 import { scenes } from './scenarios.ts';
 
-test('there are twenty, with names of their own, and all words in both languages', () => {
+test('there are at least twenty scenarios, with unique names and texts in both languages', () => {
   expect(scenes.length).toBeGreaterThanOrEqual(20);
   expect(new Set(scenes.map(({ name }) => name)).size).toBe(scenes.length);
   for (const { title, question, answer } of scenes)
@@ -17,12 +17,12 @@ test('there are twenty, with names of their own, and all words in both languages
     }
 });
 
-test('those to which a failure leads are there', () => {
+test('every scenario that a failure report links to exists', () => {
   const names = scenes.map(({ name }) => name);
   expect(names).toEqual(expect.arrayContaining(Object.values(scenarioFor)));
 });
 
-test('each leads to a lab of the course, in both languages', () => {
+test('every course lab that a scenario links to exists in both languages', () => {
   for (const lab of Object.values(labs))
     for (const folder of ['', 'zh/'])
       expect(existsSync(new URL(`../../../../docs/${folder}course/${lab}.md`, import.meta.url))).toBe(true);
@@ -32,7 +32,7 @@ test.each(scenes)('$name', async (scene) => {
   const played = await openScene(scene);
   tellsTheTruth(played);
   const { experiment } = played;
-  // The acts and their times are enough to see it again.
+  // The timed actions alone must reproduce the run.
   const { nowNs, acts, digest, setup } = experiment;
   expect(setup.seed).toBeLessThan(seedsMax / 2);
   const again = new Experiment(setup, acts);
@@ -43,7 +43,10 @@ test.each(scenes)('$name', async (scene) => {
   experiment.end();
 });
 
-/** Each sentence has a moment of its own; a node that it calls a leader is one then. */
+/**
+ * Checks that the steps have distinct times, and that every node narrated as leader is the leader at that
+ * time.
+ */
 function tellsTheTruth({ experiment, steps }: PlayedScene): void {
   const times = steps.map(({ atNs }) => atNs);
   expect(times.length).toBeGreaterThanOrEqual(3);
