@@ -3,20 +3,20 @@
  * That is a doubt and never a failure: the cause may be the machine, and `available` decides when a majority had to serve.
  */
 import { isQuorum } from '../formats/history/configurations.ts';
+import { loadDuring } from '../formats/history/hold-ups.ts';
+import { wasOverloaded } from '../support/overload.ts';
 import { disturbs } from '../formats/plan/plan.ts';
 import { graceNs } from './facts/calm.ts';
 import type { Facts } from './facts/facts.ts';
 import type { Span } from './facts/periods.ts';
 import { strikes } from './facts/steps.ts';
 import { doubt, overloaded, type Finding } from './property.ts';
-import { nsPerMs, seconds } from './words.ts';
+import { seconds } from './words.ts';
 
 /** The share of the fault phase that unplanned outages may take. */
 const outageShareMax = 1 / 2;
 /** One slow recovery can fill half of a short run. Outages count once they last as long as this many recoveries. */
 const slowRecoveries = 2;
-/** The machine counts as overloaded if the lab stalled, or processes waited for a processor, for this share of a time. */
-const overloadShareMin = 1 / 4;
 
 /** The times of the successful responses during the fault phase, in order. */
 export function responseTimesDuringFaults({ operations, phases }: Facts): number[] {
@@ -34,7 +34,7 @@ export function starvation(facts: Facts): Finding | undefined {
   const shortfall = shortfallIn(facts, phase);
   if (shortfall === undefined) return undefined;
   const summary = `The faults were hardly tested: ${shortfall}.`;
-  return isOverloaded(facts, phase)
+  return wasOverloaded(loadDuring(facts, phase))
     ? overloaded(
         'coverage',
         `${summary} The machine was overloaded. Run again on one with less load, or with fewer nodes.`,
@@ -64,19 +64,11 @@ function plannedNs(facts: Facts, outage: Span): number {
   const faults = strikes(facts.steps).filter(({ fault }) => disturbs(fault) || fault.kind === 'rest');
   const longestNs = faults.reduce((longest, fault) => Math.max(longest, overlapNs(fault, outage)), 0);
   // On an overloaded machine it is the machine that makes restarts slow.
-  if (isOverloaded(facts, outage)) return longestNs;
+  if (wasOverloaded(loadDuring(facts, outage))) return longestNs;
   const downNs = facts.periods
     .filter(({ possible, up }) => !isQuorum(possible, (node) => up.has(node)))
     .reduce((sum, period) => sum + overlapNs(period, outage), 0);
   return Math.max(longestNs, downNs);
-}
-
-function isOverloaded({ lags, processorWaits }: Facts, span: Span): boolean {
-  const lostNs = [
-    ...lags.map((lag) => overlapNs(lag, span)),
-    ...processorWaits.map((wait) => Math.min(wait.ms * nsPerMs, overlapNs(wait, span))),
-  ].reduce((sum, ns) => sum + ns, 0);
-  return lostNs > overloadShareMin * lengthOf(span);
 }
 
 function lengthOf({ fromNs, toNs }: Span): number {

@@ -3,14 +3,12 @@ import type { NodeId } from '../formats/history/history.ts';
 import { NodeStartError } from './cluster.ts';
 import { EndpointError, type Endpoint, type EndpointResponse } from './adapters/endpoint.ts';
 import { messageOf } from '../support/lab-error.ts';
-import { busyFactorMax, fairLimitMs } from '../support/fair-limit.ts';
+import { extendedLimitMs, stallMsMin, waitFactorMax } from '../support/overload.ts';
 import { parseJson } from '../support/parse-json.ts';
 import { processorWaitMs } from './process/proc.ts';
 
 const pollIntervalMs = 50;
 const pollTimeoutMs = 1000;
-/** If a sleep takes this much longer than planned, the lab itself stood still. */
-const standstillMsMin = 75;
 
 export interface ReadinessOptions {
   readonly node: NodeId;
@@ -35,11 +33,11 @@ export async function untilReady(options: ReadinessOptions): Promise<void> {
   const { node, endpoint, readyTimeoutMs, signal, output } = options;
   const waitedMs = options.processorWaitMs ?? processorWaitMs;
   let [beganMs, waitedBeforeMs] = [performance.now(), waitedMs()];
-  const untilMs = beganMs + 2 * busyFactorMax * readyTimeoutMs;
+  const untilMs = beganMs + waitFactorMax * readyTimeoutMs;
   let lastProblem: string | undefined;
   for (;;) {
     signal.throwIfAborted();
-    const limitMs = fairLimitMs(readyTimeoutMs, waitedMs() - waitedBeforeMs);
+    const limitMs = extendedLimitMs(readyTimeoutMs, waitedMs() - waitedBeforeMs);
     const leftMs = Math.ceil(Math.min(beganMs + limitMs, untilMs) - performance.now());
     if (leftMs <= 0) break;
     const timeoutMs = Math.min(pollTimeoutMs, leftMs);
@@ -65,7 +63,7 @@ export async function untilReady(options: ReadinessOptions): Promise<void> {
     if (answer !== undefined) lastProblem = `an answer of ${answer.status}: ${quote(answer.body)}`;
     const asleepMs = performance.now();
     await sleep(Math.min(pollIntervalMs, leftMs), undefined, { signal }).catch(() => signal.throwIfAborted());
-    if (performance.now() - asleepMs > pollIntervalMs + standstillMsMin)
+    if (performance.now() - asleepMs > pollIntervalMs + stallMsMin)
       [beganMs, waitedBeforeMs] = [performance.now(), waitedMs()];
   }
   throw new NodeStartError(

@@ -1,4 +1,4 @@
-import { busyFactorMax } from '../support/fair-limit.ts';
+import { limitFactorMax } from '../support/overload.ts';
 import { possibleVoters } from '../formats/history/configurations.ts';
 import type { LinkRule } from '../cluster/network/links.ts';
 import type { NodeId } from '../formats/history/history.ts';
@@ -77,7 +77,7 @@ function isolating(node: NodeId, rest: readonly NodeId[]): LinkRule[] {
  */
 async function readAll(nodes: readonly NodeId[], stage: Stage, clients: Clients): Promise<void> {
   const { plan, signal } = stage;
-  const hasTime = stage.fairTime(plan.recoverWithinMs, busyFactorMax * plan.recoverWithinMs);
+  const hasTime = stage.fairTime(plan.recoverWithinMs, limitFactorMax * plan.recoverWithinMs);
   await Promise.all(
     clients.keys.map(async (key, i) => {
       const ask = clients.visitor();

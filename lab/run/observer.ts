@@ -1,6 +1,7 @@
 import { EndpointError } from '../cluster/adapters/endpoint.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Feature } from '../formats/history/features.ts';
+import { cpuWaitMsMin } from '../support/overload.ts';
 import { waitReportIntervalMs } from '../formats/history/hold-ups.ts';
 import { statusSchema, type Status, type NodeId } from '../formats/history/history.ts';
 import { parseJson } from '../support/parse-json.ts';
@@ -11,8 +12,6 @@ const pollEveryMs = 100;
 const pollTimeoutMs = 1_000;
 const bodyShownMax = 200;
 const usageEveryMs = 5_000;
-/** Shorter waits explain nothing. */
-const waitMsMin = 100;
 
 interface Answer {
   readonly askedNs: number;
@@ -157,7 +156,7 @@ export class Observer {
       await cluster.clock.sleep(waitReportIntervalMs, signal).catch(() => undefined);
       const waitedMs = cluster.processorWaitMs();
       const ms = Math.round(waitedMs - toldMs);
-      if (ms >= waitMsMin) this.#recorder.observe({ f: 'processor-wait', value: { ms } });
+      if (ms >= cpuWaitMsMin) this.#recorder.observe({ f: 'processor-wait', value: { ms } });
       toldMs = waitedMs;
     }
   }

@@ -2,7 +2,7 @@
  * Leads a run through its phases: clients and faults, healing, recovery, and every key read once more with
  * each voter needed in turn.
  */
-import { busyFactorMax } from '../support/fair-limit.ts';
+import { waitFactorMax } from '../support/overload.ts';
 import { possibleVoters } from '../formats/history/configurations.ts';
 import type { HistoryEvent } from '../formats/history/history.ts';
 import { hasWritten, isClientEvent } from '../formats/history/operations.ts';
@@ -21,11 +21,6 @@ import { stillNodes } from './still-nodes.ts';
  * reported.
  */
 const firstLeaderWithinMs = 10_000;
-/**
- * On a busy machine a cluster that does not recover is watched for at most this multiple of its time, until it
- * has certainly had that time.
- */
-const recoveryFactorMax = 2 * busyFactorMax;
 /** How long a cluster was silent when it is first judged whether it serves nothing any more. */
 const silentMsMin = 6_000;
 const lookEveryMs = 500;
@@ -160,7 +155,7 @@ async function awaitRecovery(stage: Stage): Promise<void> {
     service.served ||= event.type === 'ok';
     service.accepted ||= invoked.has(event.process) && hasWritten(event);
   });
-  const hasTime = stage.fairTime(plan.recoverWithinMs, recoveryFactorMax * plan.recoverWithinMs);
+  const hasTime = stage.fairTime(plan.recoverWithinMs, waitFactorMax * plan.recoverWithinMs);
   await stage.until(() => (service.accepted && observer.leader !== null) || !hasTime(), Infinity);
   if (!service.served && !isOver(stage)) stage.stopWith('the cluster served nothing after all was healed');
 }

@@ -13,7 +13,7 @@ import { isClientEvent } from '../formats/history/operations.ts';
 import { LabError } from '../support/lab-error.ts';
 import { concernsDisks, type Plan } from '../formats/plan/plan.ts';
 import { isDoneBefore } from './is-done-before.ts';
-import { watchLoopLag } from './loop-lag.ts';
+import { StallDetector } from '../support/load-meter.ts';
 import { carryOut, type PhaseSettings } from './phases.ts';
 import { Recorder, type HistorySink } from './recorder.ts';
 import { Stage } from './stage.ts';
@@ -91,10 +91,10 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
   const durationsMs = { start: 0, run: 0 };
   let stage: Stage | undefined;
   let removed: Promise<void> = Promise.resolve();
-  const stopWatching =
+  const stalls =
     virtualClock === undefined
-      ? watchLoopLag((ms) => recorder.observe({ f: 'lag', value: { ms } }))
-      : () => undefined;
+      ? new StallDetector((ms) => recorder.observe({ f: 'lag', value: { ms } }))
+      : undefined;
   try {
     recorder.enter('start');
     const creating = settings.createCluster({
@@ -127,7 +127,7 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
     if (!(error instanceof LabError)) throw error;
     stopWith(error);
   } finally {
-    stopWatching();
+    stalls?.[Symbol.dispose]();
     // Removal goes on while the caller judges the history; the caller awaits its failure.
     if (stage !== undefined) removed = Promise.resolve(stage.cluster[Symbol.asyncDispose]());
     removed.catch(() => undefined);

@@ -17,6 +17,9 @@ export interface Load {
 /** An event loop delay above this is a stall. Shorter delays do not distort time limits, which are in seconds. */
 export const stallMsMin = 100;
 
+/** CPU waits below this, per second, are not recorded in the history: they are too short to explain a failure. */
+export const cpuWaitMsMin = 100;
+
 /** The share of an interval that CPU waits and stalls may take together. Above it, correct nodes respond late. */
 const lostShareMax = 1 / 4;
 

@@ -1,5 +1,5 @@
-/** When the machine took time from the nodes, or from the lab that looks at them. */
-import { fairLimitMs } from '../../support/fair-limit.ts';
+/** The stalls and CPU waits that a history records, as input to the overload policy in `lab/support/overload.ts`. */
+import { extendedLimitMs, type Load } from '../../support/overload.ts';
 import type { HistoryEvent } from './history.ts';
 
 interface Span {
@@ -7,22 +7,22 @@ interface Span {
   readonly toNs: number;
 }
 
-/** The lab's own event loop stood still. */
+/** A stall of the lab's event loop. */
 export interface Lag extends Span {
   readonly index: number;
 }
 
-/** A time of a second, and how long something on the lab's machine waited for a processor in it. */
-interface ProcessorWait extends Span {
+/** One reporting interval, and how long processes on the machine waited for a CPU during it. */
+interface CpuWait extends Span {
   readonly ms: number;
 }
 
 export interface Delays {
   readonly lags: readonly Lag[];
-  readonly processorWaits: readonly ProcessorWait[];
+  readonly processorWaits: readonly CpuWait[];
 }
 
-/** Waits for a processor are told so often, each time for the time since the last time. */
+/** CPU waits are recorded at this interval. Each event covers the interval that ends with it. */
 export const waitReportIntervalMs = 1_000;
 
 export function delaysOf(history: readonly HistoryEvent[]): Delays {
@@ -38,33 +38,39 @@ export function delaysOf(history: readonly HistoryEvent[]): Delays {
   };
 }
 
+/** Returns the load during `span`. As much of each recorded CPU wait as fits is assumed to lie inside the span. */
+export function loadDuring({ lags, processorWaits }: Delays, span: Span): Load {
+  return {
+    ms: (span.toNs - span.fromNs) / 1e6,
+    cpuWaitMs: processorWaits.reduce((sum, wait) => sum + Math.min(wait.ms, overlapMs(span, wait)), 0),
+    stalledMs: lags.reduce((sum, lag) => sum + overlapMs(span, lag), 0),
+  };
+}
+
 /**
- * Whether something that takes at most `limitMs` on an idle machine certainly had its time. If the lab stood
- * still, so may the nodes have, and they begin anew: the time has to lie between two standstills. It is
- * longer by the time that processes waited for a processor, up to a limit.
+ * Returns whether `span` is certainly long enough for a step that takes at most `limitMs` on an idle machine. When the
+ * lab stalls, the nodes may stall too, so the whole limit must fit between two stalls. CPU waits extend the limit.
  */
 export function hadTime({ lags, processorWaits }: Delays, span: Span, limitMs: number): boolean {
-  const within = lags.filter(({ fromNs, toNs }) => toNs > span.fromNs && fromNs < span.toNs);
-  const begins = [span.fromNs, ...within.map(({ toNs }) => toNs)];
-  const ends = [...within.map(({ fromNs }) => fromNs), span.toNs];
-  return begins.some((fromNs, at) => {
-    const steady = { fromNs, toNs: ends[at] ?? span.toNs };
-    const waits = processorWaits.map((wait) => Math.min(wait.ms, overlapMs(steady, wait)));
-    const waitedMs = waits.reduce((sum, ms) => sum + ms, 0);
-    return steady.toNs - steady.fromNs >= fairLimitMs(limitMs, waitedMs) * 1e6;
+  const stalls = lags.filter(({ fromNs, toNs }) => toNs > span.fromNs && fromNs < span.toNs);
+  const starts = [span.fromNs, ...stalls.map(({ toNs }) => toNs)];
+  return starts.some((fromNs, i) => {
+    const toNs = stalls[i]?.fromNs ?? span.toNs;
+    const { cpuWaitMs } = loadDuring({ lags: [], processorWaits }, { fromNs, toNs });
+    return toNs - fromNs >= extendedLimitMs(limitMs, cpuWaitMs) * 1e6;
   });
 }
 
-/** How many times the machine was short of time: each time that is on record counts as one. */
+/** Returns the number of stalls and CPU waits that were recorded during the span. */
 export function delaysWithin({ lags, processorWaits }: Delays, { fromNs, toNs }: Span): number {
-  return [...lags, ...processorWaits].filter((one) => one.toNs >= fromNs && one.toNs <= toNs).length;
+  return [...lags, ...processorWaits].filter((delay) => delay.toNs >= fromNs && delay.toNs <= toNs).length;
 }
 
-/** A standstill of the lab that touches the time, if there was one. */
+/** Returns the first stall that overlaps the span. */
 export function lagWithin({ lags }: Delays, { fromNs, toNs }: Span): Lag | undefined {
   return lags.find((lag) => lag.toNs >= fromNs && lag.fromNs <= toNs);
 }
 
-function overlapMs(one: Span, other: Span): number {
-  return Math.max(0, Math.min(one.toNs, other.toNs) - Math.max(one.fromNs, other.fromNs)) / 1e6;
+function overlapMs(a: Span, b: Span): number {
+  return Math.max(0, Math.min(a.toNs, b.toNs) - Math.max(a.fromNs, b.fromNs)) / 1e6;
 }

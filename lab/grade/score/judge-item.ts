@@ -1,11 +1,11 @@
 /** Judges a run for one item: only the properties of its part cost points. Pure. */
 import { conclude, describeSkip, type Skip } from '../../support/check-outcome.ts';
 import type { JobEvidence, JobFinding, JobOutcome } from '../work/job.ts';
-import { isOverloaded } from '../work/overload.ts';
+import { wasOverloaded } from '../../support/overload.ts';
+import { loadDuring } from '../../formats/history/hold-ups.ts';
 import { isLacking } from '../../check/properties/coverage.ts';
 import type { UnjudgedProperty, PropertyResult } from '../../check/property.ts';
 import { overall, type ExitCode, type Judgement } from '../../check/verdict.ts';
-import { nsPerMs } from '../../check/words.ts';
 import { judgesByAll } from '../rubric/rubric.ts';
 import { linearizableWithoutReads, linearizableWrites } from './linearizable-writes.ts';
 import { sumCounts } from './sum-counts.ts';
@@ -121,12 +121,7 @@ export function exitCodeFor({ properties, facts, bypass }: Judgement, judgedBy: 
  */
 function causeOf({ facts, coverage }: Judgement, doubts: readonly PropertyResult[]): 'lab' | 'node' {
   if (doubts.some(({ evidence }) => evidence.some(({ overloaded }) => overloaded))) return 'lab';
-  const load = {
-    ms: facts.endNs / nsPerMs,
-    waitedMs: facts.processorWaits.reduce((sum, { ms }) => sum + ms, 0),
-    stalledMs: facts.lags.reduce((sum, { fromNs, toNs }) => sum + toNs - fromNs, 0) / nsPerMs,
-  };
-  if (isOverloaded(load)) return 'lab';
+  if (wasOverloaded(loadDuring(facts, { fromNs: 0, toNs: facts.endNs }))) return 'lab';
   if (facts.steps.some(({ last }) => last.value.stage === 'skipped')) return 'node';
   return coverage.filter(isLacking).some(({ name }) => name.startsWith('fault:')) ? 'lab' : 'node';
 }

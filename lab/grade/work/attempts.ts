@@ -1,5 +1,6 @@
 /** Combines several attempts at one job into the outcome that counts. Pure. */
-import { attemptsMax, type CheckResult, type JobOutcome, type JobProgress } from './job.ts';
+import { jobAttemptsMax } from '../../support/overload.ts';
+import type { CheckResult, JobOutcome, JobProgress } from './job.ts';
 
 type Attempt = Pick<JobProgress, 'outcome' | 'ms' | 'widening'>;
 
@@ -15,7 +16,7 @@ export function progressAfter(attempts: readonly Attempt[]): JobProgress {
   const doubt = (node.length < nodeDoubtsMin ? lab : node).at(-1) ?? decisive;
   return {
     outcome: decisive.verdict === 'undecided' ? doubt : decisive,
-    settled: decisive.verdict !== 'undecided' || undecided.length >= attemptsMax,
+    settled: decisive.verdict !== 'undecided' || undecided.length >= jobAttemptsMax,
     attempts: attempts.length,
     ms: attempts.reduce((sum, { ms }) => sum + ms, 0),
     widening: Math.max(1, ...attempts.map(({ widening }) => widening)),

@@ -80,8 +80,8 @@ describe('the doctor', () => {
   });
 });
 
-const idle: Load = { ms: 1_000, waitedMs: 0, stalledMs: 0 };
-const busy = { ...idle, waitedMs: 900 };
+const idle: Load = { ms: 1_000, cpuWaitMs: 0, stalledMs: 0 };
+const busy = { ...idle, cpuWaitMs: 900 };
 const stalled = { ...idle, stalledMs: 300 };
 
 test.each([
