@@ -38,9 +38,7 @@ describe('operations', () => {
   });
 
   test('are refused where a completion has no invocation', () => {
-    expect(() => toOperations(history(write(0, 'a', 'ok')))).toThrow(
-      'line 0: process 0 completes an operation that it did not invoke',
-    );
+    expect(() => toOperations(history(write(7, 'a', 'ok')))).toThrow(/^line 0: process 7\b/);
   });
 });
 

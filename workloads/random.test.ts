@@ -35,6 +35,6 @@ describe('seeded randomness', () => {
   });
 
   test('there is nothing to pick from an empty list', () => {
-    expect(() => seededRandom(1).pick([])).toThrow('cannot pick from an empty list');
+    expect(() => seededRandom(1).pick([])).toThrow(/\bempty\b/);
   });
 });

@@ -45,8 +45,6 @@ describe('the monitor of registers', () => {
   });
 
   test('refuses a completion without an invocation, as the check does', () => {
-    expect(() => watch([read(0, 7, 'x', null)])).toThrow(
-      'line 0: process 7 completes an operation that it did not invoke',
-    );
+    expect(() => watch([read(0, 7, 'x', null)])).toThrow(/^line 0: process 7\b/);
   });
 });

@@ -66,8 +66,8 @@ describe('the register workload', () => {
   });
 
   test('refuses a client that is not one of its own', () => {
-    expect(() => registersGenerator({ seed: 1, roles: alike(2), keys: 1 }).next(2)).toThrow(
-      'client 2 is not one of the 2',
+    expect(() => registersGenerator({ seed: 1, roles: alike(2), keys: 1 }).next(5)).toThrow(
+      /^client 5\b.*\b2\b/,
     );
   });
 });

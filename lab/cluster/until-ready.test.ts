@@ -14,7 +14,10 @@ test('a node that was not ready in time is told by what it last answered, not by
   };
   const signal = new AbortController().signal;
   const ready = untilReady({ node: 'n1', endpoint, readyTimeoutMs: 300, signal, output: () => '' });
-  await expect(ready).rejects.toThrow('Last seen: an answer of 503: "warming up"');
+  await expect(ready).rejects.toMatchObject({
+    reason: 'not-ready',
+    message: expect.stringMatching(/503.*"warming up"/),
+  });
   expect(polls).toBeGreaterThan(1);
 });
 
@@ -37,5 +40,5 @@ test('time in which processes waited for a processor does not count against the 
       processorWaitMs: () => performance.now() - began,
     });
   await ready(1_500);
-  await expect(ready(Infinity)).rejects.toThrow('not ready');
+  await expect(ready(Infinity)).rejects.toMatchObject({ reason: 'not-ready' });
 });

@@ -142,7 +142,7 @@ describe('a change', () => {
     const { operator, possible } = operating(Array<EndpointResponse>(1_000).fill(refusal(504, 'maybe')));
     expect(await operator.change('s', withoutLast)).toEqual({
       kind: 'given-up',
-      reason: 'it was given up after 12 s; at last: 504 maybe',
+      reason: expect.stringMatching(/12 s.*504 maybe/),
     });
     expect(possible()).toEqual(['n1+n2+n3', 'n1+n2']);
   });

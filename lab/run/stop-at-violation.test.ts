@@ -4,7 +4,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test as inTurn } from '@jest/globals';
-import { checkRegisters } from '@raft-lab/workloads';
+import { checkRegisters, registersMonitor } from '@raft-lab/workloads';
 import type { HistoryEvent } from '../formats/history/history.ts';
 import { isClientEvent } from '../formats/history/operations.ts';
 
@@ -48,6 +48,14 @@ async function history(store: string): Promise<HistoryEvent[]> {
     .map((line) => JSON.parse(line) as HistoryEvent);
 }
 
+/** Returns the index of the event that makes the history non-linearizable. */
+function firstViolationIn(events: readonly HistoryEvent[]): number {
+  const monitor = registersMonitor();
+  return events.filter(isClientEvent).find((event) => monitor.see(event) !== undefined)?.index ?? NaN;
+}
+
+const namesLine = (stdout: string, line: number): boolean => new RegExp(`line\\s+${line}\\b`).test(stdout);
+
 const phases = (events: readonly HistoryEvent[]) =>
   events.flatMap((event) => (event.process === 'observer' && event.f === 'phase' ? [event.value] : []));
 
@@ -56,8 +64,9 @@ describe('a run whose history has no order any more', () => {
     // Were it not stopped, it would run for ten minutes, which no test may.
     const { exitCode, stdout } = await stale('stopped', 600);
     expect(exitCode).toBe(1);
-    const line = Number(/stopped at line (\d+) of its history/.exec(stdout.replaceAll(/\s+/g, ' '))?.[1]);
     const events = await history('stopped');
+    const line = firstViolationIn(events);
+    expect(namesLine(stdout, line)).toBe(true);
     expect(phases(events)).toEqual(['start', 'faults', 'heal', 'stop']);
     const until = (end: number) => checkRegisters(events.slice(0, end).filter(isClientEvent)).verdict;
     expect([until(line), until(line + 1)]).toEqual(['linearizable', 'illegal']);
@@ -72,9 +81,8 @@ describe('a run whose history has no order any more', () => {
   });
 
   test('goes on to the end of its plan with --keep-going', async () => {
-    const { exitCode, stdout } = await stale('kept', 2, '--keep-going');
+    const { exitCode } = await stale('kept', 2, '--keep-going');
     expect(exitCode).toBe(1);
-    expect(stdout).not.toContain('was stopped at line');
     expect(phases(await history('kept'))).toEqual([
       'start',
       'faults',

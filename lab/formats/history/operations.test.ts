@@ -1,6 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { RunBuilder } from '../../check/testdata/run-builder.ts';
 import { pairOperations } from './operations.ts';
+import { expectGolden } from '../../support/testing/golden.ts';
+import { messageOf } from '../../support/lab-error.ts';
 
 describe('pairing invocations with completions', () => {
   test('keeps the order of the invocations, whatever order they complete in', () => {
@@ -22,33 +24,42 @@ describe('pairing invocations with completions', () => {
     expect(operations.map(({ endNs }) => endNs / 1e6)).toEqual([9, 3, 5, 7, Infinity]);
   });
 
-  test.each([
+  const { history: writeThenRead } = new RunBuilder()
+    .write('a', { process: 0, from: 1, to: 2 })
+    .read('a', { process: 1, from: 3, to: 4 })
+    .build();
+  const oneProcess = writeThenRead.map((event) => (event.process === 1 ? { ...event, process: 0 } : event));
+
+  const malformed = [
     [
-      'a second invocation',
-      new RunBuilder().write('a', { process: 0, from: 1, to: 9 }).write('b', { process: 0, from: 2, to: 10 }),
-      'history line 2: process 0 invokes while its last operation is still open',
+      'a second invocation by a process',
+      new RunBuilder().write('a', { process: 0, from: 1, to: 9 }).write('b', { process: 0, from: 2, to: 10 })
+        .history,
+      2,
     ],
     [
-      'a process number that is used again after an info',
+      'a process number that is reused after an info',
       new RunBuilder()
         .write('a', { process: 0, from: 1, to: 2, outcome: 'info' })
-        .write('b', { process: 0, from: 3, to: 4 }),
-      'process 0 goes on although an operation of it ended as info',
+        .write('b', { process: 0, from: 3, to: 4 }).history,
+      3,
     ],
-  ])('refuses %s', (_, builder, message) => {
-    const { history } = builder;
-    expect(() => pairOperations(history)).toThrow(message);
+    ['a completion without an invocation', writeThenRead.slice(1), 2],
+    ['a completion of a different operation', [...oneProcess.slice(0, 1), ...oneProcess.slice(3)], 4],
+  ] as const;
+
+  test.each(malformed)('rejects %s', (_, history, line) => {
+    expect(() => pairOperations(history)).toThrow(new RegExp(`line ${line}: process 0\\b`));
   });
 
-  test('refuses a completion without its invocation, and one of another operation', () => {
-    const { history } = new RunBuilder()
-      .write('a', { process: 0, from: 1, to: 2 })
-      .read('a', { process: 1, from: 3, to: 4 })
-      .build();
-    expect(() => pairOperations(history.slice(1))).toThrow('completes an operation that it did not invoke');
-    const mixed = history.map((event) => (event.process === 1 ? { ...event, process: 0 } : event));
-    expect(() => pairOperations([...mixed.slice(0, 1), ...mixed.slice(3)])).toThrow(
-      'completes a read of x but invoked write of x',
-    );
+  test('explains each kind of malformed history', () => {
+    const messages = malformed.map(([name, history]) => {
+      try {
+        return `${name}: accepted ${pairOperations(history).length} operations\n`;
+      } catch (error) {
+        return `${name}: ${messageOf(error)}\n`;
+      }
+    });
+    expectGolden(messages.join(''), new URL('testdata/pairing-errors.txt', import.meta.url));
   });
 });

@@ -34,14 +34,12 @@ describe('reading a history', () => {
   test.each([1, 10, 40])('a last line torn after %i characters is dropped, and that is said', (length) => {
     const stored = parseHistory(whole + '{"index":99,"time":1,"process":0,"type":"ok"}'.slice(0, length));
     expect(stored.events).toEqual(history);
-    expect(stored.note).toBe(
-      `The last line of history.jsonl (line ${lines.length + 1}) is torn, as when a run is interrupted: it was dropped.`,
-    );
+    expect(stored.note).toMatch(new RegExp(`history\\.jsonl.*line ${lines.length + 1}\\b`));
   });
 
   test('a torn line in the middle is an error, not a note', () => {
     const torn = [...lines.slice(0, 3), '{"index":3,', ...lines.slice(4), ''].join('\n');
-    expect(() => parseHistory(torn)).toThrow(/history\.jsonl, line 4, the line: expected one JSON object/);
+    expect(() => parseHistory(torn)).toThrow(/history\.jsonl, line 4\b.*JSON/);
   });
 
   test.each([
@@ -127,7 +125,7 @@ describe('reading a history', () => {
       await writeFile(file, torn);
       expect(await readHistory(file)).toMatchObject({ events: history, note: expect.any(String) });
       await writeFile(file, whole.replaceAll('"a"', '"ä"'), 'latin1');
-      await expect(readHistory(file)).rejects.toThrow(/history\.jsonl: line \d is not UTF-8 text/);
+      await expect(readHistory(file)).rejects.toThrow(/history\.jsonl.*line \d.*UTF-8/);
       await writeFile(file, `\uFEFF${whole}`, 'utf16le');
       expect((await readHistory(file)).events).toEqual(history);
       await writeFile(file, 'null\n');

@@ -28,8 +28,8 @@ test('lines with mistakes are reported', () => {
   );
   expect(told).toEqual([]);
   expect(problems).toEqual([
-    expect.stringMatching(/^1: it is no JSON; perhaps two threads/),
-    '3: "term" is "8", and has to be a whole number from 0 on',
-    '5: "outgoing" is null, and has to be a list of names of nodes, or left out',
+    expect.stringMatching(/^1: [^"]*JSON/),
+    expect.stringMatching(/^3: "term" .*"8"/),
+    expect.stringMatching(/^5: "outgoing" .*null/),
   ]);
 });

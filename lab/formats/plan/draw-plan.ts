@@ -45,7 +45,7 @@ const keysByDefault = 5;
 const snapshotEntries = 100;
 
 /** A plan is a function of its options: the same options give the same plan, to the letter. */
-export function drawPlan(options: PlanOptions): Plan {
+export function generatePlan(options: PlanOptions): Plan {
   const { seed, durationMs, times = usualTimes } = options;
   const names = Array.from({ length: options.nodes + 1 }, (_, i) => `n${i + 1}`);
   const voters = names.slice(0, options.nodes);
@@ -80,6 +80,8 @@ export function drawPlan(options: PlanOptions): Plan {
     coverage: coverageNeeds(schedule, dealt, durationMs, requiredKinds),
   };
 }
+
+export const drawPlan = generatePlan;
 
 /** The requested kinds of fault that a plan for this cluster has, given enough time. */
 export function possibleKinds(options: PlanOptions): FaultKind[] {

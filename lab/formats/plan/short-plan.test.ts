@@ -10,9 +10,7 @@ const remarks = (seconds: number, kinds: readonly FaultKind[], nodes = 5) =>
 
 test('a few seconds are too short for all faults, whatever the seed, and a minute is not', () => {
   expect(remarks(5, faultKinds)).toHaveLength(seeds.length);
-  expect(remarks(5, faultKinds)[0]).toMatch(
-    /^A short run: in 5 s the plan has [3-6] of the 18 kinds of fault/,
-  );
+  expect(remarks(5, faultKinds)[0]).toMatch(/\b5 s\b\D+[3-6]\D+18\b.*--time \d+/);
   for (const nodes of [3, 5]) expect(remarks(60, faultKinds, nodes)).toEqual([]);
 });
 

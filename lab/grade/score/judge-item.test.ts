@@ -4,7 +4,7 @@ import { judge, propertyNames } from '../../check/verdict.ts';
 import type { JobOutcome } from '../work/job.ts';
 import { noDisks } from '../testdata/small-class.ts';
 import { smallRun } from '../testdata/small-run.ts';
-import { exitCodeFor, judgeItem } from './judge-item.ts';
+import { exitCodeFor, judgeItem, notCausedByReads } from './judge-item.ts';
 import { linearizableWithoutReads } from './linearizable-writes.ts';
 
 const reads = ['alive', 'linearizable'];
@@ -56,7 +56,7 @@ describe('a lost write', () => {
     const outcome = judged({ lost: true }, reads);
     expect(outcome.verdict).toBe('fail');
     if (outcome.verdict !== 'fail') return;
-    expect(outcome.findings[0]?.details.at(-1)).toContain('not made by reading');
+    expect(outcome.findings[0]?.details.at(-1)).toBe(notCausedByReads);
   });
 });
 

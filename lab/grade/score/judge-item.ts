@@ -32,7 +32,7 @@ export function judgeItem(judgement: Judgement, judgedBy: readonly string[], pla
   if (unsafe.length > 0) {
     const findings = unsafe.map((result) =>
       result.name === 'linearizable' && isBroken(writes)
-        ? notByReading(findingOf(result))
+        ? withHintAboutWrites(findingOf(result))
         : findingOf(result),
     );
     return { verdict: 'fail', findings: explained(findings, judgement), ...about };
@@ -134,11 +134,12 @@ function isBroken(result: PropertyResult | UnjudgedProperty): result is Property
   );
 }
 
-/** For a part about reads: tells the student that reading is not the cause. */
-function notByReading(finding: JobFinding): JobFinding {
-  const hint =
-    'This is not made by reading: without the reads that were made while faults were at work it is still there. Look first at the parts that are about writes.';
-  return { ...finding, details: [...finding.details, hint] };
+/** A hint for a part about reads, when the writes alone are not linearizable. */
+export const notCausedByReads =
+  'Your read path is not the cause: the violation remains when the reads made during faults are ignored. Fix the parts about writes first.';
+
+function withHintAboutWrites(finding: JobFinding): JobFinding {
+  return { ...finding, details: [...finding.details, notCausedByReads] };
 }
 
 /** Adds the probable cause, if one is known, to the first finding. */

@@ -42,35 +42,35 @@ describe('whom a change concerns', () => {
     expect(resolve(change('remove', 'n4+n5'), view(everything))).toMatchObject({ nodes: ['n4', 'n5'] });
   });
 
-  test.each<[string, Change, View, string]>([
-    ['without the feature', change('remove', 'n2'), view([]), 'n1 does not list the feature "membership"'],
+  const missing = (feature: string) => ({
+    code: 'missing-feature',
+    reason: expect.stringMatching(`^n1 .*"${feature}"`),
+  });
+
+  test.each<[string, Change, View, object]>([
+    ['without the membership feature', change('remove', 'n2'), view([]), missing('membership')],
     [
-      'several voters without joint',
+      'of several voters without joint consensus',
       change('remove', 'n2+n3'),
       view(['membership']),
-      'n1 does not list the feature "joint"',
+      missing('joint'),
     ],
     [
-      'a swap without joint',
+      'that replaces a voter without joint consensus',
       change('replace', 'n2'),
       view(['membership']),
-      'n1 does not list the feature "joint"',
+      missing('joint'),
     ],
-    [
-      'without a spare',
-      change('add', 'spare'),
-      view(everything, { spares: [] }),
-      'every node is in the configuration',
-    ],
-    ['without a leader', change('add', 'spare'), view(everything, { leader: null }), 'nobody leads'],
+    ['without a spare', change('add', 'spare'), view(everything, { spares: [] }), { code: 'no-spare' }],
+    ['without a leader', change('add', 'spare'), view(everything, { leader: null }), { code: 'no-leader' }],
     [
       'that leaves no voter',
       change('remove', 'n1'),
       view(everything, { voters: ['n1'] }),
-      'no voter would be left',
+      { code: 'no-voter-left' },
     ],
-  ])('a change %s is skipped', (_name, fault, of, reason) => {
-    expect(resolve(fault, of)).toMatchObject({ kind: 'skipped', reason });
+  ])('a change %s is skipped', (_name, fault, state, skip) => {
+    expect(resolve(fault, state)).toMatchObject({ kind: 'skipped', ...skip });
   });
 
   test('whom another step has added is not drawn', () => {

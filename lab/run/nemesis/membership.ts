@@ -2,6 +2,8 @@ import type { NodeId } from '../../formats/history/history.ts';
 import type { Fault } from '../../formats/plan/plan.ts';
 import { editOf, type Edit } from './edit.ts';
 import {
+  noLeader,
+  noSpare,
   skipped,
   type RequestOutcome,
   type Context,
@@ -28,10 +30,10 @@ export const membership: Nemesis<Change> = {
     const leaving = fault.change === 'add' ? [] : resolveTarget(fault.target, withoutGuests(view), random);
     if ('reason' in leaving) return leaving;
     const coming = fault.change === 'add' || fault.change === 'replace' ? view.spares.slice(0, 1) : [];
-    if (coming.length === 0 && fault.change !== 'remove' && fault.change !== 'demote')
-      return skipped('every node is in the configuration');
-    if (leaving.length - coming.length >= view.voters.length) return skipped('no voter would be left');
-    if (view.leader === null) return skipped('nobody leads');
+    if (coming.length === 0 && fault.change !== 'remove' && fault.change !== 'demote') return noSpare;
+    if (leaving.length - coming.length >= view.voters.length)
+      return skipped('no-voter-left', 'no voter would be left');
+    if (view.leader === null) return noLeader;
     const isJoint = leaving.length + coming.length > 1;
     return (
       missingFeature(view, [view.leader], 'membership') ??

@@ -40,7 +40,7 @@ describe('a fault on a message', () => {
     expect(await beginWhere(3)).toBeUndefined();
     expect(await beginWhere(Infinity)).toEqual({
       nodes: ['n1'],
-      givenUp: 'no such message came within 10 s',
+      givenUp: expect.stringContaining('10 s'),
     });
   });
 

@@ -1,6 +1,6 @@
 import type { Fault } from '../../formats/plan/plan.ts';
 import { linkFault } from './link-fault.ts';
-import { skipped, type Nemesis } from './nemesis.ts';
+import { noOtherSide, type Nemesis } from './nemesis.ts';
 import { between } from './partition.ts';
 import { missingFeature, resolveEnds } from './targets.ts';
 
@@ -16,7 +16,7 @@ const onMessage = linkFault<Message>({
     if ('reason' in ends) return ends;
     const { nodes, others } = ends;
     const flows = between(nodes, others).filter(({ from, to }) => from !== to);
-    return flows.length === 0 ? skipped('nobody is left on the other side') : { nodes, flows };
+    return flows.length === 0 ? noOtherSide : { nodes, flows };
   },
   effect: ({ target: _, others: __, ...effect }) => effect,
 });

@@ -87,14 +87,31 @@ export interface Context {
   readonly sleep: (ms: number) => Promise<void>;
 }
 
-/** Why a fault has no target. If `isFinal`, waiting does not help. */
+export type SkipCode =
+  | 'no-leader'
+  | 'no-spare'
+  | 'no-voter-left'
+  | 'no-other-side'
+  | 'no-earlier-targets'
+  | 'no-status'
+  | 'not-running'
+  | 'missing-feature'
+  | 'skipped-in-recording';
+
+/** Why a fault cannot be injected now. */
 export interface Skip {
   readonly kind: 'skipped';
+  readonly code?: SkipCode;
   readonly reason: string;
+  /** Waiting will not help. */
   readonly isFinal?: true;
 }
 
-export const skipped = (reason: string): Skip => ({ kind: 'skipped', reason });
+export const skipped = (code: SkipCode, reason: string): Skip => ({ kind: 'skipped', code, reason });
+
+export const noLeader = skipped('no-leader', 'there is no leader');
+export const noSpare = skipped('no-spare', 'there is no spare node outside the configuration');
+export const noOtherSide = skipped('no-other-side', 'no node is left on the other side');
 
 /** The nodes and rules of a fault. */
 export type Resolution =

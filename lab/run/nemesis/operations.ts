@@ -1,5 +1,5 @@
 import type { Fault } from '../../formats/plan/plan.ts';
-import { skipped, type Nemesis } from './nemesis.ts';
+import { noLeader, type Nemesis } from './nemesis.ts';
 import { nodeFault } from './node-fault.ts';
 import { missingFeature, resolveNodes } from './targets.ts';
 
@@ -20,7 +20,7 @@ export const transfer: Nemesis<Transfer> = {
   resolve(fault, view, random) {
     const found = resolveNodes(fault, view, random);
     if (found.kind === 'skipped') return found;
-    if (view.leader === null) return skipped('nobody leads');
+    if (view.leader === null) return noLeader;
     return missingFeature(view, [view.leader], 'transfer') ?? { ...found, nodes: found.nodes.slice(0, 1) };
   },
   async begin({ step, nodes }, { operator }) {

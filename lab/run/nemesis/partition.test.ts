@@ -124,10 +124,10 @@ describe('partitions', () => {
     expect(partition.resolve(noQuorum, view(1), seededRandom(1))).toMatchObject({ kind: 'skipped' });
   });
 
-  test('with nobody leading the step is skipped, and says why', () => {
-    expect(partition.resolve(isolate, view(3, null), seededRandom(1))).toEqual({
+  test('is skipped if it targets the leader and there is none', () => {
+    expect(partition.resolve(isolate, view(3, null), seededRandom(1))).toMatchObject({
       kind: 'skipped',
-      reason: 'nobody leads',
+      code: 'no-leader',
     });
   });
 });

@@ -5,7 +5,7 @@ import { isQuorum } from '../../formats/history/configurations.ts';
 import type { Fault } from '../../formats/plan/plan.ts';
 import { linkFault } from './link-fault.ts';
 import { largestMinority, resolveEnds } from './targets.ts';
-import { skipped, type Nemesis, type View } from './nemesis.ts';
+import { noOtherSide, skipped, type Nemesis, type View } from './nemesis.ts';
 
 /** Orders in which nodes join the leader's side. */
 const ordersTried = 40;
@@ -21,7 +21,7 @@ export const partition: Nemesis<Partition> = linkFault({
       if ('reason' in ends) return ends;
       const { nodes: side, others } = ends;
       const rest = others.filter((node) => !side.includes(node));
-      if (rest.length === 0) return skipped('nobody is left on the other side');
+      if (rest.length === 0) return noOtherSide;
       const outbound = between(side, rest);
       const inbound = between(rest, side);
       const flows =
@@ -32,7 +32,7 @@ export const partition: Nemesis<Partition> = linkFault({
       const side = shortOfQuorum(view, random);
       const rest = view.nodes.filter((node) => !side.includes(node));
       return side.length === 0
-        ? skipped('nobody leads, or the leader alone is a quorum')
+        ? skipped('no-leader', 'there is no leader, or the leader alone is a quorum')
         : { nodes: side, flows: bothWays(side, rest) };
     }
     return { nodes: [], flows: drawnShape(shape, view, random) };

@@ -8,6 +8,7 @@ import { pinnedFault, pinsOf, pinsSomething, resolvePinned } from './pins.ts';
 const isolate: Fault = { kind: 'partition', shape: 'isolate', target: 'leader', cut: 'hold' };
 const kill: Fault = { kind: 'kill', target: 'leader' };
 const rules = cutBetween(['n2'], ['n1', 'n3']);
+const reason = 'no leader';
 const nodes = ['n1', 'n2', 'n3'];
 const view = (...running: string[]): View => viewOf(nodes, { running, spares: ['n4'] });
 
@@ -15,21 +16,19 @@ describe('what a history pins', () => {
   test('is what each step that came in force concerned, and why others did not', () => {
     const { history } = new RunBuilder({})
       .step(100, 200, 'cut', isolate, { nodes: ['n2'], rules })
-      .stage(300, 'late', 'skipped', kill, { reason: 'nobody leads' })
+      .stage(300, 'late', 'skipped', kill, { reason })
       .stage(400, 'half', 'begins', kill, { nodes: ['n3'] })
       .build();
     const pins = pinsOf(history);
     expect([...pins]).toEqual([
       ['cut', { kind: 'resolved', nodes: ['n2'], rules }],
-      ['late', { kind: 'skipped', reason: 'nobody leads' }],
+      ['late', { kind: 'skipped', code: 'skipped-in-recording', reason }],
     ]);
     expect(pinsSomething(pins)).toBe(true);
   });
 
   test('is nothing where every step was skipped', () => {
-    const { history } = new RunBuilder({})
-      .stage(300, 'late', 'skipped', kill, { reason: 'nobody leads' })
-      .build();
+    const { history } = new RunBuilder({}).stage(300, 'late', 'skipped', kill, { reason }).build();
     expect(pinsSomething(pinsOf(history))).toBe(false);
   });
 });
@@ -44,11 +43,13 @@ describe('a pinned step', () => {
     const pin = { kind: 'resolved', nodes: ['n2', 'n3'], rules: [] } as const;
     expect(resolvePinned(isolate, pin, view('n1', 'n3'))).toEqual({
       kind: 'skipped',
-      reason: 'n2, whom it concerned in the recorded run, is not running',
+      code: 'not-running',
+      reason: expect.stringMatching(/^n2\b/),
     });
-    expect(resolvePinned(isolate, { kind: 'skipped', reason: 'nobody leads' }, view('n1'))).toEqual({
+    expect(resolvePinned(isolate, { kind: 'skipped', reason }, view('n1'))).toEqual({
       kind: 'skipped',
-      reason: 'it was skipped in the recorded run too: nobody leads',
+      code: 'skipped-in-recording',
+      reason: expect.stringContaining(reason),
       isFinal: true,
     });
   });

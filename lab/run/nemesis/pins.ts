@@ -35,7 +35,9 @@ export function pinsOf(history: readonly HistoryEvent[]): Pins {
     if (hadTargets) fallbacks.add(fallbackId(step));
     pins.set(
       step,
-      hadTargets ? { kind: 'resolved', nodes, rules } : skipped(reason ?? 'no reason was given'),
+      hadTargets
+        ? { kind: 'resolved', nodes, rules }
+        : skipped('skipped-in-recording', reason ?? 'no reason was given'),
     );
   }
   return pins;
@@ -49,12 +51,15 @@ export function pinsSomething(pins: Pins): boolean {
 /** The recorded target, or why it makes no sense now. */
 export function resolvePinned(fault: Fault, pin: Resolution, { running, spares }: View): Resolution {
   if (pin.kind === 'skipped')
-    return { ...skipped(`it was skipped in the recorded run too: ${pin.reason}`), isFinal: true };
+    return {
+      ...skipped('skipped-in-recording', `it was skipped in the recorded run too: ${pin.reason}`),
+      isFinal: true,
+    };
   // A node that joins a configuration is started for it.
   const there = fault.kind === 'membership' ? [...running, ...spares] : running;
   const absent = pin.nodes.filter((node) => !there.includes(node));
   if (absent.length === 0) return pin;
-  return skipped(`${absent.join(', ')}, whom it concerned in the recorded run, is not running`);
+  return skipped('not-running', `${absent.join(', ')}, its target in the recorded run, is not running`);
 }
 
 /** The fault with the recorded leader as its target, instead of the present one. */

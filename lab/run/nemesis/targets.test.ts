@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { seededRandom } from '@raft-lab/workloads';
 import type { Status } from '../../formats/history/history.ts';
 import { largestMinority, resolveTarget } from './targets.ts';
-import { skipped, type View } from './nemesis.ts';
+import type { View } from './nemesis.ts';
 import { viewOf } from './testdata/view.ts';
 
 const view = viewOf(['n1', 'n2', 'n3', 'n4', 'n5'], { running: ['n1', 'n2', 'n3', 'n4'], leader: 'n2' });
@@ -58,11 +58,14 @@ describe('targets', () => {
     const struckBy = (step: string) => (step === 's1' ? ['n1', 'n3'] : undefined);
     expect(resolve('like:s1', { ...view, struckBy })).toEqual(['n1', 'n3']);
     expect(resolve('unlike:s1', { ...view, struckBy })).toEqual(['n4']);
-    expect(resolve('like:s2', { ...view, struckBy })).toEqual(skipped('step s2 struck no node'));
+    expect(resolve('like:s2', { ...view, struckBy })).toMatchObject({
+      code: 'no-earlier-targets',
+      reason: expect.stringContaining('s2'),
+    });
   });
 
   test('what is down cannot be harmed again', () => {
-    expect(resolve('n5')).toEqual(skipped('n5 is not running'));
-    expect(resolve('all', { ...view, running: [] })).toEqual(skipped('no node is running'));
+    expect(resolve('n5')).toMatchObject({ code: 'not-running', reason: expect.stringContaining('n5') });
+    expect(resolve('all', { ...view, running: [] })).toMatchObject({ code: 'not-running' });
   });
 });

@@ -2,7 +2,7 @@ import type { Random } from '@raft-lab/workloads';
 import type { Feature } from '../../formats/history/features.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { stepNamed, type Fault, type Target } from '../../formats/plan/plan.ts';
-import { skipped, type Resolution, type Skip, type View } from './nemesis.ts';
+import { noLeader, noSpare, skipped, type Resolution, type Skip, type View } from './nemesis.ts';
 
 /**
  * The present nodes of a target, or why it has none. Only running nodes are drawn: a dead node cannot be
@@ -13,16 +13,16 @@ export function resolveTarget(target: Target, view: View, random: Random): reado
   const voting = running.filter((node) => view.voters.includes(node));
   const size = view.voters.length;
   const atLeastOne = (nodes: readonly NodeId[], wanted: string) =>
-    nodes.length > 0 ? nodes : skipped(`no ${wanted} is running`);
+    nodes.length > 0 ? nodes : skipped('not-running', `no ${wanted} is running`);
 
   switch (target) {
     case 'leader':
-      return leader === null ? skipped('nobody leads') : [leader];
+      return leader === null ? noLeader : [leader];
     case 'all':
       return atLeastOne(running, 'node');
     case 'spare': {
       const [spare] = view.spares;
-      return spare === undefined ? skipped('every node is in the configuration') : [spare];
+      return spare === undefined ? noSpare : [spare];
     }
     case 'ahead':
       return atLeastOne(byLog(voting, view, random).slice(0, largestMinority(size)), 'voter');
@@ -36,7 +36,7 @@ export function resolveTarget(target: Target, view: View, random: Random): reado
       const like = stepNamed(target);
       if (like !== undefined) {
         const struck = view.struckBy(like);
-        if (struck === undefined) return skipped(`step ${like} struck no node`);
+        if (struck === undefined) return skipped('no-earlier-targets', `step ${like} had no targets`);
         if (target.startsWith('like')) return struck;
         return atLeastOne(
           voting.filter((node) => node !== leader && !struck.includes(node)),
@@ -50,7 +50,7 @@ export function resolveTarget(target: Target, view: View, random: Random): reado
       }
       const named = target.split('+');
       const absent = named.filter((node) => !running.includes(node));
-      return absent.length > 0 ? skipped(`${absent.join(', ')} is not running`) : named;
+      return absent.length > 0 ? skipped('not-running', `${absent.join(', ')} is not running`) : named;
     }
   }
 }
@@ -90,9 +90,14 @@ export function resolveNodes({ target }: Pick<Fault, 'target'>, view: View, rand
 
 /** Why a fault that needs a feature of the nodes is left out, or undefined if each of them lists it. */
 export function missingFeature(view: View, nodes: readonly NodeId[], feature: Feature): Skip | undefined {
-  const unheard = nodes.filter((node) => view.status(node) === undefined);
+  const withoutStatus = nodes.filter((node) => view.status(node) === undefined);
   const without = nodes.filter((node) => view.status(node)?.features.includes(feature) === false);
   if (without.length > 0)
-    return { ...skipped(`${without.join(', ')} does not list the feature "${feature}"`), isFinal: true };
-  return unheard.length > 0 ? skipped(`${unheard.join(', ')} is silent`) : undefined;
+    return {
+      ...skipped('missing-feature', `${without.join(', ')} does not list the feature "${feature}"`),
+      isFinal: true,
+    };
+  return withoutStatus.length > 0
+    ? skipped('no-status', `${withoutStatus.join(', ')} has not reported its status`)
+    : undefined;
 }
