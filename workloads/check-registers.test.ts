@@ -18,7 +18,7 @@ const readAsked = (process: number): Line => ({ process, f: 'read', type: 'invok
 const readSaw = (process: number, value: string | null): Line => ({ process, f: 'read', type: 'ok', value });
 
 describe('operations', () => {
-  test('have the positions of their lines, and none to end at where their outcome is unknown', () => {
+  test('use event indices as times, and never return if their outcome is unknown', () => {
     const operations = toOperations(
       history(
         write(0, 'a', 'invoke'),
@@ -37,13 +37,13 @@ describe('operations', () => {
     ]);
   });
 
-  test('are refused where a completion has no invocation', () => {
+  test('reject a completion without an invocation', () => {
     expect(() => toOperations(history(write(7, 'a', 'ok')))).toThrow(/^line 0: process 7\b/);
   });
 });
 
 describe('registers', () => {
-  test('an unknown write may be seen, late or never', () => {
+  test('a write of unknown outcome may take effect late', () => {
     const seen = history(
       write(0, 'a', 'invoke'),
       write(0, 'a', 'info'),
@@ -60,14 +60,14 @@ describe('registers', () => {
     expect(checkRegisters(stale).verdict).toBe('illegal');
   });
 
-  test('a refused write that is read later is a violation', () => {
+  test('reading a rejected write is a violation', () => {
     const aborted = history(write(0, 'a', 'invoke'), write(0, 'a', 'fail'), readAsked(1), readSaw(1, 'a'));
     const result = checkRegisters(aborted);
     expect(result.verdict).toBe('illegal');
     expect(result.partitions[0]?.violation?.anomaly).toBe('aborted read');
   });
 
-  test('a comparison that did not match is checked like a read', () => {
+  test('a compare-and-set that did not match is checked like a read', () => {
     const lines = (saw: string): RegisterEvent[] =>
       history(
         write(0, 'a', 'invoke'),

@@ -1,4 +1,4 @@
-/** From a recorded history to the checker's operations, and to its verdict. */
+/** Converts a recorded history to the checker's operations, and checks them for linearizability. */
 import {
   casRegister,
   checkOperations,
@@ -9,7 +9,7 @@ import {
   type RegisterOutput,
 } from 'porcupine-ts';
 
-/** The fields of a client's event that the checker needs; the lab's history has more. */
+/** The fields of a client event that the checker needs. The lab's history has more. */
 export type RegisterEvent = {
   readonly index: number;
   readonly process: number;
@@ -36,13 +36,13 @@ export type RegisterOperation = Operation<CasRegisterInput<string | null>, Regis
 export const registersModel = casRegister({ initial: null });
 
 /**
- * Pairs invocations with completions. An operation's id is the index of its invocation, its interval the
- * positions of its two lines: positions are totally ordered, which times are not. An operation without
- * completion is `info`.
+ * Pairs invocations with completions. An operation's id is the index of its invocation. Its interval uses the
+ * indices of its two events, because indices are totally ordered and timestamps are not. An operation without
+ * a completion is `info`.
  */
 export function toOperations(events: Iterable<RegisterEvent>): RegisterOperation[] {
   const operations: RegisterOperation[] = [];
-  /** By process: the index of its open operation in `operations`. */
+  /** Maps each process to the index of its pending operation in `operations`. */
   const open = new Map<number, number>();
   for (const event of events) {
     const { process, index } = event;
@@ -76,12 +76,15 @@ export function toOperations(events: Iterable<RegisterEvent>): RegisterOperation
   return operations;
 }
 
-/** Whether the history is that of one register a key. */
+/** Checks whether the history is linearizable, with one register per key. */
 export function checkRegisters(events: Iterable<RegisterEvent>, options?: CheckOptions): CheckResult {
   return checkOperations(registersModel, toOperations(events), options);
 }
 
-/** The input of an operation for the model; `fail` and `info` repeat it. */
+/**
+ * Returns the model input of an operation. Its `fail` and `info` events carry the same input as its
+ * invocation.
+ */
 export function inputOf(
   event: Exclude<RegisterEvent, { readonly type: 'ok' }>,
 ): CasRegisterInput<string | null> {
@@ -96,7 +99,7 @@ export function inputOf(
   }
 }
 
-/** The answer; `undefined` unless the operation succeeded. */
+/** Returns the model output of an operation, or undefined if it did not succeed. */
 export function outputOf(event: RegisterEvent): RegisterOutput<string | null> | undefined {
   if (event.type !== 'ok') return undefined;
   switch (event.f) {

@@ -1,4 +1,4 @@
-/** The requests of clients to a cluster, and the model that its answers must obey. Pure and seeded. */
+/** Generates client requests, and defines the model that the responses must satisfy. Pure and seeded. */
 export {
   checkRegisters,
   registersModel,

@@ -5,7 +5,7 @@ import { forkSeed, seededRandom } from './random.ts';
 const seed = fc.integer({ min: 0, max: 2 ** 32 - 1 });
 
 describe('seeded randomness', () => {
-  test('a sample holds different items, all of the pool, as many as asked for', () => {
+  test('a sample has the requested number of distinct items from the pool', () => {
     fc.assert(
       fc.property(seed, fc.uniqueArray(fc.integer()), fc.nat(20), (from, pool, count) => {
         const sample = seededRandom(from).sample(pool, count);
@@ -16,25 +16,25 @@ describe('seeded randomness', () => {
     );
   });
 
-  test('every order of a small pool comes up', () => {
+  test('every permutation of a small pool occurs', () => {
     const random = seededRandom(1);
     const orders = new Set(Array.from({ length: 500 }, () => random.sample(['a', 'b', 'c'], 3).join('')));
     expect(orders.size).toBe(6);
   });
 
-  test('whole numbers stay within their bounds and reach both', () => {
+  test('integers stay within their bounds and reach both', () => {
     const random = seededRandom(2);
     const drawn = Array.from({ length: 1_000 }, () => random.int(3, 6));
     expect([...new Set(drawn)].sort()).toEqual([3, 4, 5, 6]);
   });
 
-  test('forked streams are told apart by name and by seed', () => {
+  test('forked seeds differ by name and by parent seed', () => {
     expect(forkSeed(1, 'schedule')).toBe(forkSeed(1, 'schedule'));
     expect(forkSeed(1, 'schedule')).not.toBe(forkSeed(1, 'workload'));
     expect(forkSeed(1, 'schedule')).not.toBe(forkSeed(2, 'schedule'));
   });
 
-  test('there is nothing to pick from an empty list', () => {
+  test('picking from an empty list throws', () => {
     expect(() => seededRandom(1).pick([])).toThrow(/\bempty\b/);
   });
 });

@@ -8,7 +8,7 @@ const read = (index: number, process: number, key: string, value?: string | null
     ? { index, process, key, f: 'read', type: 'invoke', value: null }
     : { index, process, key, f: 'read', type: 'ok', value };
 
-/** A stale read on key x ends at line 9; key y is in order. */
+/** The read of x that completes at event 9 is stale. The operations on y are linearizable. */
 const stale: readonly RegisterEvent[] = [
   write(0, 0, 'x', 'a', 'invoke'),
   write(1, 1, 'y', 'b', 'invoke'),
@@ -29,22 +29,22 @@ function watch(events: readonly RegisterEvent[]): LiveViolation[] {
   return events.flatMap((event) => monitor.see(event) ?? []);
 }
 
-describe('the monitor of registers', () => {
-  test('reports once, at the very event after which no order is left', () => {
+describe('the register monitor', () => {
+  test('reports a violation once, at the first event that makes the history non-linearizable', () => {
     expect(watch(stale)).toEqual([{ key: 'x', event: 9, operation: 8 }]);
   });
 
-  test('agrees with a check of what was recorded by then, and before', () => {
+  test('agrees with the offline check on the prefixes before and after that event', () => {
     expect(checkRegisters(stale.slice(0, 10)).verdict).toBe('illegal');
     expect(checkRegisters(stale.slice(0, 9)).verdict).toBe('linearizable');
     expect(checkRegisters(stale).verdict).toBe('illegal');
   });
 
-  test('is silent where an order exists, whatever the unknown write does', () => {
+  test('reports nothing for a linearizable history with a write of unknown outcome', () => {
     expect(watch(stale.slice(0, 8))).toEqual([]);
   });
 
-  test('refuses a completion without an invocation, as the check does', () => {
+  test('rejects a completion without an invocation, like the offline check', () => {
     expect(() => watch([read(0, 7, 'x', null)])).toThrow(/^line 0: process 7\b/);
   });
 });

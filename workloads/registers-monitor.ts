@@ -1,34 +1,38 @@
 /**
- * Checks clients' events as they are recorded, and reports the one at which the history became impossible.
+ * Checks client events as they are recorded, and reports the first one that makes the history
+ * non-linearizable.
  */
 import { Monitor } from 'porcupine-ts';
 import { inputOf, outputOf, type RegisterEvent, registersModel } from './check-registers.ts';
 
-/** No order explains the events of `key` up to the one with index `event`; without it, an order does. */
+/**
+ * The history of `key` is linearizable before the event with index `event`, but not once that event is
+ * included.
+ */
 export interface LiveViolation {
   readonly key: string;
   readonly event: number;
-  /** The index of the operation's invocation, which is how the checker names it. */
+  /** The index of the operation's invocation, which the checker uses as its id. */
   readonly operation: number;
 }
 
 export interface RegistersMonitor {
   /**
-   * Takes the next event, in recording order.
-   * @returns the violation at the very event that makes it one; afterwards, and otherwise, nothing.
-   * @throws RangeError if a process completes an operation that it did not invoke.
+   * Processes the next event, in recording order.
+   * @returns the violation, only for the first event that causes one
+   * @throws RangeError if a process completes an operation that it did not invoke
    */
   see(event: RegisterEvent): LiveViolation | undefined;
 }
 
 /**
- * The same model as `checkRegisters`, online and in bounded memory: a check of the whole history confirms its
- * reports. That check may find more, since the monitor cannot judge a key in which a value is written twice
- * while it can be seen.
+ * Returns an online checker with the same model as `checkRegisters` and bounded memory. `checkRegisters`
+ * confirms every violation that it reports, and may find more: the monitor cannot check a key on which a
+ * value is written again while it is still readable.
  */
 export function registersMonitor(): RegistersMonitor {
   const monitor = new Monitor(registersModel);
-  /** By process: the index of its open operation's invocation. */
+  /** Maps each process to the invocation index of its pending operation. */
   const open = new Map<number, number>();
   let found = false;
   return {

@@ -23,7 +23,7 @@ describe('the register workload', () => {
     expect(draw(7, 500)).not.toEqual(draw(8, 500));
   });
 
-  test('never writes a value twice to a key, and the empty string once', () => {
+  test('never writes a value twice to a key, and writes the empty string once', () => {
     const written = draw(1, 5_000).flatMap((request) =>
       request.f === 'read' ? [] : [`${request.key} ${request.f === 'write' ? request.value : request.to}`],
     );
@@ -32,7 +32,7 @@ describe('the register workload', () => {
     expect(written.filter((one) => one.endsWith(' ')).sort()).toEqual(['x0 ', 'x1 ', 'x2 ']);
   });
 
-  test('reads about two operations of five, and compares in a third of the writes', () => {
+  test('has about 40% reads, and a third of its writes are compare-and-sets', () => {
     const requests = draw(2, 10_000);
     const share = (f: RegisterRequest['f']) =>
       requests.filter((request) => request.f === f).length / requests.length;
@@ -41,7 +41,7 @@ describe('the register workload', () => {
     expect(share('cas') / (share('cas') + share('write'))).toBeCloseTo(1 / 3, 1);
   });
 
-  test('compares with what clients last saw, and now and then with what they saw before', () => {
+  test('compares with the latest observed value, and sometimes with the previous one', () => {
     const generator = registersGenerator({ seed: 3, roles: alike(1), keys: 1 });
     generator.saw('x0', 'old');
     generator.saw('x0', 'new');
@@ -53,7 +53,7 @@ describe('the register workload', () => {
     expect(expected).toEqual(new Set(['new', 'old']));
   });
 
-  test("a client's requests do not shift with the answers of another", () => {
+  test('observed values do not change the keys and types of later requests', () => {
     const shapes = (answers: boolean) => {
       const generator = registersGenerator({ seed: 5, roles: alike(2), keys: 2 });
       return Array.from({ length: 300 }, (_, i) => {
@@ -65,7 +65,7 @@ describe('the register workload', () => {
     expect(shapes(true)).toEqual(shapes(false));
   });
 
-  test('refuses a client that is not one of its own', () => {
+  test('rejects an unknown client', () => {
     expect(() => registersGenerator({ seed: 1, roles: alike(2), keys: 1 }).next(5)).toThrow(
       /^client 5\b.*\b2\b/,
     );
@@ -86,12 +86,12 @@ describe('roles', () => {
     ]);
   });
 
-  test('pin a client to every node before any follows the leader, and have no readers where clients are few', () => {
+  test('pin a client to every node before any follows the leader, and have no read-only clients if there are few', () => {
     expect(routesOf(4)).toEqual(['n1', 'n2', 'n3', 'leader']);
     expect(clientRoles(4, nodes).every(({ readShare }) => readShare < 1)).toBe(true);
   });
 
-  test.each([3, 6, 9, 12])('read about two operations of five with %i clients', (clients) => {
+  test.each([3, 6, 9, 12])('give about 40% reads with %i clients', (clients) => {
     const roles = clientRoles(clients, nodes);
     const mean = roles.reduce((sum, { readShare }) => sum + readShare, 0) / clients;
     expect(mean).toBeGreaterThan(0.3);

@@ -1,15 +1,17 @@
 /**
- * The register workload: about 40 % reads, a third of the writes compare-and-set, over a few keys that share
- * the log. Every value is written once to a key, so that a value that is read names the one write it came
- * from. One of them is the empty string, which is not the same as nothing.
+ * The register workload: about 40% reads, with a third of the writes being compare-and-sets, on a few keys
+ * that share one log. Each value is written to a key only once, so every read identifies its write. One of
+ * the values is the empty string, which must not be confused with an unwritten key.
  */
 import { forkSeed, seededRandom, type Random } from './random.ts';
 import type { ClientRole, Generator, GeneratorOptions, RegisterRequest } from './workload.ts';
 
 const casShareOfWrites = 1 / 3;
-/** Compare-and-sets that expect an older value on purpose: a comparison that fails is checked like a read. */
+/**
+ * The share of compare-and-sets that deliberately expect an older value. A mismatch is checked like a read.
+ */
 const staleComparisonShare = 0.1;
-/** The empty string is written to a key with this probability, until it was. */
+/** The probability that a write uses the empty string, until that has happened once for the key. */
 const emptyShare = 0.05;
 
 export function registersGenerator({ seed, roles, keys }: GeneratorOptions): Generator {
@@ -33,8 +35,8 @@ export function registersGenerator({ seed, roles, keys }: GeneratorOptions): Gen
       if (random === undefined || role === undefined)
         throw new RangeError(`client ${client} is not one of the ${roles.length} of this workload`);
       const key = random.pick(names);
-      // Every request takes the same number of draws, so that the answers do not shift a client's later
-      // requests.
+      // Every request consumes the same number of random values, so that responses do not shift a client's
+      // later requests.
       const reads = random.chance(role.readShare);
       const compares = random.chance(casShareOfWrites);
       const stale = random.chance(staleComparisonShare);
@@ -56,23 +58,25 @@ export function registersGenerator({ seed, roles, keys }: GeneratorOptions): Gen
   };
 }
 
-/** `x0`, `x1`, …: the keys of a run. */
+/** Returns the keys of a run: `x0`, `x1` and so on. */
 export function registerKeys(count: number): string[] {
   return Array.from({ length: count }, (_, i) => `x${i}`);
 }
 
-/** The share of reads if no client only reads; about two of five. */
+/** Each client's share of reads if there are no read-only clients. */
 const readShareAlone = 0.42;
-/** One client in this many is patient. */
+/** One in this many clients waits for the full request timeout. */
 const patientEvery = 4;
-/** The same if a third of all clients only read: together about two of five again. */
+/**
+ * The other clients' share of reads if a third of all clients are read-only. The total is again about 40%.
+ */
 const readShareBesideReaders = 0.13;
 
 /**
- * The first clients are pinned to the nodes in turn. The next ones are pinned too, and only read: a client
- * that also writes is soon stuck with a write at a node that is cut off, while a reader goes on asking and
- * finds the old values that a deposed leader still answers. All others follow the leader and keep the log
- * growing on the side that works.
+ * Assigns the client roles. One client is pinned to each node, and then one read-only client if there are
+ * enough. A client that writes soon blocks at an isolated node, whereas a read-only client keeps reading and
+ * finds the stale values of a deposed leader. All other clients follow the leader, which keeps the log
+ * growing on the majority side.
  */
 export function clientRoles(clients: number, nodes: readonly string[]): ClientRole[] {
   const readers = clients >= 2 * nodes.length;

@@ -1,4 +1,4 @@
-/** The requests of clients to a cluster's registers, and the parts of a workload. */
+/** The types of the register workload: requests, client roles and the generator. */
 
 export type RegisterRequest =
   | { readonly f: 'read'; readonly key: string }
@@ -6,26 +6,26 @@ export type RegisterRequest =
   | { readonly f: 'cas'; readonly key: string; readonly from: string | null; readonly to: string };
 
 /**
- * The node that a client asks: always the same one, or the one that it believes to lead. A loyal client stays
- * with the node that answered it last, as long as that one does not refuse.
+ * How a client picks its node: it is pinned to one, or follows the leader. A loyal client stays with the node
+ * that last responded to it, until that node rejects a request.
  */
 export type Route =
   { readonly kind: 'pinned'; readonly node: string } | { readonly kind: 'leader'; readonly isLoyal: boolean };
 
-/** The part of one client in a run. */
+/** The behaviour of one client in a run. */
 export interface ClientRole {
   readonly route: Route;
   /** The share of reads among its requests, from 0 to 1. */
   readonly readShare: number;
-  /** Whether it waits for an answer as long as the plan allows; others give up earlier. */
+  /** Whether the client waits for the plan's full request timeout. Other clients give up earlier. */
   readonly isPatient: boolean;
 }
 
-/** One run's worth of requests, drawn from a seed. */
+/** Generates the requests of one run from a seed. */
 export interface Generator {
-  /** The next request of this client, 0-based. */
+  /** Returns the next request of a client. Clients are numbered from 0. */
   next(client: number): RegisterRequest;
-  /** Tells the generator a value that a client saw or wrote, so that compare-and-sets can match. */
+  /** Reports a value that a client read or wrote, so that later compare-and-sets can match it. */
   saw(key: string, value: string | null): void;
 }
 

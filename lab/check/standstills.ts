@@ -1,17 +1,20 @@
-/** Nodes that stood still until the end although nothing held them. They explain a failure, and are none themselves. */
+/**
+ * Finds nodes that were stalled at the end of the run. A stall can explain a failure, but is not a failure
+ * itself.
+ */
 import type { NodeId } from '../formats/history/history.ts';
 import { waitsIn } from '../formats/history/stacks.ts';
 import type { Facts } from './facts/facts.ts';
 
 interface Standstill {
   readonly node: NodeId;
-  /** The time of the node's last answer to `GET /status`. */
+  /** The time of the node's last response to `GET /status`. */
   readonly fromNs: number;
-  /** The lines of its code at which it waits. */
+  /** The lines of the node's code that are blocked. */
   readonly waits: readonly string[];
 }
 
-/** The first to stand still comes first: others may have waited for it. */
+/** Returns the stalled nodes, earliest first, since the later ones may be waiting for the first. */
 export function stallsIn({ logs, pollsByNode, endNs }: Facts): readonly Standstill[] {
   return [...(logs ?? [])]
     .map(([node, log]) => ({

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { coverage } from './properties/coverage.ts';
 import { RunBuilder } from './testdata/run-builder.ts';
 
-/** Twenty seconds of faults with a response at each of these times, and 200 more after the heal. */
+/** Builds a run with twenty seconds of faults, a response at each given time, and 200 more after the heal. */
 function runWith(responsesMs: readonly number[], needed = 100): RunBuilder {
   const run = new RunBuilder({ durationMs: 20_000, coverage: [{ name: 'operations-ok', atLeast: needed }] });
   for (const ms of [...responsesMs, ...every(5, 21_000, 22_000)])
@@ -29,19 +29,19 @@ const firstSecond = every(5, 100, 1_000);
 const pauseAll = (run: RunBuilder) => run.step(1_000, 19_000, 's', { kind: 'pause', target: 'all' });
 
 test.each([
-  ['stops answering after a second', runWith(firstSecond), undefined],
-  ['does so on an overloaded machine', busy(runWith(firstSecond)), true],
+  ['stops responding after a second', runWith(firstSecond), undefined],
+  ['stops responding on an overloaded machine', busy(runWith(firstSecond)), true],
   ['restarts slowly on an overloaded machine', busy(slowRestart(runWith(firstSecond))), true],
-  ['answers now and then', runWith(every(2_000, 100, 20_000)), undefined],
-  ['answers only after the heal', runWith([], 1), undefined],
-])('coverage is undecided if the cluster %s', (_, run, isOverloaded) => {
+  ['responds only occasionally', runWith(every(2_000, 100, 20_000)), undefined],
+  ['responds only after the heal', runWith([], 1), undefined],
+])('coverage is inconclusive if the cluster %s', (_, run, isOverloaded) => {
   const result = coverage(run.build());
   expect(result).toMatchObject({ verdict: 'undecided', concern: 'coverage' });
   expect('evidence' in result && result.evidence.map(({ overloaded }) => overloaded)).toEqual([isOverloaded]);
 });
 
 test.each([
-  ['answers throughout on an overloaded machine', busy(runWith(every(100, 100, 20_000)))],
+  ['responds throughout on an overloaded machine', busy(runWith(every(100, 100, 20_000)))],
   ['is unavailable for a third of the time', runWith(every(100, 100, 13_000))],
   ['is blocked by a long fault of the plan', busy(pauseAll(runWith([], 1)))],
   ['restarts slowly on an idle machine', slowRestart(runWith(firstSecond))],
@@ -49,7 +49,7 @@ test.each([
   expect(coverage(run.build())).toMatchObject({ verdict: 'pass' });
 });
 
-test('one slow recovery does not make a short run undecided', () => {
+test('one slow recovery does not make a short run inconclusive', () => {
   const run = new RunBuilder({ coverage: [{ name: 'operations-ok', atLeast: 30 }] })
     .allUp(1)
     .phase(10, 'faults');

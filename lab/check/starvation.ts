@@ -1,6 +1,7 @@
 /**
- * A run in which the cluster hardly answered during the faults has not tested them, however much it answered afterwards.
- * That is a doubt and never a failure: the cause may be the machine, and `available` decides when a majority had to serve.
+ * Detects runs in which the cluster served so few requests during the faults that the faults were not really
+ * tested. Such a run is inconclusive, never failed: the machine may be the cause, and `available` checks the
+ * periods in which a majority had to serve.
  */
 import { isQuorum } from '../formats/history/configurations.ts';
 import { loadDuring } from '../formats/history/hold-ups.ts';
@@ -15,10 +16,13 @@ import { seconds } from './words.ts';
 
 /** The share of the fault phase that unplanned outages may take. */
 const outageShareMax = 1 / 2;
-/** One slow recovery can fill half of a short run. Outages count once they last as long as this many recoveries. */
+/**
+ * One slow recovery can fill half of a short run, so outages only count once they total this many recovery
+ * limits.
+ */
 const slowRecoveries = 2;
 
-/** The times of the successful responses during the fault phase, in order. */
+/** Returns the times of the successful responses during the fault phase, in order. */
 export function responseTimesDuringFaults({ operations, phases }: Facts): number[] {
   const phase = phases.get('faults');
   if (phase === undefined) return [];
@@ -33,11 +37,11 @@ export function starvation(facts: Facts): Finding | undefined {
   if (phase === undefined) return undefined;
   const shortfall = shortfallIn(facts, phase);
   if (shortfall === undefined) return undefined;
-  const summary = `The faults were hardly tested: ${shortfall}.`;
+  const summary = `The faults were barely tested: ${shortfall}.`;
   return wasOverloaded(loadDuring(facts, phase))
     ? overloaded(
         'coverage',
-        `${summary} The machine was overloaded. Run again on one with less load, or with fewer nodes.`,
+        `${summary} The machine was overloaded. Run again with less load on it, or with fewer nodes.`,
       )
     : doubt(
         'coverage',
@@ -52,18 +56,20 @@ function shortfallIn(facts: Facts, phase: Span): string | undefined {
     .filter((gap) => lengthOf(gap) > graceNs(facts) && lengthOf(gap) > graceNs(facts) + plannedNs(facts, gap))
     .reduce((sum, gap) => sum + lengthOf(gap), 0);
   if (outageNs > Math.max(outageShareMax * lengthOf(phase), slowRecoveries * graceNs(facts)))
-    return `no operation succeeded for ${seconds(outageNs)} of the ${seconds(lengthOf(phase))} in which they were injected`;
-  // A plan that needs a single response may block the cluster from start to end.
+    return `no operation succeeded for ${seconds(outageNs)} of the ${seconds(lengthOf(phase))} of the fault phase`;
+  // A plan that requires only one successful operation may block the cluster for the whole fault phase.
   const needed = facts.plan.coverage.find(({ name }) => name === 'operations-ok')?.atLeast ?? 1;
   if (needed === 1 || times.length >= needed) return undefined;
-  return `${times.length} operations succeeded while they were injected, and the plan needs ${needed}`;
+  return `${times.length} operations succeeded during the fault phase, but the plan requires ${needed}`;
 }
 
-/** The part of an outage that the plan explains: its longest fault, or the time without a running majority. */
+/**
+ * Returns how much of an outage the plan explains: its longest fault, or the time without a running majority.
+ */
 function plannedNs(facts: Facts, outage: Span): number {
   const faults = strikes(facts.steps).filter(({ fault }) => disturbs(fault) || fault.kind === 'rest');
   const longestNs = faults.reduce((longest, fault) => Math.max(longest, overlapNs(fault, outage)), 0);
-  // On an overloaded machine it is the machine that makes restarts slow.
+  // On an overloaded machine, slow restarts are caused by the load and not by the plan.
   if (wasOverloaded(loadDuring(facts, outage))) return longestNs;
   const downNs = facts.periods
     .filter(({ possible, up }) => !isQuorum(possible, (node) => up.has(node)))

@@ -2,14 +2,14 @@ import { expect, test } from '@jest/globals';
 import { EndpointError, type Endpoint } from './adapters/endpoint.ts';
 import { untilReady } from './until-ready.ts';
 
-test('a node that was not ready in time is told by what it last answered, not by the poll that its deadline cut short', async () => {
+test('a readiness timeout reports the last response, not the final poll that the deadline cut short', async () => {
   let polls = 0;
   const endpoint: Endpoint = {
     async send({ timeoutMs }) {
       polls += 1;
       if (polls === 1) return { status: 503, headers: {}, body: 'warming up' };
       await new Promise((resolve) => setTimeout(resolve, timeoutMs));
-      throw new EndpointError('timeout', `no whole answer within ${timeoutMs} ms`);
+      throw new EndpointError('timeout', `no complete response within ${timeoutMs} ms`);
     },
   };
   const signal = new AbortController().signal;
@@ -21,7 +21,7 @@ test('a node that was not ready in time is told by what it last answered, not by
   expect(polls).toBeGreaterThan(1);
 });
 
-test('time in which processes waited for a processor does not count against the node, up to a limit', async () => {
+test('CPU waits extend the readiness timeout, up to a limit', async () => {
   const began = performance.now();
   const ready = (readyAfterMs: number): Promise<void> =>
     untilReady({

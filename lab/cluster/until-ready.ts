@@ -12,22 +12,21 @@ const pollTimeoutMs = 1000;
 
 export interface ReadinessOptions {
   readonly node: NodeId;
-  /** An entrance that no fault disturbs. */
+  /** An endpoint that bypasses all injected faults. */
   readonly endpoint: Endpoint;
   readonly readyTimeoutMs: number;
-  /** Aborted, with the error to reject with, when the node has ended. */
+  /** Aborts when the node exits. Its reason is the error to reject with. */
   readonly signal: AbortSignal;
-  /** The node's last output, for the error. */
+  /** Returns the node's last output, for the error. */
   readonly output: () => string;
-  /** For how long, in all, something on this machine has waited for a processor. */
+  /** Returns the total time that processes on this machine have waited for a CPU. */
   readonly processorWaitMs?: () => number;
 }
 
 /**
- * Resolves when `GET /status` answers 200 with a JSON object. Rejects with the signal's reason or with a
- * `NodeStartError`: `not-ready` after the limit, `bad-status` at once when the node answers 200 with anything
- * else. Time in which processes of this machine waited for a processor does not count against the node, and if the
- * lab itself stood still, the node has its time from then on.
+ * Waits until `GET /status` returns 200 with a JSON object. Rejects with the signal's reason or with a
+ * `NodeStartError`: `not-ready` on timeout, or `bad-status` as soon as a 200 response has any other body. CPU
+ * waits extend the timeout, and a stall of the lab restarts it.
  */
 export async function untilReady(options: ReadinessOptions): Promise<void> {
   const { node, endpoint, readyTimeoutMs, signal, output } = options;
@@ -45,7 +44,8 @@ export async function untilReady(options: ReadinessOptions): Promise<void> {
     try {
       answer = await endpoint.send({ method: 'GET', path: '/status', timeoutMs });
     } catch (error) {
-      // The last poll ends with the node's time, however soon that is: its silence is no news.
+      // The deadline may cut the last poll short. That timeout must not hide a more informative earlier
+      // problem.
       const cutShort =
         timeoutMs < pollTimeoutMs && error instanceof EndpointError && error.code === 'timeout';
       if (!cutShort || lastProblem === undefined) lastProblem = messageOf(error);
@@ -56,11 +56,11 @@ export async function untilReady(options: ReadinessOptions): Promise<void> {
       throw new NodeStartError(
         node,
         'bad-status',
-        `${node}: GET /status answered 200 with something that is not a JSON object: ${quote(answer.body)}. The contract's last section lists its fields.`,
+        `${node}: GET /status returned 200 with a body that is not a JSON object: ${quote(answer.body)}. The contract's last section lists its fields.`,
         output(),
       );
     }
-    if (answer !== undefined) lastProblem = `an answer of ${answer.status}: ${quote(answer.body)}`;
+    if (answer !== undefined) lastProblem = `status ${answer.status}: ${quote(answer.body)}`;
     const asleepMs = performance.now();
     await sleep(Math.min(pollIntervalMs, leftMs), undefined, { signal }).catch(() => signal.throwIfAborted());
     if (performance.now() - asleepMs > pollIntervalMs + stallMsMin)
@@ -69,7 +69,7 @@ export async function untilReady(options: ReadinessOptions): Promise<void> {
   throw new NodeStartError(
     node,
     'not-ready',
-    `${node} was not ready ${readyTimeoutMs} ms after its start: GET /status at RAFT_LISTEN_CLIENT has to answer 200. Last seen: ${lastProblem ?? 'nothing'}.`,
+    `${node} was not ready ${readyTimeoutMs} ms after its start: GET /status at RAFT_LISTEN_CLIENT must return 200. Last seen: ${lastProblem ?? 'nothing'}.`,
     output(),
   );
 }

@@ -22,36 +22,33 @@ import type { Users } from './nemesis/nemesis.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import type { Stage } from './stage.ts';
 
-/** How long a client waits before it looks again for a node that the lab does not hold down. */
+/** How long a client waits before trying again if no suitable node is running. */
 const noNodeMs = 50;
 /**
- * How long a client that lost an answer waits before it asks again: a link that ends every connection must
- * not fill the history with open writes.
+ * How long a client pauses after a lost response. Without the pause, a link that closes every connection
+ * would flood the history with writes of unknown outcome.
  */
 const afterLossMs = 200;
-/**
- * Of operations whose answer was lost, this share is tried again: the rest stays unknown, as with clients
- * that give up.
- */
+/** The share of operations that may be retried. The others model clients that give up after one attempt. */
 const retryShare = 0.6;
 /**
- * An impatient client waits no longer: so some are free again soon after a leader is cut off, and write at the
- * next one while it is still wrong about something.
+ * The timeout of impatient clients. It frees them soon after a leader is isolated, so that they reach the
+ * next leader early in its term, when bugs are most likely to show.
  */
 const impatientMs = 500;
 
-/** A loyal client that got no answer asks the same node again with this probability. */
+/** The probability that a loyal client stays with the same node after a lost response. */
 const loyaltyAfterLoss = 2 / 3;
 
-/** Everything a client's operation leaves in the history, and the process numbers under which it does. */
+/** Runs the clients, assigns their process numbers, and records their operations in the history. */
 export class Clients implements Users {
   readonly #stage: Stage;
   readonly #client: RegisterClient;
   readonly #passing: Promise<unknown>[] = [];
-  /** More than one step may ask for it. */
+  /** Nodes that the workload must not use. A node is listed once for each active step that excludes it. */
   readonly #avoided: NodeId[] = [];
   #workload: Plan['workload'];
-  /** Told of the values that anyone sees, once there is a workload. */
+  /** Set once the workload starts. It is informed of every value that a client observes. */
   #generator: Generator | undefined;
   #processes = 0;
 
@@ -70,7 +67,7 @@ export class Clients implements Users {
     return registerKeys(this.#workload.keys);
   }
 
-  /** Runs the clients of a workload until the signal is given and their last operations have ended. */
+  /** Runs the workload until the signal is aborted and all pending operations have completed. */
   async work(workload: Plan['workload'], signal: AbortSignal): Promise<void> {
     const { plan } = this.#stage;
     const { concurrency, keys } = workload;
@@ -102,8 +99,8 @@ export class Clients implements Users {
   }
 
   /**
-   * One client for operations beside the workload, such as the final reads. It has a process number of its
-   * own.
+   * Returns a client for operations outside the workload, such as the final reads. It has its own process
+   * number.
    */
   visitor(): (request: RegisterRequest, node: NodeId) => Promise<OperationResult> {
     let process = this.#newProcess();
@@ -130,7 +127,7 @@ export class Clients implements Users {
     const everyNs = (concurrency / rate) * 1e9;
     const { route } = role;
     const random = seededRandom(forkSeed(plan.seed, `route-${client}`));
-    // Clients begin spread over one interval. One that was held up does not hurry afterwards: the rate is an
+    // Client start times are spread over one interval. A delayed client does not catch up, so the rate is an
     // upper bound.
     let dueNs = clock.nowNs() + (everyNs * client) / concurrency;
     let process = this.#newProcess();
@@ -169,7 +166,7 @@ export class Clients implements Users {
       timeoutMs: isPatient ? plan.requestTimeoutMs : Math.min(impatientMs, plan.requestTimeoutMs),
       idempotencyKey: keyed ? `p${process}/${n}` : undefined,
       next: (previous, leader) => {
-        // A node that was started meanwhile has promised nothing yet.
+        // A node that was started since the first attempt may not support idempotency keys.
         if (!retries || !isOnce()) return undefined;
         if (route.kind === 'pinned') return keeper.state(previous) === 'up' ? previous : undefined;
         return this.#isThere(leader) ? leader : this.#nodeFor(route, random);
@@ -177,7 +174,7 @@ export class Clients implements Users {
     };
   }
 
-  /** The node for a client's next request, or undefined if the lab itself holds it down. */
+  /** Returns the node for a client's next request, or undefined if no suitable node is available. */
   #nodeFor(route: Route, random: Random): NodeId | undefined {
     const { keeper, observer } = this.#stage;
     const there = keeper.nodes.filter((node) => this.#isThere(node));
@@ -216,12 +213,14 @@ export class Clients implements Users {
   }
 }
 
-/** Whether a loyal client asks the same node again: of lost answers, after some. */
+/**
+ * Returns whether a loyal client keeps its node: always after a success, and sometimes after a lost response.
+ */
 function staysWith(outcome: OperationResult['outcome']['type'], random: Random): boolean {
   return outcome === 'ok' || (outcome === 'info' && random.chance(loyaltyAfterLoss));
 }
 
-/** The fields of an operation that its invocation, refusal and loss have in common. */
+/** Returns the fields that the `invoke`, `fail` and `info` events of an operation share. */
 function invocation(request: RegisterRequest) {
   switch (request.f) {
     case 'read':
@@ -233,7 +232,7 @@ function invocation(request: RegisterRequest) {
   }
 }
 
-/** The value of the register after an operation that was answered. */
+/** Returns the value of the register after a successful operation. */
 function heldAfter(request: RegisterRequest, { f, value }: RegisterAnswer): string | null {
   if (f !== 'cas') return value;
   return request.f === 'cas' && value.swapped ? request.to : (value.value ?? null);

@@ -10,15 +10,15 @@ import type { Stage } from './stage.ts';
 const cutName = 'final-cut';
 const retryEveryMs = 50;
 /**
- * The most nodes brought back by a snapshot that are needed for every quorum in turn: each costs an election.
+ * Limits how many nodes that installed a snapshot get an extra round of reads. Each round costs an election.
  */
 const installersMax = 3;
 
 /**
- * Every voter counts: each in turn is cut off from all other nodes, and all keys are read through the rest, so
- * that each node's data are needed for some quorum. If a cut would leave no majority (one or two voters), the
- * keys are read once, through every node. Then each node that a snapshot brought up to date leads while a
- * largest minority is cut off: its clients read the data of the snapshot.
+ * Reads all keys at the end of a run. Each voter is isolated in turn while the others serve the reads, so
+ * that every node's data is needed by some quorum. With one or two voters no node can be isolated, and the
+ * keys are read once. Then each node that installed a snapshot is made leader while the largest minority is
+ * isolated, so that clients read the data from its snapshot.
  */
 export async function finalReads(stage: Stage, operator: Operator, clients: Clients): Promise<void> {
   const { keeper, observer, configurations, signal } = stage;
@@ -37,7 +37,7 @@ export async function finalReads(stage: Stage, operator: Operator, clients: Clie
     if (signal.aborted) return;
     if (observer.status(needed)?.features.includes('transfer') === true)
       await operator.transferLeadership('final-reads', needed);
-    // A leader that has everything is cut off first.
+    // Isolate the current leader first, so that it cannot serve the reads from its own state.
     const others = voters
       .filter((node) => node !== needed)
       .toSorted((a, b) => Number(b === observer.leader) - Number(a === observer.leader));
@@ -72,8 +72,7 @@ function isolating(node: NodeId, rest: readonly NodeId[]): LinkRule[] {
 }
 
 /**
- * Reads every key until it was answered, through the nodes in turn, at most as long as a cluster may take to
- * recover.
+ * Retries a read of every key, round-robin over `nodes`, until it succeeds or the recovery limit has passed.
  */
 async function readAll(nodes: readonly NodeId[], stage: Stage, clients: Clients): Promise<void> {
   const { plan, signal } = stage;

@@ -1,4 +1,6 @@
-/** Drives a run by hand: a test begins and ends the faults. Its actions become the run's plan. */
+/**
+ * Drives a run manually: a test or a user injects and heals the faults. These actions become the run's plan.
+ */
 import { describeSkip, withoutDiskFaults } from '../support/check-outcome.ts';
 import { LabError, usage } from '../support/lab-error.ts';
 import type { NodeId } from '../formats/history/history.ts';
@@ -17,7 +19,7 @@ import type { RunDriver } from './phases.ts';
 import type { Stage } from './stage.ts';
 import { RunOver } from './run-over.ts';
 
-/** A step by hand lasts until it is lifted: a day is as good as for ever. */
+/** A manual step lasts until it is healed, so its nominal duration is the maximum of one day. */
 const forMsMax = 86_400_000;
 
 interface HandStep {
@@ -29,7 +31,7 @@ interface HandStep {
   readonly lift: () => Promise<void>;
 }
 
-/** A fault in force. */
+/** A fault that has been injected and not yet healed. */
 export type InForce = Pick<HandStep, 'id' | 'fault' | 'nodes' | 'lift'>;
 
 export class ManualDriver implements RunDriver {
@@ -39,11 +41,11 @@ export class ManualDriver implements RunDriver {
   readonly #working = Promise.withResolvers<undefined>();
   readonly #finished = Promise.withResolvers<undefined>();
   readonly #driven: HandStep[] = [];
-  /** Every step that was begun, those included that wait for somebody to strike. */
+  /** Every step that was started, including those that are still waiting for a target. */
   readonly #steps: { readonly ending: AbortController; readonly over: Promise<void> }[] = [];
   #nemesis: NemesisRunner | undefined;
   #chosen: Plan['workload'];
-  /** Why nothing more can be done by hand, once that is so. */
+  /** Once the run accepts no more manual actions, the reason. */
   #ended: string | undefined;
   #strikes = 0;
   #phaseNs: { readonly from: number; to?: number } | undefined;
@@ -78,26 +80,26 @@ export class ManualDriver implements RunDriver {
     phase.to = clock.nowNs();
   }
 
-  /** Lets clients begin; resolves when they are at work. */
+  /** Starts the workload. Resolves when the clients are running. */
   async work(workload: Plan['workload']): Promise<void> {
     this.#chosen = workload;
     this.#wanted.resolve(undefined);
     await this.#working.promise;
   }
 
-  /** Clients have worked enough, or the run has ended by itself. */
+  /** Ends the workload. Also called if the run ends by itself. */
   finish(): void {
     this.#ended ??= 'its workload has ended';
     this.#finished.resolve(undefined);
   }
 
-  /** @throws RunOver if nothing more can be done to the cluster */
+  /** @throws RunOver if the run accepts no more actions */
   get stage(): Stage {
     this.requireStage();
     return this.#given().stage;
   }
 
-  /** @throws RunOver likewise */
+  /** @throws RunOver if the run accepts no more actions */
   requireStage(): void {
     const { signal } = this.#given().stage;
     if (signal.aborted) throw new RunOver(signal.reason);
@@ -105,13 +107,15 @@ export class ManualDriver implements RunDriver {
   }
 
   #given(): NemesisRunner {
-    if (this.#nemesis === undefined) throw new Error('a conductor is on stage only once its cluster is up');
+    if (this.#nemesis === undefined)
+      throw new Error('the manual driver cannot be used before its cluster is up');
     return this.#nemesis;
   }
 
   /**
-   * Puts a fault in force. Rejects with a `LabError` `usage` if it makes no sense, with a `LabError` `environment`
-   * if the cluster cannot inject it, and with an error if it has no target.
+   * Injects a fault, and resolves when it is active. Rejects with a `LabError` `usage` if the fault is
+   * invalid, with a `LabError` `environment` if the cluster cannot inject it, and with a plain error if it
+   * has no target.
    */
   async strike(wanted: Fault): Promise<InForce> {
     const { clock, recorder, signal } = this.stage;
@@ -130,12 +134,12 @@ export class ManualDriver implements RunDriver {
       const { stage, nodes, reason = '' } = event.value;
       if (stage === 'in-force') inForce.resolve(nodes);
       if (stage === 'skipped')
-        inForce.reject(new Error(`${step.fault.kind} of ${step.fault.target} is not in force: ${reason}.`));
+        inForce.reject(new Error(`${step.fault.kind} of ${step.fault.target} was not injected: ${reason}.`));
     });
     const beganNs = clock.nowNs();
     const over = this.#given().runStep(step, beganNs, AbortSignal.any([signal, ending.signal]));
     this.#steps.push({ ending, over });
-    // A step that ends without having been in force was cut short by the end of the run.
+    // If the step ends before the fault became active, the run has ended.
     over.then(
       () => inForce.reject(new RunOver(signal.reason)),
       (error: unknown) => inForce.reject(error),
@@ -157,7 +161,7 @@ export class ManualDriver implements RunDriver {
     return driven;
   }
 
-  /** Faults in force, in the order in which they began. */
+  /** The active faults, in the order in which they were injected. */
   get inForce(): readonly InForce[] {
     return this.#driven.filter(({ endedNs }) => endedNs === undefined);
   }
@@ -166,7 +170,7 @@ export class ManualDriver implements RunDriver {
     await Promise.all(this.inForce.filter(which).map(({ lift }) => lift()));
   }
 
-  /** The plan that was carried out: given back, it runs again without the test. */
+  /** Returns a plan of the actions so far. Running it repeats them without the test. */
   played(): Plan {
     const workload = this.#chosen;
     const { from, to } = this.#phaseNs ?? { from: 0 };
@@ -177,7 +181,7 @@ export class ManualDriver implements RunDriver {
         const untilMs = Math.min(durationMs, Math.floor(((endedNs ?? to ?? from) - from) / 1e6));
         return { id, afterMs, fault, forMs: Math.min(untilMs - afterMs, longestMs(fault)) };
       })
-      // Clients saw nothing of faults that ended before they began.
+      // Omit faults that ended before the workload started.
       .filter(({ forMs }) => forMs > 0)
       .toSorted((a, b) => a.afterMs - b.afterMs);
     return { ...this.#plan, workload, durationMs, schedule, coverage: stepNeeds(schedule) };

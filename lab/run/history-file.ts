@@ -4,14 +4,14 @@ import { notStored, type LabError } from '../support/lab-error.ts';
 import type { HistorySink } from './recorder.ts';
 
 /**
- * A history on disk, one JSON object a line.
- * @param onFailure called once, when the disk does not take a line; the lines before it stay
+ * Returns a sink that writes the history to a file, one JSON object per line.
+ * @param onFailure is called once if a write fails. The earlier lines stay in the file
  */
 export function historyFile(path: string, onFailure: (error: LabError) => void): HistorySink {
   const stream = createWriteStream(path, { flags: 'wx' });
   let failure: LabError | undefined;
   stream.on('error', (cause) => {
-    const advice = 'The history up to there is kept; make room or choose another --out.';
+    const advice = 'The history up to that point is kept. Free some disk space, or choose another --out.';
     failure ??= notStored(`cannot write ${path}`, cause, advice);
     onFailure(failure);
   });

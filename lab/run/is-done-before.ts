@@ -1,4 +1,7 @@
-/** Waits for `work`, but not beyond the signal; then it goes on alone, and its failure is not heard of. */
+/**
+ * Resolves with true when `work` is done, or with false if the signal aborts first. A later failure is then
+ * ignored.
+ */
 export async function isDoneBefore(signal: AbortSignal, work: Promise<unknown>): Promise<boolean> {
   const aborted = Promise.withResolvers<boolean>();
   const giveUp = (): void => aborted.resolve(false);

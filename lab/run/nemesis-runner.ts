@@ -13,44 +13,41 @@ import { ScheduleTime } from './schedule-time.ts';
 import type { Stage } from './stage.ts';
 
 const lookEveryMs = 20;
-/** Clocks round: a step that is due in a microsecond is due. */
+/** Tolerance for clock rounding: a step that is due within a microsecond starts now. */
 const dueWithinMs = 0.001;
 /**
- * A step whose target does not exist (no node leads, or none runs) waits this long for it: as long as a node
- * may take to start, since on a busy machine a cluster that was killed whole is not back when the next step
- * is due.
+ * How long a step waits for a missing target, such as a leader. It equals the time that a node may take to
+ * start, because on a busy machine a fully killed cluster may still be down when the next step is due.
  */
 const targetWithinMs = 10_000;
 /**
- * A request to the cluster waits longer for a leader, as long as the run lasts: it stands in no other fault's
- * way meanwhile.
+ * Administrative requests wait longer for a leader, up to the end of the run, since waiting blocks no other
+ * fault.
  */
 const leaderWithinMs = 12_000;
 /**
- * A fault begins while an operation is open, so that it has something to disturb; it waits this long for one,
- * and begins all the same.
+ * A fault should start while an operation is in flight. It waits this long for one, and then starts anyway.
  */
 const openWithinMs = 500;
 const openEveryMs = 1;
-/** After the schedule, steps with a second chance begin within this time. */
+/** The time after the schedule within which steps may be retried to complete the coverage. */
 const againWithinMs = 15_000;
-/** How often a fault that may end early is asked whether it has done its work. */
+/** The polling interval for faults that can end early once they have had their effect. */
 const doneEveryMs = 20;
 
 /**
- * Carries out a plan's schedule: each step at its time, side by side, with everything that was resolved on
- * record.
+ * Executes a plan's schedule. Steps run concurrently, and their resolved targets are recorded in the history.
  */
 export class NemesisRunner {
   readonly stage: Stage;
   readonly #actors: Pick<Context, 'operator' | 'clients'>;
   readonly #pins: Pins;
-  /** The nodes of each step that has begun. */
+  /** The target nodes of each step that has started, by step id. */
   readonly #struck = new Map<string, readonly NodeId[]>();
-  /** Undefined if a test drives the steps by hand. */
+  /** Undefined if the run is driven manually. */
   #time: ScheduleTime | undefined;
 
-  /** @param pins in a replay, the nodes that each step struck in the recorded run */
+  /** @param pins for a replay, the targets that each step had in the recorded run */
   constructor(stage: Stage, actors: Pick<Context, 'operator' | 'clients'>, pins: Pins = new Map()) {
     this.stage = stage;
     this.#actors = actors;
@@ -58,9 +55,8 @@ export class NemesisRunner {
   }
 
   /**
-   * Resolves when every step is over. When the signal is given, steps that have not begun do not begin, and
-   * those in force end at once. Rejects with a `LabError` when a fault could not be put in force or taken
-   * back.
+   * Resolves when every step is over. Once the signal aborts, no more steps start, and active faults are
+   * healed at once. Rejects with a `LabError` if a fault could not be injected or healed.
    */
   async run(signal: AbortSignal): Promise<void> {
     const { clock, plan } = this.stage;
@@ -72,9 +68,9 @@ export class NemesisRunner {
   }
 
   /**
-   * Steps that found no node to strike, or were refused, have a second chance when the others are over, one
-   * after another.
-   * @param lacking the names of the plan's needs that no event has shown yet
+   * After the schedule, retries the steps that can still satisfy a coverage requirement, one at a time. Such
+   * steps had no target or were rejected the first time.
+   * @param lacking returns the names of the coverage requirements that are not yet met
    */
   async secondChances(lacking: () => readonly string[], signal: AbortSignal): Promise<void> {
     const { clock, plan } = this.stage;
@@ -89,9 +85,9 @@ export class NemesisRunner {
   }
 
   /**
-   * Carries out one step, with its time counted from `beganNs` of the cluster's clock; resolves when it is
-   * over. When the signal is given, it ends at once. Rejects with a `LabError` when the fault could not be
-   * put in force or taken back.
+   * Executes one step, whose `afterMs` is relative to `beganNs` on the cluster's clock. Resolves when the
+   * step is over, which is at once if the signal aborts. Rejects with a `LabError` if the fault could not be
+   * injected or healed.
    */
   async runStep(step: Step, beganNs: number, signal: AbortSignal): Promise<void> {
     const { cluster, plan } = this.stage;
@@ -107,7 +103,7 @@ export class NemesisRunner {
       return;
     }
     const found: AimedFault = { step: step.id, fault, nodes: resolution.nodes, rules: resolution.rules };
-    // Later steps may name these nodes, also if this one is skipped.
+    // Later steps may refer to these nodes even if this step is skipped.
     this.#struck.set(step.id, found.nodes);
     const remark = pin === undefined ? undefined : pinnedRemark(step.fault, found, this.#view());
     if (cluster.steadyPower === undefined || !concernsDisks(fault))
@@ -125,7 +121,7 @@ export class NemesisRunner {
     );
   }
 
-  /** Injects a fault whose targets are resolved, and lifts it when its step is over. */
+  /** Injects a fault whose targets are resolved, and heals it when its step is over. */
   async #inject(
     step: Step,
     found: AimedFault,
@@ -150,7 +146,7 @@ export class NemesisRunner {
     this.#struck.set(step.id, resolved.nodes);
     if (begun?.givenUp !== undefined) {
       this.#say('skipped', resolved, begun.givenUp);
-      // The change that was asked for may still come about, so it is undone all the same.
+      // The request may still take effect, so it is reverted anyway.
       await this.#orFail(resolved, nemesis.end(resolved, context));
       return;
     }
@@ -183,7 +179,10 @@ export class NemesisRunner {
     return this.stage.until(holds, withinMs, signal);
   }
 
-  /** Until the step's time is up, with each turn at its full length however long the links take to change. */
+  /**
+   * Chooses new sides for a partition every `everyMs`. The time that it takes to change the links is not
+   * counted.
+   */
   async #whileShifting(
     { id, fault, forMs }: Step,
     everyMs: number,
@@ -205,7 +204,7 @@ export class NemesisRunner {
     }
   }
 
-  /** Until the step's time is up, or the fault has had its effect. */
+  /** Waits until the step's time is up, or until the fault has had its effect. */
   async #whileInForce({ forMs }: Step, signal: AbortSignal, isDone: () => boolean): Promise<void> {
     const { clock } = this.stage;
     const untilNs = clock.nowNs() + forMs * 1e6;
@@ -234,7 +233,9 @@ export class NemesisRunner {
     }
   }
 
-  /** In a replay, the recorded target of this step or turn, if it is there. */
+  /**
+   * Resolves the target of a step or of one of its turns. A replay uses the recorded target, if there is one.
+   */
   #targetOf(name: string, fault: Fault, random: Random): Resolution {
     const pin = this.#pins.get(name);
     const view = this.#view();
@@ -243,9 +244,11 @@ export class NemesisRunner {
       : resolvePinned(fault, pin, view);
   }
 
-  /** A fault that the lab cannot bring about or take back is the lab's failure. */
+  /**
+   * Awaits the injection or healing of a fault. An error is recorded and rethrown as a failure of the lab.
+   */
   async #orFail<T>(resolved: AimedFault, done: Promise<T>): Promise<T> {
-    // A fault on a message waits for the nodes, not for the links.
+    // A message fault waits for the nodes to send the message, which must not delay the schedule.
     const concernsLinks = resolved.rules.length > 0 && resolved.fault.kind !== 'message';
     try {
       return await (concernsLinks && this.#time !== undefined ? this.#time.during(done) : done);
@@ -276,7 +279,7 @@ export class NemesisRunner {
         stage,
         fault,
         nodes: [...nodes],
-        // The rules are the same at every stage; the history holds them once.
+        // The link rules are the same at every stage, so the history stores them only once.
         rules: stage === 'in-force' ? [...rules] : [],
         ...(reason === undefined ? {} : { reason }),
       },

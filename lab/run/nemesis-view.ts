@@ -4,8 +4,8 @@ import type { View } from './nemesis/nemesis.ts';
 import type { Stage } from './stage.ts';
 
 /**
- * The current state of the cluster, from which a fault chooses its targets.
- * @param targets the nodes of each step that has begun, by its id
+ * Returns the current state of the cluster, from which a fault chooses its targets.
+ * @param targets the nodes of each step that has started, by step id
  */
 export function viewOf(
   { plan, keeper, observer, configurations }: Stage,
@@ -14,7 +14,7 @@ export function viewOf(
   const { possible } = configurations;
   const members = possible.flatMap(({ voters, learners }) => [...voters, ...learners]);
   const { started, running } = keeper;
-  // A voter that another step has removed comes back with that step.
+  // A removed initial voter is not a spare: the step that removed it will add it back.
   const outsiders = plan.nodes.filter((node) => !plan.voters.includes(node));
   const spares = outsiders.filter((node) => !members.includes(node));
   return {

@@ -3,7 +3,7 @@ import { NodeStartError, type Cluster } from '../cluster/cluster.ts';
 import { NodeKeeper } from './node-keeper.ts';
 import type { Recorder } from './recorder.ts';
 
-test('when a run ends since one node is lost, nobody waits for another one that is still starting', async () => {
+test('a run that stops because one node failed does not wait for another that is still starting', async () => {
   const hanging = Promise.withResolvers<undefined>();
   const lost = (node: string) => new NodeStartError(node, 'exited', `${node} ended`, '');
   const cluster = {
@@ -15,7 +15,7 @@ test('when a run ends since one node is lost, nobody waits for another one that 
   const over = new AbortController();
   const keeper = new NodeKeeper(cluster, recorder, ['n1', 'n2'], () => over.abort(), over.signal);
   await Promise.all(keeper.nodes.map((node) => keeper.start(node)));
-  // It is ended with the cluster, which is no fault of its own.
+  // n1 is killed when the cluster is removed, which must not be recorded as its failure.
   hanging.reject(lost('n1'));
   await hanging.promise.catch(() => undefined);
   expect(told).toEqual(['n2']);

@@ -6,32 +6,32 @@ import type { Recorder } from './recorder.ts';
 import type { DiskFailure } from '../formats/plan/plan.ts';
 
 /**
- * `down` is the lab's doing; `lost` is the node's own: it ended by itself, or did not start, and is not
- * started again.
+ * `down`: the lab killed the node or has not started it. `lost`: the node crashed or failed to start, and is
+ * not restarted.
  */
 type State = 'down' | 'starting' | 'up' | 'paused' | 'lost';
 
 interface KeptNode {
   state: State;
-  /** How often the lab has started the node in this run. */
+  /** The number of times that the lab has started the node in this run. */
   life: number;
-  /** Settles when all processes of the node that the lab ended last are gone. */
+  /** Settles when all processes of the node's previous incarnation have exited. */
   ending: Promise<void>;
 }
 
 /**
- * Starts, kills and pauses the nodes of a run, knows which ones the lab itself holds down, and keeps the
- * history of their lives.
+ * Starts, kills and pauses the nodes of a run, tracks their states, and records each incarnation in the
+ * history.
  */
 export class NodeKeeper implements NodeControl {
   readonly #cluster: Cluster;
   readonly #recorder: Recorder;
   readonly #nodes: ReadonlyMap<NodeId, KeptNode>;
-  /** Called when a node is at fault for not running: it ended by itself, or did not start. */
+  /** Called when a node crashes or fails to start. */
   readonly #onLost: (node: NodeId) => void;
   readonly #signal: AbortSignal;
 
-  /** @param signal given when the run is to end: then nobody waits for a node that is still starting */
+  /** @param signal aborts when the run is stopping; `start` then no longer waits for the node */
   constructor(
     cluster: Cluster,
     recorder: Recorder,
@@ -57,12 +57,12 @@ export class NodeKeeper implements NodeControl {
     return [...this.#nodes.keys()];
   }
 
-  /** Those that the lab has started in this run, whether they run now or not. */
+  /** The nodes that the lab has started in this run, including those that are down now. */
   get started(): readonly NodeId[] {
     return this.nodes.filter((node) => this.#of(node).life > 0);
   }
 
-  /** The nodes that run and are not paused. */
+  /** The nodes that are running and not paused. */
   get running(): readonly NodeId[] {
     return this.nodes.filter((node) => this.#of(node).state === 'up');
   }
@@ -71,7 +71,7 @@ export class NodeKeeper implements NodeControl {
     return this.#of(node).state;
   }
 
-  /** Up, or paused: its process is there, and may answer now or later. */
+  /** Returns whether the node is up or paused, so that it may respond now or later. */
   isThere(node: NodeId): boolean {
     const { state } = this.#of(node);
     return state === 'up' || state === 'paused';
@@ -88,10 +88,10 @@ export class NodeKeeper implements NodeControl {
     keeping.life += 1;
     const { life } = keeping;
     try {
-      // Two steps may end a node, and the shorter one start it again before the other is done with it.
+      // Two steps may kill the same node, and the shorter step may restart it before the kill has finished.
       await keeping.ending;
       if (!(await isDoneBefore(this.#signal, this.#cluster.start(node)))) {
-        // The cluster ends it when it is removed.
+        // The node is killed when the cluster is removed.
         keeping.state = 'down';
         return;
       }

@@ -20,19 +20,19 @@ interface Answer {
 }
 
 /**
- * Asks every running node for its status, ten times a second, through an entrance that no fault touches, and
- * records every answer, and the bytes that it uses.
+ * Polls the status of every running node ten times a second, through an endpoint that bypasses all faults.
+ * Records every response, the nodes' network and disk usage, and the machine's CPU waits.
  */
 export class Observer {
   readonly #cluster: Cluster;
   readonly #keeper: NodeKeeper;
   readonly #recorder: Recorder;
   readonly #latest = new Map<NodeId, Answer>();
-  /** The features in each node's last answer, also if the node is down now. */
+  /** The features in each node's latest status, even if the node is down now. */
   readonly #features = new Map<NodeId, readonly string[]>();
   /**
-   * How often a snapshot brought each node up to date, by its own last word; the latest to say more comes
-   * last.
+   * The number of snapshots that each node reports to have installed. The node that installed one most
+   * recently is last.
    */
   readonly #installs = new Map<NodeId, number>();
 
@@ -42,7 +42,7 @@ export class Observer {
     this.#recorder = recorder;
   }
 
-  /** Polls until the signal is given; then the polls under way end with their limit. */
+  /** Polls until the signal aborts, and then waits for pending polls to finish or time out. */
   async observe(signal: AbortSignal): Promise<void> {
     const polling = this.#keeper.nodes.map(async (node) => {
       while (!signal.aborted) {
@@ -53,30 +53,30 @@ export class Observer {
     await Promise.all([...polling, this.#recordUsage(signal), this.#recordWaits(signal)]);
   }
 
-  /** A node's last status in its present life. */
+  /** Returns the latest status of the node's current incarnation. */
   status(node: NodeId): Status | undefined {
     return this.#keeper.isThere(node) ? this.#latest.get(node)?.status : undefined;
   }
 
-  /** The same, if it was asked for at `sinceNs` (of the recorder's clock) or later. */
+  /** Like `status`, but only if the poll was sent at or after `sinceNs` on the recorder's clock. */
   statusSince(node: NodeId, sinceNs: number): Status | undefined {
     return (this.#latest.get(node)?.askedNs ?? -1) >= sinceNs ? this.status(node) : undefined;
   }
 
   /**
-   * Whether every node that was started has the feature, by its own last word. A node that has said nothing yet
-   * promises nothing.
+   * Returns whether every started node lists the feature in its latest status. A node without a status does
+   * not.
    */
   everyNodeLists(feature: Feature): boolean {
     return this.#keeper.started.every((node) => this.#features.get(node)?.includes(feature) === true);
   }
 
-  /** Nodes that have said that a snapshot brought them up to date, the latest first. */
+  /** The nodes that have reported installing a snapshot, most recent first. */
   get installers(): readonly NodeId[] {
     return [...this.#installs.keys()].toReversed();
   }
 
-  /** The nodes that claim to lead, of those that run, with the highest term first. */
+  /** The running nodes that claim to be leader, highest term first. */
   get leaders(): readonly NodeId[] {
     return this.#keeper.running
       .map((node) => ({ node, status: this.status(node) }))
@@ -85,13 +85,14 @@ export class Observer {
       .map(({ node }) => node);
   }
 
-  /** The one that claims it in the highest term. */
+  /** The running node that claims to be leader in the highest term. */
   get leader(): NodeId | null {
     return this.leaders[0] ?? null;
   }
 
   async #poll(node: NodeId): Promise<void> {
-    // A node that is down is not asked. A paused one is, since its first answer afterwards is of interest.
+    // Nodes that are down are not polled. Paused nodes are, because their first response after resuming is of
+    // interest.
     if (!this.#keeper.isThere(node)) {
       this.#latest.delete(node);
       return;
@@ -111,7 +112,7 @@ export class Observer {
 
   #take(node: NodeId, life: number, sentNs: number, body: string): void {
     const latest = this.#latest.get(node);
-    // A node that has nothing to do answers in the same words every time.
+    // An idle node returns the same body every time, so it need not be parsed again.
     const read =
       latest?.body === body
         ? { success: true as const, data: latest.status }
@@ -147,7 +148,7 @@ export class Observer {
     }
   }
 
-  /** How long, second by second, something on the nodes' machine waited for a processor. */
+  /** Records, once a second, how long processes on the nodes' machine waited for a CPU. */
   async #recordWaits(signal: AbortSignal): Promise<void> {
     const cluster = this.#cluster;
     if (cluster.processorWaitMs === undefined) return;
@@ -164,7 +165,7 @@ export class Observer {
   #count(node: NodeId, installs: number): void {
     const before = this.#installs.get(node);
     if (installs > (before ?? 0)) this.#installs.delete(node);
-    // The count begins anew with each life of the node.
+    // The node's counter restarts from 0 with each incarnation.
     if (installs > 0 || before !== undefined) this.#installs.set(node, installs);
   }
 }

@@ -24,8 +24,8 @@ const json = (status: number, body: object): EndpointResponse => ({
 const refusal = (status: number, type: string) => json(status, { type });
 
 /**
- * A cluster of one endpoint, which gives these answers to changes, in turn, and then grants them. Its clock
- * runs as fast as it is slept on.
+ * Sets up a fake cluster that returns the scripted responses in order, and accepts all later requests. It
+ * runs in virtual time.
  */
 function operating(answers: readonly (EndpointResponse | EndpointError)[], leader: string | null = 'n1') {
   const left = [...answers];
@@ -83,8 +83,8 @@ function operating(answers: readonly (EndpointResponse | EndpointError)[], leade
 
 const withoutLast = () => editOf(['n3'], 'outside');
 
-describe('a change', () => {
-  test('carries the token and the configuration that it is on top of', async () => {
+describe('a membership change', () => {
+  test('sends the token and the ETag of the current configuration', async () => {
     const { operator, seen, possible } = operating([]);
     expect(await operator.change('s', withoutLast)).toEqual({ kind: 'done' });
     expect(seen).toMatchObject([
@@ -98,7 +98,7 @@ describe('a change', () => {
     expect(possible()).toEqual(['n1+n2']);
   });
 
-  test('is tried again after a refusal, and everything is on record', async () => {
+  test('is retried after a rejection, and every attempt is recorded', async () => {
     const { operator, events } = operating([
       refusal(409, 'change-in-progress'),
       refusal(412, 'stale-configuration'),
@@ -109,7 +109,7 @@ describe('a change', () => {
     expect(events().filter((type) => type !== 'invoke')).toEqual(['fail', 'fail', 'fail', 'info', 'ok']);
   });
 
-  test('may be chosen anew only as long as all before was refused', async () => {
+  test('may be chosen again only while all earlier attempts were definitely rejected', async () => {
     const free: boolean[] = [];
     const { operator } = operating([
       refusal(409, 'change-in-progress'),
@@ -123,13 +123,13 @@ describe('a change', () => {
     expect(free).toEqual([true, true, false, false]);
   });
 
-  test('is not chosen anew where what was asked for is in force by then', async () => {
+  test('is not chosen again if the requested configuration is already active', async () => {
     const granted = { index: 5, voters: ['n1', 'n2'], learners: [], joint: null };
     const { operator, force, events } = operating([new EndpointError('closed', 'closed')]);
     let chosen = 0;
     const asked = await operator.change('s', () => {
       chosen += 1;
-      // The request takes effect, and its answer is lost.
+      // The request takes effect, but its response is lost.
       force(granted);
       return withoutLast();
     });
@@ -138,7 +138,7 @@ describe('a change', () => {
     expect(events()).toEqual(['invoke', 'info', 'invoke', 'ok']);
   });
 
-  test('is given up after a while, with the last reason, and then both may be in force', async () => {
+  test('times out with the last error, and leaves both configurations possible', async () => {
     const { operator, possible } = operating(Array<EndpointResponse>(1_000).fill(refusal(504, 'maybe')));
     expect(await operator.change('s', withoutLast)).toEqual({
       kind: 'given-up',
@@ -147,13 +147,13 @@ describe('a change', () => {
     expect(possible()).toEqual(['n1+n2+n3', 'n1+n2']);
   });
 
-  test('waits in vain where nobody leads', async () => {
+  test('times out without a request if there is no leader', async () => {
     const { operator, seen } = operating([], null);
     expect(await operator.change('s', withoutLast)).toMatchObject({ kind: 'given-up' });
     expect(seen).toEqual([]);
   });
 
-  test('waits for the one before', async () => {
+  test('waits for the previous change', async () => {
     const { operator, possible } = operating([refusal(409, 'change-in-progress')]);
     await Promise.all([
       operator.change('a', withoutLast),
@@ -164,20 +164,20 @@ describe('a change', () => {
 });
 
 describe('a transfer', () => {
-  test('is asked for until the leader has tried, whatever came of it', async () => {
+  test('is retried until the leader has attempted it, whatever the result', async () => {
     const { operator, events } = operating([refusal(503, 'not-leader'), refusal(504, 'maybe')]);
     expect(await operator.transferLeadership('s', 'n2')).toEqual({ kind: 'done' });
     expect(events().filter((type) => type !== 'invoke')).toEqual(['fail', 'info']);
   });
 
-  test('is given up where nobody tries', async () => {
+  test('times out if every request is rejected', async () => {
     const { operator } = operating(Array<EndpointResponse>(1_000).fill(refusal(503, 'not-leader')));
     expect(await operator.transferLeadership('s', 'n2')).toMatchObject({ kind: 'given-up' });
   });
 });
 
-describe('at the end', () => {
-  test('what was given up is asked for once more', async () => {
+describe('at the end of the run', () => {
+  test('a change that timed out is requested again', async () => {
     const { operator, possible } = operating(Array<EndpointResponse>(120).fill(refusal(504, 'maybe')));
     await operator.change('s', withoutLast);
     expect(possible()).toHaveLength(2);
@@ -185,7 +185,7 @@ describe('at the end', () => {
     expect(possible()).toEqual(['n1+n2']);
   });
 
-  test('nothing is asked for where all was granted', async () => {
+  test('nothing is requested if all changes were accepted', async () => {
     const { operator, seen } = operating([]);
     await operator.settle();
     await operator.change('s', withoutLast);

@@ -11,28 +11,30 @@ import type { RequestOutcome, ClusterOperator } from './nemesis/nemesis.ts';
 import type { RecordedEvent, Without } from './recorder.ts';
 import type { Stage } from './stage.ts';
 
-/** How long a change that is asked for in the midst of faults is tried. */
+/** How long a membership change is retried while faults are active. */
 const patienceMs = 12_000;
-/** How long the lab tries at the end, when nothing stands in the way: a newcomer has 30 s to catch up. */
+/**
+ * How long the final membership change is retried, with no faults active. A new node has 30 s to catch up.
+ */
 const settlePatienceMs = 33_000;
 const transferPatienceMs = 3_000;
 const againEveryMs = 100;
-/** After this time without an answer the outcome of a request is unknown, and the lab looks again. */
+/** After this time without a response, the outcome of a request is unknown. */
 const requestTimeoutMs = 5_000;
-/** The name, in place of a step's, of the request when all steps are over. */
+/** The step id under which the final membership change is recorded, after all steps are over. */
 export const settling = 'settle';
 
-/** A request, and the node that it is sent to. */
+/** An administrative request, and the node that it is sent to. */
 type OperatorRequest = Without<Extract<RecordedEvent, { process: 'operator' }>, 'process' | 'type' | 'error'>;
 
 /**
- * The lab as the cluster's operator. It asks through an entrance that no fault touches, and everything it
- * asks is on record.
+ * Sends administrative requests to the cluster through an endpoint that bypasses all faults, and records them
+ * in the history.
  */
 export class Operator implements ClusterOperator {
   readonly #stage: Stage;
   readonly #client: ClusterClient;
-  /** The configuration that would be in force if every request had been granted. */
+  /** The configuration that would be active if every request had been accepted. */
   #wanted: Membership;
   #changes: Promise<unknown> = Promise.resolve();
   #goals = 0;
@@ -48,10 +50,7 @@ export class Operator implements ClusterOperator {
     return this.#inTurn(() => this.#pursue(step, patienceMs, choose));
   }
 
-  /**
-   * When all steps are over: asks for the configuration that they were to lead to, unless it is certainly in
-   * force.
-   */
+  /** After all steps are over, requests the intended final configuration, unless it is known to be active. */
   async settle(): Promise<void> {
     await this.#changes;
     const { certain } = this.#stage.configurations;
@@ -81,7 +80,8 @@ export class Operator implements ClusterOperator {
       const outcome = await this.#recorded({ f: 'transfer-leadership', node: leader, value }, () =>
         this.#client.transfer(endpoint, to),
       );
-      // Once the leader has tried, more cannot be asked of it: the next leader is seen anyway.
+      // An unknown outcome means that the leader attempted the transfer. That is enough: polling will show
+      // the next leader.
       return outcome.type === 'info' ? { type: 'ok' } : outcome;
     });
   }
@@ -101,7 +101,8 @@ export class Operator implements ClusterOperator {
         const endpoint = this.#stage.cluster.endpoint(leader, 'observer');
         const now = await this.#client.membership(endpoint);
         if (typeof now === 'string') return { type: 'fail', error: now };
-        // A request of unknown outcome may be in force by now: then nothing is to be chosen any more.
+        // An earlier request of unknown outcome may have taken effect by now. If so, do not choose a
+        // different change.
         if (isFree || !isSameMembership(now, edited(now, edit))) edit = choose(leader, isFree);
         const outcome = await this.#ask(step, goal, leader, now, edited(now, edit));
         if (outcome.type === 'info') isFree = false;
@@ -130,8 +131,8 @@ export class Operator implements ClusterOperator {
   }
 
   /**
-   * Asks the present leader again until it succeeds, or until the time is up and the cluster owes nothing any
-   * more.
+   * Retries `attempt` at the current leader until it succeeds, or until `forMs` has passed and `hasTimeLeft`
+   * is false.
    */
   async #until(
     forMs: number,
@@ -140,7 +141,7 @@ export class Operator implements ClusterOperator {
   ): Promise<RequestOutcome> {
     const { clock, observer, signal } = this.#stage;
     const untilNs = clock.nowNs() + forMs * 1e6;
-    let reason = 'no node led';
+    let reason = 'there was no leader';
     while ((clock.nowNs() < untilNs || isOwed()) && !signal.aborted) {
       const { leader } = observer;
       if (leader !== null) {
@@ -150,8 +151,11 @@ export class Operator implements ClusterOperator {
       }
       await this.#stage.sleep(againEveryMs);
     }
-    if (signal.aborted) return { kind: 'given-up', reason: `the run ended; at last: ${reason}` };
-    return { kind: 'given-up', reason: `it was given up after ${forMs / 1_000} s; at last: ${reason}` };
+    if (signal.aborted) return { kind: 'given-up', reason: `the run ended; last error: ${reason}` };
+    return {
+      kind: 'given-up',
+      reason: `the request timed out after ${forMs / 1_000} s; last error: ${reason}`,
+    };
   }
 
   async #recorded(asked: OperatorRequest, send: () => Promise<ClusterOutcome>): Promise<ClusterOutcome> {
@@ -167,7 +171,7 @@ export class Operator implements ClusterOperator {
     return outcome;
   }
 
-  /** One change after another; the next one begins also if the one before has failed. */
+  /** Runs membership changes one at a time. The next one starts even if the previous one failed. */
   #inTurn(work: () => Promise<RequestOutcome>): Promise<RequestOutcome> {
     const turn = this.#changes.then(work, work);
     this.#changes = turn.catch(() => undefined);

@@ -1,7 +1,4 @@
-/**
- * Leads a run through its phases: clients and faults, healing, recovery, and every key read once more with
- * each voter needed in turn.
- */
+/** Takes a run through its phases: workload and faults, healing, recovery, and the final reads. */
 import { waitFactorMax } from '../support/overload.ts';
 import { possibleVoters } from '../formats/history/configurations.ts';
 import type { HistoryEvent } from '../formats/history/history.ts';
@@ -17,39 +14,44 @@ import type { Stage } from './stage.ts';
 import { stillNodes } from './still-nodes.ts';
 
 /**
- * Within this time a cluster must have its first leader, or the faults are skipped, and the missing leader is
+ * If the cluster has no leader within this time, the fault phase is skipped and the missing leader is
  * reported.
  */
 const firstLeaderWithinMs = 10_000;
-/** How long a cluster was silent when it is first judged whether it serves nothing any more. */
+/** After this long without a successful operation, the lab first checks whether the cluster is stuck. */
 const silentMsMin = 6_000;
 const lookEveryMs = 500;
-/** How long a node outside the configuration is watched. */
+/** How long the workload continues without faults if a node outside the configuration is running. */
 const watchMs = 2_500;
 
-/** Decides during the run about clients and faults, in the place of a plan. */
+/** Chooses the workload and the faults while the run is in progress, instead of a plan. */
 export interface RunDriver {
   /**
-   * Every node is up. Clients begin this workload when it resolves, which it does at once when the signal of
-   * the stage is given.
+   * Called once every node is up. Resolves with the workload to start. It must resolve at once if the run's
+   * signal aborts.
    */
   begin(nemesis: NemesisRunner): Promise<Plan['workload']>;
   /**
-   * Clients are at work. Resolves when none of its faults is in force any more: then the cluster is healed
-   * and judged.
+   * Called while the clients are running. Resolves once all of its faults are healed; the run then continues
+   * with recovery.
    */
   drive(): Promise<void>;
 }
 
-/** The settings of a run that its phases follow. */
+/** The run settings that affect its phases. */
 export interface PhaseSettings {
-  /** In a replay, the nodes that each step struck in the recorded run. */
+  /** For a replay, the targets that each step had in the recorded run. */
   readonly pins?: Pins;
-  /** In the place of the plan's schedule and workload, if a test drives the run by hand. */
+  /** For a manually driven run. It replaces the plan's schedule and workload. */
   readonly conductor?: RunDriver;
-  /** The needs of the plan, by name, that the history does not show yet: they have a second chance. */
+  /**
+   * Returns the names of the coverage requirements that the history does not meet yet. Their steps are
+   * retried.
+   */
   readonly lacking?: (history: readonly HistoryEvent[]) => readonly string[];
-  /** Whether the history proves that the cluster serves nothing any more although it has to. */
+  /**
+   * Returns whether the history proves that the cluster has stopped serving although it should be available.
+   */
   readonly isStuck?: (history: readonly HistoryEvent[]) => boolean;
 }
 
@@ -68,7 +70,7 @@ export async function carryOut(
 
   const resting = new AbortController();
   const watching = new AbortController();
-  // A task beside the phases that throws has found a fault of the lab, and ends the run at once.
+  // An error in a background task is a failure of the lab, and stops the run at once.
   const fail = (error: unknown): void => stage.stopWith(asLabError(error));
   const observing = observer.observe(watching.signal);
   observing.catch(fail);
@@ -84,7 +86,7 @@ export async function carryOut(
       if (isLed) {
         recorder.enter('faults');
         await (conductor?.drive() ?? Promise.all([nemesis.run(signal), stage.sleep(plan.durationMs)]));
-        // A run of which the recorder has only the end was long enough for all of them.
+        // If the recorder has evicted old events, the run was long enough to meet all coverage requirements.
         if (lacking !== undefined && recorder.hasAll && !isOver(stage))
           await nemesis.secondChances(() => lacking(recorder.events), signal);
       }
@@ -116,11 +118,14 @@ export async function carryOut(
   }
 }
 
-/** The lab takes every node down from now on, and no end is blamed on a node any more. */
+/**
+ * Sends SIGQUIT to stalled nodes to get their stack dumps. From here on, an exit no longer counts against a
+ * node.
+ */
 async function quitStill({ cluster, keeper, recorder }: Stage): Promise<void> {
   if (cluster.quit === undefined) return;
   const still = stillNodes(recorder.events, keeper.running, recorder.timeNs());
-  // A node that does not end so is ended with the cluster, which says what went wrong.
+  // Errors are ignored: a node that survives is killed with the cluster, which reports any failure.
   await Promise.allSettled(still.map(async (node) => cluster.quit?.(node)));
 }
 
@@ -128,7 +133,7 @@ function isOver({ signal }: Stage): boolean {
   return signal.aborted;
 }
 
-/** Ends all faults: links are whole again and, unless the run is to end, every node runs. */
+/** Heals all links and, unless the run is stopping, resumes or restarts every node. */
 async function heal({ cluster, keeper, signal }: Stage): Promise<void> {
   await cluster.links.reset();
   if (signal.aborted) return;
@@ -142,8 +147,8 @@ async function heal({ cluster, keeper, signal }: Stage): Promise<void> {
 }
 
 /**
- * Waits, while clients work, until a node leads and a write that began after the last heal was accepted. Once
- * the cluster has had its time and served nothing, the run ends: the next phases would show no more.
+ * Waits, under load, until there is a leader and a write invoked after the last heal has succeeded. Stops the
+ * run if no operation succeeds within the recovery limit, since the later phases would add nothing.
  */
 async function awaitRecovery(stage: Stage): Promise<void> {
   const { plan, recorder, observer } = stage;
@@ -157,11 +162,12 @@ async function awaitRecovery(stage: Stage): Promise<void> {
   });
   const hasTime = stage.fairTime(plan.recoverWithinMs, waitFactorMax * plan.recoverWithinMs);
   await stage.until(() => (service.accepted && observer.leader !== null) || !hasTime(), Infinity);
-  if (!service.served && !isOver(stage)) stage.stopWith('the cluster served nothing after all was healed');
+  if (!service.served && !isOver(stage))
+    stage.stopWith('the cluster served no requests after all faults were healed');
 }
 
 /**
- * Ends the run when the cluster has stopped serving for good. Steps that ask it for something would wait for
+ * Stops the run once the cluster is permanently stuck. Otherwise steps that send it requests would wait for
  * minutes.
  */
 async function stopWhenStuck(
@@ -171,7 +177,8 @@ async function stopWhenStuck(
 ): Promise<void> {
   const { recorder, clock } = stage;
   let servedNs = clock.nowNs();
-  // To judge a history holds up the lab, and with it the measurement: so each time is twice as late as the last.
+  // Checking the history stalls the lab and distorts the measurement, so the interval doubles after each
+  // check.
   let silentMs = silentMsMin;
   recorder.onEvent((event) => {
     if (!isClientEvent(event) || event.type !== 'ok') return;
@@ -182,15 +189,15 @@ async function stopWhenStuck(
   while (!signal.aborted) {
     if (clock.nowNs() - servedNs >= silentMs * 1e6) {
       silentMs *= 2;
-      if (isStuck(recorder.events)) stage.stopWith('the cluster served nothing any more');
+      if (isStuck(recorder.events)) stage.stopWith('the cluster stopped serving requests');
     }
     await stage.sleep(lookEveryMs, signal);
   }
 }
 
 /**
- * Waits, with clients at rest, until every voter was asked and reports that it applied the highest commit that
- * any voter reports; at most as long as the plan allows. These answers serve to compare the voters' states.
+ * After the workload has stopped, waits up to the recovery limit until every voter reports that it has
+ * applied the highest commit index of any voter. These statuses are later used to compare the voters' states.
  */
 async function awaitQuiet(stage: Stage): Promise<void> {
   const { plan, configurations, keeper, observer } = stage;
@@ -200,14 +207,14 @@ async function awaitQuiet(stage: Stage): Promise<void> {
       .filter((voter) => keeper.isThere(voter))
       .map((voter) => observer.statusSince(voter, restNs));
     const highest = Math.max(...statuses.map((status) => status?.commitIndex ?? 0));
-    // Nodes that report no indices have nothing to wait for.
+    // There is nothing to wait for if a node reports no applied index.
     return statuses.every((status) => status !== undefined && (status.appliedIndex ?? highest) >= highest);
   }, plan.recoverWithinMs);
 }
 
 /**
- * If a node outside the configuration runs, clients work on for a while without faults: only then it shows
- * whether that node disturbs the others.
+ * If a node outside the configuration is running, continues the workload without faults for a while, to see
+ * whether that node disrupts the cluster.
  */
 async function watchOutsiders(stage: Stage): Promise<void> {
   const { possible } = stage.configurations;

@@ -1,38 +1,38 @@
-/** A run's progress at one moment: a fold over its events. */
+/** Tracks the progress of a run from its events, for live display. */
 import type { HistoryEvent, NemesisEvent, Phase } from '../formats/history/history.ts';
 import { describeFault } from '../formats/plan/describe-fault.ts';
 
-/** The phases, in words. */
+/** The display name of each phase. */
 export const phaseWords: Readonly<Record<Phase, string>> = {
   start: 'starting nodes',
-  faults: 'clients and faults at work',
+  faults: 'running clients and faults',
   heal: 'healing',
   recover: 'waiting for recovery',
-  'final-reads': 'final reads, each voter cut off in turn',
+  'final-reads': 'final reads, each voter isolated in turn',
   stop: 'stopping',
 };
 
-/** The window for the rate shown. */
+/** The window over which the displayed throughput is averaged. */
 const rateWindowNs = 2e9;
 
 export class Progress {
   phase: Phase = 'start';
   phaseBeganNs = 0;
-  /** The user has asked the run to end. */
+  /** The user has interrupted the run. */
   isInterrupted = false;
-  /** The run goes on until its user ends it. */
+  /** The run continues until the user stops it. */
   isOpenEnded = false;
   readonly counts = { ok: 0, fail: 0, info: 0 };
   leader: string | undefined;
   term = 0;
-  /** Faults in force by step, in words. */
+  /** Descriptions of the active faults, by step id. */
   readonly faults = new Map<string, string>();
-  /** The steps that have begun, each with its stage and its fault in words. */
+  /** The stage and the fault description of each step that has started. */
   readonly steps = new Map<
     string,
     { readonly stage: NemesisEvent['value']['stage']; readonly what: string }
   >();
-  /** Events for which the run will surely fail, shown as soon as they happen. */
+  /** Events that will certainly fail the run. They are shown as soon as they happen. */
   readonly alarms: string[] = [];
   readonly #okTimesNs: number[] = [];
 
@@ -53,7 +53,7 @@ export class Progress {
     if (event.type === 'ok') this.#okTimesNs.push(event.time);
   }
 
-  /** Operations answered `ok` a second, over the last two seconds before `nowNs`. */
+  /** Returns the successful operations per second during the two seconds before `nowNs`. */
   okPerSecond(nowNs: number): number {
     const firstRecent = this.#okTimesNs.findIndex((time) => time > nowNs - rateWindowNs);
     this.#okTimesNs.splice(0, firstRecent === -1 ? this.#okTimesNs.length : firstRecent);
@@ -79,7 +79,7 @@ export class Progress {
         return;
       case 'exit':
         this.alarms.push(
-          `${event.node} ended by itself (${event.value.signal ?? `exit code ${event.value.code ?? 'unknown'}`})`,
+          `${event.node} exited unexpectedly (${event.value.signal ?? `exit code ${event.value.code ?? 'unknown'}`})`,
         );
         return;
       case 'start-failed':

@@ -16,7 +16,7 @@ function fed(into: HistorySink): Recorder {
   return recorder;
 }
 
-test('a long run is in memory by its end, and by what still holds then', () => {
+test('a long run keeps only recent events, state changes and pending operations in memory', () => {
   const recorder = fed(sink);
   expect(recorder.hasAll).toBe(false);
   expect(recorder.events.length).toBeLessThan(210_000);
@@ -24,6 +24,6 @@ test('a long run is in memory by its end, and by what still holds then', () => {
   expect(recorder.events.at(-1)).toMatchObject({ index: 300_001 });
 });
 
-test('everything is kept if it is written nowhere else', () => {
+test('all events stay in memory if the sink cannot be read back', () => {
   expect(fed(unread).events).toHaveLength(300_002);
 });

@@ -1,4 +1,6 @@
-/** Writes a run's history, alone. It gives every event its index and its time, on one monotonic clock. */
+/**
+ * The only writer of a run's history. It assigns each event an index, and a time from one monotonic clock.
+ */
 import type { StoredHistory } from '../formats/history/read-history.ts';
 import type { HistoryEvent, Phase } from '../formats/history/history.ts';
 
@@ -6,16 +8,21 @@ export type Without<E, K extends PropertyKey> = E extends unknown ? Omit<E, K> :
 export type RecordedEvent = Without<HistoryEvent, 'index' | 'time'>;
 type Observation = Without<Extract<RecordedEvent, { process: 'observer' }>, 'process' | 'type'>;
 
-/** Takes the history's lines, in order. */
+/** Receives the lines of the history, in order. */
 export interface HistorySink {
   append(line: string): void;
-  /** Resolves when all lines are written; rejects with a `LabError` when they could not be. */
+  /** Resolves when all lines are written. Rejects with a `LabError` if a write failed. */
   close(): Promise<void>;
-  /** Reads the lines back after `close`. For a sink that cannot, the recorder keeps every event. */
+  /**
+   * Reads the history back after `close`. If a sink has no `read`, the recorder keeps every event in memory.
+   */
   read?(): Promise<StoredHistory>;
 }
 
-/** Some minutes of a run. A run may last a day, and has thousands of events a second. */
+/**
+ * Limits the events in memory to a few minutes' worth. A run may last a day, with thousands of events per
+ * second.
+ */
 const keptMax = 200_000;
 
 export class Recorder {
@@ -27,14 +34,16 @@ export class Recorder {
   readonly #clockNs: () => number;
   readonly #beganNs: number;
 
-  /** @param beganNs the reading of the clock at which the history's time is 0 */
+  /** @param beganNs the clock reading that corresponds to time 0 in the history */
   constructor(clockNs: () => number, sink: HistorySink, beganNs = clockNs()) {
     this.#clockNs = clockNs;
     this.#beganNs = beganNs;
     this.#sink = sink;
   }
 
-  /** All events or, of a long run, the latest, and before them those that tell the state of nodes and links. */
+  /**
+   * All events. In a long run, only the recent ones, preceded by pending invocations and older state changes.
+   */
   get events(): readonly HistoryEvent[] {
     return this.#events;
   }
@@ -43,12 +52,12 @@ export class Recorder {
     return this.#events.length === this.#count;
   }
 
-  /** Operations that were invoked and have not ended. */
+  /** The number of operations in flight. */
   get openOperations(): number {
     return this.#openOperations;
   }
 
-  /** Nanoseconds since the run began. */
+  /** Returns the nanoseconds since the start of the run. */
   timeNs(): number {
     return Math.round(this.#clockNs() - this.#beganNs);
   }
@@ -73,13 +82,13 @@ export class Recorder {
     this.observe({ f: 'phase', value: phase });
   }
 
-  /** `listener` sees every event from now on, after it was recorded. */
+  /** Calls `listener` for every future event, after the event has been recorded. */
   onEvent(listener: (event: HistoryEvent) => void): void {
     this.#listeners.push(listener);
   }
 }
 
-/** @returns the last `count` events, and of those before them what still holds */
+/** Returns the last `count` events, preceded by older pending invocations and state changes. */
 function withoutOld(events: readonly HistoryEvent[], count: number): HistoryEvent[] {
   const old = events.slice(0, -count);
   const open = new Map<number, HistoryEvent>();

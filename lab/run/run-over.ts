@@ -1,7 +1,8 @@
 import { LabError } from '../support/lab-error.ts';
 
 /**
- * The test used a cluster after its run had ended: by a violation, a lost node, or the end of its workload.
+ * Thrown if a test uses a cluster after its run has ended, because of a violation, a crash or the end of the
+ * workload.
  */
 export class RunOver extends LabError {
   constructor(reason: unknown) {
@@ -9,7 +10,7 @@ export class RunOver extends LabError {
       reason instanceof Error ? reason.message : typeof reason === 'string' ? reason : 'it was stopped';
     super(
       'interrupted',
-      `The run is over: ${why}. What runWorkload resolves with says more; expect(history).toBeLinearizable() shows it.`,
+      `The run is over: ${why}. For details, pass the result of runWorkload to expect(history).toBeLinearizable().`,
     );
   }
 }

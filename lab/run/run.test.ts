@@ -17,7 +17,7 @@ const settings: Omit<RunSettings, 'createCluster'> = {
   signal: new AbortController().signal,
 };
 
-test('a cluster is told the time as the history counts it, so that its logs agree with the report', async () => {
+test('a cluster is given the history’s clock, so that its logs agree with the report', async () => {
   let nowNs = 5e9;
   let told: number | undefined;
   const { history } = await run({
@@ -47,7 +47,7 @@ test('a cluster is given the exact origin of the history’s clock', async () =>
   expect(between).toBeLessThanOrEqual(after);
 });
 
-test('nobody waits for a cluster that is still made after Ctrl-C, and it is removed once it is there', async () => {
+test('Ctrl-C does not wait for a cluster that is still being created, but removes it afterwards', async () => {
   const interrupt = new AbortController();
   const making = Promise.withResolvers<OwnCluster>();
   let isRemoved = false;

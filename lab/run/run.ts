@@ -1,7 +1,6 @@
 /**
- * A run, from nothing to a history: start the cluster, let clients and nemesis loose on it, heal it, wait for
- * recovery, read everything once more with every voter needed in turn. The run is judged elsewhere, from the
- * history alone.
+ * Executes one run and records its history: starts the cluster, runs clients and the nemesis, heals all
+ * faults, waits for recovery, and reads all keys. The verdict is computed elsewhere, from the history alone.
  */
 import { registersMonitor, type LiveViolation } from '@raft-lab/workloads';
 import { withoutDiskFaults } from '../support/check-outcome.ts';
@@ -21,7 +20,7 @@ import { Stage } from './stage.ts';
 export interface RunSettings extends PhaseSettings {
   readonly plan: Plan;
   readonly createCluster: CreateOwnCluster;
-  /** Settings of the cluster beside the plan. */
+  /** The cluster options that the plan does not determine. */
   readonly clusterOptions: Omit<
     ClusterOptions,
     | 'timeNs'
@@ -34,47 +33,54 @@ export interface RunSettings extends PhaseSettings {
     | 'powerCuts'
     | 'strikesMessages'
   >;
-  /** @param onFailure ends the run early; the lines written so far are kept. */
+  /** @param onFailure stops the run early. The lines written so far are kept */
   readonly openHistory: (onFailure: (error: LabError) => void) => HistorySink;
-  /** Given by the user's Ctrl-C: the run heals, stops, and is judged by its history so far. */
+  /** Aborts on Ctrl-C. The run then heals and stops, and its history so far is checked. */
   readonly signal: AbortSignal;
-  /** Whether the run goes on after an answer that no order explains; else it heals and stops there. */
+  /**
+   * Whether to continue after a linearizability violation. By default the run heals and stops at the first
+   * one.
+   */
   readonly keepGoing?: boolean;
-  /** Whether the run may pass if the cluster cannot inject the plan's disk faults. By default it is then undecided. */
+  /**
+   * Whether the run may pass if the cluster cannot inject the plan's disk faults. By default it is then
+   * inconclusive.
+   */
   readonly diskFaultsOptional?: boolean;
-  /** Sees every event as it is recorded. */
+  /** Called for every event as it is recorded. */
   readonly onEvent?: (event: HistoryEvent) => void;
   /**
-   * The clock of a cluster in virtual time. It stamps the history, and nobody watches the lab's event loop,
-   * whose standstills do not matter then.
+   * The clock of a simulated cluster. It timestamps the history, and turns off stall detection, since stalls
+   * do not affect virtual time.
    */
   readonly virtualClock?: Clock;
 }
 
-/** The outcome of a run, beside the history file. */
+/** The result of a run. */
 export interface RunOutcome {
   readonly history: readonly HistoryEvent[];
-  /** The end of a history that is too long for the memory. */
+  /** Set if the tail of the history did not fit in memory. */
   readonly rest?: Rest | undefined;
-  /** From the beginning until every node was up, and from there to the last operation. */
+  /** `start` is the time until every node was up, and `run` the time from then until the last operation. */
   readonly durationsMs: { readonly start: number; readonly run: number };
   /**
-   * Set when the lab or its environment failed. The history has a line for it, if that could still be written.
+   * Set if the lab or its environment failed. The failure is also recorded in the history, if that was still
+   * writable.
    */
   readonly failure: LabError | undefined;
   readonly interrupted: boolean;
-  /** The answer that stopped the run: no order explains the history up to there. */
+  /** The linearizability violation that stopped the run. */
   readonly stoppedBy: LiveViolation | undefined;
-  /** Another reason for an early end, as a clause: the cluster is lost, or serves nothing any more. */
+  /** Any other reason for stopping early, as a clause: too many nodes crashed, or the cluster is stuck. */
   readonly endedSince: string | undefined;
-  /** Resolves when nothing of the cluster is left. */
+  /** Resolves when the cluster has been removed completely. */
   readonly removed: Promise<void>;
 }
 
 export async function run(settings: RunSettings): Promise<RunOutcome> {
   const { plan, virtualClock } = settings;
-  // Everything that ends a run early comes through here; the reason is a LabError unless a node or the user
-  // is the cause.
+  // Aborts when the run must stop early. The reason is a `LabError` if the lab is the cause, and a string
+  // otherwise.
   const stopping = new AbortController();
   const stopWith = (reason: LabError | string) => stopping.abort(reason);
   const signal = AbortSignal.any([settings.signal, stopping.signal]);
@@ -85,7 +91,7 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
   if (settings.keepGoing !== true) {
     watchForViolation(recorder, (violation) => {
       stoppedBy = violation;
-      stopWith(`no order explains the answers on key ${violation.key} up to line ${violation.event}`);
+      stopWith(`the operations on key ${violation.key} up to line ${violation.event} are not linearizable`);
     });
   }
   const durationsMs = { start: 0, run: 0 };
@@ -106,11 +112,11 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
       heartbeatMs: plan.heartbeatMs,
       electionMs: plan.electionMs,
       snapshotEntries: plan.snapshotEntries,
-      // A conductor may ask for any fault.
+      // A manual driver may inject any fault.
       powerCuts: settings.conductor !== undefined || plan.schedule.some(({ fault }) => concernsDisks(fault)),
       strikesMessages: plan.schedule.some(({ fault }) => fault.kind === 'message'),
     });
-    // A busy engine may take a minute to set it up, and nobody who pressed Ctrl-C waits for that.
+    // A busy container engine may need a minute to create the cluster, and Ctrl-C must not wait for that.
     if (await isDoneBefore(signal, creating)) {
       const own = await creating;
       void own.failure?.then(stopWith);
@@ -128,7 +134,8 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
     stopWith(error);
   } finally {
     stalls?.[Symbol.dispose]();
-    // Removal goes on while the caller judges the history; the caller awaits its failure.
+    // The cluster is removed while the caller checks the history. The caller awaits `removed` and handles its
+    // errors.
     if (stage !== undefined) removed = Promise.resolve(stage.cluster[Symbol.asyncDispose]());
     removed.catch(() => undefined);
   }
@@ -152,7 +159,7 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
   };
 }
 
-/** With a virtual clock it does not touch `process`, since the simulator also runs in a browser. */
+/** Does not use `process` if there is a virtual clock, since the simulator also runs in a browser. */
 function startRecorder(
   sink: HistorySink,
   virtualClock: Clock | undefined,
@@ -180,8 +187,8 @@ function recordSetup(
 }
 
 /**
- * Calls back at the first event after which no order is left. The verdict is not this one's to give: the
- * stored history is checked as ever.
+ * Calls `onViolation` at the first event that makes the history non-linearizable. This only stops the run:
+ * the verdict still comes from checking the stored history.
  */
 function watchForViolation(recorder: Recorder, onViolation: (violation: LiveViolation) => void): void {
   const monitor = registersMonitor();

@@ -1,12 +1,12 @@
 import { expect, test } from '@jest/globals';
 import { ScheduleTime } from './schedule-time.ts';
 
-/** A clock that a test moves on, and the time of a schedule of 10 s. */
+/** Returns the schedule time of a 10 s plan, on a clock that the test advances. */
 function timed() {
   let nowMs = 5_000;
   const clock = { nowNs: () => nowMs * 1e6, sleep: () => Promise.resolve() };
   const time = new ScheduleTime(clock, 5_000 * 1e6, 10_000);
-  /** A change of the links that begins now; call the returned function when it is done. */
+  /** Starts a link change. Calling the returned function completes it. */
   const change = (): (() => Promise<void>) => {
     const { promise, resolve } = Promise.withResolvers<undefined>();
     const over = time.during(promise);
@@ -18,7 +18,7 @@ function timed() {
   return { time, change, wait: (ms: number) => (nowMs += ms) };
 }
 
-test('goes with the clock while links change promptly', async () => {
+test('follows the clock while links change promptly', async () => {
   const { time, change, wait } = timed();
   const done = change();
   wait(300);
@@ -27,7 +27,7 @@ test('goes with the clock while links change promptly', async () => {
   expect(time.nowMs()).toBe(1_000);
 });
 
-test('stands still while a change takes long, and not twice as long for two', async () => {
+test('pauses during a slow link change, and counts overlapping changes once', async () => {
   const { time, change, wait } = timed();
   const one = change();
   wait(1_000);
@@ -41,7 +41,7 @@ test('stands still while a change takes long, and not twice as long for two', as
   expect(time.nowMs()).toBe(400);
 });
 
-test('is held up by half of the schedule at most', () => {
+test('is delayed by at most half of the schedule’s duration', () => {
   const { time, change, wait } = timed();
   change();
   wait(20_000);

@@ -1,38 +1,38 @@
 import type { Clock } from '../cluster/cluster.ts';
 
-/** A fault that takes longer to come in force, or to be lifted, holds up the schedule. */
+/** If injecting or healing a fault takes longer than this, the excess delays the schedule. */
 const promptMs = 300;
-/** The schedule is held up by this share of its length at most. */
+/** The maximum total delay, as a share of the schedule's duration. */
 const delayShareMax = 0.5;
 
 /**
- * The time by which a schedule's steps begin. It stands still while a fault takes long to come in force or to
- * be lifted: on a busy machine the steps come later, instead of all at once.
+ * The clock that determines when steps start. It pauses while a fault is slow to be injected or healed, so
+ * that on a busy machine the following steps start later instead of all at once.
  */
 export class ScheduleTime {
   readonly #clock: Clock;
   readonly #beganNs: number;
   readonly #delayMaxNs: number;
-  /** When each change that is under way began to hold up the schedule, or will. */
+  /** For each link change in progress, the time from which it delays the schedule. */
   readonly #slowFromNs = new Set<{ readonly ns: number }>();
   #delayNs = 0;
-  /** Up to here the delay is counted. */
+  /** The clock reading up to which `#delayNs` is up to date. */
   #countedNs = 0;
 
-  /** @param beganNs of the clock, when the schedule began */
+  /** @param beganNs the clock reading at the start of the schedule */
   constructor(clock: Clock, beganNs: number, durationMs: number) {
     this.#clock = clock;
     this.#beganNs = beganNs;
     this.#delayMaxNs = delayShareMax * durationMs * 1e6;
   }
 
-  /** Milliseconds of the schedule. */
+  /** Returns the milliseconds since the start of the schedule, excluding delays. */
   nowMs(): number {
     this.#count();
     return (this.#clock.nowNs() - this.#beganNs - Math.min(this.#delayNs, this.#delayMaxNs)) / 1e6;
   }
 
-  /** Resolves with `change`, a fault on its way in or out. */
+  /** Awaits the injection or healing of a fault, and delays the schedule if that is slow. */
   async during<T>(change: Promise<T>): Promise<T> {
     const slow = { ns: this.#clock.nowNs() + promptMs * 1e6 };
     this.#slowFromNs.add(slow);

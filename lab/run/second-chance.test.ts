@@ -6,7 +6,7 @@ import { NemesisRunner } from './nemesis-runner.ts';
 import { Recorder } from './recorder.ts';
 import { Stage } from './stage.ts';
 
-/** The end of each step of a plan whose cluster has no leader for 15 seconds. */
+/** Runs a plan on a cluster that has no leader for 15 seconds, and returns how each step ended. */
 async function ranWithLateLeader(demanded: readonly string[]): Promise<string[]> {
   let nowMs = 0;
   const clock = { nowNs: () => nowMs * 1e6, sleep: (ms: number) => Promise.resolve(void (nowMs += ms)) };
@@ -41,7 +41,7 @@ async function ranWithLateLeader(demanded: readonly string[]): Promise<string[]>
   return over();
 }
 
-test('a step that found no leader has a second chance where nothing else has shown the same', async () => {
+test('a step that found no leader is retried if its coverage requirement is still unmet', async () => {
   expect(await ranWithLateLeader(['fault:partition:isolate'])).toEqual([
     'halves: over',
     'leader: skipped',
@@ -49,6 +49,6 @@ test('a step that found no leader has a second chance where nothing else has sho
   ]);
 });
 
-test('and none where all was seen', async () => {
+test('no step is retried if all coverage requirements are met', async () => {
   expect(await ranWithLateLeader([])).toEqual(['halves: over', 'leader: skipped']);
 });

@@ -1,4 +1,7 @@
-/** The stage that all parts of a run share: its cluster, its record, and the lab's knowledge of the nodes. */
+/**
+ * The state that all parts of a run share: the plan, the cluster, the recorder and what is known about the
+ * nodes.
+ */
 import type { Clock, Cluster } from '../cluster/cluster.ts';
 import { Configurations, isQuorum } from '../formats/history/configurations.ts';
 import {
@@ -20,9 +23,9 @@ interface Parts {
   readonly plan: Plan;
   readonly cluster: Cluster;
   readonly recorder: Recorder;
-  /** Given when the run is to end early. */
+  /** Aborts when the run must stop early. */
   readonly signal: AbortSignal;
-  /** Ends the run early: with a `LabError` if the lab or its environment is the cause. */
+  /** Stops the run early. The reason is a `LabError` if the lab or its environment is the cause. */
   readonly stopWith: (reason: LabError | string) => void;
 }
 
@@ -35,7 +38,7 @@ export class Stage implements Parts {
   readonly stopWith: Parts['stopWith'];
   readonly keeper: NodeKeeper;
   readonly observer: Observer;
-  /** The configurations that may be in force, by the history. */
+  /** The configurations that may be active, according to the history. */
   readonly configurations: Configurations;
   readonly #holdUps = { lags: [] as Lag[], processorWaits: [] as Delays['processorWaits'][number][] };
   #isUp = false;
@@ -64,25 +67,25 @@ export class Stage implements Parts {
     this.#isUp = true;
   }
 
-  /** Resolves after this time, or when the signal is given. */
+  /** Resolves after `ms`, or as soon as the signal aborts. */
   sleep(ms: number, signal = this.signal): Promise<void> {
     return this.clock.sleep(ms, signal).catch(() => undefined);
   }
 
-  /** Waits until the condition holds, within the limit, and not beyond the signal. */
+  /** Waits until the condition holds, `withinMs` has passed, or the signal aborts. */
   async until(holds: () => boolean, withinMs: number, signal = this.signal): Promise<void> {
     const untilNs = this.clock.nowNs() + withinMs * 1e6;
     while (!holds() && this.clock.nowNs() < untilNs && !signal.aborted) await this.sleep(lookEveryMs, signal);
   }
 
   /**
-   * Tells whether the nodes still have time for something that begins now and takes at most `limitMs` on an idle
-   * machine. On a busy one they have it until the history proves that they are late, but no longer than `atMostMs`.
+   * Starts a time limit of `limitMs`, and returns a function that reports whether there is time left. Stalls
+   * and CPU waits extend the limit, up to `atMostMs`.
    */
   fairTime(limitMs: number, atMostMs: number): () => boolean {
     const { recorder, cluster } = this;
     const fromNs = recorder.timeNs();
-    // The waits of the last second are not told yet.
+    // The CPU waits of the last second have not been recorded yet.
     const untoldNs = cluster.processorWaitMs === undefined ? 0 : waitReportIntervalMs * 1e6;
     return () => {
       const nowNs = recorder.timeNs();
@@ -92,10 +95,12 @@ export class Stage implements Parts {
   }
 
   /**
-   * The run has failed when a node is lost, and goes on all the same while a majority can show other mistakes.
+   * A lost node already fails the run, but the run continues while a majority remains, to find further
+   * violations.
    */
   #lose(node: string): void {
     const isLeft = (voter: string): boolean => this.keeper.state(voter) !== 'lost';
-    if (!this.#isUp || !isQuorum(this.configurations.possible, isLeft)) this.stopWith(`${node} is lost`);
+    if (!this.#isUp || !isQuorum(this.configurations.possible, isLeft))
+      this.stopWith(`${node} crashed or failed to start`);
   }
 }

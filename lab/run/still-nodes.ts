@@ -3,10 +3,10 @@ import { hadTime, delaysOf } from '../formats/history/hold-ups.ts';
 import { isClientEvent } from '../formats/history/operations.ts';
 import { holdsUp } from '../formats/plan/plan.ts';
 
-/** A node is asked for its status ten times a second. */
+/** A node is stalled after this long without a response, in which it was polled about thirty times. */
 const stillMsMin = 3_000;
 
-/** Of the nodes that run, those that have answered nobody for some time although nothing held them. */
+/** Returns the running nodes that have stopped responding although no fault was blocking them. */
 export function stillNodes(
   history: readonly HistoryEvent[],
   running: readonly NodeId[],
@@ -19,7 +19,10 @@ export function stillNodes(
   });
 }
 
-/** To a client or to the observer, whose lines about its start and its end count, too. */
+/**
+ * Matches a successful client operation at the node, and any observer event about it, including starts and
+ * kills.
+ */
 function isAnswerOf(node: NodeId, event: HistoryEvent): boolean {
   if (!('node' in event) || event.node !== node) return false;
   return event.process === 'observer' || (isClientEvent(event) && event.type === 'ok');

@@ -1,4 +1,6 @@
-/** A run ends when its history can no longer be right, and a check of the stored history agrees. */
+/**
+ * A run stops at its first linearizability violation, and checking the stored history gives the same verdict.
+ */
 import { spawn } from 'node:child_process';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -8,7 +10,7 @@ import { checkRegisters, registersMonitor } from '@raft-lab/workloads';
 import type { HistoryEvent } from '../formats/history/history.ts';
 import { isClientEvent } from '../formats/history/operations.ts';
 
-/** Tests run side by side: each has a store of its own. */
+/** The tests run concurrently, each with its own store. */
 const test = inTurn.concurrent;
 
 const main = join(import.meta.dirname, '../cli/main.ts');
@@ -32,7 +34,7 @@ function raftLab(...args: string[]): Promise<{ readonly exitCode: number | null;
   });
 }
 
-/** A node that answers every read with null after its first fifty writes. */
+/** Tests a node that returns null for every read after its first fifty writes. */
 const stale = (store: string, seconds: number, ...more: string[]) =>
   raftLab(
     ...['test', '--cmd', `${process.execPath} ${loneNode}`, '--env', 'LONE_NODE=reads-are-stale'],
@@ -59,9 +61,9 @@ const namesLine = (stdout: string, line: number): boolean => new RegExp(`line\\s
 const phases = (events: readonly HistoryEvent[]) =>
   events.flatMap((event) => (event.process === 'observer' && event.f === 'phase' ? [event.value] : []));
 
-describe('a run whose history has no order any more', () => {
-  test('stops at the answer that broke it, fails, and is judged the same from the store', async () => {
-    // Were it not stopped, it would run for ten minutes, which no test may.
+describe('a run with a linearizability violation', () => {
+  test('stops at the violating response, fails, and gets the same verdict from the store', async () => {
+    // If the run did not stop, it would take ten minutes and the test would time out.
     const { exitCode, stdout } = await stale('stopped', 600);
     expect(exitCode).toBe(1);
     const events = await history('stopped');
@@ -80,7 +82,7 @@ describe('a run whose history has no order any more', () => {
     expect(JSON.parse(again.stdout)).toMatchObject({ verdict: 'fail', properties: results.properties });
   });
 
-  test('goes on to the end of its plan with --keep-going', async () => {
+  test('continues to the end of its plan with --keep-going', async () => {
     const { exitCode } = await stale('kept', 2, '--keep-going');
     expect(exitCode).toBe(1);
     expect(phases(await history('kept'))).toEqual([

@@ -6,7 +6,7 @@ const five = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const four = ['n1', 'n2', 'n3', 'n4'];
 const nodes = [...five, 'n6'];
 
-/** The voters of every configuration that may be in force when the run is over. */
+/** Returns the voters of every configuration that may be active at the end of the run. */
 function possible(run: RunBuilder): string[] {
   const { plan, history } = run.build();
   const configurations = new Configurations(plan.voters);
@@ -17,47 +17,47 @@ function possible(run: RunBuilder): string[] {
 const run = () => new RunBuilder({ nodes, voters: five });
 const [old, smaller] = [five.join('+'), four.join('+')];
 
-describe('configurations that may be in force', () => {
-  test('is the first one until something is asked for', () => {
+describe('possible configurations', () => {
+  test('only the initial configuration is possible before any change', () => {
     expect(possible(run().allUp(1))).toEqual([old]);
   });
 
-  test('a change that is open, or of unknown outcome, counts as both', () => {
+  test('a pending change, or one of unknown outcome, makes both configurations possible', () => {
     expect(possible(run().change(10, 20, { from: five, to: four, outcome: 'open' }))).toEqual([old, smaller]);
     expect(possible(run().change(10, 20, { from: five, to: four, outcome: 'info' }))).toEqual([old, smaller]);
   });
 
-  test('a refused one never was, a granted one is', () => {
+  test('a rejected change is dropped, and an accepted one replaces the configuration', () => {
     expect(possible(run().change(10, 20, { from: five, to: four, outcome: 'fail' }))).toEqual([old]);
     expect(possible(run().change(10, 20, { from: five, to: four }))).toEqual([smaller]);
   });
 
-  test('a refusal says nothing of an earlier request for the same', () => {
+  test('a rejection does not resolve an earlier request for the same change', () => {
     const twice = run()
       .change(10, 20, { from: five, to: four, outcome: 'info' })
       .change(30, 40, { from: five, to: four, outcome: 'fail' });
     expect(possible(twice)).toEqual([old, smaller]);
   });
 
-  test('a grant settles what was unknown before it', () => {
+  test('an accepted change resolves earlier changes of unknown outcome', () => {
     const settled = run()
       .change(10, 20, { from: five, to: four, outcome: 'info' })
       .change(30, 40, { from: four, to: five, onTopOf: 9 });
     expect(possible(settled)).toEqual([old]);
   });
 
-  test('a node that calls it committed settles an unknown change of one voter', () => {
+  test('a status that reports it as committed resolves an unknown single-voter change', () => {
     const asked = () => run().change(10, 20, { from: five, to: four, outcome: 'info', onTopOf: 3 });
     const said = (configIndex: number, commitIndex: number, voters = four) =>
       possible(asked().status(30, 'n2', { voters, learners: [], configIndex, commitIndex }));
     expect(said(9, 12)).toEqual([smaller]);
-    // Not committed, older than the configuration to be changed, or another one.
+    // These report an uncommitted configuration, an outdated one, and one with other voters.
     expect(said(9, 8)).toEqual([old, smaller]);
     expect(said(3, 12)).toEqual([old, smaller]);
     expect(said(9, 12, five)).toEqual([old, smaller]);
   });
 
-  test('of several voters at once it cannot be told whether the joint configuration was left', () => {
+  test('a status does not resolve a multi-voter change, which may still be joint', () => {
     const three = ['n1', 'n2', 'n3'];
     const asked = run()
       .change(10, 20, { from: five, to: three, outcome: 'info' })
@@ -66,7 +66,7 @@ describe('configurations that may be in force', () => {
   });
 });
 
-test('a quorum has a majority everywhere; certain voters are in each, possible ones in any', () => {
+test('a quorum needs a majority of every configuration; certain voters are in all, possible voters in any', () => {
   const both = [
     { voters: ['n1', 'n2', 'n3'], learners: [] },
     { voters: ['n3', 'n4', 'n5'], learners: [] },

@@ -1,42 +1,42 @@
 /**
- * Works out from the lab's requests and their answers which configurations may be in force. A change of
- * unknown outcome counts as both: the configuration before it and the one it asked for. In a joint
- * configuration both count too, so that a quorum of every possible configuration is a quorum in any case.
+ * Derives from the lab's membership requests and their responses which configurations may be active. After a
+ * change of unknown outcome, both the old and the requested configuration are possible. The same applies
+ * during joint consensus, so a majority of every possible configuration is always a quorum.
  */
 import type { ChangeEvent, HistoryEvent, Membership, NodeId, Status } from './history.ts';
 
-/** A request that may have taken effect, or may yet. */
+/** A membership request that may have taken effect, or may still do so. */
 interface PendingChange {
   readonly to: Membership;
   readonly onTopOf: number;
-  /** Whether one voter more or less is all that it changes. */
+  /** The change adds or removes at most one voter. */
   readonly isSingle: boolean;
   readonly state: 'open' | 'unknown';
 }
 
-/** A fold over the history, from its first line. */
+/** Tracks the possible configurations. It must be fed every event of the history, in order. */
 export class Configurations {
   #base: Membership;
   readonly #pending = new Map<number, PendingChange>();
   #possible: readonly Membership[];
 
-  /** @param voters the first configuration */
+  /** @param voters the voters of the initial configuration */
   constructor(voters: readonly NodeId[]) {
     this.#base = sorted({ voters: [...voters], learners: [] });
     this.#possible = [this.#base];
   }
 
-  /** Each configuration that may be in force, once; the one that was last known to be comes first. */
+  /** The distinct configurations that may be active. The last confirmed one comes first. */
   get possible(): readonly Membership[] {
     return this.#possible;
   }
 
-  /** The configuration in force, if only one is possible. */
+  /** The active configuration, if only one is possible. */
   get certain(): Membership | undefined {
     return this.#possible.length === 1 ? this.#possible[0] : undefined;
   }
 
-  /** @returns whether other configurations are possible than before */
+  /** Processes the next event. Returns whether the set of possible configurations changed. */
   take(event: HistoryEvent): boolean {
     if (event.f === 'change-membership') this.#takeRequest(event);
     else if (event.f === 'status') {
@@ -67,8 +67,9 @@ export class Configurations {
   }
 
   /**
-   * A node that calls the configuration which was asked for committed has it from the log. Of a change of
-   * several voters it cannot be told so whether the joint configuration was left already.
+   * A node that reports the requested configuration as committed proves that the change took effect. This
+   * does not apply to a change of several voters: the status does not show whether the cluster has left the
+   * joint configuration.
    */
   #isSettledBy({ voters, learners, configIndex, commitIndex }: Status): boolean {
     if (voters === undefined || configIndex === undefined || commitIndex === undefined) return false;
@@ -83,8 +84,8 @@ export class Configurations {
   }
 
   /**
-   * This configuration was asked for on top of the one before: an older request of unknown outcome is too
-   * late.
+   * Makes `configuration` the confirmed one. Older requests of unknown outcome can no longer take effect,
+   * because they were conditional on a configuration that has now been replaced.
    */
   #settle(configuration: Membership): void {
     this.#base = configuration;
@@ -97,22 +98,22 @@ export class Configurations {
   }
 }
 
-/** Every node whose vote may count. */
+/** Returns the nodes that vote in at least one possible configuration. */
 export function possibleVoters(possible: readonly Membership[]): readonly NodeId[] {
   return [...new Set(possible.flatMap(({ voters }) => voters))].toSorted();
 }
 
-/** Every node whose vote certainly counts. */
+/** Returns the nodes that vote in every possible configuration. */
 export function certainVoters(possible: readonly Membership[]): readonly NodeId[] {
   return possibleVoters(possible).filter((node) => possible.every(({ voters }) => voters.includes(node)));
 }
 
-/** Whether these nodes hold a majority in each configuration that may be in force. */
+/** Returns whether the nodes that satisfy `has` form a majority of every possible configuration. */
 export function isQuorum(possible: readonly Membership[], has: (node: NodeId) => boolean): boolean {
   return possible.every(({ voters }) => voters.filter(has).length * 2 > voters.length);
 }
 
-/** How many voters the one has and the other has not. */
+/** Returns the number of nodes that vote in exactly one of the two configurations. */
 export function votersChanged(one: Membership, other: Membership): number {
   const lacking = (some: readonly NodeId[], others: readonly NodeId[]): number =>
     some.filter((node) => !others.includes(node)).length;

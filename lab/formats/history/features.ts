@@ -1,4 +1,4 @@
-/** A node's abilities beyond the registers, by the names in its status. */
+/** The optional features that a node can list in its status, in addition to serving registers. */
 export const features = [
   'idempotency',
   'membership',

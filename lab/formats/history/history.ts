@@ -1,20 +1,20 @@
 /**
- * The history of a run: one JSON object a line in `history.jsonl`, in recording order, with Jepsen's words.
- * `docs/history.md` is the prose. Everything downstream (verdicts, reports, grades) is a pure function of
- * these lines and of the plan.
+ * The schema of a run's history: `history.jsonl` has one JSON object per line, in recording order, and uses
+ * Jepsen's terms. `docs/history.md` documents it. Verdicts, reports and grades are pure functions of the
+ * history and the plan.
  */
 import * as z from 'zod';
 import { faultKinds, faultSchema, messageEffectSchema } from '../plan/plan.ts';
 
 const index = z.int().min(0);
-/** Nanoseconds since the run began, on one monotonic clock. */
+/** Nanoseconds since the start of the run, on one monotonic clock. */
 const time = z.int().min(0);
 const node = z.string();
 export type NodeId = z.infer<typeof node>;
 const key = z.string();
 const value = z.string();
 
-/** One try of an operation: operations with an idempotency key may have several. */
+/** One attempt of an operation. An operation with an idempotency key may have several. */
 const attempt = z.strictObject({
   node,
   time,
@@ -74,9 +74,9 @@ const linkRule = z.strictObject({
 export type LinkRule = z.infer<typeof linkRule>;
 
 /**
- * A step of the plan passes through `begins` → `in-force` → `ends` → `over`, or `failed` if the lab could not
- * do it (the lab's failure), or `skipped` if it had no target or cannot be injected. From `in-force` on,
- * `nodes` are those killed, paused or slowed, and `rules` the faults of the links.
+ * A step of the plan goes through the stages `begins` → `in-force` → `ends` → `over`. It is `failed` if the
+ * lab could not carry it out, and `skipped` if it had no target or cannot be injected. From `in-force` on,
+ * `nodes` lists the affected nodes. `rules` lists the link faults.
  */
 export const nemesisEventSchema = z.strictObject({
   index,
@@ -96,10 +96,10 @@ export const nemesisEventSchema = z.strictObject({
 export type NemesisEvent = z.infer<typeof nemesisEventSchema>;
 
 const membership = z.strictObject({ voters: z.array(node), learners: z.array(node) });
-/** The nodes that vote, and those that only receive the log. */
+/** A configuration: voters form quorums, and learners only replicate the log. */
 export type Membership = z.infer<typeof membership>;
 
-/** The answer to `GET /membership`, and to a `PUT` that was granted. */
+/** The response to `GET /membership`, and to a successful `PUT /membership`. */
 export const membershipResponseSchema = z.object({
   index: z.int().min(0),
   voters: z.array(z.string()),
@@ -109,9 +109,9 @@ export const membershipResponseSchema = z.object({
 export type MembershipResponse = z.infer<typeof membershipResponseSchema>;
 
 /**
- * A request that the lab made as the cluster's operator: `invoke`, and then `ok` (it was done), `fail`
- * (refused: it will not happen) or `info` (unknown). `request` pairs the two; requests of one `goal` are
- * tries for the same thing, made for `step`.
+ * An administrative request by the lab: `invoke`, followed by `ok`, `fail` (rejected, it will never take
+ * effect) or `info` (unknown). `request` pairs the two events. Requests with the same `goal` are retries of
+ * one action for `step`.
  */
 const operator = {
   index,
@@ -128,7 +128,7 @@ export const operatorEventSchema = z.discriminatedUnion('f', [
     f: z.literal('change-membership'),
     value: z.strictObject({
       ...aboutRequest,
-      /** The index of the configuration `from`, which is to be replaced by `to`. */
+      /** The log index of the configuration `from`, which the request replaces with `to`. */
       onTopOf: z.int().min(0),
       from: membership,
       to: membership,
@@ -145,7 +145,7 @@ export const operatorEventSchema = z.discriminatedUnion('f', [
 export type OperatorEvent = z.infer<typeof operatorEventSchema>;
 export type ChangeEvent = Extract<OperatorEvent, { f: 'change-membership' }>;
 
-/** The answer to `GET /status`, without fields beyond the contract. */
+/** The response to `GET /status`. Fields that the contract does not define are dropped. */
 export const statusSchema = z.object({
   id: z.string(),
   role: z.enum(['leader', 'follower', 'candidate', 'learner', 'idle']),
@@ -166,8 +166,8 @@ export const statusSchema = z.object({
 export type Status = z.infer<typeof statusSchema>;
 
 /**
- * The phases of a run, in order. `faults` is when clients and nemesis run; `recover` begins when everything
- * is healed and every node restarted.
+ * The phases of a run, in order. Clients and the nemesis run during `faults`. `recover` starts once all
+ * faults are healed and all nodes are restarted.
  */
 export const phaseNames = ['start', 'faults', 'heal', 'recover', 'final-reads', 'stop'] as const;
 export type Phase = (typeof phaseNames)[number];
@@ -179,7 +179,7 @@ const aboutNode = <F extends string, Value extends z.ZodRawShape>(f: F, value: V
   z.strictObject({ ...observer, f: z.literal(f), node, value: z.strictObject(value) });
 const skip = { reason: z.string(), remedy: z.string() };
 export const observerEventSchema = z.discriminatedUnion('f', [
-  /** The proxy of the cluster, and what the cluster cannot do. Written once, unless there is nothing to record. */
+  /** The cluster's proxy, and the capabilities that the cluster is missing. Written at most once. */
   aboutRun('setup', {
     proxy: z
       .strictObject({
@@ -194,22 +194,25 @@ export const observerEventSchema = z.discriminatedUnion('f', [
     skippedDiskFaults: z.strictObject({ ...skip, required: z.boolean() }).optional(),
   }),
   /**
-   * Every answer of every poll. `life` counts the node's starts in this run, from 1. `asked` is when the poll
-   * was sent; `time` is when it was answered.
+   * The response to one status poll. `life` is the node's incarnation, counted from 1. `asked` is when the
+   * poll was sent, and `time` is when the response arrived.
    */
   aboutNode('status', { life: z.int(), asked: time, status: statusSchema }),
-  /** An answer of 200 that is not a status as the contract words it. */
+  /** A 200 response to `GET /status` whose body violates the contract. */
   aboutNode('bad-status', { life: z.int(), problem: z.string(), body: z.string() }),
-  /** A 2xx answer to a register call whose body is not as the contract words it. */
+  /** A 2xx response to a register request whose body violates the contract. */
   aboutNode('bad-answer', { request: z.string(), problem: z.string(), body: z.string() }),
   /**
-   * The lab started, or has ended, a node: `up` after its `/status` first answered, `down` before the signal
-   * is sent.
+   * The lab started or killed a node. `up` is recorded after its first response to `GET /status`, and `down`
+   * before the signal is sent.
    */
   aboutNode('life', { life: z.int(), state: z.enum(['up', 'down']) }),
-  /** The lab emptied the disk of a node that is added to the cluster: what it has promised before is void. */
+  /**
+   * The lab wiped the disk of a node before adding it to the cluster. Its earlier votes and entries no longer
+   * count.
+   */
   aboutNode('emptied', {}),
-  /** A node ended, although the lab did not end it; or it was ended for breaking `limit`. */
+  /** A node exited unexpectedly, or was killed for exceeding `limit`. */
   aboutNode('exit', {
     code: z.number().nullable(),
     signal: z.string().nullable(),
@@ -223,20 +226,18 @@ export const observerEventSchema = z.discriminatedUnion('f', [
     output: z.string(),
   }),
   z.strictObject({ ...observer, f: z.literal('phase'), value: z.enum(phaseNames) }),
-  /**
-   * The lab's own event loop stood still for this long before `time`: only pauses above 100 ms are recorded.
-   */
+  /** The lab's event loop stalled for `ms` before `time`. Only stalls above 100 ms are recorded. */
   aboutRun('lag', { ms: z.number() }),
-  /** The part of the last second in which something on the lab's machine waited for a processor. */
+  /** How long processes on the lab's machine waited for a CPU during the last second. */
   aboutRun('processor-wait', { ms: z.number() }),
-  /** The lab or its environment failed; never the node's fault. */
+  /** The lab or its environment failed. This never counts against a node. */
   aboutRun('lab-failure', { message: z.string() }),
   /**
-   * Final reads: the nodes `cut` are cut off from all others until the next line of this kind, and the rest
-   * must answer. An empty list ends it.
+   * During the final reads, the nodes in `cut` are isolated until the next `cut-off` event, and the remaining
+   * nodes must serve reads. An empty list ends the isolation.
    */
   aboutRun('cut-off', { cut: z.array(node) }),
-  /** Bytes each node has sent to its peers so far, and bytes on its disk. */
+  /** The bytes that each node has sent to its peers so far, and the bytes on its disk. */
   aboutRun('usage', {
     peerBytesSent: z.record(z.string(), z.number()),
     diskBytes: z.record(z.string(), z.number()),

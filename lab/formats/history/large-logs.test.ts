@@ -27,14 +27,14 @@ test.each([
       waits: waitsIn(log).length,
     };
     const isOwn = hasOwnLines(log);
-    // The time limit can only end a test that yields.
+    // Jest can only enforce the time limit on a test that yields.
     await sleep(0);
     expect({ ...found, isOwn }).toEqual({ ...expected, isOwn: expected.printed > 0 });
   },
   timeLimitMs,
 );
 
-test('a deeply nested field of a trace line is a problem of that line', () => {
+test('reports a deeply nested field as a problem of its trace line', () => {
   const nested = '['.repeat(100_000) + ']'.repeat(100_000);
   const lines: number[] = [];
   expect(readTrace(`{"raft":"leader","term":${nested}}\n`, (at) => lines.push(at))).toEqual([]);

@@ -24,21 +24,21 @@ const messages = [
 ];
 const text = `${messages.map((message) => JSON.stringify(message)).join('\n')}\n`;
 
-test('messages are read as they were written, but for a line that was cut short', () => {
+test('reads back the messages, and ignores a truncated last line', () => {
   expect(readMessages(`${text}{"time":7,"fr`)).toEqual({ passed: messages });
 });
 
-test('messages are read up to the first line that the lab did not write', () => {
+test('stops reading at the first invalid line', () => {
   const problem = expect.stringContaining('messages.jsonl, line 7');
   expect(readMessages(`${text}{"time":-1}\n${text}`)).toEqual({ passed: messages, problem });
 });
 
-test('a run keeps the beginning of a command, and no field of the node’s own', () => {
+test('truncates commands and drops implementation-specific fields', () => {
   const long = shortCall({ ...append, hint: 'own', entries: [{ term: 1, command: 'x'.repeat(1_000) }] });
   expect(long).toEqual({ ...append, entries: [{ term: 1, command: `"${'x'.repeat(199)}` }] });
 });
 
-test('votes, entries and commits can be told from messages alone', () => {
+test('derives votes, entries and commits from messages alone', () => {
   const told = Object.fromEntries(
     [...tracesOfMessages(messages)].map(([node, trace]) => [node, trace.map(({ line }) => line)]),
   );

@@ -1,41 +1,43 @@
 /**
- * Messages between nodes that speak `docs/rpc.md`, as the lab read them on the links: a line for each, in
- * `nodes/messages.jsonl` of a run. A message stands after its causes, since the lab notes each message before
- * it passes it on.
+ * The format of `nodes/messages.jsonl`: the RPCs (`docs/rpc.md`) that the lab captured between nodes, one
+ * message per line. The lab records each message before it forwards it, so the file is in causal order.
  */
 import * as z from 'zod';
 import { parseJson } from '../../support/parse-json.ts';
 import { answerSchema, callSchema, type Answer, type Call } from './rpc.ts';
 
-/** Nanoseconds since the run began. */
+/** Nanoseconds since the start of the run. */
 const time = z.number().min(0);
-/** A fault kept it from arriving. */
+/** Set if an injected fault dropped the message. */
 const lost = z.literal(true).optional();
-/**
- * A request, whose `id` no other call of the run has. In place of the commands of its entries stands a short text
- * for each.
- */
+/** A request. Its `id` is unique within the run. The command of each entry is replaced by a short text. */
 const passedCall = z.object({ time, from: z.string(), to: z.string(), id: z.int(), call: callSchema, lost });
 /**
- * The answer to an earlier call, whose `id` is `re`, from its receiver to its sender. A call that stands for equal heartbeats after
- * it, or that a fault repeated, has several.
+ * The response to the earlier request whose `id` is `re`. A request can have several responses if a fault
+ * duplicated it, or if it also represents identical later heartbeats.
  */
 const passedAnswer = z.object({ time, re: z.int(), answer: answerSchema, lost });
 const passed = z.union([
   passedCall,
   passedAnswer,
-  /** The number of heartbeats and answers since the line before that said nothing new. They are counted and not kept. */
+  /**
+   * The number of redundant heartbeats and responses since the previous line. They are counted but not
+   * stored.
+   */
   z.object({ time, beats: z.int() }),
-  /** From here on messages are missing, so that the rest of the record proves nothing. */
+  /** Marks a gap: messages are missing from here on, so the rest of the file is not evidence. */
   z.object({ time, unheard: z.string() }),
 ]);
 export type CallLine = z.infer<typeof passedCall>;
 export type MessageLine = z.infer<typeof passed>;
 
-/** Of a command and of a snapshot, a run keeps no more than this: enough for the value that a client writes. */
+/** Stored commands and snapshot data are truncated to this length, which is enough for a client's value. */
 const shownMax = 200;
 
-/** A call as a run keeps it: without fields of the node's own, and with the beginning of each command as text. */
+/**
+ * Returns the stored form of a request: commands are truncated, and implementation-specific fields are
+ * dropped.
+ */
 export function shortCall(call: Call): Call {
   const { type, term } = call;
   switch (type) {
@@ -65,7 +67,7 @@ export function shortCall(call: Call): Call {
   }
 }
 
-/** An answer as a run keeps it, without fields of the node's own. */
+/** Returns the stored form of a response, without implementation-specific fields. */
 export function compactResponse({
   term,
   voteGranted,
@@ -80,8 +82,8 @@ export function compactResponse({
 export const messagesFile = 'messages.jsonl';
 
 /**
- * Reads the messages up to the first line that the lab cannot have written, which `problem` names. The last line may be
- * cut short.
+ * Parses the messages up to the first invalid line, which `problem` then names. A truncated last line is
+ * ignored.
  */
 export function readMessages(text: string): {
   readonly passed: readonly MessageLine[];
@@ -89,11 +91,11 @@ export function readMessages(text: string): {
 } {
   const lines = text.split('\n');
   const read: MessageLine[] = [];
-  // The text after the last line end is empty, or was being written when the lab ended.
+  // The text after the last newline is empty, or was still being written when the lab exited.
   for (const [at, line] of lines.slice(0, -1).entries()) {
     const { data } = passed.safeParse(parseJson(line));
     if (data === undefined)
-      return { passed: read, problem: `${messagesFile}, line ${at + 1}, is not as the lab writes it` };
+      return { passed: read, problem: `${messagesFile}, line ${at + 1}, is not a valid captured message` };
     read.push(data);
   }
   return { passed: read };

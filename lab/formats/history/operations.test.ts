@@ -5,7 +5,7 @@ import { expectGolden } from '../../support/testing/golden.ts';
 import { messageOf } from '../../support/lab-error.ts';
 
 describe('pairing invocations with completions', () => {
-  test('keeps the order of the invocations, whatever order they complete in', () => {
+  test('returns operations in invocation order, regardless of completion order', () => {
     const { history } = new RunBuilder()
       .write('a', { process: 0, from: 1, to: 9 })
       .read('a', { process: 1, from: 2, to: 3 })

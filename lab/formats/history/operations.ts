@@ -1,6 +1,5 @@
 /**
- * Pairs each invocation of a client with its completion. Most properties and all pictures begin with these
- * pairs.
+ * Pairs each client invocation with its completion. Most properties and all charts are built on these pairs.
  */
 import { LabError } from '../../support/lab-error.ts';
 import type { ClientEvent, HistoryEvent } from './history.ts';
@@ -10,11 +9,11 @@ export interface Operation {
   readonly f: ClientEvent['f'];
   readonly key: string;
   readonly invoke: ClientEvent;
-  /** Missing if the run ended first: then the outcome is `info`. */
+  /** Undefined if the run ended first, in which case the outcome is `info`. */
   readonly completion: ClientEvent | undefined;
   readonly outcome: 'ok' | 'fail' | 'info';
   readonly startNs: number;
-  /** When the client had its answer, or gave up; `Infinity` if it did neither before the run ended. */
+  /** When the client received the response or gave up. `Infinity` if the run ended first. */
   readonly endNs: number;
 }
 
@@ -23,14 +22,14 @@ export function isClientEvent(event: HistoryEvent): event is ClientEvent {
 }
 
 /**
- * Whether an event says that something was written: a comparison that did not match is an answer, but it
- * writes nothing.
+ * Returns whether the event completes a successful write. A compare-and-set that did not match writes
+ * nothing.
  */
 export function hasWritten(event: ClientEvent | undefined): boolean {
   return event?.type === 'ok' && event.f !== 'read' && (event.f !== 'cas' || event.value.swapped);
 }
 
-/** The value that an operation was to write; undefined of a read. */
+/** Returns the value that the operation tried to write, or undefined for a read. */
 export function valueToWrite({ invoke }: Operation): string | undefined {
   if (invoke.type !== 'invoke') return undefined;
   if (invoke.f === 'write') return invoke.value;
@@ -38,9 +37,9 @@ export function valueToWrite({ invoke }: Operation): string | undefined {
 }
 
 /**
- * Operations in the order of their invocations.
- * @throws LabError `store` if a process invokes twice, completes what it did not invoke, or goes on after an
- * `info`
+ * Returns the operations in invocation order.
+ * @throws LabError `store` if a process has two pending operations, completes one that it did not invoke, or
+ * continues after an `info`
  */
 export function pairOperations(history: readonly HistoryEvent[]): Operation[] {
   const paired: { invoke: ClientEvent; completion: ClientEvent | undefined }[] = [];
@@ -50,8 +49,8 @@ export function pairOperations(history: readonly HistoryEvent[]): Operation[] {
     if (!isClientEvent(event)) continue;
     const { process } = event;
     if (event.type === 'invoke') {
-      if (open.has(process)) throw malformed(event, 'invokes while its last operation is still open');
-      if (retired.has(process)) throw malformed(event, 'goes on although an operation of it ended as info');
+      if (open.has(process)) throw malformed(event, 'invokes an operation while its previous one is pending');
+      if (retired.has(process)) throw malformed(event, 'is reused after one of its operations ended as info');
       open.set(process, paired.length);
       paired.push({ invoke: event, completion: undefined });
       continue;
@@ -83,6 +82,6 @@ export function pairOperations(history: readonly HistoryEvent[]): Operation[] {
 function malformed(event: ClientEvent, what: string): LabError {
   return new LabError(
     'store',
-    `history line ${event.index + 1}: process ${event.process} ${what}. The history is not as the lab wrote it; run the test again.`,
+    `history line ${event.index + 1}: process ${event.process} ${what}. The history is corrupt; run the test again.`,
   );
 }

@@ -1,29 +1,38 @@
-/** Lines that nodes printed in words of their own, beside the lines of `docs/trace.md`. It explains, and decides nothing. */
+/**
+ * Finds the free-form lines in a node's log, as opposed to its trace lines (`docs/trace.md`). Reports quote
+ * them, but they never affect a verdict.
+ */
 import type { NodeId } from './history.ts';
 import { incarnationMark } from './trace.ts';
 
-/** The log of each node, with the time before each line. */
+/** The log of each node. Every line starts with a timestamp. */
 export type NodeLogs = ReadonlyMap<NodeId, string>;
 
-/** The lab reads a line some time after it was printed. */
+/** Allowance for the delay between a node printing a line and the lab timestamping it. */
 const heardWithinNs = 5e7;
-/** Earlier lines tell of something else. */
+/** Lines printed more than this long before an event are considered unrelated to it. */
 const lastingNs = 1e9;
 const linesMax = 3;
 const lettersMax = 200;
-/** Of a longer line only the beginning is read: the lab's time, the node's own, and the text that is shown. */
+/**
+ * Only this much of a line is parsed. It covers the lab's timestamp, the node's timestamp and the quoted
+ * text.
+ */
 const lineLengthMax = 1_000;
 
-/** Whether a node printed anything but its trace. */
+/** Returns whether the log has any line from the node other than trace lines. */
 export function hasOwnLines(log: string): boolean {
   return /^ *\d+\.\d{3} s {2}(?!\{"raft":|--- life |\[raft-lab\]|raft-lab:)\S/m.test(log);
 }
 
 const notOwn = new RegExp(String.raw`^\{"raft":|^${incarnationMark}|^\[raft-lab\]|^raft-lab:|^\s*$`);
-/** Go's `log` and others print the time of day, and the lab knows the time in the run. */
+/**
+ * The timestamp that Go's `log` and similar loggers print. It is removed, since reports show the time in the
+ * run.
+ */
 const timeOfDay = /^\d{4}[/-]\d\d[/-]\d\d[ T]\d\d:\d\d:\d\d(?:[.,]\d+)?Z? */;
 
-/** The last lines that a node printed about something that happened at `atNs`. */
+/** Returns the last free-form lines that a node printed up to an event at `atNs`. */
 export function printedAt(logs: NodeLogs, node: NodeId, atNs: number): readonly string[] {
   const log = logs.get(node) ?? '';
   const found: string[] = [];
@@ -39,7 +48,10 @@ export function printedAt(logs: NodeLogs, node: NodeId, atNs: number): readonly 
   return found;
 }
 
-/** The end of the last line that was heard by then: a log may have a million lines. */
+/**
+ * Returns the end offset of the last line stamped at or before `byNs`. Uses binary search, as logs can be
+ * huge.
+ */
 function endOf(log: string, byNs: number): number {
   let [low, high] = [0, log.length];
   while (low < high) {

@@ -19,7 +19,7 @@ const lines = history.map((event) => JSON.stringify(event));
 const whole = `${lines.join('\n')}\n`;
 
 describe('reading a history', () => {
-  test('gives back every line', () => {
+  test('returns every event', () => {
     expect(parseHistory(whole)).toEqual({ events: history });
   });
 
@@ -27,57 +27,57 @@ describe('reading a history', () => {
     expect(parseHistory('')).toEqual({ events: [] });
   });
 
-  test('a last line without its line feed still counts when it is whole', () => {
+  test('accepts a complete last line without a newline', () => {
     expect(parseHistory(lines.join('\n'))).toEqual({ events: history });
   });
 
-  test.each([1, 10, 40])('a last line torn after %i characters is dropped, and that is said', (length) => {
+  test.each([1, 10, 40])('drops a last line that is torn after %i characters, with a note', (length) => {
     const stored = parseHistory(whole + '{"index":99,"time":1,"process":0,"type":"ok"}'.slice(0, length));
     expect(stored.events).toEqual(history);
     expect(stored.note).toMatch(new RegExp(`history\\.jsonl.*line ${lines.length + 1}\\b`));
   });
 
-  test('a torn line in the middle is an error, not a note', () => {
+  test('rejects a torn line in the middle', () => {
     const torn = [...lines.slice(0, 3), '{"index":3,', ...lines.slice(4), ''].join('\n');
     expect(() => parseHistory(torn)).toThrow(/history\.jsonl, line 4\b.*JSON/);
   });
 
   test.each([
-    ['a client that does not exist', 0, { process: 'clients' }, 'line 1, field process'],
+    ['an unknown process', 0, { process: 'clients' }, 'line 1, field process'],
     ['a negative time', 0, { time: -1 }, 'line 1, field time'],
-    ['a phase that does not exist', 0, { value: 'lunch' }, 'line 1, field value'],
-    ['a value that is no string', 4, { value: 7 }, 'line 5, field value'],
-    ['a field too many', 4, { extra: 1 }, 'line 5, the object: Unrecognized key: "extra"'],
-    ['an index out of order', 4, { index: 9 }, 'line 5, field index: expected 4'],
-    ['an operation that does not exist', 4, { f: 'append' }, 'line 5, field process'],
-  ])('%s is named by line and field', (_, at, change, message) => {
+    ['an unknown phase', 0, { value: 'lunch' }, 'line 1, field value'],
+    ['a non-string value', 4, { value: 7 }, 'line 5, field value'],
+    ['an unknown field', 4, { extra: 1 }, 'line 5, the object: Unrecognized key: "extra"'],
+    ['an out-of-order index', 4, { index: 9 }, 'line 5, field index: expected 4'],
+    ['an unknown operation', 4, { f: 'append' }, 'line 5, field process'],
+  ])('reports %s by line and field', (_, at, change, message) => {
     const changed = history.map((event, index) =>
       JSON.stringify(index === at ? { ...event, ...change } : event),
     );
     expect(() => parseHistory(`${changed.join('\n')}\n`)).toThrow(message);
   });
 
-  test('as editors and Windows save it is the same history', () => {
+  test('accepts a byte order mark, blank lines, and CRLF or CR line endings', () => {
     expect(parseHistory(`\uFEFF${lines.join('\r\n\r\n')}\r\n\r\n`)).toEqual({ events: history });
     expect(parseHistory(lines.join('\r'))).toEqual({ events: history });
   });
 
-  test('that misses a line between empty ones is refused, by the line', () => {
+  test('reports a missing event by its line, counting blank lines', () => {
     const gap = [...lines.slice(0, 2), '', ...lines.slice(3), ''].join('\n');
     expect(() => parseHistory(gap)).toThrow('line 4, field index: expected 2');
   });
 
-  test('a nested field is named by its path', () => {
+  test('reports a nested field by its path', () => {
     const at = history.findIndex((event) => event.f === 'status');
     const text = whole.replace('"role":"leader"', '"role":"king"');
     expect(() => parseHistory(text)).toThrow(`line ${at + 1}, field value.status.role`);
   });
 
-  test('is read in pieces, whichever their borders', async () => {
+  test('handles chunk boundaries anywhere in a line', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'raft-lab-history-'));
     try {
       const file = join(directory, 'history.jsonl');
-      // Three pieces, with letters of two bytes all over.
+      // The file spans three chunks and is full of two-byte characters.
       const long = Array.from({ length: 3_000 }, (_, index) => ({
         ...{ index, time: index, process: index, type: 'invoke', f: 'write', key: 'k', node: 'n1' },
         value: 'ü'.repeat(6_000),
@@ -89,7 +89,7 @@ describe('reading a history', () => {
     }
   });
 
-  test('that is too long for the memory is read up to there, and all its answers are checked', async () => {
+  test('loads only what fits in memory, but checks all operations for linearizability', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'raft-lab-history-'));
     try {
       const file = join(directory, 'history.jsonl');
@@ -114,7 +114,7 @@ describe('reading a history', () => {
     }
   });
 
-  test('a file that is not there is the caller’s to mend', async () => {
+  test('handles a missing file, a torn character, other encodings and a non-object line', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'raft-lab-history-'));
     try {
       const file = join(directory, 'history.jsonl');

@@ -1,7 +1,6 @@
 /**
- * Reads `history.jsonl` back. Every line is validated by the schema of its kind, so that an error names the
- * line and the field. A run that was cut short may end in half a line: that line is dropped, with a note, and
- * everything before it counts.
+ * Reads `history.jsonl`. Each line is validated against the schema of its event type, so that errors name the
+ * line and the field. An interrupted run may leave a torn last line, which is dropped with a note.
  */
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
@@ -23,32 +22,32 @@ import { isClientEvent } from './operations.ts';
 
 export interface StoredHistory {
   readonly events: readonly HistoryEvent[];
-  /** Says that the last line was torn and dropped. */
+  /** Set if the last line was torn and has been dropped. */
   readonly note?: string;
   readonly rest?: Rest;
 }
 
-/** The end of a history that is too long for the memory: only its answers were checked, one after the other. */
+/** The tail of a history that did not fit in memory. It was only checked for linearizability, as a stream. */
 export interface Rest {
-  /** How many events it has. */
+  /** The number of events in the tail. */
   readonly events: number;
   readonly violation: LiveViolation | undefined;
-  /** The value of Node's `--max-old-space-size` with which all events can be judged. */
+  /** The value of Node's `--max-old-space-size` that would be enough to check the whole history. */
   readonly mebibytesNeeded: number;
 }
 
-/** A piece of a history that is read at once: a text has at most 512 MiB in Node. */
+/** The file is read in chunks of this size, because a string in Node is limited to 512 MiB. */
 const pieceBytes = 16 * 2 ** 20;
-/** To judge a history, and to draw it, takes this many times the memory that its file has bytes. */
+/** Bytes of memory needed to check and render a history, per byte of its file. */
 const memoryPerByte = 9;
-/** The longest lines hold a node's last output, some KiB. */
+/** A generous limit. The longest valid lines contain a node's last output, which is a few KiB. */
 const lineBytesMax = 64 * 2 ** 20;
 const newline = 0x0a;
 const carriageReturn = 0x0d;
 
 /**
- * @param memoryBytes that the process may use. A longer history is read up to there, and only looked through from there on
- * @throws LabError `usage` when there is no such file, `store` when a line of it is not a line of a history
+ * @param memoryBytes the memory available. Events that do not fit are only checked for linearizability
+ * @throws LabError `usage` if the file cannot be read, `store` if it has an invalid line
  */
 export async function readHistory(
   file: string,
@@ -70,27 +69,27 @@ export async function readHistory(
       if (bytesLeft < 0) parser.keepNoMore();
       rest = bytes.subarray(end);
       if (rest.length > lineBytesMax)
-        throw parser.broken('the line', `it has more than ${lineBytesMax / 2 ** 20} MiB`);
+        throw parser.broken('the line', `it is longer than ${lineBytesMax / 2 ** 20} MiB`);
     }
   } catch (cause) {
     if (cause instanceof LabError) throw cause;
     throw new LabError(
       'usage',
-      `Expected a history at ${file}, which cannot be read (${String(cause)}). Name the directory of a run, such as store/latest.`,
+      `Expected a history at ${file}, which cannot be read (${String(cause)}). Pass the directory of a run, such as store/latest.`,
       { cause },
     );
   }
   return parser.end(rest);
 }
 
-/** Its lines cannot be told apart before it is decoded. PowerShell writes UTF-16. */
+/** PowerShell writes UTF-16, which cannot be split into lines before it is decoded. */
 function isUtf16([first, second]: Buffer): boolean {
   return (first === 0xff && second === 0xfe) || (first === 0xfe && second === 0xff);
 }
 
 /**
- * @param name the file's name in messages
- * @throws LabError `store`, naming line and field
+ * @param name the file name for error messages
+ * @throws LabError `store`, naming the line and the field
  */
 export function parseHistory(text: string, name = 'history.jsonl'): StoredHistory {
   const parser = new HistoryParser(name);
@@ -113,7 +112,7 @@ class HistoryParser {
     this.#name = name;
   }
 
-  /** Checks all answers, since not all events will be kept. */
+  /** Checks linearizability while parsing, because not all events will be loaded. */
   looksThrough(bytesNeeded: number): void {
     this.#answers = { monitor: registersMonitor(), bytesNeeded };
   }
@@ -126,12 +125,13 @@ class HistoryParser {
     return this.#lines === 0;
   }
 
-  /** @param bytes whole lines, each with its end */
+  /** @param bytes complete lines, including their line endings */
   takeLines(bytes: Buffer): void {
     for (const line of this.#decoded(bytes)
       .split(/\r\n?|\n/)
       .slice(0, -1)) {
-      // An editor may have added empty lines; the index of each event shows that none is missing.
+      // An editor may have added blank lines. Skipping them is safe, since the event indices reveal a missing
+      // line.
       if (line.trim() !== '') {
         const json = parseJson(line);
         if (json === undefined) throw this.broken('the line', 'expected one JSON object');
@@ -141,9 +141,9 @@ class HistoryParser {
     }
   }
 
-  /** @param tail the text after the last line feed; if the writer was stopped in the middle, a torn line */
+  /** @param tail the bytes after the last newline: a torn line, if the writer was interrupted */
   end(tail: Buffer): StoredHistory {
-    // If lines end with a carriage return alone, all of them are here.
+    // If the file has CR line endings, all of its lines are in the tail.
     const whole = tail.lastIndexOf(carriageReturn) + 1;
     if (whole > 0) this.takeLines(tail.subarray(0, whole));
     const lastLine = tail.subarray(whole).toString();
@@ -151,15 +151,15 @@ class HistoryParser {
     if (json !== undefined) this.#take(json);
     const history = { events: this.#events, ...this.#rest() };
     if (json !== undefined || lastLine.trim() === '') return history;
-    const note = `The last line of ${this.#name} (line ${this.#lines + 1}) is torn, as when a run is interrupted: it was dropped.`;
+    const note = `The last line of ${this.#name} (line ${this.#lines + 1}) is incomplete and was ignored. The run was probably interrupted.`;
     return { ...history, note };
   }
 
-  /** The error for a mistake in the present line. */
+  /** Returns the error for an invalid current line. */
   broken(where: string, what: string): LabError {
     return new LabError(
       'store',
-      `${this.#name}, line ${this.#lines + 1}, ${where}: ${what}. The file is not as the lab wrote it; restore it, or run the test again.`,
+      `${this.#name}, line ${this.#lines + 1}, ${where}: ${what}. The file is corrupt; restore it, or run the test again.`,
     );
   }
 
@@ -171,7 +171,7 @@ class HistoryParser {
   }
 
   #decoded(bytes: Buffer): string {
-    const name = this.#lines === 0 ? this.#name : `${this.#name}, after its line ${this.#lines}`;
+    const name = this.#lines === 0 ? this.#name : `${this.#name}, after line ${this.#lines}`;
     try {
       return decodeText(bytes, name);
     } catch (error) {
@@ -196,20 +196,23 @@ class HistoryParser {
     if (!result.success) {
       const issue = result.error.issues[0];
       const path = issue?.path.join('.') ?? '';
-      throw this.broken(path === '' ? 'the object' : `field ${path}`, issue?.message ?? 'is not as expected');
+      throw this.broken(path === '' ? 'the object' : `field ${path}`, issue?.message ?? 'is invalid');
     }
     const { index } = result.data;
     if (index === this.#count) return result.data;
     throw this.broken(
       'field index',
-      `expected ${this.#count}, since events are numbered from 0 in order, but saw ${index}`,
+      `expected ${this.#count}, since events are numbered from 0 in order, but found ${index}`,
     );
   }
 }
 
 const [readOpen, readOk, write, casOpen, casOk] = clientEventSchema.options;
 
-/** The one schema a line must obey: a union of all of them would only say that none fits. */
+/**
+ * Returns the schema for this line's event type. Validating against the union would only report that none
+ * matches.
+ */
 function schemaFor(json: unknown): z.ZodType<HistoryEvent> | undefined {
   if (typeof json !== 'object' || json === null) return undefined;
   const { process, f, type } = json as Partial<Record<string, unknown>>;

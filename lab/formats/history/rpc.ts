@@ -1,13 +1,10 @@
-/**
- * The calls between nodes, by the names of the paper: `docs/rpc.md` as types, and as a check of a node's
- * messages.
- */
+/** Types and schemas for the RPCs between nodes (`docs/rpc.md`). The names follow the Raft paper. */
 import * as z from 'zod';
 
 const natural = z.int().min(0);
 const names = z.array(z.string());
 
-/** Fields of the node's own stay in all of these, so that they can be repeated to it as they were. */
+/** These schemas preserve unknown fields, so that a node's messages can be replayed to it unchanged. */
 const configuration = z.looseObject({
   voters: names,
   learners: names,
@@ -70,9 +67,9 @@ export type LogEntry = z.infer<typeof entry>;
 export type RequestVote = z.infer<typeof calls.RequestVote>;
 export type AppendEntries = z.infer<typeof calls.AppendEntries>;
 export type InstallSnapshot = z.infer<typeof calls.InstallSnapshot>;
-/** A request, without its `id` and its sender. */
+/** A request, without its `id` and sender. */
 export type Call = z.infer<typeof callSchema>;
-/** An answer, without `re`. */
+/** A response, without `re`, the id of its request. */
 export type Answer = z.infer<typeof answerSchema>;
 
 const line = z.union([
@@ -82,11 +79,11 @@ const line = z.union([
 
 export type RpcLine =
   | { readonly kind: 'call'; readonly id: number; readonly from: string; readonly call: Call }
-  /** A call that only the node's own kind knows. */
+  /** An implementation-specific RPC that `docs/rpc.md` does not define. */
   | { readonly kind: 'own-call' }
   | { readonly kind: 'answer'; readonly re: number; readonly answer: Answer };
 
-/** Reads one line. Throws an error that names the field that is not as `docs/rpc.md` says. */
+/** Parses one line. Throws an error that names the field that violates `docs/rpc.md`. */
 export function readRpcLine(text: string): RpcLine {
   const value = line.parse(JSON.parse(text));
   if ('re' in value) return { kind: 'answer', re: value.re as number, answer: answerSchema.parse(value) };
@@ -95,7 +92,7 @@ export function readRpcLine(text: string): RpcLine {
   return { kind: 'call', id, from, call: callSchema.parse(value) };
 }
 
-/** Whether it is one of the paper's calls, and not one that only the node's own kind knows. */
+/** Returns whether `docs/rpc.md` defines an RPC of this type. */
 export function isCall(type: string): boolean {
   return type in calls;
 }

@@ -8,7 +8,8 @@ export type RunSetup = Extract<HistoryEvent, { f: 'setup' }>['value'];
 export function setupOf(history: readonly HistoryEvent[]): RunSetup {
   const recorded = history.find((event) => event.f === 'setup');
   if (recorded !== undefined) return recorded.value;
-  // Histories without that line record a disk fault that was not injected as in force, with the cause as its reason.
+  // Older histories have no `setup` event. They record a skipped disk fault as `in-force`, with the cause in
+  // `reason`.
   const cause = history
     .filter((event) => event.process === 'nemesis')
     .find(

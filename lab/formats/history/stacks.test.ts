@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { stacksMark, waitsIn } from './stacks.ts';
 
-/** A log with these stacks at its end, as the lab keeps it. */
+/** Returns a timestamped node log that ends with this stack dump. */
 const logOf = (stacks: string): string =>
   `n1 begins\n${stacksMark}\n${stacks}`
     .split('\n')
@@ -20,7 +20,7 @@ const goroutine = (number: number, state: string, ...frames: readonly string[]):
   ].join('\n');
 const lock = '/usr/local/go/src/sync/mutex.go:46';
 
-test('goroutines are told by the line of the user’s own file at which they wait, the longest first', () => {
+test('groups blocked goroutines by their line in user code, longest wait first', () => {
   const stacks = [
     'SIGQUIT: quit',
     '',
@@ -28,37 +28,37 @@ test('goroutines are told by the line of the user’s own file at which they wai
     goroutine(2, 'sync.Mutex.Lock', lock, '/home/ann/raft1/raft.go:75'),
     goroutine(3, 'chan send', '/home/ann/raft1/raft.go:147'),
     goroutine(4, 'semacquire, 2 minutes', lock, '/home/ann/raft1/election.go:18'),
-    // These wait for nothing, or in code that is not the user's.
+    // These goroutines are not blocked, or are blocked outside user code.
     goroutine(5, 'sleep', '/home/ann/raft1/election.go:30'),
     goroutine(6, 'chan receive', '/home/ann/raft-lab-node/service.go:72'),
     goroutine(7, 'select', '/home/ann/go/pkg/mod/example.com/wal@v1.2.0/wal.go:9'),
   ].join('\n');
   expect(waitsIn(logOf(stacks))).toEqual([
     '1 goroutine [semacquire, 2 minutes] raft1/election.go:18',
-    // It may hold the lock for which the others wait.
+    // The sender comes before the mutex waiters, because it may hold their lock.
     '1 goroutine [chan send] raft1/raft.go:147',
     '2 goroutines [sync.Mutex.Lock] raft1/raft.go:75',
   ]);
 });
 
-test('a call to another server of the course is a wait, too', () => {
+test('counts a pending labrpc call as blocked', () => {
   const call = `goroutine 8 gp=0x2 m=nil [IO wait]:\nlabrpc.(*ClientEnd).Call(0x1)\n\t/home/ann/labrpc/client_end.go:65 +0x1\nraft.ask()\n\t/home/ann/raft1/election.go:40 +0x1\n`;
   expect(waitsIn(logOf(call))).toEqual(['1 goroutine [IO wait] raft1/election.go:40']);
 });
 
-test('a program that was built with -trimpath names its files without a folder', () => {
+test('recognises the standard library in a program built with -trimpath', () => {
   const stacks = goroutine(1, 'sync.Mutex.Lock', 'internal/sync/mutex.go:70', 'example.com/raft/log.go:5');
   expect(waitsIn(logOf(stacks.replace('/usr/local/go/src/', '')))).toEqual([
     '1 goroutine [sync.Mutex.Lock] raft/log.go:5',
   ]);
 });
 
-test('a folder of the user may be called like a package of Go', () => {
+test('does not confuse a user folder with a Go package of the same name', () => {
   const stacks = goroutine(1, 'sync.Mutex.Lock', lock, '/home/ann/src/log/log.go:5');
   expect(waitsIn(logOf(stacks))).toEqual(['1 goroutine [sync.Mutex.Lock] log/log.go:5']);
 });
 
-test('threads of Java are told by the line at which they wait', () => {
+test('groups blocked Java threads by their line in user code', () => {
   const thread = (name: string, state: string, ...lines: readonly string[]): string =>
     `"${name}" #12 prio=5 nid=0x584b waiting [0x00007fa780ab2000]\n   java.lang.Thread.State: ${state}\n${lines.map((line) => `\t${line}\n`).join('')}`;
   const vote = [
@@ -86,6 +86,12 @@ test('threads of Java are told by the line at which they wait', () => {
   ]);
 });
 
-test('stacks that the lab did not ask for are none of a standstill', () => {
+test('ignores a stack dump that the lab did not request', () => {
   expect(waitsIn(`    1.000 s  ${goroutine(1, 'chan send', '/home/ann/raft.go:1')}`)).toEqual([]);
+});
+
+test('finds the stack dump in logs of earlier versions, which give another reason for the signal', () => {
+  const log = logOf(goroutine(1, 'chan send', '/raft/raft.go:1'));
+  const older = log.replace(stacksMark, '[raft-lab] sends SIGQUIT, since the node hung');
+  expect(waitsIn(older)).toEqual(['1 goroutine [chan send] raft/raft.go:1']);
 });

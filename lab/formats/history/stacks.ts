@@ -1,20 +1,22 @@
 /**
- * The stacks that a node printed when the lab asked for them by SIGQUIT: Go's goroutines, or Java's threads. They
- * explain a standstill, and decide nothing.
+ * Parses the goroutine or Java thread dump that a node prints when the lab sends it SIGQUIT. The dump helps
+ * to explain a stall, but never affects a verdict.
  */
 
-/** Stands before them in the node's log. */
-export const stacksMark = '[raft-lab] sends SIGQUIT, since the node stood still although nothing held it';
+/** Logs are searched for this prefix only, because the rest of the line differs between versions of the lab. */
+const stacksMarkPrefix = '[raft-lab] sends SIGQUIT';
+/** The line that the lab writes to a node's log before the stack dump. */
+export const stacksMark = `${stacksMarkPrefix} because the node stalled although no fault was blocking it`;
 
 const waitsMax = 4;
-/** No line of a stack is longer. Longer ones are cut, which bounds the backtracking of the patterns below. */
+/** Longer than any real stack line. Truncating lines bounds the backtracking of the patterns below. */
 const lineLengthMax = 1_000;
 
 interface Language {
   readonly name: string;
   readonly state: RegExp;
   readonly isWaiting: RegExp;
-  /** A place in a file, and its line. */
+  /** Captures the file and the line number of a stack frame. */
   readonly frame: RegExp;
 }
 
@@ -29,18 +31,18 @@ const languages: readonly Language[] = [
     name: 'thread',
     state: /^ +java\.lang\.Thread\.State: (.+)$/m,
     isWaiting: /^(?:BLOCKED|WAITING)/,
-    // Java's own frames have a module before the file.
+    // JDK frames do not match, because they have a module name before the file.
     frame: /^\tat [^(\n]+\((\w+\.\w+):(\d+)\)$/gm,
   },
 ];
 
-/** The folder of Go's own files. A program that was built with -trimpath does not name it. */
+/** Captures the folder of Go's standard library. It is absent if the program was built with -trimpath. */
 const goFolder = /^\t(\S+\/)runtime\/proc\.go:/m;
 const goPackages =
   /^(?:bufio|context|database|encoding|internal|io|log|net|os|reflect|runtime|sync|syscall|time)\//;
-/** Files of libraries, and those that the lab adds to a Raft of MIT's course. */
+/** Third-party libraries, and the files that the lab adds to an MIT 6.5840 solution. */
 const notOwn = /@v\d|\/vendor\/|\/(?:raft-lab-node|labrpc|labgob|tester\d*)\/|raft-lab-persister\.go$/;
-/** Its network is the lab's, which waits for the answer in another way than for a channel. */
+/** The lab's labrpc blocks on a socket, not on a channel, so a pending RPC is recognised by this frame. */
 const courseCall = 'labrpc.(*ClientEnd).Call(';
 
 interface Wait {
@@ -49,13 +51,13 @@ interface Wait {
   readonly place: string;
 }
 
-/** The lines of the user's own files at which most time is spent waiting for a lock, a channel or another node. */
+/** Returns the lines of user code that are blocked on a lock, a channel or an RPC, longest wait first. */
 export function waitsIn(log: string): readonly string[] {
-  const at = log.lastIndexOf(stacksMark);
+  const at = log.lastIndexOf(stacksMarkPrefix);
   if (at < 0) return [];
   const stacks = log
     .slice(at)
-    // Everything at which `^` begins a line.
+    // Split at every character that `^` treats as a line break.
     .split(/\r?\n|[\r\u2028\u2029]/)
     .map((line) => line.slice(0, lineLengthMax).replace(/^ *\d+\.\d{3} s {2}/, ''))
     .join('\n');
@@ -84,17 +86,17 @@ function waitOf(stack: string, isOwn: (file: string) => boolean): Wait[] {
   return [];
 }
 
-/** The file with its folder. */
+/** Returns the file name with its parent folder. */
 function shortened(file = ''): string {
   return file.split('/').slice(-2).join('/');
 }
 
-/** Go tells the time of a wait from the first minute on. */
+/** Go only prints the length of a wait once it reaches one minute. */
 function minutesOf(wait: Wait | undefined): number {
   return Number(/\b(\d+) minutes/.exec(wait?.state ?? '')?.[1] ?? 0);
 }
 
-/** In a deadlock, one that waits for anything but the lock may be the one that holds it. */
+/** Ranks lock waiters last. In a deadlock, a thread that waits for something else may be holding the lock. */
 function rankOf(wait: Wait | undefined): number {
   return /Mutex|semacquire|BLOCKED/.test(wait?.state ?? '') ? 1 : 0;
 }

@@ -7,17 +7,17 @@ function read(...lines: readonly string[]) {
   return { told: told.map(({ at, timeNs, line }) => [at, timeNs / 1e9, line.raft]), problems };
 }
 
-test('a log has lines of the trace among others, each with its time', () => {
+test('extracts trace lines and their times from a log', () => {
   const log = ['    0.250 s  --- life 1 of n1 begins ---', '    1.500 s  {"raft":"leader","term":8}', ''];
   expect(read(...log)).toEqual({ told: [[2, 1.5, 'leader']], problems: [] });
 });
 
-test('a line that is cut short by the end of its node is none, and no mistake', () => {
+test('ignores a line that was truncated because its node exited', () => {
   const cut = '    1.500 s  {"raft":"lead';
   expect(read(cut, '    2.000 s  --- life 2 of n1 begins ---', cut)).toEqual({ told: [], problems: [] });
 });
 
-test('lines with mistakes are reported', () => {
+test('reports invalid trace lines', () => {
   const mixed = '    1.500 s  {"raft":"leader","term":8}{"raft":"leader","term":8}';
   const { told, problems } = read(
     mixed,

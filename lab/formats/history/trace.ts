@@ -1,6 +1,6 @@
 /**
- * Traces: the lines that nodes print about themselves (`docs/trace.md`). They stand in the nodes' logs, each node
- * in its own order, and no clock connects them.
+ * Parses traces: the events that nodes report about themselves in their logs (`docs/trace.md`). Each node's
+ * events are ordered, but there is no common clock that orders events across nodes.
  */
 import { parseJson } from '../../support/parse-json.ts';
 import type { NodeId } from './history.ts';
@@ -36,13 +36,13 @@ export type TraceLine =
 
 export interface TraceEvent {
   readonly line: TraceLine;
-  /** The number of the line in the log of its node, counted from 1. */
+  /** The 1-based line number in the node's log. */
   readonly at: number;
-  /** When the lab heard it, which may be late by an unknown amount. Use it only for drawing. */
+  /** When the lab received the line, which may be arbitrarily late. Use it only for display. */
   readonly timeNs: number;
 }
 
-/** The lines of each node, over all its incarnations. */
+/** The trace events of each node, across all its incarnations. */
 export type Traces = ReadonlyMap<NodeId, readonly TraceEvent[]>;
 
 type Fields = Readonly<Record<string, keyof typeof described>>;
@@ -65,13 +65,13 @@ const wanted = new Map(Object.entries(fields).map(([kind, of]) => [kind, Object.
 
 export const traceKinds: readonly string[] = Object.keys(fields);
 
-/** The mistake in a line that claims to be one of these; undefined if it is right. */
+/** Returns what is wrong with a trace line, or undefined if it is valid. */
 export function traceProblem(value: Readonly<Record<string, unknown>>): string | undefined {
   const needed = wanted.get(value.raft as string);
-  if (needed === undefined) return `"raft" is one of ${traceKinds.join(', ')}`;
+  if (needed === undefined) return `"raft" must be one of ${traceKinds.join(', ')}`;
   for (const [field, kind] of needed) {
     const content = value[field];
-    // The frequent ones first: a log may have a million lines.
+    // The most frequent field types are tested first, since a log may have a million lines.
     const fits =
       kind === 'number'
         ? Number.isSafeInteger(content) && (content as number) >= 0
@@ -83,7 +83,7 @@ export function traceProblem(value: Readonly<Record<string, unknown>>): string |
               (Array.isArray(content) && content.every((name) => typeof name === 'string'));
     if (!fits) {
       const instead = content === undefined ? 'is missing' : `is ${JSON.stringify(content, withoutNested)}`;
-      return `"${field}" ${instead}, and has to be ${described[kind]}`;
+      return `"${field}" ${instead}, but must be ${described[kind]}`;
     }
   }
   return undefined;
@@ -95,21 +95,21 @@ function withoutNested(key: string, value: unknown): unknown {
 }
 
 const described = {
-  number: 'a whole number from 0 on',
-  string: 'text',
-  name: 'the name of a node, or null',
-  names: 'a list of names of nodes',
-  'names or nothing': 'a list of names of nodes, or left out',
+  number: 'a non-negative integer',
+  string: 'a string',
+  name: 'a node name or null',
+  names: 'a list of node names',
+  'names or nothing': 'a list of node names, or omitted',
 } as const;
 
 const mark = '{"raft":';
-/** The lab writes it into a node's log before each start. */
+/** The start of the line that the lab writes to a node's log before each incarnation. */
 export const incarnationMark = '--- life ';
 
 /**
- * The lines among all that a node printed, as its log keeps them, with the time before each. A line that was
- * cut short by the node's end is none.
- * @param onProblem told of lines that are not as `docs/trace.md` words them
+ * Extracts the trace events from a node's timestamped log. A line that was truncated by the node's exit is
+ * ignored.
+ * @param onProblem is called for each line that violates `docs/trace.md`
  */
 export function readTrace(log: string, onProblem?: (at: number, problem: string) => void): TraceEvent[] {
   const traceLines: TraceEvent[] = [];
@@ -123,10 +123,10 @@ export function readTrace(log: string, onProblem?: (at: number, problem: string)
     at += 1;
     // Searching again from each line before the mark would take quadratic time.
     if (begins < from) begins = log.indexOf(mark, from);
-    // None is left.
+    // The log has no more trace lines.
     if (begins < 0) break;
     if (begins < to) {
-      // Lines that came together have the same.
+      // Lines that arrived together share a timestamp, so it is parsed only when it changes.
       if (!log.startsWith(stamp, from) || begins !== from + stamp.length) {
         stamp = log.slice(from, begins);
         timeNs = Math.round(Number.parseFloat(stamp) * 1e9) || 0;
@@ -141,14 +141,17 @@ export function readTrace(log: string, onProblem?: (at: number, problem: string)
   return traceLines;
 }
 
-/** A failed parse costs an exception, and a log may have a million lines that only begin like JSON. */
+/**
+ * Checks the last character first: a failed parse throws, which is slow if a million lines only start like
+ * JSON.
+ */
 function objectIn(text: string): Record<string, unknown> | undefined {
   return text.trimEnd().endsWith('}') ? (parseJson(text) as Record<string, unknown> | undefined) : undefined;
 }
 
-const mixed = 'it is no JSON; perhaps two threads print at once, and their lines are mixed';
+const mixed = 'the line is not valid JSON; two threads may have printed at the same time';
 
-/** Whether the line that ends at `to` is the last one of an incarnation. */
+/** Returns whether the line that ends at offset `to` is the last one of an incarnation. */
 function isCutShort(log: string, to: number): boolean {
   const end = log.indexOf('\n', to + 1);
   const next = log.slice(to + 1, end < 0 ? log.length : end);

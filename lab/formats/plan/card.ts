@@ -1,37 +1,37 @@
-/** Cards, from which random plans are dealt, and the words in which they are written. */
+/** Fault templates, the building blocks of generated plans, and shorthands for writing them. */
 import type { Random } from '@raft-lab/workloads';
 import type { Fault, FaultKind, Step } from './plan.ts';
 
-/** A step of a card, with its time counted from the card's beginning. */
+/** A step of a template. `afterMs` is relative to the start of the template. */
 export interface Move extends Omit<Step, 'id'> {
-  /** By this name, others of the card can have its nodes as their target, `like:` it. */
+  /** A name by which other steps of the template can target this step's nodes, with `like:` or `unlike:`. */
   readonly as?: string;
 }
 
 /**
- * One fault, or a combination of several that meet. `hard` cards take nodes or
- * majorities away and come one at a time. `soft` ones make links worse and come in a second lane beside them,
- * so that the two meet in every combination without undoing each other. In a third lane the configuration
- * changes.
+ * A single fault, or a combination of overlapping faults. Templates are scheduled in three parallel lanes,
+ * one at a time in each. `hard` templates take down nodes or majorities. `soft` templates degrade links or
+ * add load, and so overlap with hard ones without undoing them. `membership` templates change the
+ * configuration.
  */
 export interface Card {
   readonly lane: 'hard' | 'soft' | 'membership';
-  /** Every kind of fault that it has, the one that it is dealt for first. */
+  /** All fault kinds that the template uses. The main one comes first. */
   readonly kinds: readonly [FaultKind, ...FaultKind[]];
   readonly nodesMin: number;
-  /** How long it may take until it is in force, beside what a fault takes anyway. */
+  /** Extra time to reserve because the fault may be slow to become active. */
   readonly beginsWithinMs?: number;
-  /** Several faults that belong together, and do without the other lanes' while they last. */
+  /** Set for a combination. No other lane injects faults while a combination is running. */
   readonly combination?: Combination;
-  /** The present leader loses its place: such a card counts towards the elections that a run must see. */
+  /** The fault deposes the current leader, and so counts towards the elections that a run must observe. */
   readonly deposes: boolean;
-  /** Draws its steps, in the order of their times. */
+  /** Generates the steps with random parameters, in chronological order. */
   deal(random: Random): readonly Move[];
 }
 
 export interface Combination {
   readonly name: string;
-  /** Public issues of implementations that made the mistake which it shows, as in "etcd-io/etcd#13951, 2022". */
+  /** Public bug reports of the kind that the combination exposes, such as "etcd-io/etcd#13951, 2022". */
   readonly reports: readonly string[];
 }
 
@@ -42,7 +42,7 @@ export const cuts: readonly Cut[] = ['black-hole', 'close', 'hold'];
 export const atOnce: Range = [100, 300];
 export type Change = Extract<Fault, { kind: 'membership' }>['change'];
 
-/** More than any cluster has followers. */
+/** The maximum number of voters. It exceeds the number of followers in any cluster. */
 export const namesMax = 15;
 export const everyFollower = `followers:${namesMax}`;
 

@@ -1,4 +1,4 @@
-/** The deck of random plans. */
+/** The fault templates from which random plans are generated. */
 import type { Random } from '@raft-lab/workloads';
 import {
   atOnce,
@@ -33,11 +33,11 @@ import {
 
 const bytesLost: readonly Cut[] = ['black-hole', 'hold'];
 
-/** Longer than an impatient client waits, so that operations begin, and end, wholly inside the fault. */
+/** Longer than the short client timeout, so that some operations start and end while the fault is active. */
 const overARequest: Range = [800, 1_600];
 const brief: Range = [500, 1_200];
 const aWhile: Range = [1_000, 2_500];
-/** A snapshot that others need is some seconds away, at most. */
+/** Enough time for the other nodes to compact their logs. */
 const untilCompacted: Range = [2_500, 3_000];
 
 function single(
@@ -81,7 +81,7 @@ const changed = (change: Change, target: string, nodesMin: number, beginsWithinM
 });
 
 function soft(kind: FaultKind, nodesMin: number, draw: (random: Random) => Fault): Card {
-  // Operations that are asked for once have nothing to be lifted.
+  // One-off requests have nothing to heal, so their steps are short.
   const forMs = ['snapshot', 'transfer', 'burst'].includes(kind) ? atOnce : brief;
   return { ...single(kind, nodesMin, forMs, draw), lane: 'soft' };
 }
@@ -92,8 +92,8 @@ const lost = (kind: 'lost-answers' | 'lost-requests', draw = someNode): Card =>
   soft(kind, 1, (random) => ({ kind, target: draw(random), cut: random.pick(cuts) }));
 
 /**
- * The last card of a long run: its leader is cut off for longer than a majority may take to serve again, if
- * possible in the midst of a change. Only then there is time to see that the next leader ends that.
+ * The last fault of a long run isolates the leader for longer than the recovery limit, if possible during a
+ * membership change. Only a fault this long shows whether the next leader completes the change.
  */
 const longCutMs = 6_500;
 export const longCuts: readonly Card[] = [
@@ -101,7 +101,7 @@ export const longCuts: readonly Card[] = [
   single('partition', 3, [longCutMs, longCutMs], (random) => isolate('leader', random.pick(cuts)), true),
 ];
 
-/** In the order of their worth: a plan that is too short for all of them has the first ones. */
+/** In order of priority: a plan that is too short for all templates gets the first ones. */
 export const cards: readonly Card[] = [
   shiftingMajorities,
   killed('all', 1, atOnce, true),
@@ -190,8 +190,8 @@ export const cards: readonly Card[] = [
 ];
 
 /**
- * The last change of a long run: a spare takes the place of a voter for good, so that the final reads need it
- * like every other voter.
+ * The last membership change of a long run. A spare permanently replaces a voter, so that the final reads
+ * depend on it like on any other voter.
  */
 export const lastChange: Card = {
   ...changed('replace', 'followers:1', 2, 2_000),

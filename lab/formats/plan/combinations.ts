@@ -1,4 +1,4 @@
-/** Combinations: several faults that meet, each made for a kind of mistake that no single fault shows. */
+/** Combinations of overlapping faults. Each targets a class of bug that no single fault exposes. */
 import {
   atOnce,
   changeOf,
@@ -26,18 +26,18 @@ const writes = (target: string, count: number): Fault => ({ kind: 'burst', targe
 const stalled = (target: string): Fault => ({ kind: 'stalled-disk', target });
 const powerCut = (target: string): Fault => ({ kind: 'power-cut', target });
 
-/** A change that was delayed, and the way back, are over this long after a combination. */
+/** Time reserved after a combination for a delayed membership change and its reversal to finish. */
 const changedBackMs = 700;
 
 const turns = 7;
 const turnMs: Range = [350, 650];
-/** A link is slowed before it is cut, and heals in the other order. */
+/** Time allowed for latency to take effect before a partition starts, and to outlast the partition. */
 const slowedWithinMs = 400;
 
 /**
- * One bare majority after another: those that know most are cut off, and of what was acknowledged each new
- * majority has one witness. It must be elected, and the others must learn everything from it. The links are a
- * little slow, so that a leader that is cut off has written what no other node knows.
+ * Repeatedly isolates the most up-to-date minority, so that each new majority may have only one node with all
+ * acknowledged entries. That node must win the election and bring the others up to date. Slight latency
+ * ensures that an isolated leader has entries that no other node has.
  */
 export const shiftingMajorities: Card = combination({
   name: 'shifting majorities',
@@ -57,9 +57,9 @@ export const shiftingMajorities: Card = combination({
 
 const slowElections = 3;
 
-/** Elections on links so slow that votes cross each other: several nodes ask for them in one term. */
+/** Forces elections on links so slow that several candidates request votes in the same term. */
 export const crossingVotes: Card = combination({
-  name: 'votes that cross each other',
+  name: 'concurrent vote requests',
   reports: ['vesoft-inc/nebula#2405, 2020', 'camunda/camunda#5356, 2020'],
   kinds: ['partition', 'latency'],
   nodesMin: 3,
@@ -78,10 +78,10 @@ export const crossingVotes: Card = combination({
   },
 });
 
-/** A change of the configuration on slow links, and in the midst of it a leader with one voter too few. */
+/** Changes the membership on slow links, and meanwhile leaves the leader one voter short of a quorum. */
 export const changeWithoutQuorum = (change: Change, target: string, nodesMin: number): Card =>
   combination({
-    name: 'a change without a quorum',
+    name: 'a membership change without a quorum',
     reports: ['camunda/camunda#57387, 2026'],
     beginsWithinMs: changedBackMs,
     kinds: ['membership', 'partition', 'latency'],
@@ -99,9 +99,9 @@ export const changeWithoutQuorum = (change: Change, target: string, nodesMin: nu
     ],
   });
 
-/** A follower is removed while it cannot hear of it, and comes back before it is added again. */
+/** Removes an isolated follower, and reconnects it before it is added back. */
 export const removedUnheard: Card = combination({
-  name: 'a node that does not hear of its removal',
+  name: 'a node that is unaware of its removal',
   reports: ['logcabin/logcabin#56, 2014', 'hashicorp/raft#524, 2022'],
   beginsWithinMs: changedBackMs,
   kinds: ['partition', 'membership'],
@@ -114,11 +114,11 @@ export const removedUnheard: Card = combination({
 });
 
 /**
- * A newcomer that nobody can reach when it is asked for: it must not count before it has caught up, which it
- * can once the cut is lifted.
+ * Adds a node that is unreachable. It must not count towards a quorum until the partition heals and it
+ * catches up.
  */
 export const newcomerOutOfReach: Card = combination({
-  name: 'a newcomer out of reach',
+  name: 'an unreachable new node',
   reports: ['RedisLabs/redisraft#125, 2021'],
   kinds: ['membership', 'partition'],
   nodesMin: 1,
@@ -133,11 +133,11 @@ export const newcomerOutOfReach: Card = combination({
 const slowerBy = 3;
 
 /**
- * A leader becomes slow, step by step, so that no follower takes it for dead. Then its followers hear no more
- * of it and elect another, while their old answers still reach it.
+ * Increases the leader's latency gradually, so that no follower times out. Then drops the leader's outgoing
+ * messages: the followers elect a new leader while their delayed responses still reach the old one.
  */
 export const lateAnswers: Card = combination({
-  name: 'late answers to a deposed leader',
+  name: 'late responses to a deposed leader',
   reports: ['etcd-io/etcd#20418, 2025'],
   kinds: ['latency', 'partition'],
   nodesMin: 3,
@@ -166,9 +166,12 @@ export const lateAnswers: Card = combination({
   },
 });
 
-/** Answers are lost, and at once the leader with them: the next one is asked for what was done already. */
+/**
+ * Drops the leader's responses and then deposes it, so that clients retry already applied requests at the
+ * next leader.
+ */
 export const retriesElsewhere: Card = combination({
-  name: 'requests that come again to the next leader',
+  name: 'retries at the next leader',
   reports: ['CurvineIO/curvine#676, 2026'],
   kinds: ['lost-answers', 'kill', 'partition'],
   nodesMin: 2,
@@ -188,9 +191,11 @@ export const retriesElsewhere: Card = combination({
   ],
 });
 
-/** Two followers are away while two others are to leave: no majority of those that stay can agree. */
+/**
+ * Isolates two followers and removes two others, so that no majority of the new configuration is reachable.
+ */
 export const changeAlone: Card = combination({
-  name: 'a change that no majority of the new voters hears',
+  name: 'a membership change that cannot reach a majority of the new voters',
   reports: ['async-raft/async-raft#62, 2020'],
   beginsWithinMs: changedBackMs,
   kinds: ['partition', 'membership'],
@@ -202,13 +207,18 @@ export const changeAlone: Card = combination({
   ],
 });
 
-/** A change is under way for as long as an answer takes to the leader: twice that, if it is a joint one. */
+/**
+ * Latency of responses to the leader. A change stays uncommitted this long, or twice as long if it is joint.
+ */
 const lateByMs: Range = [130, 160];
 
-/** The leader hears the others late, and loses its place in the midst of a change that another has to end. */
+/**
+ * Delays responses to the leader and deposes it during a membership change, which the next leader must
+ * complete.
+ */
 export const changeDeposed = (change: Change, target: string, awayMs = 900): Card =>
   combination({
-    name: 'a leader deposed in the midst of a change',
+    name: 'a leader deposed during a membership change',
     reports: ['etcd-io/etcd#12136, 2020', 'cockroachdb/cockroach#105797, 2023'],
     beginsWithinMs: changedBackMs,
     kinds: ['membership', 'partition', 'latency'],
@@ -237,8 +247,8 @@ export const changeDeposed = (change: Change, target: string, awayMs = 900): Car
   });
 
 /**
- * All nodes end at once, and the leader stays away: entries that the others acknowledged must be on their
- * disks. The others end first, so that nothing is acknowledged between the two.
+ * Kills all nodes and restarts the followers first, which must have persisted every entry that they
+ * acknowledged. The followers are killed just before the leader, so that nothing is acknowledged in between.
  */
 export const everyNodeDown = (kind: 'kill' | 'power-cut'): Card =>
   combination({
@@ -254,11 +264,11 @@ export const everyNodeDown = (kind: 'kill' | 'power-cut'): Card =>
   });
 
 /**
- * No follower's disk takes anything, so none may acknowledge an entry. If one does all the same, it loses the
- * entry with its power, and then the leader stays away as well.
+ * Stalls the disks of all followers, which therefore must not acknowledge entries. If one does, the power cut
+ * that follows loses the entry, and the leader stays down too long to supply it again.
  */
 export const unflushedEntries: Card = combination({
-  name: 'entries on no follower’s disk',
+  name: 'entries that no follower has flushed',
   reports: ['cloud-software-foundation/c5#263, 2014', 'yugabyte/yugabyte-db#32875, 2026'],
   kinds: ['stalled-disk', 'power-cut'],
   nodesMin: 3,
@@ -274,12 +284,13 @@ export const unflushedEntries: Card = combination({
 });
 
 /**
- * The leader's disk takes nothing, and it has just as many followers as need it for a majority. An entry that it
- * counts on its own disk is gone with its power, and the followers that hold the entry stay away while the
- * others elect the leader again. Clients have 400 ms to write; the cut is in force before the leader ends.
+ * Stalls the leader's disk, and leaves it so few followers that a majority must include the leader itself. If
+ * it counts an unflushed entry, a power cut loses that entry. The followers that have the entry are isolated
+ * while the others elect the leader again. Clients have 400 ms to write, and the partition is active before
+ * the power cut.
  */
 export const unflushedLeader: Card = combination({
-  name: 'entries that are not on the leader’s disk',
+  name: 'entries that the leader has not flushed',
   reports: ['etcd-io/etcd#14370, 2022'],
   kinds: ['stalled-disk', 'power-cut', 'partition'],
   nodesMin: 5,
@@ -293,12 +304,12 @@ export const unflushedLeader: Card = combination({
 });
 
 /**
- * An election while no voter's disk takes anything: none may give its vote. Those who did forget it with their
- * power, and elect another in the same term. By 650 ms, two election time-outs of 300 ms have passed, and a node
- * leads by votes that are on no disk.
+ * Forces an election while the disks of all followers are stalled, so that none may grant a vote. Nodes that
+ * do forget the vote in a power cut, and can elect a second leader in the same term. By 650 ms, two election
+ * timeouts of 300 ms have passed, so a faulty cluster has elected a leader with unflushed votes.
  */
 export const unflushedVotes: Card = combination({
-  name: 'votes on no disk',
+  name: 'unflushed votes',
   reports: ['vesoft-inc/nebula#3415, 2021', 'robustmq/robustmq#2039, 2026'],
   kinds: ['stalled-disk', 'power-cut', 'partition'],
   nodesMin: 3,
@@ -312,11 +323,11 @@ export const unflushedVotes: Card = combination({
 });
 
 /**
- * Nodes lose their power while they write snapshots and cut their logs off before them, and once more when
- * they have hardly begun to write over what the first cut left.
+ * Cuts the power while nodes write snapshots and compact their logs, and again just after they have restarted
+ * and begun to overwrite what the first cut left behind.
  */
 export const unflushedSnapshots: Card = combination({
-  name: 'power cuts in the midst of snapshots',
+  name: 'power cuts during snapshots',
   reports: ['RedisLabs/redisraft#127, 2021', 'CurvineIO/curvine#1551, 2026'],
   kinds: ['power-cut', 'snapshot'],
   nodesMin: 1,
@@ -329,11 +340,11 @@ export const unflushedSnapshots: Card = combination({
 });
 
 /**
- * A leader without a majority goes on writing, while nobody writes to its successor: when they meet, its log
- * is the longer one, and has to be cut and mended, entry by entry.
+ * A leader without a quorum keeps appending entries while its successor gets few writes. After the heal, the
+ * old leader has the longer log, which must be truncated and repaired entry by entry.
  */
 export const longTail: Card = combination({
-  name: 'a long tail of entries that were never committed',
+  name: 'a long tail of uncommitted entries',
   reports: ['etcd-io/etcd#1366, 2014', 'matrixarkai/TemporalStore#114, 2026'],
   kinds: ['partition', 'rest', 'burst'],
   nodesMin: 3,

@@ -1,39 +1,39 @@
-/** Chooses the cards of a generated plan, and places them in time. */
+/** Chooses the fault templates of a generated plan, and assigns their start times. */
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 import type { Card, Move } from './card.ts';
 import { cards, lastChange, longCuts } from './cards.ts';
 import { stallMsMax, type FaultKind } from './plan.ts';
 
-/** Before the first fault clients run on a quiet cluster for this long. */
+/** Clients run for this long before the first fault. */
 const quietMs = 1_000;
-/** Between two hard faults the cluster gets this long to elect and to serve. */
+/** The gap between two hard faults, in which the cluster can elect a leader and serve requests. */
 const hardGapMs = [200, 600] as const;
 const softGapMs = [200, 600] as const;
 const changeGapMs = [2_000, 4_000] as const;
-/** The last change of a long run begins this long before the leader's long isolation. */
+/** The last membership change of a long run starts this long before the final isolation of the leader. */
 const lastChangeMs = 4_500;
-/** Runs as long as this end with a long cut and nothing else in force: other faults would blur its judgement. */
+/** Runs of at least this length end with a long isolation of the leader. No other fault overlaps it. */
 const longFromMs = 40_000;
-/** Up to this slowdown a minute has room for combinations and for the long cut. */
+/** Up to this slowdown, a one-minute run has time for combinations and for the long isolation. */
 const moderateSlowdown = 2;
 
 interface DealOptions {
   readonly seed: number;
   readonly durationMs: number;
   readonly isPlayable: (card: Card) => boolean;
-  /** The factor by which all times of the cards are multiplied. */
+  /** The factor by which all times in the templates are multiplied. */
   readonly slowdown: number;
 }
 
-/** Every card ends within the duration. */
+/** Returns the scheduled templates. All of them end within the duration. */
 export function dealCards(options: DealOptions): DealtCard[] {
   const { seed, durationMs, isPlayable, slowdown } = options;
   const playable = cards.filter(isPlayable);
-  // The long cut and the last change must leave time for other faults.
+  // The long isolation and the last membership change must leave time for other faults.
   const isLong = durationMs >= longFromMs * Math.max(1, slowdown / moderateSlowdown);
   const usual = deal(playable, isLong, options);
   if (slowdown <= moderateSlowdown) return usual;
-  // On a slow system a few combinations fill the whole run. Single faults fit more kinds into it.
+  // On a slow system, a few combinations fill the whole run. Single faults cover more kinds in the same time.
   const singles = playable.filter((card) => card.combination === undefined);
   const first = oneOfEachKind(singles, seed);
   const compact = deal([...first, ...singles.filter((card) => !first.includes(card))], false, options);
@@ -44,7 +44,7 @@ function kindCount(dealt: readonly DealtCard[]): number {
   return new Set(dealt.flatMap(({ moves }) => moves.map(({ fault }) => fault.kind))).size;
 }
 
-/** The first card of each kind of fault, shortest first. */
+/** Returns the first template of each fault kind, shortest first. */
 function oneOfEachKind(singles: readonly Card[], seed: number): Card[] {
   const byKind = new Map<FaultKind, Card>();
   for (const card of singles) if (!byKind.has(card.kinds[0])) byKind.set(card.kinds[0], card);
@@ -52,7 +52,7 @@ function oneOfEachKind(singles: readonly Card[], seed: number): Card[] {
   return [...byKind.values()].toSorted((one, other) => lengthMs(one) - lengthMs(other));
 }
 
-/** @param deck in the order of priority */
+/** @param candidates the templates in order of priority */
 function deal(deck: readonly Card[], isLong: boolean, options: DealOptions): DealtCard[] {
   const { seed, durationMs, isPlayable, slowdown } = options;
   const random = seededRandom(forkSeed(seed, 'schedule'));
@@ -74,7 +74,9 @@ function deal(deck: readonly Card[], isLong: boolean, options: DealOptions): Dea
   ];
 }
 
-/** The same cards with all their times multiplied, within the limits of a valid plan. */
+/**
+ * Returns a function that multiplies all times of a template by `factor`, within the limits of a valid plan.
+ */
 function slowedBy(factor: number): (card: Card) => Card {
   const slow = (ms: number): number => Math.round(ms * factor);
   const slowMove = (move: Move): Move => ({
@@ -95,7 +97,7 @@ function slowedBy(factor: number): (card: Card) => Card {
 
 export interface DealtCard {
   readonly card: Card;
-  /** With their times in the plan. */
+  /** The steps, with times relative to the start of the plan. */
   readonly moves: readonly Move[];
   readonly fromMs: number;
   readonly toMs: number;
@@ -115,9 +117,9 @@ export function movedTo(atMs: number, moves: readonly Move[]): Move[] {
 }
 
 /**
- * Deals one lane: every card that still fits, the worthiest first. The first one opens, the others follow in
- * random order. If time is left after that, the deck is dealt anew.
- * @param taken the times of combinations, in which no other card is in force
+ * Fills one lane with every template that still fits, chosen by priority. The highest-priority template runs
+ * first, and the others follow in random order. This repeats while there is time left.
+ * @param reserved the scheduled combinations, which no other template may overlap
  */
 function lane(
   playable: readonly Card[],
@@ -160,7 +162,7 @@ function takenBetween(fromMs: number, untilMs: number, taken: readonly DealtCard
   return lengths.reduce((sum, ms) => sum + Math.max(0, ms), 0);
 }
 
-/** The first time from `atMs` on that begins a free stretch of `lengthMs`. */
+/** Returns the earliest time at or after `atMs` at which `lengthMs` are free. */
 function freeFrom(atMs: number, lengthMs: number, taken: readonly DealtCard[]): number {
   return taken.reduce(
     (fromMs, span) => (fromMs < span.toMs && fromMs + lengthMs > span.fromMs ? span.toMs : fromMs),
@@ -168,7 +170,7 @@ function freeFrom(atMs: number, lengthMs: number, taken: readonly DealtCard[]): 
   );
 }
 
-/** Until all that a card does is over, as far as that can be told. */
+/** Returns the expected time from the start of a template until all of its effects are over. */
 function lengthOf({ beginsWithinMs = 0 }: Card, moves: readonly Move[]): number {
   return Math.max(...moves.map(({ afterMs, forMs }) => afterMs + forMs)) + beginsWithinMs;
 }

@@ -2,24 +2,24 @@ import type { Fault } from './plan.ts';
 
 type Partition = Extract<Fault, { kind: 'partition' }>;
 
-/** The effect of a cut on the bytes of a link. */
+/** Describes what each kind of cut does to the traffic on a link. */
 export const cutWords: Readonly<Record<Partition['cut'], string>> = {
   close: 'connections closed',
   'black-hole': 'bytes lost',
   hold: 'bytes held back',
 };
 
-/** Which nodes a partition keeps apart. */
+/** Describes which nodes each partition shape separates. */
 export const shapeWords: Readonly<Record<Partition['shape'], string>> = {
   isolate: 'one side against the rest',
   'one-way': 'cut in one direction',
-  halves: 'two halves apart',
-  bridge: 'two halves that only one node connects',
-  'majorities-ring': 'each node sees another majority',
-  'no-quorum': 'the leader with one voter too few',
+  halves: 'split into two halves',
+  bridge: 'two halves joined by one node',
+  'majorities-ring': 'each node sees a different majority',
+  'no-quorum': 'the leader one voter short of a quorum',
 };
 
-/** A fault in a few words, for a line of progress or a label in a picture: `isolate n3 (bytes lost)`. */
+/** Returns a short description for a progress line or a chart label, such as `isolate n3 (bytes lost)`. */
 export function describeFault(fault: Fault, nodes: readonly string[]): string {
   const whom = nodes.length > 0 ? nodes.join('+') : fault.target;
   const how = 'cut' in fault ? ` (${cutWords[fault.cut]})` : '';
@@ -33,7 +33,7 @@ export function describeFault(fault: Fault, nodes: readonly string[]): string {
     case 'bandwidth':
       return `bandwidth ${whom} ${fault.kilobytesPerSecond} kB/s`;
     case 'slicer':
-      return `messages of ${whom} in pieces of ${fault.averageBytes} B`;
+      return `messages of ${whom} in chunks of ${fault.averageBytes} B`;
     case 'reset':
       return `reset ${whom} every ${fault.afterMs} ms`;
     case 'lost-requests':
@@ -56,19 +56,19 @@ export function describeFault(fault: Fault, nodes: readonly string[]): string {
     case 'transfer':
       return `transfer to ${whom}`;
     case 'rest':
-      return `nobody asks ${whom}`;
+      return `no client requests to ${whom}`;
     case 'burst':
       return `${fault.count} ${fault.of}s at ${whom}`;
     case 'message': {
-      const which = fault.answer === true ? `answer to ${fault.of}` : fault.of;
+      const which = fault.answer === true ? `response to ${fault.of}` : fault.of;
       return `${fault.how} ${which} from ${whom}${(fault.nth ?? 1) > 1 ? `, number ${fault.nth}` : ''}`;
     }
   }
 }
 
-/** The fault in a word or two, for narrow places. */
+/** Returns the fault's name in one or two words, for narrow labels. */
 export function nameFault({ kind }: Fault): string {
-  return kind === 'slicer' ? 'small pieces' : kind.replace('-', ' ');
+  return kind === 'slicer' ? 'small chunks' : kind.replace('-', ' ');
 }
 
 function describeChange(
@@ -77,5 +77,5 @@ function describeChange(
 ): string {
   if (change !== 'replace') return `${change} ${nodes.length > 0 ? nodes.join('+') : target}`;
   const leaving = nodes.slice(0, -1).join('+');
-  return `replace ${leaving === '' ? target : leaving} by ${nodes.at(-1) ?? 'a spare'}`;
+  return `replace ${leaving === '' ? target : leaving} with ${nodes.at(-1) ?? 'a spare'}`;
 }

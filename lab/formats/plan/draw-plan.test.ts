@@ -14,13 +14,13 @@ const options = fc.record({
   rate: fc.constant(400),
 });
 
-describe('a drawn plan', () => {
-  test('is the same for the same options, and another for another seed', () => {
+describe('a generated plan', () => {
+  test('is the same for the same options, and differs for another seed', () => {
     expect(drawPlan(base)).toEqual(drawPlan(base));
     expect(drawPlan(base).schedule).not.toEqual(drawPlan({ ...base, seed: 2 }).schedule);
   });
 
-  test('is valid, free of contradictions and of shapes that mean nothing, whatever is asked for', () => {
+  test('is valid and consistent for any options', () => {
     fc.assert(
       fc.property(options, (drawn) => {
         const plan = drawPlan(drawn);
@@ -31,7 +31,7 @@ describe('a drawn plan', () => {
     );
   });
 
-  test('is valid, and has or demands every possible kind of fault, whatever the times of the system', () => {
+  test('is valid, and requires every possible fault kind, for any election timeout', () => {
     const longestMs = fc.oneof(fc.constantFrom(600, 3_000, 9_000), fc.integer({ min: 4, max: 60_000 }));
     fc.assert(
       fc.property(options, longestMs, fc.boolean(), (drawn, longest, changesJointly) => {
@@ -49,7 +49,7 @@ describe('a drawn plan', () => {
     );
   });
 
-  test('has both of two kinds in 45 s if elections take up to 3 s', () => {
+  test('has both of two requested kinds in 45 s if elections take up to 3 s', () => {
     const times: Times = { heartbeatMs: 100, electionMs: [1_500, 3_000] };
     for (let seed = 0; seed < 50; seed += 1) {
       const { schedule } = drawPlan({
@@ -63,7 +63,7 @@ describe('a drawn plan', () => {
     }
   });
 
-  test('has every chosen fault, every kind of cut and at least three deposed leaders in a minute', () => {
+  test('has every requested fault, every kind of cut and at least three deposed leaders in a minute', () => {
     fc.assert(
       fc.property(fc.integer({ min: 0, max: 2 ** 32 - 1 }), (seed) => {
         const { schedule, coverage } = drawPlan({ ...base, seed });
@@ -75,7 +75,7 @@ describe('a drawn plan', () => {
     );
   });
 
-  test('ends every node at once in every minute, by a kill and by a power cut: a log that is not kept is missed', () => {
+  test('kills and power-cuts all nodes at once in every minute, which exposes an unpersisted log', () => {
     fc.assert(
       fc.property(fc.integer({ min: 0, max: 2 ** 32 - 1 }), (seed) => {
         const { schedule } = drawPlan({ ...base, seed });
@@ -88,7 +88,7 @@ describe('a drawn plan', () => {
     );
   });
 
-  test('changes the configuration in every minute, with a spare, and asks for each kind of change to be seen', () => {
+  test('changes the membership in every minute, uses a spare, and requires coverage of each kind of change', () => {
     fc.assert(
       fc.property(fc.integer({ min: 0, max: 2 ** 32 - 1 }), (seed) => {
         const { schedule, coverage, nodes, voters } = drawPlan({ ...base, seed });
@@ -103,7 +103,7 @@ describe('a drawn plan', () => {
     );
   });
 
-  test('has no spare where the configuration is not to change', () => {
+  test('has no spare if it has no membership faults', () => {
     const { nodes, voters } = drawPlan({ ...base, kinds: ['kill', 'fall-behind'] });
     expect(nodes).toEqual(voters);
   });
@@ -112,7 +112,7 @@ describe('a drawn plan', () => {
     [1, ['add']],
     [2, ['add', 'replace']],
     [3, ['add', 'demote', 'remove', 'replace']],
-  ])('with %i voters changes what such a cluster can', (size, expected) => {
+  ])('with %i voters has only the membership changes that this size allows', (size, expected) => {
     const seen = new Set<string>();
     for (let seed = 0; seed < 20; seed += 1) {
       for (const { fault } of drawPlan({ ...base, seed, nodes: size }).schedule)
@@ -121,7 +121,7 @@ describe('a drawn plan', () => {
     expect([...seen].sort()).toEqual(expected);
   });
 
-  test('has shifting majorities, crossing votes and a change that too few can agree on in every minute', () => {
+  test('has shifting majorities, concurrent votes and a change without a new majority in every minute', () => {
     fc.assert(
       fc.property(fc.integer({ min: 0, max: 2 ** 32 - 1 }), (seed) => {
         const { schedule } = drawPlan({ ...base, seed });
@@ -145,10 +145,10 @@ describe('a drawn plan', () => {
     );
   });
 
-  test('leaves a combination alone: nothing of another card begins, or is in force, while it lasts', () => {
+  test('lets no other fault overlap a combination', () => {
     for (const seed of [1, 2, 3, 4, 5]) {
       const { schedule } = drawPlan({ ...base, seed, durationMs: 300_000 });
-      // The two steps of `changeAlone`, whose second one names the first.
+      // Finds the two steps of `changeWithoutNewMajority`. The second one refers to the first.
       const pairs = schedule.flatMap((second) => {
         const first = schedule.find(({ id }) => second.fault.target === `unlike:${id}`);
         return first !== undefined && second.fault.kind === 'membership' ? [[first, second] as const] : [];

@@ -7,44 +7,49 @@ import type { CoverageNeed, Fault, FaultKind, Plan, Step } from './plan.ts';
 
 export { movedTo } from './deal-cards.ts';
 
-/** The options of a drawn plan. Everything else follows from the seed. */
+/** The options of a generated plan. Everything else is derived from the seed. */
 export interface PlanOptions {
   readonly seed: number;
-  /** The number of voters in the beginning. Plans that change the configuration have a spare beside them. */
+  /** The initial number of voters. Plans with membership changes also have one spare node. */
   readonly nodes: number;
   readonly durationMs: number;
   readonly kinds: readonly FaultKind[];
   readonly rate: number;
   readonly concurrency?: number;
   readonly keys?: number;
-  /** The nodes' times in the place of Raft's own suggestion. Faults last as much longer as elections do. */
+  /**
+   * The nodes' timeouts, instead of those that the Raft paper suggests. Faults scale with the election
+   * timeout.
+   */
   readonly times?: Times | undefined;
   /** Whether the nodes can change several voters at once. Default true. */
   readonly changesJointly?: boolean;
   /**
-   * The coverage demands these kinds even if the schedule has no room for them, so that such a run cannot pass. Default: with
-   * the default election timeout none, with another one all of `kinds` that the cluster allows.
+   * Fault kinds that coverage requires even if the schedule has no time for them, in which case the run
+   * cannot pass. Default: none with the default election timeout, otherwise all of `kinds` that the cluster
+   * size allows.
    */
   readonly requiredKinds?: readonly FaultKind[];
 }
 
 export type Times = Pick<Plan, 'heartbeatMs' | 'electionMs'>;
 
-/** Raft's own suggestion (Raft §9.3), and a heartbeat a third of the shortest timeout. */
+/** The election timeout that Raft §9.3 suggests, and a heartbeat interval of a third of its minimum. */
 const usualTimes: Times = { heartbeatMs: 50, electionMs: [150, 300] };
 const requestTimeoutMs = 2_000;
 const recoverWithinMs = 5_000;
-/** The same limit in longest election timeouts; the longer of the two counts. */
+/** The recovery limit in multiples of the maximum election timeout. The longer of the two limits applies. */
 const recoverWithinElections = 10;
-/** Enough that some are free while the others wait for an answer. */
+/** Enough clients that some are idle while others wait for a response. */
 const clientsPerNode = 10;
 const keysByDefault = 5;
 /**
- * In a minute every node compacts dozens of times, and a node that misses a second or two needs a snapshot.
+ * Small enough that each node compacts dozens of times a minute, and needs a snapshot after missing a second
+ * or two.
  */
 const snapshotEntries = 100;
 
-/** A plan is a function of its options: the same options give the same plan, to the letter. */
+/** Generates a plan. The same options always produce an identical plan. */
 export function generatePlan(options: PlanOptions): Plan {
   const { seed, durationMs, times = usualTimes } = options;
   const names = Array.from({ length: options.nodes + 1 }, (_, i) => `n${i + 1}`);
@@ -83,13 +88,13 @@ export function generatePlan(options: PlanOptions): Plan {
 
 export const drawPlan = generatePlan;
 
-/** The requested kinds of fault that a plan for this cluster has, given enough time. */
+/** Returns the requested fault kinds that a sufficiently long plan for this cluster would contain. */
 export function possibleKinds(options: PlanOptions): FaultKind[] {
   const playable = cards.filter(playableWith(options));
   return [...new Set(options.kinds)].filter((kind) => playable.some(({ kinds }) => kinds.includes(kind)));
 }
 
-/** How many times longer than with the default times an election takes, and so each fault. */
+/** Returns the ratio of the election timeout to the default one. Fault durations are scaled by it. */
 export function slowdownOf({ times = usualTimes }: Pick<PlanOptions, 'times'>): number {
   return times.electionMs[1] / usualTimes.electionMs[1];
 }
@@ -111,8 +116,8 @@ function isJointChange(fault: Fault): boolean {
 }
 
 /**
- * The steps of cards that were dealt, in the order of their times. Names that moves of one card have for each
- * other become the ids of their steps.
+ * Merges the steps of several templates into one chronological schedule. References between the steps of a
+ * template (`like:NAME`) are rewritten to step ids.
  */
 export function scheduleOf(dealt: readonly (readonly Move[])[], idPrefix = 's'): Step[] {
   return dealt
@@ -129,11 +134,11 @@ export function scheduleOf(dealt: readonly (readonly Move[])[], idPrefix = 's'):
     });
 }
 
-/** Elections that a run must see under load, where it deposes that many leaders. */
+/** The number of elections that a run must observe under load, if its plan deposes that many leaders. */
 const electionsNeeded = 3;
-/** The number of nodes that a snapshot must bring up to date in a run, if that many fall behind or join. */
+/** The number of snapshot installations that a run must observe, if that many nodes fall behind or join. */
 const installsNeeded = 2;
-/** Far below what any node serves: a run with fewer operations than this has tested nothing. */
+/** Far below the throughput of any working node. A run with fewer operations has tested nothing. */
 const operationsPerSecondMin = 5;
 
 function coverageNeeds(
@@ -146,7 +151,7 @@ function coverageNeeds(
   const kinds = new Set(
     [...schedule.map(({ fault }) => fault.kind), ...requiredKinds].map((kind) => `fault:${kind}`),
   );
-  // In a combination other faults may keep a change from coming about.
+  // Membership changes inside a combination are not required, since its other faults may prevent them.
   const alone = dealt.filter(({ card }) => card.combination === undefined).flatMap(({ moves }) => moves);
   const changes = new Set(alone.flatMap(({ fault }) => changesOf(fault)));
   const newcomers = schedule.filter(
@@ -168,7 +173,9 @@ function coverageNeeds(
   ];
 }
 
-/** The one draw that does not come from a seed, since it is the seed. */
+/**
+ * Returns a seed based on the current time. This is the only random value that is not derived from a seed.
+ */
 export function randomSeed(): number {
   return seededRandom(Date.now() >>> 0).int(0, 2 ** 32 - 1);
 }

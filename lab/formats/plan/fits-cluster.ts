@@ -1,7 +1,7 @@
-/** Whether a fault means anything in a cluster of a certain size, which the schema of a plan cannot tell. */
+/** Checks that a fault is meaningful for a given cluster size, which the plan schema cannot express. */
 import type { Fault } from './plan.ts';
 
-/** @returns why the fault means nothing among `size` nodes, or undefined where it does */
+/** Returns why the fault is invalid in a cluster of `size` nodes, or undefined if it is valid. */
 export function whyUnfit(fault: Fault, size: number): string | undefined {
   switch (fault.kind) {
     case 'partition':
@@ -10,13 +10,17 @@ export function whyUnfit(fault: Fault, size: number): string | undefined {
     case 'bandwidth':
     case 'slicer':
     case 'reset':
-      return size < 2 ? `${fault.kind} concerns links between nodes, and one node has none` : undefined;
+      return size < 2
+        ? `${fault.kind} affects links between nodes, so it needs at least two nodes`
+        : undefined;
     case 'fall-behind':
-      return size < 3 ? 'a node falls behind a majority of others, which needs three' : undefined;
+      return size < 3
+        ? 'fall-behind needs at least three nodes, so that the others still form a majority'
+        : undefined;
     case 'membership':
       return whyNoChange(fault, size);
     case 'transfer':
-      return size < 2 ? 'a lone node has nobody to hand over to' : undefined;
+      return size < 2 ? 'a leadership transfer needs at least two nodes' : undefined;
     case 'message':
       return whyNoMessage(fault, size);
     case 'lost-requests':
@@ -39,15 +43,16 @@ function whyNoPartition(
 ): string | undefined {
   if (size < 2) return 'a partition needs at least two nodes';
   if ((shape === 'bridge' || shape === 'majorities-ring') && size < 5)
-    return `${shape} needs at least five nodes; with ${size} it is another shape or none`;
+    return `${shape} needs at least five nodes, but the cluster has ${size}`;
   const choosesItself = shape !== 'isolate' && shape !== 'one-way';
-  if (choosesItself && target !== 'all') return `${shape} draws its own sides; leave the target out`;
-  if (choosesItself && others !== undefined) return `${shape} draws its own sides; leave others out`;
+  if (choosesItself && target !== 'all') return `${shape} chooses its sides itself; remove the field target`;
+  if (choosesItself && others !== undefined)
+    return `${shape} chooses its sides itself; remove the field others`;
   if (!choosesItself && target === 'all')
-    return `${shape} needs a target that leaves somebody on the other side, not "all"`;
+    return `${shape} needs a target that leaves at least one node on the other side, not "all"`;
   if (shape === 'one-way' && direction === undefined) return 'one-way needs a direction: inbound or outbound';
   if (shape !== 'one-way' && direction !== undefined)
-    return `${shape} cuts both ways; leave the direction out`;
+    return `${shape} cuts both directions; remove the field direction`;
   return undefined;
 }
 
@@ -55,10 +60,11 @@ function whyNoMessage(
   { of, answer, entries, how }: Extract<Fault, { kind: 'message' }>,
   size: number,
 ): string | undefined {
-  if (size < 2) return 'one node has nobody to talk to';
+  if (size < 2) return 'a message fault needs at least two nodes';
   if (answer === true && how === 'repeat')
-    return 'an answer cannot come twice over TCP; repeat the request, and its second answer is lost';
-  if (entries !== undefined && of !== 'AppendEntries') return `${of} has no entries; leave entries out`;
+    return 'a response cannot be duplicated over TCP; repeat the request instead (its second response is dropped)';
+  if (entries !== undefined && of !== 'AppendEntries')
+    return `${of} has no entries; remove the field entries`;
   return undefined;
 }
 
@@ -67,7 +73,7 @@ function whyNoChange(
   size: number,
 ): string | undefined {
   if ((change === 'add') !== (target === 'spare'))
-    return change === 'add' ? 'add takes the target spare' : `${change} needs a voter as its target`;
-  if (change === 'demote' && stays === true) return 'a demoted node is promoted again; leave stays out';
-  return change !== 'add' && size < 2 ? `a lone voter cannot be part of a ${change}` : undefined;
+    return change === 'add' ? 'add needs spare as its target' : `${change} needs a voter as its target`;
+  if (change === 'demote' && stays === true) return 'a demotion is always reverted; remove the field stays';
+  return change !== 'add' && size < 2 ? `${change} needs at least two nodes` : undefined;
 }

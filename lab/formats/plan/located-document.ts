@@ -3,18 +3,18 @@ import type { z } from 'zod';
 import { LabError, messageOf } from '../../support/lab-error.ts';
 import { parseJson } from '../../support/parse-json.ts';
 
-/** A mistake in a user's file, and its place. */
+/** An error in a user's file, with its location. */
 export interface Problem {
-  /** 1-based; undefined where the fault is with the file as a whole. */
+  /** 1-based. Undefined if the problem concerns the whole file. */
   readonly line: number | undefined;
   readonly message: string;
 }
 
-/** All mistakes in one file, a line for each: `rubric.yaml:7: parts[0].points: is missing`. */
+/** Reports all problems of one file, one per line: `rubric.yaml:7: parts[0].points: is missing`. */
 export class FileError extends LabError {
   readonly problems: readonly Problem[];
 
-  /** @param advice says where the fields of such a file are described */
+  /** @param advice a sentence that points to the documentation of the file format */
   constructor(file: string, problems: readonly Problem[], advice: string) {
     super('usage', `${problemLines(file, problems)}\n${advice}`);
     this.problems = problems;
@@ -30,28 +30,31 @@ export function problemLines(file: string, problems: readonly Problem[]): string
     return `${file}${line === undefined ? '' : `:${line}`}: ${excerpt}`;
   });
   const more = problems.length - lines.length;
-  return [...lines, ...(more > 0 ? [`${file}: ${more} more mistakes`] : [])].join('\n');
+  return [...lines, ...(more > 0 ? [`${file}: ${more} more errors`] : [])].join('\n');
 }
 
 export type Path = readonly PropertyKey[];
 
-/** YAML takes seconds for each of them, and what people write by hand has some KiB. */
+/** Parsing YAML takes seconds per MiB, and handwritten files are only a few KiB. */
 const yamlMebibytesMax = 2;
-/** The plan of a day, as the lab keeps it, has a third of that. */
+/** About three times the size of a stored plan for a 24-hour run. */
 export const documentMebibytesMax = 64;
 const mebibyte = 2 ** 20;
-/** A plan has five levels. The parser gives up at about a thousand, and takes long to say so of a million. */
+/**
+ * Limits bracket nesting. A plan has five levels. The parser fails at about a thousand, but is slow to reject
+ * a million.
+ */
 const openedMax = 10_000;
 
-/** A YAML (or JSON, which is YAML) file in which every field knows its line. */
+/** A parsed YAML or JSON file that can report the line of every field. */
 export class LocatedDocument {
   readonly #text: string;
   readonly #data: unknown;
-  /** The first error in the YAML itself, if there is one. */
+  /** The first error that prevented parsing, if any. */
   readonly broken: Problem | undefined;
   #yaml: Yaml | undefined;
 
-  /** @param what the file is, for messages: a plan, a rubric */
+  /** @param what the kind of file, for messages, such as "plan" or "rubric" */
   constructor(text: string, what = 'file') {
     this.#text = text;
     if (opensMoreThan(openedMax, text)) {
@@ -63,7 +66,7 @@ export class LocatedDocument {
     else if (text.length > yamlMebibytesMax * mebibyte) {
       this.broken = {
         line: undefined,
-        message: `the ${what} is no JSON, and as YAML it may have ${yamlMebibytesMax} MiB, not ${Math.ceil(text.length / mebibyte)}`,
+        message: `the ${what} is not valid JSON and is too large for YAML: the limit is ${yamlMebibytesMax} MiB, and it has ${Math.ceil(text.length / mebibyte)} MiB`,
       };
       return;
     } else {
@@ -72,12 +75,12 @@ export class LocatedDocument {
       this.#data = data;
       this.broken = broken;
     }
-    // A file that was not saved whole must not count as one that leaves everything to the lab.
+    // An empty file was probably not saved properly. It must not be read as a request for all defaults.
     if (this.broken === undefined && isEmpty(this.#data))
       this.broken = { line: undefined, message: `the ${what} is empty` };
   }
 
-  /** The document as the schema has it, or its mistakes. */
+  /** Validates the document against `schema`. Returns the data, or all problems. */
   parse<Data>(schema: z.ZodType<Data>): { readonly data: Data } | { readonly problems: readonly Problem[] } {
     if (this.broken !== undefined) return { problems: [this.broken] };
     const parsed = schema.safeParse(this.#data);
@@ -89,14 +92,14 @@ export class LocatedDocument {
   }
 
   problemOf(issue: z.core.$ZodIssue): Problem {
-    // An unknown field is reported on what holds it; its own line says more.
+    // Zod reports an unknown field on its parent object. The line of the field itself is more useful.
     const unknown = issue.code === 'unrecognized_keys';
     const path = unknown ? [...issue.path, ...issue.keys.slice(0, 1)] : issue.path;
     const missing = issue.message.endsWith('received undefined');
-    return this.problemAt(path, unknown ? 'there is no such field' : missing ? 'is missing' : issue.message);
+    return this.problemAt(path, unknown ? 'unknown field' : missing ? 'is missing' : issue.message);
   }
 
-  /** The line of the innermost part of `path` that the document has; undefined in a very long one. */
+  /** Returns the line of the deepest existing part of `path`, or undefined if the document is too large. */
   lineOf(path: Path): number | undefined {
     if (this.#text.length > yamlMebibytesMax * mebibyte) return undefined;
     this.#yaml ??= new Yaml(this.#text);
@@ -108,11 +111,11 @@ function isEmpty(data: unknown): boolean {
   return data == null || (typeof data === 'object' && !Array.isArray(data) && Object.keys(data).length === 0);
 }
 
-/** Characters that are easily overlooked, and that the parser's message does not name. */
+/** Common copy-and-paste errors that the parser's own message does not identify. */
 const overlooked: readonly (readonly [RegExp, string])[] = [
-  [/^\s*```/m, '``` belongs to the page that this was copied from; leave the line out'],
-  [/^\s*\/\//m, 'a comment begins with # in YAML, and JSON has none'],
-  [/:\u00A0/, 'a no-break space follows the colon; type an ordinary one'],
+  [/^\s*```/m, '``` is a Markdown code fence; remove this line'],
+  [/^\s*\/\//m, 'YAML comments start with #, and JSON has no comments'],
+  [/:\u00A0/, 'a no-break space follows the colon; replace it with a normal space'],
 ];
 
 class Yaml {
@@ -121,10 +124,11 @@ class Yaml {
   readonly #document: Document;
 
   constructor(written: string) {
-    // Some spreadsheets and old editors end lines with a carriage return alone, and YAML then sees one line.
+    // Some spreadsheets and old editors use CR line endings, which the YAML parser would read as a single
+    // line.
     const text = written.replaceAll(/\r(?!\n)/g, '\n');
     this.#text = text;
-    // The library compares each name with all others to find one that is there twice.
+    // The library's check for duplicate keys takes quadratic time, so it is done separately.
     const options = { lineCounter: this.#lines, prettyErrors: false, uniqueKeys: false };
     this.#document = parseDocument(text, options);
   }
@@ -134,7 +138,7 @@ class Yaml {
     if (error !== undefined) {
       for (const [pattern, message] of overlooked) {
         const found = pattern.exec(this.#text);
-        // Empty lines before it belong to what was found.
+        // The match may start with blank lines. Report its first non-blank character.
         if (found !== null)
           return { broken: { line: this.#lineAt(found.index + found[0].search(/\S/)), message } };
       }
@@ -145,7 +149,7 @@ class Yaml {
     try {
       return { data: this.#document.toJS() };
     } catch (failure) {
-      // Only now are aliases followed: one may lead nowhere, and a few may stand for more than memory holds.
+      // Aliases are only resolved here. One may be undefined, or may expand to more data than fits in memory.
       return { broken: { line: undefined, message: plain(failure) } };
     }
   }
@@ -179,7 +183,7 @@ class Yaml {
         for (const { key } of items) {
           const name = String(key);
           if (names.has(name)) {
-            found = { line: this.#lineAt(rangeStart(key) ?? 0), message: `${name}: is there twice` };
+            found = { line: this.#lineAt(rangeStart(key) ?? 0), message: `${name}: appears twice` };
             return visit.BREAK;
           }
           names.add(name);
@@ -198,7 +202,10 @@ function plain(error: unknown): string {
   return message.includes('call stack') ? tooDeep : message;
 }
 
-/** Whether more brackets are open somewhere. Brackets within text count too, since no text has that many. */
+/**
+ * Returns whether brackets nest deeper than `openMax`. Brackets in strings count too; no real string has that
+ * many.
+ */
 function opensMoreThan(openMax: number, text: string): boolean {
   let open = 0;
   for (const [bracket] of text.matchAll(/[[\]{}]/g)) {
@@ -209,8 +216,8 @@ function opensMoreThan(openMax: number, text: string): boolean {
 }
 
 /**
- * The data of a text that is JSON and has no name twice in one object: of two values JSON.parse would keep the
- * last one without a word. It takes a hundredth of the time of YAML.
+ * Parses `text` as JSON, which is a hundred times faster than YAML. Returns undefined if it is not JSON, or
+ * if an object has a duplicate key, which `JSON.parse` would silently overwrite.
  */
 function plainJson(text: string): { readonly data: unknown } | undefined {
   const data = parseJson(text);
@@ -237,7 +244,7 @@ function rangeStart(node: unknown): number | undefined {
   return (node as Node | null | undefined)?.range?.[0];
 }
 
-/** `schedule[2].fault.kind` */
+/** Formats a path like `schedule[2].fault.kind`. */
 function words(path: Path): string {
   return path.reduce<string>(
     (text, part) =>

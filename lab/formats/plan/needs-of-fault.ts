@@ -1,4 +1,7 @@
-/** The needs of a plan that a fault meets once it was in force, by name; `lab/check/properties/coverage.ts` counts them. */
+/**
+ * Maps a fault to the coverage requirements that it satisfies. `lab/check/properties/coverage.ts` counts
+ * them.
+ */
 import type { Fault } from './plan.ts';
 
 export function needsOfFault(fault: Fault): string[] {
@@ -7,7 +10,10 @@ export function needsOfFault(fault: Fault): string[] {
   return [kind, ...changesOf(fault)];
 }
 
-/** The changes that a step must cause while operations are open; the way back may come when all is over. */
+/**
+ * Returns the membership changes that the fault must cause under load. Its reversal may come later and is not
+ * listed.
+ */
 export function changesOf(fault: Fault): string[] {
   if (fault.kind !== 'membership') return [];
   const isOne = !/:[2-9]$/.test(fault.target);

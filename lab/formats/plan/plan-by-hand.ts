@@ -4,13 +4,13 @@ import type { Plan } from './plan.ts';
 interface HandPlanOptions extends Pick<PlanOptions, 'times'> {
   readonly seed: number;
   readonly nodes: number;
-  /** How many more nodes can be added to the configuration. */
+  /** The number of extra nodes that can be added to the configuration. */
   readonly spares: number;
-  /** Operations a second. */
+  /** Operations per second. */
   readonly rate: number;
 }
 
-/** The plan of a run whose length and faults somebody decides while it goes on. */
+/** Returns the initial plan of a manually driven run, whose duration and faults are decided while it runs. */
 export function planByHand({ seed, nodes, spares, rate, times }: HandPlanOptions): Plan {
   const drawn = drawPlan({ seed, nodes, durationMs: 1, kinds: [], rate, times });
   const names = Array.from({ length: spares }, (_, i) => `n${nodes + i + 1}`);

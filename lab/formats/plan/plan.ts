@@ -1,24 +1,26 @@
 /**
- * A plan is a run as plain data: the nodes, the clients' work, and the schedule of faults. It is a function
- * of a seed and options, is written to `plan.json` before anything starts, and can be given back with
- * `--plan`.
+ * A plan describes a run as plain data: the nodes, the workload and the fault schedule. It is generated from
+ * a seed and options, written to `plan.json` before the run starts, and can be passed back with `--plan`.
  */
 import * as z from 'zod';
 
 const nodeId = z
   .string()
   .regex(/^[A-Za-z0-9._-]{1,64}$/, 'a node name is 1-64 characters of A-Z a-z 0-9 . _ -');
-/** A day: the limit of a run, and of every time in it. */
+/** One day: the maximum duration of a run, and of any time in a plan. */
 export const durationMsMax = 86_400_000;
 const positiveMs = z.int().positive().max(durationMsMax);
 
 /**
- * The target of a fault, resolved when its time has come and recorded in the history: `leader`,
- * `followers:K`, `voters:K` (K drawn at random), `minority` (a random largest minority of the voters),
- * `majority`, `ahead` and `behind` (as many voters as can be missing, those with the longest or the shortest
- * logs), `all`, `spare` (a node outside the configuration, if possible one that was never started),
- * `like:STEP` (the nodes of an earlier step, by its id), `unlike:STEP` (the running followers that it left
- * alone), or node names joined by `+`.
+ * The target of a fault. It is resolved to nodes when the step starts, and the result is recorded in the
+ * history.
+ * - `leader`, `all`, or node names joined by `+`.
+ * - `followers:K`, `voters:K`: K of them, chosen at random.
+ * - `minority`, `majority`: a random largest minority, or smallest majority, of the voters.
+ * - `ahead`, `behind`: the largest minority with the highest or lowest commit indices.
+ * - `spare`: a node outside the configuration, preferably one that was never started.
+ * - `like:STEP`: the nodes of an earlier step. `unlike:STEP`: the running followers that the step did not
+ * target.
  */
 export const targetSchema = z
   .string()
@@ -26,7 +28,7 @@ export const targetSchema = z
     /^(leader|all|spare|minority|majority|ahead|behind|followers:[1-9]\d*|voters:[1-9]\d*|(un)?like:.{1,64}|[A-Za-z0-9._-]+(\+[A-Za-z0-9._-]+)*)$/,
     'a target is leader, followers:K, voters:K, minority, majority, ahead, behind, all, spare, like:STEP, unlike:STEP, or node names joined by +',
   );
-/** Targets that name no node. */
+/** Matches targets that are resolved at run time, as opposed to lists of node names. */
 const drawnTarget =
   /^(leader|all|spare|minority|majority|ahead|behind|followers:\d+|voters:\d+|(un)?like:.+)$/;
 
@@ -34,7 +36,7 @@ export function namedNodes(target: Target): readonly string[] {
   return drawnTarget.test(target) ? [] : target.split('+');
 }
 
-/** The id of the step whose nodes a target names, if it does. */
+/** Returns the step id in a `like:` or `unlike:` target, or undefined for any other target. */
 export function stepNamed(target: Target): string | undefined {
   return /^(?:un)?like:(.+)$/.exec(target)?.[1];
 }
@@ -42,29 +44,29 @@ export function stepNamed(target: Target): string | undefined {
 const cutKind = z.enum(['close', 'black-hole', 'hold']);
 /** Messages to the target (`inbound`) or from it (`outbound`). */
 const direction = z.enum(['inbound', 'outbound']).optional();
-/** Only the links between the target and these; with all others where it is left out. */
+/** Restricts the fault to the links between the target and these nodes. Default: all other nodes. */
 const others = targetSchema.optional();
 
 const fault = <Kind extends string, Fields extends z.ZodRawShape>(kind: Kind, fields: Fields) =>
   z.strictObject({ kind: z.literal(kind), target: targetSchema, ...fields });
 
-/** A stalled disk goes on after this time, even if the lab has ended. */
+/** A stalled disk resumes after this time, even if the lab has exited. */
 export const stallMsMax = 4_000;
-/** The ways in which a disk can refuse to be written to. */
+/** The ways in which a disk can reject writes. */
 const diskFailure = z.enum(['full', 'read-only']);
 export type DiskFailure = z.infer<typeof diskFailure>;
 
 /**
- * One message between two nodes, of those that come while the step lasts: the request, or the `answer` to it. `of` is the type of
- * the call in `docs/rpc.md`; a vote that is only asked for in advance (`preVote`) is none.
+ * Selects one message between two nodes during the step: a request or, with `answer`, its response. `of` is
+ * the RPC type from `docs/rpc.md`. Pre-vote requests never match.
  */
 export const messageEffectSchema = z.strictObject({
   kind: z.literal('message'),
   of: z.enum(['RequestVote', 'AppendEntries', 'InstallSnapshot', 'TimeoutNow', 'ReadIndex']),
   answer: z.literal(true).optional(),
-  /** Only calls with entries, or only heartbeats; both where it is left out. */
+  /** True matches only requests with entries, and false only heartbeats. Default: both. */
   entries: z.boolean().optional(),
-  /** The first where it is left out. */
+  /** Selects the nth matching message. Default: the first. */
   nth: z.int().min(1).max(1_000_000).optional(),
   how: z.enum(['lose', 'hold', 'repeat']),
 });
@@ -73,10 +75,13 @@ export const faultSchema = z.discriminatedUnion(
   'kind',
   [
     /**
-     * Shapes of a partition. `isolate`: the target against the rest. `halves`: two random sides, as even as the
-     * size allows. `one-way`: the target cannot be heard (`outbound`) or cannot hear (`inbound`). `bridge`: two
-     * halves that only one node can see both of. `majorities-ring`: every node sees a majority, no two the same.
-     * `no-quorum`: the leader with as many others as fall short of a quorum by one, against the rest.
+     * Partition shapes:
+     * - `isolate`: separates the target from the rest.
+     * - `halves`: two random sides of nearly equal size.
+     * - `one-way`: drops messages from the target (`outbound`) or to it (`inbound`).
+     * - `bridge`: two halves, with one node that can reach both.
+     * - `majorities-ring`: every node reaches a different majority.
+     * - `no-quorum`: the leader's side is one voter short of a quorum.
      */
     z.strictObject({
       kind: z.literal('partition'),
@@ -89,7 +94,7 @@ export const faultSchema = z.discriminatedUnion(
     fault('latency', {
       latencyMs: z.int().min(1).max(10_000),
       jitterMs: z.int().min(0).max(10_000),
-      /** Both ways where it is left out. */
+      /** Default: both directions. */
       direction,
       others,
     }),
@@ -106,15 +111,16 @@ export const faultSchema = z.discriminatedUnion(
     fault('kill', {}),
     fault('pause', {}),
     /**
-     * The target is cut off until the others have compacted the entries that it lacks, or until the step's time
-     * is up. Only a snapshot brings it back.
+     * Isolates the target until the other nodes have compacted the entries that it is missing, or until the
+     * step ends. It then needs a snapshot to catch up.
      */
     fault('fall-behind', { cut: cutKind }),
     /**
-     * The lab asks for another configuration, and for the old one when the step ends, unless it `stays`.
-     * `remove`: the target is no member any more; several at once are a joint change. `add`: the target, a spare,
-     * becomes a voter. `replace`: a spare takes the place of the target, which is a joint change. `demote`: the
-     * target becomes a learner.
+     * Requests a membership change, and reverts it when the step ends unless `stays` is set.
+     * - `remove`: removes the target. Removing several nodes is a joint change.
+     * - `add`: makes the target, a spare, a voter.
+     * - `replace`: replaces the target with a spare, in a joint change.
+     * - `demote`: makes the target a learner.
      */
     z.strictObject({
       kind: z.literal('membership'),
@@ -122,24 +128,24 @@ export const faultSchema = z.discriminatedUnion(
       target: targetSchema,
       stays: z.literal(true).optional(),
     }),
-    /** The targets are asked to take a snapshot now. */
+    /** Requests an immediate snapshot from each target. */
     fault('snapshot', {}),
-    /** The target is to lead. */
+    /** Transfers leadership to the target. */
     fault('transfer', {}),
-    /** As `kill`, and what the target had not flushed to its disk is lost. */
+    /** Like `kill`, but the target also loses all unflushed writes. */
     fault('power-cut', {}),
-    /** `count` clients beside those of the workload ask each target once, all at the same moment. */
+    /** `count` extra clients each send one request to every target, all at the same time. */
     fault('burst', { of: z.enum(['read', 'write']), count: z.int().min(1).max(1_000) }),
-    /** The clients of the workload ask nothing of the target. */
+    /** The workload's clients send no requests to the target. */
     fault('rest', {}),
-    /** Nothing that the target writes reaches its disk until the step ends. Its flushes wait as long. */
+    /** The target's writes do not reach its disk, and its flushes block, until the step ends. */
     fault('stalled-disk', {}),
     /**
-     * The target's disk refuses every write, and the target may end for it. Then it is as after a power cut: the
-     * disk works again and has what was flushed, and the target is started.
+     * The target's disk rejects every write, and the target may exit as a result. When the step ends, the
+     * target restarts as after a power cut, on a working disk with the flushed data.
      */
     fault('failing-disk', { how: diskFailure }),
-    /** The target sends it, to one of `others`. */
+    /** A fault on one message that the target sends to one of `others`. */
     messageEffectSchema.extend({ target: targetSchema, others }),
   ],
   {
@@ -147,61 +153,63 @@ export const faultSchema = z.discriminatedUnion(
   },
 );
 
-/** Advice for a fault that other tools have and the lab has not. */
+/** Returns advice if `kind` names packet loss, which other tools support and the lab does not. */
 export function whyNoFault(kind: unknown): string | undefined {
   return /loss|drop/i.test(String(kind))
-    ? 'packets cannot be lost: TCP sends them again, and a node notices only that they are late; latency with jitter does that ({ kind: latency, target: all, latencyMs: 50, jitterMs: 200 })'
+    ? 'packet loss is not supported: TCP retransmits lost packets, so a node only sees a delay. Use latency with jitter instead ({ kind: latency, target: all, latencyMs: 50, jitterMs: 200 })'
     : undefined;
 }
 export type Fault = z.infer<typeof faultSchema>;
 export type FaultKind = Fault['kind'];
 export const faultKinds: readonly FaultKind[] = faultSchema.options.map(({ shape }) => shape.kind.value);
-/** Which message to strike is for the author of a plan to say. */
+/** Generated plans have no `message` faults: only the author of a plan can choose a meaningful message. */
 export const generatedKinds = faultKinds.filter((kind) => kind !== 'message');
 
 export type Target = z.infer<typeof targetSchema>;
 
-/** Every target that a fault names, with the field that names it. */
+/** Returns every target of a fault, with the name of its field. */
 export function targetsOf(fault: Fault): readonly (readonly [field: string, target: Target])[] {
   const others = 'others' in fault ? fault.others : undefined;
   return [['target', fault.target], ...(others === undefined ? [] : ([['others', others]] as const))];
 }
 
 const stepSchema = z.strictObject({
-  /** Unique in the plan; it names the step in the history. */
+  /** Identifies the step in the history. Unique within the plan. */
   id: z.string().min(1).max(64),
-  /** Begins this long after the faults' phase began; never before the step above it began. */
+  /** The start time, relative to the `faults` phase. Steps must be sorted by it. */
   afterMs: z.int().min(0).max(durationMsMax),
   /**
-   * Waits for this to hold as well, at most `withinMs`; then it begins all the same. `leader`: a node leads.
-   * `two-leaders`: two nodes say that they do. `change`: a change of the configuration is under way.
+   * Delays the start until the condition holds, but by at most `withinMs`. `leader`: there is a leader.
+   * `two-leaders`: two nodes claim to be leader. `change`: a membership change is in progress.
    */
   when: z
     .strictObject({ condition: z.enum(['leader', 'two-leaders', 'change']), withinMs: positiveMs })
     .optional(),
   fault: faultSchema,
-  /** A partition draws its sides anew so often while it lasts. */
+  /** For a partition: the interval at which its sides are chosen again. */
   anewEveryMs: positiveMs.optional(),
-  /** Lifted (healed, restarted, resumed) after this long in force. */
+  /** How long the fault stays active before it is healed. */
   forMs: positiveMs,
 });
 export type Step = z.infer<typeof stepSchema>;
 
 const workloadSchema = z.strictObject({
   name: z.enum(['registers']),
-  /** Operations a second that all clients together try to begin. */
+  /** The target number of operations per second, across all clients. */
   rate: z.number().positive().max(100_000),
-  /** Clients that run at the same time, each with one operation in flight. */
+  /** The number of concurrent clients. Each has at most one operation in flight. */
   concurrency: z.int().min(1).max(1_000),
   keys: z.int().min(1).max(1_000),
   /**
-   * Whether clients repeat a request under its idempotency key after a lost answer, if the nodes list that
-   * feature. Default true.
+   * Whether clients retry a request with its idempotency key after a lost response, if the nodes list the
+   * `idempotency` feature. Default true.
    */
   retries: z.boolean().optional(),
 });
 
-/** A minimum without which the run is undecided. Names and meaning: `lab/check/properties/coverage.ts`. */
+/**
+ * A coverage requirement. If it is not met, the run is inconclusive. See `lab/check/properties/coverage.ts`.
+ */
 const needSchema = z.strictObject({ name: z.string(), atLeast: z.int().min(1) });
 export type CoverageNeed = z.infer<typeof needSchema>;
 
@@ -211,45 +219,48 @@ export const planSchema = z.strictObject({
     .int()
     .min(0)
     .max(2 ** 32 - 1),
-  /** Every node that may ever take part. */
+  /** Every node that may take part in the run, including spares. */
   nodes: z.array(nodeId).min(1).max(16),
-  /** The first configuration. The others are spares: they are started when a step adds them. */
+  /** The initial configuration. All other nodes are spares, which are started when a step adds them. */
   voters: z.array(nodeId).min(1).max(15),
   /**
-   * The simulator changes the configuration too in some runs. Then the history does not tell the size of a
+   * Set if the simulator also changes the membership on its own. The history then does not show the size of a
    * majority.
    */
   othersChangeVoters: z.boolean().optional(),
-  /** How long clients and faults run, in milliseconds; healing and the final reads come after it. */
+  /** How long clients and faults run. Healing and the final reads follow afterwards. */
   durationMs: positiveMs,
   heartbeatMs: positiveMs,
   electionMs: z.tuple([positiveMs, positiveMs]),
   snapshotEntries: z.int().positive(),
-  /** A client's limit for one attempt. */
+  /** The client timeout for one attempt. */
   requestTimeoutMs: positiveMs,
   /**
-   * The cluster must lead and accept a write within this time after the last heal; at least 10 × the longest
-   * election timeout.
+   * After the last heal, the cluster must elect a leader and accept a write within this time. It must be at
+   * least 10 × the maximum election timeout.
    */
   recoverWithinMs: positiveMs,
   workload: workloadSchema,
-  /** A drawn plan has five thousand steps an hour. */
+  /** A generated plan has about five thousand steps per hour. */
   schedule: z.array(stepSchema).max(200_000),
   coverage: z.array(needSchema),
 });
 export type Plan = z.infer<typeof planSchema>;
 
-/** Whether a fault needs disks of the lab's own (docs/plan.md). */
+/** Returns whether the fault needs the lab's fault-injecting disks (docs/plan.md). */
 export function concernsDisks({ kind }: Fault): boolean {
   return kind === 'power-cut' || kind === 'stalled-disk' || kind === 'failing-disk';
 }
 
-/** Whether a node that the fault strikes may be as good as gone, though nobody has ended it. */
+/** Returns whether the fault can make a node unresponsive without killing it. */
 export function holdsUp({ kind }: Fault): boolean {
   return kind === 'pause' || kind === 'stalled-disk' || kind === 'failing-disk';
 }
 
-/** Whether a fault takes something away from the nodes. After an operator's request they go on serving. */
+/**
+ * Returns whether the fault can impair the nodes. Administrative requests and changes of the client load do
+ * not.
+ */
 export function disturbs({ kind }: Fault): boolean {
   return !requests.includes(kind);
 }

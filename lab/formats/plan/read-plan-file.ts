@@ -5,18 +5,18 @@ import { documentMebibytesMax } from './located-document.ts';
 import { planSchema, type Plan } from './plan.ts';
 import { readPlan } from './read-plan.ts';
 
-/** @throws LabError `usage` where the file cannot be read or is no plan */
+/** @throws LabError `usage` if the file cannot be read or is not a valid plan */
 export async function readPlanFile(path: string, base: Plan): Promise<Plan> {
   return readPlan(await planText(path), path, base);
 }
 
-/** A whole plan, as the lab wrote it. */
+/** Reads a complete plan, as stored with a run. */
 export async function readStoredPlan(path: string): Promise<Plan> {
   const read = planSchema.safeParse(parseJson(await planText(path)));
   if (read.success) return read.data;
   const [issue] = read.error.issues;
   throw usage(
-    `${path} is no plan that this version of the lab wrote: ${issue?.path.join('.') ?? ''} ${issue?.message ?? ''}`,
+    `${path} is not a plan that this version of the lab can read: ${issue?.path.join('.') ?? ''} ${issue?.message ?? ''}`,
   );
 }
 

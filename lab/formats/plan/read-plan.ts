@@ -4,9 +4,7 @@ import { whyUnfit } from './fits-cluster.ts';
 import { FileError, LocatedDocument, type Path, type Problem } from './located-document.ts';
 import { namedNodes, planSchema, stallMsMax, stepNamed, targetsOf, type Plan } from './plan.ts';
 
-/**
- * A plan file may leave out every field that the command line or the seed decides. Its own fields win over both.
- */
+/** Every field of a plan file is optional. Fields that are present override the command line and the seed. */
 const planFileSchema = planSchema.partial();
 type PlanFile = z.infer<typeof planFileSchema>;
 
@@ -17,9 +15,9 @@ export class PlanError extends FileError {
 }
 
 /**
- * Reads a plan from YAML or JSON (which is YAML) and completes it from `base`.
- * @param file the name that messages give the text
- * @throws PlanError naming every line with a mistake
+ * Parses a plan from YAML or JSON, and fills in omitted fields from `base`.
+ * @param file the file name for error messages
+ * @throws PlanError listing every invalid line
  */
 export function readPlan(text: string, file: string, base: Plan): Plan {
   const document = new LocatedDocument(text, 'plan');
@@ -34,13 +32,14 @@ export function readPlan(text: string, file: string, base: Plan): Plan {
 }
 
 /**
- * Other tools take seconds. A run of five milliseconds would pass, since nothing happens in it. The lab's own
- * plans are whole, and as short as a run that a violation ended.
+ * Catches a duration given in seconds, as other tools expect: a run of five milliseconds would test nothing
+ * and pass. Complete plans are exempt, since the lab stores very short ones for runs that stopped at a
+ * violation.
  */
 function tooShort(file: PlanFile, { durationMs, electionMs }: Plan): { path: Path; message: string }[] {
   const [, electionMax] = electionMs;
   if (durationMs >= electionMax || planSchema.safeParse(file).success) return [];
-  const message = `a run of ${durationMs} milliseconds is over before an election (${electionMax}); did you mean ${durationMs * 1_000}?`;
+  const message = `a run of ${durationMs} milliseconds is shorter than an election timeout (${electionMax} ms); did you mean ${durationMs * 1_000}?`;
   return [{ path: ['durationMs'], message }];
 }
 
@@ -48,13 +47,13 @@ function complete(file: PlanFile, base: Plan): Plan {
   const stated = Object.fromEntries(Object.entries(file).filter(([, value]) => value !== undefined));
   const plan: Plan = { ...base, ...stated };
   if (file.nodes !== undefined && file.voters === undefined) plan.voters = file.nodes;
-  // The needs that came with the base speak of its schedule and its length, not of these.
+  // The coverage requirements of the base plan only apply to its own schedule and duration.
   const isOther = file.schedule !== undefined || file.durationMs !== undefined;
   if (isOther && file.coverage === undefined) plan.coverage = stepNeeds(plan.schedule);
   return plan;
 }
 
-/** The default coverage of a schedule: every kind of its faults, and one served operation. */
+/** Returns the default coverage of a schedule: each of its fault kinds, and one successful operation. */
 export function stepNeeds(schedule: Plan['schedule']): Plan['coverage'] {
   const kinds = [...new Set(schedule.map(({ fault }) => fault.kind))].sort();
   return [
@@ -64,8 +63,8 @@ export function stepNeeds(schedule: Plan['schedule']): Plan['coverage'] {
 }
 
 /**
- * The check before a run on a real cluster, wherever its plan came from.
- * @throws LabError `usage` naming the first mistake
+ * Validates a plan from any source before it runs on a real cluster.
+ * @throws LabError `usage` naming the first problem
  */
 export function requireValidPlan(plan: Plan): void {
   const [mistake] = planSchema.safeParse(plan).error?.issues ?? contradictions(plan);
@@ -75,7 +74,7 @@ export function requireValidPlan(plan: Plan): void {
     );
 }
 
-/** Contradictions between the parts of a plan, which the schema cannot see. */
+/** Returns the inconsistencies between fields of a plan, which the schema cannot express. */
 export function contradictions(plan: Plan): { path: Path; message: string }[] {
   const found: { path: Path; message: string }[] = [];
   const say = (path: Path, message: string) => found.push({ path, message });
@@ -94,11 +93,11 @@ export function contradictions(plan: Plan): { path: Path; message: string }[] {
   let previousMs = 0;
   plan.schedule.forEach((step, i) => {
     const at: Path = ['schedule', i];
-    if (ids.has(step.id)) say([...at, 'id'], `"${step.id}" names two steps`);
+    if (ids.has(step.id)) say([...at, 'id'], `the id "${step.id}" is used by two steps`);
     for (const [field, target] of targetsOf(step.fault)) {
       const like = stepNamed(target);
       if (like !== undefined && !ids.has(like))
-        say([...at, 'fault', field], `no step above this one has the id "${like}"`);
+        say([...at, 'fault', field], `no earlier step has the id "${like}"`);
       for (const name of namedNodes(target).filter((node) => !plan.nodes.includes(node)))
         say([...at, 'fault', field], `${name} is not one of the nodes ${plan.nodes.join(', ')}`);
     }
@@ -106,19 +105,19 @@ export function contradictions(plan: Plan): { path: Path; message: string }[] {
     if (step.afterMs < previousMs)
       say(
         [...at, 'afterMs'],
-        `${step.afterMs} is before the step above it (${previousMs}); put steps in the order of their times`,
+        `${step.afterMs} is earlier than the previous step (${previousMs}); sort the steps by afterMs`,
       );
     previousMs = step.afterMs;
     if (step.afterMs + step.forMs > plan.durationMs) {
       say(
         [...at, 'forMs'],
-        `the step ends ${step.afterMs + step.forMs} ms after the start, and the run lasts ${plan.durationMs} ms (durationMs)`,
+        `the step ends ${step.afterMs + step.forMs} ms after the start, but the run lasts only ${plan.durationMs} ms (durationMs)`,
       );
     }
     if (step.anewEveryMs !== undefined && step.fault.kind !== 'partition')
-      say([...at, 'anewEveryMs'], `only a partition can be drawn anew, not ${step.fault.kind}`);
+      say([...at, 'anewEveryMs'], `only applies to a partition, not to ${step.fault.kind}`);
     if (step.fault.kind === 'stalled-disk' && step.forMs > stallMsMax)
-      say([...at, 'forMs'], `a disk stalls for ${stallMsMax} ms at most`);
+      say([...at, 'forMs'], `a disk can stall for at most ${stallMsMax} ms`);
     const refused = whyUnfit(step.fault, plan.nodes.length);
     if (refused !== undefined) say([...at, 'fault'], refused);
   });

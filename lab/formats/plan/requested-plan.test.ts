@@ -14,19 +14,22 @@ const needsOf = ({ coverage }: Plan) => coverage.map(({ name }) => name);
 test.each([
   ['the default times', undefined, 2_000],
   ['a slow system', slow, 20_000],
-])('with %s a named kind without room is demanded, and the suggested time has it', (_, times, durationMs) => {
-  const wanted: PlanOptions = { ...base, kinds: ['pause', 'kill'], times, durationMs };
-  const { plan, notes } = requestedPlan(wanted, named);
-  expect(kindsIn(plan)).not.toContain('pause');
-  expect(needsOf(plan)).toContain('fault:pause');
-  const seconds = Number(/--time (\d+)/.exec(notes.join())?.[1]);
-  for (const seed of [77, 78, 79]) {
-    const longer = requestedPlan({ ...wanted, seed, durationMs: seconds * 1_000 }, named);
-    expect([kindsIn(longer.plan), longer.notes]).toEqual([new Set(wanted.kinds), []]);
-  }
-});
+])(
+  'with %s, a named kind that does not fit is still required, and fits the suggested time',
+  (_, times, durationMs) => {
+    const wanted: PlanOptions = { ...base, kinds: ['pause', 'kill'], times, durationMs };
+    const { plan, notes } = requestedPlan(wanted, named);
+    expect(kindsIn(plan)).not.toContain('pause');
+    expect(needsOf(plan)).toContain('fault:pause');
+    const seconds = Number(/--time (\d+)/.exec(notes.join())?.[1]);
+    for (const seed of [77, 78, 79]) {
+      const longer = requestedPlan({ ...wanted, seed, durationMs: seconds * 1_000 }, named);
+      expect([kindsIn(longer.plan), longer.notes]).toEqual([new Set(wanted.kinds), []]);
+    }
+  },
+);
 
-test('a short run of all kinds demands only its own faults, unless it has none', () => {
+test('a short run of all kinds requires only its scheduled faults, unless it has none', () => {
   const short = requestedPlan({ ...base, durationMs: 5_000 }, all);
   expect(needsOf(short.plan)).not.toContain('fault:fall-behind');
   expect(short.notes).toEqual([expect.stringContaining('--time')]);
@@ -35,7 +38,7 @@ test('a short run of all kinds demands only its own faults, unless it has none',
   expect(needsOf(plan)).toContain('fault:partition');
 });
 
-test('the default time is lengthened for a slow system only, to the plan that this --time gives', () => {
+test('the default duration is extended only for a slow system, and gives the same plan as that --time', () => {
   expect(requestedPlan(base, { ...all, givesTime: false })).toMatchObject({
     plan: { durationMs: 60_000 },
     notes: [],
@@ -46,13 +49,13 @@ test('the default time is lengthened for a slow system only, to the plan that th
   expect(requestedPlan({ ...base, times: slow, durationMs: plan.durationMs }, all).plan).toEqual(plan);
 });
 
-test('a named kind that needs more nodes is refused', () => {
+test('rejects a named kind that needs more nodes', () => {
   expect(() => requestedPlan({ ...base, nodes: 2, kinds: ['kill', 'fall-behind'] }, named)).toThrow(
     /fall-behind needs 3 /,
   );
 });
 
-test('the check before a run names the field that breaks the schema, or contradicts another', () => {
+test('plan validation names the invalid or inconsistent field', () => {
   const { plan } = requestedPlan(base, all);
   expect(() => requireValidPlan(plan)).not.toThrow();
   const schedule = plan.schedule.map((step) => ({ ...step, afterMs: -1 }));

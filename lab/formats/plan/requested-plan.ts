@@ -1,4 +1,4 @@
-/** The plan for the options of `raft-lab test`, with notes on where it differs from the request. */
+/** Generates the plan for the options of `raft-lab test`, with notes on where it differs from the request. */
 import { usage } from '../../support/lab-error.ts';
 import { namesMax } from './card.ts';
 import { drawPlan, possibleKinds, type PlanOptions } from './draw-plan.ts';
@@ -6,14 +6,15 @@ import type { Plan } from './plan.ts';
 import { defaultDurationMs, shortPlanRemark } from './short-plan.ts';
 
 interface Request {
-  /** Whether the user named the kinds of fault, rather than leaving them at `all`. */
+  /** The user listed fault kinds explicitly instead of using `all`. */
   readonly namesKinds: boolean;
   readonly givesTime: boolean;
 }
 
 /**
- * A run cannot pass without a kind of fault that the user named, nor without any fault if all were asked for.
- * @throws LabError `usage` for a named kind that is impossible with this number of nodes
+ * The plan's coverage requires every fault kind that the user named. With `all`, a run that has no time for
+ * any fault cannot pass either.
+ * @throws LabError `usage` if a named kind is impossible with this number of nodes
  */
 export function requestedPlan(
   wanted: PlanOptions,
@@ -27,10 +28,11 @@ export function requestedPlan(
   const notes: string[] = [];
   if (options.durationMs > wanted.durationMs)
     notes.push(
-      `The run lasts ${options.durationMs / 1_000} s instead of ${wanted.durationMs / 1_000} s: elections take up to ${plan.electionMs[1]} ms, so every fault lasts longer. --time sets another length.`,
+      `The run lasts ${options.durationMs / 1_000} s instead of ${wanted.durationMs / 1_000} s: elections take up to ${plan.electionMs[1]} ms, so every fault lasts longer. Use --time to set a different duration.`,
     );
   const remark = shortPlanRemark(options);
-  if (remark !== undefined) notes.push(isRequired ? `${remark} This run can fail, but not pass.` : remark);
+  if (remark !== undefined)
+    notes.push(isRequired ? `${remark} This run can only fail or be inconclusive.` : remark);
   return { plan, notes };
 }
 
@@ -42,6 +44,6 @@ function refuseImpossible(options: PlanOptions): void {
     possibleKinds({ ...options, nodes }).includes(kind),
   );
   throw usage(
-    `The fault ${kind} needs ${sizes[0]} to ${sizes.at(-1)} nodes, and the run has ${options.nodes}. Change --nodes, or remove it from --nemesis.`,
+    `The fault ${kind} needs ${sizes[0]} to ${sizes.at(-1)} nodes, but the run has ${options.nodes}. Change --nodes, or remove it from --nemesis.`,
   );
 }

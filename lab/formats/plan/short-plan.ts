@@ -1,18 +1,18 @@
-/** Whether a run is long enough for the kinds of fault that were asked for, and how long it would have to be. */
+/** Checks whether a run is long enough for the requested fault kinds, and finds a duration that is. */
 import { drawPlan, possibleKinds, slowdownOf, type PlanOptions } from './draw-plan.ts';
 import { durationMsMax, type FaultKind } from './plan.ts';
 
-/** A suggested duration is tried with this many seeds, since the next run may have another one. */
+/** A suggested duration must work for this many seeds, since the next run may use a different seed. */
 const seedsTried = 20;
 const kindsNamedMax = 4;
 
-/** The possible kinds of fault that the schedule lacks. */
+/** Returns the possible fault kinds that are missing from the schedule. */
 function missingKinds(options: PlanOptions): FaultKind[] {
   const planned = new Set(drawPlan(options).schedule.map(({ fault }) => fault.kind));
   return possibleKinds(options).filter((kind) => !planned.has(kind));
 }
 
-/** A round duration, longer than that of the options, in which the plan has every possible kind. */
+/** Returns the next round duration that is long enough for every possible fault kind. */
 function sufficientDurationMs(options: PlanOptions): number | undefined {
   const seeds = [options.seed, ...Array.from({ length: seedsTried }, (_, seed) => seed)];
   for (
@@ -24,29 +24,34 @@ function sufficientDurationMs(options: PlanOptions): number | undefined {
   return undefined;
 }
 
-/** In steps of 5 s up to a minute, of 30 s up to ten minutes, and then of ten minutes. */
+/** Rounds up in steps of 5 s below one minute, 30 s below ten minutes, and ten minutes above that. */
 function nextDurationMs(durationMs: number): number {
   const stepMs = durationMs < 60_000 ? 5_000 : durationMs < 600_000 ? 30_000 : 600_000;
   return (Math.floor(durationMs / stepMs) + 1) * stepMs;
 }
 
-/** The duration for a user who gave none: that of the options, or a longer one if the system is too slow for it. */
+/**
+ * Returns the duration to use without `--time`: that of the options, extended if the system is too slow for
+ * it.
+ */
 export function defaultDurationMs(options: PlanOptions): number {
   const isEnough = slowdownOf(options) <= 1 || missingKinds(options).length === 0;
   return (isEnough ? undefined : sufficientDurationMs(options)) ?? options.durationMs;
 }
 
-/** Names the kinds of fault that the time is too short for, and the `--time` that has room for them. */
+/** Returns a note that names the fault kinds that do not fit, and a `--time` that fits them all. */
 export function shortPlanRemark(options: PlanOptions): string | undefined {
   const missing = missingKinds(options);
   if (missing.length === 0) return undefined;
   const possible = possibleKinds(options).length;
   const lack =
     missing.length > kindsNamedMax
-      ? `${possible - missing.length} of the ${possible} kinds of fault`
+      ? `${possible - missing.length} of the ${possible} fault kinds`
       : `no ${missing.join(', no ')}`;
   const enoughMs = sufficientDurationMs(options);
   const remedy =
-    enoughMs === undefined ? 'Name fewer with --nemesis.' : `--time ${enoughMs / 1_000} has room for all.`;
+    enoughMs === undefined
+      ? 'Select fewer with --nemesis.'
+      : `Use --time ${enoughMs / 1_000} to include all of them.`;
   return `A short run: in ${options.durationMs / 1_000} s the plan has ${lack}. ${remedy}`;
 }

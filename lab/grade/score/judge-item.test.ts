@@ -16,7 +16,7 @@ function judged(wrong: Parameters<typeof smallRun>[0], judgedBy: readonly string
 const properties = (outcome: JobOutcome, of: 'findings' | 'remarks'): string[] =>
   outcome.verdict === 'examined' ? [] : outcome[of].map(({ property }) => property);
 
-test('a right run passes by all properties', () => {
+test('a correct run passes, whichever properties are graded', () => {
   for (const judgedBy of [reads, writes]) {
     const outcome = judged({}, judgedBy);
     expect(outcome).toMatchObject({ verdict: 'pass', run: 'runs/1' });
@@ -25,13 +25,13 @@ test('a right run passes by all properties', () => {
 });
 
 describe('a stale read', () => {
-  test('costs points if reads are judged', () => {
+  test('costs points if reads are graded', () => {
     const outcome = judged({ stale: true }, reads);
     expect(outcome.verdict).toBe('fail');
     expect(properties(outcome, 'findings')).toEqual(['linearizable']);
   });
 
-  test('is remarked if they are not', () => {
+  test('is only a remark if reads are not graded', () => {
     const outcome = judged({ stale: true }, writes);
     expect(outcome.verdict).toBe('pass');
     expect(properties(outcome, 'remarks')).toEqual(['linearizable']);
@@ -39,20 +39,20 @@ describe('a stale read', () => {
 });
 
 describe('a lost write', () => {
-  test('costs points if writes are judged, without a remark that says the same', () => {
+  test('costs points if writes are graded, without a duplicate remark', () => {
     const outcome = judged({ lost: true }, writes);
     expect(outcome.verdict).toBe('fail');
     expect(properties(outcome, 'findings')).toEqual(['linearizable-writes']);
     expect(properties(outcome, 'remarks')).toEqual([]);
   });
 
-  test('is seen without the reads that were made while faults were at work', () => {
+  test('is detected even if the reads during faults are ignored', () => {
     expect(linearizableWithoutReads(factsOf(smallRun({})))).toMatchObject({ verdict: 'pass' });
     expect(linearizableWithoutReads(factsOf(smallRun({ stale: true })))).toMatchObject({ verdict: 'pass' });
     expect(linearizableWithoutReads(factsOf(smallRun({ lost: true })))).toMatchObject({ verdict: 'fail' });
   });
 
-  test('costs points if reads are judged too, with the reason', () => {
+  test('costs points if reads are graded too, with a hint that reads are not the cause', () => {
     const outcome = judged({ lost: true }, reads);
     expect(outcome.verdict).toBe('fail');
     if (outcome.verdict !== 'fail') return;
@@ -60,10 +60,10 @@ describe('a lost write', () => {
   });
 });
 
-describe('an undecided run', () => {
+describe('an inconclusive run', () => {
   const lacking = [{ name: 'fault:kill', atLeast: 1 }];
 
-  test('is the lab’s fault when it failed or stood still, or when its fault was not in force', () => {
+  test('is attributed to the lab if the lab failed or was overloaded, or did not inject a fault', () => {
     for (const wrong of [
       { labFailure: true },
       { lagMs: 300, coverage: lacking },
@@ -73,7 +73,7 @@ describe('an undecided run', () => {
       expect(judged(wrong, writes)).toMatchObject({ verdict: 'undecided', cause: 'lab' });
   });
 
-  test('is the node’s when there was no leader to meet the fault, or too little was served', () => {
+  test('is attributed to the node if a fault found no leader, or too few operations succeeded', () => {
     const many = [{ name: 'operations-ok', atLeast: 1_000 }];
     for (const wrong of [
       { skipped: true, coverage: lacking },
@@ -83,7 +83,7 @@ describe('an undecided run', () => {
       expect(judged(wrong, writes)).toMatchObject({ verdict: 'undecided', cause: 'node' });
   });
 
-  test('is the lab’s fault when a property is in doubt because of load, however short', () => {
+  test('is attributed to the lab if load made a property inconclusive, however brief the load was', () => {
     const judgement = judge(smallRun());
     const evidence = [{ summary: 'Late.', events: [], overloaded: true }] as const;
     const late = { name: 'recovers', verdict: 'undecided', concern: 'liveness', evidence } as const;
@@ -102,14 +102,14 @@ describe('an undecided run', () => {
 describe('no points without evidence', () => {
   const judgement = judge(smallRun());
 
-  test('a pass keeps what was examined', () => {
+  test('a pass records what was examined', () => {
     const outcome = judged({}, reads);
     const kinds = outcome.verdict === 'pass' ? Object.keys(outcome.examined ?? {}) : [];
     expect(kinds).toContainEqual(expect.stringContaining('linearizable'));
   });
 
   test.each([[['membership']], [['membership', 'coverage']]])(
-    'a part that is judged only by %j is skipped',
+    'a part that is graded only by %j is skipped',
     (judgedBy) => {
       expect(judged({}, judgedBy).verdict).toBe('skipped');
     },
@@ -140,7 +140,7 @@ describe('no points without evidence', () => {
   });
 });
 
-test('nodes that bypass the links fail, and are not tried again as a failure of the lab', () => {
+test('nodes that bypass the links fail, and are not retried as a failure of the lab', () => {
   const judgement = {
     ...judge(smallRun({ labFailure: true })),
     bypass: { summary: 'Bypassed.', events: [] },
@@ -152,7 +152,7 @@ test('nodes that bypass the links fail, and are not tried again as a failure of 
   expect(exitCodeFor(judgement, writes)).toBe(1);
 });
 
-test('the exit code is that of the properties that the item is judged by', () => {
+test('the exit code depends only on the properties that grade the item', () => {
   const exitCode = (wrong: Parameters<typeof smallRun>[0], judgedBy: readonly string[]) =>
     exitCodeFor(judge(smallRun(wrong)), judgedBy);
   expect(exitCode({}, writes)).toBe(0);

@@ -1,4 +1,7 @@
-/** Judges a run for one item: only the properties of its part cost points. Pure. */
+/**
+ * Grades one run for a rubric item. Only the properties that its part lists in `judgedBy` can cost points.
+ * Pure.
+ */
 import { conclude, describeSkip, type Skip } from '../../support/check-outcome.ts';
 import type { JobEvidence, JobFinding, JobOutcome } from '../work/job.ts';
 import { wasOverloaded } from '../../support/overload.ts';
@@ -23,7 +26,7 @@ export function judgeItem(judgement: Judgement, judgedBy: readonly string[], pla
     .filter(
       (result) => isBroken(result) && !judgedBy.includes(result.name) && result.name !== linearizableWrites,
     )
-    // If the writes alone have no order, it is no news that writes and reads together have none.
+    // If the writes alone are not linearizable, a second remark about writes and reads together is redundant.
     .filter(({ name }) => name !== 'linearizable' || !isBroken(writes))
     .map(findingOf);
   const about = { remarks, ...place };
@@ -37,12 +40,13 @@ export function judgeItem(judgement: Judgement, judgedBy: readonly string[], pla
     );
     return { verdict: 'fail', findings: explained(findings, judgement), ...about };
   }
-  // The contract has a submission talk through RAFT_PEERS only, and the calibration has shown that those links work.
+  // The contract requires nodes to communicate only through RAFT_PEERS, and calibration has shown that those
+  // links work.
   if (judgement.bypass !== undefined) {
     const { summary, details = [] } = judgement.bypass;
     return { verdict: 'fail', findings: [{ property: 'links', summary, details: [...details] }], ...about };
   }
-  // A fault of the lab may have broken liveness too.
+  // A failure of the lab may also have caused a liveness violation.
   const lab = properties.filter(({ concern, verdict }) => concern === 'lab' && verdict === 'fail');
   if (lab.length > 0) return { verdict: 'undecided', cause: 'lab', findings: lab.map(findingOf), ...about };
   const stuck = broken('liveness');
@@ -67,13 +71,14 @@ export function judgeItem(judgement: Judgement, judgedBy: readonly string[], pla
 }
 
 const nothingApplies: Skip = {
-  reason: 'none of the properties that the part is judged by had anything to examine',
+  reason: 'none of the properties that grade this part had anything to check',
   remedy: 'In the rubric, name a property in judgedBy that this plan exercises.',
 };
 
 /**
- * A run without a violation or a doubt passes if its deciding properties examined something. A property that the
- * rubric names must be checked if it applies. Of the default list, the unchecked ones are only reported.
+ * A run with no failed or inconclusive property passes if its graded properties examined something. A
+ * property that the rubric names must have been checked, if it applies. With the default list, unchecked
+ * properties are only reported.
  */
 function passOrSkip(
   mine: readonly PropertyResult[],
@@ -90,7 +95,7 @@ function passOrSkip(
   const required = unchecked.find(({ name }) => name === 'coverage' || !judgesByAll(judgedBy));
   if (required !== undefined)
     return { verdict: 'skipped', skipped: { reason: required.reason, remedy: required.remedy } } as const;
-  // The properties `lab` and `coverage` are about the run, and not about the node.
+  // The properties `lab` and `coverage` describe the run rather than the node, so they are not evidence.
   const counts = mine.map((result) =>
     result.verdict === 'pass' && (result.concern === 'safety' || result.concern === 'liveness')
       ? Object.fromEntries(
@@ -107,7 +112,7 @@ function passOrSkip(
   } as const;
 }
 
-/** The exit code of a run that is judged for one item, as docs/results.md words it. */
+/** Returns the exit code of a run that is graded for one item (docs/results.md). */
 export function exitCodeFor({ properties, facts, bypass }: Judgement, judgedBy: readonly string[]): ExitCode {
   if (bypass !== undefined) return 1;
   const deciding = [...judgedBy, 'coverage', 'lab'];
@@ -116,8 +121,8 @@ export function exitCodeFor({ properties, facts, bypass }: Judgement, judgedBy: 
 }
 
 /**
- * Why a run says nothing. The lab is the cause when its machine was overloaded, or when a fault was not in force
- * although a leader was there. The node is the cause when it left nothing to judge.
+ * Returns who caused an inconclusive run. It is the lab if the machine was overloaded, or if a fault was not
+ * injected although it had a target. It is the node if it made too little progress to be checked.
  */
 function causeOf({ facts, coverage }: Judgement, doubts: readonly PropertyResult[]): 'lab' | 'node' {
   if (doubts.some(({ evidence }) => evidence.some(({ overloaded }) => overloaded))) return 'lab';

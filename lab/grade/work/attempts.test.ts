@@ -7,7 +7,7 @@ test.each([
   [['lab', 'node', 'node'], 'node'],
   [['lab', 'lab', 'node'], 'lab'],
   [['node', 'lab', 'lab'], 'lab'],
-] as const)('undecided attempts caused by %j count against the %s, in any order', (causes, cause) => {
+] as const)('inconclusive attempts caused by %j are attributed to the %s, in any order', (causes, cause) => {
   const attempts = causes.map((one) => ({ outcome: undecided(one), ms: 1, widening: 1 }));
   expect(progressAfter(attempts)).toMatchObject({ settled: true, outcome: { cause } });
 });

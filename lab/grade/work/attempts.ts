@@ -1,13 +1,16 @@
-/** Combines several attempts at one job into the outcome that counts. Pure. */
+/** Combines several attempts at one job into its final outcome. Pure. */
 import { jobAttemptsMax } from '../../support/overload.ts';
 import type { CheckResult, JobOutcome, JobProgress } from './job.ts';
 
 type Attempt = Pick<JobProgress, 'outcome' | 'ms' | 'widening'>;
 
-/** A correct node can do too little in one run, by chance. It loses points only if that happens again. */
+/**
+ * A correct node can make too little progress in one run by chance, so it loses points only if that happens
+ * twice.
+ */
 const nodeDoubtsMin = 2;
 
-/** @param attempts in their order, at least one */
+/** @param attempts at least one, in chronological order */
 export function progressAfter(attempts: readonly Attempt[]): JobProgress {
   const outcomes = attempts.map(({ outcome }) => outcome);
   const undecided = outcomes.filter((one) => one.verdict === 'undecided');
@@ -24,8 +27,9 @@ export function progressAfter(attempts: readonly Attempt[]): JobProgress {
 }
 
 /**
- * Of two outcomes of one job the one that counts. A failure counts more than a pass, and a pass more than no
- * decision. Of equals, the later one counts. Examinations are combined check by check.
+ * Returns which of two outcomes of a job counts. A failure outranks a pass, and a pass outranks an
+ * inconclusive or skipped result. On a tie, the later outcome counts. Lists of checks are merged check by
+ * check.
  */
 export function decisiveOutcome(earlier: JobOutcome, later: JobOutcome): JobOutcome {
   if (earlier.verdict !== 'examined' || later.verdict !== 'examined')
@@ -45,7 +49,7 @@ function weightOf(check: CheckResult): number {
   return isOpen(check) ? 0 : { 'not-tried': 1, pass: 2, fail: 3 }[check.outcome];
 }
 
-/** Whether the lab or its machine kept a check from a result. */
+/** Returns whether the lab or its machine prevented the check from reaching a result. */
 export function isOpen({ cause, skipped }: CheckResult): boolean {
   return cause === 'lab' || skipped !== undefined;
 }

@@ -1,4 +1,4 @@
-/** An overloaded machine costs no points. The nodes are simulated, and so are the waits for a processor. */
+/** An overloaded machine must not cost points. Both the nodes and the CPU waits are simulated. */
 import { describe, expect, test } from '@jest/globals';
 import { NodeStartError, type Cluster } from '../../cluster/cluster.ts';
 import { FaultyCluster, type Fault } from '../../conformance/api/testdata/faulty-cluster.ts';
@@ -30,7 +30,7 @@ function nodeWith(fault: Fault, isStarved: boolean): NodeUnderTest {
   };
 }
 
-describe('a node that does not answer the conformance cases', () => {
+describe('a node that does not respond in the conformance tests', () => {
   const silent: Fault = {
     async reply(_request, _obeyed, node, cluster) {
       await cluster.clock.sleep(1_000);
@@ -47,11 +47,11 @@ describe('a node that does not answer the conformance cases', () => {
   } as const;
 
   test.each([
-    ['is not graded on a starved machine', true, 'not-graded'],
-    ['loses the points on an idle one', false, 'lost'],
+    ['is not graded on an overloaded machine', true, 'not-graded'],
+    ['loses the points on an idle machine', false, 'lost'],
   ])('%s', async (_, isStarved, state) => {
     const rules = await askRules(nodeWith(silent, isStarved), item.questions, asWorded, signal);
-    if (rules === undefined) throw new Error('nobody stopped it');
+    if (rules === undefined) throw new Error('the job was interrupted');
     expect(itemStanding('p', item, progress({ contract: examined({}, ['rpc']), rules }))).toMatchObject({
       state,
     });
@@ -59,7 +59,7 @@ describe('a node that does not answer the conformance cases', () => {
 });
 
 describe('the doctor', () => {
-  /** No node reports a leader for this long. */
+  /** Returns a fault under which no node reports a leader for the first `ms`. */
   const leaderless = (ms: number): Fault => ({
     async reply({ path }, obeyed, _node, cluster) {
       const answer = await obeyed();
@@ -70,9 +70,9 @@ describe('the doctor', () => {
   });
 
   test.each([
-    ['waits longer for a leader on a starved machine', 30_000, true, 'pass'],
-    ['does not on an idle one', 30_000, false, 'fail'],
-    ['fails a node that never leads on a starved machine too', Infinity, true, 'fail'],
+    ['waits longer for a leader on an overloaded machine', 30_000, true, 'pass'],
+    ['does not wait longer on an idle machine', 30_000, false, 'fail'],
+    ['fails a node that never becomes leader, even on an overloaded machine', Infinity, true, 'fail'],
   ])('%s', async (_, ms, isStarved, expected) => {
     const outcome = await examineContract(nodeWith(leaderless(ms), isStarved), asWorded, signal, ['status']);
     const checks = outcome?.verdict === 'examined' ? outcome.checks : [];
@@ -86,8 +86,8 @@ const stalled = { ...idle, stalledMs: 300 };
 
 test.each([
   ['counts on an idle machine', [idle], 1],
-  ['is repeated with longer limits on a busy one', [busy, busy], 3],
-  ['decides nothing if the lab stalls again', [stalled, stalled], 'overloaded'],
+  ['is retried with longer limits on a busy machine', [busy, busy], 3],
+  ['is inconclusive if the lab stalls again', [stalled, stalled], 'overloaded'],
 ])('a timeout %s', async (_, loads, expected) => {
   const result = await despiteOverload((factor) =>
     Promise.resolve({ result: factor, timeouts: loads.splice(0, 1) }),

@@ -1,4 +1,4 @@
-/** The calls that change the cluster, as an operator makes them: with the token, and each with its outcome. */
+/** A client for the administrative API: membership changes, snapshots and leadership transfers. */
 import {
   EndpointError,
   type Endpoint,
@@ -13,18 +13,21 @@ import {
 import { parseJson } from '../../support/parse-json.ts';
 import { outcomeOfError, outcomeOfProblem } from './outcome.ts';
 
-/** `fail`: it did not happen and never will. `info`: it may have, or may yet. */
+/**
+ * `fail`: the request did not take effect and never will. `info`: it may have taken effect, or may do so
+ * later.
+ */
 export type ClusterOutcome =
   | { readonly type: 'ok'; readonly answer?: MembershipResponse }
   | { readonly type: 'fail' | 'info'; readonly error: string };
 
 export interface TaggedMembership extends MembershipResponse {
-  /** As `If-Match` takes it. */
+  /** The value to send in `If-Match`. */
   readonly etag: string;
 }
 
 export interface ClusterClient {
-  /** The configuration that is in force by this node's word, or why it did not say. */
+  /** Returns the configuration that this node reports, or an error text. */
   membership(endpoint: Endpoint): Promise<TaggedMembership | string>;
   change(endpoint: Endpoint, to: Membership, etag: string): Promise<ClusterOutcome>;
   takeSnapshot(endpoint: Endpoint): Promise<ClusterOutcome>;
@@ -33,7 +36,7 @@ export interface ClusterClient {
 
 const askTimeoutMs = 1_000;
 
-/** @param changeTimeoutMs how long a change, or a transfer, may take until its outcome counts as unknown */
+/** @param changeTimeoutMs the timeout of a request, after which its outcome is unknown */
 export function clusterClient(token: string, changeTimeoutMs: number): ClusterClient {
   const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
   const json = (method: 'PUT' | 'POST', path: string, body: object, more: object = {}): EndpointRequest => ({
@@ -48,7 +51,7 @@ export function clusterClient(token: string, changeTimeoutMs: number): ClusterCl
       const answer = await sent(endpoint, { method: 'GET', path: '/membership', timeoutMs: askTimeoutMs });
       if ('type' in answer) return answer.error;
       const read = answer.status === 200 ? membershipIn(answer) : undefined;
-      if (read === undefined) return `${answer.status}, and no configuration`;
+      if (read === undefined) return `${answer.status} without a configuration`;
       return { ...read, etag: answer.headers.etag ?? `"${read.index}"` };
     },
     async change(endpoint, to, etag) {
@@ -88,7 +91,7 @@ async function sent(
   }
 }
 
-/** The configuration that a node names, or undefined if it names none. */
+/** Returns the configuration in a response body, or undefined if there is none. */
 export function membershipIn({ body }: EndpointResponse): MembershipResponse | undefined {
   return membershipResponseSchema.safeParse(parseJson(body)).data;
 }

@@ -15,17 +15,22 @@ const answer = (status: number, body: unknown) => ({
 describe('the outcome table', () => {
   test.each<[string, RegisterRequest, unknown, unknown]>([
     ['a read', read, { value: 'v' }, { f: 'read', value: 'v' }],
-    ['a read of what was never written', read, { value: null }, { f: 'read', value: null }],
+    ['a read of an unwritten key', read, { value: null }, { f: 'read', value: null }],
     ['a write', write, {}, { f: 'write', value: 'v' }],
-    ['a swap', cas, { swapped: true }, { f: 'cas', value: { swapped: true } }],
+    ['a successful compare-and-set', cas, { swapped: true }, { f: 'cas', value: { swapped: true } }],
     [
-      'a comparison that did not match',
+      'a compare-and-set that did not match',
       cas,
       { swapped: false, value: 'w' },
       { f: 'cas', value: { swapped: false, value: 'w' } },
     ],
-    ['one that does not say what it saw', cas, { swapped: false }, { f: 'cas', value: { swapped: false } }],
-  ])('%s that was answered is ok', (_name, request, body, value) => {
+    [
+      'a mismatch without the current value',
+      cas,
+      { swapped: false },
+      { f: 'cas', value: { swapped: false } },
+    ],
+  ])('a 200 response to %s is ok', (_name, request, body, value) => {
     expect(outcomeOfAnswer(request, answer(200, body))).toEqual({ type: 'ok', answer: value });
   });
 
@@ -35,14 +40,14 @@ describe('the outcome table', () => {
     [503, 'not-leader'],
     [503, 'no-leader'],
     [503, 'out-of-space'],
-  ])('%i %s is believed: it did not happen', (status, type) => {
+  ])('%i %s is a definite failure', (status, type) => {
     expect(outcomeOfAnswer(write, answer(status, { type }))).toEqual({
       type: 'fail',
       error: `${status} ${type}`,
     });
   });
 
-  test('a refusal may name the leader', () => {
+  test('a rejection may name the leader', () => {
     expect(outcomeOfAnswer(write, answer(503, { type: 'not-leader', leader: 'n2' }))).toMatchObject({
       type: 'fail',
       leader: 'n2',
@@ -54,7 +59,7 @@ describe('the outcome table', () => {
     ['a 503 without a type', 503, 'Service Unavailable'],
     ['a listed type under another status', 500, { type: 'not-leader' }],
     ['an unlisted type', 503, { type: 'busy' }],
-    ['a 501, which no register call answers', 501, { type: 'unsupported' }],
+    ['a 501, which is not valid for register requests', 501, { type: 'unsupported' }],
     ['a 500', 500, { type: 'about:blank' }],
     ['a redirect', 302, ''],
   ])('%s is unknown', (_name, status, body) => {
@@ -67,14 +72,14 @@ describe('the outcome table', () => {
     [read, { value: 3 }],
     [write, '[]x'],
     [cas, { swapped: 'yes' }],
-  ])('a success for %j that says %j is unknown, and breaks the contract', (request, body) => {
+  ])('a 200 response to %j with the body %j is unknown, and violates the contract', (request, body) => {
     expect(outcomeOfAnswer(request, answer(200, body))).toMatchObject({
       type: 'info',
       broken: { problem: expect.stringContaining('expected') },
     });
   });
 
-  test('only what was never sent certainly did not happen', () => {
+  test('a transport error is a definite failure only if the request was never sent', () => {
     expect(outcomeOfError(new EndpointError('not-sent', ''))).toEqual({ type: 'fail', error: 'not-sent' });
     expect(outcomeOfError(new EndpointError('closed', ''))).toEqual({ type: 'info', error: 'closed' });
     expect(outcomeOfError(new EndpointError('timeout', ''))).toEqual({ type: 'info', error: 'timeout' });

@@ -1,6 +1,6 @@
 /**
- * The outcome table of the contract: the outcome of an operation follows from its answer, or from the lack of
- * one.
+ * Implements the contract's outcome table, which maps a response or a transport error to `ok`, `fail` or
+ * `info`.
  */
 import type { RegisterRequest } from '@raft-lab/workloads';
 import * as z from 'zod';
@@ -9,26 +9,32 @@ import { parseJson } from '../../support/parse-json.ts';
 import { isProblemType, statusOfProblem } from '../../cluster/adapters/problem-types.ts';
 
 export type Outcome =
-  /** The operation happened, with this answer. */
+  /** The operation took effect. */
   | { readonly type: 'ok'; readonly answer: RegisterAnswer }
-  /** The operation did not happen and never will. */
+  /** The operation did not take effect and never will. */
   | { readonly type: 'fail'; readonly error: string; readonly leader?: string | null }
-  /** It may take effect now, later or never. `broken` if the answer itself breaks the contract. */
+  /**
+   * The operation may take effect at any time, or never. `broken` is set if the response violates the
+   * contract.
+   */
   | {
       readonly type: 'info';
       readonly error: string;
       readonly broken?: { readonly problem: string; readonly body: string };
     };
 
-/** The answer to an operation, as the history tells it. A refused swap need not name the value that it saw. */
+/**
+ * The result of an operation, as recorded in the history. A failed compare-and-set may omit the current
+ * value.
+ */
 export type RegisterAnswer =
   | { readonly f: 'read'; readonly value: string | null }
   | { readonly f: 'write'; readonly value: string }
   | { readonly f: 'cas'; readonly value: { readonly swapped: boolean; readonly value?: string | null } };
 
 /**
- * Whether this answer promises "it did not happen": a 4xx or 503 with a listed type that belongs to that
- * status, and nothing else.
+ * Returns whether the response guarantees that the request had no effect. That is only true of a 4xx or 503
+ * status with one of the problem types that the contract lists for that status.
  */
 function isRefusal(status: number, type: string): boolean {
   return isProblemType(type) && statusOfProblem[type] === status && (status < 500 || status === 503);
@@ -46,7 +52,7 @@ export function outcomeOfAnswer(request: RegisterRequest, answer: EndpointRespon
   return outcomeOfProblem(answer);
 }
 
-/** An answer that is no success: a refusal, or nothing that can be known. */
+/** Maps a non-2xx response to a definite failure or an unknown outcome. */
 export function outcomeOfProblem({ status, body }: EndpointResponse): Exclude<Outcome, { type: 'ok' }> {
   const problem = problemSchema.safeParse(parseJson(body));
   if (!problem.success) return { type: 'info', error: `${status} without a problem type` };
@@ -64,7 +70,7 @@ export function outcomeOfError(error: EndpointError): Exclude<Outcome, { type: '
 function outcomeOfSuccess(request: RegisterRequest, answer: EndpointResponse, body: unknown): Outcome {
   const broken = (problem: string): Outcome => ({
     type: 'info',
-    error: `${answer.status} with a body that is not as the contract says`,
+    error: `${answer.status} with a body that violates the contract`,
     broken: { problem, body: answer.body.slice(0, bodyShownMax) },
   });
   switch (request.f) {

@@ -11,9 +11,9 @@ import { registerClient, type Approach } from './register-client.ts';
 type Scripted = EndpointResponse | EndpointError;
 const ok: EndpointResponse = { status: 200, headers: {}, body: '{}' };
 const refused: EndpointResponse = { status: 503, headers: {}, body: '{"type":"not-leader","leader":"n2"}' };
-const lost = new EndpointError('timeout', 'no answer');
+const lost = new EndpointError('timeout', 'no response');
 
-/** A client whose endpoints answer, in turn, as the script says, and the requests that each node got. */
+/** Returns a client whose endpoints respond with `script`, in order, and the requests that were sent. */
 function scripted(...script: Scripted[]) {
   const asked: { node: string; request: EndpointRequest }[] = [];
   const endpoint = (node: string): Endpoint => ({
@@ -35,7 +35,7 @@ const keyed: Approach = {
 };
 
 describe('an operation', () => {
-  test('without a key has one attempt, whatever becomes of it', async () => {
+  test('without an idempotency key is attempted only once', async () => {
     const { asked, client } = scripted(lost, ok);
     const performed = await client.perform(write, { ...keyed, idempotencyKey: undefined });
     expect(performed.outcome).toEqual({ type: 'info', error: 'timeout' });
@@ -43,7 +43,7 @@ describe('an operation', () => {
     expect(asked[0]?.request.headers).not.toHaveProperty('idempotency-key');
   });
 
-  test('with a key is tried again where its leader is said to be, under the same key, and is one operation', async () => {
+  test('with an idempotency key follows leader hints and reuses the key', async () => {
     const { asked, client } = scripted(lost, refused, ok);
     const performed = await client.perform(write, keyed);
     expect(performed.outcome.type).toBe('ok');
@@ -58,12 +58,12 @@ describe('an operation', () => {
     ]);
   });
 
-  test('that was lost once stays unknown although its last attempt was refused', async () => {
+  test('stays unknown after a lost attempt, even if its last attempt was rejected', async () => {
     const { client } = scripted(lost, refused, refused);
     expect((await client.perform(write, keyed)).outcome).toEqual({ type: 'info', error: 'timeout' });
   });
 
-  test('failed where every attempt was refused', async () => {
+  test('fails if every attempt was rejected', async () => {
     const { asked, client } = scripted(refused, refused, refused, ok);
     expect((await client.perform(write, keyed)).outcome).toMatchObject({
       type: 'fail',
@@ -72,13 +72,13 @@ describe('an operation', () => {
     expect(asked).toHaveLength(3);
   });
 
-  test('that reads carries no key', async () => {
+  test('that is a read has no idempotency key', async () => {
     const { asked, client } = scripted({ status: 200, headers: {}, body: '{"value":null}' });
     await client.perform({ f: 'read', key: 'x' }, keyed);
     expect(asked[0]?.request).toEqual({ method: 'GET', path: '/registers/x', timeoutMs: 100 });
   });
 
-  test('has its key escaped in the path', async () => {
+  test('has its register key escaped in the path', async () => {
     const { asked, client } = scripted(ok);
     await client.perform(write, keyed);
     expect(asked[0]?.request.path).toBe('/registers/a%20b');

@@ -1,26 +1,26 @@
-/** One operation on a register, from its first attempt to its outcome. */
+/** Performs one register operation, including its retries. */
 import type { RegisterRequest } from '@raft-lab/workloads';
 import { EndpointError, type Endpoint, type EndpointRequest } from '../../cluster/adapters/endpoint.ts';
 import type { Attempt, NodeId } from '../../formats/history/history.ts';
 import { outcomeOfAnswer, outcomeOfError, type Outcome } from './outcome.ts';
 
-/** The nodes that an operation asks, and its limits. */
+/** The nodes that an operation is sent to, and its timeout. */
 export interface Approach {
   readonly first: NodeId;
-  /** The node for the next attempt, after one that failed or was lost. */
+  /** Returns the node to retry at after a rejected or lost attempt, or undefined to give up. */
   next(previous: NodeId, leader: string | null | undefined): NodeId | undefined;
   /**
-   * Sent with every attempt of a write, so that they take effect at most once; undefined if the nodes do not
-   * know it, and then there is one attempt.
+   * Sent with every attempt of a write, so that the write takes effect at most once. Undefined if the nodes
+   * do not support idempotency keys, in which case there is only one attempt.
    */
   readonly idempotencyKey: string | undefined;
-  /** The limit of one attempt. */
+  /** The timeout of one attempt. */
   readonly timeoutMs: number;
 }
 
 export interface OperationResult {
   readonly outcome: Outcome;
-  /** The node whose answer counts, or the last one asked. */
+  /** The node of the last attempt. */
   readonly node: NodeId;
   readonly attempts: readonly Attempt[];
 }
@@ -29,12 +29,12 @@ export interface RegisterClient {
   perform(request: RegisterRequest, approach: Approach): Promise<OperationResult>;
 }
 
-/** Attempts of one operation, and only of writes that carry an idempotency key. */
+/** The maximum number of attempts of a write with an idempotency key. Other operations are not retried. */
 const attemptsMax = 3;
 
 interface RegisterClientOptions {
   readonly endpoint: (node: NodeId) => Endpoint;
-  /** Nanoseconds since the run began, for the attempts' times. */
+  /** Returns the nanoseconds since the start of the run, to timestamp attempts. */
   readonly timeNs: () => number;
 }
 
@@ -64,7 +64,8 @@ export function registerClient({ endpoint, timeNs }: RegisterClientOptions): Reg
         const outcome = await attemptOnce(request, node, key, approach.timeoutMs);
         attempts.push({ node, time, result: outcome.type === 'ok' ? 'ok' : outcome.error });
         if (outcome.type === 'ok') return { outcome, node, attempts };
-        // Refused now, but an earlier attempt may still take effect: the operation as a whole stays unknown.
+        // A lost attempt may still take effect, so the operation stays unknown even if later attempts are
+        // rejected.
         if (outcome.type === 'info') lost = outcome;
         const next =
           key === undefined || attempts.length >= attemptsMax

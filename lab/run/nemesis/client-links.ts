@@ -13,11 +13,8 @@ const clientLinks = (flow: (node: NodeId) => Flow) =>
     effect: (fault) => ({ kind: fault.cut }),
   });
 
-/**
- * The clients' requests to the targets do not arrive; with `hold`, they arrive when the clients have long
- * given up.
- */
+/** Blocks client requests to the targets. With `hold`, they arrive long after the clients have given up. */
 export const lostRequests = clientLinks((node) => ({ from: 'clients', to: node }));
 
-/** The targets do their clients' requests, and the answers are lost. This tests exactly-once. */
+/** The targets execute client requests, but the responses are lost. This tests exactly-once semantics. */
 export const lostAnswers = clientLinks((node) => ({ from: node, to: 'clients' }));

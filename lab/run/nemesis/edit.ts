@@ -1,6 +1,4 @@
-/**
- * A change of the configuration as the lab wants it. It gives some nodes a place, and leaves the others alone.
- */
+/** A membership change, expressed as new roles for some nodes. All other nodes keep their role. */
 import type { Membership, NodeId } from '../../formats/history/history.ts';
 
 export type Role = 'voter' | 'learner' | 'outside';

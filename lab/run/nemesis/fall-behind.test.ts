@@ -27,20 +27,20 @@ function isDone(snapshots: Readonly<Record<string, number>>): boolean | undefine
 }
 
 describe('falling behind', () => {
-  test('cuts the target off from everyone, both ways', () => {
+  test('isolates the target from all nodes, in both directions', () => {
     const found = fallBehind.resolve(fault, view({}), seededRandom(1));
     if (found.kind === 'skipped') throw new Error(found.reason);
     const flows = found.rules.map(({ flow }) => `${flow.from}>${flow.to}`).sort();
     expect(flows).toEqual(['n1>n3', 'n2>n3', 'n3>n1', 'n3>n2']);
   });
 
-  test('is done when every other voter has compacted what the target lacks, and what it may have kept for the late', () => {
+  test('is done once every other voter has compacted past the target’s log and the retained entries', () => {
     expect(isDone({ n1: 351, n2: 360 })).toBe(true);
     expect(isDone({ n1: 351, n2: 350 })).toBe(false);
     expect(isDone({ n1: 351 })).toBe(false);
   });
 
-  test('is skipped where nodes take no snapshots', () => {
+  test('is skipped if the nodes do not support snapshots', () => {
     expect(fallBehind.resolve(fault, view({}, []), seededRandom(1))).toMatchObject({
       kind: 'skipped',
       isFinal: true,

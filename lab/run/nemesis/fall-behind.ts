@@ -7,11 +7,12 @@ import { missingFeature, resolveTarget } from './targets.ts';
 type FallBehind = Extract<Fault, { kind: 'fall-behind' }>;
 
 /**
- * For peers that are a little late, a node may keep about this many thresholds of entries behind its snapshot.
+ * How many entries a node may retain before its snapshot for slow followers, in multiples of the snapshot
+ * threshold.
  */
 const thresholdsKept = 1;
 
-/** A follower misses so many entries that only a snapshot brings it back. */
+/** Isolates a follower until it has missed so many entries that it needs a snapshot. */
 export const fallBehind: Nemesis<FallBehind> = {
   ...linkFault({
     resolve(fault, view, random) {
@@ -26,7 +27,7 @@ export const fallBehind: Nemesis<FallBehind> = {
   isDone: ({ nodes }, { view, snapshotEntries }) => hasCompacted(view(), nodes, snapshotEntries),
 };
 
-/** Whether every other voter has compacted all entries that the targets lack. */
+/** Returns whether every other voter has compacted past the end of the targets' logs. */
 function hasCompacted(view: View, nodes: readonly string[], snapshotEntries: number): boolean {
   const ends = nodes.map((node) => view.status(node)?.lastLogIndex ?? Infinity);
   const needed = Math.max(...ends) + thresholdsKept * snapshotEntries;

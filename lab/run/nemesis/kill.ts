@@ -2,12 +2,12 @@ import type { Fault } from '../../formats/plan/plan.ts';
 import type { Nemesis } from './nemesis.ts';
 import { nodeFault, type NodeAction } from './node-fault.ts';
 
-/** Restarts of several nodes begin this far apart, at most. */
+/** The maximum delay between the restarts of two nodes. */
 const staggerMsMax = 250;
 
 type Kill = Extract<Fault, { kind: 'kill' | 'power-cut' }>;
 
-/** All nodes end at the same moment. At the end of the step they come back on their own disks, in random order. */
+/** Returns a nemesis that kills all targets at once, and restarts them on their old disks in random order. */
 export function endedBy(strike: NodeAction<Kill>): Nemesis<Kill> {
   return {
     ...nodeFault(strike),
@@ -22,5 +22,5 @@ export function endedBy(strike: NodeAction<Kill>): Nemesis<Kill> {
   };
 }
 
-/** SIGKILL. */
+/** Kills the targets with SIGKILL. */
 export const kill = endedBy((node, { control }) => control.kill(node));

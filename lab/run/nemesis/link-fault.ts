@@ -5,12 +5,12 @@ import type { Fault } from '../../formats/plan/plan.ts';
 import type { Nemesis, Skip, View } from './nemesis.ts';
 
 interface LinkFaultRules<F extends Fault> {
-  /** The nodes and flows concerned, or why there are none. */
+  /** Returns the affected nodes and flows, or why there are none. */
   resolve(fault: F, view: View, random: Random): { nodes: readonly NodeId[]; flows: readonly Flow[] } | Skip;
   effect(fault: F): LinkEffect;
 }
 
-/** A fault that is wholly a matter of links: imposed under the step's name, lifted by it. */
+/** Returns a nemesis that only affects links. Its rules are imposed and lifted under the id of the step. */
 export function linkFault<F extends Fault>(rules: LinkFaultRules<F>): Nemesis<F> {
   return {
     resolve(fault, view, random) {

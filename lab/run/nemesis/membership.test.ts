@@ -34,8 +34,8 @@ const change = (kind: Change['change'], target: string, stays?: true): Change =>
 
 const resolve = (fault: Change, of: View) => membership.resolve(fault, of, seededRandom(3));
 
-describe('whom a change concerns', () => {
-  test('those who leave, then the spare that comes', () => {
+describe('the targets of a membership change', () => {
+  test('are the leaving nodes, followed by the joining spare', () => {
     const replaced = resolve(change('replace', 'n2'), view(everything));
     expect(replaced).toMatchObject({ kind: 'resolved', nodes: ['n2', 'n6'] });
     expect(resolve(change('add', 'spare'), view(everything))).toMatchObject({ nodes: ['n6'] });
@@ -73,7 +73,7 @@ describe('whom a change concerns', () => {
     expect(resolve(fault, state)).toMatchObject({ kind: 'skipped', ...skip });
   });
 
-  test('whom another step has added is not drawn', () => {
+  test('exclude a node that another step has added', () => {
     const of = view(everything, {
       nodes: [...five, 'n6'],
       running: ['n6'],
@@ -84,20 +84,20 @@ describe('whom a change concerns', () => {
     expect(resolve(change('demote', 'voters:1'), { ...of, guests: [] })).toMatchObject({ nodes: ['n6'] });
   });
 
-  test('one voter more or less needs no joint configuration', () => {
+  test('a single-voter change does not need joint consensus', () => {
     expect(resolve(change('remove', 'n2'), view(['membership']))).toMatchObject({ kind: 'resolved' });
     expect(resolve(change('add', 'spare'), view(['membership']))).toMatchObject({ kind: 'resolved' });
   });
 });
 
-/** A cluster that grants everything, and the requests that it got. */
+/** Returns a fake cluster that accepts a change after `refusals` rejections, and records the requests. */
 function granting(leaders: readonly string[] = ['n1'], refusals = 0) {
   const asked: Membership[] = [];
   const started: string[] = [];
   let now = whole;
-  const unused = () => Promise.reject(new Error('not part of a change'));
+  const unused = () => Promise.reject(new Error('unexpected call'));
   const nobody = () => {
-    throw new Error('not part of a change');
+    throw new Error('unexpected call');
   };
   const context: Context = {
     links: { impose: unused, move: unused, lift: unused, reset: unused },
@@ -145,7 +145,7 @@ describe('a step', () => {
     [change('demote', 'n2'), ['n2'], { voters: ['n1', 'n3', 'n4', 'n5'], learners: ['n2'] }],
     [change('add', 'spare'), ['n6'], { voters: [...five, 'n6'], learners: [] }],
     [change('replace', 'n2'), ['n2', 'n6'], { voters: ['n1', 'n3', 'n4', 'n5', 'n6'], learners: [] }],
-  ])('%j asks for it, and for the way back', async (fault, nodes, expected) => {
+  ])('%j requests the change, and then reverts it', async (fault, nodes, expected) => {
     const { asked, context, now } = granting();
     await membership.begin(resolved(fault, nodes), context);
     expect(asked).toEqual([expected]);
@@ -153,13 +153,13 @@ describe('a step', () => {
     expect(now()).toEqual(whole);
   });
 
-  test('that stays asks for no way back', async () => {
+  test('with `stays` is not reverted', async () => {
     const { asked, context } = granting();
     await membership.end(resolved(change('replace', 'n2', true), ['n2', 'n6']), context);
     expect(asked).toEqual([]);
   });
 
-  test('starts a spare that never ran, and none that does', async () => {
+  test('starts a spare only if it was never started', async () => {
     const fresh = granting();
     await membership.begin(resolved(change('add', 'spare'), ['n6']), fresh.context);
     expect(fresh.started).toEqual(['n6']);
@@ -169,17 +169,17 @@ describe('a step', () => {
     expect(known.started).toEqual([]);
   });
 
-  test('against the leader means whoever leads when it is asked', async () => {
+  test('that targets the leader uses the leader at the time of the request', async () => {
     const { context, now } = granting(['n1', 'n3'], 1);
     const begun = await membership.begin(resolved(change('remove', 'leader'), ['n1']), context);
     expect(begun).toEqual({ nodes: ['n3'] });
     expect(now().voters).toEqual(['n1', 'n2', 'n4', 'n5']);
   });
 
-  test('against the leader is tried again where the next leader granted it', async () => {
+  test('that targets the leader is retried if the next leader accepted the change', async () => {
     const { asked, context, now } = granting();
     let changes = 0;
-    // The first leader, n1, does not answer, and n3 grants the request that n1 got. From then on n3 leads.
+    // The first leader, n1, does not respond. n3 takes over and accepts the request to remove n1.
     const moving: Context['operator'] = {
       ...context.operator,
       change(step, choose) {
@@ -201,7 +201,7 @@ describe('a step', () => {
     expect(now().voters).toEqual(['n1', 'n2', 'n4', 'n5']);
   });
 
-  test('does not bring a spare back that was asked to leave because it led', async () => {
+  test('does not add back a spare that was removed because it was the leader', async () => {
     const { context, now } = granting(['n6']);
     await membership.begin(resolved(change('remove', 'leader'), ['n6']), context);
     await membership.end(resolved(change('remove', 'leader'), ['n6']), context);

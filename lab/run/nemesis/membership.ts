@@ -15,15 +15,18 @@ import { missingFeature, resolveTarget } from './targets.ts';
 
 type Change = Extract<Fault, { kind: 'membership' }>;
 
-/** How long a newcomer waits until the leader has compacted its log, so that the newcomer needs a snapshot. */
+/**
+ * How long a new node's start is delayed for the leader to compact its log, so that the node needs a
+ * snapshot.
+ */
 const compactedWithinMs = 5_000;
 const lookEveryMs = 20;
-/** If leadership had moved when the change was granted, a step against the leader tries again this often. */
+/** How often a step that targets the leader is retried if leadership moved before the change was accepted. */
 const asksAgainMax = 2;
 
 /**
- * Another configuration, while clients and other faults are at work. The nodes of a step are those that leave
- * or are demoted, and then the spare that comes. At the end of the step the old configuration is asked for.
+ * Changes the membership while clients and other faults are active, and reverts the change when the step
+ * ends. The step's nodes are the removed or demoted ones, followed by the joining spare.
  */
 export const membership: Nemesis<Change> = {
   resolve(fault, view, random): Resolution {
@@ -51,7 +54,7 @@ export const membership: Nemesis<Change> = {
     let askedLast: NodeId | undefined;
     const ask = (): Promise<RequestOutcome> =>
       context.operator.change(step, (leader, isFree) => {
-        // The target is the node that leads when it is asked, not when the step began.
+        // Target the leader at the time of the request, not the leader when the step started.
         if (fault.target === 'leader' && isFree) chosen = [leader];
         askedLast = leader;
         return there(fault, chosen, coming);
@@ -59,8 +62,8 @@ export const membership: Nemesis<Change> = {
     const hasMoved = (): boolean =>
       fault.target === 'leader' && askedLast !== undefined && !chosen.includes(askedLast);
     let outcome = await ask();
-    // Leadership moved while a request was open, and the next leader has removed the one before. So undo that
-    // change, and ask the present leader to leave.
+    // Leadership moved while the request was pending, so the new leader removed the old one. Revert that
+    // change, and request the removal of the current leader.
     for (let again = 0; again < asksAgainMax && hasMoved(); again += 1) {
       if (outcome.kind !== 'done' || fault.stays === true) break;
       await membership.end({ step, fault, nodes: chosen, rules: [] }, context);
@@ -72,7 +75,7 @@ export const membership: Nemesis<Change> = {
   async end({ step, fault, nodes }, { operator, view }) {
     if (fault.stays === true) return;
     const { leaving, coming } = parted(fault, nodes);
-    // A leader that was asked to leave may have been a spare, which does not come back as a voter.
+    // The removed leader may have been a spare, which must not return as a voter.
     const { spares } = view();
     const away = leaving.filter((node) => spares.includes(node));
     const back = leaving.filter((node) => !spares.includes(node));
@@ -82,8 +85,8 @@ export const membership: Nemesis<Change> = {
 };
 
 /**
- * A node that one step has added is not drawn by another: it would come back as a voter after the first step
- * sent it away.
+ * Hides nodes that another step has added. If this step removed one, it could add the node back as a voter
+ * after the other step has removed it for good.
  */
 function withoutGuests(view: View): View {
   return { ...view, voters: view.voters.filter((node) => !view.guests.includes(node)) };
@@ -111,7 +114,7 @@ function there({ change }: Change, leaving: readonly NodeId[], coming: readonly 
   return new Map([...editOf(leaving, place), ...editOf(coming, 'voter')]);
 }
 
-/** Starts a spare that was never started, as soon as the leader has dropped the beginning of its log. */
+/** Starts a spare that has never run, once the leader has compacted the start of its log. */
 async function bringUp(node: NodeId, { control, view, snapshotEntries, sleep }: Context): Promise<void> {
   if (view().nodes.includes(node)) return;
   const hasDropped = (): boolean => {

@@ -13,7 +13,7 @@ const viewWith = (features: string[]) => {
   return viewOf(nodes, { status });
 };
 
-/** Begins the fault. The message comes after this number of looks. */
+/** Injects the fault. The matching message arrives after this many polls. */
 async function beginWhere(looksUntilMet: number) {
   let looks = 0;
   const links = {
@@ -24,8 +24,8 @@ async function beginWhere(looksUntilMet: number) {
   return message.begin({ step: 's', fault, nodes: ['n1'], rules: [] }, context);
 }
 
-describe('a fault on a message', () => {
-  test('strikes what the target sends, to anybody or to some', () => {
+describe('a message fault', () => {
+  test('applies to messages from the target, to all nodes or to `others`', () => {
     const flowsOf = (others?: string) => {
       const found = message.resolve({ ...fault, others }, viewWith(['rpc']), seededRandom(1));
       if (found.kind === 'skipped') throw new Error(found.reason);
@@ -36,7 +36,7 @@ describe('a fault on a message', () => {
     expect(flowsOf().map(({ flow }) => flow.to)).toEqual(['n2', 'n3']);
   });
 
-  test('is in force once its message came, and skipped if none comes', async () => {
+  test('is active once a matching message arrives, and is skipped if none does', async () => {
     expect(await beginWhere(3)).toBeUndefined();
     expect(await beginWhere(Infinity)).toEqual({
       nodes: ['n1'],
@@ -44,7 +44,7 @@ describe('a fault on a message', () => {
     });
   });
 
-  test('is skipped where the lab does not know the calls of the nodes', () => {
+  test('is skipped if the nodes do not list the rpc feature', () => {
     const found = message.resolve(fault, viewWith([]), seededRandom(1));
     expect(found).toMatchObject({ kind: 'skipped', isFinal: true });
   });

@@ -6,7 +6,7 @@ import { missingFeature, resolveEnds } from './targets.ts';
 
 type Message = Extract<Fault, { kind: 'message' }>;
 
-/** The message may first need an election, which needs an election timeout or two. */
+/** Long enough for an election, which may have to happen before the message is sent. */
 const comesWithinMs = 10_000;
 const lookEveryMs = 20;
 
@@ -21,7 +21,10 @@ const onMessage = linkFault<Message>({
   effect: ({ target: _, others: __, ...effect }) => effect,
 });
 
-/** One message is lost, or held back until the step ends, or sent again then. The step is in force from that message on. */
+/**
+ * Drops one message, or delays or duplicates it until the step ends. The fault is active from that message
+ * on.
+ */
 export const message: Nemesis<Message> = {
   ...onMessage,
   async begin(resolved, context) {
@@ -31,6 +34,9 @@ export const message: Nemesis<Message> = {
       if ((await links.hasMet?.(resolved.step)) === true) return undefined;
       await sleep(lookEveryMs);
     }
-    return { nodes: resolved.nodes, givenUp: `no such message came within ${comesWithinMs / 1_000} s` };
+    return {
+      nodes: resolved.nodes,
+      givenUp: `no matching message was sent within ${comesWithinMs / 1_000} s`,
+    };
   },
 };

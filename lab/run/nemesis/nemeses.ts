@@ -11,7 +11,7 @@ import { partition } from './partition.ts';
 import { burst, pause, rest } from './node-fault.ts';
 import { slowLinks } from './slow-links.ts';
 
-/** The nemesis of each kind of fault. */
+/** The nemesis for each fault kind. */
 const nemeses: { readonly [Kind in FaultKind]: Nemesis<Extract<Fault, { kind: Kind }>> } = {
   partition,
   latency: slowLinks,
@@ -35,6 +35,7 @@ const nemeses: { readonly [Kind in FaultKind]: Nemesis<Extract<Fault, { kind: Ki
 };
 
 export function nemesisFor(fault: Fault): Nemesis {
-  // The table pairs each kind with its nemesis, which is more than the compiler can follow.
+  // The table guarantees that the nemesis matches the fault's kind, although the return type cannot express
+  // that.
   return nemeses[fault.kind];
 }

@@ -1,6 +1,6 @@
 /**
- * A nemesis carries out one kind of fault. It resolves its target when the step's time has come, puts the fault in
- * force, and takes it back. It knows the cluster's ports and nothing behind them.
+ * A nemesis implements one fault kind: it resolves the target when the step is due, injects the fault, and
+ * heals it. It uses only the interfaces below, and so works with any cluster.
  */
 import type { Random } from '@raft-lab/workloads';
 import type { Membership, Status, NodeId } from '../../formats/history/history.ts';
@@ -8,68 +8,68 @@ import type { LinkRule, Links } from '../../cluster/network/links.ts';
 import type { DiskFailure, Fault } from '../../formats/plan/plan.ts';
 import type { Edit } from './edit.ts';
 
-/** The state of the cluster at the moment a step begins. */
+/** The state of the cluster when a step starts. */
 export interface View {
-  /** Every node the lab has started, in the plan's order, whether it runs or not. */
+  /** Every node that the lab has started, in plan order, including those that are down now. */
   readonly nodes: readonly NodeId[];
-  /** The nodes that run and are not paused. */
+  /** The nodes that are running and not paused. */
   readonly running: readonly NodeId[];
-  /** The leader of the highest term that a running node reports, if any. */
+  /** The running node that claims leadership in the highest term, if any. */
   readonly leader: NodeId | null;
-  /** Each configuration that may be in force; more than one while a change is under way. */
+  /** The configurations that may be active. There are several while a change is in progress. */
   readonly possible: readonly Membership[];
-  /** The nodes with a vote in a configuration that may be in force. */
+  /** The nodes that vote in at least one possible configuration. */
   readonly voters: readonly NodeId[];
   /**
-   * Nodes outside the first configuration and every one that may be in force. Those never started come first.
+   * Nodes that are in neither the initial configuration nor any possible one. Never-started nodes come first.
    */
   readonly spares: readonly NodeId[];
-  /** Members that another step has added, and will remove again. */
+  /** Members that another step has added temporarily. */
   readonly guests: readonly NodeId[];
-  /** The nodes of a step that began, by its id; undefined if it did not begin. */
+  /** Returns the target nodes of a step, or undefined if the step has not started. */
   struckBy(step: string): readonly NodeId[] | undefined;
-  /** The last status of a running node. */
+  /** Returns the latest status of a running node. */
   status(node: NodeId): Status | undefined;
 }
 
-/** Starting, killing and pausing nodes, with the history kept; the runner implements it. */
+/** Starts, kills and pauses nodes, and records that in the history. */
 export interface NodeControl {
   kill(node: NodeId): Promise<void>;
   cutPower(node: NodeId): Promise<void>;
-  /** Until `resumeDisk`, or until the node ends. */
+  /** Stalls the disk until `resumeDisk` is called or the node exits. */
   stallDisk(node: NodeId): Promise<void>;
   resumeDisk(node: NodeId): Promise<void>;
-  /** Until the node is started again; meanwhile it may end. */
+  /** Makes the disk reject writes until the node restarts. The node is allowed to exit meanwhile. */
   failDisk(node: NodeId, how: DiskFailure): Promise<void>;
   start(node: NodeId): Promise<void>;
   pause(node: NodeId): Promise<void>;
   resume(node: NodeId): Promise<void>;
 }
 
-/** The outcome of a request to the leader: done, or given up for a reason. */
+/** The outcome of an administrative request, including its retries. */
 export type RequestOutcome =
   { readonly kind: 'done' } | { readonly kind: 'given-up'; readonly reason: string };
 
-/** The lab as the operator of the cluster, with every request on record; the runner implements it. */
+/** Sends administrative requests to the cluster, and records them in the history. */
 export interface ClusterOperator {
   /**
-   * Asks for a configuration until it is in force, or until a limit. One change after another.
-   * @param choose the change, given the leader. It may choose anew as long as `isFree`: all earlier choices
-   * were refused.
+   * Requests a membership change until it is accepted or times out. Changes run one at a time.
+   * @param choose returns the change, given the current leader. It may return a different change than before
+   * only while `isFree` is true, which means that all earlier requests were definitely rejected.
    */
   change(step: string, choose: (leader: NodeId, isFree: boolean) => Edit): Promise<RequestOutcome>;
   takeSnapshot(step: string, node: NodeId): Promise<void>;
   transferLeadership(step: string, to: NodeId): Promise<RequestOutcome>;
 }
 
-/** The clients of the cluster; the runner implements it. */
+/** Lets a nemesis add client load or direct it away from a node. */
 export interface Users {
   /**
-   * Clients beside those of the workload come for one request each.
-   * @param name the beginning of the values that they write
+   * Starts `count` extra clients that each send one request to `node`.
+   * @param name the prefix of the values that they write
    */
   ask(node: NodeId, f: 'read' | 'write', count: number, name: string): void;
-  /** The clients of the workload go elsewhere from now on, or wait; until `welcome`. */
+  /** Stops the workload from sending requests to `node`, until `stopAvoiding` is called. */
   avoid(node: NodeId): void;
   welcome(node: NodeId): void;
 }
@@ -80,10 +80,10 @@ export interface Context {
   readonly operator: ClusterOperator;
   readonly clients: Users;
   readonly view: () => View;
-  /** After about how many entries nodes compact. */
+  /** The approximate number of entries after which nodes compact their logs. */
   readonly snapshotEntries: number;
   readonly random: Random;
-  /** Resolves after this time, or earlier if the run is to end. */
+  /** Resolves after `ms`, or earlier if the run is stopping. */
   readonly sleep: (ms: number) => Promise<void>;
 }
 
@@ -113,7 +113,7 @@ export const noLeader = skipped('no-leader', 'there is no leader');
 export const noSpare = skipped('no-spare', 'there is no spare node outside the configuration');
 export const noOtherSide = skipped('no-other-side', 'no node is left on the other side');
 
-/** The nodes and rules of a fault. */
+/** The nodes and link rules that a fault's target resolved to, or why the fault is skipped. */
 export type Resolution =
   | { readonly kind: 'resolved'; readonly nodes: readonly NodeId[]; readonly rules: readonly LinkRule[] }
   | Skip;
@@ -126,8 +126,8 @@ export interface AimedFault<F extends Fault = Fault> {
 }
 
 /**
- * The outcome of a fault that the cluster has to grant: its nodes in the end, and why it is not in force, if
- * it is not.
+ * The result of injecting a fault that depends on the cluster's cooperation: the final target nodes and, if
+ * the fault did not become active, the reason.
  */
 export interface Onset {
   readonly nodes: readonly NodeId[];
@@ -137,7 +137,7 @@ export interface Onset {
 export interface Nemesis<F extends Fault = Fault> {
   resolve(fault: F, view: View, random: Random): Resolution;
   begin(resolved: AimedFault<F>, context: Context): Promise<Onset | undefined>;
-  /** Whether the fault has had its effect, and can end before its time is up. */
+  /** Returns whether the fault has had its effect, so that the step can end early. */
   isDone?(resolved: AimedFault<F>, context: Context): boolean;
   end(resolved: AimedFault<F>, context: Context): Promise<void>;
 }

@@ -3,14 +3,17 @@ import type { Fault } from '../../formats/plan/plan.ts';
 import type { Context, Nemesis, AimedFault } from './nemesis.ts';
 import { resolveNodes } from './targets.ts';
 
-/** Done to one node. The promise that it may return is waited for. */
+/** An action on one node. If it returns a promise, the promise is awaited. */
 export type NodeAction<F extends Fault> = (
   node: NodeId,
   context: Context,
   resolved: AimedFault<F>,
 ) => unknown;
 
-/** A fault that concerns nodes and no links: each node is struck, and let go, at the same moment as the others. */
+/**
+ * Returns a nemesis that affects nodes rather than links. It injects and heals the fault on all targets at
+ * once.
+ */
 export function nodeFault<F extends Fault>(
   strike: NodeAction<F>,
   letGo: NodeAction<F> = () => undefined,
@@ -22,13 +25,15 @@ export function nodeFault<F extends Fault>(
   return { resolve: resolveNodes, begin: toEach(strike), end: toEach(letGo) };
 }
 
-/** The targets stand still, with their connections open, and go on later as if no time had passed. */
+/** Suspends the targets with their connections open, and resumes them when the step ends. */
 export const pause = nodeFault<Extract<Fault, { kind: 'pause' }>>(
   (node, { control }) => control.pause(node),
   (node, { control }) => control.resume(node),
 );
 
-/** Nobody waits for the answers here: a node that is cut off has none before it is back. */
+/**
+ * The step does not wait for the responses, since an isolated node cannot respond until it is reconnected.
+ */
 export const burst = nodeFault<Extract<Fault, { kind: 'burst' }>>((node, { clients }, { step, fault }) =>
   clients.ask(node, fault.of, fault.count, step),
 );

@@ -6,7 +6,7 @@ import { missingFeature, resolveNodes } from './targets.ts';
 type Snapshot = Extract<Fault, { kind: 'snapshot' }>;
 type Transfer = Extract<Fault, { kind: 'transfer' }>;
 
-/** The targets compact now, however short their logs are. */
+/** Makes the targets take a snapshot now, however short their logs are. */
 export const snapshot: Nemesis<Snapshot> = {
   ...nodeFault((node, { operator }, { step }) => operator.takeSnapshot(step, node)),
   resolve(fault, view, random) {
@@ -15,7 +15,7 @@ export const snapshot: Nemesis<Snapshot> = {
   },
 };
 
-/** The leader hands over to the target. */
+/** Transfers leadership to the target. */
 export const transfer: Nemesis<Transfer> = {
   resolve(fault, view, random) {
     const found = resolveNodes(fault, view, random);

@@ -22,7 +22,7 @@ function cuts(fault: Partition, of: View, seed = 1): Set<string> {
 const isolate: Partition = { kind: 'partition', shape: 'isolate', target: 'leader', cut: 'hold' };
 const seeds = fc.integer({ min: 0, max: 2 ** 32 - 1 });
 
-/** How many nodes each node still hears in both directions, itself included. */
+/** Returns, for each node, the number of nodes that it can reach in both directions, including itself. */
 function seen(of: View, cut: Set<string>): number[] {
   return of.nodes.map(
     (a) => of.nodes.filter((b) => a === b || (!cut.has(`${a}>${b}`) && !cut.has(`${b}>${a}`))).length,
@@ -30,7 +30,7 @@ function seen(of: View, cut: Set<string>): number[] {
 }
 
 describe('partitions', () => {
-  test('isolate cuts the target from everybody, both ways', () => {
+  test('isolate separates the target from all nodes, in both directions', () => {
     expect([...cuts(isolate, view(3))].sort()).toEqual(['n1>n2', 'n1>n3', 'n2>n1', 'n3>n1']);
   });
 
@@ -57,7 +57,7 @@ describe('partitions', () => {
     );
   });
 
-  test('over a bridge every node sees a majority only through the middle', () => {
+  test('in a bridge, only the middle nodes reach both sides', () => {
     fc.assert(
       fc.property(seeds, fc.integer({ min: 5, max: 9 }), (seed, size) => {
         const of = view(size);
@@ -74,7 +74,7 @@ describe('partitions', () => {
     );
   });
 
-  test('on the ring every node sees a majority, and no two see the same', () => {
+  test('in a ring, every node reaches a different majority', () => {
     fc.assert(
       fc.property(seeds, fc.constantFrom(5, 7, 9), (seed, size) => {
         const of = view(size);
@@ -92,13 +92,13 @@ describe('partitions', () => {
   });
 
   const noQuorum: Partition = { kind: 'partition', shape: 'no-quorum', target: 'all', cut: 'close' };
-  /** The nodes on the leader's side. */
+  /** Returns the nodes on the leader's side. */
   const besideLeader = (of: View, seed: number): string[] => {
     const cut = cuts(noQuorum, of, seed);
     return of.nodes.filter((node) => !cut.has(`n1>${node}`));
   };
 
-  test('without a quorum the leader has as many beside it as fall short by one', () => {
+  test('no-quorum leaves the leader’s side one voter short', () => {
     fc.assert(
       fc.property(seeds, fc.integer({ min: 3, max: 9 }), (seed, size) => {
         expect(besideLeader(view(size), seed)).toHaveLength(Math.floor(size / 2));
@@ -106,7 +106,7 @@ describe('partitions', () => {
     );
   });
 
-  test('without a quorum of the next configuration it may have a majority of this one, and every learner', () => {
+  test('no-quorum may leave the leader all non-voters and a majority of the old configuration, but not of the new', () => {
     fc.assert(
       fc.property(seeds, (seed) => {
         const five = ['n1', 'n2', 'n3', 'n4', 'n5'];
@@ -120,7 +120,7 @@ describe('partitions', () => {
     );
   });
 
-  test('without a quorum means nothing where the leader alone is one', () => {
+  test('no-quorum is skipped if the leader alone is a quorum', () => {
     expect(partition.resolve(noQuorum, view(1), seededRandom(1))).toMatchObject({ kind: 'skipped' });
   });
 

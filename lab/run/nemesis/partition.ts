@@ -7,12 +7,12 @@ import { linkFault } from './link-fault.ts';
 import { largestMinority, resolveEnds } from './targets.ts';
 import { noOtherSide, skipped, type Nemesis, type View } from './nemesis.ts';
 
-/** Orders in which nodes join the leader's side. */
+/** The number of random node orders that `shortOfQuorum` tries. */
 const ordersTried = 40;
 
 type Partition = Extract<Fault, { kind: 'partition' }>;
 
-/** Cuts between nodes, in six shapes and three kinds. */
+/** Network partitions, in six shapes and three kinds of cut. */
 export const partition: Nemesis<Partition> = linkFault({
   resolve(fault, view, random) {
     const { shape } = fault;
@@ -50,12 +50,12 @@ function drawnShape(shape: 'halves' | 'bridge' | 'majorities-ring', view: View, 
     }
     case 'bridge': {
       const side = largestMinority(size);
-      // The node between the sides sees both; of an even number two nodes do.
+      // The middle node reaches both sides. With an even number of nodes there are two middle nodes.
       return bothWays(order.slice(0, side), order.slice(size - side));
     }
     case 'majorities-ring': {
-      // On a ring each node sees the same number of neighbours to each side: a majority with itself, and no
-      // two the same.
+      // Each node reaches the same number of neighbours in both directions, which gives every node a
+      // different majority.
       const reach = Math.ceil(largestMinority(size + 1) / 2);
       return order.flatMap((from, i) =>
         order
@@ -67,13 +67,14 @@ function drawnShape(shape: 'halves' | 'bridge' | 'majorities-ring', view: View, 
 }
 
 /**
- * The most nodes that the leader can have around it without a quorum of every configuration that may be in
- * force. A node that counts learners, or both halves of a joint configuration as one, takes them for a quorum.
+ * Returns a largest set of nodes that includes the leader but is not a quorum of every possible
+ * configuration. A faulty node treats this set as a quorum if it counts learners, or merges the two halves of
+ * a joint configuration.
  */
 function shortOfQuorum({ nodes, leader, possible }: View, random: Random): readonly NodeId[] {
   if (leader === null || isQuorum(possible, (node) => node === leader)) return [];
   let side: readonly NodeId[] = [leader];
-  // Any order finds a side that no further node can join; the largest of some is large enough.
+  // Each random order yields a maximal set. The largest of several is good enough.
   for (let tries = 0; tries < ordersTried; tries += 1) {
     const found = new Set([leader]);
     for (const node of random.sample(nodes, nodes.length))

@@ -12,8 +12,8 @@ const reason = 'no leader';
 const nodes = ['n1', 'n2', 'n3'];
 const view = (...running: string[]): View => viewOf(nodes, { running, spares: ['n4'] });
 
-describe('what a history pins', () => {
-  test('is what each step that came in force concerned, and why others did not', () => {
+describe('the pins of a history', () => {
+  test('are the targets of each injected step, and the reason for each skipped one', () => {
     const { history } = new RunBuilder({})
       .step(100, 200, 'cut', isolate, { nodes: ['n2'], rules })
       .stage(300, 'late', 'skipped', kill, { reason })
@@ -27,19 +27,19 @@ describe('what a history pins', () => {
     expect(pinsSomething(pins)).toBe(true);
   });
 
-  test('is nothing where every step was skipped', () => {
+  test('leave nothing to replay if every step was skipped', () => {
     const { history } = new RunBuilder({}).stage(300, 'late', 'skipped', kill, { reason }).build();
     expect(pinsSomething(pinsOf(history))).toBe(false);
   });
 });
 
 describe('a pinned step', () => {
-  test('concerns whom it concerned then, whoever leads now', () => {
+  test('keeps its recorded targets, regardless of the current leader', () => {
     const pin = { kind: 'resolved', nodes: ['n2'], rules } as const;
     expect(resolvePinned(isolate, pin, view('n1', 'n2', 'n3'))).toBe(pin);
   });
 
-  test('is skipped where its node is not running, and where it was skipped then', () => {
+  test('is skipped if its node is not running, or if it was skipped in the recorded run', () => {
     const pin = { kind: 'resolved', nodes: ['n2', 'n3'], rules: [] } as const;
     expect(resolvePinned(isolate, pin, view('n1', 'n3'))).toEqual({
       kind: 'skipped',
@@ -54,7 +54,7 @@ describe('a pinned step', () => {
     });
   });
 
-  test('of a change may name a spare, which need not run yet, and the leader of then', () => {
+  test('that changes the membership may target a stopped spare, and targets the recorded leader', () => {
     const replace: Fault = { kind: 'membership', change: 'replace', target: 'leader' };
     const pin = { kind: 'resolved', nodes: ['n2', 'n4'], rules: [] } as const;
     expect(resolvePinned(replace, pin, view(...nodes))).toBe(pin);

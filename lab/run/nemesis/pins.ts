@@ -1,18 +1,19 @@
 /**
- * The targets of an earlier run, for a replay: each step has the same nodes again, whichever node leads now.
+ * Pins the targets of a recorded run for a replay: each step targets the same nodes, even if the leader
+ * differs.
  */
 import type { HistoryEvent } from '../../formats/history/history.ts';
 import { concernsDisks, type Fault } from '../../formats/plan/plan.ts';
 import { fallbackId } from './disks.ts';
 import { skipped, type Resolution, type AimedFault, type View } from './nemesis.ts';
 
-/**
- * The recorded target of each step, by the step's name. Steps that the recorded run did not reach are
- * missing.
- */
+/** The recorded target of each step, by step id. Steps that the recorded run did not reach are absent. */
 export type Pins = ReadonlyMap<string, Resolution>;
 
-/** The name of a partition's sides that were drawn anew, from 1 on; the first ones have the step's own. */
+/**
+ * Returns the pin name for one turn of a shifting partition. Turns count from 1, and the first uses the step
+ * id.
+ */
 export function turnOf(step: string, turn: number): string {
   return turn === 1 ? step : `${step}, turn ${turn}`;
 }
@@ -30,7 +31,8 @@ export function pinsOf(history: readonly HistoryEvent[]): Pins {
       pins.set(turnOf(step, turn), { kind: 'resolved', nodes, rules });
     }
     if (stage !== 'skipped') continue;
-    // A disk fault that had targets was skipped because of the machine. Later steps may name its nodes.
+    // A disk fault that had targets was skipped only because the machine could not inject it. Later steps may
+    // refer to its nodes.
     const hadTargets = concernsDisks(fault) && nodes.length > 0;
     if (hadTargets) fallbacks.add(fallbackId(step));
     pins.set(
@@ -43,34 +45,39 @@ export function pinsOf(history: readonly HistoryEvent[]): Pins {
   return pins;
 }
 
-/** Whether any fault came in force, so that there is something to replay. */
+/** Returns whether any fault was injected, so that there is something to replay. */
 export function pinsSomething(pins: Pins): boolean {
   return pins.values().some(({ kind }) => kind === 'resolved');
 }
 
-/** The recorded target, or why it makes no sense now. */
+/** Returns the recorded target, or why it cannot be used now. */
 export function resolvePinned(fault: Fault, pin: Resolution, { running, spares }: View): Resolution {
   if (pin.kind === 'skipped')
     return {
       ...skipped('skipped-in-recording', `it was skipped in the recorded run too: ${pin.reason}`),
       isFinal: true,
     };
-  // A node that joins a configuration is started for it.
+  // A spare need not be running, because a membership change starts it.
   const there = fault.kind === 'membership' ? [...running, ...spares] : running;
   const absent = pin.nodes.filter((node) => !there.includes(node));
   if (absent.length === 0) return pin;
   return skipped('not-running', `${absent.join(', ')}, its target in the recorded run, is not running`);
 }
 
-/** The fault with the recorded leader as its target, instead of the present one. */
+/**
+ * For a membership change that targets the leader, returns the fault with the recorded leader as its target.
+ */
 export function pinnedFault(fault: Fault, pin: Resolution): Fault {
   const [leader] = pin.kind === 'resolved' ? pin.nodes : [];
   if (fault.kind !== 'membership' || fault.target !== 'leader' || leader === undefined) return fault;
   return { ...fault, target: leader };
 }
 
-/** A remark for the reader when a pinned step begins: a recorded leader need not lead now. */
+/**
+ * Returns a note for the history if a step targets the recorded leader, but the leader is now a different
+ * node.
+ */
 export function pinnedRemark(fault: Fault, { nodes }: AimedFault, { leader }: View): string | undefined {
   if (fault.target !== 'leader' || leader === nodes[0]) return undefined;
-  return `${nodes.join()} led in the recorded run; now ${leader ?? 'nobody'} leads`;
+  return `${nodes.join()} was the leader in the recorded run; now ${leader ?? 'no node'} is`;
 }

@@ -3,7 +3,10 @@ import { linkFault } from './link-fault.ts';
 import { between } from './partition.ts';
 import { resolveEnds } from './targets.ts';
 
-/** The targets' links get worse: `latency`, `bandwidth`, `slicer` (small pieces) and `reset`. */
+/**
+ * Degrades the targets' links: `latency`, `bandwidth`, `slicer` (splits traffic into small chunks) and
+ * `reset`.
+ */
 export const slowLinks = linkFault<Extract<Fault, { kind: 'latency' | 'bandwidth' | 'slicer' | 'reset' }>>({
   resolve(fault, view, random) {
     const ends = resolveEnds(fault, view, random);
@@ -21,7 +24,7 @@ export const slowLinks = linkFault<Extract<Fault, { kind: 'latency' | 'bandwidth
       const { kind, latencyMs, jitterMs } = fault;
       return { kind, latencyMs, jitterMs };
     }
-    // The fault has the fields of its effect on a link.
+    // Apart from its target, the fault has the same fields as its link effect.
     const { target: _, ...effect } = fault;
     return effect;
   },

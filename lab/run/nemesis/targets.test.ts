@@ -9,13 +9,13 @@ const view = viewOf(['n1', 'n2', 'n3', 'n4', 'n5'], { running: ['n1', 'n2', 'n3'
 const resolve = (target: string, of: View = view) => resolveTarget(target, of, seededRandom(4));
 
 describe('targets', () => {
-  test('the leader, all that run, and nodes by name', () => {
+  test('resolves the leader, all running nodes, and node names', () => {
     expect(resolve('leader')).toEqual(['n2']);
     expect(resolve('all')).toEqual(['n1', 'n2', 'n3', 'n4']);
     expect(resolve('n4+n1')).toEqual(['n4', 'n1']);
   });
 
-  test('followers are never the leader, and voters may be', () => {
+  test('followers exclude the leader, and voters may include it', () => {
     const followers = new Set<string>();
     const voters = new Set<string>();
     for (let seed = 0; seed < 60; seed += 1) {
@@ -27,7 +27,7 @@ describe('targets', () => {
     expect([...voters].sort()).toEqual(['n1', 'n2', 'n3', 'n4']);
   });
 
-  test('a minority can be missing and a majority cannot', () => {
+  test('minority and majority have the right sizes', () => {
     expect([1, 2, 3, 4, 5, 6, 7].map(largestMinority)).toEqual([0, 0, 1, 1, 2, 2, 3]);
     expect(resolve('minority')).toHaveLength(2);
     expect(resolve('majority')).toHaveLength(3);
@@ -35,7 +35,7 @@ describe('targets', () => {
     expect(resolve('majority', even)).toHaveLength(3);
   });
 
-  test('ahead are those that know most to be committed, the leader first; behind, those that know least', () => {
+  test('ahead picks the highest commit indices, leader first; behind picks the lowest', () => {
     const commits: Readonly<Record<string, number>> = { n1: 7, n2: 7, n3: 7, n4: 5, n5: 6 };
     const status = (node: string): Status => ({
       id: node,
@@ -50,11 +50,11 @@ describe('targets', () => {
     expect(ahead).toHaveLength(2);
     expect(ahead).toContain('n2');
     expect(resolve('behind', five)).toEqual(['n4', 'n5']);
-    // Nodes that tell no commit index are drawn, and the leader is still the first.
+    // If no node reports a commit index, the leader still comes first and the others are chosen at random.
     expect(resolve('ahead', view)).toContain('n2');
   });
 
-  test('the nodes of an earlier step, and the other followers', () => {
+  test('like picks the nodes of an earlier step, and unlike the other followers', () => {
     const struckBy = (step: string) => (step === 's1' ? ['n1', 'n3'] : undefined);
     expect(resolve('like:s1', { ...view, struckBy })).toEqual(['n1', 'n3']);
     expect(resolve('unlike:s1', { ...view, struckBy })).toEqual(['n4']);
@@ -64,7 +64,7 @@ describe('targets', () => {
     });
   });
 
-  test('what is down cannot be harmed again', () => {
+  test('a node that is down cannot be a target', () => {
     expect(resolve('n5')).toMatchObject({ code: 'not-running', reason: expect.stringContaining('n5') });
     expect(resolve('all', { ...view, running: [] })).toMatchObject({ code: 'not-running' });
   });

@@ -5,8 +5,7 @@ import { stepNamed, type Fault, type Target } from '../../formats/plan/plan.ts';
 import { noLeader, noSpare, skipped, type Resolution, type Skip, type View } from './nemesis.ts';
 
 /**
- * The present nodes of a target, or why it has none. Only running nodes are drawn: a dead node cannot be
- * harmed again.
+ * Resolves a target to nodes, or returns why it has none. Random targets are chosen among running nodes only.
  */
 export function resolveTarget(target: Target, view: View, random: Random): readonly NodeId[] | Skip {
   const { running, leader } = view;
@@ -56,8 +55,8 @@ export function resolveTarget(target: Target, view: View, random: Random): reado
 }
 
 /**
- * The nodes by the commit index that they last reported, the highest first. Of equal ones the leader comes
- * first, and the others in random order.
+ * Sorts the nodes by their last reported commit index, highest first. Ties go to the leader, and are
+ * otherwise broken at random.
  */
 function byLog(nodes: readonly NodeId[], view: View, random: Random): NodeId[] {
   const end = (node: NodeId): number => view.status(node)?.commitIndex ?? 0;
@@ -65,12 +64,12 @@ function byLog(nodes: readonly NodeId[], view: View, random: Random): NodeId[] {
   return random.sample(nodes, nodes.length).sort((a, b) => end(b) - end(a) || leads(b) - leads(a));
 }
 
-/** The most nodes that can be missing while a majority of `size` is left. */
+/** Returns the largest number of nodes that can fail while a majority of `size` remains. */
 export function largestMinority(size: number): number {
   return Math.floor((size - 1) / 2);
 }
 
-/** Both ends of the links that a fault strikes: its target, and every node unless it names `others`. */
+/** Resolves both ends of a link fault: its target, and `others`, which defaults to all nodes. */
 export function resolveEnds(
   fault: { readonly target: Target; readonly others?: Target | undefined },
   view: View,
@@ -82,13 +81,13 @@ export function resolveEnds(
   return 'reason' in others ? others : { nodes, others };
 }
 
-/** For faults that concern single nodes and no links. */
+/** Resolves the target of a fault that affects nodes rather than links. */
 export function resolveNodes({ target }: Pick<Fault, 'target'>, view: View, random: Random): Resolution {
   const nodes = resolveTarget(target, view, random);
   return 'reason' in nodes ? nodes : { kind: 'resolved', nodes, rules: [] };
 }
 
-/** Why a fault that needs a feature of the nodes is left out, or undefined if each of them lists it. */
+/** Returns why a fault that needs `feature` must be skipped, or undefined if all `nodes` list the feature. */
 export function missingFeature(view: View, nodes: readonly NodeId[], feature: Feature): Skip | undefined {
   const withoutStatus = nodes.filter((node) => view.status(node) === undefined);
   const without = nodes.filter((node) => view.status(node)?.features.includes(feature) === false);

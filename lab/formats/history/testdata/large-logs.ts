@@ -1,20 +1,26 @@
-/** Logs of any size in the shapes that are hard to read in linear time. For the tests and for `make bench-logs`. */
+/**
+ * Generates logs of any size in shapes that are hard to parse in linear time, for tests and `make
+ * bench-logs`.
+ */
 import { stacksMark } from '../stacks.ts';
 
 const stamped = (text: string): string => `    1.000 s  ${text}\n`;
-/** At time 0: the rules of Raft are not checked on a trace that lags behind the statuses of its run. */
+/**
+ * Trace lines are stamped with time 0, because Raft rules are not checked on a trace that lags behind the
+ * status polls.
+ */
 const trace = (raft: string, fields: object): string => `    0.000 s  ${JSON.stringify({ raft, ...fields })}\n`;
 const vote = (term: number): string => trace('vote', { term, vote: 'n2' });
 const repeated = (bytes: number, text: string): string => text.repeat(Math.ceil(bytes / text.length));
 
-/** Joins the parts for 1, 2, 3 and so on, until the log has the size. */
+/** Concatenates `part(1)`, `part(2)` and so on, until the text has `bytes` characters. */
 function numbered(bytes: number, part: (number: number) => string): string {
   const parts: string[] = [];
   for (let size = 0; size < bytes; size += parts.at(-1)?.length ?? 0) parts.push(part(parts.length + 1));
   return parts.join('');
 }
 
-/** An entry, from the append to the apply. n2 is the leader. */
+/** Returns the trace lines of one entry, from append to apply. n2 is the leader. */
 function entry(node: string, index: number, term: number): string {
   return [
     trace('append', { index, term, command: `put k ${index}` }),
@@ -26,14 +32,17 @@ function entry(node: string, index: number, term: number): string {
 
 const elected = (node: string, term: number): string => vote(term) + (node === 'n2' ? trace('leader', { term }) : '');
 const config = trace('config', { index: 0, voters: ['n1', 'n2', 'n3'], outgoing: [] });
-/** About the size of `entry`. All nodes need the same number of entries, whatever their role. */
+/**
+ * The approximate size of one `entry`. It is fixed so that leader and followers get the same number of
+ * entries.
+ */
 const entryBytes = 300;
 const entries = (bytes: number, part: (index: number) => string): string =>
   Array.from({ length: Math.ceil(bytes / entryBytes) }, (_, i) => part(i + 1)).join('');
 
 const firstTerm = (node: string): string => elected(node, 1) + entries(1_000 * entryBytes, (index) => entry(node, index, 1));
 
-/** By shape: the log of the node n1, n2 or n3, of about this many bytes. */
+/** Generators by shape. Each returns a log of about `bytes` for the node n1, n2 or n3. */
 export const largeLogs = {
   'debug lines before a trace line': (bytes) => repeated(bytes, stamped('{"level":"debug","msg":"tick"}')) + vote(1),
   'one line without an end': (bytes) => stamped(repeated(bytes, '1 ')).trimEnd(),

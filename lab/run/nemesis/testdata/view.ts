@@ -1,6 +1,9 @@
 import type { View } from '../nemesis.ts';
 
-/** A quiet cluster of these voters: all run, the first one leads, and nobody has said more of itself. */
+/**
+ * Returns the view of a healthy cluster: all nodes are running voters, the first is the leader, and none has
+ * a status.
+ */
 export function viewOf(nodes: readonly string[], more: Partial<View> = {}): View {
   return {
     nodes,
