@@ -14,17 +14,22 @@ const write = (process: number, value: string, type: 'invoke' | 'ok' | 'fail' | 
   type,
   value,
 });
-const readAsked = (process: number): Line => ({ process, f: 'read', type: 'invoke', value: null });
-const readSaw = (process: number, value: string | null): Line => ({ process, f: 'read', type: 'ok', value });
+const readInvoked = (process: number): Line => ({ process, f: 'read', type: 'invoke', value: null });
+const readReturned = (process: number, value: string | null): Line => ({
+  process,
+  f: 'read',
+  type: 'ok',
+  value,
+});
 
 describe('operations', () => {
   test('use event indices as times, and never return if their outcome is unknown', () => {
     const operations = toOperations(
       history(
         write(0, 'a', 'invoke'),
-        readAsked(1),
+        readInvoked(1),
         write(0, 'a', 'info'),
-        readSaw(1, 'a'),
+        readReturned(1, 'a'),
         write(2, 'b', 'invoke'),
       ),
     );
@@ -47,21 +52,31 @@ describe('registers', () => {
     const seen = history(
       write(0, 'a', 'invoke'),
       write(0, 'a', 'info'),
-      readAsked(1),
-      readSaw(1, null),
-      readAsked(1),
-      readSaw(1, 'a'),
+      readInvoked(1),
+      readReturned(1, null),
+      readInvoked(1),
+      readReturned(1, 'a'),
     );
     expect(checkRegisters(seen).verdict).toBe('linearizable');
   });
 
   test('a stale read is a violation', () => {
-    const stale = history(write(0, 'a', 'invoke'), write(0, 'a', 'ok'), readAsked(1), readSaw(1, null));
+    const stale = history(
+      write(0, 'a', 'invoke'),
+      write(0, 'a', 'ok'),
+      readInvoked(1),
+      readReturned(1, null),
+    );
     expect(checkRegisters(stale).verdict).toBe('illegal');
   });
 
   test('reading a rejected write is a violation', () => {
-    const aborted = history(write(0, 'a', 'invoke'), write(0, 'a', 'fail'), readAsked(1), readSaw(1, 'a'));
+    const aborted = history(
+      write(0, 'a', 'invoke'),
+      write(0, 'a', 'fail'),
+      readInvoked(1),
+      readReturned(1, 'a'),
+    );
     const result = checkRegisters(aborted);
     expect(result.verdict).toBe('illegal');
     expect(result.partitions[0]?.violation?.anomaly).toBe('aborted read');

@@ -24,8 +24,8 @@ describe('seeded randomness', () => {
 
   test('integers stay within their bounds and reach both', () => {
     const random = seededRandom(2);
-    const drawn = Array.from({ length: 1_000 }, () => random.int(3, 6));
-    expect([...new Set(drawn)].sort()).toEqual([3, 4, 5, 6]);
+    const values = Array.from({ length: 1_000 }, () => random.int(3, 6));
+    expect([...new Set(values)].sort()).toEqual([3, 4, 5, 6]);
   });
 
   test('forked seeds differ by name and by parent seed', () => {

@@ -8,7 +8,7 @@ const alike = (clients: number): ClientRole[] =>
     isPatient: true,
   }));
 
-function draw(seed: number, count: number): RegisterRequest[] {
+function generate(seed: number, count: number): RegisterRequest[] {
   const generator = registersGenerator({ seed, roles: alike(4), keys: 3 });
   return Array.from({ length: count }, (_, i) => {
     const request = generator.next(i % 4);
@@ -19,12 +19,12 @@ function draw(seed: number, count: number): RegisterRequest[] {
 
 describe('the register workload', () => {
   test('is a function of its seed', () => {
-    expect(draw(7, 500)).toEqual(draw(7, 500));
-    expect(draw(7, 500)).not.toEqual(draw(8, 500));
+    expect(generate(7, 500)).toEqual(generate(7, 500));
+    expect(generate(7, 500)).not.toEqual(generate(8, 500));
   });
 
   test('never writes a value twice to a key, and writes the empty string once', () => {
-    const written = draw(1, 5_000).flatMap((request) =>
+    const written = generate(1, 5_000).flatMap((request) =>
       request.f === 'read' ? [] : [`${request.key} ${request.f === 'write' ? request.value : request.to}`],
     );
     expect(written.length).toBeGreaterThan(2_000);
@@ -33,7 +33,7 @@ describe('the register workload', () => {
   });
 
   test('has about 40% reads, and a third of its writes are compare-and-sets', () => {
-    const requests = draw(2, 10_000);
+    const requests = generate(2, 10_000);
     const share = (f: RegisterRequest['f']) =>
       requests.filter((request) => request.f === f).length / requests.length;
     expect(share('read')).toBeGreaterThan(0.38);
@@ -54,10 +54,10 @@ describe('the register workload', () => {
   });
 
   test('observed values do not change the keys and types of later requests', () => {
-    const shapes = (answers: boolean) => {
+    const shapes = (observesValues: boolean) => {
       const generator = registersGenerator({ seed: 5, roles: alike(2), keys: 2 });
       return Array.from({ length: 300 }, (_, i) => {
-        if (answers) generator.saw(`x${i % 2}`, `seen-${i}`);
+        if (observesValues) generator.saw(`x${i % 2}`, `seen-${i}`);
         const { f, key } = generator.next(i % 2);
         return `${f} ${key}`;
       });

@@ -6,7 +6,7 @@ import type { NodeId } from '../formats/history/history.ts';
 import { waitsIn } from '../formats/history/stacks.ts';
 import type { Facts } from './facts/facts.ts';
 
-interface Standstill {
+interface StalledNode {
   readonly node: NodeId;
   /** The time of the node's last response to `GET /status`. */
   readonly fromNs: number;
@@ -15,7 +15,7 @@ interface Standstill {
 }
 
 /** Returns the stalled nodes, earliest first, since the later ones may be waiting for the first. */
-export function stallsIn({ logs, pollsByNode, endNs }: Facts): readonly Standstill[] {
+export function stallsIn({ logs, pollsByNode, endNs }: Facts): readonly StalledNode[] {
   return [...(logs ?? [])]
     .map(([node, log]) => ({
       node,

@@ -40,9 +40,9 @@ export async function untilReady(options: ReadinessOptions): Promise<void> {
     const leftMs = Math.ceil(Math.min(beganMs + limitMs, untilMs) - performance.now());
     if (leftMs <= 0) break;
     const timeoutMs = Math.min(pollTimeoutMs, leftMs);
-    let answer: EndpointResponse | undefined;
+    let response: EndpointResponse | undefined;
     try {
-      answer = await endpoint.send({ method: 'GET', path: '/status', timeoutMs });
+      response = await endpoint.send({ method: 'GET', path: '/status', timeoutMs });
     } catch (error) {
       // The deadline may cut the last poll short. That timeout must not hide a more informative earlier
       // problem.
@@ -51,16 +51,16 @@ export async function untilReady(options: ReadinessOptions): Promise<void> {
       if (!cutShort || lastProblem === undefined) lastProblem = messageOf(error);
     }
     signal.throwIfAborted();
-    if (answer?.status === 200) {
-      if (isJsonObject(answer.body)) return;
+    if (response?.status === 200) {
+      if (isJsonObject(response.body)) return;
       throw new NodeStartError(
         node,
         'bad-status',
-        `${node}: GET /status returned 200 with a body that is not a JSON object: ${quote(answer.body)}. The contract's last section lists its fields.`,
+        `${node}: GET /status returned 200 with a body that is not a JSON object: ${quote(response.body)}. The contract's last section lists its fields.`,
         output(),
       );
     }
-    if (answer !== undefined) lastProblem = `status ${answer.status}: ${quote(answer.body)}`;
+    if (response !== undefined) lastProblem = `status ${response.status}: ${quote(response.body)}`;
     const asleepMs = performance.now();
     await sleep(Math.min(pollIntervalMs, leftMs), undefined, { signal }).catch(() => signal.throwIfAborted());
     if (performance.now() - asleepMs > pollIntervalMs + stallMsMin)

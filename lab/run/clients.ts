@@ -10,15 +10,15 @@ import {
   type RegisterRequest,
   type Route,
 } from '@raft-lab/workloads';
-import type { RegisterAnswer } from './client/outcome.ts';
+import type { RegisterResult } from './client/outcome.ts';
 import {
   registerClient,
-  type Approach,
+  type RetryPolicy,
   type OperationResult,
   type RegisterClient,
 } from './client/register-client.ts';
 import type { NodeId } from '../formats/history/history.ts';
-import type { Users } from './nemesis/nemesis.ts';
+import type { ClientControl } from './nemesis/nemesis.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import type { Stage } from './stage.ts';
 
@@ -41,10 +41,10 @@ const impatientMs = 500;
 const loyaltyAfterLoss = 2 / 3;
 
 /** Runs the clients, assigns their process numbers, and records their operations in the history. */
-export class Clients implements Users {
+export class Clients implements ClientControl {
   readonly #stage: Stage;
   readonly #client: RegisterClient;
-  readonly #passing: Promise<unknown>[] = [];
+  readonly #burstOperations: Promise<unknown>[] = [];
   /** Nodes that the workload must not use. A node is listed once for each active step that excludes it. */
   readonly #avoided: NodeId[] = [];
   #workload: Plan['workload'];
@@ -78,15 +78,15 @@ export class Clients implements Users {
     await Promise.all(
       roles.map((role, client) => this.#workAs(role, client, () => generator.next(client), signal)),
     );
-    await Promise.all(this.#passing);
+    await Promise.all(this.#burstOperations);
   }
 
-  ask(node: NodeId, f: 'read' | 'write', count: number, name: string): void {
+  sendBurst(node: NodeId, f: 'read' | 'write', count: number, name: string): void {
     const { keys } = this;
     for (let n = 0; n < count; n += 1) {
       const key = keys[n % keys.length] ?? '';
       const request = f === 'read' ? { f, key } : { f, key, value: `${name}-${node}-${n}` };
-      this.#passing.push(this.#perform(this.#newProcess(), request, this.#once(node)));
+      this.#burstOperations.push(this.#perform(this.#newProcess(), request, this.#once(node)));
     }
   }
 
@@ -94,7 +94,7 @@ export class Clients implements Users {
     this.#avoided.push(node);
   }
 
-  welcome(node: NodeId): void {
+  stopAvoiding(node: NodeId): void {
     this.#avoided.splice(this.#avoided.indexOf(node), 1);
   }
 
@@ -111,7 +111,7 @@ export class Clients implements Users {
     };
   }
 
-  #once(first: NodeId): Approach {
+  #once(first: NodeId): RetryPolicy {
     const { requestTimeoutMs: timeoutMs } = this.#stage.plan;
     return { first, next: () => undefined, idempotencyKey: undefined, timeoutMs };
   }
@@ -141,7 +141,7 @@ export class Clients implements Users {
         continue;
       }
       dueNs = Math.max(dueNs + everyNs, clock.nowNs());
-      const performed = await this.#perform(process, next(), this.#approach(node, role, process, n, random));
+      const performed = await this.#perform(process, next(), this.#policy(node, role, process, n, random));
       if (route.kind === 'leader' && route.isLoyal)
         lastNode = staysWith(performed.outcome.type, random) ? performed.node : undefined;
       if (performed.outcome.type !== 'info') continue;
@@ -150,16 +150,16 @@ export class Clients implements Users {
     }
   }
 
-  #approach(
+  #policy(
     first: NodeId,
     { route, isPatient }: ClientRole,
     process: number,
     n: number,
     random: Random,
-  ): Approach {
+  ): RetryPolicy {
     const { plan, observer, keeper } = this.#stage;
-    const isOnce = (): boolean => observer.everyNodeLists('idempotency');
-    const keyed = this.#workload.retries !== false && isOnce();
+    const hasIdempotency = (): boolean => observer.everyNodeLists('idempotency');
+    const keyed = this.#workload.retries !== false && hasIdempotency();
     const retries = random.chance(retryShare);
     return {
       first,
@@ -167,7 +167,7 @@ export class Clients implements Users {
       idempotencyKey: keyed ? `p${process}/${n}` : undefined,
       next: (previous, leader) => {
         // A node that was started since the first attempt may not support idempotency keys.
-        if (!retries || !isOnce()) return undefined;
+        if (!retries || !hasIdempotency()) return undefined;
         if (route.kind === 'pinned') return keeper.state(previous) === 'up' ? previous : undefined;
         return this.#isThere(leader) ? leader : this.#nodeFor(route, random);
       },
@@ -177,10 +177,10 @@ export class Clients implements Users {
   /** Returns the node for a client's next request, or undefined if no suitable node is available. */
   #nodeFor(route: Route, random: Random): NodeId | undefined {
     const { keeper, observer } = this.#stage;
-    const there = keeper.nodes.filter((node) => this.#isThere(node));
-    if (route.kind === 'pinned') return there.find((node) => node === route.node);
+    const available = keeper.nodes.filter((node) => this.#isThere(node));
+    if (route.kind === 'pinned') return available.find((node) => node === route.node);
     if (this.#isThere(observer.leader)) return observer.leader;
-    return there.length === 0 ? undefined : random.pick(there);
+    return available.length === 0 ? undefined : random.pick(available);
   }
 
   #isThere(node: NodeId | null | undefined): node is NodeId {
@@ -189,12 +189,12 @@ export class Clients implements Users {
     return keeper.nodes.includes(node) && keeper.isThere(node);
   }
 
-  async #perform(process: number, request: RegisterRequest, approach: Approach): Promise<OperationResult> {
+  async #perform(process: number, request: RegisterRequest, policy: RetryPolicy): Promise<OperationResult> {
     const { key } = request;
     const { recorder } = this.#stage;
     const invoked = invocation(request);
-    recorder.record({ process, type: 'invoke', ...invoked, key, node: approach.first });
-    const performed = await this.#client.perform(request, approach);
+    recorder.record({ process, type: 'invoke', ...invoked, key, node: policy.first });
+    const performed = await this.#client.perform(request, policy);
     const { outcome, node, attempts } = performed;
     const about = { process, key, node, ...(attempts.length > 1 ? { attempts: [...attempts] } : {}) };
     if (outcome.type === 'info' && outcome.broken !== undefined) {
@@ -203,7 +203,7 @@ export class Clients implements Users {
     }
     if (outcome.type === 'ok') {
       recorder.record({ ...about, type: 'ok', ...outcome.answer });
-      this.#generator?.saw(key, heldAfter(request, outcome.answer));
+      this.#generator?.saw(key, valueAfter(request, outcome.answer));
     } else recorder.record({ ...about, type: outcome.type, ...invoked, error: outcome.error });
     return performed;
   }
@@ -233,7 +233,7 @@ function invocation(request: RegisterRequest) {
 }
 
 /** Returns the value of the register after a successful operation. */
-function heldAfter(request: RegisterRequest, { f, value }: RegisterAnswer): string | null {
+function valueAfter(request: RegisterRequest, { f, value }: RegisterResult): string | null {
   if (f !== 'cas') return value;
   return request.f === 'cas' && value.swapped ? request.to : (value.value ?? null);
 }

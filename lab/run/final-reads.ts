@@ -79,11 +79,11 @@ async function readAll(nodes: readonly NodeId[], stage: Stage, clients: Clients)
   const hasTime = stage.fairTime(plan.recoverWithinMs, limitFactorMax * plan.recoverWithinMs);
   await Promise.all(
     clients.keys.map(async (key, i) => {
-      const ask = clients.visitor();
+      const perform = clients.visitor();
       for (let turn = i; hasTime() && !signal.aborted; turn += 1) {
         const node = nodes[turn % nodes.length];
         if (node === undefined) return;
-        const { outcome } = await ask({ f: 'read', key }, node);
+        const { outcome } = await perform({ f: 'read', key }, node);
         if (outcome.type === 'ok') return;
         await stage.sleep(retryEveryMs);
       }

@@ -22,7 +22,7 @@ import { RunOver } from './run-over.ts';
 /** A manual step lasts until it is healed, so its nominal duration is the maximum of one day. */
 const forMsMax = 86_400_000;
 
-interface HandStep {
+interface ManualStep {
   readonly id: string;
   readonly fault: Fault;
   readonly nodes: readonly NodeId[];
@@ -32,7 +32,7 @@ interface HandStep {
 }
 
 /** A fault that has been injected and not yet healed. */
-export type InForce = Pick<HandStep, 'id' | 'fault' | 'nodes' | 'lift'>;
+export type InForce = Pick<ManualStep, 'id' | 'fault' | 'nodes' | 'lift'>;
 
 export class ManualDriver implements RunDriver {
   readonly #plan: Plan;
@@ -40,14 +40,14 @@ export class ManualDriver implements RunDriver {
   readonly #wanted = Promise.withResolvers<undefined>();
   readonly #working = Promise.withResolvers<undefined>();
   readonly #finished = Promise.withResolvers<undefined>();
-  readonly #driven: HandStep[] = [];
+  readonly #driven: ManualStep[] = [];
   /** Every step that was started, including those that are still waiting for a target. */
   readonly #steps: { readonly ending: AbortController; readonly over: Promise<void> }[] = [];
   #nemesis: NemesisRunner | undefined;
   #chosen: Plan['workload'];
   /** Once the run accepts no more manual actions, the reason. */
   #ended: string | undefined;
-  #strikes = 0;
+  #injections = 0;
   #phaseNs: { readonly from: number; to?: number } | undefined;
 
   constructor(plan: Plan) {
@@ -69,7 +69,7 @@ export class ManualDriver implements RunDriver {
   }
 
   async drive(): Promise<void> {
-    const { clock, signal } = this.#given().stage;
+    const { clock, signal } = this.#requireNemesis().stage;
     const phase: { readonly from: number; to?: number } = { from: clock.nowNs() };
     this.#phaseNs = phase;
     this.#working.resolve(undefined);
@@ -96,17 +96,17 @@ export class ManualDriver implements RunDriver {
   /** @throws RunOver if the run accepts no more actions */
   get stage(): Stage {
     this.requireStage();
-    return this.#given().stage;
+    return this.#requireNemesis().stage;
   }
 
   /** @throws RunOver if the run accepts no more actions */
   requireStage(): void {
-    const { signal } = this.#given().stage;
+    const { signal } = this.#requireNemesis().stage;
     if (signal.aborted) throw new RunOver(signal.reason);
     if (this.#ended !== undefined) throw new RunOver(this.#ended);
   }
 
-  #given(): NemesisRunner {
+  #requireNemesis(): NemesisRunner {
     if (this.#nemesis === undefined)
       throw new Error('the manual driver cannot be used before its cluster is up');
     return this.#nemesis;
@@ -119,14 +119,14 @@ export class ManualDriver implements RunDriver {
    */
   async strike(wanted: Fault): Promise<InForce> {
     const { clock, recorder, signal } = this.stage;
-    this.#strikes += 1;
+    this.#injections += 1;
     const step: Step = {
-      id: `h${this.#strikes}`,
+      id: `h${this.#injections}`,
       afterMs: 0,
       fault: parsed(wanted),
       forMs: longestMs(wanted),
     };
-    this.#refuse(step);
+    this.#validate(step);
     const ending = new AbortController();
     const inForce = Promise.withResolvers<readonly NodeId[]>();
     recorder.onEvent((event) => {
@@ -137,7 +137,7 @@ export class ManualDriver implements RunDriver {
         inForce.reject(new Error(`${step.fault.kind} of ${step.fault.target} was not injected: ${reason}.`));
     });
     const beganNs = clock.nowNs();
-    const over = this.#given().runStep(step, beganNs, AbortSignal.any([signal, ending.signal]));
+    const over = this.#requireNemesis().runStep(step, beganNs, AbortSignal.any([signal, ending.signal]));
     this.#steps.push({ ending, over });
     // If the step ends before the fault became active, the run has ended.
     over.then(
@@ -145,7 +145,7 @@ export class ManualDriver implements RunDriver {
       (error: unknown) => inForce.reject(error),
     );
     const nodes = await inForce.promise;
-    const driven: HandStep = {
+    const driven: ManualStep = {
       id: step.id,
       fault: step.fault,
       nodes,
@@ -187,9 +187,9 @@ export class ManualDriver implements RunDriver {
     return { ...this.#plan, workload, durationMs, schedule, coverage: stepNeeds(schedule) };
   }
 
-  #refuse(step: Step): void {
-    const [wrong] = contradictions({ ...this.#plan, durationMs: forMsMax, schedule: [step] });
-    if (wrong !== undefined) throw usage(wrong.message);
+  #validate(step: Step): void {
+    const [problem] = contradictions({ ...this.#plan, durationMs: forMsMax, schedule: [step] });
+    if (problem !== undefined) throw usage(problem.message);
     const { steadyPower } = this.stage.cluster;
     if (steadyPower !== undefined && concernsDisks(step.fault))
       throw new LabError(

@@ -4,7 +4,7 @@ import type { NemesisEvent, NodeId } from '../formats/history/history.ts';
 import { LabError, messageOf } from '../support/lab-error.ts';
 import { fallbackFor, fallbackId } from './nemesis/disks.ts';
 import { nemesisFor } from './nemesis/nemeses.ts';
-import type { Context, Resolution, AimedFault, View } from './nemesis/nemesis.ts';
+import type { Context, Resolution, ResolvedFault, View } from './nemesis/nemesis.ts';
 import { pinnedFault, pinnedRemark, resolvePinned, turnOf, type Pins } from './nemesis/pins.ts';
 import { needsOfFault } from '../formats/plan/needs-of-fault.ts';
 import { concernsDisks, disturbs, type Fault, type Step } from '../formats/plan/plan.ts';
@@ -12,7 +12,7 @@ import { viewOf } from './nemesis-view.ts';
 import { ScheduleTime } from './schedule-time.ts';
 import type { Stage } from './stage.ts';
 
-const lookEveryMs = 20;
+const pollIntervalMs = 20;
 /** Tolerance for clock rounding: a step that is due within a microsecond starts now. */
 const dueWithinMs = 0.001;
 /**
@@ -31,7 +31,7 @@ const leaderWithinMs = 12_000;
 const openWithinMs = 500;
 const openEveryMs = 1;
 /** The time after the schedule within which steps may be retried to complete the coverage. */
-const againWithinMs = 15_000;
+const retryWithinMs = 15_000;
 /** The polling interval for faults that can end early once they have had their effect. */
 const doneEveryMs = 20;
 
@@ -43,7 +43,7 @@ export class NemesisRunner {
   readonly #actors: Pick<Context, 'operator' | 'clients'>;
   readonly #pins: Pins;
   /** The target nodes of each step that has started, by step id. */
-  readonly #struck = new Map<string, readonly NodeId[]>();
+  readonly #targets = new Map<string, readonly NodeId[]>();
   /** Undefined if the run is driven manually. */
   #time: ScheduleTime | undefined;
 
@@ -74,7 +74,7 @@ export class NemesisRunner {
    */
   async secondChances(lacking: () => readonly string[], signal: AbortSignal): Promise<void> {
     const { clock, plan } = this.stage;
-    const untilNs = clock.nowNs() + againWithinMs * 1e6;
+    const untilNs = clock.nowNs() + retryWithinMs * 1e6;
     let wanted = lacking();
     for (const step of plan.schedule) {
       if (signal.aborted || clock.nowNs() > untilNs) return;
@@ -99,16 +99,16 @@ export class NemesisRunner {
     const pin = this.#pins.get(step.id);
     const fault = pin === undefined ? step.fault : pinnedFault(step.fault, pin);
     if (resolution.kind === 'skipped') {
-      this.#say('skipped', { step: step.id, fault, nodes: [], rules: [] }, resolution.reason);
+      this.#record('skipped', { step: step.id, fault, nodes: [], rules: [] }, resolution.reason);
       return;
     }
-    const found: AimedFault = { step: step.id, fault, nodes: resolution.nodes, rules: resolution.rules };
+    const found: ResolvedFault = { step: step.id, fault, nodes: resolution.nodes, rules: resolution.rules };
     // Later steps may refer to these nodes even if this step is skipped.
-    this.#struck.set(step.id, found.nodes);
+    this.#targets.set(step.id, found.nodes);
     const remark = pin === undefined ? undefined : pinnedRemark(step.fault, found, this.#view());
     if (cluster.steadyPower === undefined || !concernsDisks(fault))
       return this.#inject(step, found, remark, random, signal);
-    this.#say('skipped', found, withoutDiskFaults(cluster.steadyPower).reason);
+    this.#record('skipped', found, withoutDiskFaults(cluster.steadyPower).reason);
     const fallback = fallbackFor(fault);
     if (fallback === undefined) return;
     const id = fallbackId(step.id);
@@ -124,7 +124,7 @@ export class NemesisRunner {
   /** Injects a fault whose targets are resolved, and heals it when its step is over. */
   async #inject(
     step: Step,
-    found: AimedFault,
+    found: ResolvedFault,
     remark: string | undefined,
     random: Random,
     signal: AbortSignal,
@@ -140,24 +140,24 @@ export class NemesisRunner {
       sleep: (ms) => this.stage.sleep(ms, signal),
     };
     const nemesis = nemesisFor(step.fault);
-    this.#say('begins', found, remark);
+    this.#record('begins', found, remark);
     const begun = await this.#orFail(found, nemesis.begin(found, context));
-    const resolved: AimedFault = { ...found, nodes: begun?.nodes ?? found.nodes };
-    this.#struck.set(step.id, resolved.nodes);
+    const resolved: ResolvedFault = { ...found, nodes: begun?.nodes ?? found.nodes };
+    this.#targets.set(step.id, resolved.nodes);
     if (begun?.givenUp !== undefined) {
-      this.#say('skipped', resolved, begun.givenUp);
+      this.#record('skipped', resolved, begun.givenUp);
       // The request may still take effect, so it is reverted anyway.
       await this.#orFail(resolved, nemesis.end(resolved, context));
       return;
     }
-    this.#say('in-force', resolved);
+    this.#record('in-force', resolved);
     if (step.anewEveryMs !== undefined)
       await this.#whileShifting(step, step.anewEveryMs, resolved, random, signal);
     else if (nemesis.isDone === undefined) await this.stage.sleep(step.forMs, signal);
-    else await this.#whileInForce(step, signal, () => nemesis.isDone?.(resolved, context) === true);
-    this.#say('ends', resolved);
+    else await this.#whileActive(step, signal, () => nemesis.isDone?.(resolved, context) === true);
+    this.#record('ends', resolved);
     await this.#orFail(resolved, nemesis.end(resolved, context));
-    this.#say('over', resolved);
+    this.#record('over', resolved);
   }
 
   async #untilDue({ afterMs }: Step, beganNs: number, signal: AbortSignal): Promise<void> {
@@ -186,7 +186,7 @@ export class NemesisRunner {
   async #whileShifting(
     { id, fault, forMs }: Step,
     everyMs: number,
-    first: AimedFault,
+    first: ResolvedFault,
     random: Random,
     signal: AbortSignal,
   ): Promise<void> {
@@ -195,17 +195,17 @@ export class NemesisRunner {
       const found = this.#targetOf(turnOf(id, turn), fault, random);
       if (found.kind === 'resolved') {
         const next = { ...first, nodes: found.nodes, rules: found.rules };
-        this.#struck.set(id, next.nodes);
-        this.#say('begins', next);
+        this.#targets.set(id, next.nodes);
+        this.#record('begins', next);
         await this.#orFail(next, this.stage.cluster.links.move(id, next.rules));
-        this.#say('in-force', next);
+        this.#record('in-force', next);
       }
       await this.stage.sleep(everyMs, signal);
     }
   }
 
   /** Waits until the step's time is up, or until the fault has had its effect. */
-  async #whileInForce({ forMs }: Step, signal: AbortSignal, isDone: () => boolean): Promise<void> {
+  async #whileActive({ forMs }: Step, signal: AbortSignal, isDone: () => boolean): Promise<void> {
     const { clock } = this.stage;
     const untilNs = clock.nowNs() + forMs * 1e6;
     for (;;) {
@@ -226,10 +226,10 @@ export class NemesisRunner {
     for (;;) {
       const resolution = this.#targetOf(step.id, step.fault, random);
       const resolved = resolution.kind === 'resolved';
-      const strikes = resolved && (recorder.openOperations > 0 || waitedMs() >= openWithinMs);
-      const isVain = resolution.kind === 'skipped' && resolution.isFinal === true;
-      if (strikes || isVain || waitedMs() >= withinMs || signal.aborted) return resolution;
-      await this.stage.sleep(resolved ? openEveryMs : lookEveryMs, signal);
+      const isReady = resolved && (recorder.openOperations > 0 || waitedMs() >= openWithinMs);
+      const isHopeless = resolution.kind === 'skipped' && resolution.isFinal === true;
+      if (isReady || isHopeless || waitedMs() >= withinMs || signal.aborted) return resolution;
+      await this.stage.sleep(resolved ? openEveryMs : pollIntervalMs, signal);
     }
   }
 
@@ -247,14 +247,14 @@ export class NemesisRunner {
   /**
    * Awaits the injection or healing of a fault. An error is recorded and rethrown as a failure of the lab.
    */
-  async #orFail<T>(resolved: AimedFault, done: Promise<T>): Promise<T> {
+  async #orFail<T>(resolved: ResolvedFault, done: Promise<T>): Promise<T> {
     // A message fault waits for the nodes to send the message, which must not delay the schedule.
     const concernsLinks = resolved.rules.length > 0 && resolved.fault.kind !== 'message';
     try {
       return await (concernsLinks && this.#time !== undefined ? this.#time.during(done) : done);
     } catch (cause) {
       const reason = messageOf(cause);
-      this.#say('failed', resolved, reason);
+      this.#record('failed', resolved, reason);
       throw cause instanceof LabError
         ? cause
         : new LabError('links', `${resolved.fault.kind} (${resolved.step}) failed: ${reason}`, { cause });
@@ -262,12 +262,12 @@ export class NemesisRunner {
   }
 
   #view(): View {
-    return viewOf(this.stage, this.#struck);
+    return viewOf(this.stage, this.#targets);
   }
 
-  #say(
+  #record(
     stage: NemesisEvent['value']['stage'],
-    { step, fault, nodes, rules }: AimedFault,
+    { step, fault, nodes, rules }: ResolvedFault,
     reason?: string,
   ): void {
     this.stage.recorder.record({

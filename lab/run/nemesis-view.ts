@@ -27,8 +27,8 @@ export function viewOf(
       ...spares.filter((node) => !started.includes(node)),
       ...spares.filter((node) => running.includes(node)),
     ],
-    guests: outsiders.filter((node) => members.includes(node)),
-    struckBy: (step) => targets.get(step),
+    temporaryMembers: outsiders.filter((node) => members.includes(node)),
+    targetsOfStep: (step) => targets.get(step),
     status: (node) => observer.status(node),
   };
 }

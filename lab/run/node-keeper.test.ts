@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { NodeStartError, type Cluster } from '../cluster/cluster.ts';
-import { NodeKeeper } from './node-keeper.ts';
+import { NodeController } from './node-keeper.ts';
 import type { Recorder } from './recorder.ts';
 
 test('a run that stops because one node failed does not wait for another that is still starting', async () => {
@@ -10,13 +10,13 @@ test('a run that stops because one node failed does not wait for another that is
     start: (node: string) => (node === 'n1' ? hanging.promise : Promise.reject(lost(node))),
     onExit: () => undefined,
   } as unknown as Cluster;
-  const told: string[] = [];
-  const recorder = { observe: ({ node }: { node: string }) => told.push(node) } as unknown as Recorder;
+  const recorded: string[] = [];
+  const recorder = { observe: ({ node }: { node: string }) => recorded.push(node) } as unknown as Recorder;
   const over = new AbortController();
-  const keeper = new NodeKeeper(cluster, recorder, ['n1', 'n2'], () => over.abort(), over.signal);
+  const keeper = new NodeController(cluster, recorder, ['n1', 'n2'], () => over.abort(), over.signal);
   await Promise.all(keeper.nodes.map((node) => keeper.start(node)));
   // n1 is killed when the cluster is removed, which must not be recorded as its failure.
   hanging.reject(lost('n1'));
   await hanging.promise.catch(() => undefined);
-  expect(told).toEqual(['n2']);
+  expect(recorded).toEqual(['n2']);
 });

@@ -11,7 +11,7 @@ import type { DiskFailure } from '../formats/plan/plan.ts';
  */
 type State = 'down' | 'starting' | 'up' | 'paused' | 'lost';
 
-interface KeptNode {
+interface NodeRecord {
   state: State;
   /** The number of times that the lab has started the node in this run. */
   life: number;
@@ -23,10 +23,10 @@ interface KeptNode {
  * Starts, kills and pauses the nodes of a run, tracks their states, and records each incarnation in the
  * history.
  */
-export class NodeKeeper implements NodeControl {
+export class NodeController implements NodeControl {
   readonly #cluster: Cluster;
   readonly #recorder: Recorder;
-  readonly #nodes: ReadonlyMap<NodeId, KeptNode>;
+  readonly #nodes: ReadonlyMap<NodeId, NodeRecord>;
   /** Called when a node crashes or fails to start. */
   readonly #onLost: (node: NodeId) => void;
   readonly #signal: AbortSignal;
@@ -82,28 +82,28 @@ export class NodeKeeper implements NodeControl {
   }
 
   async start(node: NodeId): Promise<void> {
-    const keeping = this.#of(node);
-    if (keeping.state !== 'down') return;
-    keeping.state = 'starting';
-    keeping.life += 1;
-    const { life } = keeping;
+    const entry = this.#of(node);
+    if (entry.state !== 'down') return;
+    entry.state = 'starting';
+    entry.life += 1;
+    const { life } = entry;
     try {
       // Two steps may kill the same node, and the shorter step may restart it before the kill has finished.
-      await keeping.ending;
+      await entry.ending;
       if (!(await isDoneBefore(this.#signal, this.#cluster.start(node)))) {
         // The node is killed when the cluster is removed.
-        keeping.state = 'down';
+        entry.state = 'down';
         return;
       }
     } catch (error) {
-      keeping.state = 'lost';
+      entry.state = 'lost';
       if (!(error instanceof NodeStartError)) throw error;
       const { reason, message, output } = error;
       this.#recorder.observe({ f: 'start-failed', node, value: { reason, message, output } });
       this.#onLost(node);
       return;
     }
-    keeping.state = 'up';
+    entry.state = 'up';
     this.#recorder.observe({ f: 'life', node, value: { life, state: 'up' } });
   }
 
@@ -128,32 +128,32 @@ export class NodeKeeper implements NodeControl {
   }
 
   async #end(node: NodeId, end: () => Promise<void>): Promise<void> {
-    const keeping = this.#of(node);
-    if (keeping.state === 'up' || keeping.state === 'paused') {
-      keeping.state = 'down';
-      this.#recorder.observe({ f: 'life', node, value: { life: keeping.life, state: 'down' } });
-      keeping.ending = end();
+    const entry = this.#of(node);
+    if (entry.state === 'up' || entry.state === 'paused') {
+      entry.state = 'down';
+      this.#recorder.observe({ f: 'life', node, value: { life: entry.life, state: 'down' } });
+      entry.ending = end();
     }
-    await keeping.ending;
+    await entry.ending;
   }
 
   async pause(node: NodeId): Promise<void> {
-    const keeping = this.#of(node);
-    if (keeping.state !== 'up') return;
-    keeping.state = 'paused';
+    const entry = this.#of(node);
+    if (entry.state !== 'up') return;
+    entry.state = 'paused';
     await this.#cluster.pause(node);
   }
 
   async resume(node: NodeId): Promise<void> {
-    const keeping = this.#of(node);
-    if (keeping.state !== 'paused') return;
+    const entry = this.#of(node);
+    if (entry.state !== 'paused') return;
     await this.#cluster.resume(node);
-    keeping.state = 'up';
+    entry.state = 'up';
   }
 
-  #of(node: NodeId): KeptNode {
-    const keeping = this.#nodes.get(node);
-    if (keeping === undefined) throw new RangeError(`${node} is not a node of this run`);
-    return keeping;
+  #of(node: NodeId): NodeRecord {
+    const entry = this.#nodes.get(node);
+    if (entry === undefined) throw new RangeError(`${node} is not a node of this run`);
+    return entry;
   }
 }

@@ -5,7 +5,7 @@ import { cpuWaitMsMin } from '../support/overload.ts';
 import { waitReportIntervalMs } from '../formats/history/hold-ups.ts';
 import { statusSchema, type Status, type NodeId } from '../formats/history/history.ts';
 import { parseJson } from '../support/parse-json.ts';
-import type { NodeKeeper } from './node-keeper.ts';
+import type { NodeController } from './node-keeper.ts';
 import type { Recorder } from './recorder.ts';
 
 const pollEveryMs = 100;
@@ -13,8 +13,8 @@ const pollTimeoutMs = 1_000;
 const bodyShownMax = 200;
 const usageEveryMs = 5_000;
 
-interface Answer {
-  readonly askedNs: number;
+interface StatusPoll {
+  readonly sentNs: number;
   readonly body: string;
   readonly status: Status;
 }
@@ -25,9 +25,9 @@ interface Answer {
  */
 export class Observer {
   readonly #cluster: Cluster;
-  readonly #keeper: NodeKeeper;
+  readonly #keeper: NodeController;
   readonly #recorder: Recorder;
-  readonly #latest = new Map<NodeId, Answer>();
+  readonly #latest = new Map<NodeId, StatusPoll>();
   /** The features in each node's latest status, even if the node is down now. */
   readonly #features = new Map<NodeId, readonly string[]>();
   /**
@@ -36,7 +36,7 @@ export class Observer {
    */
   readonly #installs = new Map<NodeId, number>();
 
-  constructor(cluster: Cluster, keeper: NodeKeeper, recorder: Recorder) {
+  constructor(cluster: Cluster, keeper: NodeController, recorder: Recorder) {
     this.#cluster = cluster;
     this.#keeper = keeper;
     this.#recorder = recorder;
@@ -60,7 +60,7 @@ export class Observer {
 
   /** Like `status`, but only if the poll was sent at or after `sinceNs` on the recorder's clock. */
   statusSince(node: NodeId, sinceNs: number): Status | undefined {
-    return (this.#latest.get(node)?.askedNs ?? -1) >= sinceNs ? this.status(node) : undefined;
+    return (this.#latest.get(node)?.sentNs ?? -1) >= sinceNs ? this.status(node) : undefined;
   }
 
   /**
@@ -100,17 +100,17 @@ export class Observer {
     const life = this.#keeper.life(node);
     const sentNs = this.#recorder.timeNs();
     try {
-      const answer = await this.#cluster
+      const response = await this.#cluster
         .endpoint(node, 'observer')
         .send({ method: 'GET', path: '/status', timeoutMs: pollTimeoutMs });
-      if (answer.status !== 200) return;
-      this.#take(node, life, sentNs, answer.body);
+      if (response.status !== 200) return;
+      this.#recordStatus(node, life, sentNs, response.body);
     } catch (error) {
       if (!(error instanceof EndpointError)) throw error;
     }
   }
 
-  #take(node: NodeId, life: number, sentNs: number, body: string): void {
+  #recordStatus(node: NodeId, life: number, sentNs: number, body: string): void {
     const latest = this.#latest.get(node);
     // An idle node returns the same body every time, so it need not be parsed again.
     const read =
@@ -126,9 +126,8 @@ export class Observer {
       return;
     }
     this.#features.set(node, read.data.features);
-    this.#count(node, read.data.snapshotsInstalled ?? 0);
-    if (life === this.#keeper.life(node))
-      this.#latest.set(node, { askedNs: sentNs, body, status: read.data });
+    this.#countInstalls(node, read.data.snapshotsInstalled ?? 0);
+    if (life === this.#keeper.life(node)) this.#latest.set(node, { sentNs: sentNs, body, status: read.data });
     this.#recorder.observe({ node, f: 'status', value: { life, asked: sentNs, status: read.data } });
   }
 
@@ -152,17 +151,17 @@ export class Observer {
   async #recordWaits(signal: AbortSignal): Promise<void> {
     const cluster = this.#cluster;
     if (cluster.processorWaitMs === undefined) return;
-    let toldMs = cluster.processorWaitMs();
+    let recordedMs = cluster.processorWaitMs();
     while (!signal.aborted) {
       await cluster.clock.sleep(waitReportIntervalMs, signal).catch(() => undefined);
       const waitedMs = cluster.processorWaitMs();
-      const ms = Math.round(waitedMs - toldMs);
+      const ms = Math.round(waitedMs - recordedMs);
       if (ms >= cpuWaitMsMin) this.#recorder.observe({ f: 'processor-wait', value: { ms } });
-      toldMs = waitedMs;
+      recordedMs = waitedMs;
     }
   }
 
-  #count(node: NodeId, installs: number): void {
+  #countInstalls(node: NodeId, installs: number): void {
     const before = this.#installs.get(node);
     if (installs > (before ?? 0)) this.#installs.delete(node);
     // The node's counter restarts from 0 with each incarnation.

@@ -27,8 +27,8 @@ const refusal = (status: number, type: string) => json(status, { type });
  * Sets up a fake cluster that returns the scripted responses in order, and accepts all later requests. It
  * runs in virtual time.
  */
-function operating(answers: readonly (EndpointResponse | EndpointError)[], leader: string | null = 'n1') {
-  const left = [...answers];
+function operating(responses: readonly (EndpointResponse | EndpointError)[], leader: string | null = 'n1') {
+  const left = [...responses];
   const seen: EndpointRequest[] = [];
   let membership = { index: 3, voters, learners: [] as string[], joint: null };
   let nowMs = 0;
@@ -127,13 +127,13 @@ describe('a membership change', () => {
     const granted = { index: 5, voters: ['n1', 'n2'], learners: [], joint: null };
     const { operator, force, events } = operating([new EndpointError('closed', 'closed')]);
     let chosen = 0;
-    const asked = await operator.change('s', () => {
+    const requested = await operator.change('s', () => {
       chosen += 1;
       // The request takes effect, but its response is lost.
       force(granted);
       return withoutLast();
     });
-    expect(asked).toEqual({ kind: 'done' });
+    expect(requested).toEqual({ kind: 'done' });
     expect(chosen).toBe(1);
     expect(events()).toEqual(['invoke', 'info', 'invoke', 'ok']);
   });

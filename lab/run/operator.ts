@@ -12,13 +12,13 @@ import type { RecordedEvent, Without } from './recorder.ts';
 import type { Stage } from './stage.ts';
 
 /** How long a membership change is retried while faults are active. */
-const patienceMs = 12_000;
+const changeTimeoutMs = 12_000;
 /**
  * How long the final membership change is retried, with no faults active. A new node has 30 s to catch up.
  */
-const settlePatienceMs = 33_000;
-const transferPatienceMs = 3_000;
-const againEveryMs = 100;
+const settleTimeoutMs = 33_000;
+const transferTimeoutMs = 3_000;
+const retryIntervalMs = 100;
 /** After this time without a response, the outcome of a request is unknown. */
 const requestTimeoutMs = 5_000;
 /** The step id under which the final membership change is recorded, after all steps are over. */
@@ -47,7 +47,7 @@ export class Operator implements ClusterOperator {
   }
 
   change(step: string, choose: (leader: NodeId, isFree: boolean) => Edit): Promise<RequestOutcome> {
-    return this.#inTurn(() => this.#pursue(step, patienceMs, choose));
+    return this.#inTurn(() => this.#changeWithRetries(step, changeTimeoutMs, choose));
   }
 
   /** After all steps are over, requests the intended final configuration, unless it is known to be active. */
@@ -61,8 +61,8 @@ export class Operator implements ClusterOperator {
       ...voters.map((node) => [node, 'voter'] as const),
       ...learners.map((node) => [node, 'learner'] as const),
     ]);
-    const isOwed = this.#stage.fairTime(settlePatienceMs, 2 * settlePatienceMs);
-    await this.#inTurn(() => this.#pursue(settling, settlePatienceMs, () => wanted, isOwed));
+    const hasTimeLeft = this.#stage.fairTime(settleTimeoutMs, 2 * settleTimeoutMs);
+    await this.#inTurn(() => this.#changeWithRetries(settling, settleTimeoutMs, () => wanted, hasTimeLeft));
   }
 
   async takeSnapshot(step: string, node: NodeId): Promise<void> {
@@ -74,7 +74,7 @@ export class Operator implements ClusterOperator {
 
   async transferLeadership(step: string, to: NodeId): Promise<RequestOutcome> {
     const goal = this.#newGoal();
-    return this.#until(transferPatienceMs, async (leader) => {
+    return this.#retryAtLeader(transferTimeoutMs, async (leader) => {
       const value = { ...this.#requestFor(step, goal), to };
       const endpoint = this.#stage.cluster.endpoint(leader, 'observer');
       const outcome = await this.#recorded({ f: 'transfer-leadership', node: leader, value }, () =>
@@ -86,16 +86,16 @@ export class Operator implements ClusterOperator {
     });
   }
 
-  async #pursue(
+  async #changeWithRetries(
     step: string,
     forMs: number,
     choose: (leader: NodeId, isFree: boolean) => Edit,
-    isOwed?: () => boolean,
+    hasTimeLeft?: () => boolean,
   ): Promise<RequestOutcome> {
     const goal = this.#newGoal();
     let edit: Edit = new Map();
     let isFree = true;
-    const outcome = await this.#until(
+    const outcome = await this.#retryAtLeader(
       forMs,
       async (leader) => {
         const endpoint = this.#stage.cluster.endpoint(leader, 'observer');
@@ -104,17 +104,17 @@ export class Operator implements ClusterOperator {
         // An earlier request of unknown outcome may have taken effect by now. If so, do not choose a
         // different change.
         if (isFree || !isSameMembership(now, edited(now, edit))) edit = choose(leader, isFree);
-        const outcome = await this.#ask(step, goal, leader, now, edited(now, edit));
+        const outcome = await this.#requestChange(step, goal, leader, now, edited(now, edit));
         if (outcome.type === 'info') isFree = false;
         return outcome;
       },
-      isOwed,
+      hasTimeLeft,
     );
     this.#wanted = edited(this.#wanted, edit);
     return outcome;
   }
 
-  async #ask(
+  async #requestChange(
     step: string,
     goal: number,
     node: NodeId,
@@ -134,22 +134,22 @@ export class Operator implements ClusterOperator {
    * Retries `attempt` at the current leader until it succeeds, or until `forMs` has passed and `hasTimeLeft`
    * is false.
    */
-  async #until(
+  async #retryAtLeader(
     forMs: number,
     attempt: (leader: NodeId) => Promise<ClusterOutcome>,
-    isOwed: () => boolean = () => false,
+    hasTimeLeft: () => boolean = () => false,
   ): Promise<RequestOutcome> {
     const { clock, observer, signal } = this.#stage;
     const untilNs = clock.nowNs() + forMs * 1e6;
     let reason = 'there was no leader';
-    while ((clock.nowNs() < untilNs || isOwed()) && !signal.aborted) {
+    while ((clock.nowNs() < untilNs || hasTimeLeft()) && !signal.aborted) {
       const { leader } = observer;
       if (leader !== null) {
         const outcome = await attempt(leader);
         if (outcome.type === 'ok') return { kind: 'done' };
         reason = outcome.error;
       }
-      await this.#stage.sleep(againEveryMs);
+      await this.#stage.sleep(retryIntervalMs);
     }
     if (signal.aborted) return { kind: 'given-up', reason: `the run ended; last error: ${reason}` };
     return {
@@ -158,16 +158,16 @@ export class Operator implements ClusterOperator {
     };
   }
 
-  async #recorded(asked: OperatorRequest, send: () => Promise<ClusterOutcome>): Promise<ClusterOutcome> {
+  async #recorded(requested: OperatorRequest, send: () => Promise<ClusterOutcome>): Promise<ClusterOutcome> {
     const { recorder } = this.#stage;
-    recorder.record({ process: 'operator', type: 'invoke', ...asked });
+    recorder.record({ process: 'operator', type: 'invoke', ...requested });
     const outcome = await send();
     if (outcome.type !== 'ok')
-      recorder.record({ process: 'operator', type: outcome.type, ...asked, error: outcome.error });
-    else if (asked.f === 'change-membership' && outcome.answer !== undefined) {
-      const value = { ...asked.value, answer: outcome.answer };
-      recorder.record({ process: 'operator', type: 'ok', ...asked, value });
-    } else recorder.record({ process: 'operator', type: 'ok', ...asked });
+      recorder.record({ process: 'operator', type: outcome.type, ...requested, error: outcome.error });
+    else if (requested.f === 'change-membership' && outcome.answer !== undefined) {
+      const value = { ...requested.value, answer: outcome.answer };
+      recorder.record({ process: 'operator', type: 'ok', ...requested, value });
+    } else recorder.record({ process: 'operator', type: 'ok', ...requested });
     return outcome;
   }
 

@@ -11,7 +11,7 @@ import { finalReads } from './final-reads.ts';
 import { NemesisRunner } from './nemesis-runner.ts';
 import { Operator } from './operator.ts';
 import type { Stage } from './stage.ts';
-import { stillNodes } from './still-nodes.ts';
+import { stalledNodes } from './still-nodes.ts';
 
 /**
  * If the cluster has no leader within this time, the fault phase is skipped and the missing leader is
@@ -20,7 +20,7 @@ import { stillNodes } from './still-nodes.ts';
 const firstLeaderWithinMs = 10_000;
 /** After this long without a successful operation, the lab first checks whether the cluster is stuck. */
 const silentMsMin = 6_000;
-const lookEveryMs = 500;
+const pollIntervalMs = 500;
 /** How long the workload continues without faults if a node outside the configuration is running. */
 const watchMs = 2_500;
 
@@ -55,7 +55,7 @@ export interface PhaseSettings {
   readonly isStuck?: (history: readonly HistoryEvent[]) => boolean;
 }
 
-export async function carryOut(
+export async function runPhases(
   stage: Stage,
   durationsMs: { start: number; run: number },
   { pins, conductor, lacking, isStuck }: PhaseSettings,
@@ -68,7 +68,7 @@ export async function carryOut(
   durationsMs.start = Math.round(recorder.timeNs() / 1e6);
   if (isOver(stage)) return;
 
-  const resting = new AbortController();
+  const workloadStop = new AbortController();
   const watching = new AbortController();
   // An error in a background task is a failure of the lab, and stops the run at once.
   const fail = (error: unknown): void => stage.stopWith(asLabError(error));
@@ -76,14 +76,14 @@ export async function carryOut(
   observing.catch(fail);
   try {
     await stage.until(() => observer.leader !== null, firstLeaderWithinMs);
-    const isLed = observer.leader !== null;
+    const hasLeader = observer.leader !== null;
     const workload = (await conductor?.begin(nemesis)) ?? plan.workload;
     if (isStuck !== undefined && conductor === undefined)
-      stopWhenStuck(stage, isStuck, resting.signal).catch(fail);
-    const working = clients.work(workload, AbortSignal.any([signal, resting.signal]));
+      stopWhenStuck(stage, isStuck, workloadStop.signal).catch(fail);
+    const working = clients.work(workload, AbortSignal.any([signal, workloadStop.signal]));
     working.catch(fail);
     try {
-      if (isLed) {
+      if (hasLeader) {
         recorder.enter('faults');
         await (conductor?.drive() ?? Promise.all([nemesis.run(signal), stage.sleep(plan.durationMs)]));
         // If the recorder has evicted old events, the run was long enough to meet all coverage requirements.
@@ -101,7 +101,7 @@ export async function carryOut(
         await watchOutsiders(stage);
       }
     } finally {
-      resting.abort();
+      workloadStop.abort();
       await working;
     }
     if (!isOver(stage)) {
@@ -114,7 +114,7 @@ export async function carryOut(
     durationsMs.run = Math.round(recorder.timeNs() / 1e6) - durationsMs.start;
     watching.abort();
     await observing;
-    await quitStill(stage);
+    await dumpStalledNodes(stage);
   }
 }
 
@@ -122,11 +122,11 @@ export async function carryOut(
  * Sends SIGQUIT to stalled nodes to get their stack dumps. From here on, an exit no longer counts against a
  * node.
  */
-async function quitStill({ cluster, keeper, recorder }: Stage): Promise<void> {
+async function dumpStalledNodes({ cluster, keeper, recorder }: Stage): Promise<void> {
   if (cluster.quit === undefined) return;
-  const still = stillNodes(recorder.events, keeper.running, recorder.timeNs());
+  const stalled = stalledNodes(recorder.events, keeper.running, recorder.timeNs());
   // Errors are ignored: a node that survives is killed with the cluster, which reports any failure.
-  await Promise.allSettled(still.map(async (node) => cluster.quit?.(node)));
+  await Promise.allSettled(stalled.map(async (node) => cluster.quit?.(node)));
 }
 
 function isOver({ signal }: Stage): boolean {
@@ -173,7 +173,7 @@ async function awaitRecovery(stage: Stage): Promise<void> {
 async function stopWhenStuck(
   stage: Stage,
   isStuck: (history: readonly HistoryEvent[]) => boolean,
-  resting: AbortSignal,
+  workloadStop: AbortSignal,
 ): Promise<void> {
   const { recorder, clock } = stage;
   let servedNs = clock.nowNs();
@@ -185,13 +185,13 @@ async function stopWhenStuck(
     servedNs = clock.nowNs();
     silentMs = silentMsMin;
   });
-  const signal = AbortSignal.any([stage.signal, resting]);
+  const signal = AbortSignal.any([stage.signal, workloadStop]);
   while (!signal.aborted) {
     if (clock.nowNs() - servedNs >= silentMs * 1e6) {
       silentMs *= 2;
       if (isStuck(recorder.events)) stage.stopWith('the cluster stopped serving requests');
     }
-    await stage.sleep(lookEveryMs, signal);
+    await stage.sleep(pollIntervalMs, signal);
   }
 }
 

@@ -97,11 +97,11 @@ function withoutOld(events: readonly HistoryEvent[], count: number): HistoryEven
     if (event.type === 'invoke') open.set(event.process, event);
     else open.delete(event.process);
   }
-  const still = new Set(open.values());
-  return [...old.filter((event) => still.has(event) || tellsState(event)), ...events.slice(-count)];
+  const pending = new Set(open.values());
+  return [...old.filter((event) => pending.has(event) || isStateChange(event)), ...events.slice(-count)];
 }
 
-function tellsState({ process, f }: HistoryEvent): boolean {
+function isStateChange({ process, f }: HistoryEvent): boolean {
   if (typeof process === 'number') return false;
   return f !== 'status' && f !== 'usage' && f !== 'lag' && f !== 'processor-wait';
 }

@@ -19,18 +19,18 @@ const settings: Omit<RunSettings, 'createCluster'> = {
 
 test('a cluster is given the history’s clock, so that its logs agree with the report', async () => {
   let nowNs = 5e9;
-  let told: number | undefined;
+  let clusterTimeNs: number | undefined;
   const { history } = await run({
     ...settings,
     createCluster: ({ timeNs }) => {
       nowNs = 7.5e9;
-      told = timeNs?.();
+      clusterTimeNs = timeNs?.();
       return Promise.reject(new LabError('environment', 'there is no cluster'));
     },
     virtualClock: { nowNs: () => nowNs, sleep: () => Promise.resolve() },
   });
   expect(history.at(-1)).toMatchObject({ f: 'lab-failure', time: 2.5e9 });
-  expect(told).toBe(2.5e9);
+  expect(clusterTimeNs).toBe(2.5e9);
 });
 
 test('a cluster is given the exact origin of the history’s clock', async () => {

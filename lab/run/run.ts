@@ -13,7 +13,7 @@ import { LabError } from '../support/lab-error.ts';
 import { concernsDisks, type Plan } from '../formats/plan/plan.ts';
 import { isDoneBefore } from './is-done-before.ts';
 import { StallDetector } from '../support/load-meter.ts';
-import { carryOut, type PhaseSettings } from './phases.ts';
+import { runPhases, type PhaseSettings } from './phases.ts';
 import { Recorder, type HistorySink } from './recorder.ts';
 import { Stage } from './stage.ts';
 
@@ -122,7 +122,7 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
       void own.failure?.then(stopWith);
       stage = new Stage({ plan, cluster: completed(own), recorder, signal, stopWith });
       recordSetup(recorder, stage.cluster, settings);
-      await carryOut(stage, durationsMs, settings);
+      await runPhases(stage, durationsMs, settings);
     } else {
       removed = creating.then(
         (own) => completed(own)[Symbol.asyncDispose](),

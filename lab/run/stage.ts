@@ -13,11 +13,11 @@ import {
 } from '../formats/history/hold-ups.ts';
 import type { LabError } from '../support/lab-error.ts';
 import type { Plan } from '../formats/plan/plan.ts';
-import { NodeKeeper } from './node-keeper.ts';
+import { NodeController } from './node-keeper.ts';
 import { Observer } from './observer.ts';
 import type { Recorder } from './recorder.ts';
 
-const lookEveryMs = 20;
+const pollIntervalMs = 20;
 
 interface Parts {
   readonly plan: Plan;
@@ -36,11 +36,11 @@ export class Stage implements Parts {
   readonly recorder: Recorder;
   readonly signal: AbortSignal;
   readonly stopWith: Parts['stopWith'];
-  readonly keeper: NodeKeeper;
+  readonly keeper: NodeController;
   readonly observer: Observer;
   /** The configurations that may be active, according to the history. */
   readonly configurations: Configurations;
-  readonly #holdUps = { lags: [] as Lag[], processorWaits: [] as Delays['processorWaits'][number][] };
+  readonly #delays = { lags: [] as Lag[], processorWaits: [] as Delays['processorWaits'][number][] };
   #isUp = false;
 
   constructor({ plan, cluster, recorder, signal, stopWith }: Parts) {
@@ -51,13 +51,13 @@ export class Stage implements Parts {
     this.signal = signal;
     this.stopWith = stopWith;
     this.configurations = new Configurations(plan.voters);
-    this.keeper = new NodeKeeper(cluster, recorder, plan.nodes, (node) => this.#lose(node), signal);
+    this.keeper = new NodeController(cluster, recorder, plan.nodes, (node) => this.#onNodeLost(node), signal);
     this.observer = new Observer(cluster, this.keeper, recorder);
     recorder.onEvent((event) => {
       this.configurations.take(event);
       const { lags, processorWaits } = delaysOf([event]);
-      this.#holdUps.lags.push(...lags);
-      this.#holdUps.processorWaits.push(...processorWaits);
+      this.#delays.lags.push(...lags);
+      this.#delays.processorWaits.push(...processorWaits);
     });
   }
 
@@ -75,7 +75,8 @@ export class Stage implements Parts {
   /** Waits until the condition holds, `withinMs` has passed, or the signal aborts. */
   async until(holds: () => boolean, withinMs: number, signal = this.signal): Promise<void> {
     const untilNs = this.clock.nowNs() + withinMs * 1e6;
-    while (!holds() && this.clock.nowNs() < untilNs && !signal.aborted) await this.sleep(lookEveryMs, signal);
+    while (!holds() && this.clock.nowNs() < untilNs && !signal.aborted)
+      await this.sleep(pollIntervalMs, signal);
   }
 
   /**
@@ -86,11 +87,11 @@ export class Stage implements Parts {
     const { recorder, cluster } = this;
     const fromNs = recorder.timeNs();
     // The CPU waits of the last second have not been recorded yet.
-    const untoldNs = cluster.processorWaitMs === undefined ? 0 : waitReportIntervalMs * 1e6;
+    const unrecordedNs = cluster.processorWaitMs === undefined ? 0 : waitReportIntervalMs * 1e6;
     return () => {
       const nowNs = recorder.timeNs();
       if (nowNs - fromNs >= atMostMs * 1e6) return false;
-      return !hadTime(this.#holdUps, { fromNs, toNs: nowNs - untoldNs }, limitMs);
+      return !hadTime(this.#delays, { fromNs, toNs: nowNs - unrecordedNs }, limitMs);
     };
   }
 
@@ -98,7 +99,7 @@ export class Stage implements Parts {
    * A lost node already fails the run, but the run continues while a majority remains, to find further
    * violations.
    */
-  #lose(node: string): void {
+  #onNodeLost(node: string): void {
     const isLeft = (voter: string): boolean => this.keeper.state(voter) !== 'lost';
     if (!this.#isUp || !isQuorum(this.configurations.possible, isLeft))
       this.stopWith(`${node} crashed or failed to start`);

@@ -4,18 +4,18 @@ import { isClientEvent } from '../formats/history/operations.ts';
 import { holdsUp } from '../formats/plan/plan.ts';
 
 /** A node is stalled after this long without a response, in which it was polled about thirty times. */
-const stillMsMin = 3_000;
+const silenceMsMin = 3_000;
 
 /** Returns the running nodes that have stopped responding although no fault was blocking them. */
-export function stillNodes(
+export function stalledNodes(
   history: readonly HistoryEvent[],
   running: readonly NodeId[],
   nowNs: number,
 ): readonly NodeId[] {
-  const holdUps = delaysOf(history);
+  const delays = delaysOf(history);
   return running.filter((node) => {
-    const last = history.findLast((event) => isAnswerOf(node, event) || isHeld(node, event));
-    return hadTime(holdUps, { fromNs: last?.time ?? 0, toNs: nowNs }, stillMsMin);
+    const last = history.findLast((event) => isActivityOf(node, event) || isBlockedByFault(node, event));
+    return hadTime(delays, { fromNs: last?.time ?? 0, toNs: nowNs }, silenceMsMin);
   });
 }
 
@@ -23,11 +23,11 @@ export function stillNodes(
  * Matches a successful client operation at the node, and any observer event about it, including starts and
  * kills.
  */
-function isAnswerOf(node: NodeId, event: HistoryEvent): boolean {
+function isActivityOf(node: NodeId, event: HistoryEvent): boolean {
   if (!('node' in event) || event.node !== node) return false;
   return event.process === 'observer' || (isClientEvent(event) && event.type === 'ok');
 }
 
-function isHeld(node: NodeId, event: HistoryEvent): boolean {
+function isBlockedByFault(node: NodeId, event: HistoryEvent): boolean {
   return event.process === 'nemesis' && holdsUp(event.value.fault) && event.value.nodes.includes(node);
 }

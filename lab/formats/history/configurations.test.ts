@@ -47,22 +47,22 @@ describe('possible configurations', () => {
   });
 
   test('a status that reports it as committed resolves an unknown single-voter change', () => {
-    const asked = () => run().change(10, 20, { from: five, to: four, outcome: 'info', onTopOf: 3 });
-    const said = (configIndex: number, commitIndex: number, voters = four) =>
-      possible(asked().status(30, 'n2', { voters, learners: [], configIndex, commitIndex }));
-    expect(said(9, 12)).toEqual([smaller]);
+    const requested = () => run().change(10, 20, { from: five, to: four, outcome: 'info', onTopOf: 3 });
+    const reported = (configIndex: number, commitIndex: number, voters = four) =>
+      possible(requested().status(30, 'n2', { voters, learners: [], configIndex, commitIndex }));
+    expect(reported(9, 12)).toEqual([smaller]);
     // These report an uncommitted configuration, an outdated one, and one with other voters.
-    expect(said(9, 8)).toEqual([old, smaller]);
-    expect(said(3, 12)).toEqual([old, smaller]);
-    expect(said(9, 12, five)).toEqual([old, smaller]);
+    expect(reported(9, 8)).toEqual([old, smaller]);
+    expect(reported(3, 12)).toEqual([old, smaller]);
+    expect(reported(9, 12, five)).toEqual([old, smaller]);
   });
 
   test('a status does not resolve a multi-voter change, which may still be joint', () => {
     const three = ['n1', 'n2', 'n3'];
-    const asked = run()
+    const requested = run()
       .change(10, 20, { from: five, to: three, outcome: 'info' })
       .status(30, 'n2', { voters: three, learners: [], configIndex: 9, commitIndex: 12 });
-    expect(possible(asked)).toEqual([old, three.join('+')]);
+    expect(possible(requested)).toEqual([old, three.join('+')]);
   });
 });
 

@@ -115,9 +115,9 @@ export function isQuorum(possible: readonly Membership[], has: (node: NodeId) =>
 
 /** Returns the number of nodes that vote in exactly one of the two configurations. */
 export function votersChanged(one: Membership, other: Membership): number {
-  const lacking = (some: readonly NodeId[], others: readonly NodeId[]): number =>
+  const countMissing = (some: readonly NodeId[], others: readonly NodeId[]): number =>
     some.filter((node) => !others.includes(node)).length;
-  return lacking(one.voters, other.voters) + lacking(other.voters, one.voters);
+  return countMissing(one.voters, other.voters) + countMissing(other.voters, one.voters);
 }
 
 export function isSameMembership(one: Membership, other: Membership): boolean {

@@ -39,11 +39,11 @@ test('truncates commands and drops implementation-specific fields', () => {
 });
 
 test('derives votes, entries and commits from messages alone', () => {
-  const told = Object.fromEntries(
+  const events = Object.fromEntries(
     [...tracesOfMessages(messages)].map(([node, trace]) => [node, trace.map(({ line }) => line)]),
   );
   const entry = { raft: 'append', index: 1, term: 1, command: '{"write":"x","value":"one"}' };
-  expect(told).toEqual({
+  expect(events).toEqual({
     n1: [
       { raft: 'vote', term: 1, vote: 'n1' },
       { raft: 'leader', term: 1 },

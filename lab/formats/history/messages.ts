@@ -11,15 +11,15 @@ const time = z.number().min(0);
 /** Set if an injected fault dropped the message. */
 const lost = z.literal(true).optional();
 /** A request. Its `id` is unique within the run. The command of each entry is replaced by a short text. */
-const passedCall = z.object({ time, from: z.string(), to: z.string(), id: z.int(), call: callSchema, lost });
+const requestLine = z.object({ time, from: z.string(), to: z.string(), id: z.int(), call: callSchema, lost });
 /**
  * The response to the earlier request whose `id` is `re`. A request can have several responses if a fault
  * duplicated it, or if it also represents identical later heartbeats.
  */
-const passedAnswer = z.object({ time, re: z.int(), answer: answerSchema, lost });
-const passed = z.union([
-  passedCall,
-  passedAnswer,
+const responseLine = z.object({ time, re: z.int(), answer: answerSchema, lost });
+const messageLine = z.union([
+  requestLine,
+  responseLine,
   /**
    * The number of redundant heartbeats and responses since the previous line. They are counted but not
    * stored.
@@ -28,11 +28,11 @@ const passed = z.union([
   /** Marks a gap: messages are missing from here on, so the rest of the file is not evidence. */
   z.object({ time, unheard: z.string() }),
 ]);
-export type CallLine = z.infer<typeof passedCall>;
-export type MessageLine = z.infer<typeof passed>;
+export type CallLine = z.infer<typeof requestLine>;
+export type MessageLine = z.infer<typeof messageLine>;
 
 /** Stored commands and snapshot data are truncated to this length, which is enough for a client's value. */
-const shownMax = 200;
+const storedLengthMax = 200;
 
 /**
  * Returns the stored form of a request: commands are truncated, and implementation-specific fields are
@@ -49,7 +49,7 @@ export function shortCall(call: Call): Call {
       const { prevLogIndex, prevLogTerm, leaderCommit } = call;
       const entries = call.entries.map(({ term, command, configuration }) =>
         configuration === undefined
-          ? { term, command: JSON.stringify(command ?? null).slice(0, shownMax) }
+          ? { term, command: JSON.stringify(command ?? null).slice(0, storedLengthMax) }
           : { term, configuration },
       );
       return { type, term, prevLogIndex, prevLogTerm, entries, leaderCommit };
@@ -58,7 +58,7 @@ export function shortCall(call: Call): Call {
       const { lastIncludedIndex, lastIncludedTerm, offset, data, done, configuration } = call;
       return {
         ...{ type, term, lastIncludedIndex, lastIncludedTerm, offset, done, configuration },
-        data: data.slice(0, shownMax),
+        data: data.slice(0, storedLengthMax),
       };
     }
     case 'TimeoutNow':
@@ -93,7 +93,7 @@ export function readMessages(text: string): {
   const read: MessageLine[] = [];
   // The text after the last newline is empty, or was still being written when the lab exited.
   for (const [at, line] of lines.slice(0, -1).entries()) {
-    const { data } = passed.safeParse(parseJson(line));
+    const { data } = messageLine.safeParse(parseJson(line));
     if (data === undefined)
       return { passed: read, problem: `${messagesFile}, line ${at + 1}, is not a valid captured message` };
     read.push(data);

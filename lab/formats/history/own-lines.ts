@@ -9,11 +9,11 @@ import { incarnationMark } from './trace.ts';
 export type NodeLogs = ReadonlyMap<NodeId, string>;
 
 /** Allowance for the delay between a node printing a line and the lab timestamping it. */
-const heardWithinNs = 5e7;
+const captureDelayNsMax = 5e7;
 /** Lines printed more than this long before an event are considered unrelated to it. */
-const lastingNs = 1e9;
+const lookBackNs = 1e9;
 const linesMax = 3;
-const lettersMax = 200;
+const charactersMax = 200;
 /**
  * Only this much of a line is parsed. It covers the lab's timestamp, the node's timestamp and the quoted
  * text.
@@ -25,7 +25,7 @@ export function hasOwnLines(log: string): boolean {
   return /^ *\d+\.\d{3} s {2}(?!\{"raft":|--- life |\[raft-lab\]|raft-lab:)\S/m.test(log);
 }
 
-const notOwn = new RegExp(String.raw`^\{"raft":|^${incarnationMark}|^\[raft-lab\]|^raft-lab:|^\s*$`);
+const notFreeForm = new RegExp(String.raw`^\{"raft":|^${incarnationMark}|^\[raft-lab\]|^raft-lab:|^\s*$`);
 /**
  * The timestamp that Go's `log` and similar loggers print. It is removed, since reports show the time in the
  * run.
@@ -36,13 +36,13 @@ const timeOfDay = /^\d{4}[/-]\d\d[/-]\d\d[ T]\d\d:\d\d:\d\d(?:[.,]\d+)?Z? */;
 export function printedAt(logs: NodeLogs, node: NodeId, atNs: number): readonly string[] {
   const log = logs.get(node) ?? '';
   const found: string[] = [];
-  let to = endOf(log, atNs + heardWithinNs);
+  let to = endOf(log, atNs + captureDelayNsMax);
   while (to > 0 && found.length < linesMax) {
     const from = log.lastIndexOf('\n', to - 1) + 1;
     const line = log.slice(from, Math.min(to, from + lineLengthMax));
     const [, seconds, text = ''] = /^ *(\d+\.\d{3}) s {2}(.*)$/s.exec(line) ?? [];
-    if (seconds !== undefined && Number(seconds) * 1e9 < atNs - lastingNs) break;
-    if (!notOwn.test(text)) found.unshift(text.replace(timeOfDay, '').slice(0, lettersMax));
+    if (seconds !== undefined && Number(seconds) * 1e9 < atNs - lookBackNs) break;
+    if (!notFreeForm.test(text)) found.unshift(text.replace(timeOfDay, '').slice(0, charactersMax));
     to = from - 1;
   }
   return found;

@@ -37,7 +37,7 @@ export interface Rest {
 }
 
 /** The file is read in chunks of this size, because a string in Node is limited to 512 MiB. */
-const pieceBytes = 16 * 2 ** 20;
+const chunkBytes = 16 * 2 ** 20;
 /** Bytes of memory needed to check and render a history, per byte of its file. */
 const memoryPerByte = 9;
 /** A generous limit. The longest valid lines contain a node's last output, which is a few KiB. */
@@ -58,18 +58,18 @@ export async function readHistory(
   let rest: Buffer = Buffer.alloc(0);
   try {
     const { size } = await stat(file);
-    if (size > bytesLeft) parser.looksThrough(size * memoryPerByte);
-    for await (const piece of createReadStream(file, { highWaterMark: pieceBytes })) {
-      const bytes = Buffer.concat([rest, piece as Buffer]);
+    if (size > bytesLeft) parser.checkWhileParsing(size * memoryPerByte);
+    for await (const chunk of createReadStream(file, { highWaterMark: chunkBytes })) {
+      const bytes = Buffer.concat([rest, chunk as Buffer]);
       if (parser.isAtStart && isUtf16(bytes))
         return parseHistory(await readText(file, 'the history', 512), file);
       const end = bytes.lastIndexOf(newline) + 1;
-      parser.takeLines(bytes.subarray(0, end));
+      parser.parseLines(bytes.subarray(0, end));
       bytesLeft -= end;
-      if (bytesLeft < 0) parser.keepNoMore();
+      if (bytesLeft < 0) parser.stopLoading();
       rest = bytes.subarray(end);
       if (rest.length > lineBytesMax)
-        throw parser.broken('the line', `it is longer than ${lineBytesMax / 2 ** 20} MiB`);
+        throw parser.errorAt('the line', `it is longer than ${lineBytesMax / 2 ** 20} MiB`);
     }
   } catch (cause) {
     if (cause instanceof LabError) throw cause;
@@ -95,7 +95,7 @@ export function parseHistory(text: string, name = 'history.jsonl'): StoredHistor
   const parser = new HistoryParser(name);
   const bytes = Buffer.from(text);
   const end = bytes.lastIndexOf(newline) + 1;
-  parser.takeLines(bytes.subarray(0, end));
+  parser.parseLines(bytes.subarray(0, end));
   return parser.end(bytes.subarray(end));
 }
 
@@ -104,8 +104,8 @@ class HistoryParser {
   readonly #events: HistoryEvent[] = [];
   #lines = 0;
   #count = 0;
-  #keeps = true;
-  #answers: { readonly monitor: RegistersMonitor; readonly bytesNeeded: number } | undefined;
+  #isLoading = true;
+  #streamingCheck: { readonly monitor: RegistersMonitor; readonly bytesNeeded: number } | undefined;
   #violation: LiveViolation | undefined;
 
   constructor(name: string) {
@@ -113,12 +113,12 @@ class HistoryParser {
   }
 
   /** Checks linearizability while parsing, because not all events will be loaded. */
-  looksThrough(bytesNeeded: number): void {
-    this.#answers = { monitor: registersMonitor(), bytesNeeded };
+  checkWhileParsing(bytesNeeded: number): void {
+    this.#streamingCheck = { monitor: registersMonitor(), bytesNeeded };
   }
 
-  keepNoMore(): void {
-    this.#keeps = this.#answers === undefined;
+  stopLoading(): void {
+    this.#isLoading = this.#streamingCheck === undefined;
   }
 
   get isAtStart(): boolean {
@@ -126,7 +126,7 @@ class HistoryParser {
   }
 
   /** @param bytes complete lines, including their line endings */
-  takeLines(bytes: Buffer): void {
+  parseLines(bytes: Buffer): void {
     for (const line of this.#decoded(bytes)
       .split(/\r\n?|\n/)
       .slice(0, -1)) {
@@ -134,7 +134,7 @@ class HistoryParser {
       // line.
       if (line.trim() !== '') {
         const json = parseJson(line);
-        if (json === undefined) throw this.broken('the line', 'expected one JSON object');
+        if (json === undefined) throw this.errorAt('the line', 'expected one JSON object');
         this.#take(json);
       }
       this.#lines += 1;
@@ -145,7 +145,7 @@ class HistoryParser {
   end(tail: Buffer): StoredHistory {
     // If the file has CR line endings, all of its lines are in the tail.
     const whole = tail.lastIndexOf(carriageReturn) + 1;
-    if (whole > 0) this.takeLines(tail.subarray(0, whole));
+    if (whole > 0) this.parseLines(tail.subarray(0, whole));
     const lastLine = tail.subarray(whole).toString();
     const json = parseJson(lastLine);
     if (json !== undefined) this.#take(json);
@@ -156,7 +156,7 @@ class HistoryParser {
   }
 
   /** Returns the error for an invalid current line. */
-  broken(where: string, what: string): LabError {
+  errorAt(where: string, what: string): LabError {
     return new LabError(
       'store',
       `${this.#name}, line ${this.#lines + 1}, ${where}: ${what}. The file is corrupt; restore it, or run the test again.`,
@@ -165,8 +165,8 @@ class HistoryParser {
 
   #rest(): Pick<StoredHistory, 'rest'> {
     const events = this.#count - this.#events.length;
-    if (this.#answers === undefined || events === 0) return {};
-    const mebibytesNeeded = Math.ceil(this.#answers.bytesNeeded / 2 ** 20);
+    if (this.#streamingCheck === undefined || events === 0) return {};
+    const mebibytesNeeded = Math.ceil(this.#streamingCheck.bytesNeeded / 2 ** 20);
     return { rest: { events, violation: this.#violation, mebibytesNeeded } };
   }
 
@@ -182,25 +182,25 @@ class HistoryParser {
   #take(json: unknown): void {
     const event = this.#validate(json);
     this.#count += 1;
-    if (this.#keeps) this.#events.push(event);
-    if (this.#answers !== undefined && isClientEvent(event))
-      this.#violation ??= this.#answers.monitor.see(event);
+    if (this.#isLoading) this.#events.push(event);
+    if (this.#streamingCheck !== undefined && isClientEvent(event))
+      this.#violation ??= this.#streamingCheck.monitor.see(event);
   }
 
   #validate(json: unknown): HistoryEvent {
     const result = schemaFor(json)?.safeParse(json);
     if (result === undefined) {
       const processes = 'a number with f read, write or cas, or "nemesis", "operator" or "observer"';
-      throw this.broken('field process', `expected ${processes}`);
+      throw this.errorAt('field process', `expected ${processes}`);
     }
     if (!result.success) {
       const issue = result.error.issues[0];
       const path = issue?.path.join('.') ?? '';
-      throw this.broken(path === '' ? 'the object' : `field ${path}`, issue?.message ?? 'is invalid');
+      throw this.errorAt(path === '' ? 'the object' : `field ${path}`, issue?.message ?? 'is invalid');
     }
     const { index } = result.data;
     if (index === this.#count) return result.data;
-    throw this.broken(
+    throw this.errorAt(
       'field index',
       `expected ${this.#count}, since events are numbered from 0 in order, but found ${index}`,
     );

@@ -13,7 +13,7 @@ const goroutine = (number: number, state: string, ...frames: readonly string[]):
     `goroutine ${number} gp=0x2b3f81465a40 m=nil [${state}]:`,
     'runtime.gopark(0x0?, 0x7b73cc?)',
     '\t/usr/local/go/src/runtime/proc.go:462 +0xce fp=0x2b3f815355b8',
-    ...frames.flatMap((place) => ['some.function(0x0?)', `\t${place} +0x1a`]),
+    ...frames.flatMap((location) => ['some.function(0x0?)', `\t${location} +0x1a`]),
     'created by main.main in goroutine 1',
     '\t/home/ann/raft1/raft.go:3 +0x1a',
     '',

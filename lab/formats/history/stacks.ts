@@ -41,14 +41,14 @@ const goFolder = /^\t(\S+\/)runtime\/proc\.go:/m;
 const goPackages =
   /^(?:bufio|context|database|encoding|internal|io|log|net|os|reflect|runtime|sync|syscall|time)\//;
 /** Third-party libraries, and the files that the lab adds to an MIT 6.5840 solution. */
-const notOwn = /@v\d|\/vendor\/|\/(?:raft-lab-node|labrpc|labgob|tester\d*)\/|raft-lab-persister\.go$/;
+const notUserCode = /@v\d|\/vendor\/|\/(?:raft-lab-node|labrpc|labgob|tester\d*)\/|raft-lab-persister\.go$/;
 /** The lab's labrpc blocks on a socket, not on a channel, so a pending RPC is recognised by this frame. */
 const courseCall = 'labrpc.(*ClientEnd).Call(';
 
 interface Wait {
   readonly name: string;
   readonly state: string;
-  readonly place: string;
+  readonly location: string;
 }
 
 /** Returns the lines of user code that are blocked on a lock, a channel or an RPC, longest wait first. */
@@ -62,11 +62,11 @@ export function waitsIn(log: string): readonly string[] {
     .map((line) => line.slice(0, lineLengthMax).replace(/^ *\d+\.\d{3} s {2}/, ''))
     .join('\n');
   const folder = goFolder.exec(stacks)?.[1];
-  const isOwn = (file: string): boolean =>
-    !notOwn.test(file) && !(folder === undefined ? goPackages.test(file) : file.startsWith(folder));
+  const isUserCode = (file: string): boolean =>
+    !notUserCode.test(file) && !(folder === undefined ? goPackages.test(file) : file.startsWith(folder));
   const waits = Map.groupBy(
-    stacks.split('\n\n').flatMap((stack) => waitOf(stack, isOwn)),
-    ({ state, place }) => `[${state}] ${place}`,
+    stacks.split('\n\n').flatMap((stack) => waitOf(stack, isUserCode)),
+    ({ state, location }) => `[${state}] ${location}`,
   );
   return [...waits]
     .toSorted(([, [one]], [, [other]]) => minutesOf(other) - minutesOf(one) || rankOf(one) - rankOf(other))
@@ -74,14 +74,14 @@ export function waitsIn(log: string): readonly string[] {
     .map(([where, { length, 0: one }]) => `${length} ${one?.name}${length === 1 ? '' : 's'} ${where}`);
 }
 
-function waitOf(stack: string, isOwn: (file: string) => boolean): Wait[] {
+function waitOf(stack: string, isUserCode: (file: string) => boolean): Wait[] {
   for (const { name, state: stateLine, isWaiting, frame } of languages) {
     const state = stateLine.exec(stack)?.[1];
     if (state === undefined) continue;
     if (!isWaiting.test(state) && !stack.includes(courseCall)) return [];
     const [calls = ''] = stack.split('\ncreated by ', 1);
-    const own = [...calls.matchAll(frame)].find(([, file = '']) => isOwn(file));
-    return own === undefined ? [] : [{ name, state, place: `${shortened(own[1])}:${own[2]}` }];
+    const own = [...calls.matchAll(frame)].find(([, file = '']) => isUserCode(file));
+    return own === undefined ? [] : [{ name, state, location: `${shortened(own[1])}:${own[2]}` }];
   }
   return [];
 }

@@ -45,7 +45,7 @@ export interface TraceEvent {
 /** The trace events of each node, across all its incarnations. */
 export type Traces = ReadonlyMap<NodeId, readonly TraceEvent[]>;
 
-type Fields = Readonly<Record<string, keyof typeof described>>;
+type Fields = Readonly<Record<string, keyof typeof typeDescriptions>>;
 const fields: Readonly<Record<TraceLine['raft'], Fields>> = {
   start: { term: 'number', vote: 'name', last: 'number', snapshot: 'number', snapshotTerm: 'number' },
   vote: { term: 'number', vote: 'name' },
@@ -61,13 +61,13 @@ const fields: Readonly<Record<TraceLine['raft'], Fields>> = {
   install: { index: 'number', term: 'number', last: 'number' },
   config: { index: 'number', voters: 'names', outgoing: 'names' },
 };
-const wanted = new Map(Object.entries(fields).map(([kind, of]) => [kind, Object.entries(of)]));
+const fieldsByKind = new Map(Object.entries(fields).map(([kind, of]) => [kind, Object.entries(of)]));
 
 export const traceKinds: readonly string[] = Object.keys(fields);
 
 /** Returns what is wrong with a trace line, or undefined if it is valid. */
 export function traceProblem(value: Readonly<Record<string, unknown>>): string | undefined {
-  const needed = wanted.get(value.raft as string);
+  const needed = fieldsByKind.get(value.raft as string);
   if (needed === undefined) return `"raft" must be one of ${traceKinds.join(', ')}`;
   for (const [field, kind] of needed) {
     const content = value[field];
@@ -83,7 +83,7 @@ export function traceProblem(value: Readonly<Record<string, unknown>>): string |
               (Array.isArray(content) && content.every((name) => typeof name === 'string'));
     if (!fits) {
       const instead = content === undefined ? 'is missing' : `is ${JSON.stringify(content, withoutNested)}`;
-      return `"${field}" ${instead}, but must be ${described[kind]}`;
+      return `"${field}" ${instead}, but must be ${typeDescriptions[kind]}`;
     }
   }
   return undefined;
@@ -94,7 +94,7 @@ function withoutNested(key: string, value: unknown): unknown {
   return key !== '' && typeof value === 'object' && value !== null ? '…' : value;
 }
 
-const described = {
+const typeDescriptions = {
   number: 'a non-negative integer',
   string: 'a string',
   name: 'a node name or null',
@@ -116,23 +116,23 @@ export function readTrace(log: string, onProblem?: (at: number, problem: string)
   let at = 0;
   let timeNs = 0;
   let stamp = '';
-  let begins = -1;
+  let markOffset = -1;
   for (let from = 0; from < log.length;) {
     const end = log.indexOf('\n', from);
     const to = end < 0 ? log.length : end;
     at += 1;
     // Searching again from each line before the mark would take quadratic time.
-    if (begins < from) begins = log.indexOf(mark, from);
+    if (markOffset < from) markOffset = log.indexOf(mark, from);
     // The log has no more trace lines.
-    if (begins < 0) break;
-    if (begins < to) {
+    if (markOffset < 0) break;
+    if (markOffset < to) {
       // Lines that arrived together share a timestamp, so it is parsed only when it changes.
-      if (!log.startsWith(stamp, from) || begins !== from + stamp.length) {
-        stamp = log.slice(from, begins);
+      if (!log.startsWith(stamp, from) || markOffset !== from + stamp.length) {
+        stamp = log.slice(from, markOffset);
         timeNs = Math.round(Number.parseFloat(stamp) * 1e9) || 0;
       }
-      const line = objectIn(log.slice(begins, to));
-      const problem = line !== undefined ? traceProblem(line) : isCutShort(log, to) ? undefined : mixed;
+      const line = objectIn(log.slice(markOffset, to));
+      const problem = line !== undefined ? traceProblem(line) : isCutShort(log, to) ? undefined : notJson;
       if (problem !== undefined) onProblem?.(at, problem);
       else if (line !== undefined) traceLines.push({ line: line as unknown as TraceLine, at, timeNs });
     }
@@ -149,7 +149,7 @@ function objectIn(text: string): Record<string, unknown> | undefined {
   return text.trimEnd().endsWith('}') ? (parseJson(text) as Record<string, unknown> | undefined) : undefined;
 }
 
-const mixed = 'the line is not valid JSON; two threads may have printed at the same time';
+const notJson = 'the line is not valid JSON; two threads may have printed at the same time';
 
 /** Returns whether the line that ends at offset `to` is the last one of an incarnation. */
 function isCutShort(log: string, to: number): boolean {

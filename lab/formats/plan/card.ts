@@ -3,7 +3,7 @@ import type { Random } from '@raft-lab/workloads';
 import type { Fault, FaultKind, Step } from './plan.ts';
 
 /** A step of a template. `afterMs` is relative to the start of the template. */
-export interface Move extends Omit<Step, 'id'> {
+export interface TemplateStep extends Omit<Step, 'id'> {
   /** A name by which other steps of the template can target this step's nodes, with `like:` or `unlike:`. */
   readonly as?: string;
 }
@@ -14,7 +14,7 @@ export interface Move extends Omit<Step, 'id'> {
  * add load, and so overlap with hard ones without undoing them. `membership` templates change the
  * configuration.
  */
-export interface Card {
+export interface FaultTemplate {
   readonly lane: 'hard' | 'soft' | 'membership';
   /** All fault kinds that the template uses. The main one comes first. */
   readonly kinds: readonly [FaultKind, ...FaultKind[]];
@@ -26,7 +26,7 @@ export interface Card {
   /** The fault deposes the current leader, and so counts towards the elections that a run must observe. */
   readonly deposes: boolean;
   /** Generates the steps with random parameters, in chronological order. */
-  deal(random: Random): readonly Move[];
+  deal(random: Random): readonly TemplateStep[];
 }
 
 export interface Combination {
@@ -43,8 +43,8 @@ export const atOnce: Range = [100, 300];
 export type Change = Extract<Fault, { kind: 'membership' }>['change'];
 
 /** The maximum number of voters. It exceeds the number of followers in any cluster. */
-export const namesMax = 15;
-export const everyFollower = `followers:${namesMax}`;
+export const votersMax = 15;
+export const everyFollower = `followers:${votersMax}`;
 
 export const isolate = (target: string, cut: Cut): Fault => ({
   kind: 'partition',

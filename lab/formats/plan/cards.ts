@@ -6,24 +6,24 @@ import {
   cuts,
   isolate,
   slow,
-  type Card,
+  type FaultTemplate,
   type Change,
   type Cut,
-  type Move,
+  type TemplateStep,
   type Range,
 } from './card.ts';
 import type { Fault, FaultKind } from './plan.ts';
 import {
-  changeAlone,
-  changeDeposed,
+  changeWithoutNewMajority,
+  deposedDuringChange,
   changeWithoutQuorum,
-  crossingVotes,
+  concurrentVotes,
   everyNodeDown,
-  lateAnswers,
+  lateResponses,
   longTail,
-  newcomerOutOfReach,
-  removedUnheard,
-  retriesElsewhere,
+  unreachableNewNode,
+  removedWhileIsolated,
+  retriesAtNextLeader,
   shiftingMajorities,
   unflushedEntries,
   unflushedLeader,
@@ -34,7 +34,7 @@ import {
 const bytesLost: readonly Cut[] = ['black-hole', 'hold'];
 
 /** Longer than the short client timeout, so that some operations start and end while the fault is active. */
-const overARequest: Range = [800, 1_600];
+const longerThanRequest: Range = [800, 1_600];
 const brief: Range = [500, 1_200];
 const aWhile: Range = [1_000, 2_500];
 /** Enough time for the other nodes to compact their logs. */
@@ -44,17 +44,22 @@ function single(
   kind: FaultKind,
   nodesMin: number,
   forMs: Range,
-  draw: (random: Random) => Fault,
+  generateFault: (random: Random) => Fault,
   deposes = false,
-): Card {
-  const deal = (random: Random): Move[] => [{ afterMs: 0, forMs: random.int(...forMs), fault: draw(random) }];
+): FaultTemplate {
+  const deal = (random: Random): TemplateStep[] => [
+    { afterMs: 0, forMs: random.int(...forMs), fault: generateFault(random) },
+  ];
   return { lane: 'hard', kinds: [kind], nodesMin, deposes, deal };
 }
 
-const isolateLeader = (cut: Cut): Card =>
-  single('partition', 2, overARequest, () => isolate('leader', cut), true);
+const isolateLeader = (cut: Cut): FaultTemplate =>
+  single('partition', 2, longerThanRequest, () => isolate('leader', cut), true);
 
-const shaped = (shape: 'halves' | 'bridge' | 'majorities-ring' | 'no-quorum', nodesMin: number): Card =>
+const shaped = (
+  shape: 'halves' | 'bridge' | 'majorities-ring' | 'no-quorum',
+  nodesMin: number,
+): FaultTemplate =>
   single('partition', nodesMin, brief, (random) => ({
     kind: 'partition',
     shape,
@@ -62,55 +67,55 @@ const shaped = (shape: 'halves' | 'bridge' | 'majorities-ring' | 'no-quorum', no
     cut: random.pick(cuts),
   }));
 
-const oneWay = (direction: 'inbound' | 'outbound'): Card =>
+const oneWay = (direction: 'inbound' | 'outbound'): FaultTemplate =>
   single('partition', 2, brief, (random) => {
     const cut = random.pick(bytesLost);
     return { kind: 'partition', shape: 'one-way', target: 'leader', cut, direction };
   });
 
-const killed = (target: string, nodesMin: number, forMs: Range, deposes: boolean): Card =>
+const killed = (target: string, nodesMin: number, forMs: Range, deposes: boolean): FaultTemplate =>
   single('kill', nodesMin, forMs, () => ({ kind: 'kill', target }), deposes);
 
-const paused = (target: string, nodesMin: number, deposes: boolean): Card =>
-  single('pause', nodesMin, overARequest, () => ({ kind: 'pause', target }), deposes);
+const paused = (target: string, nodesMin: number, deposes: boolean): FaultTemplate =>
+  single('pause', nodesMin, longerThanRequest, () => ({ kind: 'pause', target }), deposes);
 
-const changed = (change: Change, target: string, nodesMin: number, beginsWithinMs = 500): Card => ({
+const changed = (change: Change, target: string, nodesMin: number, beginsWithinMs = 500): FaultTemplate => ({
   ...single('membership', nodesMin, aWhile, () => changeOf(change, target)),
   lane: 'membership',
   beginsWithinMs,
 });
 
-function soft(kind: FaultKind, nodesMin: number, draw: (random: Random) => Fault): Card {
+function soft(kind: FaultKind, nodesMin: number, generateFault: (random: Random) => Fault): FaultTemplate {
   // One-off requests have nothing to heal, so their steps are short.
   const forMs = ['snapshot', 'transfer', 'burst'].includes(kind) ? atOnce : brief;
-  return { ...single(kind, nodesMin, forMs, draw), lane: 'soft' };
+  return { ...single(kind, nodesMin, forMs, generateFault), lane: 'soft' };
 }
 
 const someNode = (random: Random): string => random.pick(['leader', 'followers:1', 'voters:1']);
 
-const lost = (kind: 'lost-answers' | 'lost-requests', draw = someNode): Card =>
-  soft(kind, 1, (random) => ({ kind, target: draw(random), cut: random.pick(cuts) }));
+const lost = (kind: 'lost-answers' | 'lost-requests', generateFault = someNode): FaultTemplate =>
+  soft(kind, 1, (random) => ({ kind, target: generateFault(random), cut: random.pick(cuts) }));
 
 /**
  * The last fault of a long run isolates the leader for longer than the recovery limit, if possible during a
  * membership change. Only a fault this long shows whether the next leader completes the change.
  */
 const longCutMs = 6_500;
-export const longCuts: readonly Card[] = [
-  changeDeposed('demote', 'followers:2', longCutMs),
+export const longCuts: readonly FaultTemplate[] = [
+  deposedDuringChange('demote', 'followers:2', longCutMs),
   single('partition', 3, [longCutMs, longCutMs], (random) => isolate('leader', random.pick(cuts)), true),
 ];
 
 /** In order of priority: a plan that is too short for all templates gets the first ones. */
-export const cards: readonly Card[] = [
+export const cards: readonly FaultTemplate[] = [
   shiftingMajorities,
   killed('all', 1, atOnce, true),
   unflushedEntries,
-  newcomerOutOfReach,
+  unreachableNewNode,
   unflushedVotes,
-  crossingVotes,
+  concurrentVotes,
   unflushedLeader,
-  changeAlone,
+  changeWithoutNewMajority,
   unflushedSnapshots,
   changeWithoutQuorum('demote', 'followers:2', 5),
   isolateLeader('black-hole'),
@@ -137,14 +142,14 @@ export const cards: readonly Card[] = [
   unflushedEntries,
   unflushedLeader,
   unflushedVotes,
-  retriesElsewhere,
+  retriesAtNextLeader,
   changeWithoutQuorum('demote', 'voters:1', 3),
-  changeDeposed('remove', 'voters:2'),
+  deposedDuringChange('remove', 'voters:2'),
   shaped('halves', 2),
-  lateAnswers,
+  lateResponses,
   oneWay('inbound'),
   oneWay('outbound'),
-  removedUnheard,
+  removedWhileIsolated,
   everyNodeDown('kill'),
   everyNodeDown('power-cut'),
   single('power-cut', 1, atOnce, () => ({ kind: 'power-cut', target: 'all' }), true),
@@ -193,7 +198,7 @@ export const cards: readonly Card[] = [
  * The last membership change of a long run. A spare permanently replaces a voter, so that the final reads
  * depend on it like on any other voter.
  */
-export const lastChange: Card = {
+export const lastChange: FaultTemplate = {
   ...changed('replace', 'followers:1', 2, 2_000),
   deal: (random) => [
     {

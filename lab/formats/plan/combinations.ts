@@ -6,19 +6,23 @@ import {
   everyFollower,
   isolate,
   slow,
-  type Card,
+  type FaultTemplate,
   type Change,
   type Combination,
   type Cut,
-  type Move,
+  type TemplateStep,
   type Range,
 } from './card.ts';
 import type { Fault } from './plan.ts';
 
-const combination = ({ name, reports, ...card }: Combination & Omit<Card, 'lane' | 'combination'>): Card => ({
+const combination = ({
+  name,
+  reports,
+  ...template
+}: Combination & Omit<FaultTemplate, 'lane' | 'combination'>): FaultTemplate => ({
   lane: 'hard',
   combination: { name, reports },
-  ...card,
+  ...template,
 });
 
 const withoutQuorum = (cut: Cut): Fault => ({ kind: 'partition', shape: 'no-quorum', target: 'all', cut });
@@ -39,7 +43,7 @@ const slowedWithinMs = 400;
  * acknowledged entries. That node must win the election and bring the others up to date. Slight latency
  * ensures that an isolated leader has entries that no other node has.
  */
-export const shiftingMajorities: Card = combination({
+export const shiftingMajorities: FaultTemplate = combination({
   name: 'shifting majorities',
   reports: ['ktoso/akka-raft#51, 2015', 'hashicorp/raft#94, 2016'],
   kinds: ['partition', 'latency'],
@@ -58,7 +62,7 @@ export const shiftingMajorities: Card = combination({
 const slowElections = 3;
 
 /** Forces elections on links so slow that several candidates request votes in the same term. */
-export const crossingVotes: Card = combination({
+export const concurrentVotes: FaultTemplate = combination({
   name: 'concurrent vote requests',
   reports: ['vesoft-inc/nebula#2405, 2020', 'camunda/camunda#5356, 2020'],
   kinds: ['partition', 'latency'],
@@ -79,7 +83,7 @@ export const crossingVotes: Card = combination({
 });
 
 /** Changes the membership on slow links, and meanwhile leaves the leader one voter short of a quorum. */
-export const changeWithoutQuorum = (change: Change, target: string, nodesMin: number): Card =>
+export const changeWithoutQuorum = (change: Change, target: string, nodesMin: number): FaultTemplate =>
   combination({
     name: 'a membership change without a quorum',
     reports: ['camunda/camunda#57387, 2026'],
@@ -100,7 +104,7 @@ export const changeWithoutQuorum = (change: Change, target: string, nodesMin: nu
   });
 
 /** Removes an isolated follower, and reconnects it before it is added back. */
-export const removedUnheard: Card = combination({
+export const removedWhileIsolated: FaultTemplate = combination({
   name: 'a node that is unaware of its removal',
   reports: ['logcabin/logcabin#56, 2014', 'hashicorp/raft#524, 2022'],
   beginsWithinMs: changedBackMs,
@@ -117,7 +121,7 @@ export const removedUnheard: Card = combination({
  * Adds a node that is unreachable. It must not count towards a quorum until the partition heals and it
  * catches up.
  */
-export const newcomerOutOfReach: Card = combination({
+export const unreachableNewNode: FaultTemplate = combination({
   name: 'an unreachable new node',
   reports: ['RedisLabs/redisraft#125, 2021'],
   kinds: ['membership', 'partition'],
@@ -136,7 +140,7 @@ const slowerBy = 3;
  * Increases the leader's latency gradually, so that no follower times out. Then drops the leader's outgoing
  * messages: the followers elect a new leader while their delayed responses still reach the old one.
  */
-export const lateAnswers: Card = combination({
+export const lateResponses: FaultTemplate = combination({
   name: 'late responses to a deposed leader',
   reports: ['etcd-io/etcd#20418, 2025'],
   kinds: ['latency', 'partition'],
@@ -146,7 +150,7 @@ export const lateAnswers: Card = combination({
     const latencyMs = random.int(90, 120);
     return [
       { as: 'slow', afterMs: 0, forMs: 2_000, fault: slow('leader', latencyMs) },
-      ...Array.from({ length: slowerBy - 1 }, (_, i): Move => ({
+      ...Array.from({ length: slowerBy - 1 }, (_, i): TemplateStep => ({
         afterMs: (i + 1) * 250,
         forMs: 2_000 - (i + 1) * 250,
         fault: slow('like:slow', latencyMs),
@@ -170,7 +174,7 @@ export const lateAnswers: Card = combination({
  * Drops the leader's responses and then deposes it, so that clients retry already applied requests at the
  * next leader.
  */
-export const retriesElsewhere: Card = combination({
+export const retriesAtNextLeader: FaultTemplate = combination({
   name: 'retries at the next leader',
   reports: ['CurvineIO/curvine#676, 2026'],
   kinds: ['lost-answers', 'kill', 'partition'],
@@ -194,7 +198,7 @@ export const retriesElsewhere: Card = combination({
 /**
  * Isolates two followers and removes two others, so that no majority of the new configuration is reachable.
  */
-export const changeAlone: Card = combination({
+export const changeWithoutNewMajority: FaultTemplate = combination({
   name: 'a membership change that cannot reach a majority of the new voters',
   reports: ['async-raft/async-raft#62, 2020'],
   beginsWithinMs: changedBackMs,
@@ -216,7 +220,7 @@ const lateByMs: Range = [130, 160];
  * Delays responses to the leader and deposes it during a membership change, which the next leader must
  * complete.
  */
-export const changeDeposed = (change: Change, target: string, awayMs = 900): Card =>
+export const deposedDuringChange = (change: Change, target: string, awayMs = 900): FaultTemplate =>
   combination({
     name: 'a leader deposed during a membership change',
     reports: ['etcd-io/etcd#12136, 2020', 'cockroachdb/cockroach#105797, 2023'],
@@ -250,7 +254,7 @@ export const changeDeposed = (change: Change, target: string, awayMs = 900): Car
  * Kills all nodes and restarts the followers first, which must have persisted every entry that they
  * acknowledged. The followers are killed just before the leader, so that nothing is acknowledged in between.
  */
-export const everyNodeDown = (kind: 'kill' | 'power-cut'): Card =>
+export const everyNodeDown = (kind: 'kill' | 'power-cut'): FaultTemplate =>
   combination({
     name: 'every node down',
     reports: ['robustmq/robustmq#2039, 2026'],
@@ -267,7 +271,7 @@ export const everyNodeDown = (kind: 'kill' | 'power-cut'): Card =>
  * Stalls the disks of all followers, which therefore must not acknowledge entries. If one does, the power cut
  * that follows loses the entry, and the leader stays down too long to supply it again.
  */
-export const unflushedEntries: Card = combination({
+export const unflushedEntries: FaultTemplate = combination({
   name: 'entries that no follower has flushed',
   reports: ['cloud-software-foundation/c5#263, 2014', 'yugabyte/yugabyte-db#32875, 2026'],
   kinds: ['stalled-disk', 'power-cut'],
@@ -289,7 +293,7 @@ export const unflushedEntries: Card = combination({
  * while the others elect the leader again. Clients have 400 ms to write, and the partition is active before
  * the power cut.
  */
-export const unflushedLeader: Card = combination({
+export const unflushedLeader: FaultTemplate = combination({
   name: 'entries that the leader has not flushed',
   reports: ['etcd-io/etcd#14370, 2022'],
   kinds: ['stalled-disk', 'power-cut', 'partition'],
@@ -308,7 +312,7 @@ export const unflushedLeader: Card = combination({
  * do forget the vote in a power cut, and can elect a second leader in the same term. By 650 ms, two election
  * timeouts of 300 ms have passed, so a faulty cluster has elected a leader with unflushed votes.
  */
-export const unflushedVotes: Card = combination({
+export const unflushedVotes: FaultTemplate = combination({
   name: 'unflushed votes',
   reports: ['vesoft-inc/nebula#3415, 2021', 'robustmq/robustmq#2039, 2026'],
   kinds: ['stalled-disk', 'power-cut', 'partition'],
@@ -326,7 +330,7 @@ export const unflushedVotes: Card = combination({
  * Cuts the power while nodes write snapshots and compact their logs, and again just after they have restarted
  * and begun to overwrite what the first cut left behind.
  */
-export const unflushedSnapshots: Card = combination({
+export const unflushedSnapshots: FaultTemplate = combination({
   name: 'power cuts during snapshots',
   reports: ['RedisLabs/redisraft#127, 2021', 'CurvineIO/curvine#1551, 2026'],
   kinds: ['power-cut', 'snapshot'],
@@ -343,7 +347,7 @@ export const unflushedSnapshots: Card = combination({
  * A leader without a quorum keeps appending entries while its successor gets few writes. After the heal, the
  * old leader has the longer log, which must be truncated and repaired entry by entry.
  */
-export const longTail: Card = combination({
+export const longTail: FaultTemplate = combination({
   name: 'a long tail of uncommitted entries',
   reports: ['etcd-io/etcd#1366, 2014', 'matrixarkai/TemporalStore#114, 2026'],
   kinds: ['partition', 'rest', 'burst'],

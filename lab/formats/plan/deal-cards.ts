@@ -1,6 +1,6 @@
 /** Chooses the fault templates of a generated plan, and assigns their start times. */
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
-import type { Card, Move } from './card.ts';
+import type { FaultTemplate, TemplateStep } from './card.ts';
 import { cards, lastChange, longCuts } from './cards.ts';
 import { stallMsMax, type FaultKind } from './plan.ts';
 
@@ -17,59 +17,67 @@ const longFromMs = 40_000;
 /** Up to this slowdown, a one-minute run has time for combinations and for the long isolation. */
 const moderateSlowdown = 2;
 
-interface DealOptions {
+interface ScheduleOptions {
   readonly seed: number;
   readonly durationMs: number;
-  readonly isPlayable: (card: Card) => boolean;
+  readonly isApplicable: (template: FaultTemplate) => boolean;
   /** The factor by which all times in the templates are multiplied. */
   readonly slowdown: number;
 }
 
 /** Returns the scheduled templates. All of them end within the duration. */
-export function dealCards(options: DealOptions): DealtCard[] {
-  const { seed, durationMs, isPlayable, slowdown } = options;
-  const playable = cards.filter(isPlayable);
+export function scheduleTemplates(options: ScheduleOptions): ScheduledTemplate[] {
+  const { seed, durationMs, isApplicable, slowdown } = options;
+  const applicable = cards.filter(isApplicable);
   // The long isolation and the last membership change must leave time for other faults.
   const isLong = durationMs >= longFromMs * Math.max(1, slowdown / moderateSlowdown);
-  const usual = deal(playable, isLong, options);
+  const usual = scheduleLanes(applicable, isLong, options);
   if (slowdown <= moderateSlowdown) return usual;
   // On a slow system, a few combinations fill the whole run. Single faults cover more kinds in the same time.
-  const singles = playable.filter((card) => card.combination === undefined);
+  const singles = applicable.filter((template) => template.combination === undefined);
   const first = oneOfEachKind(singles, seed);
-  const compact = deal([...first, ...singles.filter((card) => !first.includes(card))], false, options);
+  const compact = scheduleLanes(
+    [...first, ...singles.filter((template) => !first.includes(template))],
+    false,
+    options,
+  );
   return kindCount(compact) > kindCount(usual) ? compact : usual;
 }
 
-function kindCount(dealt: readonly DealtCard[]): number {
-  return new Set(dealt.flatMap(({ moves }) => moves.map(({ fault }) => fault.kind))).size;
+function kindCount(scheduled: readonly ScheduledTemplate[]): number {
+  return new Set(scheduled.flatMap(({ steps }) => steps.map(({ fault }) => fault.kind))).size;
 }
 
 /** Returns the first template of each fault kind, shortest first. */
-function oneOfEachKind(singles: readonly Card[], seed: number): Card[] {
-  const byKind = new Map<FaultKind, Card>();
-  for (const card of singles) if (!byKind.has(card.kinds[0])) byKind.set(card.kinds[0], card);
-  const lengthMs = (card: Card): number => lengthOf(card, card.deal(seededRandom(seed)));
+function oneOfEachKind(singles: readonly FaultTemplate[], seed: number): FaultTemplate[] {
+  const byKind = new Map<FaultKind, FaultTemplate>();
+  for (const template of singles) if (!byKind.has(template.kinds[0])) byKind.set(template.kinds[0], template);
+  const lengthMs = (template: FaultTemplate): number => lengthOf(template, template.deal(seededRandom(seed)));
   return [...byKind.values()].toSorted((one, other) => lengthMs(one) - lengthMs(other));
 }
 
 /** @param candidates the templates in order of priority */
-function deal(deck: readonly Card[], isLong: boolean, options: DealOptions): DealtCard[] {
-  const { seed, durationMs, isPlayable, slowdown } = options;
+function scheduleLanes(
+  candidates: readonly FaultTemplate[],
+  isLong: boolean,
+  options: ScheduleOptions,
+): ScheduledTemplate[] {
+  const { seed, durationMs, isApplicable, slowdown } = options;
   const random = seededRandom(forkSeed(seed, 'schedule'));
   const slowed = slowedBy(slowdown);
-  const playable = deck.map(slowed);
-  const longCut = isLong ? longCuts.filter(isPlayable).map(slowed)[0] : undefined;
-  const ending = longCut === undefined ? [] : [dealtUntil(durationMs, longCut, random)];
-  const lasting = isLong && isPlayable(lastChange);
+  const applicable = candidates.map(slowed);
+  const longCut = isLong ? longCuts.filter(isApplicable).map(slowed)[0] : undefined;
+  const ending = longCut === undefined ? [] : [endingAt(durationMs, longCut, random)];
+  const lasting = isLong && isApplicable(lastChange);
   const untilMs = Math.min(durationMs, ...ending.map(({ fromMs }) => fromMs - hardGapMs[1]));
   const changesUntilMs = untilMs - (lasting ? Math.ceil(lastChangeMs * slowdown) : 0);
-  const hard = lane(playable, 'hard', hardGapMs, changesUntilMs, random);
-  const taken = hard.filter(({ card }) => card.combination !== undefined);
+  const hard = fillLane(applicable, 'hard', hardGapMs, changesUntilMs, random);
+  const reserved = hard.filter(({ template }) => template.combination !== undefined);
   return [
     ...hard,
-    ...lane(playable, 'soft', softGapMs, untilMs, random, taken),
-    ...lane(playable, 'membership', changeGapMs, changesUntilMs, random, taken),
-    ...(lasting ? [dealtAt(changesUntilMs, slowed(lastChange), random)] : []),
+    ...fillLane(applicable, 'soft', softGapMs, untilMs, random, reserved),
+    ...fillLane(applicable, 'membership', changeGapMs, changesUntilMs, random, reserved),
+    ...(lasting ? [startingAt(changesUntilMs, slowed(lastChange), random)] : []),
     ...ending,
   ];
 }
@@ -77,43 +85,50 @@ function deal(deck: readonly Card[], isLong: boolean, options: DealOptions): Dea
 /**
  * Returns a function that multiplies all times of a template by `factor`, within the limits of a valid plan.
  */
-function slowedBy(factor: number): (card: Card) => Card {
+function slowedBy(factor: number): (template: FaultTemplate) => FaultTemplate {
   const slow = (ms: number): number => Math.round(ms * factor);
-  const slowMove = (move: Move): Move => ({
-    ...move,
-    afterMs: slow(move.afterMs),
+  const slowStep = (templateStep: TemplateStep): TemplateStep => ({
+    ...templateStep,
+    afterMs: slow(templateStep.afterMs),
     forMs: Math.min(
-      Math.max(1, slow(move.forMs)),
-      move.fault.kind === 'stalled-disk' ? stallMsMax : Infinity,
+      Math.max(1, slow(templateStep.forMs)),
+      templateStep.fault.kind === 'stalled-disk' ? stallMsMax : Infinity,
     ),
-    ...(move.anewEveryMs !== undefined && { anewEveryMs: Math.max(1, slow(move.anewEveryMs)) }),
+    ...(templateStep.anewEveryMs !== undefined && {
+      anewEveryMs: Math.max(1, slow(templateStep.anewEveryMs)),
+    }),
   });
-  return (card) => ({
-    ...card,
-    ...(card.beginsWithinMs !== undefined && { beginsWithinMs: slow(card.beginsWithinMs) }),
-    deal: (random) => card.deal(random).map(slowMove),
+  return (template) => ({
+    ...template,
+    ...(template.beginsWithinMs !== undefined && { beginsWithinMs: slow(template.beginsWithinMs) }),
+    deal: (random) => template.deal(random).map(slowStep),
   });
 }
 
-export interface DealtCard {
-  readonly card: Card;
+export interface ScheduledTemplate {
+  readonly template: FaultTemplate;
   /** The steps, with times relative to the start of the plan. */
-  readonly moves: readonly Move[];
+  readonly steps: readonly TemplateStep[];
   readonly fromMs: number;
   readonly toMs: number;
 }
 
-function dealtAt(atMs: number, card: Card, random: Random, moves = card.deal(random)): DealtCard {
-  return { card, moves: movedTo(atMs, moves), fromMs: atMs, toMs: atMs + lengthOf(card, moves) };
+function startingAt(
+  atMs: number,
+  template: FaultTemplate,
+  random: Random,
+  steps = template.deal(random),
+): ScheduledTemplate {
+  return { template, steps: movedTo(atMs, steps), fromMs: atMs, toMs: atMs + lengthOf(template, steps) };
 }
 
-function dealtUntil(untilMs: number, card: Card, random: Random): DealtCard {
-  const moves = card.deal(random);
-  return dealtAt(untilMs - lengthOf(card, moves), card, random, moves);
+function endingAt(untilMs: number, template: FaultTemplate, random: Random): ScheduledTemplate {
+  const steps = template.deal(random);
+  return startingAt(untilMs - lengthOf(template, steps), template, random, steps);
 }
 
-export function movedTo(atMs: number, moves: readonly Move[]): Move[] {
-  return moves.map((move) => ({ ...move, afterMs: atMs + move.afterMs }));
+export function movedTo(atMs: number, steps: readonly TemplateStep[]): TemplateStep[] {
+  return steps.map((templateStep) => ({ ...templateStep, afterMs: atMs + templateStep.afterMs }));
 }
 
 /**
@@ -121,56 +136,56 @@ export function movedTo(atMs: number, moves: readonly Move[]): Move[] {
  * first, and the others follow in random order. This repeats while there is time left.
  * @param reserved the scheduled combinations, which no other template may overlap
  */
-function lane(
-  playable: readonly Card[],
-  name: Card['lane'],
+function fillLane(
+  applicable: readonly FaultTemplate[],
+  name: FaultTemplate['lane'],
   gapMs: readonly [number, number],
   untilMs: number,
   random: Random,
-  taken: readonly DealtCard[] = [],
-): DealtCard[] {
-  const deck = playable.filter((card) => card.lane === name);
-  const dealt: DealtCard[] = [];
+  reserved: readonly ScheduledTemplate[] = [],
+): ScheduledTemplate[] {
+  const candidates = applicable.filter((template) => template.lane === name);
+  const scheduled: ScheduledTemplate[] = [];
   let atMs = quietMs;
   for (;;) {
-    let leftMs = untilMs - atMs - takenBetween(atMs, untilMs, taken);
-    const fitting = deck
-      .map((card) => ({ card, moves: card.deal(random), restMs: random.int(...gapMs) }))
-      .filter(({ card, moves, restMs }) => {
-        const lengthMs = lengthOf(card, moves) + restMs;
+    let leftMs = untilMs - atMs - reservedBetween(atMs, untilMs, reserved);
+    const fitting = candidates
+      .map((template) => ({ template, steps: template.deal(random), restMs: random.int(...gapMs) }))
+      .filter(({ template, steps, restMs }) => {
+        const lengthMs = lengthOf(template, steps) + restMs;
         if (lengthMs > leftMs) return false;
         leftMs -= lengthMs;
         return true;
       });
-    const before = dealt.length;
-    for (const { card, moves, restMs } of [
+    const before = scheduled.length;
+    for (const { template, steps, restMs } of [
       ...fitting.slice(0, 1),
       ...random.sample(fitting.slice(1), fitting.length),
     ]) {
-      const lengthMs = lengthOf(card, moves);
-      const fromMs = freeFrom(atMs, lengthMs, taken);
+      const lengthMs = lengthOf(template, steps);
+      const fromMs = freeFrom(atMs, lengthMs, reserved);
       if (fromMs + lengthMs > untilMs) continue;
-      dealt.push(dealtAt(fromMs, card, random, moves));
+      scheduled.push(startingAt(fromMs, template, random, steps));
       atMs = fromMs + lengthMs + restMs;
     }
-    if (dealt.length === before) return dealt;
+    if (scheduled.length === before) return scheduled;
   }
 }
 
-function takenBetween(fromMs: number, untilMs: number, taken: readonly DealtCard[]): number {
-  const lengths = taken.map((span) => Math.min(untilMs, span.toMs) - Math.max(fromMs, span.fromMs));
+function reservedBetween(fromMs: number, untilMs: number, reserved: readonly ScheduledTemplate[]): number {
+  const lengths = reserved.map((span) => Math.min(untilMs, span.toMs) - Math.max(fromMs, span.fromMs));
   return lengths.reduce((sum, ms) => sum + Math.max(0, ms), 0);
 }
 
 /** Returns the earliest time at or after `atMs` at which `lengthMs` are free. */
-function freeFrom(atMs: number, lengthMs: number, taken: readonly DealtCard[]): number {
-  return taken.reduce(
+function freeFrom(atMs: number, lengthMs: number, reserved: readonly ScheduledTemplate[]): number {
+  return reserved.reduce(
     (fromMs, span) => (fromMs < span.toMs && fromMs + lengthMs > span.fromMs ? span.toMs : fromMs),
     atMs,
   );
 }
 
 /** Returns the expected time from the start of a template until all of its effects are over. */
-function lengthOf({ beginsWithinMs = 0 }: Card, moves: readonly Move[]): number {
-  return Math.max(...moves.map(({ afterMs, forMs }) => afterMs + forMs)) + beginsWithinMs;
+function lengthOf({ beginsWithinMs = 0 }: FaultTemplate, steps: readonly TemplateStep[]): number {
+  return Math.max(...steps.map(({ afterMs, forMs }) => afterMs + forMs)) + beginsWithinMs;
 }

@@ -22,11 +22,11 @@ describe('a generated plan', () => {
 
   test('is valid and consistent for any options', () => {
     fc.assert(
-      fc.property(options, (drawn) => {
-        const plan = drawPlan(drawn);
+      fc.property(options, (generated) => {
+        const plan = drawPlan(generated);
         expect(planSchema.parse(plan)).toEqual(plan);
         expect(contradictions(plan)).toEqual([]);
-        for (const { fault } of plan.schedule) expect(drawn.kinds).toContain(fault.kind);
+        for (const { fault } of plan.schedule) expect(generated.kinds).toContain(fault.kind);
       }),
     );
   });
@@ -34,10 +34,10 @@ describe('a generated plan', () => {
   test('is valid, and requires every possible fault kind, for any election timeout', () => {
     const longestMs = fc.oneof(fc.constantFrom(600, 3_000, 9_000), fc.integer({ min: 4, max: 60_000 }));
     fc.assert(
-      fc.property(options, longestMs, fc.boolean(), (drawn, longest, changesJointly) => {
+      fc.property(options, longestMs, fc.boolean(), (generated, longest, changesJointly) => {
         fc.pre(longest !== 300);
         const times: Times = { heartbeatMs: 1, electionMs: [Math.floor(longest / 2), longest] };
-        const wanted = { ...drawn, times, changesJointly };
+        const wanted = { ...generated, times, changesJointly };
         const plan = drawPlan(wanted);
         expect(planSchema.parse(plan)).toEqual(plan);
         expect(contradictions(plan)).toEqual([]);
@@ -79,11 +79,11 @@ describe('a generated plan', () => {
     fc.assert(
       fc.property(fc.integer({ min: 0, max: 2 ** 32 - 1 }), (seed) => {
         const { schedule } = drawPlan({ ...base, seed });
-        const struck = (kind: FaultKind) =>
+        const targetsOf = (kind: FaultKind) =>
           schedule.flatMap(({ fault }) => (fault.kind === kind ? [fault.target] : []));
-        expect(struck('kill')).toContain('all');
-        expect(struck('kill')).toContain('leader');
-        expect(struck('power-cut')).toEqual(expect.arrayContaining(['followers:15', 'leader']));
+        expect(targetsOf('kill')).toContain('all');
+        expect(targetsOf('kill')).toContain('leader');
+        expect(targetsOf('power-cut')).toEqual(expect.arrayContaining(['followers:15', 'leader']));
       }),
     );
   });

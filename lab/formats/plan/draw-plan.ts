@@ -1,7 +1,7 @@
 import { seededRandom } from '@raft-lab/workloads';
-import { namesMax, type Card, type Move } from './card.ts';
+import { votersMax, type FaultTemplate, type TemplateStep } from './card.ts';
 import { cards } from './cards.ts';
-import { dealCards, type DealtCard } from './deal-cards.ts';
+import { scheduleTemplates, type ScheduledTemplate } from './deal-cards.ts';
 import { changesOf } from './needs-of-fault.ts';
 import type { CoverageNeed, Fault, FaultKind, Plan, Step } from './plan.ts';
 
@@ -35,7 +35,7 @@ export interface PlanOptions {
 export type Times = Pick<Plan, 'heartbeatMs' | 'electionMs'>;
 
 /** The election timeout that Raft §9.3 suggests, and a heartbeat interval of a third of its minimum. */
-const usualTimes: Times = { heartbeatMs: 50, electionMs: [150, 300] };
+const defaultTimes: Times = { heartbeatMs: 50, electionMs: [150, 300] };
 const requestTimeoutMs = 2_000;
 const recoverWithinMs = 5_000;
 /** The recovery limit in multiples of the maximum election timeout. The longer of the two limits applies. */
@@ -51,19 +51,19 @@ const snapshotEntries = 100;
 
 /** Generates a plan. The same options always produce an identical plan. */
 export function generatePlan(options: PlanOptions): Plan {
-  const { seed, durationMs, times = usualTimes } = options;
+  const { seed, durationMs, times = defaultTimes } = options;
   const names = Array.from({ length: options.nodes + 1 }, (_, i) => `n${i + 1}`);
   const voters = names.slice(0, options.nodes);
   const nodes = hasSpare(options) ? names : voters;
   const { requiredKinds = slowdownOf(options) === 1 ? [] : possibleKinds(options) } = options;
   const [, longestMs] = times.electionMs;
-  const dealt = dealCards({
+  const scheduled = scheduleTemplates({
     seed,
     durationMs,
-    isPlayable: playableWith(options),
+    isApplicable: applicableWith(options),
     slowdown: slowdownOf(options),
   });
-  const schedule = scheduleOf(dealt.map(({ moves }) => moves));
+  const schedule = scheduleOf(scheduled.map(({ steps }) => steps));
   return {
     version: 1,
     seed,
@@ -82,7 +82,7 @@ export function generatePlan(options: PlanOptions): Plan {
       keys: options.keys ?? keysByDefault,
     },
     schedule,
-    coverage: coverageNeeds(schedule, dealt, durationMs, requiredKinds),
+    coverage: coverageNeeds(schedule, scheduled, durationMs, requiredKinds),
   };
 }
 
@@ -90,25 +90,25 @@ export const drawPlan = generatePlan;
 
 /** Returns the requested fault kinds that a sufficiently long plan for this cluster would contain. */
 export function possibleKinds(options: PlanOptions): FaultKind[] {
-  const playable = cards.filter(playableWith(options));
-  return [...new Set(options.kinds)].filter((kind) => playable.some(({ kinds }) => kinds.includes(kind)));
+  const applicable = cards.filter(applicableWith(options));
+  return [...new Set(options.kinds)].filter((kind) => applicable.some(({ kinds }) => kinds.includes(kind)));
 }
 
 /** Returns the ratio of the election timeout to the default one. Fault durations are scaled by it. */
-export function slowdownOf({ times = usualTimes }: Pick<PlanOptions, 'times'>): number {
-  return times.electionMs[1] / usualTimes.electionMs[1];
+export function slowdownOf({ times = defaultTimes }: Pick<PlanOptions, 'times'>): number {
+  return times.electionMs[1] / defaultTimes.electionMs[1];
 }
 
 function hasSpare({ kinds, nodes }: PlanOptions): boolean {
-  return kinds.includes('membership') && nodes < namesMax;
+  return kinds.includes('membership') && nodes < votersMax;
 }
 
-function playableWith(options: PlanOptions): (card: Card) => boolean {
+function applicableWith(options: PlanOptions): (template: FaultTemplate) => boolean {
   const { seed, nodes, kinds, changesJointly = true } = options;
-  return (card) =>
-    card.nodesMin <= nodes &&
-    card.kinds.every((kind) => kinds.includes(kind) && (kind !== 'membership' || hasSpare(options))) &&
-    (changesJointly || !card.deal(seededRandom(seed)).some(({ fault }) => isJointChange(fault)));
+  return (template) =>
+    template.nodesMin <= nodes &&
+    template.kinds.every((kind) => kinds.includes(kind) && (kind !== 'membership' || hasSpare(options))) &&
+    (changesJointly || !template.deal(seededRandom(seed)).some(({ fault }) => isJointChange(fault)));
 }
 
 function isJointChange(fault: Fault): boolean {
@@ -119,14 +119,14 @@ function isJointChange(fault: Fault): boolean {
  * Merges the steps of several templates into one chronological schedule. References between the steps of a
  * template (`like:NAME`) are rewritten to step ids.
  */
-export function scheduleOf(dealt: readonly (readonly Move[])[], idPrefix = 's'): Step[] {
-  return dealt
-    .flatMap((moves, card) => moves.map((move) => ({ ...move, card })))
+export function scheduleOf(scheduled: readonly (readonly TemplateStep[])[], idPrefix = 's'): Step[] {
+  return scheduled
+    .flatMap((steps, group) => steps.map((templateStep) => ({ ...templateStep, group })))
     .sort((a, b) => a.afterMs - b.afterMs)
-    .map((move, i) => ({ ...move, id: `${idPrefix}${i + 1}` }))
-    .map(({ card, as: _name, ...step }, _, all): Step => {
+    .map((templateStep, i) => ({ ...templateStep, id: `${idPrefix}${i + 1}` }))
+    .map(({ group, as: _name, ...step }, _, all): Step => {
       const idOf = (name: string) =>
-        all.find((other) => other.card === card && other.as === name)?.id ?? name;
+        all.find((other) => other.group === group && other.as === name)?.id ?? name;
       const inIds = (target: string) => target.replace(/(?<=^(?:un)?like:).+/, idOf);
       const fault = { ...step.fault, target: inIds(step.fault.target) };
       if ('others' in fault && fault.others !== undefined) fault.others = inIds(fault.others);
@@ -143,21 +143,23 @@ const operationsPerSecondMin = 5;
 
 function coverageNeeds(
   schedule: readonly Step[],
-  dealt: readonly DealtCard[],
+  scheduled: readonly ScheduledTemplate[],
   durationMs: number,
   requiredKinds: readonly FaultKind[],
 ): CoverageNeed[] {
-  const deposed = dealt.filter(({ card }) => card.deposes).length;
+  const deposed = scheduled.filter(({ template }) => template.deposes).length;
   const kinds = new Set(
     [...schedule.map(({ fault }) => fault.kind), ...requiredKinds].map((kind) => `fault:${kind}`),
   );
   // Membership changes inside a combination are not required, since its other faults may prevent them.
-  const alone = dealt.filter(({ card }) => card.combination === undefined).flatMap(({ moves }) => moves);
+  const alone = scheduled
+    .filter(({ template }) => template.combination === undefined)
+    .flatMap(({ steps }) => steps);
   const changes = new Set(alone.flatMap(({ fault }) => changesOf(fault)));
-  const newcomers = schedule.filter(
+  const additions = schedule.filter(
     ({ fault }) => fault.kind === 'membership' && fault.change === 'add',
   ).length;
-  const installs = newcomers + schedule.filter(({ fault }) => fault.kind === 'fall-behind').length;
+  const installs = additions + schedule.filter(({ fault }) => fault.kind === 'fall-behind').length;
   const partitions = new Set(
     schedule.flatMap(({ fault }) => (fault.kind === 'partition' ? [`fault:partition:${fault.cut}`] : [])),
   );
@@ -168,7 +170,7 @@ function coverageNeeds(
     },
     ...(deposed > 0 ? [{ name: 'elections', atLeast: Math.min(electionsNeeded, deposed) }] : []),
     ...(installs > 0 ? [{ name: 'snapshot-installs', atLeast: Math.min(installsNeeded, installs) }] : []),
-    ...(newcomers > 0 ? [{ name: 'snapshot-installs:joiner', atLeast: 1 }] : []),
+    ...(additions > 0 ? [{ name: 'snapshot-installs:joiner', atLeast: 1 }] : []),
     ...[...kinds, ...partitions, ...changes].sort().map((name) => ({ name, atLeast: 1 })),
   ];
 }

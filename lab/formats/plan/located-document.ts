@@ -51,44 +51,47 @@ export class LocatedDocument {
   readonly #text: string;
   readonly #data: unknown;
   /** The first error that prevented parsing, if any. */
-  readonly broken: Problem | undefined;
+  readonly parseProblem: Problem | undefined;
   #yaml: Yaml | undefined;
 
   /** @param what the kind of file, for messages, such as "plan" or "rubric" */
   constructor(text: string, what = 'file') {
     this.#text = text;
     if (opensMoreThan(openedMax, text)) {
-      this.broken = { line: undefined, message: tooDeep };
+      this.parseProblem = { line: undefined, message: tooDeep };
       return;
     }
     const json = plainJson(text);
     if (json !== undefined) this.#data = json.data;
     else if (text.length > yamlMebibytesMax * mebibyte) {
-      this.broken = {
+      this.parseProblem = {
         line: undefined,
         message: `the ${what} is not valid JSON and is too large for YAML: the limit is ${yamlMebibytesMax} MiB, and it has ${Math.ceil(text.length / mebibyte)} MiB`,
       };
       return;
     } else {
       this.#yaml = new Yaml(text);
-      const { data, broken } = this.#yaml.read();
+      const { data, parseProblem } = this.#yaml.read();
       this.#data = data;
-      this.broken = broken;
+      this.parseProblem = parseProblem;
     }
     // An empty file was probably not saved properly. It must not be read as a request for all defaults.
-    if (this.broken === undefined && isEmpty(this.#data))
-      this.broken = { line: undefined, message: `the ${what} is empty` };
+    if (this.parseProblem === undefined && isEmpty(this.#data))
+      this.parseProblem = { line: undefined, message: `the ${what} is empty` };
   }
 
   /** Validates the document against `schema`. Returns the data, or all problems. */
   parse<Data>(schema: z.ZodType<Data>): { readonly data: Data } | { readonly problems: readonly Problem[] } {
-    if (this.broken !== undefined) return { problems: [this.broken] };
+    if (this.parseProblem !== undefined) return { problems: [this.parseProblem] };
     const parsed = schema.safeParse(this.#data);
     return parsed.success ? parsed : { problems: parsed.error.issues.map((issue) => this.problemOf(issue)) };
   }
 
   problemAt(path: Path, message: string): Problem {
-    return { line: this.lineOf(path), message: path.length === 0 ? message : `${words(path)}: ${message}` };
+    return {
+      line: this.lineOf(path),
+      message: path.length === 0 ? message : `${formatPath(path)}: ${message}`,
+    };
   }
 
   problemOf(issue: z.core.$ZodIssue): Problem {
@@ -112,7 +115,7 @@ function isEmpty(data: unknown): boolean {
 }
 
 /** Common copy-and-paste errors that the parser's own message does not identify. */
-const overlooked: readonly (readonly [RegExp, string])[] = [
+const pasteErrors: readonly (readonly [RegExp, string])[] = [
   [/^\s*```/m, '``` is a Markdown code fence; remove this line'],
   [/^\s*\/\//m, 'YAML comments start with #, and JSON has no comments'],
   [/:\u00A0/, 'a no-break space follows the colon; replace it with a normal space'],
@@ -133,24 +136,24 @@ class Yaml {
     this.#document = parseDocument(text, options);
   }
 
-  read(): { readonly data?: unknown; readonly broken?: Problem | undefined } {
+  read(): { readonly data?: unknown; readonly parseProblem?: Problem | undefined } {
     const [error] = this.#document.errors;
     if (error !== undefined) {
-      for (const [pattern, message] of overlooked) {
+      for (const [pattern, message] of pasteErrors) {
         const found = pattern.exec(this.#text);
         // The match may start with blank lines. Report its first non-blank character.
         if (found !== null)
-          return { broken: { line: this.#lineAt(found.index + found[0].search(/\S/)), message } };
+          return { parseProblem: { line: this.#lineAt(found.index + found[0].search(/\S/)), message } };
       }
-      return { broken: { line: this.#lineAt(error.pos[0]), message: plain(error) } };
+      return { parseProblem: { line: this.#lineAt(error.pos[0]), message: describeError(error) } };
     }
-    const broken = this.#repeatedName();
-    if (broken !== undefined) return { broken };
+    const parseProblem = this.#repeatedName();
+    if (parseProblem !== undefined) return { parseProblem };
     try {
       return { data: this.#document.toJS() };
     } catch (failure) {
       // Aliases are only resolved here. One may be undefined, or may expand to more data than fits in memory.
-      return { broken: { line: undefined, message: plain(failure) } };
+      return { parseProblem: { line: undefined, message: describeError(failure) } };
     }
   }
 
@@ -197,7 +200,7 @@ class Yaml {
 
 const tooDeep = 'lists and fields are nested too deeply';
 
-function plain(error: unknown): string {
+function describeError(error: unknown): string {
   const message = messageOf(error);
   return message.includes('call stack') ? tooDeep : message;
 }
@@ -245,7 +248,7 @@ function rangeStart(node: unknown): number | undefined {
 }
 
 /** Formats a path like `schedule[2].fault.kind`. */
-function words(path: Path): string {
+function formatPath(path: Path): string {
   return path.reduce<string>(
     (text, part) =>
       typeof part === 'number' ? `${text}[${part}]` : text === '' ? String(part) : `${text}.${String(part)}`,

@@ -1,7 +1,7 @@
 import { drawPlan, type PlanOptions } from './draw-plan.ts';
 import type { Plan } from './plan.ts';
 
-interface HandPlanOptions extends Pick<PlanOptions, 'times'> {
+interface ManualPlanOptions extends Pick<PlanOptions, 'times'> {
   readonly seed: number;
   readonly nodes: number;
   /** The number of extra nodes that can be added to the configuration. */
@@ -11,8 +11,8 @@ interface HandPlanOptions extends Pick<PlanOptions, 'times'> {
 }
 
 /** Returns the initial plan of a manually driven run, whose duration and faults are decided while it runs. */
-export function planByHand({ seed, nodes, spares, rate, times }: HandPlanOptions): Plan {
-  const drawn = drawPlan({ seed, nodes, durationMs: 1, kinds: [], rate, times });
+export function planByHand({ seed, nodes, spares, rate, times }: ManualPlanOptions): Plan {
+  const generated = drawPlan({ seed, nodes, durationMs: 1, kinds: [], rate, times });
   const names = Array.from({ length: spares }, (_, i) => `n${nodes + i + 1}`);
-  return { ...drawn, nodes: [...drawn.nodes, ...names] };
+  return { ...generated, nodes: [...generated.nodes, ...names] };
 }

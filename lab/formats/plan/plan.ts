@@ -29,11 +29,11 @@ export const targetSchema = z
     'a target is leader, followers:K, voters:K, minority, majority, ahead, behind, all, spare, like:STEP, unlike:STEP, or node names joined by +',
   );
 /** Matches targets that are resolved at run time, as opposed to lists of node names. */
-const drawnTarget =
+const dynamicTarget =
   /^(leader|all|spare|minority|majority|ahead|behind|followers:\d+|voters:\d+|(un)?like:.+)$/;
 
 export function namedNodes(target: Target): readonly string[] {
-  return drawnTarget.test(target) ? [] : target.split('+');
+  return dynamicTarget.test(target) ? [] : target.split('+');
 }
 
 /** Returns the step id in a `like:` or `unlike:` target, or undefined for any other target. */

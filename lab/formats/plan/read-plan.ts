@@ -67,59 +67,62 @@ export function stepNeeds(schedule: Plan['schedule']): Plan['coverage'] {
  * @throws LabError `usage` naming the first problem
  */
 export function requireValidPlan(plan: Plan): void {
-  const [mistake] = planSchema.safeParse(plan).error?.issues ?? contradictions(plan);
-  if (mistake !== undefined)
+  const [problem] = planSchema.safeParse(plan).error?.issues ?? contradictions(plan);
+  if (problem !== undefined)
     throw usage(
-      `The plan is not valid, so the run was not started: ${mistake.path.join('.')}: ${mistake.message}. The fields of a plan are described in docs/plan.md.`,
+      `The plan is not valid, so the run was not started: ${problem.path.join('.')}: ${problem.message}. The fields of a plan are described in docs/plan.md.`,
     );
 }
 
 /** Returns the inconsistencies between fields of a plan, which the schema cannot express. */
 export function contradictions(plan: Plan): { path: Path; message: string }[] {
   const found: { path: Path; message: string }[] = [];
-  const say = (path: Path, message: string) => found.push({ path, message });
+  const report = (path: Path, message: string) => found.push({ path, message });
   const [electionMin, electionMax] = plan.electionMs;
-  if (new Set(plan.nodes).size < plan.nodes.length) say(['nodes'], 'two nodes have the same name');
-  const strangers = plan.voters.filter((voter) => !plan.nodes.includes(voter));
-  if (strangers.length > 0)
-    say(['voters'], `${strangers.join(', ')} is not one of the nodes ${plan.nodes.join(', ')}`);
+  if (new Set(plan.nodes).size < plan.nodes.length) report(['nodes'], 'two nodes have the same name');
+  const unknownVoters = plan.voters.filter((voter) => !plan.nodes.includes(voter));
+  if (unknownVoters.length > 0)
+    report(['voters'], `${unknownVoters.join(', ')} is not one of the nodes ${plan.nodes.join(', ')}`);
   if (electionMin > electionMax)
-    say(['electionMs'], `the shortest timeout (${electionMin}) is longer than the longest (${electionMax})`);
+    report(
+      ['electionMs'],
+      `the shortest timeout (${electionMin}) is longer than the longest (${electionMax})`,
+    );
   if (plan.heartbeatMs >= electionMin)
-    say(['heartbeatMs'], `must be shorter than the shortest election timeout (${electionMin})`);
+    report(['heartbeatMs'], `must be shorter than the shortest election timeout (${electionMin})`);
   if (plan.recoverWithinMs < 10 * electionMax)
-    say(['recoverWithinMs'], `must be at least 10 × the longest election timeout (${10 * electionMax})`);
+    report(['recoverWithinMs'], `must be at least 10 × the longest election timeout (${10 * electionMax})`);
   const ids = new Set<string>();
   let previousMs = 0;
   plan.schedule.forEach((step, i) => {
     const at: Path = ['schedule', i];
-    if (ids.has(step.id)) say([...at, 'id'], `the id "${step.id}" is used by two steps`);
+    if (ids.has(step.id)) report([...at, 'id'], `the id "${step.id}" is used by two steps`);
     for (const [field, target] of targetsOf(step.fault)) {
       const like = stepNamed(target);
       if (like !== undefined && !ids.has(like))
-        say([...at, 'fault', field], `no earlier step has the id "${like}"`);
+        report([...at, 'fault', field], `no earlier step has the id "${like}"`);
       for (const name of namedNodes(target).filter((node) => !plan.nodes.includes(node)))
-        say([...at, 'fault', field], `${name} is not one of the nodes ${plan.nodes.join(', ')}`);
+        report([...at, 'fault', field], `${name} is not one of the nodes ${plan.nodes.join(', ')}`);
     }
     ids.add(step.id);
     if (step.afterMs < previousMs)
-      say(
+      report(
         [...at, 'afterMs'],
         `${step.afterMs} is earlier than the previous step (${previousMs}); sort the steps by afterMs`,
       );
     previousMs = step.afterMs;
     if (step.afterMs + step.forMs > plan.durationMs) {
-      say(
+      report(
         [...at, 'forMs'],
         `the step ends ${step.afterMs + step.forMs} ms after the start, but the run lasts only ${plan.durationMs} ms (durationMs)`,
       );
     }
     if (step.anewEveryMs !== undefined && step.fault.kind !== 'partition')
-      say([...at, 'anewEveryMs'], `only applies to a partition, not to ${step.fault.kind}`);
+      report([...at, 'anewEveryMs'], `only applies to a partition, not to ${step.fault.kind}`);
     if (step.fault.kind === 'stalled-disk' && step.forMs > stallMsMax)
-      say([...at, 'forMs'], `a disk can stall for at most ${stallMsMax} ms`);
+      report([...at, 'forMs'], `a disk can stall for at most ${stallMsMax} ms`);
     const refused = whyUnfit(step.fault, plan.nodes.length);
-    if (refused !== undefined) say([...at, 'fault'], refused);
+    if (refused !== undefined) report([...at, 'fault'], refused);
   });
   return found;
 }

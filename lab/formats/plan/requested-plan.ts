@@ -1,6 +1,6 @@
 /** Generates the plan for the options of `raft-lab test`, with notes on where it differs from the request. */
 import { usage } from '../../support/lab-error.ts';
-import { namesMax } from './card.ts';
+import { votersMax } from './card.ts';
 import { drawPlan, possibleKinds, type PlanOptions } from './draw-plan.ts';
 import type { Plan } from './plan.ts';
 import { defaultDurationMs, shortPlanRemark } from './short-plan.ts';
@@ -20,7 +20,7 @@ export function requestedPlan(
   wanted: PlanOptions,
   { namesKinds, givesTime }: Request,
 ): { readonly plan: Plan; readonly notes: string[] } {
-  if (namesKinds) refuseImpossible(wanted);
+  if (namesKinds) rejectImpossible(wanted);
   const options = { ...wanted, durationMs: givesTime ? wanted.durationMs : defaultDurationMs(wanted) };
   const bestEffort = drawPlan({ ...options, requiredKinds: [] });
   const isRequired = namesKinds || bestEffort.schedule.length === 0;
@@ -36,11 +36,11 @@ export function requestedPlan(
   return { plan, notes };
 }
 
-function refuseImpossible(options: PlanOptions): void {
+function rejectImpossible(options: PlanOptions): void {
   const possible = possibleKinds(options);
   const kind = options.kinds.find((named) => !possible.includes(named));
   if (kind === undefined) return;
-  const sizes = Array.from({ length: namesMax }, (_, i) => i + 1).filter((nodes) =>
+  const sizes = Array.from({ length: votersMax }, (_, i) => i + 1).filter((nodes) =>
     possibleKinds({ ...options, nodes }).includes(kind),
   );
   throw usage(

@@ -10,8 +10,8 @@ import { linearizableWithoutReads } from './linearizable-writes.ts';
 const reads = ['alive', 'linearizable'];
 const writes = ['alive', 'recovers', 'linearizable-writes'];
 
-function judged(wrong: Parameters<typeof smallRun>[0], judgedBy: readonly string[]): JobOutcome {
-  return judgeItem(judge(smallRun(wrong)), judgedBy, { run: 'runs/1', replay: 'raft-lab replay runs/1' });
+function judged(faults: Parameters<typeof smallRun>[0], judgedBy: readonly string[]): JobOutcome {
+  return judgeItem(judge(smallRun(faults)), judgedBy, { run: 'runs/1', replay: 'raft-lab replay runs/1' });
 }
 const properties = (outcome: JobOutcome, of: 'findings' | 'remarks'): string[] =>
   outcome.verdict === 'examined' ? [] : outcome[of].map(({ property }) => property);
@@ -64,23 +64,23 @@ describe('an inconclusive run', () => {
   const lacking = [{ name: 'fault:kill', atLeast: 1 }];
 
   test('is attributed to the lab if the lab failed or was overloaded, or did not inject a fault', () => {
-    for (const wrong of [
+    for (const faults of [
       { labFailure: true },
       { lagMs: 300, coverage: lacking },
       { coverage: lacking },
       { waitMs: 950, coverage: [{ name: 'operations-ok', atLeast: 1_000 }] },
     ] as const)
-      expect(judged(wrong, writes)).toMatchObject({ verdict: 'undecided', cause: 'lab' });
+      expect(judged(faults, writes)).toMatchObject({ verdict: 'undecided', cause: 'lab' });
   });
 
   test('is attributed to the node if a fault found no leader, or too few operations succeeded', () => {
     const many = [{ name: 'operations-ok', atLeast: 1_000 }];
-    for (const wrong of [
+    for (const faults of [
       { skipped: true, coverage: lacking },
       { coverage: many },
       { coverage: many, lagMs: 100 },
     ] as const)
-      expect(judged(wrong, writes)).toMatchObject({ verdict: 'undecided', cause: 'node' });
+      expect(judged(faults, writes)).toMatchObject({ verdict: 'undecided', cause: 'node' });
   });
 
   test('is attributed to the lab if load made a property inconclusive, however brief the load was', () => {
@@ -131,8 +131,8 @@ describe('no points without evidence', () => {
   test.each([
     [{}, { verdict: 'skipped', skipped: noDisks }],
     [{ lost: true }, { verdict: 'fail' }],
-  ] as const)('a run without its disk faults is skipped, unless it fails: %j', (wrong, expected) => {
-    const { facts, ...rest } = judge(smallRun(wrong));
+  ] as const)('a run without its disk faults is skipped, unless it fails: %j', (faults, expected) => {
+    const { facts, ...rest } = judge(smallRun(faults));
     const skippedDiskFaults = { reason: noDisks.reason, remedy: noDisks.remedy, required: true };
     expect(judgeItem({ ...rest, facts: { ...facts, skippedDiskFaults } }, writes, {})).toMatchObject(
       expected,
@@ -153,8 +153,8 @@ test('nodes that bypass the links fail, and are not retried as a failure of the 
 });
 
 test('the exit code depends only on the properties that grade the item', () => {
-  const exitCode = (wrong: Parameters<typeof smallRun>[0], judgedBy: readonly string[]) =>
-    exitCodeFor(judge(smallRun(wrong)), judgedBy);
+  const exitCode = (faults: Parameters<typeof smallRun>[0], judgedBy: readonly string[]) =>
+    exitCodeFor(judge(smallRun(faults)), judgedBy);
   expect(exitCode({}, writes)).toBe(0);
   expect([exitCode({ stale: true }, reads), exitCode({ stale: true }, writes)]).toEqual([1, 0]);
   expect(exitCode({ lost: true }, writes)).toBe(1);

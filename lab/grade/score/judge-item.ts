@@ -13,28 +13,32 @@ import { judgesByAll } from '../rubric/rubric.ts';
 import { linearizableWithoutReads, linearizableWrites } from './linearizable-writes.ts';
 import { sumCounts } from './sum-counts.ts';
 
-type RunPlace = Pick<JobEvidence, 'run' | 'replay'>;
+type RunLocation = Pick<JobEvidence, 'run' | 'replay'>;
 
-export function judgeItem(judgement: Judgement, judgedBy: readonly string[], place: RunPlace): JobOutcome {
+export function judgeItem(
+  judgement: Judgement,
+  judgedBy: readonly string[],
+  location: RunLocation,
+): JobOutcome {
   const { properties } = judgement;
   const writes = linearizableWithoutReads(judgement.facts);
   const all = 'notJudged' in writes ? properties : [...properties, writes];
-  const mine = all.filter(({ name }) => judgedBy.includes(name));
-  const broken = (concern: PropertyResult['concern']) =>
-    mine.filter((result) => result.verdict === 'fail' && result.concern === concern);
+  const graded = all.filter(({ name }) => judgedBy.includes(name));
+  const failed = (concern: PropertyResult['concern']) =>
+    graded.filter((result) => result.verdict === 'fail' && result.concern === concern);
   const remarks = all
     .filter(
-      (result) => isBroken(result) && !judgedBy.includes(result.name) && result.name !== linearizableWrites,
+      (result) => isViolated(result) && !judgedBy.includes(result.name) && result.name !== linearizableWrites,
     )
     // If the writes alone are not linearizable, a second remark about writes and reads together is redundant.
-    .filter(({ name }) => name !== 'linearizable' || !isBroken(writes))
+    .filter(({ name }) => name !== 'linearizable' || !isViolated(writes))
     .map(findingOf);
-  const about = { remarks, ...place };
+  const about = { remarks, ...location };
 
-  const unsafe = broken('safety');
+  const unsafe = failed('safety');
   if (unsafe.length > 0) {
     const findings = unsafe.map((result) =>
-      result.name === 'linearizable' && isBroken(writes)
+      result.name === 'linearizable' && isViolated(writes)
         ? withHintAboutWrites(findingOf(result))
         : findingOf(result),
     );
@@ -49,7 +53,7 @@ export function judgeItem(judgement: Judgement, judgedBy: readonly string[], pla
   // A failure of the lab may also have caused a liveness violation.
   const lab = properties.filter(({ concern, verdict }) => concern === 'lab' && verdict === 'fail');
   if (lab.length > 0) return { verdict: 'undecided', cause: 'lab', findings: lab.map(findingOf), ...about };
-  const stuck = broken('liveness');
+  const stuck = failed('liveness');
   if (stuck.length > 0)
     return { verdict: 'fail', findings: explained(stuck.map(findingOf), judgement), ...about };
   const { skippedDiskFaults } = judgement.facts;
@@ -57,17 +61,17 @@ export function judgeItem(judgement: Judgement, judgedBy: readonly string[], pla
     const { reason, remedy } = skippedDiskFaults;
     return { verdict: 'skipped', skipped: { reason, remedy, lacks: 'disk-faults' }, findings: [], ...about };
   }
-  const deciding = new Set([...mine, ...properties.filter(({ name }) => name === 'coverage')]);
-  const doubts = [...deciding].filter(({ verdict }) => verdict !== 'pass');
-  if (doubts.length > 0)
+  const deciding = new Set([...graded, ...properties.filter(({ name }) => name === 'coverage')]);
+  const inconclusive = [...deciding].filter(({ verdict }) => verdict !== 'pass');
+  if (inconclusive.length > 0)
     return {
       verdict: 'undecided',
-      cause: causeOf(judgement, doubts),
-      findings: doubts.map(findingOf),
+      cause: causeOf(judgement, inconclusive),
+      findings: inconclusive.map(findingOf),
       ...about,
     };
   const unjudged = 'notJudged' in writes ? [...judgement.notJudged, writes] : judgement.notJudged;
-  return { ...passOrSkip(mine, unjudged, judgedBy), findings: [], ...about };
+  return { ...passOrSkip(graded, unjudged, judgedBy), findings: [], ...about };
 }
 
 const nothingApplies: Skip = {
@@ -81,7 +85,7 @@ const nothingApplies: Skip = {
  * properties are only reported.
  */
 function passOrSkip(
-  mine: readonly PropertyResult[],
+  graded: readonly PropertyResult[],
   unjudged: readonly UnjudgedProperty[],
   judgedBy: readonly string[],
 ) {
@@ -96,7 +100,7 @@ function passOrSkip(
   if (required !== undefined)
     return { verdict: 'skipped', skipped: { reason: required.reason, remedy: required.remedy } } as const;
   // The properties `lab` and `coverage` describe the run rather than the node, so they are not evidence.
-  const counts = mine.map((result) =>
+  const counts = graded.map((result) =>
     result.verdict === 'pass' && (result.concern === 'safety' || result.concern === 'liveness')
       ? Object.fromEntries(
           Object.entries(result.examined).map(([kind, count]) => [`${kind} (${result.name})`, count]),
@@ -124,14 +128,14 @@ export function exitCodeFor({ properties, facts, bypass }: Judgement, judgedBy: 
  * Returns who caused an inconclusive run. It is the lab if the machine was overloaded, or if a fault was not
  * injected although it had a target. It is the node if it made too little progress to be checked.
  */
-function causeOf({ facts, coverage }: Judgement, doubts: readonly PropertyResult[]): 'lab' | 'node' {
-  if (doubts.some(({ evidence }) => evidence.some(({ overloaded }) => overloaded))) return 'lab';
+function causeOf({ facts, coverage }: Judgement, inconclusive: readonly PropertyResult[]): 'lab' | 'node' {
+  if (inconclusive.some(({ evidence }) => evidence.some(({ overloaded }) => overloaded))) return 'lab';
   if (wasOverloaded(loadDuring(facts, { fromNs: 0, toNs: facts.endNs }))) return 'lab';
   if (facts.steps.some(({ last }) => last.value.stage === 'skipped')) return 'node';
   return coverage.filter(isLacking).some(({ name }) => name.startsWith('fault:')) ? 'lab' : 'node';
 }
 
-function isBroken(result: PropertyResult | UnjudgedProperty): result is PropertyResult {
+function isViolated(result: PropertyResult | UnjudgedProperty): result is PropertyResult {
   return (
     'verdict' in result &&
     result.verdict === 'fail' &&

@@ -8,18 +8,18 @@ type Attempt = Pick<JobProgress, 'outcome' | 'ms' | 'widening'>;
  * A correct node can make too little progress in one run by chance, so it loses points only if that happens
  * twice.
  */
-const nodeDoubtsMin = 2;
+const nodeInconclusiveMin = 2;
 
 /** @param attempts at least one, in chronological order */
 export function progressAfter(attempts: readonly Attempt[]): JobProgress {
   const outcomes = attempts.map(({ outcome }) => outcome);
-  const undecided = outcomes.filter((one) => one.verdict === 'undecided');
-  const { lab = [], node = [] } = Object.groupBy(undecided, ({ cause }) => cause);
+  const inconclusive = outcomes.filter((one) => one.verdict === 'undecided');
+  const { lab = [], node = [] } = Object.groupBy(inconclusive, ({ cause }) => cause);
   const decisive = outcomes.reduce(decisiveOutcome);
-  const doubt = (node.length < nodeDoubtsMin ? lab : node).at(-1) ?? decisive;
+  const attributed = (node.length < nodeInconclusiveMin ? lab : node).at(-1) ?? decisive;
   return {
-    outcome: decisive.verdict === 'undecided' ? doubt : decisive,
-    settled: decisive.verdict !== 'undecided' || undecided.length >= jobAttemptsMax,
+    outcome: decisive.verdict === 'undecided' ? attributed : decisive,
+    settled: decisive.verdict !== 'undecided' || inconclusive.length >= jobAttemptsMax,
     attempts: attempts.length,
     ms: attempts.reduce((sum, { ms }) => sum + ms, 0),
     widening: Math.max(1, ...attempts.map(({ widening }) => widening)),

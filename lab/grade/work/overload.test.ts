@@ -9,7 +9,7 @@ import { examineContract } from './examine-contract.ts';
 import type { NodeUnderTest } from './node-under-test.ts';
 import { despiteOverload, type Load } from './overload.ts';
 
-const asWorded = { factor: 1 };
+const unscaled = { factor: 1 };
 const { signal } = new AbortController();
 
 function nodeWith(fault: Fault, isStarved: boolean): NodeUnderTest {
@@ -50,7 +50,7 @@ describe('a node that does not respond in the conformance tests', () => {
     ['is not graded on an overloaded machine', true, 'not-graded'],
     ['loses the points on an idle machine', false, 'lost'],
   ])('%s', async (_, isStarved, state) => {
-    const rules = await askRules(nodeWith(silent, isStarved), item.questions, asWorded, signal);
+    const rules = await askRules(nodeWith(silent, isStarved), item.questions, unscaled, signal);
     if (rules === undefined) throw new Error('the job was interrupted');
     expect(itemStanding('p', item, progress({ contract: examined({}, ['rpc']), rules }))).toMatchObject({
       state,
@@ -62,10 +62,10 @@ describe('the doctor', () => {
   /** Returns a fault under which no node reports a leader for the first `ms`. */
   const leaderless = (ms: number): Fault => ({
     async reply({ path }, obeyed, _node, cluster) {
-      const answer = await obeyed();
-      if (path !== '/status' || cluster.clock.nowNs() / 1e6 > ms) return answer;
-      const status = { ...(JSON.parse(answer.body) as object), role: 'follower', leader: null };
-      return { ...answer, body: JSON.stringify(status) };
+      const response = await obeyed();
+      if (path !== '/status' || cluster.clock.nowNs() / 1e6 > ms) return response;
+      const status = { ...(JSON.parse(response.body) as object), role: 'follower', leader: null };
+      return { ...response, body: JSON.stringify(status) };
     },
   });
 
@@ -74,7 +74,7 @@ describe('the doctor', () => {
     ['does not wait longer on an idle machine', 30_000, false, 'fail'],
     ['fails a node that never becomes leader, even on an overloaded machine', Infinity, true, 'fail'],
   ])('%s', async (_, ms, isStarved, expected) => {
-    const outcome = await examineContract(nodeWith(leaderless(ms), isStarved), asWorded, signal, ['status']);
+    const outcome = await examineContract(nodeWith(leaderless(ms), isStarved), unscaled, signal, ['status']);
     const checks = outcome?.verdict === 'examined' ? outcome.checks : [];
     expect(checks.find(({ check }) => check === 'one-leader')?.outcome).toBe(expected);
   });

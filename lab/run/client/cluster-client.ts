@@ -34,7 +34,7 @@ export interface ClusterClient {
   transfer(endpoint: Endpoint, to: string): Promise<ClusterOutcome>;
 }
 
-const askTimeoutMs = 1_000;
+const getTimeoutMs = 1_000;
 
 /** @param changeTimeoutMs the timeout of a request, after which its outcome is unknown */
 export function clusterClient(token: string, changeTimeoutMs: number): ClusterClient {
@@ -48,17 +48,17 @@ export function clusterClient(token: string, changeTimeoutMs: number): ClusterCl
   });
   return {
     async membership(endpoint) {
-      const answer = await sent(endpoint, { method: 'GET', path: '/membership', timeoutMs: askTimeoutMs });
-      if ('type' in answer) return answer.error;
-      const read = answer.status === 200 ? membershipIn(answer) : undefined;
-      if (read === undefined) return `${answer.status} without a configuration`;
-      return { ...read, etag: answer.headers.etag ?? `"${read.index}"` };
+      const response = await sent(endpoint, { method: 'GET', path: '/membership', timeoutMs: getTimeoutMs });
+      if ('type' in response) return response.error;
+      const read = response.status === 200 ? membershipIn(response) : undefined;
+      if (read === undefined) return `${response.status} without a configuration`;
+      return { ...read, etag: response.headers.etag ?? `"${read.index}"` };
     },
     async change(endpoint, to, etag) {
-      const answer = await sent(endpoint, json('PUT', '/membership', to, { 'if-match': etag }));
-      if ('type' in answer) return answer;
-      if (!isSuccess(answer)) return outcomeOfProblem(answer);
-      const membership = membershipIn(answer);
+      const response = await sent(endpoint, json('PUT', '/membership', to, { 'if-match': etag }));
+      if ('type' in response) return response;
+      if (!isSuccess(response)) return outcomeOfProblem(response);
+      const membership = membershipIn(response);
       return membership === undefined ? { type: 'ok' } : { type: 'ok', answer: membership };
     },
     async takeSnapshot(endpoint) {
@@ -70,9 +70,9 @@ export function clusterClient(token: string, changeTimeoutMs: number): ClusterCl
   };
 }
 
-function outcomeOf(answer: EndpointResponse | ClusterOutcome): ClusterOutcome {
-  if ('type' in answer) return answer;
-  return isSuccess(answer) ? { type: 'ok' } : outcomeOfProblem(answer);
+function outcomeOf(response: EndpointResponse | ClusterOutcome): ClusterOutcome {
+  if ('type' in response) return response;
+  return isSuccess(response) ? { type: 'ok' } : outcomeOfProblem(response);
 }
 
 function isSuccess({ status }: EndpointResponse): boolean {

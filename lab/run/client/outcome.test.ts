@@ -1,12 +1,12 @@
 import { describe, expect, test } from '@jest/globals';
 import type { RegisterRequest } from '@raft-lab/workloads';
 import { EndpointError } from '../../cluster/adapters/endpoint.ts';
-import { outcomeOfAnswer, outcomeOfError } from './outcome.ts';
+import { outcomeOfResponse, outcomeOfError } from './outcome.ts';
 
 const read: RegisterRequest = { f: 'read', key: 'x' };
 const write: RegisterRequest = { f: 'write', key: 'x', value: 'v' };
 const cas: RegisterRequest = { f: 'cas', key: 'x', from: null, to: 'v' };
-const answer = (status: number, body: unknown) => ({
+const response = (status: number, body: unknown) => ({
   status,
   headers: {},
   body: typeof body === 'string' ? body : JSON.stringify(body),
@@ -31,7 +31,7 @@ describe('the outcome table', () => {
       { f: 'cas', value: { swapped: false } },
     ],
   ])('a 200 response to %s is ok', (_name, request, body, value) => {
-    expect(outcomeOfAnswer(request, answer(200, body))).toEqual({ type: 'ok', answer: value });
+    expect(outcomeOfResponse(request, response(200, body))).toEqual({ type: 'ok', answer: value });
   });
 
   test.each([
@@ -41,14 +41,14 @@ describe('the outcome table', () => {
     [503, 'no-leader'],
     [503, 'out-of-space'],
   ])('%i %s is a definite failure', (status, type) => {
-    expect(outcomeOfAnswer(write, answer(status, { type }))).toEqual({
+    expect(outcomeOfResponse(write, response(status, { type }))).toEqual({
       type: 'fail',
       error: `${status} ${type}`,
     });
   });
 
   test('a rejection may name the leader', () => {
-    expect(outcomeOfAnswer(write, answer(503, { type: 'not-leader', leader: 'n2' }))).toMatchObject({
+    expect(outcomeOfResponse(write, response(503, { type: 'not-leader', leader: 'n2' }))).toMatchObject({
       type: 'fail',
       leader: 'n2',
     });
@@ -63,7 +63,7 @@ describe('the outcome table', () => {
     ['a 500', 500, { type: 'about:blank' }],
     ['a redirect', 302, ''],
   ])('%s is unknown', (_name, status, body) => {
-    expect(outcomeOfAnswer(write, answer(status, body))).toMatchObject({ type: 'info' });
+    expect(outcomeOfResponse(write, response(status, body))).toMatchObject({ type: 'info' });
   });
 
   test.each<[RegisterRequest, unknown]>([
@@ -73,7 +73,7 @@ describe('the outcome table', () => {
     [write, '[]x'],
     [cas, { swapped: 'yes' }],
   ])('a 200 response to %j with the body %j is unknown, and violates the contract', (request, body) => {
-    expect(outcomeOfAnswer(request, answer(200, body))).toMatchObject({
+    expect(outcomeOfResponse(request, response(200, body))).toMatchObject({
       type: 'info',
       broken: { problem: expect.stringContaining('expected') },
     });

@@ -10,7 +10,7 @@ import { isProblemType, statusOfProblem } from '../../cluster/adapters/problem-t
 
 export type Outcome =
   /** The operation took effect. */
-  | { readonly type: 'ok'; readonly answer: RegisterAnswer }
+  | { readonly type: 'ok'; readonly answer: RegisterResult }
   /** The operation did not take effect and never will. */
   | { readonly type: 'fail'; readonly error: string; readonly leader?: string | null }
   /**
@@ -27,7 +27,7 @@ export type Outcome =
  * The result of an operation, as recorded in the history. A failed compare-and-set may omit the current
  * value.
  */
-export type RegisterAnswer =
+export type RegisterResult =
   | { readonly f: 'read'; readonly value: string | null }
   | { readonly f: 'write'; readonly value: string }
   | { readonly f: 'cas'; readonly value: { readonly swapped: boolean; readonly value?: string | null } };
@@ -46,10 +46,10 @@ const writeBody = z.looseObject({});
 const casBody = z.looseObject({ swapped: z.boolean(), value: z.string().nullish() });
 const bodyShownMax = 200;
 
-export function outcomeOfAnswer(request: RegisterRequest, answer: EndpointResponse): Outcome {
-  const { status } = answer;
-  if (status >= 200 && status < 300) return outcomeOfSuccess(request, answer, parseJson(answer.body));
-  return outcomeOfProblem(answer);
+export function outcomeOfResponse(request: RegisterRequest, response: EndpointResponse): Outcome {
+  const { status } = response;
+  if (status >= 200 && status < 300) return outcomeOfSuccess(request, response, parseJson(response.body));
+  return outcomeOfProblem(response);
 }
 
 /** Maps a non-2xx response to a definite failure or an unknown outcome. */
@@ -67,11 +67,11 @@ export function outcomeOfError(error: EndpointError): Exclude<Outcome, { type: '
   return { type: error.code === 'not-sent' ? 'fail' : 'info', error: error.code };
 }
 
-function outcomeOfSuccess(request: RegisterRequest, answer: EndpointResponse, body: unknown): Outcome {
+function outcomeOfSuccess(request: RegisterRequest, response: EndpointResponse, body: unknown): Outcome {
   const broken = (problem: string): Outcome => ({
     type: 'info',
-    error: `${answer.status} with a body that violates the contract`,
-    broken: { problem, body: answer.body.slice(0, bodyShownMax) },
+    error: `${response.status} with a body that violates the contract`,
+    broken: { problem, body: response.body.slice(0, bodyShownMax) },
   });
   switch (request.f) {
     case 'read': {

@@ -6,7 +6,7 @@ import {
   type EndpointResponse,
   type EndpointRequest,
 } from '../../cluster/adapters/endpoint.ts';
-import { registerClient, type Approach } from './register-client.ts';
+import { registerClient, type RetryPolicy } from './register-client.ts';
 
 type Scripted = EndpointResponse | EndpointError;
 const ok: EndpointResponse = { status: 200, headers: {}, body: '{}' };
@@ -15,19 +15,19 @@ const lost = new EndpointError('timeout', 'no response');
 
 /** Returns a client whose endpoints respond with `script`, in order, and the requests that were sent. */
 function scripted(...script: Scripted[]) {
-  const asked: { node: string; request: EndpointRequest }[] = [];
+  const sent: { node: string; request: EndpointRequest }[] = [];
   const endpoint = (node: string): Endpoint => ({
     send(request) {
-      asked.push({ node, request });
+      sent.push({ node, request });
       const next = script.shift() ?? lost;
       return next instanceof EndpointError ? Promise.reject(next) : Promise.resolve(next);
     },
   });
-  return { asked, client: registerClient({ endpoint, timeNs: () => asked.length }) };
+  return { sent, client: registerClient({ endpoint, timeNs: () => sent.length }) };
 }
 
 const write: RegisterRequest = { f: 'write', key: 'a b', value: 'v' };
-const keyed: Approach = {
+const keyed: RetryPolicy = {
   first: 'n1',
   timeoutMs: 100,
   idempotencyKey: 'p1/7',
@@ -36,19 +36,19 @@ const keyed: Approach = {
 
 describe('an operation', () => {
   test('without an idempotency key is attempted only once', async () => {
-    const { asked, client } = scripted(lost, ok);
+    const { sent, client } = scripted(lost, ok);
     const performed = await client.perform(write, { ...keyed, idempotencyKey: undefined });
     expect(performed.outcome).toEqual({ type: 'info', error: 'timeout' });
-    expect(asked).toHaveLength(1);
-    expect(asked[0]?.request.headers).not.toHaveProperty('idempotency-key');
+    expect(sent).toHaveLength(1);
+    expect(sent[0]?.request.headers).not.toHaveProperty('idempotency-key');
   });
 
   test('with an idempotency key follows leader hints and reuses the key', async () => {
-    const { asked, client } = scripted(lost, refused, ok);
+    const { sent, client } = scripted(lost, refused, ok);
     const performed = await client.perform(write, keyed);
     expect(performed.outcome.type).toBe('ok');
-    expect(asked.map(({ node }) => node)).toEqual(['n1', 'n3', 'n2']);
-    expect(new Set(asked.map(({ request }) => request.headers?.['idempotency-key']))).toEqual(
+    expect(sent.map(({ node }) => node)).toEqual(['n1', 'n3', 'n2']);
+    expect(new Set(sent.map(({ request }) => request.headers?.['idempotency-key']))).toEqual(
       new Set(['p1/7']),
     );
     expect(performed.attempts.map(({ node, result }) => `${node} ${result}`)).toEqual([
@@ -64,23 +64,23 @@ describe('an operation', () => {
   });
 
   test('fails if every attempt was rejected', async () => {
-    const { asked, client } = scripted(refused, refused, refused, ok);
+    const { sent, client } = scripted(refused, refused, refused, ok);
     expect((await client.perform(write, keyed)).outcome).toMatchObject({
       type: 'fail',
       error: '503 not-leader',
     });
-    expect(asked).toHaveLength(3);
+    expect(sent).toHaveLength(3);
   });
 
   test('that is a read has no idempotency key', async () => {
-    const { asked, client } = scripted({ status: 200, headers: {}, body: '{"value":null}' });
+    const { sent, client } = scripted({ status: 200, headers: {}, body: '{"value":null}' });
     await client.perform({ f: 'read', key: 'x' }, keyed);
-    expect(asked[0]?.request).toEqual({ method: 'GET', path: '/registers/x', timeoutMs: 100 });
+    expect(sent[0]?.request).toEqual({ method: 'GET', path: '/registers/x', timeoutMs: 100 });
   });
 
   test('has its register key escaped in the path', async () => {
-    const { asked, client } = scripted(ok);
+    const { sent, client } = scripted(ok);
     await client.perform(write, keyed);
-    expect(asked[0]?.request.path).toBe('/registers/a%20b');
+    expect(sent[0]?.request.path).toBe('/registers/a%20b');
   });
 });

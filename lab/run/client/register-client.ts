@@ -2,10 +2,10 @@
 import type { RegisterRequest } from '@raft-lab/workloads';
 import { EndpointError, type Endpoint, type EndpointRequest } from '../../cluster/adapters/endpoint.ts';
 import type { Attempt, NodeId } from '../../formats/history/history.ts';
-import { outcomeOfAnswer, outcomeOfError, type Outcome } from './outcome.ts';
+import { outcomeOfResponse, outcomeOfError, type Outcome } from './outcome.ts';
 
 /** The nodes that an operation is sent to, and its timeout. */
-export interface Approach {
+export interface RetryPolicy {
   readonly first: NodeId;
   /** Returns the node to retry at after a rejected or lost attempt, or undefined to give up. */
   next(previous: NodeId, leader: string | null | undefined): NodeId | undefined;
@@ -26,7 +26,7 @@ export interface OperationResult {
 }
 
 export interface RegisterClient {
-  perform(request: RegisterRequest, approach: Approach): Promise<OperationResult>;
+  perform(request: RegisterRequest, policy: RetryPolicy): Promise<OperationResult>;
 }
 
 /** The maximum number of attempts of a write with an idempotency key. Other operations are not retried. */
@@ -46,7 +46,7 @@ export function registerClient({ endpoint, timeNs }: RegisterClientOptions): Reg
     timeoutMs: number,
   ): Promise<Outcome> => {
     try {
-      return outcomeOfAnswer(request, await endpoint(node).send(endpointRequest(request, key, timeoutMs)));
+      return outcomeOfResponse(request, await endpoint(node).send(endpointRequest(request, key, timeoutMs)));
     } catch (error) {
       if (error instanceof EndpointError) return outcomeOfError(error);
       throw error;
@@ -54,14 +54,14 @@ export function registerClient({ endpoint, timeNs }: RegisterClientOptions): Reg
   };
 
   return {
-    async perform(request, approach) {
-      const key = request.f === 'read' ? undefined : approach.idempotencyKey;
+    async perform(request, policy) {
+      const key = request.f === 'read' ? undefined : policy.idempotencyKey;
       const attempts: Attempt[] = [];
       let lost: Outcome | undefined;
-      let node = approach.first;
+      let node = policy.first;
       for (;;) {
         const time = timeNs();
-        const outcome = await attemptOnce(request, node, key, approach.timeoutMs);
+        const outcome = await attemptOnce(request, node, key, policy.timeoutMs);
         attempts.push({ node, time, result: outcome.type === 'ok' ? 'ok' : outcome.error });
         if (outcome.type === 'ok') return { outcome, node, attempts };
         // A lost attempt may still take effect, so the operation stays unknown even if later attempts are
@@ -70,7 +70,7 @@ export function registerClient({ endpoint, timeNs }: RegisterClientOptions): Reg
         const next =
           key === undefined || attempts.length >= attemptsMax
             ? undefined
-            : approach.next(node, outcome.type === 'fail' ? outcome.leader : undefined);
+            : policy.next(node, outcome.type === 'fail' ? outcome.leader : undefined);
         if (next === undefined) return { outcome: lost ?? outcome, node, attempts };
         node = next;
       }

@@ -17,4 +17,4 @@ const clientLinks = (flow: (node: NodeId) => Flow) =>
 export const lostRequests = clientLinks((node) => ({ from: 'clients', to: node }));
 
 /** The targets execute client requests, but the responses are lost. This tests exactly-once semantics. */
-export const lostAnswers = clientLinks((node) => ({ from: node, to: 'clients' }));
+export const lostResponses = clientLinks((node) => ({ from: node, to: 'clients' }));

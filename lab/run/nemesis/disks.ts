@@ -2,12 +2,12 @@
  * Disk faults: power cuts, stalls and write errors. The runner skips them if the cluster cannot inject them.
  */
 import type { Fault } from '../../formats/plan/plan.ts';
-import { endedBy, kill } from './kill.ts';
+import { killedBy, kill } from './kill.ts';
 import type { Nemesis } from './nemesis.ts';
 import { nodeFault } from './node-fault.ts';
 
 /** A kill that also discards all unflushed writes. */
-export const powerCut = endedBy((node, { control }) => control.cutPower(node));
+export const powerCut = killedBy((node, { control }) => control.cutPower(node));
 
 /** Combined with a power cut, a stall exposes votes and acknowledgements that a node sent before flushing. */
 export const stalledDisk = nodeFault<Extract<Fault, { kind: 'stalled-disk' }>>(

@@ -6,14 +6,14 @@ export type Edit = ReadonlyMap<NodeId, Role>;
 
 export function edited({ voters, learners }: Membership, edit: Edit): Membership {
   const others = (nodes: readonly NodeId[]): NodeId[] => nodes.filter((node) => !edit.has(node));
-  const placed = (wanted: Role): NodeId[] =>
-    [...edit].filter(([, place]) => place === wanted).map(([node]) => node);
+  const withRole = (wanted: Role): NodeId[] =>
+    [...edit].filter(([, role]) => role === wanted).map(([node]) => node);
   return {
-    voters: [...others(voters), ...placed('voter')].toSorted(),
-    learners: [...others(learners), ...placed('learner')].toSorted(),
+    voters: [...others(voters), ...withRole('voter')].toSorted(),
+    learners: [...others(learners), ...withRole('learner')].toSorted(),
   };
 }
 
-export function editOf(nodes: readonly NodeId[], place: Role): Edit {
-  return new Map(nodes.map((node) => [node, place]));
+export function editOf(nodes: readonly NodeId[], role: Role): Edit {
+  return new Map(nodes.map((node) => [node, role]));
 }

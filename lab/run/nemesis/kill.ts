@@ -8,9 +8,9 @@ const staggerMsMax = 250;
 type Kill = Extract<Fault, { kind: 'kill' | 'power-cut' }>;
 
 /** Returns a nemesis that kills all targets at once, and restarts them on their old disks in random order. */
-export function endedBy(strike: NodeAction<Kill>): Nemesis<Kill> {
+export function killedBy(inject: NodeAction<Kill>): Nemesis<Kill> {
   return {
-    ...nodeFault(strike),
+    ...nodeFault(inject),
     async end({ nodes }, { control, random, sleep }) {
       const starting: Promise<void>[] = [];
       for (const node of random.sample(nodes, nodes.length)) {
@@ -23,4 +23,4 @@ export function endedBy(strike: NodeAction<Kill>): Nemesis<Kill> {
 }
 
 /** Kills the targets with SIGKILL. */
-export const kill = endedBy((node, { control }) => control.kill(node));
+export const kill = killedBy((node, { control }) => control.kill(node));

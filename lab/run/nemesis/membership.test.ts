@@ -4,7 +4,7 @@ import type { Membership, Status } from '../../formats/history/history.ts';
 import type { Fault } from '../../formats/plan/plan.ts';
 import { edited } from './edit.ts';
 import { membership } from './membership.ts';
-import type { Context, AimedFault, View } from './nemesis.ts';
+import type { Context, ResolvedFault, View } from './nemesis.ts';
 import { viewOf } from './testdata/view.ts';
 
 type Change = Extract<Fault, { kind: 'membership' }>;
@@ -78,10 +78,12 @@ describe('the targets of a membership change', () => {
       nodes: [...five, 'n6'],
       running: ['n6'],
       voters: [...five, 'n6'],
-      guests: ['n6'],
+      temporaryMembers: ['n6'],
     });
     expect(resolve(change('demote', 'voters:1'), of)).toMatchObject({ kind: 'skipped' });
-    expect(resolve(change('demote', 'voters:1'), { ...of, guests: [] })).toMatchObject({ nodes: ['n6'] });
+    expect(resolve(change('demote', 'voters:1'), { ...of, temporaryMembers: [] })).toMatchObject({
+      nodes: ['n6'],
+    });
   });
 
   test('a single-voter change does not need joint consensus', () => {
@@ -92,11 +94,11 @@ describe('the targets of a membership change', () => {
 
 /** Returns a fake cluster that accepts a change after `refusals` rejections, and records the requests. */
 function granting(leaders: readonly string[] = ['n1'], refusals = 0) {
-  const asked: Membership[] = [];
+  const requested: Membership[] = [];
   const started: string[] = [];
   let now = whole;
   const unused = () => Promise.reject(new Error('unexpected call'));
-  const nobody = () => {
+  const unusedSync = () => {
     throw new Error('unexpected call');
   };
   const context: Context = {
@@ -115,7 +117,7 @@ function granting(leaders: readonly string[] = ['n1'], refusals = 0) {
       change(_step, choose) {
         for (let attempt = 0; attempt <= refusals; attempt += 1) {
           const wanted = edited(now, choose(leaders[attempt] ?? 'n1', true));
-          asked.push(wanted);
+          requested.push(wanted);
           if (attempt === refusals) now = wanted;
         }
         return Promise.resolve({ kind: 'done' });
@@ -123,16 +125,16 @@ function granting(leaders: readonly string[] = ['n1'], refusals = 0) {
       takeSnapshot: unused,
       transferLeadership: unused,
     },
-    clients: { ask: nobody, avoid: nobody, welcome: nobody },
+    clients: { sendBurst: unusedSync, avoid: unusedSync, stopAvoiding: unusedSync },
     view: () => view(everything),
     snapshotEntries: 100,
     random: seededRandom(1),
     sleep: () => Promise.resolve(),
   };
-  return { asked, started, context, now: () => now };
+  return { requested, started, context, now: () => now };
 }
 
-const resolved = (fault: Change, nodes: readonly string[]): AimedFault<Change> => ({
+const resolved = (fault: Change, nodes: readonly string[]): ResolvedFault<Change> => ({
   step: 's',
   fault,
   nodes,
@@ -146,17 +148,17 @@ describe('a step', () => {
     [change('add', 'spare'), ['n6'], { voters: [...five, 'n6'], learners: [] }],
     [change('replace', 'n2'), ['n2', 'n6'], { voters: ['n1', 'n3', 'n4', 'n5', 'n6'], learners: [] }],
   ])('%j requests the change, and then reverts it', async (fault, nodes, expected) => {
-    const { asked, context, now } = granting();
+    const { requested, context, now } = granting();
     await membership.begin(resolved(fault, nodes), context);
-    expect(asked).toEqual([expected]);
+    expect(requested).toEqual([expected]);
     await membership.end(resolved(fault, nodes), context);
     expect(now()).toEqual(whole);
   });
 
   test('with `stays` is not reverted', async () => {
-    const { asked, context } = granting();
+    const { requested, context } = granting();
     await membership.end(resolved(change('replace', 'n2', true), ['n2', 'n6']), context);
-    expect(asked).toEqual([]);
+    expect(requested).toEqual([]);
   });
 
   test('starts a spare only if it was never started', async () => {
@@ -177,7 +179,7 @@ describe('a step', () => {
   });
 
   test('that targets the leader is retried if the next leader accepted the change', async () => {
-    const { asked, context, now } = granting();
+    const { requested, context, now } = granting();
     let changes = 0;
     // The first leader, n1, does not respond. n3 takes over and accepts the request to remove n1.
     const moving: Context['operator'] = {
@@ -193,7 +195,7 @@ describe('a step', () => {
       operator: moving,
     });
     expect(begun).toEqual({ nodes: ['n3'] });
-    expect(asked.map(({ voters }) => voters.join(' '))).toEqual([
+    expect(requested.map(({ voters }) => voters.join(' '))).toEqual([
       'n2 n3 n4 n5',
       'n1 n2 n3 n4 n5',
       'n1 n2 n4 n5',

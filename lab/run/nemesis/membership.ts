@@ -20,9 +20,9 @@ type Change = Extract<Fault, { kind: 'membership' }>;
  * snapshot.
  */
 const compactedWithinMs = 5_000;
-const lookEveryMs = 20;
+const pollIntervalMs = 20;
 /** How often a step that targets the leader is retried if leadership moved before the change was accepted. */
-const asksAgainMax = 2;
+const retriesMax = 2;
 
 /**
  * Changes the membership while clients and other faults are active, and reverts the change when the step
@@ -30,56 +30,57 @@ const asksAgainMax = 2;
  */
 export const membership: Nemesis<Change> = {
   resolve(fault, view, random): Resolution {
-    const leaving = fault.change === 'add' ? [] : resolveTarget(fault.target, withoutGuests(view), random);
+    const leaving =
+      fault.change === 'add' ? [] : resolveTarget(fault.target, withoutTemporaryMembers(view), random);
     if ('reason' in leaving) return leaving;
-    const coming = fault.change === 'add' || fault.change === 'replace' ? view.spares.slice(0, 1) : [];
-    if (coming.length === 0 && fault.change !== 'remove' && fault.change !== 'demote') return noSpare;
-    if (leaving.length - coming.length >= view.voters.length)
+    const joining = fault.change === 'add' || fault.change === 'replace' ? view.spares.slice(0, 1) : [];
+    if (joining.length === 0 && fault.change !== 'remove' && fault.change !== 'demote') return noSpare;
+    if (leaving.length - joining.length >= view.voters.length)
       return skipped('no-voter-left', 'no voter would be left');
     if (view.leader === null) return noLeader;
-    const isJoint = leaving.length + coming.length > 1;
+    const isJoint = leaving.length + joining.length > 1;
     return (
       missingFeature(view, [view.leader], 'membership') ??
       (isJoint ? missingFeature(view, [view.leader], 'joint') : undefined) ?? {
         kind: 'resolved',
-        nodes: [...leaving, ...coming],
+        nodes: [...leaving, ...joining],
         rules: [],
       }
     );
   },
   async begin({ step, fault, nodes }, context) {
-    const { leaving, coming } = parted(fault, nodes);
-    await Promise.all(coming.map((node) => bringUp(node, context)));
+    const { leaving, joining } = splitTargets(fault, nodes);
+    await Promise.all(joining.map((node) => bringUp(node, context)));
     let chosen = leaving;
-    let askedLast: NodeId | undefined;
-    const ask = (): Promise<RequestOutcome> =>
+    let lastRecipient: NodeId | undefined;
+    const request = (): Promise<RequestOutcome> =>
       context.operator.change(step, (leader, isFree) => {
         // Target the leader at the time of the request, not the leader when the step started.
         if (fault.target === 'leader' && isFree) chosen = [leader];
-        askedLast = leader;
-        return there(fault, chosen, coming);
+        lastRecipient = leader;
+        return editFor(fault, chosen, joining);
       });
     const hasMoved = (): boolean =>
-      fault.target === 'leader' && askedLast !== undefined && !chosen.includes(askedLast);
-    let outcome = await ask();
+      fault.target === 'leader' && lastRecipient !== undefined && !chosen.includes(lastRecipient);
+    let outcome = await request();
     // Leadership moved while the request was pending, so the new leader removed the old one. Revert that
     // change, and request the removal of the current leader.
-    for (let again = 0; again < asksAgainMax && hasMoved(); again += 1) {
+    for (let again = 0; again < retriesMax && hasMoved(); again += 1) {
       if (outcome.kind !== 'done' || fault.stays === true) break;
       await membership.end({ step, fault, nodes: chosen, rules: [] }, context);
-      outcome = await ask();
+      outcome = await request();
     }
-    const now = [...chosen, ...coming];
+    const now = [...chosen, ...joining];
     return outcome.kind === 'done' ? { nodes: now } : { nodes: now, givenUp: outcome.reason };
   },
   async end({ step, fault, nodes }, { operator, view }) {
     if (fault.stays === true) return;
-    const { leaving, coming } = parted(fault, nodes);
+    const { leaving, joining } = splitTargets(fault, nodes);
     // The removed leader may have been a spare, which must not return as a voter.
     const { spares } = view();
     const away = leaving.filter((node) => spares.includes(node));
     const back = leaving.filter((node) => !spares.includes(node));
-    const everyone = new Map([...editOf(back, 'voter'), ...editOf([...away, ...coming], 'outside')]);
+    const everyone = new Map([...editOf(back, 'voter'), ...editOf([...away, ...joining], 'outside')]);
     await operator.change(step, () => everyone);
   },
 };
@@ -88,30 +89,30 @@ export const membership: Nemesis<Change> = {
  * Hides nodes that another step has added. If this step removed one, it could add the node back as a voter
  * after the other step has removed it for good.
  */
-function withoutGuests(view: View): View {
-  return { ...view, voters: view.voters.filter((node) => !view.guests.includes(node)) };
+function withoutTemporaryMembers(view: View): View {
+  return { ...view, voters: view.voters.filter((node) => !view.temporaryMembers.includes(node)) };
 }
 
-interface Movers {
+interface ChangeTargets {
   readonly leaving: readonly NodeId[];
-  readonly coming: readonly NodeId[];
+  readonly joining: readonly NodeId[];
 }
 
-function parted({ change }: Change, nodes: readonly NodeId[]): Movers {
+function splitTargets({ change }: Change, nodes: readonly NodeId[]): ChangeTargets {
   switch (change) {
     case 'add':
-      return { leaving: [], coming: nodes };
+      return { leaving: [], joining: nodes };
     case 'replace':
-      return { leaving: nodes.slice(0, -1), coming: nodes.slice(-1) };
+      return { leaving: nodes.slice(0, -1), joining: nodes.slice(-1) };
     case 'remove':
     case 'demote':
-      return { leaving: nodes, coming: [] };
+      return { leaving: nodes, joining: [] };
   }
 }
 
-function there({ change }: Change, leaving: readonly NodeId[], coming: readonly NodeId[]): Edit {
-  const place = change === 'demote' ? 'learner' : 'outside';
-  return new Map([...editOf(leaving, place), ...editOf(coming, 'voter')]);
+function editFor({ change }: Change, leaving: readonly NodeId[], joining: readonly NodeId[]): Edit {
+  const role = change === 'demote' ? 'learner' : 'outside';
+  return new Map([...editOf(leaving, role), ...editOf(joining, 'voter')]);
 }
 
 /** Starts a spare that has never run, once the leader has compacted the start of its log. */
@@ -123,7 +124,7 @@ async function bringUp(node: NodeId, { control, view, snapshotEntries, sleep }: 
     if (status === undefined) return false;
     return status.snapshotIndex === undefined || status.snapshotIndex > snapshotEntries;
   };
-  for (let waitedMs = 0; waitedMs < compactedWithinMs && !hasDropped(); waitedMs += lookEveryMs)
-    await sleep(lookEveryMs);
+  for (let waitedMs = 0; waitedMs < compactedWithinMs && !hasDropped(); waitedMs += pollIntervalMs)
+    await sleep(pollIntervalMs);
   await control.start(node);
 }

@@ -14,11 +14,11 @@ const viewWith = (features: string[]) => {
 };
 
 /** Injects the fault. The matching message arrives after this many polls. */
-async function beginWhere(looksUntilMet: number) {
-  let looks = 0;
+async function beginWhere(pollsUntilMatch: number) {
+  let polls = 0;
   const links = {
     impose: () => Promise.resolve(),
-    hasMet: () => Promise.resolve(++looks >= looksUntilMet),
+    hasMet: () => Promise.resolve(++polls >= pollsUntilMatch),
   };
   const context = { links, sleep: () => Promise.resolve() } as unknown as Context;
   return message.begin({ step: 's', fault, nodes: ['n1'], rules: [] }, context);

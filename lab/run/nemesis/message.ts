@@ -7,8 +7,8 @@ import { missingFeature, resolveEnds } from './targets.ts';
 type Message = Extract<Fault, { kind: 'message' }>;
 
 /** Long enough for an election, which may have to happen before the message is sent. */
-const comesWithinMs = 10_000;
-const lookEveryMs = 20;
+const messageTimeoutMs = 10_000;
+const pollIntervalMs = 20;
 
 const onMessage = linkFault<Message>({
   resolve(fault, view, random) {
@@ -30,13 +30,13 @@ export const message: Nemesis<Message> = {
   async begin(resolved, context) {
     const { links, sleep } = context;
     await onMessage.begin(resolved, context);
-    for (let waitedMs = 0; waitedMs < comesWithinMs; waitedMs += lookEveryMs) {
+    for (let waitedMs = 0; waitedMs < messageTimeoutMs; waitedMs += pollIntervalMs) {
       if ((await links.hasMet?.(resolved.step)) === true) return undefined;
-      await sleep(lookEveryMs);
+      await sleep(pollIntervalMs);
     }
     return {
       nodes: resolved.nodes,
-      givenUp: `no matching message was sent within ${comesWithinMs / 1_000} s`,
+      givenUp: `no matching message was sent within ${messageTimeoutMs / 1_000} s`,
     };
   },
 };

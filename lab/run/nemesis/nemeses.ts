@@ -1,5 +1,5 @@
 import type { Fault, FaultKind } from '../../formats/plan/plan.ts';
-import { lostAnswers, lostRequests } from './client-links.ts';
+import { lostResponses, lostRequests } from './client-links.ts';
 import { failingDisk, powerCut, stalledDisk } from './disks.ts';
 import { fallBehind } from './fall-behind.ts';
 import { kill } from './kill.ts';
@@ -19,7 +19,7 @@ const nemeses: { readonly [Kind in FaultKind]: Nemesis<Extract<Fault, { kind: Ki
   slicer: slowLinks,
   reset: slowLinks,
   'lost-requests': lostRequests,
-  'lost-answers': lostAnswers,
+  'lost-answers': lostResponses,
   kill,
   'power-cut': powerCut,
   'stalled-disk': stalledDisk,

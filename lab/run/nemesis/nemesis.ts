@@ -25,9 +25,9 @@ export interface View {
    */
   readonly spares: readonly NodeId[];
   /** Members that another step has added temporarily. */
-  readonly guests: readonly NodeId[];
+  readonly temporaryMembers: readonly NodeId[];
   /** Returns the target nodes of a step, or undefined if the step has not started. */
-  struckBy(step: string): readonly NodeId[] | undefined;
+  targetsOfStep(step: string): readonly NodeId[] | undefined;
   /** Returns the latest status of a running node. */
   status(node: NodeId): Status | undefined;
 }
@@ -63,22 +63,22 @@ export interface ClusterOperator {
 }
 
 /** Lets a nemesis add client load or direct it away from a node. */
-export interface Users {
+export interface ClientControl {
   /**
    * Starts `count` extra clients that each send one request to `node`.
    * @param name the prefix of the values that they write
    */
-  ask(node: NodeId, f: 'read' | 'write', count: number, name: string): void;
+  sendBurst(node: NodeId, f: 'read' | 'write', count: number, name: string): void;
   /** Stops the workload from sending requests to `node`, until `stopAvoiding` is called. */
   avoid(node: NodeId): void;
-  welcome(node: NodeId): void;
+  stopAvoiding(node: NodeId): void;
 }
 
 export interface Context {
   readonly links: Links;
   readonly control: NodeControl;
   readonly operator: ClusterOperator;
-  readonly clients: Users;
+  readonly clients: ClientControl;
   readonly view: () => View;
   /** The approximate number of entries after which nodes compact their logs. */
   readonly snapshotEntries: number;
@@ -118,7 +118,7 @@ export type Resolution =
   | { readonly kind: 'resolved'; readonly nodes: readonly NodeId[]; readonly rules: readonly LinkRule[] }
   | Skip;
 
-export interface AimedFault<F extends Fault = Fault> {
+export interface ResolvedFault<F extends Fault = Fault> {
   readonly step: string;
   readonly fault: F;
   readonly nodes: readonly NodeId[];
@@ -136,8 +136,8 @@ export interface Onset {
 
 export interface Nemesis<F extends Fault = Fault> {
   resolve(fault: F, view: View, random: Random): Resolution;
-  begin(resolved: AimedFault<F>, context: Context): Promise<Onset | undefined>;
+  begin(resolved: ResolvedFault<F>, context: Context): Promise<Onset | undefined>;
   /** Returns whether the fault has had its effect, so that the step can end early. */
-  isDone?(resolved: AimedFault<F>, context: Context): boolean;
-  end(resolved: AimedFault<F>, context: Context): Promise<void>;
+  isDone?(resolved: ResolvedFault<F>, context: Context): boolean;
+  end(resolved: ResolvedFault<F>, context: Context): Promise<void>;
 }

@@ -1,13 +1,13 @@
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Fault } from '../../formats/plan/plan.ts';
-import type { Context, Nemesis, AimedFault } from './nemesis.ts';
+import type { Context, Nemesis, ResolvedFault } from './nemesis.ts';
 import { resolveNodes } from './targets.ts';
 
 /** An action on one node. If it returns a promise, the promise is awaited. */
 export type NodeAction<F extends Fault> = (
   node: NodeId,
   context: Context,
-  resolved: AimedFault<F>,
+  resolved: ResolvedFault<F>,
 ) => unknown;
 
 /**
@@ -15,14 +15,14 @@ export type NodeAction<F extends Fault> = (
  * once.
  */
 export function nodeFault<F extends Fault>(
-  strike: NodeAction<F>,
-  letGo: NodeAction<F> = () => undefined,
+  inject: NodeAction<F>,
+  heal: NodeAction<F> = () => undefined,
 ): Nemesis<F> {
-  const toEach = (act: NodeAction<F>) => async (resolved: AimedFault<F>, context: Context) => {
+  const toEach = (act: NodeAction<F>) => async (resolved: ResolvedFault<F>, context: Context) => {
     await Promise.all(resolved.nodes.map((node) => act(node, context, resolved)));
     return undefined;
   };
-  return { resolve: resolveNodes, begin: toEach(strike), end: toEach(letGo) };
+  return { resolve: resolveNodes, begin: toEach(inject), end: toEach(heal) };
 }
 
 /** Suspends the targets with their connections open, and resumes them when the step ends. */
@@ -35,10 +35,10 @@ export const pause = nodeFault<Extract<Fault, { kind: 'pause' }>>(
  * The step does not wait for the responses, since an isolated node cannot respond until it is reconnected.
  */
 export const burst = nodeFault<Extract<Fault, { kind: 'burst' }>>((node, { clients }, { step, fault }) =>
-  clients.ask(node, fault.of, fault.count, step),
+  clients.sendBurst(node, fault.of, fault.count, step),
 );
 
 export const rest = nodeFault<Extract<Fault, { kind: 'rest' }>>(
   (node, { clients }) => clients.avoid(node),
-  (node, { clients }) => clients.welcome(node),
+  (node, { clients }) => clients.stopAvoiding(node),
 );

@@ -93,7 +93,7 @@ describe('partitions', () => {
 
   const noQuorum: Partition = { kind: 'partition', shape: 'no-quorum', target: 'all', cut: 'close' };
   /** Returns the nodes on the leader's side. */
-  const besideLeader = (of: View, seed: number): string[] => {
+  const leadersSide = (of: View, seed: number): string[] => {
     const cut = cuts(noQuorum, of, seed);
     return of.nodes.filter((node) => !cut.has(`n1>${node}`));
   };
@@ -101,7 +101,7 @@ describe('partitions', () => {
   test('no-quorum leaves the leader’s side one voter short', () => {
     fc.assert(
       fc.property(seeds, fc.integer({ min: 3, max: 9 }), (seed, size) => {
-        expect(besideLeader(view(size), seed)).toHaveLength(Math.floor(size / 2));
+        expect(leadersSide(view(size), seed)).toHaveLength(Math.floor(size / 2));
       }),
     );
   });
@@ -115,7 +115,7 @@ describe('partitions', () => {
           { voters: ['n1', 'n2', 'n3'], learners: [] },
         ];
         const of = viewOf(five, { nodes: [...five, 'n6'], possible });
-        expect(besideLeader(of, seed)).toEqual(['n1', 'n4', 'n5', 'n6']);
+        expect(leadersSide(of, seed)).toEqual(['n1', 'n4', 'n5', 'n6']);
       }),
     );
   });

@@ -35,12 +35,12 @@ export const partition: Nemesis<Partition> = linkFault({
         ? skipped('no-leader', 'there is no leader, or the leader alone is a quorum')
         : { nodes: side, flows: bothWays(side, rest) };
     }
-    return { nodes: [], flows: drawnShape(shape, view, random) };
+    return { nodes: [], flows: randomShape(shape, view, random) };
   },
   effect: (fault): LinkEffect => ({ kind: fault.cut }),
 });
 
-function drawnShape(shape: 'halves' | 'bridge' | 'majorities-ring', view: View, random: Random): Flow[] {
+function randomShape(shape: 'halves' | 'bridge' | 'majorities-ring', view: View, random: Random): Flow[] {
   const order = random.sample(view.nodes, view.nodes.length);
   const size = order.length;
   switch (shape) {

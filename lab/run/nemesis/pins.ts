@@ -5,7 +5,7 @@
 import type { HistoryEvent } from '../../formats/history/history.ts';
 import { concernsDisks, type Fault } from '../../formats/plan/plan.ts';
 import { fallbackId } from './disks.ts';
-import { skipped, type Resolution, type AimedFault, type View } from './nemesis.ts';
+import { skipped, type Resolution, type ResolvedFault, type View } from './nemesis.ts';
 
 /** The recorded target of each step, by step id. Steps that the recorded run did not reach are absent. */
 export type Pins = ReadonlyMap<string, Resolution>;
@@ -58,8 +58,8 @@ export function resolvePinned(fault: Fault, pin: Resolution, { running, spares }
       isFinal: true,
     };
   // A spare need not be running, because a membership change starts it.
-  const there = fault.kind === 'membership' ? [...running, ...spares] : running;
-  const absent = pin.nodes.filter((node) => !there.includes(node));
+  const available = fault.kind === 'membership' ? [...running, ...spares] : running;
+  const absent = pin.nodes.filter((node) => !available.includes(node));
   if (absent.length === 0) return pin;
   return skipped('not-running', `${absent.join(', ')}, its target in the recorded run, is not running`);
 }
@@ -77,7 +77,7 @@ export function pinnedFault(fault: Fault, pin: Resolution): Fault {
  * Returns a note for the history if a step targets the recorded leader, but the leader is now a different
  * node.
  */
-export function pinnedRemark(fault: Fault, { nodes }: AimedFault, { leader }: View): string | undefined {
+export function pinnedRemark(fault: Fault, { nodes }: ResolvedFault, { leader }: View): string | undefined {
   if (fault.target !== 'leader' || leader === nodes[0]) return undefined;
   return `${nodes.join()} was the leader in the recorded run; now ${leader ?? 'no node'} is`;
 }

@@ -55,10 +55,10 @@ describe('targets', () => {
   });
 
   test('like picks the nodes of an earlier step, and unlike the other followers', () => {
-    const struckBy = (step: string) => (step === 's1' ? ['n1', 'n3'] : undefined);
-    expect(resolve('like:s1', { ...view, struckBy })).toEqual(['n1', 'n3']);
-    expect(resolve('unlike:s1', { ...view, struckBy })).toEqual(['n4']);
-    expect(resolve('like:s2', { ...view, struckBy })).toMatchObject({
+    const targetsOfStep = (step: string) => (step === 's1' ? ['n1', 'n3'] : undefined);
+    expect(resolve('like:s1', { ...view, targetsOfStep })).toEqual(['n1', 'n3']);
+    expect(resolve('unlike:s1', { ...view, targetsOfStep })).toEqual(['n4']);
+    expect(resolve('like:s2', { ...view, targetsOfStep })).toMatchObject({
       code: 'no-earlier-targets',
       reason: expect.stringContaining('s2'),
     });

@@ -24,9 +24,12 @@ export function resolveTarget(target: Target, view: View, random: Random): reado
       return spare === undefined ? noSpare : [spare];
     }
     case 'ahead':
-      return atLeastOne(byLog(voting, view, random).slice(0, largestMinority(size)), 'voter');
+      return atLeastOne(byCommitIndex(voting, view, random).slice(0, largestMinority(size)), 'voter');
     case 'behind':
-      return atLeastOne(byLog(voting, view, random).reverse().slice(0, largestMinority(size)), 'voter');
+      return atLeastOne(
+        byCommitIndex(voting, view, random).reverse().slice(0, largestMinority(size)),
+        'voter',
+      );
     case 'minority':
       return atLeastOne(random.sample(voting, largestMinority(size)), 'minority');
     case 'majority':
@@ -34,18 +37,18 @@ export function resolveTarget(target: Target, view: View, random: Random): reado
     default: {
       const like = stepNamed(target);
       if (like !== undefined) {
-        const struck = view.struckBy(like);
-        if (struck === undefined) return skipped('no-earlier-targets', `step ${like} had no targets`);
-        if (target.startsWith('like')) return struck;
+        const targets = view.targetsOfStep(like);
+        if (targets === undefined) return skipped('no-earlier-targets', `step ${like} had no targets`);
+        if (target.startsWith('like')) return targets;
         return atLeastOne(
-          voting.filter((node) => node !== leader && !struck.includes(node)),
+          voting.filter((node) => node !== leader && !targets.includes(node)),
           'other follower',
         );
       }
-      const drawn = /^(followers|voters):(\d+)$/.exec(target);
-      if (drawn !== null) {
-        const pool = drawn[1] === 'followers' ? voting.filter((node) => node !== leader) : voting;
-        return atLeastOne(random.sample(pool, Number(drawn[2])), 'follower');
+      const counted = /^(followers|voters):(\d+)$/.exec(target);
+      if (counted !== null) {
+        const pool = counted[1] === 'followers' ? voting.filter((node) => node !== leader) : voting;
+        return atLeastOne(random.sample(pool, Number(counted[2])), 'follower');
       }
       const named = target.split('+');
       const absent = named.filter((node) => !running.includes(node));
@@ -58,7 +61,7 @@ export function resolveTarget(target: Target, view: View, random: Random): reado
  * Sorts the nodes by their last reported commit index, highest first. Ties go to the leader, and are
  * otherwise broken at random.
  */
-function byLog(nodes: readonly NodeId[], view: View, random: Random): NodeId[] {
+function byCommitIndex(nodes: readonly NodeId[], view: View, random: Random): NodeId[] {
   const end = (node: NodeId): number => view.status(node)?.commitIndex ?? 0;
   const leads = (node: NodeId): number => Number(node === view.leader);
   return random.sample(nodes, nodes.length).sort((a, b) => end(b) - end(a) || leads(b) - leads(a));

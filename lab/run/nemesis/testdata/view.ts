@@ -12,8 +12,8 @@ export function viewOf(nodes: readonly string[], more: Partial<View> = {}): View
     possible: [{ voters: [...nodes], learners: [] }],
     voters: nodes,
     spares: [],
-    guests: [],
-    struckBy: () => undefined,
+    temporaryMembers: [],
+    targetsOfStep: () => undefined,
     status: () => undefined,
     ...more,
   };
