@@ -5,7 +5,7 @@ import { cpuWaitMsMin } from '../support/overload.ts';
 import { waitReportIntervalMs } from '../formats/history/hold-ups.ts';
 import { statusSchema, type Status, type NodeId } from '../formats/history/history.ts';
 import { parseJson } from '../support/parse-json.ts';
-import type { NodeController } from './node-keeper.ts';
+import type { NodeController } from './node-controller.ts';
 import type { Recorder } from './recorder.ts';
 
 const pollEveryMs = 100;

@@ -11,7 +11,7 @@ import { finalReads } from './final-reads.ts';
 import { NemesisRunner } from './nemesis-runner.ts';
 import { Operator } from './operator.ts';
 import type { Stage } from './stage.ts';
-import { stalledNodes } from './still-nodes.ts';
+import { stalledNodes } from './stalled-nodes.ts';
 
 /**
  * If the cluster has no leader within this time, the fault phase is skipped and the missing leader is

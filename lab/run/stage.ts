@@ -13,7 +13,7 @@ import {
 } from '../formats/history/hold-ups.ts';
 import type { LabError } from '../support/lab-error.ts';
 import type { Plan } from '../formats/plan/plan.ts';
-import { NodeController } from './node-keeper.ts';
+import { NodeController } from './node-controller.ts';
 import { Observer } from './observer.ts';
 import type { Recorder } from './recorder.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { RunBuilder } from '../check/testdata/run-builder.ts';
-import { stalledNodes } from './still-nodes.ts';
+import { stalledNodes } from './stalled-nodes.ts';
 
 const pause = { kind: 'pause', target: 'leader' } as const;
 /** All nodes respond at 1 s. Only n2 and n3 respond again, at 9.9 s. */

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { NodeStartError, type Cluster } from '../cluster/cluster.ts';
-import { NodeController } from './node-keeper.ts';
+import { NodeController } from './node-controller.ts';
 import type { Recorder } from './recorder.ts';
 
 test('a run that stops because one node failed does not wait for another that is still starting', async () => {
