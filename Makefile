@@ -1,44 +1,45 @@
-# Raft Lab. `make help` lists the targets; the two that matter first are `make jepsen` and `make test`.
+# Raft Lab. `make help` lists the targets. Start with `make jepsen` and `make test`.
 
 SHELL := /bin/bash
-# Everything runs on the Node that package.json pins, whatever Node the machine has.
+# Everything runs on the Node version that package.json pins, not on the system's Node.
 export PATH := $(CURDIR)/node_modules/.bin:$(PATH)
-# A run started from here ends, and cleans up, when this make ends, however it ends.
+# A run that make started stops and cleans up when make exits, even if make is killed.
 export RAFT_LAB_STOP_WITH_PARENT := 1
-# Node keeps what it made of the sources: the lab and every node it starts are up in half the time.
+# Node's compile cache halves the startup time of the lab and of every node that it starts.
 export NODE_COMPILE_CACHE ?= $(CURDIR)/.cache/node
 
 INSTALLED := node_modules/.installed
 RAFT_LAB := ./raft-lab
 JEST := NODE_OPTIONS="--experimental-vm-modules --disable-warning=ExperimentalWarning" jest
 
-# What `make jepsen` passes on, where it is given.
+# Variables of `make jepsen`.
 CLUSTER ?= auto
 NODES ?= 5
 TIME ?= 60
 SEED ?=
 NEMESIS ?= all
 MUTANT ?=
-# What `make sim` passes on.
+# Variables of `make sim` and `make mine`.
 SEEDS ?= 500
 MINE_SEEDS ?= 10
 FIRST_SEED ?=
-# What `make sim-mutants` passes on. With RESUME=1 it goes on from where it was broken off, and so do `make power` and `make right-nodes`.
+# Variables of `make sim-mutants`. RESUME=1 resumes an interrupted run, also for `make power` and `make correct-nodes`.
 MUTANT_SEEDS ?= 2000
 RESUME ?=
-# What `make power` passes on: runs of each wrong node.
+# The number of runs per mutant in `make power`.
 POWER_SEEDS ?= 3
 
 .DEFAULT_GOAL := help
 
 # A target's help text follows "## ". A further " # " starts a comment, which the help omits.
+# A target with only such a comment is a former name, and is not listed.
 .PHONY: help
 help: ## list the targets
-	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ sub(/ # .*/, "", $$2); printf "  %-16s %s\n", $$1, $$2 }'
+	@grep -hE '^[a-z-]+:.*## [^#]' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ sub(/ # .*/, "", $$2); printf "  %-18s %s\n", $$1, $$2 }'
 
 .PHONY: install
-install: $(INSTALLED) ## install what the project needs; every target does so by itself
-	@echo 'Installed. ./raft-lab is the program. To call it from any folder as raft-lab:'
+install: $(INSTALLED) ## install the dependencies; other targets do this automatically
+	@echo 'Installed. Run it with ./raft-lab. To run it as raft-lab from any folder:'
 	@echo '  export PATH="$$PATH:$(CURDIR)"'
 
 .PHONY: jepsen
@@ -46,35 +47,36 @@ jepsen: $(INSTALLED) ## test the reference node under faults; CLUSTER= NODES= TI
 	@$(RAFT_LAB) test --cluster $(CLUSTER) --nodes $(NODES) --time $(TIME) --nemesis $(NEMESIS) $(if $(SEED),--seed $(SEED)) $(if $(MUTANT),--mutant $(MUTANT))
 
 .PHONY: sim
-sim: $(INSTALLED) ## test the reference core in virtual time; SEEDS= FIRST_SEED= MUTANT= are passed through
+sim: $(INSTALLED) ## test the reference core in the simulator; SEEDS= FIRST_SEED= MUTANT= are passed through
 	@$(RAFT_LAB) sim --seeds $(SEEDS) $(if $(FIRST_SEED),--first-seed $(FIRST_SEED)) $(if $(MUTANT),--mutant $(MUTANT))
 
 .PHONY: sim-mutants
-sim-mutants: $(INSTALLED) ## break every rule of the core in virtual time until it is caught, and write docs/mutants.md; MUTANT_SEEDS= RESUME=1
+sim-mutants: $(INSTALLED) ## run each mutant in the simulator until it is caught, and write docs/mutants.md; MUTANT_SEEDS= RESUME=1
 	@$(RAFT_LAB) sim --mutants --seeds $(MUTANT_SEEDS) --table docs/mutants.md $(if $(RESUME),--resume)
 
 .PHONY: power
-power: $(INSTALLED) ## measure which wrong nodes a default run catches from outside, and write docs/power.md; POWER_SEEDS= FIRST_SEED= RESUME=1
+power: $(INSTALLED) ## measure which mutants a default black-box run catches, and write docs/power.md; POWER_SEEDS= FIRST_SEED= RESUME=1
 	@$(RAFT_LAB) sim --power --seeds $(POWER_SEEDS) --first-seed $(or $(FIRST_SEED),2001) --table docs/power.md --figures lab/check/notes/measured-power.json $(if $(RESUME),--resume)
 
 .PHONY: rules-power
-rules-power: $(INSTALLED) ## ask every wrong node the rules of Raft, and write docs/rules-power.md
+rules-power: $(INSTALLED) ## run the conformance tests against every mutant, and write docs/rules-power.md
 	@$(RAFT_LAB) sim --rules --table docs/rules-power.md
 
-.PHONY: right-nodes
-right-nodes: $(INSTALLED) ## ask right nodes the rules of Raft, half of the rounds beside two busy loops: none may seem broken; ROUNDS= RESUME=1
-	@node --conditions=raft-lab:source lab/cli/right-nodes/main.ts --rounds $(or $(ROUNDS),10) $(if $(RESUME),--resume)
+.PHONY: correct-nodes right-nodes
+correct-nodes: $(INSTALLED) ## check that the conformance tests never fail a correct node, with and without CPU load; ROUNDS= RESUME=1
+	@node --conditions=raft-lab:source lab/cli/correct-nodes/main.ts --rounds $(or $(ROUNDS),10) $(if $(RESUME),--resume)
+right-nodes: correct-nodes ## # former name; ROUNDS= RESUME=1
 
 .PHONY: mine
-mine: $(INSTALLED) ## look for faults after which a wrong node is noticed from outside, and keep them as plans; MUTANT= MINE_SEEDS= FIRST_SEED=
+mine: $(INSTALLED) ## search for faults that make a mutant's bug visible to clients, and save them as plans; MUTANT= MINE_SEEDS= FIRST_SEED=
 	@$(RAFT_LAB) sim --mine --time 12 --seeds $(MINE_SEEDS) $(if $(MUTANT),--mutant $(MUTANT)) $(if $(FIRST_SEED),--first-seed $(FIRST_SEED))
 
 .PHONY: playground
-playground: $(INSTALLED) ## build docs/playground.html: the simulator in a page of its own, with scenes
+playground: $(INSTALLED) ## build docs/playground.html: the simulator as a standalone page, with guided scenarios
 	@node --conditions=raft-lab:source lab/sim/playground/main.ts docs
 
 .PHONY: site
-site: $(INSTALLED) ## build the documentation as a site that any web server can show, into store/site; SITE= for another folder
+site: $(INSTALLED) ## build the documentation as a static site in store/site; SITE= for another folder
 	@node --conditions=raft-lab:source docs/.vitepress/make-parts.ts
 	@vitepress build docs --outDir $(or $(SITE),store/site)
 
@@ -83,47 +85,47 @@ grade: $(INSTALLED) ## grade the class in examples/class; CLASS= RUBRIC= OUT= JO
 	@$(RAFT_LAB) grade $(or $(CLASS),examples/class) --out $(or $(OUT),store/grades) $(if $(RUBRIC),--rubric $(RUBRIC)) $(if $(JOBS),-j $(JOBS)) $(if $(filter docker process,$(CLUSTER)),--cluster $(CLUSTER))
 
 .PHONY: grade-hostile
-grade-hostile: $(INSTALLED) ## grade the class in examples/hostile, which tries to harm whoever grades it, in containers; OUT=
+grade-hostile: $(INSTALLED) ## grade the class in examples/hostile, whose submissions attack the grader, in containers; OUT=
 	@rm -rf .cache/hostile && mkdir -p .cache && cp -a examples/hostile .cache/hostile
 	@node .cache/hostile/lay-odd-folders.mjs .cache/hostile
-	@# 3: the folder whose name nobody can type is not graded.
+	@# Exit code 3 is expected: the submission with an unprintable folder name is not graded.
 	@$(RAFT_LAB) grade .cache/hostile --rubric .cache/hostile/rubric.yaml --cluster docker --out $(or $(OUT),store/hostile) || [ $$? = 3 ]
 
 .PHONY: slurm
-slurm: ## start a Slurm on this machine alone, for the tests of grading with it (Debian, as root); STOP=1 ends it
+slurm: ## start a single-machine Slurm for the grading tests (Debian, as root); STOP=1 stops it
 	@.ci/slurm.sh $(if $(STOP),stop)
 
 .PHONY: released
-released: $(INSTALLED) ## show a known bug of released software (needs python3 or Go): NAME=, VERSION=fixed for what passes; without NAME, list them
+released: $(INSTALLED) ## reproduce a known bug of released software (needs python3 or Go); NAME= selects it, VERSION=fixed runs the fixed version; without NAME, list the bugs
 	@node --conditions=raft-lab:source examples/released/run.ts $(NAME) $(VERSION)
 
 .PHONY: test
-test: $(INSTALLED) ## run the tests for every change; TESTS= for some files or folders. those that this machine cannot run are named at the end
+test: $(INSTALLED) ## run the short tests, and list any that this machine cannot run; TESTS= selects files or folders
 	@$(JEST) $(TESTS)
 
 .PHONY: test-long
-test-long: $(INSTALLED) ## run the tests that take minutes: every mutant, every documented command, the whole course, a hostile class
+test-long: $(INSTALLED) ## run the long tests: every mutant, every documented command, the whole course, a hostile class
 	@$(JEST) $(or $(TESTS),.long.test)
 
 .PHONY: python
-python: ## run the tests of the node in Python (needs python3); SEEDS=
+python: ## run the tests of the Python node (needs python3); SEEDS=
 	@python3 examples/python/tests/run.py
 
 .PHONY: go
-go: ## run the tests of the bridge to course code, which is in Go # SEEDS= is accepted and ignored
+go: ## run the tests of the Go bridge to course code # SEEDS= is accepted and ignored
 	@go vet -C lab/course/bridge ./...
 	@go test -C lab/course/bridge ./...
 
 .PHONY: java
-java: $(INSTALLED) ## take the starter in Java to the drill's third stage (needs a JDK, 17 or newer) # SEEDS= is accepted and ignored
+java: $(INSTALLED) ## drill the Java starter and its solution (needs a JDK, 17 or newer) # SEEDS= is accepted and ignored
 	@RAFT_LAB_STARTERS=all $(JEST) lab/cli/new.long.test -t 'in java'
 
 .PHONY: starters
-starters: $(INSTALLED) ## take each starter to the drill's third stage, by the solutions in examples/solved (needs Go, Rust, a JDK, python3)
+starters: $(INSTALLED) ## drill every starter and its solution from examples/solved (needs Go, Rust, a JDK, python3)
 	@RAFT_LAB_STARTERS=all $(JEST) lab/cli/new.long.test
 
 .PHONY: check
-check: $(INSTALLED) ## types, lint, format, house rules, unused code; also lints Python, Go and shell (needs python3 and Go)
+check: $(INSTALLED) ## check types, lint, formatting, import rules and unused code; also lints Python, Go and shell (needs python3 and Go)
 	tsc --noEmit -p .
 	eslint .
 	prettier --check --log-level warn .
@@ -138,46 +140,47 @@ fmt: $(INSTALLED) ## format everything and apply the linters' fixes (needs pytho
 	tools/lint.sh --fix
 
 .PHONY: build
-build: $(INSTALLED) ## compile what is published, into dist/
+build: $(INSTALLED) ## compile the published packages into dist/
 	@node tools/build.mjs
 
 .PHONY: pack
-pack: build ## pack it into .cache/packs: raft-lab is complete; beside it, the packages that are of use on their own
+pack: build ## write tarballs to .cache/packs: the complete raft-lab, and the packages that also work standalone
 	@rm -rf .cache/packs && mkdir -p .cache/packs
 	npm pack --silent --ignore-scripts --pack-destination .cache/packs . ./checker ./workloads ./node
 
 .PHONY: checker-branch
-checker-branch: pack ## make the branch porcupine-ts, from which the checker is installed alone: push it beside main
+checker-branch: pack ## create the branch porcupine-ts, which installs only the checker; push it together with main
 	@tools/checker-branch.sh
 
 .PHONY: bench-checker
-bench-checker: $(INSTALLED) ## measure the checker beside others (needs Go and g++), into bench/results; QUICK=1 only tries it out
+bench-checker: $(INSTALLED) ## benchmark the checker against others (needs Go and g++), into bench/results; QUICK=1 is a smoke test
 	node --conditions=raft-lab:source bench/checker/run.ts $(if $(QUICK),--seeds 1 --scale 0.05 --seconds 2 --out .cache/bench-checker)
 
 .PHONY: fuzz-checker
-fuzz-checker: $(INSTALLED) ## compare the checker's engines, brute force and Porcupine (needs Go); COUNT= small histories, of MODEL= or all, and LONG= long ones
+fuzz-checker: $(INSTALLED) ## compare the checker's engines, brute force and Porcupine (needs Go); COUNT= short and LONG= long histories; MODEL= selects one model
 	@mkdir -p .cache/bin
 	go build -C bench/peers/porcupine -o $(CURDIR)/.cache/bin/porcupine .
 	node --conditions=raft-lab:source bench/checker/fuzz.ts --small $(or $(COUNT),1000000) --model '$(MODEL)' --long $(or $(LONG),2000) --porcupine .cache/bin/porcupine
 
 .PHONY: bench-node
-bench-node: $(INSTALLED) ## measure the reference node beside etcd (Debian's etcd-server); QUICK=1 only tries it out
+bench-node: $(INSTALLED) ## benchmark the reference node against etcd (Debian's etcd-server); QUICK=1 is a smoke test
 	node --conditions=raft-lab:source bench/node/run.ts $(if $(QUICK),--quick)
 
 .PHONY: bench-logs
-bench-logs: $(INSTALLED) ## measure how the time to check a run grows with its nodes' logs; fails above 12 times for 10 times the size
+bench-logs: $(INSTALLED) ## measure how the time to check a run grows with its nodes' logs; fails if 10 times the size takes over 12 times as long
 	node --conditions=raft-lab:source bench/logs.ts
 
-.PHONY: bench-small-tests
-bench-small-tests: $(INSTALLED) ## make small tests of failed runs, and play each ten times to the wrong node and to right ones; goes on where it stopped
+.PHONY: bench-reproducers bench-small-tests
+bench-reproducers: $(INSTALLED) ## shrink failed runs of mutants, and replay each reproducer ten times; resumes where it stopped
 	node --conditions=raft-lab:source bench/reproducers.ts
+bench-small-tests: bench-reproducers ## # former name
 
 .PHONY: golden
 golden: $(INSTALLED) ## rewrite the golden files; review every changed line before you commit
 	GOLDEN=rewrite $(JEST) $$(git grep -lE 'expectGolden\(|env\.GOLDEN' -- '*.test.ts')
 
 .PHONY: offered
-offered: $(INSTALLED) ## add to the list of released names (docs/released/offered.txt) what is new; nothing leaves it
+offered: $(INSTALLED) ## add new public names to docs/released/offered.txt; names are never removed from it
 	@node --conditions=raft-lab:source docs/released/extend.ts
 
 .PHONY: toxiproxy
@@ -185,11 +188,11 @@ toxiproxy: ## build the real Toxiproxy server (needs Go), so that its conformanc
 	docker/offline/build-toxiproxy.sh .cache/bin
 
 .PHONY: clean
-clean: ## remove what was installed, built and stored
+clean: ## remove dependencies, build output and stored runs
 	rm -rf node_modules */node_modules dist */dist .cache coverage store
 
 $(INSTALLED): package-lock.json package.json $(wildcard */package.json)
-	@# No package may run an install script, and none needs to.
-	@# A new checkout gets what the lock file says, or an error; in an old one, only what has changed is installed.
+	@# Install scripts are disabled; no dependency needs one.
+	@# A fresh checkout installs exactly the lock file (npm ci). An existing one installs only the changes.
 	npm $(if $(wildcard node_modules),install --no-save,ci) --workspaces --include-workspace-root --ignore-scripts --no-audit --no-fund --loglevel=error
 	@touch $@

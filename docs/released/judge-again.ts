@@ -5,8 +5,8 @@ import { readStoredPlan } from '../../lab/formats/plan/read-plan-file.ts';
 import { renderResults, type Results } from '../../lab/results/report/results.ts';
 import { judgeAndReport } from '../../lab/results/run-store/stored-run.ts';
 
-/** Judges a stored run as `raft-lab check` does, and writes the reports into its folder. */
-export async function judgeAgain(folder: string): Promise<Results> {
+/** Checks a stored run as `raft-lab check` does, and writes the reports into its folder. */
+export async function recheckRun(folder: string): Promise<Results> {
   const plan = await readStoredPlan(join(folder, 'plan.json'));
   const { events: history } = await readHistory(join(folder, 'history.jsonl'));
   const { judgement, info } = await judgeAndReport({ plan, history }, await storedInfo(folder, history));

@@ -1,15 +1,15 @@
-/** Names that were offered once stay: scripts, programs and stored files of users have them. */
+/** Released names must keep working, because users' scripts, programs and stored files contain them. */
 import { expect, test } from '@jest/globals';
-import { offeredNow, offeredOnce } from './offered.ts';
+import { currentNames, releasedNames } from './offered.ts';
 
-test('everything that was offered once is offered now, and everything offered now is on the list', async () => {
-  const once = offeredOnce();
-  const now = await offeredNow();
-  const missing = {
-    /** Keep it, or let its old name lead to it (lab/support/former-names.ts). */
-    now: once.filter((line) => !now.includes(line)),
-    /** `make offered` adds it. */
-    onTheList: now.filter((line) => !once.includes(line)),
+test('every released name still exists, and every current public name is listed', async () => {
+  const released = releasedNames();
+  const current = await currentNames();
+  const differences = {
+    /** Restore these names, or keep them as aliases (lab/support/former-names.ts, lab/cli/flag-alias.ts). */
+    removed: released.filter((line) => !current.includes(line)),
+    /** `make offered` adds these names to the list. */
+    unlisted: current.filter((line) => !released.includes(line)),
   };
-  expect(missing).toEqual({ now: [], onTheList: [] });
+  expect(differences).toEqual({ removed: [], unlisted: [] });
 });

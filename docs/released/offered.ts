@@ -1,4 +1,4 @@
-/** Everything by name that programs, scripts and stored files of users may rely on, as lines of text. */
+/** Lists every public name that users' programs, scripts and stored files may rely on, one per line. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { cp, mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -25,7 +25,7 @@ import { stepSchema } from '../../lab/conformance/steps/steps.ts';
 import { nodeRecordSchema } from '../../lab/results/run-store/node-record.ts';
 import { raftRuleNames } from '../../lab/check/invariants/catalogue.ts';
 import { propertyNames } from '../../lab/check/verdict.ts';
-import { judgeAgain } from './judge-again.ts';
+import { recheckRun } from './judge-again.ts';
 import { rulesJson } from './rules-json.ts';
 
 const root = resolve(import.meta.dirname, '../..');
@@ -42,18 +42,18 @@ const packages = {
 
 const listFile = 'docs/released/offered.txt';
 
-/** The list, which only grows. */
-export function offeredOnce(): readonly string[] {
+/** Returns the lines of `offered.txt`. Lines are added to that file, but never removed. */
+export function releasedNames(): readonly string[] {
   return read(listFile).trimEnd().split('\n');
 }
 
-/** Adds to the list what is not there yet. */
+/** Adds the current public names to `offered.txt`. */
 export async function extendList(): Promise<void> {
-  const lines = new Set([...offeredOnce(), ...(await offeredNow())]);
+  const lines = new Set([...releasedNames(), ...(await currentNames())]);
   writeFileSync(join(root, listFile), `${[...lines].sort().join('\n')}\n`);
 }
 
-export async function offeredNow(): Promise<readonly string[]> {
+export async function currentNames(): Promise<readonly string[]> {
   const of = (kind: string, names: Iterable<string>): string[] => [...names].map((name) => `${kind} ${name}`);
   const lines = [
     ...Object.entries(packages).flatMap(([name, file]) => of(`import ${name}`, exportsOf(file))),
@@ -92,13 +92,19 @@ export async function offeredNow(): Promise<readonly string[]> {
   return [...new Set(lines)].sort();
 }
 
-/** A rule that is only checked along the way has no test case, and selects none. */
+/**
+ * Returns the test cases that a rule name selects. A rule that is only checked during other test cases
+ * selects none.
+ */
 function casesOf(rule: string): string[] {
-  const isSelectable = questions.some((question) => question.rule === rule || question.name === rule);
+  const isSelectable = questions.some((testCase) => testCase.rule === rule || testCase.name === rule);
   return isSelectable ? selectCases(rule).map(({ name }) => name) : [];
 }
 
-/** With the fields of each kind of step, as in `step ask: peer`. */
+/**
+ * Returns the fields of a reproducer file, including those of each kind of step, such as `step append:
+ * peers`.
+ */
 function smallTestFields(): string[] {
   const steps = stepSchema.options.flatMap((step) =>
     fieldsOf(step).map((field) => `step ${step.shape.do.value}: ${field}`),
@@ -144,16 +150,21 @@ async function commandLines(): Promise<string[]> {
   return linesOf(await everyCommand(), 'raft-lab');
 }
 
-/** Targets that only measure or test this project are nobody's to rely on. */
-const own = /^(bench|fuzz)-|^(golden|power|mine|sim-mutants|toxiproxy|slurm|pack|build|offered|test-long)$/;
+/** Make targets that only benchmark or test this project, and are therefore not public. */
+const internalTargets =
+  /^(bench|fuzz)-|^(golden|power|mine|sim-mutants|toxiproxy|slurm|pack|build|offered|test-long)$/;
 
+/**
+ * Returns the public targets and their variables. A former name, whose help text is only a comment, is always
+ * public.
+ */
 function makeTargets(): string[] {
   const described = read('Makefile').matchAll(/^([a-z-]+):.*?## (.*)$/gm);
   return [...described]
-    .filter(([, target = '']) => !own.test(target))
-    .flatMap(([, target, says = '']) => [
+    .filter(([, target = '', help = '']) => help.startsWith('# ') || !internalTargets.test(target))
+    .flatMap(([, target, help = '']) => [
       `make ${target}`,
-      ...[...says.matchAll(/\b([A-Z]+)=/g)].map(([, name]) => `make ${target} ${name}=`),
+      ...[...help.matchAll(/\b([A-Z]+)=/g)].map(([, name]) => `make ${target} ${name}=`),
     ]);
 }
 
@@ -172,7 +183,7 @@ function contractRoutes(): string[] {
   );
 }
 
-/** Schemas with lines of their own, wherever they are used. */
+/** Schemas that are listed once under their own name, instead of at every use. */
 const shared = z.registry<{ id: string }>();
 shared.add(planSchema, { id: 'plan' });
 shared.add(faultSchema, { id: 'fault' });
@@ -187,7 +198,7 @@ interface Schema {
   readonly const?: unknown;
 }
 
-/** The paths of all fields, as in `schedule[].id`, and the words that a field may have. */
+/** Returns the paths of all fields, such as `schedule[].id`, and the values of enumerated fields. */
 function fieldsOf(schema: z.ZodType): string[] {
   const walk = (part: Schema, path: string): string[] => [
     ...(part.enum ?? [part.const]).flatMap((word) => (typeof word === 'string' ? [`${path} = ${word}`] : [])),
@@ -196,27 +207,29 @@ function fieldsOf(schema: z.ZodType): string[] {
       return [inner, ...walk(field, inner)];
     }),
     ...[part.items ?? [], part.prefixItems ?? []].flat().flatMap((item) => walk(item, `${path}[]`)),
-    ...[...(part.anyOf ?? []), ...(part.oneOf ?? [])].flatMap((one) => walk(one, path)),
+    ...[...(part.anyOf ?? []), ...(part.oneOf ?? [])].flatMap((variant) => walk(variant, path)),
   ];
   const document = z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any', metadata: shared });
   const id = shared.get(schema)?.id;
   return walk((id === undefined ? document : document.$defs?.[id]) as Schema, '');
 }
 
-/** Of a run that failed, since only those have evidence. */
+/** Returns the results of a failed run, because only those contain the evidence fields. */
 async function failedResults(): Promise<Results> {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-offered-'));
   await cp(join(import.meta.dirname, 'testdata/d14cd4e/runs/sim-stale-read'), folder.path, {
     recursive: true,
   });
-  return await judgeAgain(folder.path);
+  return await recheckRun(folder.path);
 }
 
-/** Objects by kinds of operations and of faults have names of the run, not of the format. */
+/**
+ * Fields whose keys depend on the run, such as kinds of operations or faults, and are not part of the format.
+ */
 const byKind = ['examined', 'latencyMs', 'faults'];
 
 function keysOf(value: unknown, path = ''): string[] {
-  if (Array.isArray(value)) return value.flatMap((one) => keysOf(one, `${path}[]`));
+  if (Array.isArray(value)) return value.flatMap((item) => keysOf(item, `${path}[]`));
   if (typeof value !== 'object' || value === null) return [];
   return Object.entries(value).flatMap(([name, inner]) => {
     const field = path === '' ? name : `${path}.${name}`;

@@ -1,4 +1,4 @@
-/** Programs as they were written against the first release: they compile, which `make check` sees, and work. */
+/** Programs written against the first release must still compile (`make check` verifies this) and run. */
 import { expect, test } from '@jest/globals';
 import { referenceComposition, runNode, type Composition } from '@raft-lab/node';
 import { checkOperations, drawHistory, type Model, type Operation, register } from 'porcupine-ts';
@@ -20,17 +20,17 @@ const history: Operation<Input, number>[] = [
   { id: 2, process: 2, call: 3, return: 4, outcome: 'ok', input: { f: 'read' }, output: 4 },
 ];
 
-test('a model is asked what is read-only, by its input alone', () => {
+test('readOnly of a model accepts only an input', () => {
   expect(model.readOnly?.({ f: 'read' })).toBe(true);
   expect(register({ initial: null }).readOnly?.({ f: 'read', key: 'x' })).toBe(true);
 });
 
-test('a picture is drawn with descriptions', () => {
+test('drawHistory accepts a describe callback', () => {
   const result = checkOperations(model, history);
   expect(drawHistory({ history, result, describe: ({ input }) => input.f })).toContain('linearizable');
 });
 
-test('a node is put together from the parts of then', () => {
+test('a node can be composed from the parts of the first release', () => {
   const { rules, openStorage, createRegisters, acknowledgeAt, atDeadline } = referenceComposition;
   const mine: Composition = { rules, openStorage, createRegisters, acknowledgeAt, atDeadline };
   const run: (composition: Composition) => Promise<never> = runNode;
@@ -38,7 +38,7 @@ test('a node is put together from the parts of then', () => {
   expect(run).toBeDefined();
 });
 
-test('a cluster has doors', () => {
+test('a cluster still has the member `door`', () => {
   type DoorOfTheLab = Awaited<ReturnType<typeof createProcessCluster>>['door'];
   const given = (door: DoorOfTheLab): Cluster['door'] => door;
   expect(given).toBeDefined();

@@ -1,4 +1,4 @@
-/** Everything that released versions stored is opened as the commands do it, with the verdicts that it had. */
+/** Files that released versions stored can still be read, and give the same verdicts. */
 import { cp, mkdtemp, readFile, rm, stat } from 'node:fs/promises';
 import { readdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -15,13 +15,13 @@ import { keyVariable } from '../../lab/grade/work/journal-key.ts';
 import { drawPlan } from '../../lab/formats/plan/draw-plan.ts';
 import { readPlan } from '../../lab/formats/plan/read-plan.ts';
 import type { Results } from '../../lab/results/report/results.ts';
-import { judgeAgain } from './judge-again.ts';
+import { recheckRun } from './judge-again.ts';
 
 const stored = join(import.meta.dirname, 'testdata');
 const first = join(stored, '7d7b012');
 const second = join(stored, 'd14cd4e');
 const third = join(stored, '6d462f2c');
-const below = (...folders: string[]): [name: string, path: string][] =>
+const entriesOf = (...folders: string[]): [name: string, path: string][] =>
   folders.flatMap((folder) =>
     readdirSync(folder).map((name): [string, string] => [
       `${basename(resolve(folder, '..'))}/${name}`,
@@ -33,12 +33,12 @@ let copy: string;
 beforeEach(async () => (copy = await mkdtemp(join(tmpdir(), 'raft-lab-released-'))));
 afterEach(() => rm(copy, { recursive: true, force: true }));
 
-test.each(below(...[first, second, third].map((version) => join(version, 'runs'))))(
+test.each(entriesOf(...[first, second, third].map((version) => join(version, 'runs'))))(
   'the run %s',
   async (_, folder) => {
     await cp(folder, copy, { recursive: true });
     const then = JSON.parse(await readFile(join(folder, 'results.json'), 'utf8')) as Results;
-    const now = await judgeAgain(copy);
+    const now = await recheckRun(copy);
     const { verdict, exitCode, seed, cluster, nodes, operations } = then;
     expect(now).toMatchObject({ verdict, exitCode, seed, cluster, nodes, operations });
     expect(Object.keys(now)).toEqual(expect.arrayContaining(Object.keys(then)));
@@ -49,13 +49,13 @@ test.each(below(...[first, second, third].map((version) => join(version, 'runs')
   },
 );
 
-test.each(below(join(first, 'plans'), join(second, 'plans')))('the plan %s', (_, file) => {
+test.each(entriesOf(join(first, 'plans'), join(second, 'plans')))('the plan %s', (_, file) => {
   const base = drawPlan({ seed: 1, nodes: 5, durationMs: 10_000, kinds: [], rate: 100 });
   expect(readPlan(readFileSync(file, 'utf8'), file, base).schedule).not.toEqual([]);
 });
 
-/** A file is named MODEL.VERDICT.edn. */
-test.each(below(join(first, 'histories')))('the history %s', async (_, file) => {
+/** Each file is named MODEL.VERDICT.edn. */
+test.each(entriesOf(join(first, 'histories')))('the history %s', async (_, file) => {
   const [model = '', verdict = ''] = basename(file).split('.');
   const printed: string[] = [];
   await checkHistory(['check', file, '--model', model], {
@@ -67,7 +67,7 @@ test.each(below(join(first, 'histories')))('the history %s', async (_, file) => 
 });
 
 describe('rubrics', () => {
-  test('name sections of the contract as they were called', async () => {
+  test('may use the former names of contract sections', async () => {
     const { parts } = await readRubric(join(first, 'own-sections.yaml'));
     expect(parts[0]?.items).toMatchObject([
       { sections: ['outcomes'] },
@@ -80,11 +80,11 @@ describe('rubrics', () => {
     ['testdata/class-rubric.yaml', 'e6246552e71b1c33'],
     ['testdata/7d7b012/own-sections.yaml', 'adb24f0ab82a9922'],
     ['../../lab/grade/rubrics/default.yaml', '1b1d7e7496689998'],
-  ])('%s has the digest that unsigned journals know it by', async (file, digest) => {
+  ])('%s keeps the digest by which unsigned journals identify it', async (file, digest) => {
     expect(formerDigest(await readRubric(join(import.meta.dirname, file)))).toBe(digest);
   });
 
-  test('mean the same jobs, so that none is done again', async () => {
+  test('produce the same jobs, so that nothing is regraded', async () => {
     const then = JSON.parse(await readFile(join(second, 'job-contents.json'), 'utf8')) as object;
     const rubric = await readRubric(join(second, 'rubric/rubric.yaml'));
     expect(Object.fromEntries(jobContents(rubric))).toEqual(then);
@@ -92,7 +92,7 @@ describe('rubrics', () => {
 });
 
 test.each(['7d7b012', 'd14cd4e', '6d462f2c'])(
-  'the class that %s graded has nothing left to do',
+  'a class that version %s graded is not graded again',
   async (version) => {
     const grades = join(stored, version, 'grades');
     await cp(grades, copy, { recursive: true });
@@ -104,7 +104,7 @@ test.each(['7d7b012', 'd14cd4e', '6d462f2c'])(
         submissions: await findSubmissions(join(stored, 'class'), copy),
         rubric: await readRubric(join(stored, 'class-rubric.yaml')),
         ...{ out: copy, workers: 1, queue: undefined, cluster: 'process', signal: stopping.signal },
-        // Work that begins here was done already.
+        // Calibration precedes any job, so it shows that the grader wants to redo finished work.
         say: (line) => line.startsWith('Calibrating') && stopping.abort(),
       });
     } finally {

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { runWorkload, startCluster } from 'raft-lab/jest';
 
 test('a leader that is cut off loses no write, and another one serves', async () => {
-  await using cluster = await startCluster({ nodes: 3, command: './service', speaks: './adapter.ts' });
+  await using cluster = await startCluster({ nodes: 3, command: './service', adapter: './adapter.ts' });
   const history = await runWorkload(cluster, {
     async during() {
       const cut = await cluster.partition('leader');

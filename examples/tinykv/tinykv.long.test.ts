@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { buildCourse } from '../../lab/course/build-course.ts';
-import { askRules, runWorkload, startCluster } from '../../lab/jest/index.ts';
+import { runConformanceTests, runWorkload, startCluster } from '../../lab/jest/index.ts';
 
 const hasGo = spawnSync('go', ['version']).status === 0;
 if (!hasGo) process.stderr.write('\nSKIPPED: the tests of examples/tinykv did not run. They need Go.\n\n');
@@ -33,8 +33,8 @@ async function changed(name: string, from: string, to: string): Promise<string> 
 testWithGo(
   'it keeps every rule',
   async () => {
-    const answers = await askRules({ course });
-    expect(answers).toAnswerEveryRule();
+    const answers = await runConformanceTests({ course });
+    expect(answers).toPassConformanceTests();
     expect(Number(/(\d+) rules kept/.exec(String(answers))?.[1])).toBeGreaterThan(95);
   },
   timeoutMs,
@@ -77,7 +77,9 @@ describe.each(habits)('%s', (name, from, to, only) => {
   testWithGo(
     'and every rule is kept',
     async () => {
-      expect(await askRules({ course: await changed(name, from, to), only })).toAnswerEveryRule();
+      expect(
+        await runConformanceTests({ course: await changed(name, from, to), only }),
+      ).toPassConformanceTests();
     },
     timeoutMs,
   );
@@ -87,7 +89,7 @@ testWithGo(
   'a vote that is not in HardState is named',
   async () => {
     const folder = await changed('forgets', 'Vote: r.Vote, Commit', 'Commit');
-    const answers = await askRules({ course: folder, only: 'vote-survives-restart' });
+    const answers = await runConformanceTests({ course: folder, only: 'vote-survives-restart' });
     expect(answers.verdict).toBe('broken');
     expect(String(answers)).toMatch(/had voted for n\d in term \d+, and voted for n\d after a restart/);
   },

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { Item, Part } from '../grade/rubric/rubric.ts';
-import { beginHere } from './begin-here.ts';
+import { drillAdvice } from './begin-here.ts';
 
 const item = { name: 'starts', says: 'Starts and reports its status.' } as Item;
 const part = { name: 'contract', items: [item] } as unknown as Part;
@@ -8,7 +8,7 @@ const part = { name: 'contract', items: [item] } as unknown as Part;
 test('nodes that start but elect no leader get the next step instead of the item description', () => {
   const details = ['  contract  docs/contract.md#status', '  hint      Dial every peer.'];
   const finding = { property: 'one-leader', summary: 'The nodes elect one leader.', details };
-  const text = beginHere(part, item, {
+  const text = drillAdvice(part, item, {
     state: 'lost',
     why: '',
     shown: [{ findings: [finding], remarks: [] }],

@@ -2,17 +2,23 @@ import { styleText } from 'node:util';
 import type { Item, Part } from '../grade/rubric/rubric.ts';
 import type { ItemStanding } from '../grade/score/item-standing.ts';
 
-/** The last details of a run say most, and its report has all. An examination has no report. */
+/**
+ * Maximum number of detail lines shown for a run: the last ones, since its report has them all. A doctor
+ * check has no report, so all of its lines are shown.
+ */
 const runDetailsMax = 12;
 
-/** The next step, by the check that stands in the way: its item may ask for more than is missing. */
+/**
+ * The next step, by failed check. It replaces the item's description, which may list more than what is
+ * missing.
+ */
 const nextSteps: Readonly<Record<string, string>> = {
   'one-leader':
-    'Your nodes start. Next: elect one leader (Raft §5.2; lab 1 of the course; scene “The first election” of the playground).',
+    'Your nodes start. Next: elect one leader (Raft §5.2; lab 1 of the course; the playground’s first scenario).',
 };
 
-/** The page of the course about a part of the lab's own rubric. */
-const lessons: Readonly<Record<string, string>> = {
+/** The course chapter for each part of the default rubric. */
+const chapters: Readonly<Record<string, string>> = {
   contract: '1-election',
   election: '1-election',
   replication: '2-replication',
@@ -23,8 +29,11 @@ const lessons: Readonly<Record<string, string>> = {
   membership: '6-membership',
 };
 
-/** The words for an item that does not hold: the missing behaviour, the evidence, and a page to read. */
-export function beginHere(part: Part, item: Item, standing: ItemStanding): string {
+/**
+ * Returns the drill's advice for an item that did not pass: the missing behaviour, the evidence, and a page
+ * to read.
+ */
+export function drillAdvice(part: Part, item: Item, standing: ItemStanding): string {
   const [{ findings, run } = { findings: [], run: undefined }] =
     'shown' in standing ? standing.shown.slice(-1) : [];
   const [first, ...others] = findings;
@@ -33,23 +42,23 @@ export function beginHere(part: Part, item: Item, standing: ItemStanding): strin
       ? ['why' in standing ? standing.why : '']
       : [
           `${first.property}: ${first.summary}`,
-          ...(first.why === undefined ? [] : [`Probably the cause: ${first.why}`]),
+          ...(first.why === undefined ? [] : [`Probable cause: ${first.why}`]),
           ...first.details.slice(run === undefined ? 0 : -runDetailsMax).map((line) => `  ${line}`),
         ];
   const more = others.map(({ property }) => property).join(', ');
-  const lesson = lessons[part.name];
+  const chapter = chapters[part.name];
   const lines = [
     ...evidence,
-    ...(more === '' ? [] : [`… and also: ${more}`]),
+    ...(more === '' ? [] : [`also failed: ${more}`]),
     ...(run === undefined ? [] : [`report: ${run}/report.html`]),
-    ...(lesson === undefined ? [] : [`to read: docs/course/${lesson}.md`]),
+    ...(chapter === undefined ? [] : [`to read: docs/course/${chapter}.md`]),
   ];
   return [
     '',
     styleText('bold', `Begin here: ${part.name}, ${item.name}`),
     `  ${nextSteps[first?.property ?? ''] ?? item.says}`,
     '',
-    // Text of a node may hold anything, and must not move the cursor.
+    // The text may include a node's output, so control characters are replaced to protect the terminal.
     ...lines.flatMap((line) => line.split('\n')).map((line) => `  ${line.replaceAll(/\p{Cc}/gu, ' ')}`),
   ].join('\n');
 }

@@ -8,19 +8,22 @@ import { readStoredPlan } from '../formats/plan/read-plan-file.ts';
 import { shellWord } from '../support/shell-word.ts';
 import { report, storedInfo } from './report.ts';
 
-/** Then the words after it are those of `porcupine-ts check`. */
+/**
+ * With `--model`, the command line belongs to `porcupine-ts check`, so unknown flags and arguments are
+ * allowed.
+ */
 const isForeign = process.argv.some((word) => /^--model\b/.test(word));
 
 export function defineCheck(command: Command, finish: (exitCode: number) => void): void {
   command
     .argument('<run>', 'the directory of a run, such as store/latest')
     .option('--json', 'print results.json on standard output', false)
-    .option('--model <model>', 'check a history from elsewhere, with all options of porcupine-ts check')
+    .option('--model <model>', 'check an external history; accepts all options of porcupine-ts check')
     .allowUnknownOption(isForeign)
     .allowExcessArguments(isForeign)
     .action(async (path: string, { json, model }: { readonly json: boolean; readonly model?: string }) => {
       if (model !== undefined) {
-        // The checker's own command reads the same command line, and sets the exit code.
+        // The checker's command line parses process.argv itself, and sets process.exitCode.
         await import(import.meta.resolve('porcupine-ts').replace(/index(\.\w+)$/, 'cli/main$1'));
         finish(Number(process.exitCode));
         return;
@@ -37,17 +40,20 @@ export function defineCheck(command: Command, finish: (exitCode: number) => void
 }
 
 const packedName = /\.(gz|tgz|zip|zst|xz|bz2|lz4|7z|tar)$/i;
-/** A single history in gzip is no run: `--model` reads it as it is. */
+/** `--model` reads a gzipped history directly, so such a file is not treated as an archived run. */
 const gzippedHistory = /(?<!\.tar)\.gz$/i;
 
-/** A run is judged in its folder, and its reports are written there. So it must be unpacked, with all its records. */
+/**
+ * Throws if the run or one of its files is compressed. The check needs all files, and writes its reports next
+ * to them.
+ */
 function refusePacked(run: string): void {
   if (
     packedName.test(run) &&
     !gzippedHistory.test(run) &&
     statSync(run, { throwIfNoEntry: false })?.isFile() === true
   )
-    throw usage(`${run} is packed. Unpack it, and check the run's folder, or a history with --model.`);
+    throw usage(`${run} is an archive. Unpack it, then check the run's folder, or a history with --model.`);
   const packed = [run, join(run, 'nodes')].flatMap((folder) => {
     const names = existsSync(folder) && statSync(folder).isDirectory() ? readdirSync(folder) : [];
     const isRecord = (name: string) => /^(plan\.json|.+\.(jsonl|log))$/.test(name) && !names.includes(name);
@@ -59,11 +65,14 @@ function refusePacked(run: string): void {
     existsSync(join(run, 'plan.json')) || packed.some((path) => basename(path).startsWith('plan.json'));
   if (isRun && packed.length > 0)
     throw usage(
-      `The run has packed files. Unpack them, such as with gunzip, and check again: ${packed.map(shellWord).join(' ')}`,
+      `The run has compressed files. Unpack them, for example with gunzip, and check again: ${packed.map(shellWord).join(' ')}`,
     );
 }
 
-/** Jepsen and Maelstrom have a `store/latest` too. */
+/**
+ * Throws, and suggests `--model`, if `run` is another tool's history. Jepsen and Maelstrom also write
+ * `store/latest`.
+ */
 function refuseForeign(run: string): void {
   const history = ['history.jsonl', 'history.edn', 'history.txt']
     .flatMap((name) => [name, `${name}.gz`])
@@ -72,6 +81,6 @@ function refuseForeign(run: string): void {
     .find((path) => statSync(path, { throwIfNoEntry: false })?.isFile());
   if (history === undefined || existsSync(join(run, 'plan.json'))) return;
   throw usage(
-    `${run} is no run of the lab. To check a history from elsewhere, name its model: ${labCommand} check ${shellWord(history)} --model register`,
+    `${run} is not a Raft Lab run. To check an external history, specify its model: ${labCommand} check ${shellWord(history)} --model register`,
   );
 }

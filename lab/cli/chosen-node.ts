@@ -13,55 +13,57 @@ interface NodeFlags extends NodeOptions {
 export interface NamedNode {
   readonly choice: NodeChoice;
   readonly env: Readonly<Record<string, string>>;
-  /** Given if the node comes from the record: says what is about to be started. */
+  /** Set if the node comes from the record: a message that shows the user what is about to be started. */
   readonly notice?: string;
 }
 
 /**
- * The node that the user named, or else the recorded one, with its recorded environment.
- * @param from the run, or the file, that has the record
+ * Returns the node that the flags specify or, without such flags, the recorded node with its environment.
+ * @param from the run or reproducer file that contains the record
  */
 export function chosenNode(
   from: string,
   record: NodeRecord | undefined,
-  { cluster, cmd, course, hint, image, mutant, speaks, env }: NodeFlags,
+  { cluster, cmd, course, hint, image, mutant, adapter, env }: NodeFlags,
 ): NamedNode {
   if ((cmd ?? course ?? image ?? mutant) !== undefined)
-    return { choice: { cluster: cluster ?? 'auto', cmd, course, hint, image, mutant, speaks }, env };
+    return { choice: { cluster: cluster ?? 'auto', cmd, course, hint, image, mutant, adapter }, env };
   if (record === undefined)
     throw usage(
-      `${from} does not say which node it tested. Name it with --cmd, --course, --image or --mutant.`,
+      `${from} does not record which node it tested. Specify the node with --cmd, --course, --image or --mutant.`,
     );
   const recorded = choiceOf(record);
   requirePaths(from, recorded);
   const missing = record.withheld.filter((name) => env[name] === undefined);
   if (missing.length > 0)
     throw usage(
-      `The node of ${from} had ${missing.join(', ')} in its environment, and such values are not kept. Give them again: ${missing.map((name) => `--env ${name}=…`).join(' ')}.`,
+      `The node of ${from} needs ${missing.join(', ')} in its environment, but secrets are not stored. Pass them again: ${missing.map((name) => `--env ${name}=…`).join(' ')}.`,
     );
   return {
     choice: { ...recorded, cluster: cluster ?? recorded.cluster },
     env: { ...record.env, ...env },
-    notice: `Node, as ${from} names it: ${describe(record)}`,
+    notice: `Node recorded in ${from}: ${describe(record)}`,
   };
 }
 
-/** A file from another machine names the paths of its author. */
-function requirePaths(from: string, { directory, course, hint, speaks }: NodeChoice): void {
+/** Throws if a recorded path does not exist, which is usual for a file from another machine. */
+function requirePaths(from: string, { directory, course, hint, adapter }: NodeChoice): void {
   const paths = [
     [directory, 'a node in', '--cmd'],
     [course, 'a node in', '--course'],
-    [hint, 'the hints', '--course and --hint'],
-    [speaks, 'the adapter', '--cmd and --speaks'],
+    [hint, 'the hint file', '--course and --hint'],
+    [adapter, 'the adapter', '--cmd and --adapter'],
   ] as const;
   for (const [path, what, flags] of paths)
-    if (typeof path === 'string' && (path !== speaks || isAbsolute(path)) && !existsSync(path))
-      throw usage(`${from}: the file names ${what} ${path}, which is not here; name yours with ${flags}.`);
+    if (typeof path === 'string' && (path !== adapter || isAbsolute(path)) && !existsSync(path))
+      throw usage(
+        `${from} refers to ${what} ${path}, which does not exist on this machine. Specify yours with ${flags}.`,
+      );
 }
 
 function describe(record: NodeRecord): string {
-  const { node, speaks, env } = record;
+  const { node, speaks: adapter, env } = record;
   const variables = Object.entries(env).map(([name, value]) => `${name}=${shellWord(value)} `);
   const folder = node.kind === 'command' ? `, started in ${node.directory}` : '';
-  return `${variables.join('')}${testedNode(record)}${folder}${speaks === undefined ? '' : `, with the adapter ${speaks}`}`;
+  return `${variables.join('')}${testedNode(record)}${folder}${adapter === undefined ? '' : `, with the adapter ${adapter}`}`;
 }

@@ -1,4 +1,7 @@
-/** A run from the command line, from its folder to its last screen. `test` and `replay` share it. */
+/**
+ * Executes a run for `test`, `replay` and `play`: creates its folder, shows its progress, and reports the
+ * verdict.
+ */
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ManualDriver } from '../run/hand-conductor.ts';
@@ -22,37 +25,41 @@ import { sameNode, type RunOptions } from './run-options.ts';
 import { openScreen } from './screen.ts';
 import { say } from './say.ts';
 
-export interface ConductOptions extends RunOptions {
+export interface ExecuteOptions extends RunOptions {
   readonly plan: Plan;
   readonly choice: NodeChoice;
-  /** Replaces the plan's schedule if the run is driven from its page until Ctrl-C. */
-  readonly conductor?: ManualDriver;
-  /** In a replay: the recorded run, and the targets of its steps. */
+  /**
+   * Set for `play`: the faults come from the run's web page until Ctrl-C, instead of from the plan's
+   * schedule.
+   */
+  readonly driver?: ManualDriver;
+  /** Set for a replay: the recorded run, and the targets of its steps. */
   readonly replayed?: { readonly run: string; readonly pins: Pins };
-  /** Whether the run may pass without its disk faults, because the user did not ask for them by name. */
+  /** Whether the run may pass without its disk faults, because the user did not request them explicitly. */
   readonly diskFaultsOptional?: boolean;
-  /** Remarks for the run's reader that are known before it begins. */
+  /** Notes for the report that are known before the run starts. */
   readonly notes?: readonly string[];
 }
 
 /** @returns the exit code */
-export async function conductRun(options: ConductOptions): Promise<number> {
-  const { choice, env, out, json, conductor } = options;
-  // From here on a Ctrl-C ends the run in good order; before, there is nothing to put in order.
+export async function executeRun(options: ExecuteOptions): Promise<number> {
+  const { choice, env, out, json, driver } = options;
+  // From here on, Ctrl-C stops the run cleanly. Before this point there is nothing to clean up.
   using interrupt = interruptSignal();
   const chosen = await chooseNode(choice, say, interrupt.signal);
   if (chosen.reason !== undefined) say(`Using processes: ${chosen.reason}`);
   const record = nodeRecord(choice, chosen, env);
   const directory = await createRunDirectory(out, chosen.name, options.plan, record);
   await showRun(options, directory);
-  const outcome = await watched(options, chosen, directory, interrupt.signal);
-  const plan = conductor?.played() ?? options.plan;
-  if (conductor !== undefined) await keepPlan(directory.path, plan);
-  // A command that cannot be run is its user's to mend; there is no run to report on.
+  const outcome = await runWithProgress(options, chosen, directory, interrupt.signal);
+  const plan = driver?.played() ?? options.plan;
+  if (driver !== undefined) await keepPlan(directory.path, plan);
+  // A command that cannot be started is a usage error, and there is no run to report.
   if (outcome.failure?.code === 'usage') throw outcome.failure;
-  // The logs of the nodes are whole when nothing is left of them.
-  await removedWithin(outcome);
-  // Judging blocks the event loop, so a handler would delay a signal until the verdict. Nothing is left to clean up.
+  // The nodes' logs are complete only after the cluster is removed.
+  await waitForRemoval(outcome);
+  // Checking blocks the event loop, so a handler would delay a signal until the verdict. Nothing is left to
+  // clean up.
   interrupt[Symbol.dispose]();
   const folder = join(out, directory.runId);
   return await report(
@@ -61,8 +68,8 @@ export async function conductRun(options: ConductOptions): Promise<number> {
       json,
       ...(options.shrink && {
         shrink: async (judgement, onError) => {
-          using again = interruptSignal();
-          const signal = AbortSignal.any([interrupt.signal, again.signal]);
+          using shrinkInterrupt = interruptSignal();
+          const signal = AbortSignal.any([interrupt.signal, shrinkInterrupt.signal]);
           const file = join(folder, 'small-test.json');
           return await reproducerOfRun(judgement, { ...chosen, env }, { file, record, signal, say, onError });
         },
@@ -81,35 +88,35 @@ export async function conductRun(options: ConductOptions): Promise<number> {
   );
 }
 
-/** The reason why a run is shorter than its plan, and the targets that a replay could not reach. */
-function notesOf({ replayed, notes = [] }: ConductOptions, outcome: RunOutcome): string[] {
+/** Returns the notes for the report, including how a replay differed and why the run ended early. */
+function notesOf({ replayed, notes = [] }: ExecuteOptions, outcome: RunOutcome): string[] {
   return [
     ...notes,
     ...(replayed === undefined ? [] : replayNotes(replayed.run, replayed.pins, outcome.history)),
-    ...shortened(outcome),
+    ...earlyEndNotes(outcome),
   ];
 }
 
-function shortened({ interrupted, stoppedBy, endedSince }: RunOutcome): string[] {
+function earlyEndNotes({ interrupted, stoppedBy, endedSince }: RunOutcome): string[] {
   if (stoppedBy !== undefined) {
     return [
-      `The run was stopped at line ${stoppedBy.event} of its history, when no order was left that explains the answers on key ${stoppedBy.key}; with --keep-going it goes on.`,
+      `The run was stopped at line ${stoppedBy.event} of its history, at a linearizability violation on key ${stoppedBy.key}. Use --keep-going to continue after a violation.`,
     ];
   }
-  if (endedSince !== undefined) return [`The run ended early, since ${endedSince}.`];
-  return interrupted ? ['The run was interrupted; it is judged by what it had.'] : [];
+  if (endedSince !== undefined) return [`The run ended early because ${endedSince}.`];
+  return interrupted ? ['The run was interrupted. The verdict covers the history up to that point.'] : [];
 }
 
-async function watched(
-  options: ConductOptions,
+async function runWithProgress(
+  options: ExecuteOptions,
   chosen: ChosenCluster,
   directory: RunDirectory,
   signal: AbortSignal,
 ): Promise<RunOutcome> {
-  const { plan, env, firstPort, keepGoing, replayed, conductor, diskFaultsOptional = false } = options;
+  const { plan, env, firstPort, keepGoing, replayed, driver, diskFaultsOptional = false } = options;
   const progress = new Progress();
-  progress.isOpenEnded = conductor !== undefined;
-  // The screen covers the message about the interrupt, so it shows the interrupt itself.
+  progress.isOpenEnded = driver !== undefined;
+  // The live screen overwrites the interrupt message, so it must show the interrupt itself.
   signal.addEventListener('abort', () => (progress.isInterrupted = true), { once: true });
   const beganNs = process.hrtime.bigint();
   const screen = openScreen({
@@ -123,80 +130,81 @@ async function watched(
     return await runInto(directory.path, chosen, {
       plan,
       clusterOptions: { env, ...(firstPort === undefined ? {} : { firstPort }) },
-      signal: conductor === undefined ? signal : finishing(conductor, signal),
+      signal: driver === undefined ? signal : finishOnInterrupt(driver, signal),
       keepGoing,
       diskFaultsOptional,
-      ...(conductor === undefined ? {} : { conductor }),
+      ...(driver === undefined ? {} : { conductor: driver }),
       ...(replayed === undefined ? {} : { pins: replayed.pins }),
       onEvent: (event) => progress.see(event),
     });
   } finally {
-    conductor?.finish();
+    driver?.finish();
     screen.close();
   }
 }
 
 /**
- * A run that is driven by hand has no end of its own. Its user's Ctrl-C is no interruption but this end, with recovery and
- * final reads.
- * @returns a signal that is never given
+ * Makes Ctrl-C the normal end of a manually driven run, followed by recovery and final reads.
+ * @returns a signal that never aborts, so that the run does not count as interrupted
  */
-function finishing(conductor: ManualDriver, signal: AbortSignal): AbortSignal {
-  if (signal.aborted) conductor.finish();
-  signal.addEventListener('abort', () => conductor.finish(), { once: true });
+function finishOnInterrupt(driver: ManualDriver, signal: AbortSignal): AbortSignal {
+  if (signal.aborted) driver.finish();
+  signal.addEventListener('abort', () => driver.finish(), { once: true });
   return new AbortController().signal;
 }
 
 /**
- * The command that runs the same plan on the same node. If any fault had a target, it has the same one again.
+ * Returns the command that reruns the same plan on the same node, with the same fault targets if any were
+ * recorded.
  */
 function replayCommand(
-  { choice, env, out, keepGoing }: ConductOptions,
+  { choice, env, out, keepGoing }: ExecuteOptions,
   cluster: ChosenCluster['kind'],
   { runId }: RunDirectory,
   { history }: RunOutcome,
 ): string {
-  const goesOn = keepGoing ? ['--keep-going'] : [];
+  const keepGoingFlag = keepGoing ? ['--keep-going'] : [];
   const folder = join(out, runId);
-  if (pinsSomething(pinsOf(history))) return [`${labCommand} replay`, shellWord(folder), ...goesOn].join(' ');
+  if (pinsSomething(pinsOf(history)))
+    return [`${labCommand} replay`, shellWord(folder), ...keepGoingFlag].join(' ');
   return [
     `${labCommand} test`,
     ...flag('--plan', join(folder, 'plan.json')),
     ...flag('--cluster', cluster),
     ...sameNode(choice, env),
-    ...goesOn,
+    ...keepGoingFlag,
   ].join(' ');
 }
 
-const removeWithinMs = 30_000;
+const removalTimeoutMs = 30_000;
 
 /**
- * Waits until nothing of the cluster is left. The verdict stands even if removal fails or takes long; then the
- * watchdog removes the rest after the lab has ended.
+ * Waits until the cluster is removed. A failure or timeout does not affect the verdict: the watchdog removes
+ * what is left after the lab exits.
  */
-async function removedWithin({ removed }: RunOutcome): Promise<void> {
-  const late = sleep(removeWithinMs, `the cluster was not removed within ${removeWithinMs / 1_000} s`, {
+async function waitForRemoval({ removed }: RunOutcome): Promise<void> {
+  const late = sleep(removalTimeoutMs, `the cluster was not removed within ${removalTimeoutMs / 1_000} s`, {
     ref: false,
   });
   const problem = await Promise.race([removed.then(() => undefined, messageOf), late]);
-  if (problem !== undefined) say(`Cleaning up went wrong: ${problem}`);
+  if (problem !== undefined) say(`Cleanup failed: ${problem}`);
 }
 
-/** Puts the run on a page if the user asked for one. No run fails for want of it. */
-async function showRun({ out, open, conductor }: ConductOptions, { runId }: RunDirectory): Promise<void> {
-  if (!open && conductor === undefined) return;
+/** Serves the run's live page, for `--open` and `play`. If that fails, the run continues without it. */
+async function showRun({ out, open, driver }: ExecuteOptions, { runId }: RunDirectory): Promise<void> {
+  if (!open && driver === undefined) return;
   try {
-    // Pages take their time to load, and most runs need none.
+    // Loaded lazily, because these modules are slow to load and most runs do not need them.
     const { startCompanion } = await import('../results/serve/companion.ts');
     const { driveByHand } = await import('../results/serve/drive-by-hand.ts');
     const { openBrowser } = await import('../results/serve/open-browser.ts');
-    const drive = conductor && ((act: Parameters<typeof driveByHand>[1]) => driveByHand(conductor, act));
+    const drive = driver && ((act: Parameters<typeof driveByHand>[1]) => driveByHand(driver, act));
     const link = await startCompanion(resolve(out), runId, drive);
     say(`Live: ${link}`);
     const problem = open ? await openBrowser(link) : undefined;
     if (problem !== undefined)
-      say(`No browser was opened, since ${problem}. The link above leads to the page.`);
+      say(`Could not open a browser because ${problem}. Open the link above instead.`);
   } catch (error) {
-    say(`The run goes on without its page: ${messageOf(error)}`);
+    say(`The run continues without its live page: ${messageOf(error)}`);
   }
 }

@@ -12,7 +12,7 @@ import {
 } from '../conformance/api/doctor.ts';
 import { chooseNode } from '../course/choose-node.ts';
 import { suiting } from '../cluster/adapters/systems.ts';
-import { nodeInWords } from './node-in-words.ts';
+import { describeNode } from './node-in-words.ts';
 import { wrapLines } from './wrap-lines.ts';
 import { interruptSignal } from './interrupt.ts';
 import { labCommand } from '../support/lab-command.ts';
@@ -28,7 +28,7 @@ interface DoctorOptions extends NodeOptions {
 const readyTimeoutMs = 10_000;
 
 export function defineDoctor(command: Command, finish: (exitCode: number) => void): void {
-  addSpeaksOption(addNodeOptions(command, 'examine'))
+  addSpeaksOption(addNodeOptions(command, 'test'))
     .addOption(clusterOption())
     .option('--json', 'print the findings as JSON on standard output', false)
     .action(async (options: DoctorOptions) => finish(await doctor(options)));
@@ -37,26 +37,26 @@ export function defineDoctor(command: Command, finish: (exitCode: number) => voi
 async function doctor(options: DoctorOptions): Promise<number> {
   using interrupt = interruptSignal();
   const chosen = await chooseNode(options, say, interrupt.signal);
-  const tell = options.json
+  const print = options.json
     ? say
     : (line: string) => process.stdout.write(`${wrapLines(line, process.stdout)}\n`);
   await using cleanup = new AsyncDisposableStack();
   const cluster = await clusterToExamine(cleanup, chosen, {
     runId: `doctor-${process.pid}-${Date.now().toString(36)}`,
     env: options.env,
-    ...(await suiting(options.speaks)).times,
+    ...(await suiting(options.adapter)).times,
     readyTimeoutMs,
   });
-  tell(`Examining ${nodeInWords(options, chosen.kind)}\n`);
-  const checks = options.speaks === undefined ? undefined : checksOfSystems;
+  print(`Testing the API of ${describeNode(options, chosen.kind)}\n`);
+  const checks = options.adapter === undefined ? undefined : checksOfSystems;
   const findings: CheckFinding[] = [];
   for await (const group of groupFindings(examine(cluster, { checks, signal: interrupt.signal }))) {
     findings.push(...group);
-    if (!options.json) tell(renderTogether(group));
+    if (!options.json) print(renderTogether(group));
   }
   if (options.json) process.stdout.write(findingsToJson(findings));
   else
-    tell(`\n${renderSummary(findings, [labCommand, 'test', ...sameNode(options, options.env)].join(' '))}`);
-  tell(`Examined: ${nodeInWords(options, chosen.kind)}`);
+    print(`\n${renderSummary(findings, [labCommand, 'test', ...sameNode(options, options.env)].join(' '))}`);
+  print(`Tested: ${describeNode(options, chosen.kind)}`);
   return exitCodeOf(findings);
 }

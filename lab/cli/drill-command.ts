@@ -32,8 +32,8 @@ import { renderPlay, renderSteps } from '../conformance/report/render-reproducer
 import { reproducerOfRun } from '../conformance/shrink/reproducer-of-run.ts';
 import { nodeRecord } from '../results/run-store/node-record.ts';
 import { listed } from '../check/words.ts';
-import { beginHere } from './begin-here.ts';
-import { nodeInWords } from './node-in-words.ts';
+import { drillAdvice } from './begin-here.ts';
+import { describeNode } from './node-in-words.ts';
 import { wrapLines } from './wrap-lines.ts';
 import { interruptSignal } from './interrupt.ts';
 import { clusterOption } from './option-values.ts';
@@ -77,7 +77,7 @@ async function drill(options: DrillOptions): Promise<number> {
   using interrupt = interruptSignal();
   const choice = { cluster, cmd, image, mutant, course, hint };
   const chosen = await chooseNode(choice, say, interrupt.signal);
-  tell(`Drilling ${nodeInWords(choice, chosen.kind, 'drill')}`);
+  tell(`Drilling ${describeNode(choice, chosen.kind, 'drill')}`);
   if (goesOn) tell('Going on where the last drill stopped; --from-start begins anew.');
 
   const again = [labCommand, 'drill', ...flags].join(' ');
@@ -157,7 +157,7 @@ async function isMended(mistake: FoundMistake, node: LoneNode, signal: AbortSign
   if (play?.outcome === 'kept') await forgetMistake(mistake);
   if (play?.outcome !== 'broken') return true;
   tell(`\nA mistake of the last drill is still there:\n${renderSteps(mistake.test)}`);
-  tell(`${renderPlay(play, performance.now() - began)}\n\n  ${labCommand} again ${shellWord(mistake.file)}`);
+  tell(`${renderPlay(play, performance.now() - began)}\n\n  ${labCommand} replay ${shellWord(mistake.file)}`);
   return false;
 }
 
@@ -189,7 +189,7 @@ async function drillPart(
     const result = await watched(item, trial.try(part, item));
     await note(item, result);
     if (result?.exitCode === 0) continue;
-    tell(result === undefined ? '\nInterrupted.' : beginHere(part, item, result.standing));
+    tell(result === undefined ? '\nInterrupted.' : drillAdvice(part, item, result.standing));
     return result?.exitCode ?? undecidedExitCode;
   }
   return 0;

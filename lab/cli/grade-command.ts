@@ -22,7 +22,7 @@ interface GradeCommandOptions {
   readonly rubric: string;
   readonly out: string;
   readonly cluster: 'process' | 'docker';
-  /** True if the lab chooses the number of jobs. */
+  /** The number of Slurm jobs, or true to derive it from the size of the class. */
   readonly slurm?: number | true;
   readonly slurmOptions?: string;
   readonly jobs?: number;
@@ -33,50 +33,60 @@ interface GradeCommandOptions {
   readonly list?: true;
 }
 
-/** A run keeps about two thirds of a core busy (docs/grading-machines.md). */
+/**
+ * Parallel submissions by default. One run keeps about two thirds of a core busy (docs/grading-machines.md).
+ */
 const defaultJobs = 2;
-/** Behind a queue: a submission that nobody has time for yet costs nothing but its packed folder. */
+/**
+ * Parallel submissions with `--queue`. It can be high, because a waiting submission costs only its packed
+ * folder.
+ */
 const defaultQueued = 64;
-/** Beyond this many, jobs take turns on most clusters, and each calibrates itself first. */
+/** Most Slurm clusters would run further jobs one after another, and each job must calibrate first. */
 const defaultSlurmJobsMax = 32;
-/** Before a grading, of the entries that are passed over for one reason. */
+/** Maximum number of ignored files that are listed per reason before grading starts. */
 const listedNamesMax = 20;
-const undecidedExitCode = 3;
+const inconclusiveExitCode = 3;
 const interruptedExitCode = 4;
 
 export function defineGrade(command: Command, finish: (exitCode: number) => void): void {
   command
     .argument('<submissions>', 'the class as it was downloaded: a folder or an archive (docs/submissions.md)')
-    .option('--list', "show what would be taken as each student's submission, and grade nothing")
+    .option(
+      "list the files selected as each student's submission, without grading",
+      "show what would be taken as each student's submission, and grade nothing",
+    )
     .addOption(
       new Option('--single', "the folder is one student's submission, as in an autograder").conflicts([
         'slurm',
         'share',
       ]),
     )
-    .addOption(new Option('--rubric <file>', 'what earns points').default(defaultRubric, "the lab's own"))
-    .option('--out <directory>', 'where grades are kept; the same again goes on where it stopped', 'grades')
-    .option(
-      '--regrade',
-      'also run the test cases that the lab has gained since this class was first graded',
-      false,
+    .addOption(
+      new Option('the rubric file', 'what earns points').default(defaultRubric, 'the built-in rubric'),
     )
+    .option('--out <directory>', 'output folder; reuse it to resume grading', 'grades')
+    .option('--regrade', 'also run the test cases that were added since this class was first graded', false)
     .addOption(
       numberOption(
         '-j, --jobs <count>',
-        `submissions that are graded at the same time (default: ${defaultJobs}, or ${defaultQueued} with --queue)`,
+        `number of submissions graded in parallel (default: ${defaultJobs}, or ${defaultQueued} with --queue)`,
         [1, 1_000],
       ),
     )
     .addOption(
       new Option(
         '--queue <url>',
-        'let the workers at this Redis server do the work, as in redis://host:6379',
+        'distribute the jobs to workers through this Redis server, such as redis://host:6379',
       ).conflicts('slurm'),
     )
-    .option('--share <part/whole>', 'grade only a part of the class, as in 2/8; merge joins them', shareNamed)
+    .option(
+      '--share <part/whole>',
+      'grade one share of the class, such as 2/8; merge combines the shares',
+      shareNamed,
+    )
     .addOption(
-      new Option('--cluster <kind>', 'where nodes run that can run in both')
+      new Option('--cluster <kind>', 'the cluster for submissions that support both')
         .choices(['process', 'docker'])
         .default('process'),
     )
@@ -90,7 +100,7 @@ export function defineGrade(command: Command, finish: (exitCode: number) => void
     .addOption(
       new Option(
         '--slurm-options <options>',
-        "sbatch's own, as in '--partition=teach --time=2:00:00'",
+        "extra options for sbatch, such as '--partition=teach --time=2:00:00'",
       ).implies({ slurm: true }),
     )
     .action(async (directory: string, options: GradeCommandOptions) =>
@@ -99,13 +109,13 @@ export function defineGrade(command: Command, finish: (exitCode: number) => void
   addMergeCommand(command, finish);
 }
 
-/** Writes nothing into --out. Returns the exit code: 0 if the lab can read every submission. */
+/** Lists the submissions without writing to `--out`. Returns exit code 0 if all of them are readable. */
 async function listSubmissions(directory: string, options: GradeCommandOptions): Promise<number> {
   await using staging = await mkdtempDisposable(join(tmpdir(), 'raft-lab-list-'));
   const found = await readClass(directory, { ...options, staging: staging.path });
   process.stdout.write(`${classListing(found).join('\n')}\n`);
   const isReadable = found.submissions.every(({ manifest }) => !('cause' in manifest));
-  return isReadable ? 0 : undecidedExitCode;
+  return isReadable ? 0 : inconclusiveExitCode;
 }
 
 async function gradeClass(directory: string, options: GradeCommandOptions): Promise<number> {
@@ -118,11 +128,11 @@ async function gradeClass(directory: string, options: GradeCommandOptions): Prom
   say(
     `${rubric.title}: ${rubricPoints(rubric)} points, ${submissions.length} submissions, ${workers} at a time${options.slurm === undefined ? '' : ' in each job'}, into ${options.out}`,
   );
-  if (submissions.length === 0) say('This share has no submissions: the class has fewer than shares.');
+  if (submissions.length === 0) say('This share has no submissions: there are more shares than submissions.');
   using interrupt = interruptSignal();
   const { out, queue, cluster, slurm, regrade } = options;
   const { signal } = interrupt;
-  // The grader takes its time to load, and no other command needs it.
+  // Loaded lazily, because the grader is slow to load and `--list` does not need it.
   const { grade } = await import('../grade/grade.ts');
   const { gradeWithSlurm } = await import('../grade/slurm/grade-with-slurm.ts');
   const grades =
@@ -133,15 +143,15 @@ async function gradeClass(directory: string, options: GradeCommandOptions): Prom
           ...slurmJobs(options, directory, submissions.length, workers),
         });
   if (signal.aborted) {
-    say(`Interrupted. The same command goes on from here; the grades so far are in ${options.out}.`);
+    say(`Interrupted. Run the same command to resume. The grades so far are in ${options.out}.`);
     return interruptedExitCode;
   }
-  return tellGrades(grades, options.out);
+  return printGrades(grades, options.out);
 }
 
 /**
- * The number of jobs for a class, the command that each of them runs, and the options of sbatch.
- * @param workers submissions that a job grades at the same time
+ * Returns the number of Slurm jobs for a class, the command that each job runs, and the options for sbatch.
+ * @param workers the number of submissions that one job grades in parallel
  */
 function slurmJobs(
   { rubric, out, cluster, slurm, slurmOptions: given = '' }: GradeCommandOptions,
@@ -151,11 +161,11 @@ function slurmJobs(
 ): Pick<SlurmOptions, 'jobs' | 'command' | 'options'> {
   if (!relative(resolve(directory), resolve(out)).startsWith('..'))
     throw usage(
-      `${out} lies in ${directory}, where a job would take it for a submission. Name another --out.`,
+      `${out} is inside ${directory}, where a job would treat it as a submission. Choose another --out.`,
     );
   const lab = [process.execPath, ...process.execArgv, process.argv[1] ?? ''];
-  const same = ['--rubric', resolve(rubric), '--cluster', cluster, '--jobs', String(workers)];
-  const words = [...lab, 'grade', resolve(directory), ...same].map(shellWord).join(' ');
+  const sharedFlags = ['--rubric', resolve(rubric), '--cluster', cluster, '--jobs', String(workers)];
+  const words = [...lab, 'grade', resolve(directory), ...sharedFlags].map(shellWord).join(' ');
   return {
     jobs: typeof slurm === 'number' ? slurm : Math.min(Math.ceil(submissions / workers), defaultSlurmJobsMax),
     command: (share, shareOut) => `${words} --share ${share} --out ${shareOut}`,
@@ -165,29 +175,29 @@ function slurmJobs(
 
 function addMergeCommand(grade: Command, finish: (exitCode: number) => void): void {
   grade
-    // Without this, grade itself would take merge's --out.
+    // Without this, `grade` would consume the --out of `merge`.
     .enablePositionalOptions()
     .helpCommand(false)
     .command('merge')
-    .description('join folders that grade has written, each for a share, into one class')
+    .description('combine the output folders of several shares into one class')
     .showHelpAfterError(
       `(see ${labCommand} grade merge --help; to grade a class in a folder named merge, write ./merge)`,
     )
     .argument('<folders...>', 'the --out of each share')
-    .option('--out <directory>', 'where the class is kept; a class that is there goes on', 'grades')
+    .option('--out <directory>', 'output folder; grades that it already has are kept', 'grades')
     .action(async (folders: [string, ...string[]], { out }: { readonly out: string }) => {
       const { merge } = await import('../grade/merge/merge.ts');
-      finish(tellGrades(await merge(folders, out, say), out));
+      finish(printGrades(await merge(folders, out, say), out));
     });
 }
 
-/** Prints a line for each submission. Returns the exit code: 0 if every point is decided. */
-function tellGrades(grades: readonly Grade[], out: string): number {
+/** Prints a line for each submission. Returns exit code 0 if every item was graded. */
+function printGrades(grades: readonly Grade[], out: string): number {
   const summary = summaryLines(grades).flatMap((line, at) => [
     line,
     ...(grades[at]?.selection ?? []).map((note) => `    ${note}`),
   ]);
-  const lines = [...summary, '', `The class: ${join(out, 'index.html')}`];
+  const lines = [...summary, '', `Class report: ${join(out, 'index.html')}`];
   process.stdout.write(`${lines.join('\n')}\n`);
-  return grades.every(isComplete) ? 0 : undecidedExitCode;
+  return grades.every(isComplete) ? 0 : inconclusiveExitCode;
 }

@@ -1,5 +1,7 @@
 #!/usr/bin/env node
-/** The command line. One file per command; the exit codes are those of docs/results.md. */
+/**
+ * The entry point of the command line. Each command has its own file; docs/results.md defines the exit codes.
+ */
 import { Command, CommanderError } from 'commander';
 import { firstCause, LabError } from '../support/lab-error.ts';
 import { labVersion } from '../support/lab-version.ts';
@@ -9,15 +11,15 @@ import { examplesOf, readableOptions } from './help.ts';
 
 const usageExitCode = 64;
 const labExitCode = 4;
-const lastCallsMs = 2_000;
+const exitGraceMs = 2_000;
 
 const exitCodes = `
-Exit codes: 0 pass, 1 violation, 2 did not recover, 3 undecided,
-4 the lab or its environment failed, 64 wrong usage.
+Exit codes: 0 pass, 1 violation, 2 did not recover, 3 inconclusive,
+4 the lab or its environment failed, 64 usage error.
 
 Examples and options of a command: ${labCommand} test --help`;
 
-/** The program with all its commands, of which only the one that `argv` names has its options and its action. */
+/** Builds the program. Only the command that `argv` names gets its options and its action. */
 async function buildProgram(argv: readonly string[], finish: (exitCode: number) => void): Promise<Command> {
   const program = new Command('raft-lab')
     .description('Tests Raft implementations the way Jepsen tests databases.')
@@ -27,8 +29,8 @@ async function buildProgram(argv: readonly string[], finish: (exitCode: number) 
     .showHelpAfterError(`(see ${labCommand} --help)`)
     .addHelpText('after', exitCodes);
   const called = argv.find((word) => commands.some(({ name }) => name === word));
-  for (const { name, usage = '[options]', description, load } of commands) {
-    const command = program.command(name).usage(usage).description(description);
+  for (const { name, usage = '[options]', description, hidden = false, load } of commands) {
+    const command = program.command(name, { hidden }).usage(usage).description(description);
     command.addHelpText('after', examplesOf(name)).showHelpAfterError(`(see ${labCommand} ${name} --help)`);
     if (name === called) (await load())(command, finish);
   }
@@ -43,28 +45,28 @@ async function main(argv: readonly string[]): Promise<number> {
     return exitCode;
   } catch (thrown) {
     const error = firstCause(thrown);
-    // Commander has printed the mistake already. A call for help is no mistake.
+    // Commander has already printed the message. It also throws for --help and --version, with exit code 0.
     if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : usageExitCode;
     if (error instanceof LabError) {
       process.stderr.write(`raft-lab: ${error.message}\n`);
-      if (Object.keys(error.mendedBy).length > 0)
-        process.stderr.write(`\n  ${typedWith(error.mendedBy)}\n\n`);
+      if (Object.keys(error.fixedBy).length > 0) process.stderr.write(`\n  ${typedWith(error.fixedBy)}\n\n`);
       return error.code === 'usage' ? usageExitCode : labExitCode;
     }
     process.stderr.write(
-      `raft-lab: the lab itself failed; please report this.\n${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n`,
+      `raft-lab: internal error; please report this.\n${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n`,
     );
     return labExitCode;
   }
 }
 
-// The reader of a pipe may leave early, as `head` does. The run goes on; its exit code and files tell the
-// rest.
+// The reader of a pipe may close it early, as `head` does. The run continues, and still writes its files and
+// sets its exit code.
 for (const stream of [process.stdout, process.stderr])
   stream.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code !== 'EPIPE') throw error;
   });
 
 process.exitCode = await main(process.argv.slice(2));
-// A call to a busy container engine may be under way for minutes yet. The watchdog removes what it makes.
-setTimeout(() => process.exit(), lastCallsMs).unref();
+// A pending request to a busy container engine could keep the process alive for minutes. The watchdog removes
+// anything that such a request creates.
+setTimeout(() => process.exit(), exitGraceMs).unref();

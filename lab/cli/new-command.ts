@@ -1,4 +1,4 @@
-/** `raft-lab new`: a node to begin with, in a folder of one's own. */
+/** `raft-lab new`: copies a starter node into a new folder. */
 import { cp, mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -10,7 +10,9 @@ import { messageOf, usage } from '../support/lab-error.ts';
 import { shellWord } from '../support/shell-word.ts';
 import { listed } from '../check/words.ts';
 
-/** Beside the sources; the published package brings a copy along. */
+/**
+ * The folder of the starters: `examples/starters` in a checkout, and a bundled copy in the published package.
+ */
 const starters = fileURLToPath(
   new URL(import.meta.url.endsWith('.ts') ? '../../examples/starters' : '../starters', import.meta.url),
 );
@@ -25,22 +27,22 @@ interface Manifest {
 export function defineNew(command: Command): void {
   command
     .argument('<language>', 'go, java, python, rust or typescript')
-    .argument('<folder>', 'where your node will be')
+    .argument('<folder>', 'the folder to create the node in')
     .action(async (language: string, folder: string) => {
-      process.stdout.write(`${await layOut(language, folder)}\n`);
+      process.stdout.write(`${await createProject(language, folder)}\n`);
     });
 }
 
-async function layOut(language: string, folder: string): Promise<string> {
+async function createProject(language: string, folder: string): Promise<string> {
   const languages = (await readdir(starters, { withFileTypes: true }))
     .filter((entry) => entry.isDirectory())
     .map(({ name }) => name)
     .sort();
   if (!languages.includes(language))
     throw usage(
-      `There is no starter in ${language}, but in ${listed(languages)}. In another language, begin with docs/contract.md and the table of ${stages}, which comes with each of them.`,
+      `There is no starter for ${language}. Available: ${listed(languages)}. For another language, start from docs/contract.md and the table in ${stages}, which every starter includes.`,
     );
-  await claim(folder);
+  await createEmptyFolder(folder);
   const starter = join(starters, language);
   await cp(starter, folder, { recursive: true });
   const manifest = JSON.parse(await readFile(join(folder, 'raft-lab.json'), 'utf8')) as Manifest;
@@ -51,7 +53,7 @@ async function layOut(language: string, folder: string): Promise<string> {
   for (const [template, name] of pages)
     await writeFile(
       join(folder, name),
-      ownPage(folder, template, await readFile(template, 'utf8'), manifest),
+      adaptPage(folder, template, await readFile(template, 'utf8'), manifest),
     );
   const { build, node } = commandsOf(manifest);
   const next = [
@@ -60,15 +62,18 @@ async function layOut(language: string, folder: string): Promise<string> {
     `${labFrom(folder)} drill ${node}`,
   ];
   return [
-    `${folder} is yours: a node that answers clients, and has no consensus yet. Next:`,
+    `Created ${folder}: a node that serves clients, but has no consensus yet. Next:`,
     '',
     ...next.map((line) => `  ${line}`),
     '',
-    `The drill says where to begin. ${join(folder, stages)} has the way from there to Raft.`,
+    `The drill shows what to implement first. ${join(folder, stages)} lists the stages up to a complete Raft.`,
   ].join('\n');
 }
 
-/** How the node is built and named on this machine: only Linux runs both without a container. */
+/**
+ * Returns the build command and the node's flags for this machine. On systems other than Linux, both use a
+ * container.
+ */
 function commandsOf({ build, buildImage, command }: Manifest) {
   if (process.platform === 'linux') return { build, node: nodeFlags({ cmd: command }).join(' ') };
   const inContainer = `docker run --rm -v "$PWD:/node" -w /node ${buildImage} sh -c`;
@@ -78,8 +83,11 @@ function commandsOf({ build, buildImage, command }: Manifest) {
   };
 }
 
-/** A page of the starters as it is right within the folder: its links, and its commands. The stages came along. */
-function ownPage(folder: string, template: string, page: string, manifest: Manifest): string {
+/**
+ * Rewrites the links and commands of a starter's page so that they work from `folder`, which has its own
+ * STAGES.md.
+ */
+function adaptPage(folder: string, template: string, page: string, manifest: Manifest): string {
   const { build = '', node } = commandsOf(manifest);
   return page
     .replace(/\]\((\.\.\/[^)]*)\)/g, (_, link: string) => {
@@ -91,18 +99,18 @@ function ownPage(folder: string, template: string, page: string, manifest: Manif
     .replace(manifest.build ?? '', () => build);
 }
 
-/** @throws LabError `usage` if the folder holds something already */
-async function claim(folder: string): Promise<void> {
+/** @throws LabError `usage` if the folder cannot be created or is not empty */
+async function createEmptyFolder(folder: string): Promise<void> {
   try {
     await mkdir(folder, { recursive: true });
     if ((await readdir(folder)).length === 0) return;
   } catch (error) {
-    throw usage(`${folder} cannot be made: ${messageOf(error)}`);
+    throw usage(`cannot create ${folder}: ${messageOf(error)}`);
   }
-  throw usage(`${folder} is there already, and not empty. Name another folder; nothing was changed.`);
+  throw usage(`${folder} already exists and is not empty. Choose another folder; nothing was changed.`);
 }
 
-/** The lab as it is called from within the folder. */
+/** Returns the command that runs the lab from within `folder`. */
 function labFrom(folder: string): string {
   const isPath = labCommand.includes('/') && !isAbsolute(labCommand);
   return isPath ? shellWord(relative(resolve(folder), resolve(labCommand))) : labCommand;

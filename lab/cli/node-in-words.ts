@@ -1,8 +1,11 @@
 import type { ChosenCluster, NodeChoice } from '../cluster/choose-cluster.ts';
 import { labCommand } from '../support/lab-command.ts';
 
-/** Names the examined node; for the lab's own node, also says how to name another. */
-export function nodeInWords(
+/**
+ * Describes the node under test. For the reference node, it adds the command that tests the user's node
+ * instead.
+ */
+export function describeNode(
   { cmd, course, image, mutant }: Omit<NodeChoice, 'cluster'>,
   kind: ChosenCluster['kind'],
   command = 'doctor',
@@ -11,6 +14,6 @@ export function nodeInWords(
   const started = course ?? (typeof cmd === 'object' ? cmd.join(' ') : cmd);
   const named = [started, image].filter((name) => name !== undefined).join(' in ');
   if (named !== '') return `${named}, ${where}`;
-  const broken = mutant === undefined ? '' : ` with one broken rule, ${mutant}`;
-  return `the lab’s own node${broken}, ${where}. For yours: ${labCommand} ${command} --cmd './my-node'`;
+  const variant = mutant === undefined ? '' : ` with the mutation ${mutant}`;
+  return `the reference node${variant}, ${where}. To test yours: ${labCommand} ${command} --cmd './my-node'`;
 }

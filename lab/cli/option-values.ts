@@ -1,9 +1,9 @@
-/** Parsers of option values. A mistake is a usage error that names the flag and the values it takes. */
+/** Parsers of option values. An invalid value is a usage error that names the flag and its allowed values. */
 import { Option } from 'commander';
 import { usage } from '../support/lab-error.ts';
 import { generatedKinds, whyNoFault, type FaultKind } from '../formats/plan/plan.ts';
 
-/** Seeds are whole numbers up to this. */
+/** The largest seed. */
 export const seedMax = 2 ** 32 - 1;
 
 /** An option that takes a whole number in [low, high]. */
@@ -11,9 +11,9 @@ export function numberOption(
   flags: string,
   description: string,
   [low, high]: readonly [low: number, high: number],
-  usual?: number,
+  defaultValue?: number,
 ): Option {
-  const option = new Option(flags, description).default(usual);
+  const option = new Option(flags, description).default(defaultValue);
   return option.argParser((text) => {
     const value = Number(text);
     if (!/^\d+$/.test(text) || value < low || value > high)
@@ -22,8 +22,8 @@ export function numberOption(
   });
 }
 
-export const rateOption = (max: number, usual: number): Option =>
-  numberOption('--rate <operations>', 'operations a second that all clients together begin', [1, max], usual);
+export const rateOption = (max: number, defaultValue: number): Option =>
+  numberOption('--rate <operations>', 'operations per second, over all clients', [1, max], defaultValue);
 
 const unitsMs = { s: 1_000, m: 60_000, h: 3_600_000 } as const;
 const durationMaxMs = 24 * unitsMs.h;
@@ -31,23 +31,21 @@ const durationMaxMs = 24 * unitsMs.h;
 /** An option that takes a duration such as `30s`, `5m` or `1h`. Its value is in milliseconds. */
 export function durationOption(flags: string, description: string): Option {
   const option = new Option(flags, description);
-  return option.argParser((text) => duration(text, undefined, option.long));
+  return option.argParser((text) => {
+    const [, count, unit = ''] = /^(\d+)([smh])$/.exec(text) ?? [];
+    const ms = Number(count) * unitsMs[unit as keyof typeof unitsMs];
+    if (ms > 0 && ms <= durationMaxMs) return ms;
+    throw usage(`${option.long} takes a duration such as 30s, 5m or 1h, up to 24h, not "${text}".`);
+  });
 }
 
-export function duration(text: string, _previous?: unknown, flag = '--for'): number {
-  const [, count, unit = ''] = /^(\d+)([smh])$/.exec(text) ?? [];
-  const ms = Number(count) * unitsMs[unit as keyof typeof unitsMs];
-  if (ms > 0 && ms <= durationMaxMs) return ms;
-  throw usage(`${flag} takes a duration such as 30s, 5m or 1h, up to 24h, not "${text}".`);
-}
-
-/** Nodes run in containers or as processes; `auto` takes whichever this machine has. */
+/** Nodes run in containers or as processes. `auto` prefers containers if a container engine is available. */
 export const clusterKinds = ['auto', 'docker', 'process'] as const;
 export type ClusterChoice = (typeof clusterKinds)[number];
 export const clusterOption = (): Option =>
   new Option('--cluster <kind>', 'where nodes run').choices(clusterKinds).default('auto');
 
-/** `partition,kill`, `all` or `none`. */
+/** Parses `--nemesis`: a list such as `partition,kill`, or `all` or `none`. */
 export function nemesisList(text: string): readonly FaultKind[] {
   if (text === 'all') return generatedKinds;
   if (text === 'none') return [];
@@ -56,14 +54,14 @@ export function nemesisList(text: string): readonly FaultKind[] {
     const why = whyNoFault(name);
     if (kind === undefined)
       throw usage(
-        `There is no fault "${name.trim()}"${why === undefined ? '' : `: ${why}`}. --nemesis takes all, none, or some of: ${generatedKinds.join(', ')}.`,
+        `Unknown fault "${name.trim()}"${why === undefined ? '' : `: ${why}`}. --nemesis takes all, none, or a list of: ${generatedKinds.join(', ')}.`,
       );
     return kind;
   });
 }
 
-/** The variables of the contract that are the user's to decide. */
-const switches = ['RAFT_TRACE', 'RAFT_RPC'];
+/** The `RAFT_` variables of the contract that the user may set. The lab sets all others. */
+const userVariables = ['RAFT_TRACE', 'RAFT_RPC'];
 
 /** Collects `--env NAME=VALUE`, which may be given several times. */
 export function environmentEntry(
@@ -72,9 +70,9 @@ export function environmentEntry(
 ): Record<string, string> {
   const [, name, value] = /^([A-Za-z_][A-Za-z0-9_]*)=(.*)$/s.exec(text) ?? [];
   if (name === undefined || value === undefined) throw usage(`--env takes NAME=VALUE, not "${text}".`);
-  if (name.startsWith('RAFT_') && !switches.includes(name))
+  if (name.startsWith('RAFT_') && !userVariables.includes(name))
     throw usage(
-      `--env cannot set ${name}: of the RAFT_ variables (docs/contract.md) it takes ${switches.join(' and ')} alone.`,
+      `--env cannot set ${name}. The only RAFT_ variables (docs/contract.md) that you can set are ${userVariables.join(' and ')}.`,
     );
   return { ...before, [name]: value };
 }

@@ -3,7 +3,7 @@ import { ManualDriver } from '../run/hand-conductor.ts';
 import { planByHand } from '../formats/plan/plan-by-hand.ts';
 import { randomSeed } from '../formats/plan/draw-plan.ts';
 import { suiting } from '../cluster/adapters/systems.ts';
-import { conductRun } from './conduct-run.ts';
+import { executeRun } from './conduct-run.ts';
 import { clusterOption, numberOption, rateOption, type ClusterChoice } from './option-values.ts';
 import { addRunOptions, type RunOptions } from './run-options.ts';
 
@@ -16,15 +16,21 @@ interface PlayOptions extends RunOptions {
 export function definePlay(command: Command, finish: (exitCode: number) => void): void {
   command
     .addOption(clusterOption())
-    .addOption(numberOption('--nodes <count>', 'how many nodes; one more can be added', [1, 9], 5))
+    .addOption(numberOption('--nodes <count>', 'number of nodes; one more can be added later', [1, 9], 5))
     .addOption(rateOption(1_000, 20));
   addRunOptions(command).action(async (options: PlayOptions) => finish(await play(options)));
 }
 
 async function play(options: PlayOptions): Promise<number> {
   const { nodes, rate } = options;
-  const plan = planByHand({ seed: randomSeed(), nodes, spares: 1, rate, ...(await suiting(options.speaks)) });
-  const conductor = new ManualDriver(plan);
-  void conductor.work(plan.workload);
-  return conductRun({ ...options, plan, choice: options, conductor });
+  const plan = planByHand({
+    seed: randomSeed(),
+    nodes,
+    spares: 1,
+    rate,
+    ...(await suiting(options.adapter)),
+  });
+  const driver = new ManualDriver(plan);
+  void driver.work(plan.workload);
+  return executeRun({ ...options, plan, choice: options, driver });
 }

@@ -1,4 +1,4 @@
-import { existsSync, realpathSync } from 'node:fs';
+import { existsSync, realpathSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { Option, type Command } from 'commander';
 import { readHistory } from '../formats/history/read-history.ts';
@@ -6,7 +6,8 @@ import { setupOf } from '../formats/history/setup.ts';
 import { pinsOf, pinsSomething, type Pins } from '../run/nemesis/pins.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { readStoredPlan } from '../formats/plan/read-plan-file.ts';
-import { conductRun } from './conduct-run.ts';
+import { addReproducerOptions, replayReproducers } from './again-command.ts';
+import { executeRun } from './conduct-run.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { readNodeRecord } from '../results/run-store/node-record.ts';
 import { chosenNode } from './chosen-node.ts';
@@ -16,55 +17,103 @@ import { usage } from '../support/lab-error.ts';
 
 interface ReplayOptions extends RunOptions {
   readonly cluster?: ClusterChoice;
+  readonly times: number;
+  readonly junit?: string;
 }
+
+/** The flags that apply to only one kind of argument. */
+const runFlags = ['--out', '--first-port', '--keep-going', '--no-shrink', '--open', '--json'];
+const reproducerFlags = ['--times', '--junit'];
 
 export function defineReplay(command: Command, finish: (exitCode: number) => void): void {
   command
-    .argument('<run>', 'the directory of a run, such as store/latest')
+    .argument(
+      '<paths...>',
+      'the directory of one run, such as store/latest, or reproducer files, such as my-bug.json',
+    )
     .addOption(
-      new Option('--cluster <kind>', 'where nodes run (default: where they ran)').choices(clusterKinds),
+      new Option('--cluster <kind>', 'where nodes run; by default, a run uses its recorded cluster').choices(
+        clusterKinds,
+      ),
     );
-  addRunOptions(command).action(async (run: string, options: ReplayOptions) =>
-    finish(await replay(run, options)),
+  addReproducerOptions(addRunOptions(command)).action(async (paths: Paths, options: ReplayOptions) =>
+    finish(await replay(command, paths, options)),
   );
+  for (const option of optionsNamed(command, runFlags)) option.helpGroup('Options for a run:');
+  for (const option of optionsNamed(command, reproducerFlags)) option.helpGroup('Options for reproducers:');
 }
 
-async function replay(named: string, options: ReplayOptions): Promise<number> {
-  const run = directoryOf(named);
+type Paths = readonly [string, ...string[]];
+
+function replay(command: Command, paths: Paths, options: ReplayOptions): Promise<number> {
+  const run = paths.find((path) => !isReproducer(path));
+  if (run === undefined) {
+    rejectFlags(command, runFlags, `applies only to a run, but ${paths[0]} is a reproducer file`);
+    return replayReproducers(paths, { ...options, cluster: options.cluster ?? 'auto' });
+  }
+  if (paths.length > 1)
+    throw usage(
+      `${run} is not a reproducer file. Specify either one run directory or only reproducer files.`,
+    );
+  rejectFlags(command, reproducerFlags, `applies only to reproducer files, but ${run} is not one`);
+  return replayRun(run, options);
+}
+
+/** Anything but a directory counts as a reproducer. A missing path is classified by its name, to give the right error. */
+function isReproducer(path: string): boolean {
+  return existsSync(path) ? !statSync(path).isDirectory() : path.endsWith('.json');
+}
+
+function optionsNamed({ options }: Command, flags: readonly string[]): Option[] {
+  return options.filter(({ long = '' }) => flags.includes(long));
+}
+
+/** Throws a usage error if the user passed one of `flags`. */
+function rejectFlags(command: Command, flags: readonly string[], reason: string): void {
+  const given = optionsNamed(command, flags).find(
+    (option) => command.getOptionValueSource(option.attributeName()) === 'cli',
+  );
+  if (given !== undefined) throw usage(`${given.long} ${reason}. Remove the flag.`);
+}
+
+async function replayRun(path: string, options: ReplayOptions): Promise<number> {
+  const run = directoryOf(path);
   const { plan, pins, diskFaultsOptional } = await readRecorded(run);
   const { choice, env } = chosenNode(run, await readNodeRecord(run), options);
-  return conductRun({ ...options, env, plan, choice, diskFaultsOptional, replayed: { run, pins } });
+  return executeRun({ ...options, env, plan, choice, diskFaultsOptional, replayed: { run, pins } });
 }
 
-/** The run's own directory, since `latest` is soon another one. */
+/** Resolves symlinks in the path of a run, because the replay itself moves `latest`. */
 function directoryOf(run: string): string {
   if (!existsSync(run))
-    throw usage(`There is no run at ${run}. Name the directory of a run, such as store/latest.`);
+    throw usage(
+      `There is no run at ${run}. Specify a run directory, such as store/latest, or a reproducer file.`,
+    );
   return relative(process.cwd(), realpathSync(run)) || '.';
 }
 
 interface RecordedRun {
   readonly plan: Plan;
-  /** The targets of its steps. */
+  /** The recorded targets of the plan's steps. */
   readonly pins: Pins;
-  /** Whether it could pass without its disk faults, and did not inject them. */
+  /** Whether the recorded run skipped its disk faults and was allowed to pass without them. */
   readonly diskFaultsOptional: boolean;
 }
 
 async function readRecorded(run: string): Promise<RecordedRun> {
   const planFile = join(run, 'plan.json');
   if (!existsSync(planFile))
-    throw usage(`${run} is no directory of a run: it has no plan.json. Name one, such as store/latest.`);
+    throw usage(`${run} is not a run directory: it has no plan.json. Specify one, such as store/latest.`);
   const plan = await readStoredPlan(planFile);
   const { events, rest } = await readHistory(join(run, 'history.jsonl'));
   if (rest !== undefined)
     throw usage(
-      `${run} is too long to be replayed with this memory. Give it more: NODE_OPTIONS=--max-old-space-size=${rest.mebibytesNeeded}`,
+      `${run} needs more memory to be replayed. Set NODE_OPTIONS=--max-old-space-size=${rest.mebibytesNeeded}`,
     );
   const pins = pinsOf(events);
   const diskFaultsOptional = setupOf(events).skippedDiskFaults?.required === false;
   if (plan.schedule.length === 0 || pinsSomething(pins)) return { plan, pins, diskFaultsOptional };
   throw usage(
-    `${run} has no targets to replay: none of its faults came in force before it ended. "${labCommand} test --plan ${planFile}" runs the plan again.`,
+    `${run} has no fault targets to replay, because it ended before any fault became active. To rerun its plan: ${labCommand} test --plan ${planFile}`,
   );
 }

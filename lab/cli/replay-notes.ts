@@ -4,17 +4,21 @@ import { fallbackId } from '../run/nemesis/disks.ts';
 import type { Pins } from '../run/nemesis/pins.ts';
 import { concernsDisks } from '../formats/plan/plan.ts';
 
-/** How many remarks a note spells out. */
+/** Maximum number of differences that the note lists. */
 const remarksMax = 5;
 
 /**
- * A replay's remarks on itself: the steps whose targets differ from the recorded ones, or have another role.
+ * Returns notes on how faithful a replay was: how many faults had their recorded targets, and which steps
+ * differed.
  */
 export function replayNotes(run: string, pins: Pins, history: readonly HistoryEvent[]): string[] {
   const { skippedDiskFaults } = setupOf(history);
   const remarks: string[] = [];
   let pinned = 0;
-  /** Disk faults that this machine cannot inject, and the kills in their place. The verdict reports them. */
+  /**
+   * Disk faults that this machine cannot inject, and the kills that replace them. The verdict already reports
+   * these.
+   */
   const uncounted = new Set<string>();
   for (const event of history) {
     if (event.process !== 'nemesis') continue;
@@ -24,14 +28,14 @@ export function replayNotes(run: string, pins: Pins, history: readonly HistoryEv
     const pin = pins.get(step);
     if (stage === 'in-force' && pin !== undefined) pinned += 1;
     if (stage === 'in-force' && pin === undefined)
-      remarks.push(`step ${step} was not reached in the recorded run, and its target was chosen anew`);
+      remarks.push(`step ${step} was not reached in the recorded run, so a new target was chosen`);
     if (stage === 'skipped' && pin?.kind === 'resolved')
       remarks.push(`step ${step} was skipped: ${reason ?? 'no reason was given'}`);
     if (stage === 'begins' && reason !== undefined) remarks.push(`step ${step}: ${reason}`);
   }
   const recorded = [...pins].filter(([step, { kind }]) => kind === 'resolved' && !uncounted.has(step)).length;
   return [
-    `A replay of ${run}: ${pinned} of the ${recorded} faults that came in force there did so here, each with the same targets${uncounted.size > 0 ? ' (not counting disk faults)' : ''}.`,
+    `Replay of ${run}: ${pinned} of its ${recorded} faults were injected again, with the same targets${uncounted.size > 0 ? ' (not counting disk faults)' : ''}.`,
     ...(remarks.length === 0 ? [] : [`${sentenceOf(firstOf(remarks))}.`]),
   ];
 }

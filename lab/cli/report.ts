@@ -1,4 +1,7 @@
-/** The last step of every command that judges a run: verdict, files, last screen, exit code. */
+/**
+ * The last step of every command that checks a run: the verdict, the report files, the summary and the exit
+ * code.
+ */
 import { realpath } from 'node:fs/promises';
 import { basename, relative } from 'node:path';
 import type { HistoryEvent } from '../formats/history/history.ts';
@@ -21,38 +24,44 @@ import type { Judgement } from '../check/verdict.ts';
 import { nsPerMs } from '../check/words.ts';
 
 export interface ReportOptions {
-  /** Print `results.json` instead of the last screen. */
+  /** Print `results.json` instead of the summary. */
   readonly json: boolean;
-  /** Given if more is known of a run than its history shows; otherwise the history is judged. */
+  /**
+   * A verdict that is based on more than the history, as in the simulator. By default the history is checked.
+   */
   readonly judgement?: Judgement;
   readonly info: UnjudgedInfo;
-  /** Makes a small test of a failure. The reports are written before, and once more with it or with its error. */
+  /**
+   * Shrinks a failure to a reproducer. The reports are written before it is called, and again with its result
+   * or error.
+   */
   readonly shrink?: (
     judgement: Judgement,
     onError: (sentence: string) => void,
   ) => Promise<ReproducerInfo | undefined>;
 }
 
-/** Judges a run, writes its reports beside its history, prints the verdict, and returns the exit code. */
+/** Checks a run, writes the reports into its folder, prints the verdict, and returns the exit code. */
 export async function report(run: Run, { json, info, shrink, ...given }: ReportOptions): Promise<number> {
   const beganMs = performance.now();
   const judgement = given.judgement ?? (await judgeStored(run, info.directory));
   const durationsMs = { ...info.durationsMs, check: Math.round(performance.now() - beganMs) };
-  // A failure is enough to look at, and in virtual time the network and the disks are bad by themselves.
-  const isRemarkable = judgement.exitCode === 0 || judgement.exitCode === 3;
-  const remarks = isRemarkable && info.cluster !== 'sim' ? notesOn(judgement.facts) : [];
+  // Notes about weak runs are omitted after a failure, which matters more, and in the simulator, whose
+  // network and disks are slow on purpose.
+  const hasNoFailure = judgement.exitCode === 0 || judgement.exitCode === 3;
+  const remarks = hasNoFailure && info.cluster !== 'sim' ? notesOn(judgement.facts) : [];
   const late = lateLines(judgement.facts) ?? [];
-  // A run that is judged again has its notes already.
+  // A run that is checked again already has its notes, so duplicates are removed.
   const notes = [...new Set([...(info.notes ?? []), ...remarks].concat(late))];
   const publicReports = judgement.cause && describeReports(reportsOfRule(judgement.cause.rule));
-  let whole: RunInfo = { ...info, durationsMs, notes, ...(publicReports && { known: publicReports }) };
-  let results = await writeOrSay(judgement, whole);
+  let fullInfo: RunInfo = { ...info, durationsMs, notes, ...(publicReports && { known: publicReports }) };
+  let results = await tryWriteReports(judgement, fullInfo);
   const errors: string[] = [];
-  const smallTest =
+  const reproducer =
     judgement.verdict === 'fail' ? await shrink?.(judgement, (error) => errors.push(error)) : undefined;
-  if (smallTest !== undefined || errors.length > 0) {
-    whole = { ...whole, notes: [...notes, ...errors], ...(smallTest && { smallTest }) };
-    results = await writeOrSay(judgement, whole);
+  if (reproducer !== undefined || errors.length > 0) {
+    fullInfo = { ...fullInfo, notes: [...notes, ...errors], ...(reproducer && { smallTest: reproducer }) };
+    results = await tryWriteReports(judgement, fullInfo);
   }
   const { columns, isTTY } = process.stdout;
   // `hasColors` respects NO_COLOR.
@@ -60,7 +69,7 @@ export async function report(run: Run, { json, info, shrink, ...given }: ReportO
   process.stdout.write(
     json
       ? `${JSON.stringify(results, null, 2)}\n`
-      : renderSummary(judgement, results, whole, {
+      : renderSummary(judgement, results, fullInfo, {
           colour,
           language: process.env.RAFT_LAB_LANG?.startsWith('zh') === true ? 'zh' : 'en',
           ...(isTTY ? { columns } : {}),
@@ -70,9 +79,10 @@ export async function report(run: Run, { json, info, shrink, ...given }: ReportO
 }
 
 /**
- * The verdict does not depend on the disk. If the disk is full, only the last screen is left, and says so.
+ * Writes the reports. If that fails, for example on a full disk, it prints the error and still returns the
+ * results.
  */
-async function writeOrSay(judgement: Judgement, info: RunInfo): Promise<Results> {
+async function tryWriteReports(judgement: Judgement, info: RunInfo): Promise<Results> {
   try {
     return await writeReports(judgement, info);
   } catch (error) {
@@ -83,12 +93,12 @@ async function writeOrSay(judgement: Judgement, info: RunInfo): Promise<Results>
 }
 
 /**
- * Everything known about a stored run beside its history. It comes from an earlier report or, if the run was
- * broken off, from the files written at its start.
+ * Returns the metadata of a stored run. It comes from `results.json` or, if the run was killed before writing
+ * that, from the files written at its start.
  */
 export async function storedInfo(directory: string, history: readonly HistoryEvent[]): Promise<UnjudgedInfo> {
   const stored = await readStoredResults(directory);
-  if (stored === undefined) return brokenOffInfo(directory, history);
+  if (stored === undefined) return killedRunInfo(directory, history);
   const { run: runId, cluster, node, durationsMs, replay, notes, smallTest } = stored;
   return {
     ...{ runId, cluster, node, directory, command: labCommand, durationsMs },
@@ -98,7 +108,7 @@ export async function storedInfo(directory: string, history: readonly HistoryEve
   };
 }
 
-async function brokenOffInfo(directory: string, history: readonly HistoryEvent[]): Promise<UnjudgedInfo> {
+async function killedRunInfo(directory: string, history: readonly HistoryEvent[]): Promise<UnjudgedInfo> {
   // Resolve `latest`: the next run will point it elsewhere.
   const folder = await realpath(directory);
   const record = await readNodeRecord(folder);
@@ -112,7 +122,7 @@ async function brokenOffInfo(directory: string, history: readonly HistoryEvent[]
     directory,
     command: labCommand,
     durationsMs: { start: startMs, run: Math.round(endNs / nsPerMs) - startMs },
-    notes: ['The run was broken off before it was judged; it is judged by what it had.'],
+    notes: ['The run was aborted before it was checked. The verdict covers the history up to that point.'],
     ...(record !== undefined && pinsSomething(pinsOf(history))
       ? { replay: `${labCommand} replay ${relative(process.cwd(), folder)}` }
       : {}),

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { Option, type Command } from 'commander';
+import type { Command } from 'commander';
 import { chooseNode, requireReadable } from '../course/choose-node.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { LabError, usage } from '../support/lab-error.ts';
@@ -30,8 +30,9 @@ import { fuzz, summaryOf, type FuzzResult, type FuzzOptions } from '../conforman
 import { writeReproducer } from '../conformance/reproducer/reproducer.ts';
 import { nodeRecord } from '../results/run-store/node-record.ts';
 import { requireWire } from '../cluster/adapters/systems.ts';
+import { addFlagAlias } from './flag-alias.ts';
 import { interruptSignal } from './interrupt.ts';
-import { clusterOption, duration, numberOption, seedMax } from './option-values.ts';
+import { clusterOption, durationOption, numberOption, seedMax } from './option-values.ts';
 import { addNodeOptions, addSpeaksOption, sameNode, type NodeOptions } from './run-options.ts';
 import { say } from './say.ts';
 
@@ -39,7 +40,7 @@ interface RulesOptions extends NodeOptions {
   readonly cluster: 'auto' | 'docker' | 'process';
   readonly only?: string;
   readonly list: boolean;
-  readonly for?: number;
+  readonly fuzz?: number;
   readonly seed?: number;
   readonly out: string;
   readonly json: boolean;
@@ -52,14 +53,12 @@ export function defineRules(command: Command, finish: (exitCode: number) => void
     .option('--only <which>', 'a section of the paper (5.4), a rule or a question by its name')
     .option('--list', 'print the questions, and who made these mistakes; ask nothing', false)
     .addOption(
-      new Option('--for <time>', 'then put the node through drawn steps, for 30s, 5m, 1h').argParser(
-        duration,
-      ),
+      durationOption('--fuzz <time>', 'after the test cases, fuzz the node for this long: 30s, 5m, 1h'),
     )
     .addOption(
       numberOption(
         '--seed <number>',
-        'with --for: begin at once, with the steps of this number (default: drawn)',
+        'with --fuzz: begin at once, with the steps of this number (default: drawn)',
         [0, seedMax],
       ),
     )
@@ -67,6 +66,7 @@ export function defineRules(command: Command, finish: (exitCode: number) => void
     .option('--out <directory>', 'where rules.html, rules.json and junit.xml are kept', 'store/rules')
     .option('--json', 'print the answers as JSON on standard output', false)
     .action(async (options: RulesOptions) => finish(await rules(options)));
+  addFlagAlias(command, '--fuzz', '--for');
 }
 
 async function rules(options: RulesOptions): Promise<number> {
@@ -77,15 +77,15 @@ async function rules(options: RulesOptions): Promise<number> {
     process.stdout.write(`${options.json ? json() : renderCaseList(listed)}\n`);
     return 0;
   }
-  if (options.seed !== undefined && options.for === undefined)
+  if (options.seed !== undefined && options.fuzz === undefined)
     throw usage(
-      '--seed draws the steps that follow the questions; say also how long they may last, as in --for 30s.',
+      '--seed draws the steps that follow the questions; say also how long they may last, as in --fuzz 30s.',
     );
-  if (options.speaks !== undefined) await requireWire(options.speaks);
+  if (options.adapter !== undefined) await requireWire(options.adapter);
   // Steps of a known number are played at once.
   const questions = options.seed === undefined || options.only !== undefined ? selectCases(options.only) : [];
   await openOutput(options.out);
-  for (const name of [...resultFiles, ...(options.for === undefined ? [] : ['small-test.json'])])
+  for (const name of [...resultFiles, ...(options.fuzz === undefined ? [] : ['small-test.json'])])
     await openOutputFile(join(options.out, name), '--out');
   using interrupt = interruptSignal();
   const choice = { ...options, cluster: clusterKindForSuite(options.image, options.cluster) };
@@ -113,9 +113,9 @@ async function rules(options: RulesOptions): Promise<number> {
   if (interrupt.signal.aborted) throw new LabError('interrupted', 'interrupted before all rules were asked');
   // A rule that is known to be broken would only be found again.
   const drawn =
-    options.for === undefined || !isAskable || failedCases(answers).length > 0
+    options.fuzz === undefined || !isAskable || failedCases(answers).length > 0
       ? undefined
-      : await playFor(node, options.for, {
+      : await playFor(node, options.fuzz, {
           firstSeed: options.seed ?? randomSeed(),
           record: nodeRecord(choice, chosen, options.env),
           interrupted: interrupt.signal,
@@ -134,7 +134,7 @@ async function rules(options: RulesOptions): Promise<number> {
   else if (isAskable) {
     if (answers.length > 0) tell(`\n${renderSuiteResult(answers, again)}`);
     if (plays !== undefined)
-      tell(`\n${renderFuzzResult(plays, `${labCommand} again ${shellWord(reproducerFile)}`)}`);
+      tell(`\n${renderFuzzResult(plays, `${labCommand} replay ${shellWord(reproducerFile)}`)}`);
     tell(`Page: ${join(options.out, 'rules.html')}`);
   }
   return exitCodeOf(answers, plays);

@@ -1,9 +1,10 @@
-/** Options that `test` and `replay` share: the node under test, and how the run is kept and shown. */
+/** Options that several commands share: the node under test, and how a run is stored and shown. */
 import type { Command } from 'commander';
 import type { NodeChoice } from '../cluster/choose-cluster.ts';
 import { flag, nodeFlags } from '../support/lab-command.ts';
 import { systemNames } from '../cluster/adapters/systems.ts';
 import { isSecret } from '../results/run-store/node-record.ts';
+import { addFlagAlias } from './flag-alias.ts';
 import { environmentEntry, numberOption } from './option-values.ts';
 
 export interface NodeOptions {
@@ -12,7 +13,7 @@ export interface NodeOptions {
   readonly hint?: string;
   readonly image?: string;
   readonly mutant?: string;
-  readonly speaks?: string;
+  readonly adapter?: string;
   readonly env: Readonly<Record<string, string>>;
 }
 
@@ -23,11 +24,11 @@ export interface RunOptions extends NodeOptions {
   /** Whether a browser shows the run. */
   readonly open: boolean;
   readonly json: boolean;
-  /** Whether a failure becomes a small test. */
+  /** Whether a failure is shrunk to a reproducer. */
   readonly shrink: boolean;
 }
 
-/** @param verb for the help: `test`, `examine`, `ask` */
+/** @param verb starts the help text of each flag, such as `test` or `drill` */
 export function addNodeOptions(command: Command, verb: string): Command {
   return command
     .option('--cmd <command>', `${verb} this command line as the node, started in this folder`)
@@ -35,26 +36,32 @@ export function addNodeOptions(command: Command, verb: string): Command {
       '--course <folder>',
       `${verb} the raft.go in this folder, written for MIT's course (6.5840, 6.824) or TinyKV's`,
     )
-    .option('--hint <file>', 'with --course: what fields of your messages mean, if the lab asks for it')
+    .option(
+      '--hint <file>',
+      'with --course: a file that explains your RPC fields, if the lab cannot infer them',
+    )
     .option('--image <image>', `${verb} this container image as the node, or run --cmd in it`)
-    .option('--mutant <name>', `${verb} the reference node with one broken rule (docs/mutants.md)`)
+    .option('--mutant <name>', `${verb} the reference node with this deliberate bug (docs/mutants.md)`)
     .option(
       '--env <name=value>',
-      'additional environment of every node; may be given again',
+      'an extra environment variable for every node; can be repeated',
       environmentEntry,
       {},
     );
 }
 
-/** For commands that need no more of a node than the contract's calls. */
+/** Adds `--adapter`, for commands that also work with a node that has its own client API. */
 export function addSpeaksOption(command: Command): Command {
-  return command.option(
-    '--speaks <system>',
-    `the node has an API of its own: ${systemNames.join(', ')}, or the file of your adapter (docs/adapter.md)`,
+  command.option(
+    '--adapter <system>',
+    `for a node with its own API: ${systemNames.join(', ')}, or the file of your adapter (docs/adapter.md)`,
   );
+  return addFlagAlias(command, '--adapter', '--speaks');
 }
 
-/** The options that name the same node again, as they are typed. Secrets are left to the user. */
+/**
+ * Returns the shell-quoted flags that select the same node again. The values of secrets are replaced by "…".
+ */
 export function sameNode(choice: Omit<NodeChoice, 'cluster'>, env: NodeOptions['env']): string[] {
   return [
     ...nodeFlags(choice),
@@ -66,16 +73,14 @@ export function sameNode(choice: Omit<NodeChoice, 'cluster'>, env: NodeOptions['
 
 export function addRunOptions(command: Command): Command {
   return addSpeaksOption(addNodeOptions(command, 'test'))
-    .option('--out <directory>', 'where runs are kept', 'store')
-    .addOption(
-      numberOption('--first-port <port>', 'process cluster: the first of the ports to use', [1_024, 65_000]),
-    )
+    .option('--out <directory>', 'where runs are stored', 'store')
+    .addOption(numberOption('--first-port <port>', 'process cluster: the first port to use', [1_024, 65_000]))
     .option(
       '--keep-going',
-      'go on after an answer that no order explains, or when the cluster has stopped serving',
+      'continue after a linearizability violation, or when the cluster has stopped serving',
       false,
     )
-    .option('--no-shrink', 'make no small test of a failure (docs/reproducers.md)')
-    .option('--open', 'show the run in a browser while it goes on', false)
+    .option('--no-shrink', 'do not shrink a failure to a reproducer (docs/reproducers.md)')
+    .option('--open', 'watch the run live in a browser', false)
     .option('--json', 'print results.json on standard output, and progress on standard error', false);
 }

@@ -14,7 +14,7 @@ interface ScreenOptions {
   readonly plan: Plan;
   readonly title: string;
   readonly progress: Progress;
-  /** A terminal gets a screen that is drawn again and again, anything else plain lines. */
+  /** A terminal gets a screen that is redrawn in place. Any other stream gets plain lines. */
   readonly stream: NodeJS.WriteStream;
   /** Nanoseconds since the run began. */
   readonly nowNs: () => number;
@@ -41,7 +41,7 @@ function liveScreen({ plan, title, progress, stream, nowNs }: ScreenOptions): Sc
   };
 }
 
-/** One screen: phase, speed, leader, and faults in force. */
+/** Renders one frame of the live screen: phase, throughput, leader and active faults. */
 export function frame(plan: Plan, title: string, progress: Progress, nowNs: number): string {
   const { counts, faults, alarms } = progress;
   const row = (name: string, value: string) => `  ${styleText('dim', name.padEnd(8))} ${value}`;
@@ -55,24 +55,24 @@ export function frame(plan: Plan, title: string, progress: Progress, nowNs: numb
     row(
       'leader',
       progress.leader === undefined
-        ? styleText('yellow', 'nobody')
+        ? styleText('yellow', 'none')
         : `${progress.leader} in term ${progress.term}`,
     ),
-    row('faults', faults.size === 0 ? 'none in force' : styleText('red', [...faults.values()].join(' · '))),
+    row('faults', faults.size === 0 ? 'none' : styleText('red', [...faults.values()].join(' · '))),
     ...alarms.map((alarm) => row('alarm', styleText('red', alarm))),
   ].join('\n');
 }
 
-/** For logs: a line when something begins and every five seconds, without colours or cursor movements. */
+/** Prints a plain line at each new phase and every five seconds, for logs and pipes. */
 function plainLines({ plan, title, progress, stream, nowNs }: ScreenOptions): Screen {
   stream.write(`${title}\n`);
   let phase: Phase | undefined;
-  let saidMs = 0;
+  let printedAtMs = 0;
   const timer = setInterval(() => {
     const now = nowNs();
-    if (progress.phase === phase && now / 1e6 - saidMs < lineEveryMs) return;
+    if (progress.phase === phase && now / 1e6 - printedAtMs < lineEveryMs) return;
     phase = progress.phase;
-    saidMs = now / 1e6;
+    printedAtMs = now / 1e6;
     const { counts } = progress;
     const leader =
       progress.leader === undefined ? 'no leader' : `${progress.leader} leads in term ${progress.term}`;
@@ -92,12 +92,12 @@ function timeLeft(plan: Plan, progress: Progress, nowNs: number): string {
   const leftMs = plan.durationMs - (nowNs - progress.phaseBeganNs) / 1e6;
   if (leftMs > 0) return `, ${Math.ceil(leftMs / 1_000)} s left`;
   const awaited = plan.schedule.flatMap((step) => awaitedOf(step, progress));
-  return awaited.length === 0 ? ', 0 s left' : `; the time is up, waiting for ${awaited.join(', ')}`;
+  return awaited.length === 0 ? ', 0 s left' : `; time is up, waiting for ${awaited.join(', ')}`;
 }
 
 /**
- * The rest of a step after the plan's time is up: a target may be missing, or a change still has to be
- * granted.
+ * Describes what an unfinished step is waiting for. Steps can outlast the plan's duration, for example while
+ * a target is missing or a membership change is pending.
  */
 function awaitedOf({ id, fault }: Step, progress: Progress): string[] {
   const { stage, what } = progress.steps.get(id) ?? { stage: 'waits', what: describeFault(fault, []) };
@@ -106,8 +106,8 @@ function awaitedOf({ id, fault }: Step, progress: Progress): string[] {
 }
 
 const awaited: Readonly<Partial<Record<string, string>>> = {
-  waits: 'to begin',
-  begins: 'to come about',
+  waits: 'to start',
+  begins: 'to take effect',
   'in-force': 'to end',
   ends: 'to be undone',
 };

@@ -11,9 +11,14 @@ interface ServeOptions {
 
 export function defineServe(command: Command): void {
   command
-    .argument('[store]', 'where runs are kept (default: store)')
+    .argument('[store]', 'the folder of the runs (default: store)')
     .addOption(
-      numberOption('--port <port>', 'where it listens, on this machine alone; 0 for any', [0, 65_535], 7_470),
+      numberOption(
+        '--port <port>',
+        'the port to listen on, on localhost only; 0 picks a free one',
+        [0, 65_535],
+        7_470,
+      ),
     )
     .option('--open', 'open the page in a browser', false)
     .action(serve);
@@ -28,12 +33,12 @@ async function serve(store = 'store', { port, open }: ServeOptions): Promise<voi
   const { length } = await runsOf(store);
   say(
     length === 0
-      ? `${store} has no run yet. This makes one: ${labCommand} test --out ${shellWord(store)}`
+      ? `${store} has no runs yet. To create one: ${labCommand} test --out ${shellWord(store)}`
       : `${length} ${length === 1 ? 'run' : 'runs'} in ${store}`,
   );
-  say(`Open ${server.url}  (Ctrl-C ends it)`);
+  say(`Open ${server.url}  (Ctrl-C to stop)`);
   const problem = open ? await openBrowser(server.url) : undefined;
-  if (problem !== undefined) say(`No browser was opened, since ${problem}.`);
+  if (problem !== undefined) say(`Could not open a browser because ${problem}.`);
   await new Promise((resolve) => {
     for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(name, resolve);
   });

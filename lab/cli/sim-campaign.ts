@@ -1,4 +1,4 @@
-/** The forms of `raft-lab sim` that make many runs: what each prints and keeps, and its exit code. */
+/** The modes of `raft-lab sim` that execute many runs, with their output, result files and exit codes. */
 import { join } from 'node:path';
 import { labCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
@@ -20,7 +20,7 @@ import { readResults } from './read-results.ts';
 import { say } from './say.ts';
 import { msPerSecond, replayCommand, runOptions, type SimCommandOptions } from './sim-options.ts';
 
-/** Operations a second, as `raft-lab test` has them by default. */
+/** The default rate of `raft-lab test`, in operations per second. */
 const realRate = 400;
 
 export async function campaign(options: SimCommandOptions): Promise<number> {
@@ -34,7 +34,7 @@ export async function campaign(options: SimCommandOptions): Promise<number> {
   return await manySeeds(runs, options);
 }
 
-/** Keeps the results of all seeds together as `sim-latest.json`. */
+/** Runs each seed, and writes the combined results to `sim-latest.json`. */
 async function manySeeds(runs: ManyRuns, options: SimCommandOptions): Promise<number> {
   await openOutput(options.out);
   const result = await runCampaign(runs, (seed) => replayCommand(options, seed));
@@ -46,32 +46,30 @@ async function manySeeds(runs: ManyRuns, options: SimCommandOptions): Promise<nu
 
 function summary(result: CampaignResult): string {
   const { runs, failed, undecided, wallSeconds, virtualSeconds, counters, neverSeen, failures } = result;
-  const aMinute = Math.round((runs / wallSeconds) * 60);
+  const runsPerMinute = Math.round((runs / wallSeconds) * 60);
   const counterLines = Object.entries(counters).map(
     ([name, count]) => `  ${name.padEnd(30)} ${String(count).padStart(12)}`,
   );
   return [
     ...counterLines,
     '',
-    `${runs} runs, ${failed} failed, ${undecided} undecided; ${virtualSeconds} virtual seconds in ${wallSeconds} s, ${aMinute} runs a minute.`,
+    `${runs} runs, ${failed} failed, ${undecided} inconclusive; ${virtualSeconds} virtual seconds in ${wallSeconds} s, ${runsPerMinute} runs per minute.`,
     ...failures.slice(0, 10).map(({ property, replay }) => `${property}: ${replay}`),
-    ...(neverSeen.length === 0
-      ? []
-      : [`Never seen, and so not tested: ${neverSeen.join(', ')}. More seeds would decide it.`]),
+    ...(neverSeen.length === 0 ? [] : [`Not covered by any run: ${neverSeen.join(', ')}. Try more seeds.`]),
     '',
   ].join('\n');
 }
 
 /**
- * Runs every mutant until it is caught. Returns exit code 1 if the simulator or its laws are too weak: the right core
- * was caught, or a mutant was missed for no known reason.
+ * Runs every mutant until it is caught. Returns exit code 1 if the reference core failed, or if a mutant was
+ * missed that is not listed as out of reach.
  */
 async function mutantBank(runs: ManyRuns, options: SimCommandOptions): Promise<number> {
   const { json, table } = options;
   const file = await resultFile<MutantBank>(options, 'sim-mutants.json', { mutants: [], reference: null });
   const bank = await runMutantBank(runs, file);
   if (table !== undefined) await replaceFile(table, mutantTable(mutants, bank, await namedRules(runs)));
-  const missed = bank.mutants.filter(({ caught }) => caught === null).map((one) => one.mutant);
+  const missed = bank.mutants.filter(({ caught }) => caught === null).map(({ mutant }) => mutant);
   process.stdout.write(json ? jsonOf(bank) : `${bankSummary(bank, missed)}\n`);
   const isSound = (bank.reference?.caught ?? null) === null;
   return isSound && missed.every((name) => outOfReach[name] !== undefined) ? 0 : 1;
@@ -82,11 +80,14 @@ function bankSummary({ mutants: catches, reference }: MutantBank, missed: readon
   const control =
     reference === null
       ? ''
-      : ` The core without a broken rule ${reference.caught === null ? 'passed' : 'FAILED'} in the same ${reference.runs} seeds.`;
+      : ` The reference core ${reference.caught === null ? 'passed' : 'FAILED'} in the same ${reference.runs} seeds.`;
   return `${catches.length} mutants, ${missed.length} not caught${names}.${control}`;
 }
 
-/** Measures how many mutants a default run catches from outside. Returns exit code 1 if the reference was caught. */
+/**
+ * Measures how many mutants a default black-box run catches. Returns exit code 1 if the reference core
+ * failed.
+ */
 async function power(runs: ManyRuns, options: SimCommandOptions): Promise<number> {
   const { table, figures } = options;
   const powers = await measurePower(
@@ -95,7 +96,7 @@ async function power(runs: ManyRuns, options: SimCommandOptions): Promise<number
   );
   if (figures !== undefined) await replaceFile(figures, powerFigures(powers));
   await showPage(powerTable(mutants, powers, runs.firstSeed), table);
-  return powers.some((one) => one.mutant === null && findingsOf(one).length > 0) ? 1 : 0;
+  return powers.some((run) => run.mutant === null && findingsOf(run).length > 0) ? 1 : 0;
 }
 
 async function rules(runs: ManyRuns, { table }: SimCommandOptions): Promise<number> {
@@ -105,39 +106,45 @@ async function rules(runs: ManyRuns, { table }: SimCommandOptions): Promise<numb
   return 0;
 }
 
-/** Looks for scenes that show a mutant to its clients, and keeps each as a plan that `raft-lab test` takes. */
+/**
+ * Searches for faults that make a mutant's bug visible to clients, and saves each as a plan for `raft-lab
+ * test`.
+ */
 async function mine(runs: ManyRuns, { mutant, seeds, out }: SimCommandOptions): Promise<number> {
-  if (mutant === undefined)
-    throw usage('--mine looks for scenes that show one broken rule; name it with --mutant (docs/mutants.md)');
+  if (mutant === undefined) throw usage('--mine needs a mutant. Specify it with --mutant (docs/mutants.md).');
   const folder = join(out, 'mined');
   await openOutput(folder);
-  const scenes = await mineScenarios(runs);
-  for (const scene of scenes) {
-    const file = join(folder, `${mutant}-${scene.plan.seed}.json`);
-    await replaceFile(file, jsonOf(scene.plan));
-    process.stdout.write(`${describeScene(scene)}\n  ${labCommand} test --plan ${file}\n\n`);
+  const minedPlans = await mineScenarios(runs);
+  for (const mined of minedPlans) {
+    const file = join(folder, `${mutant}-${mined.plan.seed}.json`);
+    await replaceFile(file, jsonOf(mined.plan));
+    process.stdout.write(`${describeMinedPlan(mined)}\n  ${labCommand} test --plan ${file}\n\n`);
   }
-  process.stdout.write(`${scenes.length} scenes in ${seeds} seeds show ${mutant} to somebody outside.\n`);
+  process.stdout.write(
+    `${minedPlans.length} plans from ${seeds} seeds expose ${mutant} to a black-box test.\n`,
+  );
   return 0;
 }
 
-function describeScene({ plan, finding, again }: MinedPlan): string {
+function describeMinedPlan({ plan, finding, again }: MinedPlan): string {
   const steps = plan.schedule.map(
     ({ afterMs, forMs, fault }) =>
       `  ${(afterMs / msPerSecond).toFixed(2)} s, for ${(forMs / msPerSecond).toFixed(2)} s: ${describeFault(fault, [])}`,
   );
   return [
-    `Seed ${plan.seed}, and ${again.shown} of ${again.seeds} others: ${finding.property}. ${finding.message}`,
+    `Seed ${plan.seed}, and ${again.shown} of ${again.seeds} other seeds: ${finding.property}. ${finding.message}`,
     ...steps,
   ].join('\n');
 }
 
-/** The results of an earlier call, with `--resume`, and the way to keep those of this one. */
-async function resultFile<Results>({ out, resume }: SimCommandOptions, name: string, nothing: Results) {
+/**
+ * Opens a result file. Returns its earlier results if `--resume` is set, and a function that saves new ones.
+ */
+async function resultFile<Results>({ out, resume }: SimCommandOptions, name: string, empty: Results) {
   await openOutput(out);
   const file = join(out, name);
   return {
-    earlier: resume ? await readResults(file, nothing) : nothing,
+    earlier: resume ? await readResults(file, empty) : empty,
     keep: (results: Results) => replaceFile(file, jsonOf(results)),
   };
 }

@@ -28,10 +28,11 @@ export function runOptions({ nodes, time, rate }: SimCommandOptions): Omit<SimRu
   return { nodes, durationMs: time * msPerSecond, rate };
 }
 
-/** The one command that shows a run again. */
+/** Returns the command that reproduces the run of one seed. */
 export function replayCommand(options: SimCommandOptions, seed: number): string {
   const { mutant } = options;
-  const flag = (name: string, value: number, usual: number) => (value === usual ? [] : [`${name} ${value}`]);
+  const flag = (name: string, value: number, defaultValue: number) =>
+    value === defaultValue ? [] : [`${name} ${value}`];
   return [
     `${labCommand} sim --seed ${seed}`,
     ...(mutant === undefined ? [] : [`--mutant ${mutant}`]),

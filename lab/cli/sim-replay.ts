@@ -8,16 +8,16 @@ import { msPerSecond, replayCommand, runOptions, type SimCommandOptions } from '
 import { replaceFile } from '../support/replace-file.ts';
 import { createRunDirectory } from '../results/run-store/run-directory.ts';
 
-/** Runs one seed, and keeps and reports it like a run of any other cluster. */
+/** Simulates one seed, and stores and reports it like a run of a real cluster. */
 export async function replay(options: SimCommandOptions, seed: number): Promise<number> {
   const mutant = options.mutant === undefined ? undefined : mutantNamed(options.mutant);
-  const overheard = new Overheard();
+  const capture = new Overheard();
   const outcome = await simulate({ seed, ...runOptions(options) }, mutant, (cluster) =>
-    cluster.onEvent((event, atNs) => overheard.see(event, atNs)),
+    cluster.onEvent((event, atNs) => capture.see(event, atNs)),
   );
   const { plan, history, finding, digest, virtualSeconds } = outcome;
-  // Messages tell the story, and decide nothing: the seed was judged without them before.
-  const facts = { ...outcome.judgement.facts, messages: overheard.passed };
+  // The captured messages only illustrate the report. The verdict was computed without them.
+  const facts = { ...outcome.judgement.facts, messages: capture.passed };
   const judgement = { ...outcome.judgement, facts };
   const directory = await createRunDirectory(options.out, 'sim', plan);
   await replaceFile(
@@ -38,7 +38,7 @@ export async function replay(options: SimCommandOptions, seed: number): Promise<
         replay: replayCommand(options, seed),
         command: labCommand,
         playground: `docs/playground.html#${mutant === undefined ? '' : `mutant=${mutant.name}&`}seed=${seed}`,
-        notes: [`Virtual time; the digest of everything that happened is ${digest}.`],
+        notes: [`Simulated in virtual time. The digest of all events is ${digest}.`],
       },
     },
   );

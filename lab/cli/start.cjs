@@ -1,5 +1,8 @@
 #!/usr/bin/env node
-/** Starts the installed lab: on this Node if it is new enough, and otherwise on the one that was installed with the lab. */
+/**
+ * Starts the installed lab on the current Node if it is new enough, and otherwise on the Node installed with
+ * the lab.
+ */
 'use strict';
 const { spawn } = require('node:child_process');
 const { enableCompileCache } = require('node:module');
@@ -17,13 +20,16 @@ if (Number.parseInt(process.versions.node, 10) >= oldestNode) {
   const node = installedNode();
   if (node === undefined) {
     process.stderr.write(
-      `raft-lab: it needs Node ${oldestNode} or newer, and this is ${process.version}. The newer one that is installed with the lab is missing: install raft-lab again, without --omit=optional, or use a newer Node.\n`,
+      `raft-lab: Node ${oldestNode} or newer is required, but this is ${process.version}, and the bundled Node is missing. Reinstall raft-lab without --omit=optional, or use a newer Node.\n`,
     );
     process.exitCode = labExitCode;
   } else runOn(node);
 }
 
-/** Of the packages with Node itself, npm installs the one that fits the machine. */
+/**
+ * Returns the path of the bundled Node. npm installs it from an optional dependency that matches the
+ * platform.
+ */
 function installedNode() {
   const platform = process.platform === 'win32' ? 'win' : process.platform;
   for (const prefix of ['node', 'node-bin']) {
@@ -31,7 +37,7 @@ function installedNode() {
       const manifest = require.resolve(`${prefix}-${platform}-${process.arch}/package.json`);
       return join(dirname(manifest), require(manifest).bin.node);
     } catch {
-      // The other name may be there.
+      // Not installed under this prefix; try the next one.
     }
   }
   return undefined;
@@ -42,7 +48,8 @@ function runOn(node) {
     stdio: 'inherit',
     env: { ...process.env, RAFT_LAB_STOP_WITH_PARENT: '1' },
   });
-  // A terminal sends Ctrl-C to both processes, and the lab takes a second one for "at once".
+  // A terminal already sends Ctrl-C to both processes. Forwarding it would count as a second one, which exits
+  // immediately.
   const isTerminal = process.stdin.isTTY || process.stdout.isTTY || process.stderr.isTTY;
   process.on('SIGINT', () => isTerminal || child.kill('SIGINT'));
   for (const name of ['SIGTERM', 'SIGHUP']) process.on(name, () => child.kill(name));

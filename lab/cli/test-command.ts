@@ -6,7 +6,7 @@ import { requestedPlan } from '../formats/plan/requested-plan.ts';
 import { usage } from '../support/lab-error.ts';
 import { notPromised, suiting } from '../cluster/adapters/systems.ts';
 import { worthwhileRuns } from '../check/notes/worth.ts';
-import { conductRun } from './conduct-run.ts';
+import { executeRun } from './conduct-run.ts';
 import {
   clusterOption,
   nemesisList,
@@ -35,26 +35,29 @@ interface TestOptions extends RunOptions {
 export function defineTest(command: Command, finish: (exitCode: number) => void): void {
   command
     .addOption(clusterOption())
-    .addOption(numberOption('--nodes <count>', 'how many nodes', [1, 15], 5))
-    .addOption(numberOption('--time <seconds>', 'how long clients and faults are at work', [1, 86_400], 60))
+    .addOption(numberOption('--nodes <count>', 'number of nodes', [1, 15], 5))
+    .addOption(numberOption('--time <seconds>', 'duration of the workload and faults', [1, 86_400], 60))
     .addOption(rateOption(100_000, 400))
     .addOption(
-      numberOption('--concurrency <clients>', 'clients at the same time (default: ten a node)', [1, 1_000]),
+      numberOption(
+        '--concurrency <clients>',
+        'number of concurrent clients (default: ten per node)',
+        [1, 1_000],
+      ),
     )
-    .addOption(new Option('--workload <name>', 'what clients do').choices(['registers']).default('registers'))
     .addOption(
-      new Option(
-        '--nemesis <kinds>',
-        `all, none, or some of these, joined by commas: ${generatedKinds.join(', ')}`,
-      )
+      new Option('--workload <name>', 'the client workload').choices(['registers']).default('registers'),
+    )
+    .addOption(
+      new Option('--nemesis <kinds>', `all, none, or a comma-separated list of: ${generatedKinds.join(', ')}`)
         .argParser(nemesisList)
         .default(generatedKinds, 'all'),
     )
     .addOption(
-      numberOption('--seed <number>', 'decides the plan and the requests (default: drawn)', [0, seedMax]),
+      numberOption('--seed <number>', 'seed of the plan and the requests (default: random)', [0, seedMax]),
     )
-    .option('--plan <file>', 'run this plan (YAML or JSON) instead of a drawn one')
-    .option('--thorough', 'go on with further seeds while they are likely to show more', false);
+    .option('--plan <file>', 'run this plan (YAML or JSON) instead of a random one')
+    .option('--thorough', 'repeat with new seeds while that is likely to find more bugs', false);
   addRunOptions(command).action(async (options: Omit<TestOptions, 'givesTime'>) =>
     finish(await test({ ...options, givesTime: command.getOptionValueSource('time') !== 'default' })),
   );
@@ -63,39 +66,39 @@ export function defineTest(command: Command, finish: (exitCode: number) => void)
 async function test(options: TestOptions): Promise<number> {
   if (!options.thorough) return testOnce(options);
   if (options.plan !== undefined)
-    throw usage('--thorough draws a plan for each run; leave --plan out, or run it once.');
+    throw usage('--thorough generates a new plan for each run, so it cannot be combined with --plan.');
   const runs = worthwhileRuns();
   const firstSeed = options.seed ?? randomSeed();
   for (let run = 1; run <= runs; run += 1) {
     say(`Run ${run} of ${runs}`);
     const seed = (firstSeed + run - 1) % (seedMax + 1);
-    // The first page leads to those of the other runs.
+    // Open the browser only once. The page of the first run links to the others.
     const exitCode = await testOnce({ ...options, seed, open: options.open && run === 1 });
     if (exitCode !== 0) return exitCode;
   }
-  say(`${runs} runs passed. As far as was measured (docs/power.md), another one would hardly show more.`);
+  say(`${runs} runs passed. In our measurements (docs/power.md), further runs rarely find more bugs.`);
   return 0;
 }
 
 async function testOnce(options: TestOptions): Promise<number> {
   const { nodes, rate, concurrency, nemesis, plan: file, seed = randomSeed() } = options;
   const isDefaultPlan = nemesis === generatedKinds && file === undefined;
-  const leftOut = isDefaultPlan ? await notPromised(options.speaks) : [];
+  const leftOut = isDefaultPlan ? await notPromised(options.adapter) : [];
   const kinds = nemesis.filter((kind) => !leftOut.includes(kind));
   const wanted: PlanOptions = {
     ...{ seed, nodes, durationMs: options.time * 1_000, kinds, rate },
     ...(concurrency === undefined ? {} : { concurrency }),
-    ...(await suiting(options.speaks)),
+    ...(await suiting(options.adapter)),
   };
   const { plan, notes } =
     file === undefined
       ? requestedPlan(wanted, { namesKinds: !isDefaultPlan, givesTime: options.givesTime })
       : { plan: await readPlanFile(file, drawPlan({ ...wanted, requiredKinds: [] })), notes: [] };
-  // Before the run too: its user may prefer to start again with another --time.
+  // Print the notes before the run too, so that the user can restart with another --time.
   for (const note of notes) say(note);
   if (leftOut.length > 0)
     notes.push(
-      `The system does not promise to keep writes when the power fails, so the plan has no ${leftOut.join(' and no ')}; --nemesis asks for them by name.`,
+      `This system does not guarantee that writes survive a power cut, so the plan has no ${leftOut.join(' and no ')}. Use --nemesis to request them.`,
     );
-  return conductRun({ ...options, plan, choice: options, notes, diskFaultsOptional: isDefaultPlan });
+  return executeRun({ ...options, plan, choice: options, notes, diskFaultsOptional: isDefaultPlan });
 }

@@ -4,7 +4,7 @@ import { wrapLines } from './wrap-lines.ts';
 
 const narrow = { isTTY: true, columns: 30 };
 
-test('a labelled line goes on below its text, and no line is longer than the terminal', () => {
+test('wraps a labelled line at the terminal width, and aligns the rest with its text', () => {
   const text = '  seen      n1 follows in term 0, and knows no leader\nshort';
   expect(wrapLines(text, narrow).split('\n')).toEqual([
     '  seen      n1 follows in term',
@@ -14,7 +14,7 @@ test('a labelled line goes on below its text, and no line is longer than the ter
   ]);
 });
 
-test('commands, and output into a file, stay as they are', () => {
+test('does not wrap commands, or output to a file', () => {
   const command = `  ${labCommand} drill --cmd './my-node --with many --words'`;
   expect(wrapLines(command, narrow)).toBe(command);
   const long = 'word '.repeat(20);

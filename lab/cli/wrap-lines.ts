@@ -1,12 +1,12 @@
 import wrapAnsi from 'wrap-ansi';
 import { labCommand } from '../support/lab-command.ts';
 
-/** Lines that are indented further than this go on at the left edge. */
+/** If a line's indentation and label are wider than this, its continuation lines are not indented. */
 const indentMax = 20;
 
 /**
- * Breaks lines between words at the terminal's width, and indents the rest of a labelled line like its text.
- * Commands stay whole, so that they can be copied. Output that goes to a file or a pipe stays as it is.
+ * Wraps text at the terminal's width. Continuation lines are aligned with the text after a label. Commands
+ * are not wrapped, so that they can be copied, and neither is output to a file or a pipe.
  */
 export function wrapLines(
   text: string,
@@ -15,11 +15,11 @@ export function wrapLines(
   if (!isTTY) return text;
   return text
     .split('\n')
-    .flatMap((line) => (line.includes(`${labCommand} `) ? [line] : broken(line, columns)))
+    .flatMap((line) => (line.includes(`${labCommand} `) ? [line] : wrapLine(line, columns)))
     .join('\n');
 }
 
-function broken(line: string, columns: number): string[] {
+function wrapLine(line: string, columns: number): string[] {
   const [head = ''] = /^ *(?:[\w-]+ {2,})?/.exec(line) ?? [];
   const indent = head.length > indentMax ? 0 : head.length;
   const [first = '', ...rest] = wrapAnsi(line.slice(indent), columns - indent, {

@@ -26,7 +26,7 @@ export interface NodeChoice {
   /** With `course`: a file that says what fields of its messages mean. */
   readonly hint?: string | undefined;
   /** The system that the node belongs to, if it has an API of its own: a name of `systems.ts`, a file, or the adapter. */
-  readonly speaks?: string | Adapter | undefined;
+  readonly adapter?: string | Adapter | undefined;
   /**
    * Whether the user did not write the node, as in grading. Then an engine that does not isolate nodes is
    * refused.
@@ -46,15 +46,15 @@ export interface ChosenCluster {
 
 /** @param say takes a line for the user while images are prepared */
 export async function chooseCluster(choice: NodeChoice, say: (line: string) => void): Promise<ChosenCluster> {
-  const { speaks, course } = choice;
+  const { adapter: system, course } = choice;
   // Else the lab's own node would be tested in its place.
   if (course !== undefined) throw new TypeError(`${course} was not built`);
-  if (speaks === undefined) return chooseAmong(choice, say);
+  if (system === undefined) return chooseAmong(choice, say);
   if ((choice.cmd ?? choice.image) === undefined)
-    throw usage('--speaks says how to speak to a node of yours: name it with --cmd or --image.');
-  const adapter = await adapterFor(speaks);
+    throw usage('--adapter needs your own node. Specify it with --cmd or --image.');
+  const adapter = await adapterFor(system);
   const chosen = await chooseAmong(choice, say);
-  const name = typeof speaks === 'string' ? parse(speaks).name : chosen.name;
+  const name = typeof system === 'string' ? parse(system).name : chosen.name;
   return { ...chosen, name, create: (options) => chosen.create({ ...options, adapter }) };
 }
 
@@ -118,7 +118,7 @@ function needsImage(code: 'usage' | 'environment', where: string, cmd: Command):
   return new LabError(
     code,
     `${where} a command needs an image that holds its programs: name one as well, such as ${image}.`,
-    { mendedBy: { '--cmd': argv.map(shellWord).join(' '), '--image': image } },
+    { fixedBy: { '--cmd': argv.map(shellWord).join(' '), '--image': image } },
   );
 }
 

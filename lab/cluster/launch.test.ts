@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Adapter, Seat } from './adapters/adapter.ts';
+import type { Adapter, LaunchSettings } from './adapters/adapter.ts';
 import type { ClusterOptions } from './cluster.ts';
 import { hostsOf, launchOf } from './launch.ts';
 
@@ -54,7 +54,9 @@ test('a node gets the contract’s variables, what the caller adds, and nothing 
 });
 
 test('a system of its own gets what its adapter says, and finds the others by their names', () => {
-  const launch = ({ id, names, joins }: Seat) => ({ arguments: [id, names.get('n2') ?? '', String(joins)] });
+  const launch = ({ id, names, joins }: LaunchSettings) => ({
+    arguments: [id, names.get('n2') ?? '', String(joins)],
+  });
   const adapter = { launch } as unknown as Adapter;
   const { arguments: more, environment } = launchOf('n1', { ...options, adapter }, 't', place);
   expect(more).toEqual(['n1', 'n2:20009', 'false']);

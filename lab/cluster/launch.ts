@@ -1,13 +1,13 @@
 import type { NodeId } from '../formats/history/history.ts';
-import type { Launch, Seat } from './adapters/adapter.ts';
+import type { Launch, LaunchSettings } from './adapters/adapter.ts';
 import { launchByContract } from './adapters/contract.ts';
 import type { ClusterOptions } from './cluster.ts';
 
 /** A node's own addresses and directory, and its address for each peer. */
-export type NodePlace = Pick<Seat, 'peers' | 'listenPeer' | 'listenClient' | 'data'>;
+export type NodePlace = Pick<LaunchSettings, 'peers' | 'listenPeer' | 'listenClient' | 'data'>;
 
 /** The part of a seat that is not in the cluster's options. */
-type OwnPart = NodePlace & Pick<Seat, 'names' | 'members' | 'joins'>;
+type OwnPart = NodePlace & Pick<LaunchSettings, 'names' | 'members' | 'joins'>;
 
 /** Variables of the lab's own process that no node gets: options for Node, and those of test runners. */
 const notPassedOn = /^(NODE_OPTIONS|NODE_CHANNEL_.*|NODE_TEST_CONTEXT|JEST_WORKER_ID|RAFT_.*)$/;
@@ -24,7 +24,7 @@ export function launchOf(
   inherited: NodeJS.ProcessEnv = {},
 ): Required<Launch> {
   const { adapter, env, heartbeatMs, electionMs, snapshotEntries } = options;
-  const seat: Seat = { ...place, id, token, heartbeatMs, electionMs, snapshotEntries };
+  const seat: LaunchSettings = { ...place, id, token, heartbeatMs, electionMs, snapshotEntries };
   const own = adapter?.launch(seat) ?? launchByContract(seat);
   const passedOn = Object.entries(inherited).filter(([name]) => !notPassedOn.test(name));
   const environment = {
@@ -49,14 +49,14 @@ export function speaksRpc({ env, alone, strikesMessages }: ClusterOptions): bool
 export const runningNodes = ({ nodes, alone }: ClusterOptions) => (alone === undefined ? nodes : [alone]);
 
 /** The address of each host, by which a node finds the others under their names, and itself. */
-export function hostsOf(peers: Seat['peers']): [node: NodeId, host: string][] {
+export function hostsOf(peers: LaunchSettings['peers']): [node: NodeId, host: string][] {
   return [...peers].map(([node, address]) => [node, address.slice(0, address.lastIndexOf(':'))]);
 }
 
 /** By node, its name with the port at which all others dial it. */
 export function namesIn(
   nodes: readonly NodeId[],
-  peersOf: (node: NodeId) => Seat['peers'],
+  peersOf: (node: NodeId) => LaunchSettings['peers'],
 ): Map<NodeId, string> {
   return new Map(
     nodes.map((node) => {

@@ -1,7 +1,7 @@
 import type { LabError } from '../support/lab-error.ts';
 import type { Links } from './network/links.ts';
 import type { NodeId } from '../formats/history/history.ts';
-import type { Launch, Seat } from './adapters/adapter.ts';
+import type { Launch, LaunchSettings } from './adapters/adapter.ts';
 import type { Endpoint } from './adapters/endpoint.ts';
 import { hasHeardLeader, Joins, type ProcessControl } from './adapters/joins.ts';
 import { SpokenEndpoint } from './adapters/spoken-endpoint.ts';
@@ -174,7 +174,7 @@ export class SupervisedCluster implements Cluster {
     await this.#resources.disposeAsync();
   }
 
-  #makeMember(id: NodeId, parts: SupervisedClusterOptions, names: Seat['names']): Member {
+  #makeMember(id: NodeId, parts: SupervisedClusterOptions, names: LaunchSettings['names']): Member {
     const { options, links, hostOf, originOf, token } = parts;
     const { adapter, voters } = options;
     const joins = this.#joins;
@@ -251,6 +251,6 @@ export class SupervisedCluster implements Cluster {
 }
 
 /** A node outside the first configuration waits to be added. */
-function firstSeat(id: NodeId, voters: readonly NodeId[]): Pick<Seat, 'members' | 'joins'> {
+function firstSeat(id: NodeId, voters: readonly NodeId[]): Pick<LaunchSettings, 'members' | 'joins'> {
   return { members: voters.includes(id) ? voters : [], joins: false };
 }

@@ -4,7 +4,7 @@ import { cp, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
-import { askRules } from '../jest/index.ts';
+import { runConformanceTests } from '../jest/index.ts';
 import { buildCourse } from './build-course.ts';
 import { whyNotReadable } from './choose-node.ts';
 import { goCaches } from './go-environment.ts';
@@ -147,7 +147,7 @@ const minutes = 60_000;
   test(
     'a Jest test takes a folder, too',
     async () => {
-      expect(await askRules({ course: sample, only: 'one-vote' })).toAnswerEveryRule();
+      expect(await runConformanceTests({ course: sample, only: 'one-vote' })).toPassConformanceTests();
     },
     5 * minutes,
   );

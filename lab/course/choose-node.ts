@@ -63,8 +63,8 @@ export function requireReadable({ unread }: Pick<ChosenNode, 'unread'>): void {
   );
 }
 
-function refuseOthers({ cmd, mutant, speaks }: NodeChoice): void {
-  const [other] = Object.entries({ cmd, mutant, speaks }).find(([, value]) => value !== undefined) ?? [];
+function refuseOthers({ cmd, mutant, adapter }: NodeChoice): void {
+  const [other] = Object.entries({ cmd, mutant, adapter }).find(([, value]) => value !== undefined) ?? [];
   if (other !== undefined)
     throw usage(`--course names the node under test, and so does --${other}; give one of them.`);
 }
@@ -74,7 +74,7 @@ function requirePlace({ cluster, image }: NodeChoice): void {
   throw new LabError(
     cluster === 'docker' ? 'usage' : 'environment',
     `Your Raft is built for Linux, and here it runs in containers: name an image for it. Any will do, such as ${usualImage}.`,
-    { mendedBy: { '--image': usualImage } },
+    { fixedBy: { '--image': usualImage } },
   );
 }
 

@@ -2,16 +2,16 @@
 import { expect, jest, test } from '@jest/globals';
 import { selectCases } from '../conformance/cases/all-cases.ts';
 import { LabError } from '../support/lab-error.ts';
-import { askRules } from './index.ts';
+import { runConformanceTests } from './index.ts';
 
 const limitMs = 600_000;
 
 test(
   'a correct node passes',
   async () => {
-    const answers = await askRules({ only: '5.4.1' });
-    expect(answers).toAnswerEveryRule();
-    expect(() => expect(answers).not.toAnswerEveryRule()).toThrow(
+    const answers = await runConformanceTests({ only: '5.4.1' });
+    expect(answers).toPassConformanceTests();
+    expect(() => expect(answers).not.toPassConformanceTests()).toThrow(
       new RegExp(`\\b${selectCases('5.4.1').length}\\b`),
     );
   },
@@ -21,9 +21,12 @@ test(
 test(
   'a faulty node fails with the rule and the transcript',
   async () => {
-    const answers = await askRules({ mutant: 'compares-logs-by-length', only: 'newer-last-term-wins' });
-    expect(answers).not.toAnswerEveryRule();
-    expect(() => expect(answers).toAnswerEveryRule()).toThrow(/Raft §5\.4\.1.*RequestVote/s);
+    const answers = await runConformanceTests({
+      mutant: 'compares-logs-by-length',
+      only: 'newer-last-term-wins',
+    });
+    expect(answers).not.toPassConformanceTests();
+    expect(() => expect(answers).toPassConformanceTests()).toThrow(/Raft §5\.4\.1.*RequestVote/s);
   },
   limitMs,
 );
@@ -31,7 +34,7 @@ test(
 test(
   'a node that does not start rejects with its exit code and output',
   async () => {
-    const asked = askRules({ command: `node -e "throw new Error('no disk')"`, only: '5.4.1' });
+    const asked = runConformanceTests({ command: `node -e "throw new Error('no disk')"`, only: '5.4.1' });
     await expect(asked).rejects.toThrow(/n1.*code 1\b.*no disk/s);
   },
   limitMs,
@@ -41,12 +44,12 @@ test(
   'a node that never flushes does not pass, and the skip is printed if power cuts are unavailable',
   async () => {
     const printed = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
-    const answers = await askRules({ mutant: 'never-flushes', only: 'log-survives-restart' });
+    const answers = await runConformanceTests({ mutant: 'never-flushes', only: 'log-survives-restart' });
     const text = printed.mock.calls.map(([chunk]) => String(chunk)).join('');
     printed.mockRestore();
-    expect(() => expect(answers).toAnswerEveryRule()).toThrow();
+    expect(() => expect(answers).toPassConformanceTests()).toThrow();
     // As root the power cut is injected, and the node fails.
-    const skipped = answers.verdict === 'broken' ? [] : ['log-survives-restart'];
+    const skipped = answers.outcome === 'failed' ? [] : ['log-survives-restart'];
     expect(answers.skipped.map(({ name }) => name)).toEqual(skipped);
     for (const { remedy } of answers.skipped) expect(text).toContain(remedy);
   },
@@ -54,5 +57,5 @@ test(
 );
 
 test('the matcher rejects a value that is not a result', () => {
-  expect(() => expect(askRules).toAnswerEveryRule()).toThrow(LabError);
+  expect(() => expect(runConformanceTests).toPassConformanceTests()).toThrow(LabError);
 });

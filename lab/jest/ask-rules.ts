@@ -12,16 +12,16 @@ import { renderSuiteResult, renderNotTestable, renderSkipped } from '../conforma
 import { choiceFrom, type NodeSettings } from './settings.ts';
 import { outOfTime } from './test-time.ts';
 
-export interface RulesSettings extends Pick<
+export interface ConformanceSettings extends Pick<
   NodeSettings,
-  'cluster' | 'command' | 'course' | 'hint' | 'image' | 'mutant' | 'speaks' | 'env'
+  'cluster' | 'command' | 'course' | 'hint' | 'image' | 'mutant' | 'adapter' | 'speaks' | 'env'
 > {
   /** A section of the paper ("5.4"), a rule or a question by its name. All of them by default. */
   readonly only?: string;
 }
 
-/** A node's answers, for `toAnswerEveryRule`. */
-export class RuleAnswers {
+/** A node's answers, for `toPassConformanceTests`. */
+export class ConformanceResults {
   readonly #answers: readonly CaseReport[];
   readonly #again: string;
 
@@ -31,11 +31,17 @@ export class RuleAnswers {
     this.#again = again;
   }
 
+  /** `failed` if a test case failed, and `inconclusive` if none failed but the suite did not pass either. */
+  get outcome(): 'passed' | 'failed' | 'inconclusive' {
+    return ({ 0: 'passed', 1: 'failed', 3: 'inconclusive' } as const)[exitCodeOf(this.#answers)];
+  }
+
+  /** @deprecated Use `outcome`. */
   get verdict(): 'kept' | 'broken' | 'undecided' {
     return ({ 0: 'kept', 1: 'broken', 3: 'undecided' } as const)[exitCodeOf(this.#answers)];
   }
 
-  /** The test cases that did not run. They fail `toAnswerEveryRule` only if no other one ran. */
+  /** The test cases that did not run. They fail `toPassConformanceTests` only if no other one ran. */
   get skipped(): readonly (Skip & { readonly name: string })[] {
     return this.#answers.flatMap((answer) =>
       answer.outcome === 'not-asked' ? { name: answer.question.name, ...answer.skipped } : [],
@@ -48,20 +54,23 @@ export class RuleAnswers {
 }
 
 /** Asks the node, which has to list the feature `rpc` (docs/rpc.md). Takes half a minute for all rules. */
-export async function askRules({ only, ...settings }: RulesSettings = {}): Promise<RuleAnswers> {
+export async function runConformanceTests({
+  only,
+  ...settings
+}: ConformanceSettings = {}): Promise<ConformanceResults> {
   const questions = selectCases(only);
   const answers: CaseReport[] = [];
   await withLoneNode(settings, async (node, signal) => {
     for await (const answer of testNode(node, { questions, signal })) answers.push(answer);
   });
   // Jest prints nothing for a test that passes.
-  for (const paragraph of renderSkipped(answers)) process.stderr.write(`askRules: ${paragraph}\n`);
-  return new RuleAnswers(answers, 'npx raft-lab rules');
+  for (const paragraph of renderSkipped(answers)) process.stderr.write(`runConformanceTests: ${paragraph}\n`);
+  return new ConformanceResults(answers, 'npx raft-lab rules');
 }
 
 /** Builds the node for `work`, in which the lab plays its peers. The signal ends it before Jest ends the test. */
 export async function withLoneNode<Result>(
-  { env = {}, ...node }: Omit<RulesSettings, 'only'>,
+  { env = {}, ...node }: Omit<ConformanceSettings, 'only'>,
   work: (node: LoneNode, signal: AbortSignal) => Promise<Result>,
 ): Promise<Result> {
   using time = outOfTime();

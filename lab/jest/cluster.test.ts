@@ -58,7 +58,7 @@ describe('a manually controlled cluster', () => {
         await cluster.sleep(200);
         await cluster.resume();
         // Faults that are still active end with the workload.
-        await cluster.inflict({ kind: 'latency', target: 'all', latencyMs: 5, jitterMs: 1 });
+        await cluster.injectFault({ kind: 'latency', target: 'all', latencyMs: 5, jitterMs: 1 });
         await cluster.sleep(200);
       },
     });

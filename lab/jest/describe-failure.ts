@@ -1,4 +1,7 @@
-/** A run in words, for the message of a failed expectation: the reader of a CI log has nothing else. */
+/**
+ * Builds the message of a failed matcher. It must be self-contained, because a CI log may be all that the
+ * reader has.
+ */
 import { describeFault } from '../formats/plan/describe-fault.ts';
 import { storyText } from '../results/story/story-lines.ts';
 import { buildStory } from '../results/story/tell-story.ts';
@@ -10,23 +13,26 @@ const evidenceMax = 2;
 const linesMax = 12;
 const faultsMax = 10;
 
-/** The broken properties with their evidence, the faults meanwhile, and the files that say more. */
+/**
+ * Describes the properties that did not pass with their evidence, the injected faults, and where to find the
+ * report.
+ */
 export function describeFailure(run: RunHistory, properties: readonly PropertyResult[]): string {
   const culprits = properties.filter(({ verdict }) => verdict !== 'pass');
-  // A dead node may be the reason why the cluster answered nothing.
-  const deaths = run.property('alive');
-  const isNews = deaths?.verdict === 'fail' && !culprits.includes(deaths);
+  // A crashed node may explain why the cluster did not respond.
+  const alive = run.property('alive');
+  const showsCrash = alive?.verdict === 'fail' && !culprits.includes(alive);
   const { cause } = run.judgement;
   const hasFailed = culprits.some(({ verdict }) => verdict === 'fail');
   const story = hasFailed ? buildStory(run.judgement) : undefined;
   return [
     ...(story === undefined ? [] : storyText(story)),
-    ...(isNews ? [...culprits, deaths] : culprits).flatMap((property) => [...evidenceLines(property), '']),
+    ...(showsCrash ? [...culprits, alive] : culprits).flatMap((property) => [...evidenceLines(property), '']),
     ...(cause === undefined || story !== undefined
       ? []
-      : [`Probably the cause: ${cause.says}`, ...cause.proof.map((line) => `    ${line}`), '']),
+      : [`Probable cause: ${cause.says}`, ...cause.proof.map((line) => `    ${line}`), '']),
     ...faultLines(run),
-    ...whereabouts(run),
+    ...runLines(run),
   ].join('\n');
 }
 
@@ -36,7 +42,7 @@ function evidenceLines({ evidence }: PropertyResult): string[] {
   return [
     ...firstEvidence.flatMap(({ summary, details = [], events }) => [
       summary,
-      ...(details.length > linesMax ? [`    … ${details.length - linesMax} lines before these`] : []),
+      ...(details.length > linesMax ? [`    … ${details.length - linesMax} earlier lines`] : []),
       ...details.slice(-linesMax).map((line) => `    ${line}`),
       ...(events.length === 0
         ? []
@@ -47,23 +53,23 @@ function evidenceLines({ evidence }: PropertyResult): string[] {
 }
 
 function faultLines({ judgement: { facts } }: RunHistory): string[] {
-  const lines = facts.steps.flatMap(({ fault, nodes, times: [, inForceNs, , overNs], last }) => {
+  const lines = facts.steps.flatMap(({ fault, nodes, times: [, activeNs, , overNs], last }) => {
     const what = describeFault(fault, nodes);
     const { stage, reason = 'no reason was given' } = last.value;
     if (stage === 'skipped') return [`    ${what} was skipped: ${reason}`];
-    return stage === 'over' ? [`    ${what}, ${seconds(inForceNs)} to ${seconds(overNs)}`] : [];
+    return stage === 'over' ? [`    ${what}, ${seconds(activeNs)} to ${seconds(overNs)}`] : [];
   });
   if (lines.length === 0) return ['Faults: none', ''];
   const more = lines.length - faultsMax;
   return ['Faults:', ...lines.slice(0, faultsMax), ...(more > 0 ? [`    … and ${more} more`] : []), ''];
 }
 
-function whereabouts({ plan, info, report, directory }: RunHistory): string[] {
+function runLines({ plan, info, report, directory }: RunHistory): string[] {
   const where = info.cluster === 'docker' ? 'containers' : 'processes';
   return [
     `Run:    ${plan.voters.length} × ${info.node} in ${where}, seed ${plan.seed}`,
     `Report: ${report}`,
-    `Again:  ${info.command} check ${directory}`,
+    `Check:  ${info.command} check ${directory}`,
     ...(info.replay === undefined ? [] : [`Replay: ${info.replay}`]),
   ];
 }

@@ -1,6 +1,4 @@
-/**
- * The lab within a Jest test: start a cluster, cause faults by hand or from a plan, and check the history.
- */
+/** The Jest API: start a cluster, inject faults from the test or from a plan, and check the history. */
 import '../support/needs-node.ts';
 import './matchers.ts';
 import './matcher-types.ts';
@@ -9,9 +7,9 @@ export type { HistoryEvent } from '../formats/history/history.ts';
 export { LabError, type LabErrorCode } from '../support/lab-error.ts';
 export type { Fault, Plan } from '../formats/plan/plan.ts';
 export type { PropertyResult } from '../check/property.ts';
-export { askRules, type RuleAnswers, type RulesSettings } from './ask-rules.ts';
-export { playSmallTest, type SmallTestResult } from './play-small-test.ts';
-export type { InForce } from '../run/hand-conductor.ts';
+export { runConformanceTests, type ConformanceResults, type ConformanceSettings } from './ask-rules.ts';
+export { replayReproducer, type ReproducerResult } from './play-small-test.ts';
+export type { InForce as ActiveFault } from '../run/hand-conductor.ts';
 export type { RunMatchers } from './matchers.ts';
 export type { RunHistory } from './run-history.ts';
 export { runPlan, type PlanSettings } from './run-plan.ts';
@@ -19,3 +17,23 @@ export { runWorkload, type WorkloadSettings } from './run-workload.ts';
 export type { NodeSettings } from './settings.ts';
 export { startCluster, type ClusterSettings } from './start-cluster.ts';
 export type { PartitionOptions, Targets, TestCluster } from './test-cluster.ts';
+
+// Former names, which keep working for tests written against a release.
+export {
+  /** @deprecated Use `runConformanceTests`. */
+  runConformanceTests as askRules,
+  /** @deprecated Use `ConformanceResults`. */
+  type ConformanceResults as RuleAnswers,
+  /** @deprecated Use `ConformanceSettings`. */
+  type ConformanceSettings as RulesSettings,
+} from './ask-rules.ts';
+export {
+  /** @deprecated Use `replayReproducer`. */
+  replayReproducer as playSmallTest,
+  /** @deprecated Use `ReproducerResult`. */
+  type ReproducerResult as SmallTestResult,
+} from './play-small-test.ts';
+export type {
+  /** @deprecated Use `ActiveFault`. */
+  InForce as InForce,
+} from '../run/hand-conductor.ts';

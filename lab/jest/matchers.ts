@@ -1,25 +1,31 @@
-/** The matchers for a history. */
+/** The Jest matchers for histories, conformance tests and reproducers. */
 import { expect } from '@jest/globals';
 import { usage } from '../support/lab-error.ts';
 import { doubt, requiredProperty, type PropertyResult } from '../check/property.ts';
 import { recoversFrom } from '../check/properties/recovers.ts';
 import { twoLeaders } from '../check/properties/status/one-leader.ts';
-import { RuleAnswers } from './ask-rules.ts';
+import { ConformanceResults } from './ask-rules.ts';
 import { describeFailure } from './describe-failure.ts';
-import { SmallTestResult } from './play-small-test.ts';
+import { ReproducerResult } from './play-small-test.ts';
 import { RunHistory } from './run-history.ts';
 
-/** Each fails if it cannot be decided, also under `.not`: a run that shows nothing proves neither. */
+/** Every matcher fails on an inconclusive result, also under `.not`, because such a result proves nothing. */
 export interface RunMatchers<R> {
-  /** No answer contradicts another: the cluster behaves like one register a key. */
+  /** The history is linearizable: each key behaves like a single register. */
   toBeLinearizable(): R;
-  /** No two nodes claimed to lead in the same term, and somebody did. */
+  /** Some node claimed to be leader, and no two nodes did so in the same term. */
   toHaveOneLeaderPerTerm(): R;
-  /** A leader and an accepted write, at most `ms` milliseconds after the last fault was lifted. */
+  /**
+   * The cluster had a leader and accepted a write within `ms` milliseconds after the last fault was lifted.
+   */
   toRecoverWithin(ms: number): R;
-  /** For the answers of `askRules`: the node keeps every rule of Raft that it was asked. */
+  /** For the result of `runConformanceTests`: no test case failed, and the result is not inconclusive. */
+  toPassConformanceTests(): R;
+  /** For the result of `replayReproducer`: the node does not have the bug. */
+  toPassReproducer(): R;
+  /** @deprecated Use `toPassConformanceTests`. */
   toAnswerEveryRule(): R;
-  /** For the result of `playSmallTest`: the node does not show the mistake. */
+  /** @deprecated Use `toPassReproducer`. */
   toPassSmallTest(): R;
 }
 
@@ -32,38 +38,41 @@ interface MatcherResult {
   readonly message: () => string;
 }
 
-/** Without these no property means anything: the lab did its work, the faults bit, and no node died. */
+/**
+ * Properties that must pass for a run to prove anything: the lab worked, no node crashed, and the faults took
+ * effect.
+ */
 const preconditions = ['lab', 'alive', 'coverage'] as const;
 
 /**
- * A promise may be broken although other things went wrong. It holds only if the run could have shown the
- * opposite.
+ * Matches one property of a run. A violation always counts, but a pass counts only if all `preconditions`
+ * passed too.
  */
 function matcher(
   name: string,
   isNot: boolean,
   received: unknown,
-  promiseIn: (run: RunHistory) => PropertyResult,
+  propertyOf: (run: RunHistory) => PropertyResult,
 ): MatcherResult {
   const run = historyIn(name, received);
-  const promised = promiseIn(run);
-  const result = (pass: boolean, words: string, properties: readonly PropertyResult[]): MatcherResult => ({
+  const property = propertyOf(run);
+  const result = (pass: boolean, prefix: string, properties: readonly PropertyResult[]): MatcherResult => ({
     pass,
     message: () =>
-      `expect(history)${isNot ? '.not' : ''}.${name}\n\n${words}${describeFailure(run, properties)}`,
+      `expect(history)${isNot ? '.not' : ''}.${name}\n\n${prefix}${describeFailure(run, properties)}`,
   });
-  if (promised.verdict === 'fail') return result(false, '', [promised]);
-  const needed = [...preconditions.flatMap((one) => run.property(one) ?? []), promised];
+  if (property.verdict === 'fail') return result(false, '', [property]);
+  const needed = [...preconditions.flatMap((precondition) => run.property(precondition) ?? []), property];
   const doubtful = needed.filter(({ verdict }) => verdict !== 'pass');
-  // Jest inverts `pass` under `.not`, and an undecided test is to fail in both cases.
+  // Jest inverts `pass` under `.not`, so returning `isNot` fails the test in both cases.
   if (doubtful.length > 0) return result(isNot, 'inconclusive: ', doubtful);
-  return result(true, 'but it holds.\n\n', [promised]);
+  return result(true, 'but the property holds.\n\n', [property]);
 }
 
 function historyIn(matcherName: string, received: unknown): RunHistory {
   if (received instanceof RunHistory) return received;
   const hint = received instanceof Promise ? 'a promise: await it first' : typeof received;
-  throw usage(`${matcherName} takes what runWorkload or runPlan resolves with, and was given ${hint}.`);
+  throw usage(`${matcherName} expects the result of runWorkload or runPlan, but received ${hint}.`);
 }
 
 expect.extend({
@@ -80,43 +89,46 @@ expect.extend({
       recoversWithin(ms)(judgement.facts),
     );
   },
-  toAnswerEveryRule(this: MatcherContext, received: unknown) {
-    if (!(received instanceof RuleAnswers))
-      throw usage('toAnswerEveryRule takes what askRules resolves with: await it first.');
-    return kept('expect(answers)', 'toAnswerEveryRule()', this.isNot === true, received);
-  },
-  toPassSmallTest(this: MatcherContext, received: unknown) {
-    if (!(received instanceof SmallTestResult))
-      throw usage('toPassSmallTest takes what playSmallTest resolves with: await it first.');
-    return kept('expect(result)', 'toPassSmallTest()', this.isNot === true, received);
-  },
+  toPassConformanceTests,
+  toPassReproducer,
+  toAnswerEveryRule: toPassConformanceTests,
+  toPassSmallTest: toPassReproducer,
 });
 
-/** Of one node that was asked, or played to. */
-function kept(
-  expected: string,
+function toPassConformanceTests(this: MatcherContext, received: unknown): MatcherResult {
+  if (!(received instanceof ConformanceResults))
+    throw usage('toPassConformanceTests expects the awaited result of runConformanceTests.');
+  return matchOutcome('toPassConformanceTests()', this.isNot === true, received);
+}
+
+function toPassReproducer(this: MatcherContext, received: unknown): MatcherResult {
+  if (!(received instanceof ReproducerResult))
+    throw usage('toPassReproducer expects the awaited result of replayReproducer.');
+  return matchOutcome('toPassReproducer()', this.isNot === true, received);
+}
+
+function matchOutcome(
   name: string,
   isNot: boolean,
-  received: RuleAnswers | SmallTestResult,
+  received: ConformanceResults | ReproducerResult,
 ): MatcherResult {
-  const call = `${expected}${isNot ? '.not' : ''}.${name}`;
-  const { verdict } = received;
-  const pass = verdict === 'undecided' ? isNot : verdict === 'kept';
-  return { pass, message: () => `${call}\n\n${received.toString()}` };
+  const { outcome } = received;
+  const pass = outcome === 'inconclusive' ? isNot : outcome === 'passed';
+  return { pass, message: () => `expect(result)${isNot ? '.not' : ''}.${name}\n\n${received.toString()}` };
 }
 
 function linearizableIn(run: RunHistory): PropertyResult {
   const property = run.property('linearizable');
-  if (property === undefined) throw new Error('every run is judged by whether it is linearizable');
+  if (property === undefined) throw new Error('every run must have the property "linearizable"');
   return property;
 }
 
-/** Election Safety alone (Raft §5.2), of everything that `status-promises` asks. */
+/** Only the Election Safety part (Raft §5.2) of the property `status-promises`. */
 const oneLeaderPerTerm = requiredProperty('one-leader-per-term', 'safety', twoLeaders);
 
 /**
- * Counted from the end of the last fault. A test that heals by hand goes on afterwards, so that is earlier
- * than the end of its workload.
+ * Checks recovery from the end of the last fault. A test may heal long before its workload ends, so the end
+ * of the workload would be too late a starting point.
  */
 const recoversWithin = (withinMs: number) =>
   requiredProperty('recovers', 'liveness', (facts) => {
@@ -127,7 +139,7 @@ const recoversWithin = (withinMs: number) =>
     return [
       doubt(
         'liveness',
-        'No fault was in force, so there was nothing to recover from. A fault would decide it.',
+        'No fault was injected, so there was nothing to recover from. Inject a fault during the workload.',
       ),
     ];
   });

@@ -1,4 +1,4 @@
-/** A run within a test, with the same folder, cluster and judgement as on the command line. */
+/** Prepares a run for a Jest test, with the same run folder, cluster and checks as on the command line. */
 import { join, relative } from 'node:path';
 import { expect } from '@jest/globals';
 import { chooseNode } from '../course/choose-node.ts';
@@ -16,10 +16,10 @@ import { choiceFrom, type NodeSettings } from './settings.ts';
 const labCommand = 'npx raft-lab';
 
 export interface OpenRun {
-  /** The run's folder, as seen from the working directory. */
+  /** The run's folder, relative to the working directory. */
   readonly directory: string;
-  start(signal: AbortSignal, conductor?: RunDriver): Promise<RunOutcome>;
-  /** Judges the recorded history by the plan that was carried out, and writes the reports. */
+  start(signal: AbortSignal, driver?: RunDriver): Promise<RunOutcome>;
+  /** Checks the recorded history against the plan that was actually executed, and writes the reports. */
   finish(outcome: RunOutcome, plan: Plan): Promise<RunHistory>;
 }
 
@@ -32,21 +32,21 @@ export async function openRun(settings: NodeSettings, plan: Plan): Promise<OpenR
   const directory = relative(process.cwd(), path);
   return {
     directory,
-    start: (signal, conductor) =>
+    start: (signal, driver) =>
       runInto(path, chosen, {
         plan,
         clusterOptions: { env },
         signal,
         keepGoing,
-        ...(conductor === undefined ? {} : { conductor }),
+        ...(driver === undefined ? {} : { conductor: driver }),
       }),
-    async finish({ history, rest, durationsMs, removed }, played) {
-      // The logs of the nodes are whole when nothing is left of them.
-      // The caller awaits the removal too, and reports its failure.
+    async finish({ history, rest, durationsMs, removed }, executed) {
+      // The nodes' logs are complete only after the cluster is removed. The caller also awaits the removal,
+      // and reports its failure.
       await removed.catch(() => undefined);
-      if (played !== plan) await keepPlan(path, played);
-      const recorded = { plan: played, history, rest };
-      const again = pinsSomething(pinsOf(history))
+      if (executed !== plan) await keepPlan(path, executed);
+      const recorded = { plan: executed, history, rest };
+      const replayArguments = pinsSomething(pinsOf(history))
         ? `replay ${directory}`
         : `test --plan ${join(directory, 'plan.json')}`;
       const { judgement, info } = await judgeAndReport(recorded, {
@@ -56,7 +56,7 @@ export async function openRun(settings: NodeSettings, plan: Plan): Promise<OpenR
         directory,
         durationsMs,
         command: labCommand,
-        replay: `${labCommand} ${again}`,
+        replay: `${labCommand} ${replayArguments}`,
       });
       warnOfSkips(judgement.skipped);
       return new RunHistory(recorded, judgement, info);
@@ -66,7 +66,9 @@ export async function openRun(settings: NodeSettings, plan: Plan): Promise<OpenR
 
 const warned = new Set<string>();
 
-/** A green test shows no message, so skips go to standard error: each once per test file. */
+/**
+ * Prints each skip once per test file on standard error, because Jest shows no message for a passing test.
+ */
 function warnOfSkips(skipped: RunHistory['skipped']): void {
   for (const line of skipLines(skipped)) {
     if (!warned.has(line)) process.stderr.write(`raft-lab: ${line}\n`);
@@ -76,7 +78,7 @@ function warnOfSkips(skipped: RunHistory['skipped']): void {
 
 const nameCharactersMax = 60;
 
-/** The test that runs now, in letters that a folder's name can hold. */
+/** Returns the name of the running test, reduced to characters that are safe in a folder name. */
 function nameOfTest(): string | undefined {
   const { currentTestName = '' } = expect.getState();
   const name = currentTestName

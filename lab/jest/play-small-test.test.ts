@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { smallTest, writeReproducer } from '../conformance/reproducer/reproducer.ts';
-import { playSmallTest } from './index.ts';
+import { replayReproducer } from './index.ts';
 
 test('a correct node passes, and a faulty node fails with the steps', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'raft-lab-jest-'));
@@ -16,9 +16,9 @@ test('a correct node passes, and a faulty node fails with the steps', async () =
       steps: [{ do: 'append', writes: 1, peers: 'all' }, { do: 'restart' }],
     }),
   );
-  expect(await playSmallTest(file)).toPassSmallTest();
-  const faulty = await playSmallTest(file, { mutant: 'forgets-log' });
-  expect(faulty).not.toPassSmallTest();
-  expect(() => expect(faulty).toPassSmallTest()).toThrow(/2\. .*n1.*FAIL/s);
+  expect(await replayReproducer(file)).toPassReproducer();
+  const faulty = await replayReproducer(file, { mutant: 'forgets-log' });
+  expect(faulty).not.toPassReproducer();
+  expect(() => expect(faulty).toPassReproducer()).toThrow(/2\. .*n1.*FAIL/s);
   await rm(folder, { recursive: true });
 }, 600_000);

@@ -6,7 +6,7 @@ import type { Run } from '../check/facts/facts.ts';
 import type { PropertyResult, SkippedCheck } from '../check/property.ts';
 import type { Judgement, OverallVerdict } from '../check/verdict.ts';
 
-/** A run that is over: its history, its verdict, and its folder. */
+/** A finished run: its history, its verdict and its folder. */
 export class RunHistory implements Run {
   readonly plan: Plan;
   /** The lines of `history.jsonl`. */
@@ -21,7 +21,7 @@ export class RunHistory implements Run {
     this.info = info;
   }
 
-  /** `pass`, `fail`, `undecided`, or `error` if the lab itself failed: over all properties. */
+  /** The verdict over all properties: `pass`, `fail`, `undecided`, or `error` if the lab itself failed. */
   get verdict(): OverallVerdict {
     return this.judgement.verdict;
   }
@@ -40,9 +40,7 @@ export class RunHistory implements Run {
     return join(this.directory, 'report.html');
   }
 
-  /**
-   * The verdict of one property, by its name in docs/results.md; undefined if it was `skipped`.
-   */
+  /** Returns the result of one property by its name in docs/results.md, or undefined if it was skipped. */
   property(name: string): PropertyResult | undefined {
     return this.judgement.properties.find((property) => property.name === name);
   }

@@ -3,13 +3,13 @@ import { drawPlan, randomSeed } from '../formats/plan/draw-plan.ts';
 import { readPlanFile } from '../formats/plan/read-plan-file.ts';
 import { openRun } from './open-run.ts';
 import type { RunHistory } from './run-history.ts';
-import type { NodeSettings } from './settings.ts';
+import { adapterOf, type NodeSettings } from './settings.ts';
 import { outOfTime, requireTime } from './test-time.ts';
 
 export interface PlanSettings extends NodeSettings {
   /** The number of nodes, if the plan does not name them. Default 3. */
   readonly nodes?: number;
-  /** Operations a second, if the plan does not say. Default 200. */
+  /** Operations per second, if the plan does not specify a rate. Default 200. */
   readonly rate?: number;
 }
 
@@ -18,13 +18,13 @@ const nodesDefault = 3;
 const durationMsDefault = 10_000;
 
 /**
- * Runs a plan file (docs/plan.md), written by hand or stored by an earlier run. Resolves with the history, also
- * if the cluster failed. Rejects with a `LabError`: `usage` for a file with a mistake, or a test whose time is
- * too short.
+ * Runs a plan file (docs/plan.md), handwritten or stored by an earlier run. Resolves with the history even if
+ * the cluster failed. Rejects with a `LabError` `usage` if the file is invalid or the test's timeout is too
+ * short.
  */
 export async function runPlan(file: string, settings: PlanSettings = {}): Promise<RunHistory> {
   const { nodes = nodesDefault, rate = rateDefault, seed = randomSeed() } = settings;
-  const suited = await suiting(settings.speaks);
+  const suited = await suiting(adapterOf(settings));
   const base = drawPlan({ seed, nodes, durationMs: durationMsDefault, kinds: [], rate, ...suited });
   const plan = await readPlanFile(file, base);
   requireTime(plan.durationMs);
@@ -36,6 +36,6 @@ export async function runPlan(file: string, settings: PlanSettings = {}): Promis
     await outcome.removed;
     return history;
   })();
-  // Awaited, since the end of this function stops the watch on the time.
+  // The `await` is needed, because returning disposes of the timeout watcher.
   return await Promise.race([finished, time.expired]);
 }

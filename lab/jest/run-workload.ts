@@ -1,55 +1,59 @@
 import type { Plan } from '../formats/plan/plan.ts';
 import type { RunHistory } from './run-history.ts';
 import { RunOver } from '../run/run-over.ts';
-import { backstageOf } from './start-cluster.ts';
+import { internalsOf } from './start-cluster.ts';
 import type { TestCluster } from './test-cluster.ts';
 import { outOfTime, requireTime } from './test-time.ts';
 import { usage } from '../support/lab-error.ts';
 
 export interface WorkloadSettings {
-  /** How long clients work. Default 5,000, or as long as `during` takes; given both, the longer. */
+  /**
+   * How long the clients run. Default: as long as `during` takes, or 5,000 without it. With both, the longer
+   * one applies.
+   */
   readonly durationMs?: number;
-  /** The test's own actions while clients work. */
+  /** The test's own actions, such as faults, which run concurrently with the clients. */
   readonly during?: () => Promise<void>;
-  /** Operations a second that all clients together begin. Default 200. */
+  /** Operations per second, over all clients. Default 200. */
   readonly rate?: number;
-  /** Clients at the same time, each with one operation in flight. Default ten a node. */
+  /** The number of concurrent clients, each with one operation in flight. Default: ten per node. */
   readonly concurrency?: number;
-  /** Registers. Few keys get many reads each. Default 5. */
+  /** The number of registers. Fewer keys mean more operations per key. Default 5. */
   readonly keys?: number;
 }
 
 const durationMsDefault = 5_000;
 
 /**
- * Runs clients against a cluster, then heals it, waits for recovery, and reads everything once more with each
- * voter needed in turn. Resolves with the history, also if the cluster failed. Rejects with the error of
- * `during`, and with a `LabError` `usage` if the test's time was too short.
+ * Runs clients against a cluster. Then heals it, waits for recovery, and reads every key with each voter
+ * isolated in turn. Resolves with the history even if the cluster failed. Rejects with the error of `during`,
+ * or with a `LabError` `usage` if the test's timeout is too short.
  */
 export async function runWorkload(
   cluster: TestCluster,
   settings: WorkloadSettings = {},
 ): Promise<RunHistory> {
-  const backstage = backstageOf(cluster);
-  const { conductor, opened, outcome, plan, stop } = backstage;
-  if (backstage.used)
+  const internals = internalsOf(cluster);
+  const { driver, opened, outcome, plan, stop } = internals;
+  if (internals.used)
     throw usage('A cluster can run only one workload. Call startCluster again for another one.');
-  backstage.used = true;
+  internals.used = true;
   const { during } = settings;
   const durationMs = settings.durationMs ?? (during === undefined ? durationMsDefault : 0);
   requireTime(durationMs);
   using time = outOfTime();
 
   const work = async (): Promise<void> => {
-    const works = conductor.work(workloadOf(settings, plan)).then(() => true);
-    // A run in which nobody ever led, or that lost its nodes, ends without its clients' time.
-    if (!(await Promise.race([works, outcome.then(() => false)]))) return;
+    const started = driver.work(workloadOf(settings, plan)).then(() => true);
+    // If no leader is ever elected, or the nodes crash, the run ends before the clients start.
+    if (!(await Promise.race([started, outcome.then(() => false)]))) return;
     const ended = await Promise.allSettled([cluster.sleep(durationMs), Promise.resolve().then(during)]);
-    conductor.finish();
+    driver.finish();
     const failed = ended.find(
-      // A run that was stopped by a violation has its evidence in the history. The test need not have
-      // finished.
-      (one): one is PromiseRejectedResult => one.status === 'rejected' && !(one.reason instanceof RunOver),
+      // RunOver is not an error of the test: a violation stopped the run early, and the history has the
+      // evidence.
+      (result): result is PromiseRejectedResult =>
+        result.status === 'rejected' && !(result.reason instanceof RunOver),
     );
     if (failed === undefined) return;
     stop('the test failed');
@@ -59,9 +63,9 @@ export async function runWorkload(
   time.signal.addEventListener('abort', () => stop(time.signal.reason));
   const finished = (async () => {
     await work();
-    return opened.finish(await outcome, conductor.played());
+    return opened.finish(await outcome, driver.played());
   })();
-  // Awaited, since the end of this function stops the watch on the time.
+  // The `await` is needed, because returning disposes of the timeout watcher.
   return await Promise.race([finished, time.expired]);
 }
 

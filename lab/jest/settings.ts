@@ -4,55 +4,56 @@ import { usage } from '../support/lab-error.ts';
 import type { Adapter } from '../cluster/adapters/adapter.ts';
 
 /**
- * The node, and the kind of its cluster. With none of `command`, `course`, `image` and `mutant` it is the reference node.
+ * Selects the node and its cluster. Without `command`, `course`, `image` or `mutant`, the reference node is
+ * tested.
  */
 export interface NodeSettings {
-  /** Default `auto`: containers if a container engine answers, processes otherwise. */
+  /** Default `auto`: containers if a container engine is available, and processes otherwise. */
   readonly cluster?: 'process' | 'docker' | 'auto';
   /** A command line, or an argv; run without a shell, in the working directory of the tests. */
   readonly command?: string | readonly [string, ...string[]];
   /** The folder of a `raft.go` that was written for MIT's course (6.5840, 6.824) or TinyKV's. It is built first, with Go. */
   readonly course?: string;
-  /** With `course`: a file that says what fields of its messages mean. */
+  /** With `course`: a file that explains the fields of its RPC messages. */
   readonly hint?: string;
-  /** A container image: the node itself, or with `command` the system in which the command runs. */
+  /** A container image that is the node or, with `command`, the image in which the command runs. */
   readonly image?: string;
-  /** The reference node with one broken rule, to see a test fail: `stale-reads`, for example. */
+  /** The reference node with a deliberate bug, such as `stale-reads`. Use it to see a test fail. */
   readonly mutant?: string;
   /**
-   * The system that the node belongs to, if it has an API of its own: its name (`etcd`), the file of an
-   * adapter, or the adapter itself (docs/adapter.md).
+   * For a node with its own client API: the name of a built-in adapter (`etcd`), the file of an adapter, or the
+   * adapter itself (docs/adapter.md).
    */
+  readonly adapter?: string | Adapter;
+  /** @deprecated Use `adapter`. */
   readonly speaks?: string | Adapter;
-  /** Additional environment of every node. */
+  /** Extra environment variables for every node. */
   readonly env?: Readonly<Record<string, string>>;
-  /** Decides the requests and the nodes of random targets; drawn if not given. */
+  /** The seed of the requests and of random fault targets. Random by default. */
   readonly seed?: number;
   /** The folder for runs. Default `store`. */
   readonly out?: string;
-  /**
-   * Whether a run goes on after an answer that no order explains. Default false: it heals and stops there.
-   */
+  /** Whether the run continues after a linearizability violation. By default it heals and stops. */
   readonly keepGoing?: boolean;
 }
 
+/** Returns the `adapter` setting, or else its deprecated spelling. */
+export function adapterOf(
+  settings: Partial<Record<'adapter' | 'speaks', string | Adapter>>,
+): NodeChoice['adapter'] {
+  return settings.adapter ?? settings.speaks;
+}
+
 /** @throws LabError `usage` if the settings contradict each other */
-export function choiceFrom({
-  cluster = 'auto',
-  command,
-  course,
-  hint,
-  image,
-  mutant,
-  speaks,
-}: NodeSettings): NodeChoice {
+export function choiceFrom(settings: NodeSettings): NodeChoice {
+  const { cluster = 'auto', command, course, hint, image, mutant } = settings;
   if (mutant !== undefined && (command ?? image) !== undefined)
     throw usage(
-      `mutant and ${command === undefined ? 'image' : 'command'} each name the node; give one of them.`,
+      `mutant and ${command === undefined ? 'image' : 'command'} both select the node. Set only one of them.`,
     );
   if (command !== undefined && image === undefined && cluster === 'docker')
-    throw usage('In containers a command needs an image that holds its programs: give image as well.');
+    throw usage('In containers, a command needs an image to run in. Set image as well.');
   if (image !== undefined && cluster === 'process')
-    throw usage("image needs containers: give cluster: 'docker', or command instead.");
-  return { cluster, cmd: command, course, hint, image, mutant, speaks };
+    throw usage("image needs containers. Set cluster: 'docker', or use command instead.");
+  return { cluster, cmd: command, course, hint, image, mutant, adapter: adapterOf(settings) };
 }

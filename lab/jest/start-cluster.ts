@@ -5,23 +5,23 @@ import { suiting } from '../cluster/adapters/systems.ts';
 import { ManualDriver } from '../run/hand-conductor.ts';
 import { openRun, type OpenRun } from './open-run.ts';
 import { planByHand } from '../formats/plan/plan-by-hand.ts';
-import type { NodeSettings } from './settings.ts';
+import { adapterOf, type NodeSettings } from './settings.ts';
 import { describeFailure } from './describe-failure.ts';
 import { TestCluster } from './test-cluster.ts';
 import { outOfTime } from './test-time.ts';
 import { usage } from '../support/lab-error.ts';
 
 export interface ClusterSettings extends NodeSettings {
-  /** How many nodes: n1, n2, … Default 3. */
+  /** The number of nodes, which are named n1, n2, … Default 3. */
   readonly nodes?: number;
-  /** How many more nodes can be added to the configuration. Default 0. */
+  /** The number of spare nodes that can be added to the configuration later. Default 0. */
   readonly spares?: number;
 }
 
-/** The parts of a cluster that `runWorkload` needs and its user does not see. */
-export interface Backstage {
+/** The state of a cluster that `runWorkload` needs, but that is hidden from the user. */
+export interface ClusterInternals {
   readonly plan: Plan;
-  readonly conductor: ManualDriver;
+  readonly driver: ManualDriver;
   readonly opened: OpenRun;
   readonly outcome: Promise<RunOutcome>;
   readonly stop: (reason: unknown) => void;
@@ -29,40 +29,41 @@ export interface Backstage {
   used: boolean;
 }
 
-const backstages = new WeakMap<TestCluster, Backstage>();
+const internalsByCluster = new WeakMap<TestCluster, ClusterInternals>();
 
-export function backstageOf(cluster: TestCluster): Backstage {
-  const backstage = backstages.get(cluster);
-  if (backstage === undefined) throw usage('This cluster was not started by startCluster.');
-  return backstage;
+export function internalsOf(cluster: TestCluster): ClusterInternals {
+  const internals = internalsByCluster.get(cluster);
+  if (internals === undefined) throw usage('This cluster was not started by startCluster.');
+  return internals;
 }
 
 const rateDefault = 200;
 const nodesDefault = 3;
 
 /**
- * Starts a cluster and resolves when all its nodes are up and one leads, or none did within 10 s. Rejects with
- * a `LabError` if it cannot be started, and with the node's output if a node does not come up.
+ * Starts a cluster. Resolves when all nodes are up and a leader is elected, or after 10 s without a leader.
+ * Rejects with a `LabError` if the cluster cannot be created, and with the node's output if a node fails to
+ * start.
  */
 export async function startCluster(settings: ClusterSettings = {}): Promise<TestCluster> {
   const { nodes = nodesDefault, spares = 0, seed = randomSeed() } = settings;
   using time = outOfTime();
-  const suited = await suiting(settings.speaks);
+  const suited = await suiting(adapterOf(settings));
   const plan = planByHand({ seed, nodes, spares, rate: rateDefault, ...suited });
   const opened = await openRun(settings, plan);
-  const conductor = new ManualDriver(plan);
+  const driver = new ManualDriver(plan);
   const stopping = new AbortController();
-  const outcome = opened.start(stopping.signal, conductor);
-  outcome.finally(() => conductor.finish()).catch(() => undefined);
+  const outcome = opened.start(stopping.signal, driver);
+  outcome.finally(() => driver.finish()).catch(() => undefined);
   const dispose = async () => {
     stopping.abort('the cluster was disposed of');
     const { removed } = await outcome;
     await removed.catch((error: unknown) => {
-      process.stderr.write(`raft-lab: cleaning up went wrong: ${String(error)}\n`);
+      process.stderr.write(`raft-lab: cleanup failed: ${String(error)}\n`);
     });
   };
   const started = await Promise.race([
-    conductor.staged.then(() => true),
+    driver.staged.then(() => true),
     outcome.then(() => false),
     time.expired,
   ]).catch(async (error: unknown) => {
@@ -71,12 +72,12 @@ export async function startCluster(settings: ClusterSettings = {}): Promise<Test
   });
   if (!started) {
     await dispose();
-    throw await notStarted(opened, await outcome, plan);
+    throw await startupError(opened, await outcome, plan);
   }
-  const cluster = new TestCluster(plan.nodes, opened.directory, conductor, dispose);
-  backstages.set(cluster, {
+  const cluster = new TestCluster(plan.nodes, opened.directory, driver, dispose);
+  internalsByCluster.set(cluster, {
     plan,
-    conductor,
+    driver,
     opened,
     outcome,
     stop: (reason) => stopping.abort(reason),
@@ -85,7 +86,7 @@ export async function startCluster(settings: ClusterSettings = {}): Promise<Test
   return cluster;
 }
 
-async function notStarted(opened: OpenRun, outcome: RunOutcome, plan: Plan): Promise<Error> {
+async function startupError(opened: OpenRun, outcome: RunOutcome, plan: Plan): Promise<Error> {
   if (outcome.failure !== undefined) return outcome.failure;
   const history = await opened.finish(outcome, plan);
   return new Error(`The cluster did not start.\n\n${describeFailure(history, history.judgement.properties)}`);

@@ -4,23 +4,23 @@ import type { Fault } from '../formats/plan/plan.ts';
 import type { ManualDriver, InForce } from '../run/hand-conductor.ts';
 import { usage } from '../support/lab-error.ts';
 
-/** `leader`, `followers:1`, `n2`, …: the targets of docs/plan.md, or names of nodes. */
+/** A target of docs/plan.md, such as `leader`, `followers:1` or `n2`, or a list of node names. */
 export type Targets = string | readonly NodeId[];
 
 export interface PartitionOptions {
   /**
-   * Default `black-hole`: bytes are lost. `close` ends connections, `hold` delivers the bytes when the cut is
-   * lifted.
+   * How links are cut. `black-hole` (the default) drops bytes, `close` closes connections, and `hold` delays
+   * bytes until the partition is healed.
    */
   readonly cut?: CutKind;
-  /** Cuts one direction only: the target cannot be heard (`outbound`), or cannot hear (`inbound`). */
+  /** Cuts only one direction: the target cannot send (`outbound`), or cannot receive (`inbound`). */
   readonly direction?: 'inbound' | 'outbound';
 }
 
 type MemberChange = Extract<Fault, { kind: 'membership' }>['change'];
 
-/** Faults that are no matter of links. */
-const ofNodes: ReadonlySet<Fault['kind']> = new Set([
+/** Faults that do not affect links, and that `heal` therefore leaves active. */
+const nodeFaults: ReadonlySet<Fault['kind']> = new Set([
   'kill',
   'power-cut',
   'stalled-disk',
@@ -32,95 +32,101 @@ const ofNodes: ReadonlySet<Fault['kind']> = new Set([
   'burst',
   'rest',
 ]);
-const leaderWithinMs = 10_000;
-const lookEveryMs = 20;
+const leaderTimeoutMs = 10_000;
+const pollIntervalMs = 20;
 
-/** A cluster that a test drives by hand. The history records every fault, as if a plan had said it. */
+/** A cluster that a test controls directly. The history records its faults just like the faults of a plan. */
 export class TestCluster implements AsyncDisposable {
   readonly nodes: readonly NodeId[];
   /** The run's folder. */
   readonly directory: string;
-  readonly #conductor: ManualDriver;
+  readonly #driver: ManualDriver;
   readonly #dispose: () => Promise<void>;
 
   constructor(
     nodes: readonly NodeId[],
     directory: string,
-    conductor: ManualDriver,
+    driver: ManualDriver,
     dispose: () => Promise<void>,
   ) {
     this.nodes = nodes;
     this.directory = directory;
-    this.#conductor = conductor;
+    this.#driver = driver;
     this.#dispose = dispose;
   }
 
   /**
-   * The node that claims to lead in the highest term; waits up to 10 s for one. A leader that was cut off may
-   * claim to lead for a while: `except` waits for another.
+   * Returns the node that claims to be leader in the highest term, and waits up to 10 s for one. An isolated
+   * leader may keep its claim for a while; pass it as `except` to wait for its successor.
    */
   async leader({ except }: { readonly except?: NodeId | undefined } = {}): Promise<NodeId> {
-    const { clock, signal } = this.#conductor.stage;
-    const untilNs = clock.nowNs() + leaderWithinMs * 1e6;
+    const { clock, signal } = this.#driver.stage;
+    const untilNs = clock.nowNs() + leaderTimeoutMs * 1e6;
     for (;;) {
-      const { leader } = this.#conductor.stage.observer;
+      const { leader } = this.#driver.stage.observer;
       if (leader !== null && leader !== except) return leader;
       if (clock.nowNs() > untilNs)
         throw new Error(
-          `No ${except === undefined ? 'node' : `node but ${except}`} claimed to lead within ${leaderWithinMs / 1_000} s. ${this.#roles()}`,
+          `No ${except === undefined ? 'node' : `node except ${except}`} claimed to be leader within ${leaderTimeoutMs / 1_000} s. ${this.#roles()}`,
         );
-      await clock.sleep(lookEveryMs, signal).catch(() => undefined);
+      await clock.sleep(pollIntervalMs, signal).catch(() => undefined);
     }
   }
 
-  /** Sets the target apart from everybody else. */
+  /** Isolates the target from all other nodes. */
   partition(target: Targets, { cut = 'black-hole', direction }: PartitionOptions = {}): Promise<InForce> {
     const names = targetOf(target);
-    return this.inflict(
+    return this.injectFault(
       direction === undefined
         ? { kind: 'partition', shape: 'isolate', target: names, cut }
         : { kind: 'partition', shape: 'one-way', target: names, cut, direction },
     );
   }
 
-  /** SIGKILL; `restart` brings the target back on its own disk. */
+  /** Kills the target with SIGKILL. `restart` starts it again with its data. */
   kill(target: Targets): Promise<InForce> {
-    return this.inflict({ kind: 'kill', target: targetOf(target) });
+    return this.injectFault({ kind: 'kill', target: targetOf(target) });
   }
 
   /**
-   * SIGKILL, and the target loses all that it had not flushed to its disk; `restart` brings the target back. Rejects
-   * with a `LabError` `environment` if the machine has no disks for it (docs/plan.md).
+   * Kills the target with SIGKILL, and discards all data that it had not flushed. `restart` starts it again.
+   * Rejects with a `LabError` `environment` if the machine cannot inject disk faults (docs/plan.md).
    */
   cutPower(target: Targets): Promise<InForce> {
-    return this.inflict({ kind: 'power-cut', target: targetOf(target) });
+    return this.injectFault({ kind: 'power-cut', target: targetOf(target) });
   }
 
-  /** SIGSTOP; `resume` lets the target go on. */
+  /** Pauses the target with SIGSTOP, until `resume` is called. */
   pause(target: Targets): Promise<InForce> {
-    return this.inflict({ kind: 'pause', target: targetOf(target) });
+    return this.injectFault({ kind: 'pause', target: targetOf(target) });
   }
 
   /**
-   * Asks the leader for another configuration, and resolves when it is in force. `remove` and `demote` take
-   * voters (a demoted one is promoted again when the change is lifted), `replace` puts a spare in their
-   * place, and `add` makes a spare a voter: one of `startCluster`'s `spares`, or a node that was removed.
+   * Requests a membership change from the leader, and resolves when it has taken effect. `remove` and
+   * `demote` apply to voters; a demoted voter is promoted again when the fault is lifted. `replace` swaps the
+   * target for a spare. `add` makes a spare a voter: one of the `spares` of `startCluster`, or a node that
+   * was removed.
    */
   changeMembers(change: 'remove' | 'replace' | 'demote', target: Targets): Promise<InForce>;
   changeMembers(change: 'add'): Promise<InForce>;
   changeMembers(change: MemberChange, target: Targets = 'spare'): Promise<InForce> {
     const fault = { kind: 'membership', change, target: targetOf(target) } as const;
-    return this.inflict(change === 'demote' ? fault : { ...fault, stays: true });
+    return this.injectFault(change === 'demote' ? fault : { ...fault, stays: true });
   }
 
-  /** Any fault of docs/plan.md. Resolves when it is in force. */
+  /** Injects any fault of docs/plan.md. Resolves when the fault is active. */
+  injectFault(fault: Fault): Promise<InForce> {
+    return this.#driver.strike(fault);
+  }
+
+  /** @deprecated Use `injectFault`. */
   inflict(fault: Fault): Promise<InForce> {
-    return this.#conductor.strike(fault);
+    return this.injectFault(fault);
   }
 
-  /** Lifts every fault of the links: partitions, latency, lost answers and so on. */
+  /** Lifts every network fault: partitions, latency, lost responses and so on. */
   async heal(): Promise<void> {
-    await this.#lift(({ fault }) => !ofNodes.has(fault.kind));
+    await this.#lift(({ fault }) => !nodeFaults.has(fault.kind));
   }
 
   /** Starts one killed node again, or all. */
@@ -132,14 +138,17 @@ export class TestCluster implements AsyncDisposable {
     await this.#liftOf(['pause'], 'paused', node);
   }
 
-  /** Passes time while clients go on. Ends with an error when the run is over. */
+  /** Waits while the clients keep running. Rejects if the run ends meanwhile. */
   async sleep(ms: number): Promise<void> {
-    const { clock, signal } = this.#conductor.stage;
+    const { clock, signal } = this.#driver.stage;
     await clock.sleep(ms, signal).catch(() => undefined);
-    this.#conductor.requireStage();
+    this.#driver.requireStage();
   }
 
-  /** Removes the cluster, as the end of a block with `await using` does. Jest does not end before that. */
+  /**
+   * Removes the cluster, as `await using` does at the end of its block. Jest cannot exit until the cluster is
+   * removed.
+   */
   async stop(): Promise<void> {
     await this.#dispose();
   }
@@ -149,29 +158,30 @@ export class TestCluster implements AsyncDisposable {
   }
 
   async #lift(which: (fault: InForce) => boolean): Promise<void> {
-    this.#conductor.requireStage();
-    await this.#conductor.liftAll(which);
+    this.#driver.requireStage();
+    await this.#driver.liftAll(which);
   }
 
-  async #liftOf(kinds: readonly Fault['kind'][], word: string, node: NodeId | undefined): Promise<void> {
-    const those = this.#conductor.inForce.filter(({ fault }) => kinds.includes(fault.kind));
-    const concerned = node === undefined ? those : those.filter(({ nodes }) => nodes.includes(node));
-    if (node !== undefined && concerned.length === 0) throw usage(`${node} is not ${word} by this test.`);
+  async #liftOf(kinds: readonly Fault['kind'][], verb: string, node: NodeId | undefined): Promise<void> {
+    const active = this.#driver.inForce.filter(({ fault }) => kinds.includes(fault.kind));
+    const concerned = node === undefined ? active : active.filter(({ nodes }) => nodes.includes(node));
+    if (node !== undefined && concerned.length === 0)
+      throw usage(`${node} is not currently ${verb} by this test.`);
     for (const { nodes } of concerned) {
       if (node !== undefined && nodes.length > 1)
         throw usage(
-          `${node} was ${word} together with others: ${nodes.join(', ')}. They come back together; leave the name out.`,
+          `${node} was ${verb} as part of a group: ${nodes.join(', ')}. Omit the node name to bring back the whole group.`,
         );
     }
     await this.#lift((fault) => concerned.includes(fault));
   }
 
   #roles(): string {
-    const { observer } = this.#conductor.stage;
+    const { observer } = this.#driver.stage;
     const roles = this.nodes.map((node) => {
       const status = observer.status(node);
       return status === undefined
-        ? `${node} does not answer`
+        ? `${node} does not respond`
         : `${node}: ${status.role} in term ${status.term}`;
     });
     return `${roles.join(', ')}.`;

@@ -1,6 +1,7 @@
 /**
- * The time that Jest gives the running test. A run takes longer than Jest's default of five seconds, and
- * Jest's own message does not help. So a run ends itself shortly before, and says which limit to set.
+ * Watches the timeout of the running Jest test. A run takes longer than Jest's default of five seconds, and
+ * Jest's own timeout message does not explain that. So a run aborts shortly before the timeout, and reports
+ * which timeout to set.
  */
 import { LabError, usage } from '../support/lab-error.ts';
 
@@ -9,7 +10,10 @@ interface JestState {
   readonly testTimeout?: number;
 }
 
-/** Jest's default runner keeps its state under a symbol that it does not export. Other runners have none. */
+/**
+ * Returns the state that Jest's default runner stores under an unexported symbol, or undefined for other
+ * runners.
+ */
 function jestState(): JestState | undefined {
   const symbol = Object.getOwnPropertySymbols(globalThis).find(
     ({ description }) => description === 'JEST_STATE_SYMBOL',
@@ -30,28 +34,33 @@ function testTime(): TestTime | undefined {
   return { limitMs, leftMs: limitMs - (Date.now() - startedAt) };
 }
 
-/** A run's time beside its clients', on an idle machine: start, recovery, final reads. */
-const besideMs = 5_000;
 /**
- * Reserved for removing the cluster when a run ends itself: a fifth of the test's time, and no more than
- * this.
+ * The time that a run needs in addition to its workload, on an idle machine: startup, recovery and final
+ * reads.
+ */
+const overheadMs = 5_000;
+/**
+ * Upper limit of the time reserved for removing the cluster before the timeout. The reserve is a fifth of the
+ * timeout.
  */
 const removalMsMax = 2_000;
-/** Proposed in messages, beside the clients' time: enough for a cluster that does not recover. */
-const proposedMs = 60_000;
+/**
+ * The margin over the workload in a suggested timeout. It is enough even for a cluster that never recovers.
+ */
+const suggestedMarginMs = 60_000;
 
-/** @throws LabError `usage` if the test cannot last as long as its workload */
+/** @throws LabError `usage` if the test would time out before its workload ends */
 export function requireTime(workMs: number): void {
   const time = testTime();
-  if (time !== undefined && time.leftMs < workMs + besideMs)
+  if (time !== undefined && time.leftMs < workMs + overheadMs)
     throw tooShort(
       time,
-      `${workMs > 0 ? `its clients are to work for ${workMs / 1_000} s, and ` : ''}a run takes some seconds to start and to end`,
+      `${workMs > 0 ? `its workload runs for ${workMs / 1_000} s, and ` : ''}a run needs several seconds to start and stop`,
       workMs,
     );
 }
 
-/** A signal given, with a `LabError`, shortly before Jest ends the test. */
+/** Returns a signal that aborts with a `LabError` shortly before the test times out. */
 export function outOfTime(): Disposable & {
   readonly signal: AbortSignal;
   /** Rejects with the signal's reason. */
@@ -59,10 +68,10 @@ export function outOfTime(): Disposable & {
 } {
   const controller = new AbortController();
   const { promise: expired, reject } = Promise.withResolvers<never>();
-  // Nothing may wait for it when the time is over.
+  // Avoid an unhandled rejection if no caller is awaiting `expired`.
   expired.catch(() => undefined);
   const expire = (time: TestTime): void => {
-    const error = tooShort(time, 'its run was not over then', 0);
+    const error = tooShort(time, 'its run had not finished by then', 0);
     controller.abort(error);
     reject(error);
   };
@@ -73,9 +82,9 @@ export function outOfTime(): Disposable & {
 }
 
 function tooShort({ limitMs }: TestTime, why: string, workMs: number): LabError {
-  const proposed = Math.ceil((workMs + proposedMs) / 1_000) * 1_000;
+  const proposed = Math.ceil((workMs + suggestedMarginMs) / 1_000) * 1_000;
   return usage(
-    `Jest ends this test after ${limitMs / 1_000} s (its timeout), but ${why}. ` +
-      `Give it more: test(name, fn, ${proposed}), or testTimeout: ${proposed} in the Jest configuration.`,
+    `The Jest timeout of this test is ${limitMs / 1_000} s, but ${why}. ` +
+      `Raise it with test(name, fn, ${proposed}), or testTimeout: ${proposed} in the Jest configuration.`,
   );
 }

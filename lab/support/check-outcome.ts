@@ -42,7 +42,10 @@ export function describeSkip({ reason, remedy }: Skip): string {
   return `${reason.replace(/\.$/, '')}. ${remedy}`;
 }
 
-/** @param cause why the cluster has no disks that can fail: its `steadyPower` */
+/**
+ * Returns the skip for a check that needs disk faults.
+ * @param cause why the cluster cannot inject them: the value of its `steadyPower`
+ */
 export function withoutDiskFaults(cause: string): Skip {
   return {
     reason: `power cuts and disk faults cannot be injected: ${cause}`,

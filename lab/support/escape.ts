@@ -1,4 +1,3 @@
-/** Text of nodes and users goes into pages and XML only through here. */
 const entities: Readonly<Record<string, string>> = {
   '&': '&amp;',
   '<': '&lt;',
@@ -7,12 +6,15 @@ const entities: Readonly<Record<string, string>> = {
   "'": '&#39;',
 };
 
-/** For HTML and XML, in text and in quoted attributes. */
+/**
+ * Escapes text for HTML and XML content and quoted attributes. All text from nodes and users must pass
+ * through it.
+ */
 export function escaped(text: string): string {
   return withoutControls(text).replaceAll(/[&<>"']/g, (character) => entities[character] ?? character);
 }
 
-/** XML 1.0 has no place for most control characters and for lone surrogates, however they are written. */
+/** Replaces most control characters and unpaired surrogates, which XML 1.0 forbids even when escaped. */
 function withoutControls(text: string): string {
   return text.toWellFormed().replaceAll(/[\u0000-\u0008\u000b\u000c\u000e-\u001f\ufffe\uffff]/g, '\ufffd');
 }

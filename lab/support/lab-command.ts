@@ -1,22 +1,24 @@
 import { shellWord } from './shell-word.ts';
 
-/** npm puts the programs of a project's packages here, and only `npx` and npm's scripts find them. */
+/**
+ * Whether the lab was started from `node_modules/.bin`, which is on the PATH only for `npx` and npm scripts.
+ */
 const isOfPackage = /[\\/]node_modules[\\/]\.bin[\\/]/.test(process.argv[1] ?? '');
 
-/** The lab's name as the user typed it, so that proposed commands work as they stand. */
+/** The command by which the user started the lab, so that printed commands can be copied and run. */
 export const labCommand = process.env.RAFT_LAB_COMMAND ?? (isOfPackage ? 'npx raft-lab' : 'raft-lab');
 
-/** The command that shows a stored run again. */
-export function replayCommand(runDirectory: string): string {
-  return `${labCommand} replay ${shellWord(runDirectory)}`;
+/** Returns the command that replays a stored run or a reproducer file. */
+export function replayCommand(path: string): string {
+  return `${labCommand} replay ${shellWord(path)}`;
 }
 
-/** The command that plays a small test. */
+/** Returns the command that replays a reproducer file. */
 export function againCommand(file: string): string {
-  return `${labCommand} again ${shellWord(file)}`;
+  return replayCommand(file);
 }
 
-/** The command that was typed, with these flags as well, and without `--cluster`. */
+/** Returns the command line that the user typed, with `flags` added and `--cluster` removed. */
 export function typedWith(flags: Readonly<Record<string, string>>): string {
   const typed = process.argv
     .slice(2)
@@ -27,22 +29,22 @@ export function typedWith(flags: Readonly<Record<string, string>>): string {
   );
 }
 
-/** A flag as it is typed into a shell; nothing if it has no value. */
+/** Returns a flag and its shell-quoted value, or nothing if the value is undefined. */
 export function flag(name: string, value: string | undefined): string[] {
   return value === undefined ? [] : [name, shellWord(value)];
 }
 
-/** The flags that name the node under test. */
+/** Returns the flags that select the node under test. */
 export function nodeFlags({
   cmd,
   image,
   mutant,
-  speaks,
+  adapter,
   course,
   hint,
 }: Readonly<Partial<Record<'image' | 'mutant' | 'course' | 'hint', string | undefined>>> & {
   readonly cmd?: string | readonly string[] | undefined;
-  readonly speaks?: unknown;
+  readonly adapter?: unknown;
 }): string[] {
   return [
     ...flag('--course', course),
@@ -50,6 +52,6 @@ export function nodeFlags({
     ...flag('--cmd', typeof cmd === 'object' ? cmd.map(shellWord).join(' ') : cmd),
     ...flag('--image', image),
     ...flag('--mutant', mutant),
-    ...flag('--speaks', typeof speaks === 'string' ? speaks : undefined),
+    ...flag('--adapter', typeof adapter === 'string' ? adapter : undefined),
   ];
 }

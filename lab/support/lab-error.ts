@@ -1,30 +1,35 @@
 /**
- * A failure of the lab or its environment, which is never blamed on a node. `usage` is the caller's to mend
- * (exit 64). Every other code means that the run could not be carried out or finished (exit 4).
+ * The kinds of failure of the lab or its environment, which are never blamed on a node. `usage` is an error
+ * of the caller (exit code 64). Every other code means that the run could not be started or finished (exit
+ * code 4).
  */
 export type LabErrorCode =
   'usage' | 'engine' | 'image' | 'port' | 'store' | 'links' | 'environment' | 'interrupted';
+
+/** `mendedBy` is the deprecated spelling of `fixedBy`. */
+type LabErrorOptions = ErrorOptions & Partial<Record<'fixedBy' | 'mendedBy', LabError['fixedBy']>>;
 
 export class LabError extends Error {
   override readonly name = 'LabError';
   readonly code: LabErrorCode;
 
-  /** Flags, with their values, that the same command needs to work. */
-  readonly mendedBy: Readonly<Record<string, string>>;
+  /** Flags, with their values, that would make the same command succeed. */
+  readonly fixedBy: Readonly<Record<string, string>>;
 
-  /** @param message names the mistake and the remedy, in one or two sentences. */
-  constructor(
-    code: LabErrorCode,
-    message: string,
-    { mendedBy = {}, ...options }: ErrorOptions & Partial<Pick<LabError, 'mendedBy'>> = {},
-  ) {
+  /** @param message the cause and the remedy, in one or two sentences */
+  constructor(code: LabErrorCode, message: string, options: LabErrorOptions = {}) {
     super(message, options);
     this.code = code;
-    this.mendedBy = mendedBy;
+    this.fixedBy = options.fixedBy ?? options.mendedBy ?? {};
+  }
+
+  /** @deprecated Use `fixedBy`. */
+  get mendedBy(): LabError['fixedBy'] {
+    return this.fixedBy;
   }
 }
 
-/** A mistake of the user or of the caller. */
+/** Returns an error that the user or caller must fix. */
 export function usage(message: string): LabError {
   return new LabError('usage', message);
 }
@@ -39,7 +44,11 @@ export function firstCause(error: unknown): unknown {
   return error instanceof SuppressedError ? firstCause(error.suppressed) : error;
 }
 
-/** @param what a clause, as "cannot write FILE"; @param advice what to do, in a sentence. */
+/**
+ * Returns the error for a failed write.
+ * @param what a clause, such as "cannot write FILE"
+ * @param advice a sentence that gives the remedy
+ */
 export function notStored(what: string, cause: unknown, advice: string): LabError {
   return new LabError('store', `${what}: ${messageOf(cause)}. ${advice}`, { cause });
 }

@@ -2,9 +2,9 @@ import { createServer } from 'node:net';
 import { LabError } from './lab-error.ts';
 
 /**
- * Locks a name on this machine, or resolves with undefined while another process holds it. The lock is a
- * socket of Linux's abstract namespace: the kernel releases it however its owner ends. It reaches as far as
- * ports do, one network namespace.
+ * Takes a machine-wide lock, or resolves with undefined if another process holds it. The lock is a socket in
+ * Linux's abstract namespace, so the kernel releases it even if its owner is killed. Like a port, it is
+ * scoped to one network namespace.
  */
 export function lockName(name: string): Promise<Disposable | undefined> {
   return new Promise((resolve, reject) => {

@@ -3,18 +3,18 @@ import { dirname, join, resolve } from 'node:path';
 import { LabError, messageOf } from './lab-error.ts';
 
 /**
- * Makes a folder and its parents. Node's own recursive `mkdir` does not end below a folder such as /proc,
- * which takes no folders and answers that they are not there.
+ * Creates a folder and its parents. Node's recursive `mkdir` loops forever under /proc, where creating a
+ * folder fails with ENOENT although its parent exists.
  */
 export async function makeFolder(path: string): Promise<void> {
-  if (await made(path)) return;
+  if (await tryMkdir(path)) return;
   const parent = dirname(resolve(path));
   if (parent !== resolve(path)) await makeFolder(parent);
-  if (!(await made(path))) throw new Error(`${parent} takes no folders`);
+  if (!(await tryMkdir(path))) throw new Error(`${parent} does not allow new folders`);
 }
 
-/** False if its parent is missing, or the file system says so. */
-async function made(path: string): Promise<boolean> {
+/** Creates one folder, or accepts an existing one. Returns false on ENOENT. */
+async function tryMkdir(path: string): Promise<boolean> {
   try {
     await mkdir(path);
     return true;
@@ -28,8 +28,8 @@ async function made(path: string): Promise<boolean> {
 }
 
 /**
- * Checks, before anything runs, that results can be kept in `out`.
- * @throws LabError `usage` if it is no place for them, and `store` if there is no room
+ * Creates the output folder and checks that it is writable, before anything runs.
+ * @throws LabError `store` if the disk is full, and `usage` for any other problem
  */
 export async function openOutput(out: string): Promise<void> {
   try {
@@ -39,7 +39,7 @@ export async function openOutput(out: string): Promise<void> {
     const isFull = ['ENOSPC', 'EDQUOT'].includes(codeOf(cause) ?? '');
     throw new LabError(
       isFull ? 'store' : 'usage',
-      `nothing can be kept in ${out}: ${messageOf(cause)}. ${isFull ? 'Make room, or name' : 'Name'} another place with --out.`,
+      `cannot write to ${out}: ${messageOf(cause)}. ${isFull ? 'Free some space, or choose' : 'Choose'} another path with --out.`,
       { cause },
     );
   }

@@ -1,8 +1,8 @@
 import { fileURLToPath } from 'node:url';
 
 /**
- * The path of the module `name`, beside the one whose `import.meta.url` is given, to be started as a process:
- * TypeScript when the lab runs from source, else JavaScript.
+ * Returns the path of the module `name` in the folder of `moduleUrl`, for starting it as a process. The
+ * extension is `.ts` when the lab runs from source, and `.js` otherwise.
  */
 export function moduleBeside(moduleUrl: string, name: string): string {
   return fileURLToPath(new URL(`${name}${moduleUrl.endsWith('.ts') ? '.ts' : '.js'}`, moduleUrl));

@@ -1,5 +1,5 @@
 /**
- * The names of the wrong nodes, which every command takes, with the mistake of each. Their code is
+ * The names and descriptions of the mutants: reference nodes with one deliberate bug each. Their code is in
  * `node/mutants`.
  */
 import { formerMutants, goneMutants } from './former-names.ts';
@@ -9,19 +9,19 @@ import listed from './mutants.json' with { type: 'json' };
 export interface NamedMutant {
   readonly name: string;
   readonly theme: string;
-  /** The mistake, in words. */
+  /** The bug, as a verb phrase whose subject is the node. */
   readonly does: string;
-  /** The text that forbids it, or the project in which it was found. */
+  /** The text that forbids this behaviour, or the project that had this bug. */
   readonly source: string;
 }
 
-/** By theme, in the order in which a reader meets them in the paper. */
+/** All mutants, grouped by theme in the order of the Raft paper. */
 export const mutants: readonly NamedMutant[] = Object.entries(listed).flatMap(([theme, mutations]) =>
   Object.entries(mutations).map(([name, { does, source }]) => ({ name, theme, does, source })),
 );
 
 /** The number of similar names that the error for an unknown name lists. */
-const namesTold = 4;
+const suggestionsMax = 4;
 
 /** @throws LabError `usage` if there is no mutant of this name */
 export function mutantNamed(name: string): NamedMutant {
@@ -32,17 +32,17 @@ export function mutantNamed(name: string): NamedMutant {
     throw usage(
       `Mutant "${name}" was removed. It has no replacement, because the reference core no longer has the rule that it violated. docs/mutants.md lists all mutants.`,
     );
-  const alike = mutants
+  const suggestions = mutants
     .map((mutant) => mutant.name)
-    .toSorted((one, other) => likeness(other, name) - likeness(one, name))
-    .slice(0, namesTold);
+    .toSorted((a, b) => similarity(b, name) - similarity(a, name))
+    .slice(0, suggestionsMax);
   throw usage(
-    `There is no mutant "${name}". Some that there are: ${alike.join(', ')}. docs/mutants.md lists them all.`,
+    `Unknown mutant "${name}". Similar names: ${suggestions.join(', ')}. docs/mutants.md lists all mutants.`,
   );
 }
 
-/** The number of sequences of three letters that `one` shares with `other`. */
-function likeness(one: string, other: string): number {
-  const threes = Array.from(one, (_, at) => one.slice(at, at + 3));
-  return threes.filter((three) => /^[a-z]{3}$/.test(three) && other.includes(three)).length;
+/** Returns the number of letter trigrams of `name` that also occur in `other`. */
+function similarity(name: string, other: string): number {
+  const trigrams = Array.from(name, (_, at) => name.slice(at, at + 3));
+  return trigrams.filter((trigram) => /^[a-z]{3}$/.test(trigram) && other.includes(trigram)).length;
 }

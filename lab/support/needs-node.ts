@@ -1,7 +1,10 @@
-/** Imported first: tells a Node that is too old for the lab, before something else fails there for no clear reason. */
+/**
+ * Import this first: it throws a clear error on an unsupported Node version, before other code fails
+ * obscurely.
+ */
 const oldestNode = 24;
 
 if (Number.parseInt(process.versions.node, 10) < oldestNode)
   throw new Error(
-    `raft-lab needs Node ${oldestNode} or newer, and this is ${process.version}. One was installed with it, which "npm test" and "npx jest" use: start your tests so, or use a newer Node.`,
+    `raft-lab needs Node ${oldestNode} or newer, but this is ${process.version}. Run your tests with "npm test" or "npx jest", which use the Node installed with raft-lab, or use a newer Node.`,
   );

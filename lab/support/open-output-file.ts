@@ -4,9 +4,10 @@ import { LabError, messageOf } from './lab-error.ts';
 import { makeFolder } from './make-folder.ts';
 
 /**
- * Checks, before anything runs, that `replaceFile` can write `file`. Makes its folder, and leaves the file as it is.
- * @param option the one that names the file, such as `--junit`
- * @throws LabError `usage` if it is no place for the file, and `store` if there is no room
+ * Checks that `replaceFile` can write `file`, before anything runs. Creates its folder, but does not change
+ * the file.
+ * @param option the flag that names the file, such as `--junit`
+ * @throws LabError `store` if the disk is full, and `usage` for any other problem
  */
 export async function openOutputFile(file: string, option: string): Promise<void> {
   try {
@@ -23,7 +24,7 @@ export async function openOutputFile(file: string, option: string): Promise<void
     const isFull = ['ENOSPC', 'EDQUOT'].includes(codeOf(cause));
     throw new LabError(
       isFull ? 'store' : 'usage',
-      `nothing can be kept in ${file}: ${messageOf(cause)}. ${isFull ? 'Make room, or name' : 'Name'} another place with ${option}.`,
+      `cannot write to ${file}: ${messageOf(cause)}. ${isFull ? 'Free some space, or choose' : 'Choose'} another path with ${option}.`,
       { cause },
     );
   }

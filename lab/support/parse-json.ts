@@ -1,4 +1,4 @@
-/** The value of a JSON text, or undefined if it is none. */
+/** Parses JSON, or returns undefined if the text is not valid JSON. */
 export function parseJson(text: string): unknown {
   try {
     return JSON.parse(text) as unknown;

@@ -1,16 +1,16 @@
-/** Names of files as text. A file system takes any bytes for a name; pages, tables and commands do not. */
+/** Converts file names to text. A file name can contain any bytes, but pages, tables and commands cannot. */
 import { isUtf8 } from 'node:buffer';
 
 /**
- * The name in a form that can be shown and typed. Bytes that are not UTF-8 text, control characters, and a
- * `%` that would be read as an escape are written as in an address, `%E9`. Different names stay different.
+ * Returns a form of the name that can be shown and typed. Invalid UTF-8, control characters, and a `%` that
+ * would look like an escape are percent-encoded, as in `%E9`. Different names give different results.
  */
 export function printableName(name: Buffer): string {
   let text = '';
   for (let at = 0; at < name.length;) {
     const character = characterAt(name, at);
-    const isCode = /^%[0-9A-F]{2}/i.test(name.subarray(at, at + 3).toString('latin1'));
-    const isPlain = character !== undefined && !isCode && !/[\p{Cc}\p{Zl}\p{Zp}]/u.test(character);
+    const looksEscaped = /^%[0-9A-F]{2}/i.test(name.subarray(at, at + 3).toString('latin1'));
+    const isPlain = character !== undefined && !looksEscaped && !/[\p{Cc}\p{Zl}\p{Zp}]/u.test(character);
     text += isPlain ? character : `%${name.toString('hex', at, at + 1).toUpperCase()}`;
     at += isPlain ? Buffer.byteLength(character) : 1;
   }

@@ -1,4 +1,4 @@
-/** Reads an untrusted folder. It follows no link, and opens nothing but folders. */
+/** Lists an untrusted folder. It never follows a symlink, and opens only folders. */
 import { isUtf8 } from 'node:buffer';
 import { lstat, readdir } from 'node:fs/promises';
 import { LabError } from './lab-error.ts';
@@ -12,12 +12,14 @@ export interface FolderEntry {
 }
 
 export interface FolderLimits {
-  /** Files, links and folders together. */
+  /** The limit on files, links and folders together. */
   readonly entriesMax: number;
   readonly bytesMax: number;
 }
 
-/** An entry of the folder that cannot be handed on. The message is a sentence for its author, with advice. */
+/**
+ * The folder's content cannot be accepted. The message is addressed to its author, and includes the remedy.
+ */
 export class FolderError extends Error {
   override readonly name = 'FolderError';
 }
@@ -26,11 +28,11 @@ const mebibyte = 2 ** 20;
 const separator = Buffer.from('/');
 
 /**
- * Every file and link below a folder, in the order of their paths.
- * @param isLeftOut told the name of a file or folder that does not count
- * @throws FolderError if there is more than the limits allow, or an entry that is neither file, folder nor link
- * @throws LabError `environment` for a name that is not UTF-8, or if the lab may not read the folder: both come from
- * the way the folder reached this machine
+ * Returns every file and link under a folder, sorted by path.
+ * @param isLeftOut returns true for the name of a file or folder to ignore
+ * @throws FolderError if a limit is exceeded, or an entry is not a file, folder or link
+ * @throws LabError `environment` if a name is not UTF-8 or the folder is unreadable. Both result from how the
+ * folder was copied to this machine, so they are not the author's fault.
  */
 export async function readFolder(
   folder: string,
@@ -48,13 +50,13 @@ export async function readFolder(
       if (!isUtf8(name))
         throw new LabError(
           'environment',
-          `The name of ${label} is not UTF-8 text: names outside ASCII get that way when an archive is unpacked on another system. Grade the archive instead, or rename the file.`,
+          `The name of ${label} is not UTF-8. This happens to non-ASCII names when an archive is unpacked on another system. Grade the archive instead, or rename the file.`,
         );
       const stat = await orFolderError(path, lstat(within(folder, path)));
       seen += 1;
       if (seen > entriesMax)
         throw new FolderError(
-          `There are more than ${entriesMax} files. Leave out what a build makes or downloads, and hand it in again.`,
+          `There are more than ${entriesMax} files. Remove build output and downloaded dependencies, and submit again.`,
         );
       if (stat.isDirectory()) open.push(path);
       else if (stat.isSymbolicLink()) entries.push({ path: path.toString(), kind: 'link', bytes: stat.size });
@@ -64,11 +66,11 @@ export async function readFolder(
         entries.push({ path: path.toString(), kind, bytes: stat.size });
       } else
         throw new FolderError(
-          `${label} is a pipe, a socket or a device, and only files, folders and links can be handed in. Remove it, and hand it in again.`,
+          `${label} is a pipe, a socket or a device, but a submission may contain only files, folders and links. Remove it, and submit again.`,
         );
       if (bytes > bytesMax)
         throw new FolderError(
-          `Its files hold more than ${bytesMax / mebibyte} MiB, of which ${label} has ${Math.ceil(stat.size / mebibyte)}. Leave out what a build makes or downloads, and hand it in again.`,
+          `The files total more than ${bytesMax / mebibyte} MiB, and ${label} has ${Math.ceil(stat.size / mebibyte)} MiB. Remove build output and downloaded dependencies, and submit again.`,
         );
     }
   }
@@ -85,12 +87,14 @@ async function orFolderError<Result>(path: Buffer, reading: Promise<Result>): Pr
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     const label = path.length === 0 ? 'The folder' : printableName(path);
-    const problem = `${label.slice(0, shownMax)} cannot be read (${code}).`;
+    const problem = `${label.slice(0, shownPathLengthMax)} cannot be read (${code}).`;
     if (code === 'ENAMETOOLONG')
-      throw new FolderError(`${problem} Shorten its path, and hand it in again.`, { cause: error });
+      throw new FolderError(`${problem} Shorten its path, and submit again.`, { cause: error });
     throw new LabError('environment', `${problem} Make it readable, and grade again.`, { cause: error });
   }
 }
 
-/** A path may be longer than the file system itself takes in one piece. */
-const shownMax = 200;
+/**
+ * Paths in error messages are truncated to this length, because the problem may be that the path is too long.
+ */
+const shownPathLengthMax = 200;

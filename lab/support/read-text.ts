@@ -1,4 +1,4 @@
-/** The text of a file that a user names, whichever way it was saved. */
+/** Reads a text file that the user supplied, in any supported encoding. */
 import { readFile, stat } from 'node:fs/promises';
 import { decodeText, TextError } from 'porcupine-ts';
 import { LabError, messageOf, usage } from './lab-error.ts';
@@ -6,8 +6,8 @@ import { LabError, messageOf, usage } from './lab-error.ts';
 const mebibyte = 2 ** 20;
 
 /**
- * @param what the file is, for messages: `the plan`
- * @throws LabError `usage` if the file cannot be read, is too long, or is in another encoding
+ * @param what describes the file in error messages, such as `the plan`
+ * @throws LabError `usage` if the file is unreadable, too large, or in an unsupported encoding
  */
 export async function readText(path: string, what: string, mebibytesMax: number): Promise<string> {
   const bytes = await readWithin(path, mebibytesMax * mebibyte).catch((cause: unknown) => {
@@ -22,11 +22,11 @@ export async function readText(path: string, what: string, mebibytesMax: number)
 }
 
 async function readWithin(path: string, bytesMax: number): Promise<Buffer> {
-  // A pipe has no length before it is read.
+  // A pipe has no size until it is read, so the length is checked again afterwards.
   const { size } = await stat(path);
   const bytes = size > bytesMax ? undefined : await readFile(path);
   if (bytes !== undefined && bytes.length <= bytesMax) return bytes;
   throw new Error(
-    `it has ${Math.ceil((bytes?.length ?? size) / mebibyte)} MiB, and may have ${bytesMax / mebibyte}`,
+    `it has ${Math.ceil((bytes?.length ?? size) / mebibyte)} MiB, but the limit is ${bytesMax / mebibyte} MiB`,
   );
 }

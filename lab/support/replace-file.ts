@@ -4,13 +4,13 @@ import { notStored } from './lab-error.ts';
 import { makeFolder } from './make-folder.ts';
 
 /**
- * Replaces a file whole, so that a reader never sees half of it. Makes its folder. Rejects with
- * `LabError('store')`, which names the file, the reason and the `advice`, a sentence.
+ * Replaces a file atomically, and creates its folder if needed. Rejects with a `LabError` `store` whose
+ * message has the file, the cause and `advice`.
  */
 export async function replaceFile(
   file: string,
   text: string,
-  advice = 'Make room, or name another place with --out.',
+  advice = 'Free some space, or choose another path with --out.',
 ): Promise<void> {
   try {
     await makeFolder(dirname(file));

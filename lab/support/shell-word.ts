@@ -1,4 +1,4 @@
-/** A word of a command, in quotes if a shell would take it for anything else. */
+/** Quotes a command argument if it contains characters that a shell would interpret. */
 export function shellWord(text: string): string {
   return /^[\w./:=@-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`;
 }

@@ -10,7 +10,7 @@ import type { EndpointRequest } from './endpoint.ts';
 import type { ProblemType } from './problem-types.ts';
 
 /** A node's addresses, its directory and its settings. */
-export interface Seat {
+export interface LaunchSettings {
   readonly id: NodeId;
   /** The addresses at which it listens to other nodes and to clients, such as `127.0.0.1:7001`. */
   readonly listenPeer: string;
@@ -49,7 +49,7 @@ export interface HttpAnswer {
 }
 
 /** One node, while it is asked one thing. */
-export interface AskedNode {
+export interface NodeHandle {
   readonly id: NodeId;
   /** The lab's address for it as a client, over the links: for protocols other than HTTP. */
   readonly address: string;
@@ -85,13 +85,13 @@ export interface HttpOptions {
 
 /** For systems that can change their configuration. The node that is asked knows the others by their names. */
 export interface Members {
-  list(node: AskedNode): Promise<Membership>;
+  list(node: NodeHandle): Promise<Membership>;
   /** Adds a node that only receives the log. It is started after that. */
-  add(node: AskedNode, newcomer: NodeId, address: string): Promise<void>;
+  add(node: NodeHandle, newcomer: NodeId, address: string): Promise<void>;
   /** Makes it a voter. The lab asks when the learner has heard from a leader, and again as long as this is refused. */
-  promote(node: AskedNode, learner: NodeId): Promise<void>;
+  promote(node: NodeHandle, learner: NodeId): Promise<void>;
   /** The removed node may end by itself. */
-  remove(node: AskedNode, member: NodeId): Promise<void>;
+  remove(node: NodeHandle, member: NodeId): Promise<void>;
 }
 
 /** A node's own status. Without a term its last one counts. */
@@ -109,19 +109,19 @@ export interface Adapter {
    * only if it is asked to by name.
    */
   readonly acknowledgesUnflushed?: boolean;
-  launch(seat: Seat): Launch;
+  launch(seat: LaunchSettings): Launch;
   /** A value is a string; `null` is the value of a key without a write. */
-  read(node: AskedNode, key: string): Promise<string | null>;
-  write(node: AskedNode, key: string, value: string): Promise<void>;
+  read(node: NodeHandle, key: string): Promise<string | null>;
+  write(node: NodeHandle, key: string, value: string): Promise<void>;
   /** Writes `to` if the value is `from`. Otherwise returns the value, or `false` if it is unknown. */
-  compareAndSet(node: AskedNode, key: string, from: string | null, to: string): Promise<boolean | Mismatch>;
+  compareAndSet(node: NodeHandle, key: string, from: string | null, to: string): Promise<boolean | Mismatch>;
   /** Its role and term, from local state: a node without a leader answers too. */
-  status(node: AskedNode): Promise<OwnStatus>;
+  status(node: NodeHandle): Promise<OwnStatus>;
   /** Makes another node the leader. */
-  transfer?(node: AskedNode, to: NodeId): Promise<void>;
+  transfer?(node: NodeHandle, to: NodeId): Promise<void>;
   readonly members?: Members;
   /** Compacts the log now. */
-  snapshot?(node: AskedNode): Promise<void>;
+  snapshot?(node: NodeHandle): Promise<void>;
   /** The protocol between the nodes, if the lab knows it. Then `raft-lab rules` can ask them. */
   readonly wire?: KnownWire;
 }

@@ -1,7 +1,7 @@
 /** Nodes that keep `docs/contract.md` need no adapter. Their environment has their addresses. */
-import type { Launch, Seat } from './adapter.ts';
+import type { Launch, LaunchSettings } from './adapter.ts';
 
-export function launchByContract(seat: Seat): Launch {
+export function launchByContract(seat: LaunchSettings): Launch {
   const { id, peers, members, listenPeer, listenClient, data, token } = seat;
   return {
     environment: {

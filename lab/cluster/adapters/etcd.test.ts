@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { AskedNode } from './adapter.ts';
+import type { NodeHandle } from './adapter.ts';
 import { Refusal } from './refusal.ts';
 import { etcd } from './etcd.ts';
 
@@ -13,19 +13,19 @@ test('a learner has a status, although it tells nobody who the members are', asy
     ],
   ]);
   const learner = { http: (_method: string, path: string) => Promise.resolve(answers.get(path)) };
-  expect(await etcd.status(learner as unknown as AskedNode)).toEqual({
+  expect(await etcd.status(learner as unknown as NodeHandle)).toEqual({
     ...{ role: 'follower', term: 4, commitIndex: 9, appliedIndex: 8, leader: null },
   });
 });
 
 /** A member that answers every request with this error of its gateway. */
-const failing = (json: object): AskedNode =>
+const failing = (json: object): NodeHandle =>
   ({
     http: () => Promise.resolve({ status: 429, json }),
     refuse: (type: 'out-of-space', why: string) => {
       throw new Refusal(type, why);
     },
-  }) as unknown as AskedNode;
+  }) as unknown as NodeHandle;
 
 test('a write that found the space exceeded was applied, so it is not refused', async () => {
   const full = 'etcdserver: mvcc: database space exceeded';

@@ -1,6 +1,6 @@
 /** etcd, from 3.4 on: by its HTTP gateway, in which keys, values and numbers are texts. */
 import type { Membership, NodeId } from '../../formats/history/history.ts';
-import type { Adapter, AskedNode, OwnStatus } from './adapter.ts';
+import type { Adapter, NodeHandle, OwnStatus } from './adapter.ts';
 
 interface Member {
   readonly ID: string;
@@ -129,7 +129,7 @@ export const etcd: Adapter = {
   },
 };
 
-async function ask<Answer = unknown>(node: AskedNode, call: string, body: object): Promise<Answer> {
+async function ask<Answer = unknown>(node: NodeHandle, call: string, body: object): Promise<Answer> {
   const { status, json } = await node.http('POST', `/v3/${call}`, body);
   if (status === 200) return json as Answer;
   // Up to 3.5 the gateway repeats the message as `error`.
@@ -139,7 +139,7 @@ async function ask<Answer = unknown>(node: AskedNode, call: string, body: object
   throw new Error(`${status} ${message}`);
 }
 
-async function members(node: AskedNode): Promise<readonly Member[]> {
+async function members(node: NodeHandle): Promise<readonly Member[]> {
   return (await ask<{ members: readonly Member[] }>(node, 'cluster/member/list', {})).members;
 }
 
@@ -148,7 +148,7 @@ function nameOf({ peerURLs: [url = ''] }: Member): NodeId {
   return new URL(url).hostname;
 }
 
-async function idOf(node: AskedNode, name: NodeId): Promise<string> {
+async function idOf(node: NodeHandle, name: NodeId): Promise<string> {
   const found = (await members(node)).find((member) => nameOf(member) === name);
   return found?.ID ?? node.refuse('bad-request', `${name} is no member`);
 }

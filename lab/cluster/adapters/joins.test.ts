@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals';
 import type { Membership } from '../../formats/history/history.ts';
-import type { AskedNode, Members } from './adapter.ts';
+import type { NodeHandle, Members } from './adapter.ts';
 import { Joins } from './joins.ts';
 import { Refusal } from './refusal.ts';
 
-const node = (id: string): AskedNode => ({ id, leftMs: 100 }) as AskedNode;
+const node = (id: string): NodeHandle => ({ id, leftMs: 100 }) as NodeHandle;
 
 /** A system of three voters, and a record of the acts on its nodes. */
 function system(changes: Partial<Members> = {}) {

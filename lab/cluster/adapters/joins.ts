@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isSameMembership } from '../../formats/history/configurations.ts';
 import type { Membership, MembershipResponse, Status, NodeId } from '../../formats/history/history.ts';
 import { retry } from '../../support/retry.ts';
-import type { AskedNode, Members, OwnStatus, Seat } from './adapter.ts';
+import type { NodeHandle, Members, OwnStatus, LaunchSettings } from './adapter.ts';
 import type { Endpoint } from './endpoint.ts';
 import { Refusal } from './refusal.ts';
 
@@ -81,12 +81,12 @@ export class Joins {
   }
 
   /** The configuration for the node's start. */
-  seatOf(node: NodeId): Pick<Seat, 'members' | 'joins'> {
+  seatOf(node: NodeId): Pick<LaunchSettings, 'members' | 'joins'> {
     const { voters, learners } = this.#latest;
     return { members: [...voters, ...learners], joins: this.timesJoined(node) > 0 };
   }
 
-  async configuration(node: AskedNode, own?: Promise<OwnStatus>): Promise<MembershipResponse> {
+  async configuration(node: NodeHandle, own?: Promise<OwnStatus>): Promise<MembershipResponse> {
     const memberList = await this.#members.list(node);
     for (const one of this.#unstarted)
       if (isIn(memberList, one) && this.#wanted.has(one))
@@ -97,7 +97,7 @@ export class Joins {
   }
 
   /** The same as a part of the node's status; nothing while it cannot say. */
-  async standing(node: AskedNode, own: Promise<OwnStatus>): Promise<Partial<Status>> {
+  async standing(node: NodeHandle, own: Promise<OwnStatus>): Promise<Partial<Status>> {
     if (this.isOutside(node.id)) return { voters: [], learners: [], configIndex: 0 };
     const { index, voters, learners } = await this.configuration(node, own).catch(() =>
       this.#lastOf(node.id),
@@ -106,7 +106,7 @@ export class Joins {
   }
 
   /** Makes one change at a time. A client that got no answer asks again while the first request is still at work. */
-  async change(node: AskedNode, to: Membership): Promise<MembershipResponse> {
+  async change(node: NodeHandle, to: Membership): Promise<MembershipResponse> {
     if (this.#isChanging)
       throw new Refusal('change-in-progress', 'The change before this one has not ended yet.');
     this.#isChanging = true;
@@ -118,7 +118,7 @@ export class Joins {
   }
 
   /** One voter or learner more or less, in the steps that the system knows. */
-  async #changeInSteps(node: AskedNode, to: Membership): Promise<MembershipResponse> {
+  async #changeInSteps(node: NodeHandle, to: Membership): Promise<MembershipResponse> {
     const now = await this.#members.list(node);
     // A request of unknown outcome may not have come about.
     this.#append(now);
@@ -144,7 +144,7 @@ export class Joins {
     return { ...this.#latest, index: this.#configurations.length - 1, joint: null };
   }
 
-  async #add(node: AskedNode, newcomer: NodeId): Promise<void> {
+  async #add(node: NodeHandle, newcomer: NodeId): Promise<void> {
     const { voters, learners } = this.#latest;
     const next = { voters, learners: [...learners, newcomer].toSorted() };
     this.#unstarted.add(newcomer);
@@ -174,7 +174,7 @@ export class Joins {
   }
 
   /** Some libraries promote whomever their operator names. The lab is that operator, and must not blame them for its haste. */
-  async #promote(node: AskedNode, learner: NodeId): Promise<void> {
+  async #promote(node: NodeHandle, learner: NodeId): Promise<void> {
     const { voters, learners } = this.#latest;
     const next = { voters: [...voters, learner].toSorted(), learners: without(learners, learner) };
     const promoteIfReady = async (): Promise<void> => {

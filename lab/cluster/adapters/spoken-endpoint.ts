@@ -4,7 +4,7 @@ import type { Membership, Status, NodeId } from '../../formats/history/history.t
 import { messageOf } from '../../support/lab-error.ts';
 import { parseJson } from '../../support/parse-json.ts';
 import { isReadable } from '../protocols/wire-for.ts';
-import type { Adapter, AskedNode, OwnStatus } from './adapter.ts';
+import type { Adapter, NodeHandle, OwnStatus } from './adapter.ts';
 import { EndpointError, type Endpoint, type EndpointResponse, type EndpointRequest } from './endpoint.ts';
 import type { Joins } from './joins.ts';
 import { KeptTerm } from './kept-term.ts';
@@ -60,7 +60,7 @@ export class SpokenEndpoint implements Endpoint {
     }
   }
 
-  async #answer({ method, path, body = '{}' }: EndpointRequest, asked: AskedNode): Promise<object> {
+  async #answer({ method, path, body = '{}' }: EndpointRequest, asked: NodeHandle): Promise<object> {
     const adapter = this.#adapter;
     const { joins } = this.#node;
     const [, room, key = '', action] = path.split('/');
@@ -96,7 +96,7 @@ export class SpokenEndpoint implements Endpoint {
     throw new Refusal('unsupported', `this system has no call for ${method} ${path}`);
   }
 
-  async #status(asked: AskedNode): Promise<Status> {
+  async #status(asked: NodeHandle): Promise<Status> {
     const { id, joins, isAlone } = this.#node;
     const can = (feature: Feature, call: 'transfer' | 'snapshot' | 'wire'): Feature[] =>
       this.#adapter[call] === undefined ? [] : [feature];
@@ -127,7 +127,7 @@ export class SpokenEndpoint implements Endpoint {
 }
 
 /** One request on its way through an adapter, which may take several calls. */
-function askedNode({ id, token, client, peer }: SpokenNode, timeoutMs: number): AskedNode {
+function askedNode({ id, token, client, peer }: SpokenNode, timeoutMs: number): NodeHandle {
   const untilMs = performance.now() + timeoutMs;
   let hasSent = false;
   return {

@@ -46,7 +46,7 @@ export async function requireWire(speaks: string): Promise<void> {
  * @throws LabError `usage`
  */
 export async function adapterFor(speaks: string | Adapter): Promise<Adapter> {
-  if (typeof speaks !== 'string') return checkAdapter(speaks, 'The option "speaks"');
+  if (typeof speaks !== 'string') return checkAdapter(speaks, 'The option "adapter"');
   const load = builtInAdapters[speaks];
   if (load !== undefined) return load();
   if (!/[./\\]/.test(speaks))

@@ -132,7 +132,7 @@ function notPrepared({ hostsFile }: Command, cause: string): LabError {
   return new LabError(
     'environment',
     [
-      `With an adapter (--speaks) each node needs a namespace for its own /etc/hosts, and this machine refused one (${cause}).`,
+      `With an adapter (--adapter) each node needs a namespace for its own /etc/hosts, and this machine refused one (${cause}).`,
       'Run the nodes in containers (--image), or allow namespaces.',
       'On Ubuntu 23.10 and newer: "sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0".',
       'Where they are turned off: "sudo sysctl user.max_user_namespaces=15000".',

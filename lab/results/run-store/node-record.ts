@@ -61,7 +61,7 @@ export function nodeRecord(
     cluster: kind,
     node: nodeOf(choice),
     // An adapter that a test brought as an object is in that test.
-    ...(typeof choice.speaks === 'string' && { speaks: nameOfSystem(choice.speaks) }),
+    ...(typeof choice.adapter === 'string' && { speaks: nameOfSystem(choice.adapter) }),
     env: Object.fromEntries(entries.filter(([name]) => !isSecret(name))),
     withheld: entries.map(([name]) => name).filter(isSecret),
   };
@@ -105,7 +105,7 @@ export function testedNode({ node }: NodeRecord): string {
 
 /** The choice that runs the recorded node again, in the same kind of cluster. */
 export function choiceOf({ speaks, ...record }: NodeRecord): NodeChoice {
-  return { ...nodeChoiceOf(record), ...(speaks !== undefined && { speaks }) };
+  return { ...nodeChoiceOf(record), ...(speaks !== undefined && { adapter: speaks }) };
 }
 
 function nodeChoiceOf({ cluster, node }: Pick<NodeRecord, 'cluster' | 'node'>): NodeChoice {

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import type { AskedNode } from '../adapter.ts';
+import type { NodeHandle } from '../adapter.ts';
 import { Refusal } from '../refusal.ts';
 import { nats } from './nats.ts';
 
@@ -18,15 +18,15 @@ const server = createServer((socket) => {
     }
   });
 });
-let node: AskedNode;
+let node: NodeHandle;
 beforeAll(async () => {
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const refuse: AskedNode['refuse'] = (type, why) => {
+  const refuse: NodeHandle['refuse'] = (type, why) => {
     throw new Refusal(type, why);
   };
-  node = { id: 'n1', token: 'x', address, leftMs: 1_000, refuse } as AskedNode;
+  node = { id: 'n1', token: 'x', address, leftMs: 1_000, refuse } as NodeHandle;
 });
 afterAll(() => {
   for (const socket of open) socket.destroy();

@@ -1,6 +1,6 @@
 /** NATS JetStream: a stream of which each subject keeps its last message is a map, and sequences are versions. */
 import type { NodeId } from '../../../formats/history/history.ts';
-import type { Adapter, AskedNode, OwnStatus } from '../adapter.ts';
+import type { Adapter, NodeHandle, OwnStatus } from '../adapter.ts';
 import { NatsConnection, type NatsReply } from './connection.ts';
 
 const stream = 'registers';
@@ -87,7 +87,7 @@ export const nats: Adapter = {
   },
 };
 
-function standing(node: AskedNode, leader: NodeId | null, lastIndex: number | undefined): OwnStatus {
+function standing(node: NodeHandle, leader: NodeId | null, lastIndex: number | undefined): OwnStatus {
   const cluster = clusters.get(node.token);
   if (cluster === undefined || leader === null) return { role: 'follower', leader: null };
   const before = cluster.leaderships.get(node.id);
@@ -107,7 +107,7 @@ function standing(node: AskedNode, leader: NodeId | null, lastIndex: number | un
  * https://docs.nats.io/nats-concepts/jetstream#persistent-and-consistent-distributed-storage
  */
 async function exchange(
-  node: AskedNode,
+  node: NodeHandle,
   key: string,
   next: (value: string | null) => string | null,
 ): Promise<string | null> {
@@ -120,7 +120,7 @@ async function exchange(
 }
 
 async function last(
-  node: AskedNode,
+  node: NodeHandle,
   key: string,
 ): Promise<{ readonly value: string | null; readonly sequence: number }> {
   const wanted = JSON.stringify({ last_by_subj: subjectOf(key) });
@@ -134,7 +134,7 @@ async function last(
 
 /** Returns whether the last message had the sequence that the headers name, if they do. */
 async function publish(
-  node: AskedNode,
+  node: NodeHandle,
   key: string,
   value: string | null,
   headers?: Readonly<Record<string, string>>,
@@ -146,7 +146,7 @@ async function publish(
 }
 
 async function ask(
-  node: AskedNode,
+  node: NodeHandle,
   subject: string,
   payload: string,
   headers?: Readonly<Record<string, string>>,
@@ -157,7 +157,7 @@ async function ask(
   return json as ApiAnswer;
 }
 
-async function create(node: AskedNode, connection: NatsConnection): Promise<void> {
+async function create(node: NodeHandle, connection: NatsConnection): Promise<void> {
   const wanted = {
     ...{ name: stream, subjects: [subjectOf('*')], storage: 'file', retention: 'limits', discard: 'old' },
     ...{ max_msgs_per_subject: 1, num_replicas: clusters.get(node.token)?.replicas ?? 1 },
@@ -171,7 +171,7 @@ function subjectOf(key: string): string {
 }
 
 /** Connections are kept: each takes some milliseconds. */
-async function connected(node: AskedNode): Promise<NatsConnection> {
+async function connected(node: NodeHandle): Promise<NatsConnection> {
   const { address } = node;
   const kept = await connections.get(address)?.catch(() => undefined);
   if (kept?.isOpen === true) return kept;

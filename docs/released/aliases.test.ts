@@ -1,0 +1,53 @@
+/**
+ * The deprecated names of the library and the Jest API behave like their replacements. They are accessed by string,
+ * because the linter rejects direct uses. `lab/cli/aliases.test.ts` covers flags and make targets.
+ */
+import { expect, jest, test } from '@jest/globals';
+import * as lab from '../../lab/index.ts';
+import * as labJest from '../../lab/jest/index.ts';
+import { ConformanceResults } from '../../lab/jest/ask-rules.ts';
+import { choiceFrom } from '../../lab/jest/settings.ts';
+import { TestCluster } from '../../lab/jest/test-cluster.ts';
+
+const member = (object: object, name: string): unknown => Reflect.get(object, name);
+
+test.each([
+  ['drawPlan', lab, lab.generatePlan],
+  ['askRules', labJest, labJest.runConformanceTests],
+  ['playSmallTest', labJest, labJest.replayReproducer],
+])('%s is the same function as its replacement', (name, module, replacement) => {
+  expect(member(module, name)).toBe(replacement);
+});
+
+test.each([
+  ['toAnswerEveryRule', 'toPassConformanceTests'],
+  ['toPassSmallTest', 'toPassReproducer'],
+])('the matcher %s behaves like %s', (oldName, name) => {
+  // A suite without results is inconclusive for one matcher, and the wrong kind of value for the other.
+  const matchers = expect(new ConformanceResults([], ''));
+  expect(member(matchers, name)).toThrow(name);
+  expect(member(matchers, oldName)).toThrow(name);
+});
+
+test('the verdict of a result keeps its released values', () => {
+  const results = new ConformanceResults([], '');
+  expect([results.outcome, member(results, 'verdict')]).toEqual(['inconclusive', 'undecided']);
+});
+
+test('the setting `speaks` selects the adapter', () => {
+  expect(choiceFrom({ command: 'etcd', speaks: 'etcd' })).toMatchObject({ adapter: 'etcd' });
+  expect(choiceFrom({ command: 'etcd', adapter: 'etcd' })).toMatchObject({ adapter: 'etcd' });
+});
+
+test('`inflict` calls `injectFault`', () => {
+  const injectFault = jest.fn();
+  const fault = { kind: 'kill', target: 'n1' };
+  Reflect.apply(member(TestCluster.prototype, 'inflict') as () => void, { injectFault }, [fault]);
+  expect(injectFault).toHaveBeenCalledWith(fault);
+});
+
+test.each(['fixedBy', 'mendedBy'])('the LabError option %s sets both fields', (option) => {
+  const flags = { '--image': 'node:24' };
+  const error = new lab.LabError('usage', '', { [option]: flags });
+  expect([error.fixedBy, member(error, 'mendedBy')]).toEqual([flags, flags]);
+});

@@ -1,0 +1,27 @@
+import { expect, test } from '@jest/globals';
+import { expectGolden } from '../support/testing/golden.ts';
+import { commands } from './commands.ts';
+import { raftLab } from './testdata/command-line.ts';
+
+const golden = (name: string) => new URL(`testdata/help/${name}.golden.txt`, import.meta.url);
+
+test('--help lists the commands and the exit codes', async () => {
+  const { exitCode, stdout } = await raftLab(['--help']);
+  expectGolden(stdout, golden('raft-lab'));
+  expect(exitCode).toBe(0);
+});
+
+test.each(commands.map(({ name }) => name))(
+  'the help of %s fits 80 columns, and its examples use only documented flags',
+  async (command) => {
+    const { stdout } = await raftLab([command, '--help']);
+    expectGolden(stdout, golden(command));
+    expect(stdout.split('\n').filter((line) => line.length > 80)).toEqual([]);
+    expect(stdout).not.toMatch(/default: *[[{"/]|default: *false/);
+    const [options = '', examples = ''] = stdout.split('\nExamples:\n');
+    expect(examples).toContain(`    raft-lab ${command}`);
+    // Quoted flags belong to another program.
+    const used = new Set(examples.replaceAll(/'[^'\n]*'/g, '').match(/--[a-z-]+/g));
+    expect([...used].filter((flag) => !options.includes(`${flag} `))).toEqual([]);
+  },
+);
