@@ -52,19 +52,14 @@ const interruptedExitCode = 4;
 export function defineGrade(command: Command, finish: (exitCode: number) => void): void {
   command
     .argument('<submissions>', 'the class as it was downloaded: a folder or an archive (docs/submissions.md)')
-    .option(
-      "list the files selected as each student's submission, without grading",
-      "show what would be taken as each student's submission, and grade nothing",
-    )
+    .option('--list', "list the files selected as each student's submission, without grading")
     .addOption(
       new Option('--single', "the folder is one student's submission, as in an autograder").conflicts([
         'slurm',
         'share',
       ]),
     )
-    .addOption(
-      new Option('the rubric file', 'what earns points').default(defaultRubric, 'the built-in rubric'),
-    )
+    .addOption(new Option('--rubric <file>', 'the rubric file').default(defaultRubric, 'the built-in rubric'))
     .option('--out <directory>', 'output folder; reuse it to resume grading', 'grades')
     .option('--regrade', 'also run the test cases that were added since this class was first graded', false)
     .addOption(
