@@ -1,4 +1,4 @@
-/** Before a grading starts: what it will have to skip. */
+/** Reports, before grading starts, which items will have to be skipped. */
 import type { Skip } from '../support/check-outcome.ts';
 import { diskFaultItems, diskFaultNotice, isCourse, type DiskFaultItem } from './disk-fault-items.ts';
 import type { Rubric } from './rubric/rubric.ts';
@@ -10,9 +10,10 @@ import type { ClusterWish } from './work/task.ts';
 import type { Workforce } from './work/workforce.ts';
 
 /**
- * Names the undecided items that need disk faults, if the workforce has none. A class without such items starts no probe.
- * @param grades so far, in the order of the submissions
- * @returns whether a submission can be tested with disk faults
+ * Lists the ungraded items that need disk faults, if no worker can inject them. The workers are probed only
+ * if the class has such items.
+ * @param grades the grades so far, in the order of the submissions
+ * @returns a function that returns whether a submission can be tested with disk faults
  */
 export async function announceSkips(
   { rubric, submissions, cluster: wish }: GradedClass,
@@ -35,7 +36,7 @@ export async function announceSkips(
   }
   if (skips.size > 0)
     say(
-      'Skipped points are neither awarded nor deducted. The same command grades them on a machine that can.',
+      'Skipped points are neither awarded nor deducted. To grade them, run the same command on a machine that supports disk faults.',
     );
   return (submission) => !skips.has(clusterFor(submission, wish));
 }

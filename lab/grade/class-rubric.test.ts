@@ -1,4 +1,4 @@
-/** A class keeps its test cases when a later version of the lab has more. */
+/** A class keeps its original test cases when a later version of the lab adds more. */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -39,7 +39,7 @@ const newCase = 'own-vote-survives-restart';
 const byRule = 'rules: [votes-remembered]';
 const ada = submission();
 
-/** Grades Ada as a version would have in which the rule had one case. */
+/** Grades one submission like an older version of the lab, in which the rule had a single test case. */
 async function gradeWithOneCase(keepsSelectors: boolean): Promise<Rubric> {
   const now = await rubricWith(byRule);
   const older = (item: Item): Item => {
@@ -61,26 +61,26 @@ async function gradeWithOneCase(keepsSelectors: boolean): Promise<Rubric> {
 
 describe.each([
   ['this version', true],
-  ['a version that kept only the cases', false],
+  ['a version that stored no selectors', false],
 ])('a class that was graded by %s', (_, keepsSelectors) => {
-  test('stays graded, and the user is told of the new cases', async () => {
+  test('stays graded, and the new test cases are reported', async () => {
     await gradeWithOneCase(keepsSelectors);
     const options = { submissions: [ada], rubric: await rubricWith(byRule), out, say, workers: 1 };
-    // Aborted, so that a job which is wrongly taken for open does not start nodes.
+    // The signal is already aborted, so that a job that is wrongly considered pending does not start nodes.
     const signal = AbortSignal.abort();
     const grades = await grade({ ...options, queue: undefined, cluster: 'process', signal });
     expect(grades).toMatchObject([{ finished: true, earned: 2 }]);
     expect(said.join('\n')).toMatch(new RegExp(`p/votes: .*${newCase}[^]*--regrade`));
   });
 
-  test('keeps its cases for late submissions, and its digest for merging', async () => {
+  test('keeps its test cases for late submissions, and its digest for merging', async () => {
     const { digest } = await gradeWithOneCase(keepsSelectors);
     const rubric = await classRubric(await rubricWith(byRule), { out, say });
     expect(questionsOf(rubric)).toEqual([oldCase]);
     expect(rubric.digest).toBe(digest);
   });
 
-  test('takes the new cases with --regrade, and keeps them without it', async () => {
+  test('adopts the new test cases with --regrade, and still uses them afterwards', async () => {
     await gradeWithOneCase(keepsSelectors);
     const rubric = await classRubric(await rubricWith(byRule), { out, say, regrade: true });
     expect(questionsOf(rubric)).toContain(newCase);

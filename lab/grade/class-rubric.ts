@@ -1,4 +1,4 @@
-/** The rubric for a class that may be graded in part already. */
+/** Determines the rubric for a class that may already be partly graded. */
 import { join } from 'node:path';
 import { leftOutBy, pinRubric } from './rubric/pin-rubric.ts';
 import type { Rubric } from './rubric/rubric.ts';
@@ -14,7 +14,7 @@ export interface ClassRubricOptions {
   readonly say: (line: string) => void;
 }
 
-/** Keeps the test cases that the journal in `out` names, and tells the user about newer ones. */
+/** Pins the rubric to the test cases recorded in the journal in `out`, and reports any newer ones. */
 export async function classRubric(
   rubric: Rubric,
   { out, regrade = false, say }: ClassRubricOptions,
@@ -34,7 +34,7 @@ export async function classRubric(
       [
         'The lab has new test cases since this class was first graded:',
         ...added,
-        'They are not run, also not for late submissions. To grade the whole class with them, add --regrade.',
+        'They are not run, even for late submissions. To grade the whole class with them, add --regrade.',
       ].join('\n'),
     );
   return pinned;

@@ -1,4 +1,6 @@
-/** Which items and tasks need power cuts or disk faults, and the notice for a machine that has none. Pure. */
+/**
+ * Finds the items and tasks that need power cuts or disk faults, and formats the notice about skipping them.
+ */
 import { describeSkip, type Skip } from '../support/check-outcome.ts';
 import { concernsDisks, type Plan } from '../formats/plan/plan.ts';
 import { needsDiskFaults } from '../conformance/harness/test-case.ts';
@@ -15,7 +17,10 @@ function casesNeedThem(names: readonly string[], labSyncsWrites: boolean): boole
   return questions.some((one) => names.includes(one.name) && needsDiskFaults(one, labSyncsWrites));
 }
 
-/** Course code persists only through the lab's Persister, so a kill tests as much as a power cut (`LoneNode`). */
+/**
+ * Returns whether the submission is a Raft for a course. Such code persists only through the lab's Persister,
+ * so killing it tests as much as a power cut.
+ */
 export function isCourse({ manifest }: SubmissionRecord): boolean {
   return 'course' in manifest && manifest.course !== undefined;
 }
@@ -29,7 +34,7 @@ export interface DiskFaultItem {
   /** `part/item`. */
   readonly name: string;
   readonly points: number;
-  /** Set if only one of the item's two tests needs disk faults. */
+  /** Set if only one of the item's two variants (test cases, or the fallback plan) needs disk faults. */
   readonly onlyFor: 'nodes with rpc' | 'nodes without rpc' | undefined;
 }
 

@@ -1,4 +1,4 @@
-/** The copy that submissions run in, and its loss between two calls of the grader. The builds are a mock's. */
+/** Tests the built copy of a submission, which may disappear between two grader runs. Builds are mocked. */
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -19,8 +19,8 @@ const ada = submission();
 const by = { worker: 'here', widening: 1 };
 
 /**
- * @param builds their outcomes, one after another; an interrupted one leaves half a copy
- * @param plansMax interrupted before the next one
+ * @param builds the outcomes of successive builds; an interrupted build leaves an incomplete copy
+ * @param plansMax grading is interrupted after this many plans
  */
 async function grade(builds: (JobOutcome | 'interrupted')[], plansMax = 4) {
   const done: string[] = [];
@@ -40,7 +40,7 @@ async function grade(builds: (JobOutcome | 'interrupted')[], plansMax = 4) {
   return { done, said: await gradeWith(workforce, interrupt.signal) };
 }
 
-/** Resolves with what the grader said. */
+/** Resolves with the grader's output. */
 async function gradeWith(workforce: Pick<Workforce, 'do'>, signal = new AbortController().signal) {
   const said: string[] = [];
   const about = { rubric: smallRubric, cluster: 'process' } as const;
@@ -56,7 +56,7 @@ async function gradeWith(workforce: Pick<Workforce, 'do'>, signal = new AbortCon
 
 const copies = () => join(out, 'work');
 
-test('a copy that is gone is built again, and a failure of that build costs no points', async () => {
+test('a missing copy is rebuilt, and a failure of the rebuild costs no points', async () => {
   expect((await grade([pass], 0)).done).toEqual(['prepare', 'contract', 'plan']);
   await rm(copies(), { recursive: true });
   const { done, said } = await grade([fail, fail, fail]);
@@ -75,7 +75,7 @@ test('a copy whose build was interrupted does not count as built', async () => {
   expect((await grade([])).done).toEqual(['prepare', 'plan', 'plan', 'plan', 'plan']);
 });
 
-test('the first failure becomes a small test, and later ones do not', async () => {
+test('only the first failure is shrunk to a reproducer', async () => {
   const wishes: boolean[] = [];
   const workforce: Pick<Workforce, 'do'> = {
     async do(task, { copy }) {
@@ -90,7 +90,7 @@ test('the first failure becomes a small test, and later ones do not', async () =
   expect(wishes).toEqual([true, false, false]);
 });
 
-test('a built copy serves the next call', async () => {
+test('a built copy is reused by the next grader run', async () => {
   await grade([pass], 1);
   expect((await grade([])).done).toEqual(['plan', 'plan', 'plan']);
 });

@@ -1,5 +1,9 @@
-/** Grades one submission: its jobs one after another, done by the workforce and kept in the journal. */
+/**
+ * Grades one submission: sends its jobs to the worker pool in sequence, and records the outcomes in the
+ * journal.
+ */
 import { join } from 'node:path';
+import { jobAttemptsMax } from '../support/overload.ts';
 import { describeSkip } from '../support/check-outcome.ts';
 import { againCommand, replayCommand } from '../support/lab-command.ts';
 import { questionsOf, type Rubric } from './rubric/rubric.ts';
@@ -7,14 +11,7 @@ import { nextRetry } from './retries.ts';
 import { gradeOf, ungradedPoints } from './score/grade.ts';
 import { keepsCopy, markCopy, unmarkCopy } from './submission/kept-copies.ts';
 import { nameOf, isAttempted, type Submission, type SubmissionRecord } from './submission/submission.ts';
-import {
-  attemptsMax,
-  jobKey,
-  labsFault,
-  type Job,
-  type JobOutcome,
-  type SubmissionProgress,
-} from './work/job.ts';
+import { jobKey, labsFault, type Job, type JobOutcome, type SubmissionProgress } from './work/job.ts';
 import { isOpen } from './work/attempts.ts';
 import type { Journal } from './work/journal.ts';
 import { buildLogOf, reproducerFile, type ClusterWish, type TaskFolders, type Task } from './work/task.ts';
@@ -25,27 +22,29 @@ import { obstacle } from './score/obstacle.ts';
 export interface Grading {
   readonly rubric: Rubric;
   readonly cluster: ClusterWish;
-  /** The folder for the outputs, and the one for the copies of submissions. */
+  /** The output folder. */
   readonly out: string;
+  /** The folder for the built copies of the submissions. */
   readonly copies: string;
   readonly journal: Journal;
   readonly workforce: Pick<Workforce, 'do'>;
-  /** Whether the workforce can inject disk faults for this submission. By default it cannot. */
+  /** Whether the worker pool can inject disk faults for this submission. False by default. */
   readonly hasDiskFaults?: (submission: SubmissionRecord) => boolean;
   readonly signal: AbortSignal;
   readonly say: (line: string) => void;
-  /** Writes the outputs anew. */
+  /** Rewrites the output files. */
   readonly write: () => Promise<void>;
 }
 
-/** @param rank of two submissions, the one with the lower rank goes first */
+/** @param rank the submission's priority in the queue; a lower rank goes first */
 export async function gradeSubmission(grading: Grading, submission: Submission, rank: number): Promise<void> {
   const { rubric, journal, workforce, signal, say } = grading;
   const { id, digest, directory } = submission;
   const copy = join(grading.copies, `${id}-${digest}`);
-  // Root must not take over a copy that another user built: its programs would run as root.
+  // The origin includes the user id. Root must not reuse a copy that another user built, because its programs
+  // would run as root.
   const origin = `${digest} ${process.getuid?.() ?? 0}`;
-  /** The attempts of this call, by job. */
+  /** The number of attempts made in this call, by job key. */
   const made = new Map<string, number>();
   const hasDiskFaults = grading.hasDiskFaults?.(submission) ?? false;
   const interrupted = (): boolean => signal.aborted;
@@ -61,15 +60,15 @@ export async function gradeSubmission(grading: Grading, submission: Submission, 
   };
 
   /**
-   * The copy of an earlier call may be gone. The submission was graded for its build then, and loses nothing if
-   * another build fails. Returns why there is no built copy.
+   * Rebuilds the copy if it has disappeared since an earlier grader run. The build was already graded then,
+   * so a failed rebuild costs no points. Returns why there is no built copy, or undefined if there is one.
    */
   const whyNotBuilt = async (): Promise<string | undefined> => {
     let why: string | undefined;
     for (let build = 1; !(await keepsCopy(copy, origin)); build += 1) {
-      if (build > attemptsMax || interrupted()) return why ?? 'interrupted';
+      if (build > jobAttemptsMax || interrupted()) return why ?? 'interrupted';
       const result = await perform({ kind: 'prepare' }, 0);
-      // A queue would give the same answer to the next attempt.
+      // Otherwise the queue would return this cached result for the next attempt.
       await result.forget?.();
       const outcome = outcomeOf(result);
       why = outcome && inWords(outcome);
@@ -87,7 +86,7 @@ export async function gradeSubmission(grading: Grading, submission: Submission, 
     if (interrupted()) return;
     if (lacking !== undefined) {
       say(
-        `${id}  not finished: its built copy is gone, and it cannot be built again (${lacking}). That costs no points; the same command goes on from here.`,
+        `${id}  not finished: its built copy is missing and cannot be rebuilt (${lacking}). This costs no points. Run the same command to resume.`,
       );
       return;
     }
@@ -107,8 +106,8 @@ export async function gradeSubmission(grading: Grading, submission: Submission, 
 }
 
 /**
- * The next job of a submission, or undefined when it is graded. Jobs that cannot earn points any more are
- * left out. Pure.
+ * Returns the next job of a submission, or undefined if none is left. Jobs that can no longer earn points are
+ * left out.
  */
 export function nextJob(
   rubric: Rubric,
@@ -156,7 +155,8 @@ function taskOf(
         run,
         replay: replayCommand(join(out, run)),
         replayedFrom: copy,
-        // The first failure is the one to begin with, and each search takes half a minute.
+        // Only the first failure is shrunk: the student should start there, and shrinking takes half a
+        // minute.
         again: hasFailed ? undefined : againCommand(join(out, run, reproducerFile)),
         ...about,
       };
@@ -164,7 +164,7 @@ function taskOf(
   }
 }
 
-/** Undefined if the task was given up. */
+/** Returns undefined if the task was aborted. */
 function outcomeOf({ answer }: TaskResult): JobOutcome | undefined {
   switch (answer.kind) {
     case 'outcome':
@@ -179,18 +179,18 @@ function outcomeOf({ answer }: TaskResult): JobOutcome | undefined {
 function inWords(outcome: JobOutcome): string {
   switch (outcome.verdict) {
     case 'pass':
-      return 'pass';
+      return 'passed';
     case 'examined': {
       const failed = outcome.checks.filter((check) => check.outcome === 'fail').length;
       const open = outcome.checks.filter(isOpen).length;
-      const found = failed === 0 ? 'nothing found' : `${failed} checks failed`;
-      return open === 0 ? found : `${found}, ${open} skipped or undecided`;
+      const found = failed === 0 ? 'no check failed' : `${failed} checks failed`;
+      return open === 0 ? found : `${found}, ${open} skipped or inconclusive`;
     }
     case 'fail':
-      return `fail, ${outcome.findings.map(({ property }) => property).join(', ')}`;
+      return `failed, ${outcome.findings.map(({ property }) => property).join(', ')}`;
     case 'skipped':
       return `skipped, ${describeSkip(outcome.skipped)}`;
     case 'undecided':
-      return `undecided, ${outcome.findings[0]?.summary ?? 'for no known reason'}`;
+      return `inconclusive, ${outcome.findings[0]?.summary ?? 'reason unknown'}`;
   }
 }

@@ -1,6 +1,6 @@
 /**
- * `raft-lab grade`: a class of submissions against a rubric. A workforce does the jobs, and the journal keeps
- * their outcomes. After every job the outputs are written anew from the journal.
+ * `raft-lab grade`: grades a class of submissions against a rubric. A worker pool runs the jobs, and the
+ * journal records their outcomes. After every job the output files are rewritten from the journal.
  */
 import { hostname } from 'node:os';
 import { join } from 'node:path';
@@ -20,13 +20,13 @@ import type { Workforce } from './work/workforce.ts';
 
 export interface GradeOptions extends ClassRubricOptions, Pick<Grading, 'rubric' | 'cluster' | 'signal'> {
   readonly submissions: readonly Submission[];
-  /** Submissions that are graded at the same time. */
+  /** How many submissions are graded concurrently. */
   readonly workers: number;
-  /** The address of Redis, if other machines do the work. */
+  /** The Redis URL, if the jobs run on other machines. */
   readonly queue: string | undefined;
 }
 
-/** @throws LabError if the outputs cannot be written, or the lab's own node fails on this machine */
+/** @throws LabError if the outputs cannot be written, or the reference node fails on this machine */
 export async function grade(options: GradeOptions): Promise<readonly Grade[]> {
   const { submissions, out, workers, cluster, say } = options;
   const rubric = await classRubric(options.rubric, options);
@@ -40,7 +40,7 @@ export async function grade(options: GradeOptions): Promise<readonly Grade[]> {
   const write = (atWork = workforce.workers()): Promise<void> =>
     writeOutputs(grades(), { title: rubric.title, cluster, workers: atWork });
 
-  // New submissions come before those that were graded once.
+  // New submissions are graded before resubmissions.
   const again = (one: Submission): number => Number(journal.wasGradedBefore(one));
   const waiting = [...submissions.toSorted((a, b) => again(a) - again(b)).entries()];
   await write();
@@ -52,7 +52,7 @@ export async function grade(options: GradeOptions): Promise<readonly Grade[]> {
         await gradeSubmission(grading, next[1], next[0] + 1);
     }),
   );
-  // No worker is at work any more, even if the class was interrupted.
+  // The final outputs list no workers, even if grading was interrupted.
   await write([]);
   return grades();
 }
@@ -60,12 +60,12 @@ export async function grade(options: GradeOptions): Promise<readonly Grade[]> {
 async function workforceFor({ queue, workers, out, signal: over, say }: GradeOptions): Promise<Workforce> {
   if (queue === undefined)
     return startMachine({ name: hostname(), processes: workers, folder: out, over, say });
-  // The queue's client takes its time to load.
+  // Imported lazily, because the queue client is slow to load.
   const { queueWorkforce } = await import('./queue/queue-workforce.ts');
   return queueWorkforce(queue, over, say);
 }
 
-/** Whether something that was handed in runs on this machine, outside a container. */
+/** Returns whether the submission's code runs directly on this machine, outside a container. */
 function runsHere({ manifest }: Submission, wish: ClusterWish): boolean {
   if ('problem' in manifest || clusterOf(manifest, wish) !== 'process') return false;
   return (manifest.command ?? manifest.build ?? manifest.course) !== undefined;

@@ -1,4 +1,7 @@
-/** Items that are skipped or not graded, in this grading and the next one. The workforce is a mock. */
+/**
+ * Tests how skipped and inconclusive items are retried, within a grader run and by the next one. Workers are
+ * mocked.
+ */
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -116,7 +119,7 @@ test('without disk faults, the items that need them are announced, run once, and
   expect((await gradeOn({ hasDisks: false })).done).toEqual([]);
 });
 
-test('a machine with disk faults then grades just those', async () => {
+test('a machine with disk faults later grades only the skipped items', async () => {
   await gradeOn({ hasDisks: false });
   const { done, states, notice } = await gradeOn({ hasDisks: true, plans: { dark: () => fail } });
   expect(done).toEqual([diskCase, 'dark']);
@@ -132,7 +135,7 @@ test('a failure that a plain kill finds counts, and is final', async () => {
   expect((await gradeOn({ hasDisks: true })).done).toEqual([]);
 });
 
-test('a test case that load left undecided is repeated alone, also by the next grading', async () => {
+test('a test case that was inconclusive under load is retried on its own, also by the next grader run', async () => {
   const busy = await gradeOn({
     hasDisks: true,
     cases: { 'one-vote': { outcome: 'not-tried', cause: 'lab' } },
@@ -148,7 +151,7 @@ test('a submission that the machine could not build is graded once the machine i
   expect((await gradeOn({ hasDisks: true })).states).toEqual(allEarned);
 });
 
-test('one idle run after two overloaded ones loses no points, and a second one does', async () => {
+test('points are lost only after two inconclusive runs on an idle machine, not counting overloaded runs', async () => {
   const causes = ['lab', 'lab'] as const;
   let runs = 0;
   const machine = { hasDisks: true, plans: { quiet: () => undecided(causes[runs++] ?? 'node') } };

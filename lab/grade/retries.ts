@@ -1,27 +1,34 @@
-/** Which jobs are worth another attempt, for items that are not graded or skipped. Pure. */
+/** Chooses the jobs to retry for items that were inconclusive or skipped. */
+import { jobAttemptsMax } from '../support/overload.ts';
 import type { Item, Rubric } from './rubric/rubric.ts';
 import { gradeOf, isUngraded } from './score/grade.ts';
 import { planJobs, testFor } from './score/item-standing.ts';
 import type { SubmissionRecord } from './submission/submission.ts';
 import { isOpen } from './work/attempts.ts';
-import { attemptsMax, jobKey, type Job, type JobSkip, type SubmissionProgress } from './work/job.ts';
+import { jobKey, type Job, type JobSkip, type SubmissionProgress } from './work/job.ts';
 
 export interface RetryBudget {
-  /** The attempts of this grading, by job. Those of earlier gradings do not count: the machine may be fixed. */
+  /**
+   * Attempts made in this grader run, by job key. Earlier runs do not count, because the machine may have
+   * been fixed.
+   */
   readonly made: ReadonlyMap<string, number>;
   readonly hasDiskFaults: boolean;
 }
 
-/** The next job to repeat, once no job is pending. */
+/** Returns the next job to retry. Call it once no job is pending. */
 export function nextRetry(
   rubric: Rubric,
   submission: SubmissionRecord,
   progress: SubmissionProgress,
   { made, hasDiskFaults }: RetryBudget,
 ): Job | undefined {
-  /** Other obstacles may pass, but a machine without disk faults would only skip them again. */
+  /**
+   * Other causes may be temporary, but a job that needs disk faults is retried only on a machine that has
+   * them.
+   */
   const isWorthIt = (key: string, skipped: JobSkip | undefined): boolean =>
-    skipped?.lacks === undefined ? (made.get(key) ?? 0) < attemptsMax : hasDiskFaults && !made.has(key);
+    skipped?.lacks === undefined ? (made.get(key) ?? 0) < jobAttemptsMax : hasDiskFaults && !made.has(key);
 
   const isRepeated = (job: Job): boolean => {
     const outcome = progress.get(jobKey(job))?.outcome;
@@ -52,7 +59,10 @@ export function nextRetry(
     .find(isRepeated);
 }
 
-/** An item that is lost stays lost, whatever is open in it. */
+/**
+ * Returns the tests of the ungraded items. A lost item is not retried, even if some of its checks were
+ * inconclusive.
+ */
 function ungradedTests(
   rubric: Rubric,
   submission: SubmissionRecord,

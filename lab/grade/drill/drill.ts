@@ -1,8 +1,8 @@
 /**
- * `raft-lab drill`: a grade without points. The items of a rubric, one at a time, on the user's own node as it
- * stands.
+ * `raft-lab drill`: runs the items of a rubric one at a time on the user's own node, without awarding points.
  */
 import { join } from 'node:path';
+import { jobAttemptsMax } from '../../support/overload.ts';
 import { replayCommand } from '../../support/lab-command.ts';
 import { LabError } from '../../support/lab-error.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
@@ -15,25 +15,27 @@ import { exitCodeFor } from '../score/judge-item.ts';
 import { askRules } from '../work/ask-rules.ts';
 import { decisiveOutcome } from '../work/attempts.ts';
 import { examineContract } from '../work/examine-contract.ts';
-import { attemptsMax, jobKey, type JobOutcome, type JobProgress } from '../work/job.ts';
+import { jobKey, type JobOutcome, type JobProgress } from '../work/job.ts';
 import type { NodeUnderTest } from '../work/node-under-test.ts';
 import { runForItem } from '../work/run-plan.ts';
 
-/** As long as the plans give a cluster to elect a leader: a student without elections need not wait longer. */
+/**
+ * How long to wait for a leader. It equals the limit in the plans, so a node without elections fails quickly.
+ */
 const leaderMs = 5_000;
 const asWorded = { factor: 1 };
 
 export interface ItemResult {
   readonly standing: ItemStanding;
-  /** 0 if the drill goes on, as it does after a skipped item. */
+  /** 0 if the drill continues, which it also does after a skipped item. */
   readonly exitCode: ExitCode;
-  /** Only if the item is a run. */
+  /** Set only if the item ran a plan. */
   readonly judgement?: Judgement;
 }
 
 export type Drill = ReturnType<typeof startDrill>;
 
-/** @param out the folder for runs */
+/** @param out the folder in which runs are stored */
 export function startDrill(node: NodeUnderTest, out: string, signal: AbortSignal) {
   const progress = new Map<string, JobProgress>();
   const settle = (job: string, outcome: JobOutcome, attempts = 1): void =>
@@ -44,7 +46,7 @@ export function startDrill(node: NodeUnderTest, out: string, signal: AbortSignal
     return outcome?.verdict === 'examined' && outcome.features.includes(feature);
   };
 
-  /** An item with a plan needs no more of an examination than the features that the node lists. */
+  /** Runs the item's contract checks. For other items it only reads the features that the node lists. */
   const examine = async (item: Item): Promise<boolean> => {
     const sections = item.kind === 'contract' ? item.sections : [];
     const outcome = await examineContract(node, asWorded, signal, sections, leaderMs);
@@ -55,12 +57,12 @@ export function startDrill(node: NodeUnderTest, out: string, signal: AbortSignal
     return true;
   };
 
-  /** The rules of one item alone, which takes seconds. */
+  /** Runs only the test cases of this item, which takes seconds. */
   const ask = async ({ questions }: RulesItem): Promise<void> => {
     progress.delete('rules');
     let open = questions;
     let all: JobOutcome | undefined;
-    for (let attempts = 1; open.length > 0 && attempts <= attemptsMax; attempts += 1) {
+    for (let attempts = 1; open.length > 0 && attempts <= jobAttemptsMax; attempts += 1) {
       const outcome = await askRules(node, open, asWorded, signal);
       if (outcome?.verdict !== 'examined') return;
       all = decisiveOutcome(all ?? outcome, outcome);
@@ -86,7 +88,7 @@ export function startDrill(node: NodeUnderTest, out: string, signal: AbortSignal
       const result = await runOnce(part, item, before.next.plan);
       if (result === undefined) return undefined;
       const { outcome, judgement } = result;
-      if (outcome.verdict === 'undecided' && outcome.cause === 'lab' && attempts < attemptsMax) continue;
+      if (outcome.verdict === 'undecided' && outcome.cause === 'lab' && attempts < jobAttemptsMax) continue;
       settle(jobKey(before.next), outcome, attempts);
       const standing = itemStanding(part.name, item, progress);
       const exitCode = standing.state === 'skipped' ? 0 : exitCodeFor(judgement, part.judgedBy);
@@ -95,17 +97,20 @@ export function startDrill(node: NodeUnderTest, out: string, signal: AbortSignal
   };
 
   return {
-    /** The features that a part needs and the node does not list, as far as the node was examined. */
+    /**
+     * Returns the features that a part needs and the node does not list. Empty before the first contract
+     * check.
+     */
     lackingFor: ({ needs }: Part): readonly string[] =>
       progress.has('contract') ? needs.filter((feature) => !lists(feature)) : [],
-    /** Rules come first: they take seconds, and name the mistake. */
+    /** Puts items with test cases first, because they take seconds and name the violated rule. */
     inOrder({ items }: Part): readonly Item[] {
       const rank = ({ kind }: Item): number => (kind === 'rules' ? 0 : 1);
       return lists('rpc') ? items.toSorted((one, other) => rank(one) - rank(other)) : items;
     },
     /**
-     * Does an item as a grade does, and again while the lab leaves it undecided, but a plan with its first seed only.
-     * Resolves with undefined when it was told to stop.
+     * Runs an item as grading does, but runs a plan with its first seed only. Retries while the result is
+     * inconclusive because of the lab. Resolves with undefined if aborted.
      */
     async try(part: Part, item: Item): Promise<ItemResult | undefined> {
       const isExamined = progress.has('contract');

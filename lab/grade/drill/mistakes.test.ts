@@ -1,4 +1,4 @@
-/** The mistakes of a drill are kept for the node that made them, until they are mended. */
+/** A drill saves reproducers per node, until the bugs are fixed. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,7 +6,7 @@ import { expect, test } from '@jest/globals';
 import { nodeRecord } from '../../results/run-store/node-record.ts';
 import { forgetMistake, keepQuestion, mistakesOf } from './mistakes.ts';
 
-test('a failed question is asked again for the same node alone', async () => {
+test('a failed test case is saved only for the node that failed it', async () => {
   const store = await mkdtemp(join(tmpdir(), 'raft-lab-mistakes-'));
   const mine = nodeRecord({ cmd: './mine' }, { kind: 'process' }, {});
   const findings = [{ property: 'one-vote', summary: 'One vote.', details: [] }];

@@ -1,6 +1,6 @@
 /**
- * Mistakes that drills have found, as small tests in a folder of the store. The next drill plays them first, until
- * they are mended.
+ * Reproducers of the bugs that drills have found, saved in a folder of the store. Each later drill replays
+ * them first, until the bugs are fixed.
  */
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -21,7 +21,7 @@ export function mistakeFile(store: string, part: Part, item: Item): string {
   return join(folderIn(store), `${part.name}-${item.name}.json`);
 }
 
-/** Those of this node. Others may have been drilled in the same store. */
+/** Returns the reproducers of this node. The store may also hold reproducers of other nodes. */
 export async function mistakesOf(store: string, { node }: NodeRecord): Promise<readonly FoundMistake[]> {
   const names = await readdir(folderIn(store)).catch(() => []);
   const files = names.filter((name) => name.endsWith('.json')).map((name) => join(folderIn(store), name));
@@ -33,7 +33,7 @@ export async function forgetMistake({ file }: FoundMistake): Promise<void> {
   await rm(file, { force: true });
 }
 
-/** A failed question is kept as it is. */
+/** Saves the item's first failed test case as a reproducer, without shrinking it. */
 export async function keepQuestion(file: string, standing: ItemStanding, record: NodeRecord): Promise<void> {
   const [shown] = standing.state === 'lost' ? standing.shown : [];
   const [finding] = shown?.findings ?? [];

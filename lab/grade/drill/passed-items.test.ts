@@ -16,7 +16,7 @@ const left = (passed: readonly string[], only?: string): string[] =>
     part.items.map((item) => itemKey(part, item)),
   );
 
-test('a drill does all items, or goes on behind those that passed; the first one is always done', () => {
+test('a drill skips the items that already passed, except the very first item', () => {
   const all = ['contract/starts', 'contract/rest', 'reads/deposed', 'reads/fresh', 'once/retries'];
   expect(left([])).toEqual(all);
   expect(left(['contract/starts', 'contract/rest', 'reads/deposed'])).toEqual([
@@ -26,7 +26,7 @@ test('a drill does all items, or goes on behind those that passed; the first one
   ]);
 });
 
-test('a part that the user names is done whole, even if items passed before', () => {
+test('a part that the user selects is run in full, even if some of its items passed before', () => {
   expect(left(['reads/deposed'], 'reads')).toEqual(['contract/starts', 'reads/deposed', 'reads/fresh']);
 });
 
@@ -35,7 +35,7 @@ test('a part has passed when all of its items have', () => {
   expect(partsNotPassed(smallRubric, passed)).toEqual(['reads', 'once']);
 });
 
-test('passed items are kept for each node alone', async () => {
+test('passed items are stored per node', async () => {
   await keepPassed(store, '--cmd ./mine', new Set(['contract/starts']));
   await keepPassed(store, '--cmd ./yours', new Set());
   expect([...(await readPassed(store, '--cmd ./mine'))]).toEqual(['contract/starts']);

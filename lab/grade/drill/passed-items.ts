@@ -1,4 +1,7 @@
-/** `drill.json` in the store: the items that each node has passed. Its next drill goes on behind them. */
+/**
+ * `drill.json` in the store records the items that each node has passed, so that its next drill can skip
+ * them.
+ */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
@@ -9,7 +12,7 @@ import type { Item, Part, Rubric } from '../rubric/rubric.ts';
 const passedSchema = z.record(z.string(), z.array(z.string()));
 const fileIn = (store: string): string => join(store, 'drill.json');
 
-/** @param drill the command that goes on with it, which names the node */
+/** @param drill the command that resumes the drill; it identifies the node */
 export async function readPassed(store: string, drill: string): Promise<Set<string>> {
   return new Set((await readAll(store))[drill]);
 }
@@ -24,13 +27,13 @@ async function readAll(store: string): Promise<Readonly<Record<string, readonly 
   try {
     return passedSchema.parse(JSON.parse(text));
   } catch {
-    throw usage(`${fileIn(store)} is not as the lab wrote it. Delete it, and every drill begins anew.`);
+    throw usage(`${fileIn(store)} is corrupt. Delete it, and every drill starts from the first item.`);
   }
 }
 
 export const itemKey = (part: Part, item: Item): string => `${part.name}/${item.name}`;
 
-/** Marks an item that found nothing with kills in place of disk faults. It has not passed. */
+/** Marks an item that found no violation when kills replaced its disk faults. Such an item has not passed. */
 export const skippedKey = (part: Part, item: Item): string => `skipped:${itemKey(part, item)}`;
 
 /** The keys of the items that are marked as skipped. */
@@ -39,8 +42,8 @@ export function skippedIn(marks: ReadonlySet<string>): string[] {
 }
 
 /**
- * The parts with the items that are left to do; with `only`, that part whole. The first item of all is always
- * done: if it does not hold, nothing else can.
+ * Returns the parts with their remaining items. With `only`, returns all items of that part. The rubric's
+ * first item is always included, because no other item can pass if it fails.
  */
 export function partsLeft({ parts }: Rubric, passed: ReadonlySet<string>, only?: string): Part[] {
   const first = parts[0]?.items[0];
@@ -51,7 +54,7 @@ export function partsLeft({ parts }: Rubric, passed: ReadonlySet<string>, only?:
     .filter(({ items }) => items.length > 0);
 }
 
-/** The parts in which something did not pass, or was not tried. */
+/** Returns the names of the parts with an item that failed or was not run. */
 export function partsNotPassed({ parts }: Rubric, passed: ReadonlySet<string>): string[] {
   return parts
     .filter((part) => part.items.some((item) => !passed.has(itemKey(part, item))))

@@ -12,42 +12,42 @@ import { beginGrading, journalName, type Journal } from '../work/journal.ts';
 import { readSignedLines } from '../work/signed-lines.ts';
 import { keyForJournal } from '../work/journal-key.ts';
 
-/** A folder that `raft-lab grade` has written, as its journal tells it. */
+/** The content of the journal in an output folder of `raft-lab grade`. */
 export interface GradedFolder {
   readonly folder: string;
   readonly gradedClass: GradedClass;
   readonly jobs: readonly JobLine[];
 }
 
-/** @throws LabError `usage` if the folder has no line that this user's key signed */
+/** @throws LabError `usage` if the journal has no line signed with this user's key */
 export async function readGradedFolder(folder: string, say: (line: string) => void): Promise<GradedFolder> {
   const path = join(folder, journalName);
   const key = await keyForJournal(path);
   const { lines, foreign } = await readSignedLines(path, key).catch((cause: unknown) => {
     throw new LabError(
       'usage',
-      `${folder} holds no grades: ${messageOf(cause)}. Name folders that raft-lab grade has written, each the --out of a share.`,
+      `${folder} contains no grades: ${messageOf(cause)}. Pass the --out folders of raft-lab grade, one for each share.`,
       { cause },
     );
   });
   if (lines.length === 0 && foreign > 0)
     throw usage(
-      `${path} is signed with another key. Merge as the user who graded, on the same machine, or grade and merge with one RAFT_LAB_JOURNAL_KEY (docs/grading.md).`,
+      `${path} is signed with a different key. Merge as the same user and on the same machine that graded it, or use the same RAFT_LAB_JOURNAL_KEY for grading and merging (docs/grading.md).`,
     );
   if (foreign > 0)
-    say(`${foreign} lines of ${path} do not count: the grader whose key this is did not sign them.`);
+    say(`${foreign} lines of ${path} are ignored, because they are not signed with this grader's key.`);
   const { gradedClass, jobs } = contentOf(lines);
   if (gradedClass === undefined)
     throw usage(
-      `${path} does not say what was graded: its grading was broken off early, or an earlier version of the lab wrote it. Grade into ${folder} again; what is done there is kept.`,
+      `${path} does not record which class was graded: grading was interrupted early, or an earlier version of the lab wrote it. Grade into ${folder} again; finished jobs are kept.`,
     );
   return { folder, gradedClass, jobs };
 }
 
 /**
- * Takes over into `out` the grades of several folders, with their evidence, and writes all outputs. Grades
- * that `out` has already stay.
- * @throws LabError `store` if there is no room, or another grading is at work in `out`
+ * Copies the grades and evidence of several folders into `out`, and writes all output files. Grades that are
+ * already in `out` are kept.
+ * @throws LabError `store` if the disk is full, or another grader is using `out`
  */
 export async function gather(
   gradedClass: GradedClass,
@@ -74,8 +74,8 @@ export async function gather(
 }
 
 /**
- * The lines of another journal that this one lacks, so that each attempt at a job is counted once however
- * often journals are merged. Equal lines within one journal are different attempts.
+ * Returns the lines of another journal that are missing from this one, so that each attempt is counted once
+ * however often journals are merged. Equal lines within one journal are separate attempts.
  */
 function newLines(own: Journal, others: readonly JobLine[]): readonly JobLine[] {
   const ids = new Set(others.map(({ submission }) => submission));
@@ -90,7 +90,9 @@ function newLines(own: Journal, others: readonly JobLine[]): readonly JobLine[] 
   });
 }
 
-/** The replay command names the run's present folder, so it is left out. */
+/**
+ * Returns a key that identifies an attempt. It omits the replay command, which changes when the run is moved.
+ */
 function attemptOf(line: JobLine): string {
   return JSON.stringify(line, (key, value: unknown) => (key === 'replay' ? undefined : value));
 }
@@ -104,11 +106,15 @@ async function copyEvidence({ submission, job, outcome }: JobLine, from: string,
     await rm(target, { recursive: true, force: true });
     await cp(join(from, name), target, { recursive: true, verbatimSymlinks: true });
   } catch (cause) {
-    throw notStored(`cannot copy ${join(from, name)} to ${target}`, cause, 'Make room, and merge again.');
+    throw notStored(
+      `cannot copy ${join(from, name)} to ${target}`,
+      cause,
+      'Free some disk space, and merge again.',
+    );
   }
 }
 
-/** The same line for another folder: the command that shows its run again names the run's new place. */
+/** Returns the line with its replay command pointing to the run's copy in `folder`. */
 function lineFor(folder: string, line: JobLine): JobLine {
   const { outcome } = line;
   if (outcome.verdict === 'examined' || outcome.run === undefined) return line;

@@ -28,7 +28,7 @@ afterEach(async () => {
 
 type Done = readonly [who: typeof ada, job: string, outcome: JobOutcome];
 
-/** Leaves a folder as grading does: a journal, and a run that says whose it is. */
+/** Writes an output folder with a journal, and for each run a report that contains the folder's name. */
 async function graded(
   folder: string,
   done: readonly Done[],
@@ -83,7 +83,7 @@ const judged = (verdict: 'pass' | 'fail'): Done => {
 const failed = judged('fail');
 const passed = judged('pass');
 
-test('folders become one class, with its pages and evidence, and merging again changes nothing', async () => {
+test('merges folders into one class with pages and evidence, and is idempotent', async () => {
   await graded('b', all(bob));
   await graded('a', [...contract(ada), failed]);
   const { ada: first, bob: second } = await merged('b', 'a');
@@ -98,7 +98,7 @@ test('folders become one class, with its pages and evidence, and merging again c
   expect(said).toEqual([]);
 });
 
-test('a class takes over later grades', async () => {
+test('a second merge adds the grades that were finished in the meantime', async () => {
   await graded('a', contract(ada));
   expect((await merged('a')).ada?.finished).toBe(false);
   await graded('a', all(ada).slice(2));
@@ -112,7 +112,7 @@ describe('a submission in several folders', () => {
     ['before', ['failing', 'passing']],
     ['after', ['passing', 'failing']],
   ] as [string, [string, string]][])(
-    'has failed where one run did, %s another that passed',
+    'fails if one run failed, when that run is merged %s a passing one',
     async (_, folders) => {
       await graded('passing', [...contract(ada), passed]);
       await graded('failing', [...contract(ada), failed]);
@@ -122,7 +122,7 @@ describe('a submission in several folders', () => {
     },
   );
 
-  test('was tried as often as all of them say, each attempt counted once', async () => {
+  test('has each attempt counted once across all folders', async () => {
     const doubt: Done = [ada, 'reads/deposed/1', undecided('lab')];
     await graded('once', [...contract(ada), doubt]);
     await graded('twice', [...contract(ada), doubt, doubt]);
@@ -133,7 +133,7 @@ describe('a submission in several folders', () => {
     expect(await state('twice')).toBe('pending');
   });
 
-  test('counts as the later folder has it', async () => {
+  test('is graded in the version of the later folder', async () => {
     const changed = { ...ada, digest: 'changed' };
     await graded('old', all(ada));
     await graded('new', contract(changed));
@@ -143,23 +143,23 @@ describe('a submission in several folders', () => {
   });
 });
 
-describe('is refused:', () => {
+describe('merging rejects', () => {
   beforeEach(() => graded('a', all(ada)));
   const usageError = (message: RegExp) => ({ code: 'usage', message: expect.stringMatching(message) });
 
-  test('another rubric', async () => {
+  test('a different rubric', async () => {
     await graded('b', all(bob), { rubric: { ...smallRubric, digest: 'other' } });
     await expect(merged('a', 'b')).rejects.toMatchObject(usageError(/\/a .*\/b .*--regrade/));
   });
 
-  test('another cluster', async () => {
+  test('a different cluster', async () => {
     await graded('b', all(bob), { cluster: 'docker' });
     await expect(merged('a', 'b')).rejects.toMatchObject(
       usageError(/\/a .*--cluster process.*\/b .*--cluster docker/),
     );
   });
 
-  test('another key', async () => {
+  test('a different key', async () => {
     await graded('b', all(bob), { key: 'another' });
     await expect(merged('a', 'b')).rejects.toMatchObject(
       usageError(/\/b\/journal\.jsonl .*RAFT_LAB_JOURNAL_KEY/),
@@ -173,7 +173,7 @@ describe('is refused:', () => {
     });
   });
 
-  test('a journal that does not know its class', async () => {
+  test('a journal that does not record its class', async () => {
     await mkdir(at('b'));
     await writeFile(at('b', journalName), '');
     await expect(merged('a', 'b')).rejects.toMatchObject(

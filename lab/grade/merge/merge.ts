@@ -1,4 +1,4 @@
-/** `raft-lab grade merge`: the folders of several gradings become one class. Their journals are all it needs. */
+/** `raft-lab grade merge`: combines several output folders into one class, based only on their journals. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { usage } from '../../support/lab-error.ts';
@@ -9,8 +9,8 @@ import { journalName } from '../work/journal.ts';
 import { gather, readGradedFolder, type GradedFolder } from './gather.ts';
 
 /**
- * @param out a class that is there already goes on
- * @throws LabError `usage` if the folders hold no parts of one class
+ * @param out the destination; a class that is already there is extended
+ * @throws LabError `usage` if the folders are not parts of the same class
  */
 export async function merge(
   [first, ...others]: readonly [string, ...string[]],
@@ -25,9 +25,9 @@ export async function merge(
 }
 
 /**
- * Joins the parts of a class, in the order of the submissions' names. If a submission differs between two
- * folders, the later folder counts.
- * @throws LabError `usage` if they were not graded alike
+ * Joins the parts of a class, sorted by submission id. If a submission differs between two folders, the later
+ * folder wins.
+ * @throws LabError `usage` if the parts were graded with different rubrics or clusters
  */
 function joinClasses(
   parts: readonly [GradedFolder, ...GradedFolder[]],
@@ -39,16 +39,16 @@ function joinClasses(
   for (const { folder, gradedClass: other } of parts) {
     if (other.rubric.digest !== rubric.digest)
       throw usage(
-        `${first} and ${folder} were graded by different rubrics. Grade into one of them again with the rubric of the other; runs that both rubrics have are kept. If different versions of the lab began them, grade into both again with --regrade.`,
+        `${first} and ${folder} were graded with different rubrics. Grade into one of them again with the other's rubric; runs that both rubrics share are kept. If they were started by different versions of the lab, grade into both again with --regrade.`,
       );
     if (other.cluster !== cluster)
       throw usage(
-        `${first} was graded with --cluster ${cluster}, and ${folder} with --cluster ${other.cluster}. Grade into one of them again as into the other.`,
+        `${first} was graded with --cluster ${cluster}, and ${folder} with --cluster ${other.cluster}. Grade into one of them again with the other's --cluster.`,
       );
     for (const one of other.submissions) {
       const before = submissions.get(one.id);
       if (before !== undefined && before.digest !== one.digest)
-        say(`${one.id} was graded in two versions. That in ${folder} counts.`);
+        say(`${one.id} was graded in two versions. The version in ${folder} is used.`);
       submissions.set(one.id, one);
     }
   }

@@ -1,4 +1,4 @@
-/** A grade in the formats of Gradescope, PrairieLearn and Autolab. */
+/** Renders a grade in the formats of Gradescope, PrairieLearn and Autolab. */
 import {
   hasGradedItem,
   isSkipped,
@@ -11,16 +11,17 @@ import {
 } from '../score/grade.ts';
 import { asText, gradeWords, states } from './standing-words.ts';
 
-/** `results.json` as Gradescope's autograder takes it. The shape is in `testdata/gradescope.schema.json`. */
+/** Renders `results.json` for Gradescope's autograder. The schema is in `testdata/gradescope.schema.json`. */
 export function renderGradescope(grade: Grade): string {
-  // Gradescope adds points up, so staff can add those of skipped items later. A rerun there would skip them again.
+  // Skipped items do not withhold the score. A rerun on Gradescope would skip them again, and staff can add
+  // their points manually.
   const isFinal = hasGradedItem(grade) && itemsOf(grade).filter(isUngraded).every(isSkipped);
   const score = isFinal ? grade.earned : undefined;
   const tests = grade.parts.flatMap((part, at) =>
     part.items.map((item, i) => testOf(part, item, `${at + 1}.${i + 1}`)),
   );
   const results = {
-    // Without a score the autograder has failed there, and can be run again.
+    // Without a score, Gradescope treats the autograder as failed and lets it be rerun.
     score,
     execution_time: Math.round(grade.ms / 1_000),
     output: gradeWords(grade).join('\n'),
@@ -46,7 +47,7 @@ function testOf(part: PartGrade, item: ItemGrade, number: string) {
     number,
     name: `${part.name}: ${item.name}`,
     score: item.earned,
-    // Items that could not be graded are out of the maximum too.
+    // Items that could not be graded are also excluded from the maximum.
     max_score: isUngraded(item) ? 0 : item.points,
     ...(open ? {} : { status: state === 'earned' ? 'passed' : 'failed' }),
     output: `${states[state].words}. ${asText(item)}`,
@@ -57,7 +58,7 @@ function testOf(part: PartGrade, item: ItemGrade, number: string) {
   };
 }
 
-/** `results.json` as PrairieLearn takes it from an external grader (docs/externalGrading.md in its repository). */
+/** Renders `results.json` for a PrairieLearn external grader (docs/externalGrading.md in its repository). */
 export function renderPrairieLearn(grade: Grade): string {
   const points = pointsOfTotal(grade);
   const results = {
@@ -82,9 +83,10 @@ export function renderPrairieLearn(grade: Grade): string {
 }
 
 /**
- * The output of an Autolab autograder: text for the student, and in the last line the points of each problem
- * (docs/lab.md in its repository). A part of the rubric is a problem. `null` leaves it open there; a line without
- * any problem would give 0 points for all (`saveAutograde` in assessment_autograde_core.rb).
+ * Renders the output of an Autolab autograder: text for the student, then a last line with the points of each
+ * problem (docs/lab.md in its repository). Each part of the rubric is one problem, and `null` leaves it
+ * ungraded. Omitting all problems would give 0 points for each (`saveAutograde` in
+ * assessment_autograde_core.rb).
  */
 export function renderAutolab(grade: Grade): string {
   const items = grade.parts.flatMap(({ name, items: some }) =>

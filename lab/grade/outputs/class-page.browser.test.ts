@@ -1,4 +1,4 @@
-/** The program of the class's page in a real browser: the table is sorted, filtered and renewed. */
+/** Tests sorting, filtering and auto-refresh of the class page in a real browser. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -16,14 +16,14 @@ const workers: readonly WorkerNote[] = [
   { name: 'lab-1', processes: 2, busy: 2, measured: calibration },
   { name: 'lab-2', processes: 1, busy: 1, measured: undefined },
 ];
-/** Called by their ids. */
+/** Each submission's id is used as its name. */
 const grades = smallClass().map((grade) => ({ ...grade, name: grade.id }));
 const copies = (some: readonly Grade[]): Grade[] =>
   Array.from({ length: 20 }, (_, at) => some.map((one) => ({ ...one, name: `${one.name} ${at}` }))).flat();
 
 const hourMs = 3_600_000;
 
-describeInBrowser('the page of a class', () => {
+describeInBrowser('the class page', () => {
   let directory: string;
   let browser: Browser;
   let page: Page;
@@ -48,9 +48,9 @@ describeInBrowser('the page of a class', () => {
     page = await browser.newPage({ viewport: { width: 1_180, height: 700 } });
     page.on('console', (message) => complaints.push(message.text()));
     page.on('pageerror', (error) => complaints.push(error.message));
-    // The page is renewed when a test lets time pass, and not because the machine is busy.
+    // A fake clock, so that the page refreshes only when a test advances time.
     await page.clock.install({ time: 0 });
-    // The clock goes until then, and does not go back.
+    // The clock keeps running until it is paused and cannot go back, so the pause time is far ahead.
     await page.clock.pauseAt(hourMs);
   });
   afterEach(async () => {
@@ -76,7 +76,7 @@ describeInBrowser('the page of a class', () => {
     expect(await names()).toEqual(ascending);
   });
 
-  test('shows the submissions that lost an item, and those with a name, and the URL keeps it', async () => {
+  test('filters by lost item and by name, and stores the filter in the URL', async () => {
     await open('#column=0&order=descending');
     await page.locator('.losses a.filter').first().click();
     expect(hash()).toBe('#column=0&order=descending&lost=reads.deposed');
@@ -88,7 +88,7 @@ describeInBrowser('the page of a class', () => {
     expect(await page.getByRole('status').innerText()).toBe('1 of 8');
   });
 
-  test('is renewed while the class is being graded, and the reader keeps their place', async () => {
+  test('refreshes during grading, and keeps the scroll position and focus', async () => {
     await write(copies(grades));
     await open('#column=0&order=ascending&name=a');
     await page.getByLabel('Name').press('End');
@@ -107,15 +107,15 @@ describeInBrowser('the page of a class', () => {
     await page.keyboard.type('da');
     expect(await page.getByLabel('Name').inputValue()).toBe('ada');
 
-    // A renewal that has begun shows in either: the page is another one, or about to be.
+    // A finished refresh would clear `isSame`, and one in progress would set `scrollRestoration` to manual.
     await page.evaluate('globalThis.isSame = true');
     await page.clock.runFor(60_000);
     expect(await page.evaluate('[globalThis.isSame, history.scrollRestoration]')).toEqual([true, 'auto']);
   });
 
-  test('has no barriers while workers are there, and fits a phone', async () => {
+  test('has no accessibility violations while workers are listed, and fits a phone screen', async () => {
     await page.setViewportSize({ width: 390, height: 800 });
-    // Axe needs time that passes.
+    // axe needs a running clock.
     await open('#lost=reads&renewed=no');
     await page.clock.resume();
     await page.locator('summary', { hasText: 'lab-1' }).click();
@@ -129,7 +129,7 @@ describeInBrowser('the page of a class', () => {
     }
   });
 
-  test('is whole without its program', async () => {
+  test('works without JavaScript', async () => {
     const context = await browser.newContext({ javaScriptEnabled: false });
     const plain = await context.newPage();
     await plain.goto(pathToFileURL(join(directory, 'index.html')).href);

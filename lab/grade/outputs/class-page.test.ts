@@ -20,18 +20,18 @@ const deposed = { ...prepared, 'reads/deposed/1': fail };
 const both = { ...deposed, 'reads/fresh/1': fail };
 const whole = { ...prepared, 'reads/deposed/1': pass, 'reads/deposed/2': pass, 'reads/fresh/1': pass };
 
-test('the item that most submissions lost comes first, out of those in which it was decided', () => {
+test('the item that most submissions lost comes first, counted among those with a result for it', () => {
   expect(losses(grade(both), grade(both), grade(deposed), grade(whole), grade(prepared))).toEqual([
     'reads.deposed 3/4',
     'reads.fresh 2/3',
   ]);
 });
 
-test('an item that one submission lost is no matter of the class', () => {
+test('an item that only one submission lost is not listed', () => {
   expect(losses(grade(deposed), grade(whole))).toEqual([]);
 });
 
-test('submissions that did not come as far as an item did not lose it', () => {
+test('submissions that never reached an item are not counted as losing it', () => {
   const leaderless = { prepare: pass, contract: examined({ 'one-leader': 'fail' }) };
   expect(losses(grade(leaderless), grade(leaderless), grade(both))).toEqual(['contract.starts 2/3']);
 });

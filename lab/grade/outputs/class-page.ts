@@ -1,4 +1,6 @@
-/** The page of the class: the points of each submission, and the items that the instructor should look at. */
+/**
+ * Renders the class page: the points of each submission, and the items that need the instructor's attention.
+ */
 import { readFileSync } from 'node:fs';
 import { escaped } from '../../support/escape.ts';
 import { htmlPage } from '../../results/report/html-page.ts';
@@ -15,11 +17,11 @@ const css = ['./page.css', './page/class.css']
   .join('\n');
 const script = joinedScript(new URL('./page/main.mjs', import.meta.url));
 
-/** Facts about the class, shown beside the grades. */
+/** Information about the class that is shown with the grades. */
 export interface ClassInfo {
   readonly title: string;
   readonly cluster: 'docker' | 'process';
-  /** The workers that are at work now; none when everything is graded. */
+  /** The active workers. Empty once everything is graded. */
   readonly workers: readonly WorkerNote[];
 }
 
@@ -44,7 +46,7 @@ export function renderClassPage(grades: readonly Grade[], info: ClassInfo): stri
     ...skippedSection(grades),
     ...notGradedSection(grades),
     ...classTable(grades),
-    `<footer><p>${limitWords(Math.max(1, ...grades.map(({ widening }) => widening)))}</p><p>The same for programs: <a href="grades.csv">grades.csv</a>, <a href="junit.xml">junit.xml</a>, and results for Gradescope, PrairieLearn and Autolab beside each submission’s page.</p></footer>`,
+    `<footer><p>${limitWords(Math.max(1, ...grades.map(({ widening }) => widening)))}</p><p>Machine-readable results: <a href="grades.csv">grades.csv</a>, <a href="junit.xml">junit.xml</a>, and results for Gradescope, PrairieLearn and Autolab next to each submission’s page.</p></footer>`,
     '</main>',
     `<script type="module">${script}</script>`,
   ];
@@ -52,17 +54,20 @@ export function renderClassPage(grades: readonly Grade[], info: ClassInfo): stri
 }
 
 const lossesMax = 5;
-/** A mistake of one submission says nothing about the class. */
+/** An item that only one submission lost does not indicate a problem of the whole class. */
 const lostByMin = 2;
 
-/** The items that cost most submissions their points, most first: subjects for the next lecture. */
+/**
+ * Returns the items that the most submissions lost, in descending order. They are topics for the next
+ * lecture.
+ */
 export function mostLost(grades: readonly Grade[]) {
   const losses = (grades[0]?.parts ?? []).flatMap((part, at) =>
     part.items.map((item, i) => {
       const having = (state: ItemGrade['standing']['state']): Grade[] =>
         grades.filter((grade) => grade.parts[at]?.items[i]?.standing.state === state);
       const lostBy = having('lost');
-      // In others it was not tried, or not decided.
+      // The remaining submissions did not run the item, or had no conclusive result.
       const graded = lostBy.length + having('earned').length;
       return { part: part.name, item, lostBy, graded };
     }),
@@ -79,9 +84,9 @@ function mostLostSection(grades: readonly Grade[]): string[] {
   return ['<section class="losses"><h2>Most often lost</h2><ol>', ...losses.map(lossLine), '</ol></section>'];
 }
 
-/** The first link is for the page's program, which shows these submissions; the last needs none. */
+/** The first link filters the table and needs JavaScript. The second opens an example submission. */
 function lossLine({ part, item, lostBy, graded }: ReturnType<typeof mostLost>[number]): string {
-  // A good submission shows one mistake, and not ten.
+  // The best-scoring submission is the clearest example, because it has the fewest other bugs.
   const [example] = lostBy.toSorted((a, b) => b.earned - a.earned);
   return [
     `<li><a class="filter" href="#lost=${part}.${item.name}">${part}: ${item.name}</a>`,
@@ -91,23 +96,23 @@ function lossLine({ part, item, lostBy, graded }: ReturnType<typeof mostLost>[nu
   ].join('');
 }
 
-/** A skip usually concerns the whole class, so each reason is given once. */
+/** A skip usually affects the whole class, so each reason is listed once. */
 function skippedSection(grades: readonly Grade[]): string[] {
   const reasons = skippedWords(grades).map((line) => `<p>${escaped(line)}</p>`);
   if (reasons.length === 0) return [];
   return [
     `<section class="begin doubt" id="skipped"><h2>Grading is incomplete</h2>${reasons.join('')}`,
-    '<p>These points are out of score and maximum. The same command grades them on a machine that can test them.</p></section>',
+    '<p>These points are excluded from both the score and the maximum. To grade them, run the same command on a machine that can test them.</p></section>',
   ];
 }
 
-/** The items that the lab could not decide, submission by submission. */
+/** Lists the inconclusive items of each submission. */
 function notGradedSection(grades: readonly Grade[]): string[] {
   const lines = grades.flatMap((grade) => grade.parts.flatMap((part) => linesOf(grade, part)));
   if (lines.length === 0) return [];
   return [
     `<details class="begin doubt" id="not-graded"><summary><h2>Not graded: ${lines.length} ${lines.length === 1 ? 'item' : 'items'}</h2></summary>`,
-    '<p>These points are out of score and maximum, since the lab or this machine is the reason. The same command tries them again.</p>',
+    '<p>These points are excluded from both the score and the maximum, because the lab or this machine is at fault. Run the same command to retry them.</p>',
     `<ul>${lines.join('')}</ul></details>`,
   ];
 }
@@ -123,8 +128,8 @@ function linesOf(grade: Grade, { name: part, items }: PartGrade): string[] {
 }
 
 /**
- * A row for each submission, a column for each part. Names of parts and items need no escaping: `rubric.ts`
- * allows a-z, 0-9 and hyphens.
+ * Renders a row for each submission and a column for each part. Names of parts and items need no escaping,
+ * because `rubric.ts` allows only a-z, 0-9 and hyphens.
  */
 function classTable(grades: readonly Grade[]): string[] {
   const parts = grades[0]?.parts ?? [];
@@ -138,7 +143,7 @@ function classTable(grades: readonly Grade[]): string[] {
   ];
 }
 
-/** Does nothing without the page's program, and is not shown then. */
+/** The form needs JavaScript, and is hidden without it. */
 function filterForm(parts: readonly PartGrade[], count: number): string {
   const choices = parts.map(({ name, items }) => {
     const each = items.map((item) => `<option value="${name}.${item.name}">${name}: ${item.name}</option>`);
@@ -172,7 +177,10 @@ function cell(grade: Grade, part: PartGrade): string {
   return `<td class="part ${shareClass(part)}"${title}><a href="${partLink(grade, part.name)}">${part.maximum === 0 ? '–' : soFar(part)}${mark}</a></td>`;
 }
 
-/** `reads` if the part lost points, and `reads.deposed` for an item that was tried and lost. */
+/**
+ * Returns the row's filter keys: `reads` if the part lost points, and `reads.deposed` if that item ran and
+ * failed.
+ */
 function lostIn({ name, items }: PartGrade): string[] {
   const isLost = (item: ItemGrade): boolean =>
     !isPending(item) && item.standing.state !== 'earned' && !isUngraded(item);
@@ -180,7 +188,7 @@ function lostIn({ name, items }: PartGrade): string[] {
   return [...(items.some(isLost) ? [name] : []), ...lostItems.map((item) => `${name}.${item.name}`)];
 }
 
-/** From the class's page to a submission's, or to the evidence for one part of it; as an attribute. */
+/** Returns the escaped URL of a submission's page, or of one part on it, relative to the class page. */
 function partLink({ id }: Grade, part?: string): string {
   const page = `submissions/${escaped(encodeURIComponent(id))}/index.html`;
   return part === undefined ? page : `${page}#${part}`;

@@ -19,12 +19,14 @@ export function renderGradebook(grades: readonly Grade[]): string {
   return stringify(rows, {
     header: true,
     columns: ['submission', 'name', 'score', 'maximum', 'not graded', 'finished', ...parts, 'note', 'digest'],
-    // A name that begins with "=" must not become a formula in somebody's spreadsheet.
+    // A name that starts with "=" must not be evaluated as a formula by a spreadsheet.
     escape_formulas: true,
   });
 }
 
-/** An empty cell if skips left nothing to earn: a gradebook would take 0 for a grade. */
+/**
+ * Returns an empty cell if skips left no points to earn, because a gradebook would treat 0 as a real grade.
+ */
 function scoreOf(graded: Grade | PartGrade): number | '' {
   return graded.maximum === 0 && itemsOf(graded).some(isSkipped) ? '' : graded.earned;
 }

@@ -1,6 +1,6 @@
 /**
- * JUnit XML: each item is a test case. Lost points are a failure, a fault of the lab is an error, and items
- * that were not tried are skipped.
+ * Renders JUnit XML with one test case per item. Lost points are a failure, a problem of the lab is an error,
+ * and items that were not run are skipped.
  */
 import { junitXml, type JunitCase, type TestSuite } from '../../results/report/junit-xml.ts';
 import type { Grade, ItemGrade } from '../score/grade.ts';

@@ -1,4 +1,4 @@
-/** The outputs as their readers take them: a schema, an XML consumer, a CSV reader. */
+/** Checks the output files with real consumers: a JSON schema validator, a JUnit parser and a CSV parser. */
 import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -23,7 +23,7 @@ const files = renderAll(grades, info);
 const text = (name: string): string => files.get(name) ?? '';
 
 describe('results.json', () => {
-  // The others have no score on purpose, so that Gradescope shows a failed autograder.
+  // The other submissions deliberately have no score, so that Gradescope shows a failed autograder.
   const begun = grades.filter(({ id, maximum, points }) => id !== 'waiting' && maximum === points);
   let valid: (data: unknown) => boolean;
   let complaints: () => unknown;
@@ -41,14 +41,14 @@ describe('results.json', () => {
     expect(valid(data) ? [] : complaints()).toEqual([]);
   });
 
-  test('would be refused in another shape: the schema bites', () => {
+  test('fails schema validation if it is malformed', () => {
     const data = JSON.parse(text('submissions/ada/results.json')) as { tests: Record<string, unknown>[] };
     expect(valid({ ...data, points: 3 })).toBe(false);
     expect(valid({ ...data, tests: [{ ...data.tests[0], status: 'lost' }] })).toBe(false);
     expect(valid({ ...data, tests: [{ ...data.tests[0], max_score: '3' }] })).toBe(false);
   });
 
-  test('adds up', () => {
+  test('has test scores that add up to the total', () => {
     expect(begun).toHaveLength(grades.length - 2);
     for (const { id, earned, maximum } of begun) {
       const { score, tests } = JSON.parse(text(`submissions/${id}/results.json`)) as {
@@ -61,7 +61,7 @@ describe('results.json', () => {
     }
   });
 
-  test('says why points are lost, and how to see it again', () => {
+  test('explains lost points and includes the replay command', () => {
     const { tests } = JSON.parse(text('submissions/ada/results.json')) as {
       tests: { name: string; status?: string; output: string }[];
     };
@@ -78,7 +78,7 @@ describe('a submission that the lab could not grade', () => {
   if (whole === undefined) throw new Error('there is no such grade');
   const standing = { state: 'not-graded', why: 'The machine stood still.' } as const;
   const lost = <Item extends { earned: number }>(item: Item) => ({ ...item, earned: 0, standing });
-  /** This number of parts was not graded; the others earned all. */
+  /** Returns a grade whose first `count` parts were not graded, and whose other parts earned full points. */
   const without = (count: number) => {
     const parts = whole.parts.map((part, at) =>
       at < count ? { ...part, earned: 0, maximum: 0, items: part.items.map(lost) } : part,
@@ -104,7 +104,7 @@ describe('a submission that the lab could not grade', () => {
     const prairieLearn = json(renderPrairieLearn(nothing));
     expect(prairieLearn).toMatchObject({ gradable: false });
     expect(prairieLearn).not.toHaveProperty('score');
-    // Autolab takes a line without any problem for a broken autograder, and gives 0 points for each.
+    // Autolab treats an empty `scores` object as a broken autograder, and gives 0 points for every problem.
     expect(renderAutolab(nothing)).toMatch(/\n\{"scores":\{"contract":null,"reads":null,"once":null\}\}\n$/);
   });
 
@@ -124,7 +124,7 @@ describe('a submission that the lab could not grade', () => {
   });
 });
 
-test('PrairieLearn and Autolab hear of lost points, with the evidence', () => {
+test('the PrairieLearn and Autolab outputs report lost points with the evidence', () => {
   expect(JSON.parse(text('submissions/ada/prairielearn.json'))).toMatchObject({
     score: 8.5 / 12.5,
     tests: expect.arrayContaining([
@@ -142,7 +142,7 @@ test('PrairieLearn and Autolab hear of lost points, with the evidence', () => {
 });
 
 describe('junit.xml', () => {
-  test('is read by a consumer, with the right failures, errors and skips', async () => {
+  test('parses, with the expected numbers of failures, errors and skips', async () => {
     const suites = await parseJunit(text('junit.xml'));
     if (suites == null || !('testsuite' in suites)) throw new Error('no suites');
     const cases = (suites.testsuite ?? []).flatMap((suite) => suite.testcase ?? []);
@@ -172,7 +172,7 @@ describe('junit.xml', () => {
   });
 });
 
-test('grades.csv has a line for each submission, and no name that a spreadsheet would run', () => {
+test('grades.csv has a row for each submission, and escapes spreadsheet formulas', () => {
   const rows = parse<Record<string, string>>(text('grades.csv'), { columns: true });
   expect(rows.map(({ submission, score, maximum }) => [submission, Number(score), Number(maximum)])).toEqual(
     grades.map(({ id, earned, maximum }) => [id, earned, maximum]),
@@ -189,13 +189,13 @@ test('grades.csv has a line for each submission, and no name that a spreadsheet 
 });
 
 describe('pages', () => {
-  test('hold nothing of a submission unescaped', () => {
+  test('escape all text that comes from a submission', () => {
     for (const [name, page] of files)
       if (name.endsWith('.html')) expect(page).not.toMatch(/HYPERLINK\("|"x" < y/);
     expect(text('submissions/ada/index.html')).toContain('Stale read of &quot;x&quot; &lt; y.');
   });
 
-  test('link to their files, also for strange names of submissions', () => {
+  test('have valid links even if a submission id contains special characters', () => {
     const id = `Ada #1? 50%25 "é" & 'co'`;
     const inJson = JSON.stringify(`submissions/${id}/`).slice(1, -1);
     const ada = JSON.stringify(grades.find((grade) => grade.id === 'ada'));
@@ -221,21 +221,21 @@ describe('pages', () => {
     expect(text('index.html')).toMatch(/id="not-graded"[\s\S]*reads: fresh[\s\S]*Saw nothing/);
   });
 
-  test('name the first thing to mend, and an obstacle', () => {
+  test('show the first item to fix, or the problem that blocked grading', () => {
     expect(text('submissions/ada/index.html')).toMatch(/class="begin broken"[\s\S]*reads: deposed/);
     expect(text('submissions/broken/index.html')).toContain('node.c:1: error');
     expect(text('submissions/nameless/index.html')).toContain('raft-lab.json:2: name: is missing');
   });
 });
 
-describe('on the disk', () => {
+describe('writing to disk', () => {
   let directory: string;
   beforeAll(async () => {
     directory = await mkdtemp(join(tmpdir(), 'raft-lab-outputs-'));
   });
   afterAll(() => rm(directory, { recursive: true, force: true }));
 
-  test('every file is there, whole, and nothing else', async () => {
+  test('creates exactly the rendered files, with their full content', async () => {
     const write = outputsIn(directory);
     await Promise.all([write(grades.slice(0, 2), info), write(grades, info)]);
     const found = (await readdir(directory, { recursive: true, withFileTypes: true }))

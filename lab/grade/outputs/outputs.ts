@@ -1,4 +1,4 @@
-/** All outputs of a grading, written anew after each change. Each file is replaced whole. */
+/** Writes the output files of a class after each change. Each file is replaced atomically. */
 import { join } from 'node:path';
 import { replaceFile } from '../../support/replace-file.ts';
 import type { Grade } from '../score/grade.ts';
@@ -8,11 +8,11 @@ import { renderGradebook } from './gradebook.ts';
 import { renderClassJunit, renderJunit } from './junit.ts';
 import { renderSubmissionPage } from './submission-page.ts';
 
-const advice = 'Make room; the same command then goes on where it stopped.';
+const advice = 'Free some disk space, then run the same command to resume.';
 
 /**
- * Returns a function that writes the outputs into this folder. It resolves when the files are there, and rejects
- * with `LabError('store')`.
+ * Returns a function that writes the output files into `directory`. It resolves once they are written, and
+ * rejects with `LabError('store')`.
  */
 export function outputsIn(directory: string): (grades: readonly Grade[], info: ClassInfo) => Promise<void> {
   const written = new Map<string, string>();
@@ -29,7 +29,7 @@ export function outputsIn(directory: string): (grades: readonly Grade[], info: C
   };
 }
 
-/** By name, relative to the output's folder. Pure. */
+/** Returns the content of every output file, by its path relative to the output folder. */
 export function renderAll(grades: readonly Grade[], info: ClassInfo): Map<string, string> {
   const files = new Map<string, string>();
   for (const grade of grades) {

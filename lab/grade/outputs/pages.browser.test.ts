@@ -1,4 +1,4 @@
-/** The pages in a real browser. */
+/** Tests the generated pages in a real browser. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,7 +13,7 @@ describeInBrowser('the pages of a class', () => {
   let directory: string;
   let browser: Browser;
   let page: Page;
-  /** The class's page must not load itself again while it is looked at. */
+  /** Opens a page with auto-refresh off, so that it does not reload during a test. */
   const open = (name: string) => page.goto(`${pathToFileURL(join(directory, name)).href}#renewed=no`);
   const complaints: string[] = [];
   const requests: string[] = [];
@@ -38,7 +38,7 @@ describeInBrowser('the pages of a class', () => {
     await rm(directory, { recursive: true });
   });
 
-  test('lead from the class to a submission and back, and need nothing else', async () => {
+  test('link from the class to a submission and back, without network requests', async () => {
     await open('index.html');
     expect(await page.locator('h1').innerText()).toBe('Raft <1>');
     expect(await page.locator('tbody tr').count()).toBe(smallClass().length);
@@ -47,7 +47,7 @@ describeInBrowser('the pages of a class', () => {
     const evidence = page.locator('.item.lost .finding');
     expect(await evidence.first().innerText()).toContain('Stale read of "x" < y.');
     expect(await evidence.last().innerText()).toMatch(
-      /A client reads <x> at n1\.[^]*raft-lab again small\.json/,
+      /A client reads <x> at n1\.[^]*raft-lab replay small\.json/,
     );
     await page.locator('header a', { hasText: 'Raft <1>' }).click();
     expect(new URL(page.url()).pathname).toBe(join(directory, 'index.html'));
@@ -56,7 +56,7 @@ describeInBrowser('the pages of a class', () => {
   });
 
   test.each(['submissions/ada/index.html', 'submissions/broken/index.html', 'index.html'])(
-    '%s is no wider than a phone, and has no barriers',
+    '%s fits a phone screen and has no accessibility violations',
     async (name) => {
       await page.setViewportSize({ width: 390, height: 800 });
       await open(name);

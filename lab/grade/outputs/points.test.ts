@@ -4,11 +4,11 @@ import { shareClass, soFar } from './points.ts';
 
 const shown = (id: string): (readonly [points: string, colour: string])[] => {
   const grade = smallClass().find((one) => one.id === id);
-  if (grade === undefined) throw new Error(`nobody is called ${id}`);
+  if (grade === undefined) throw new Error(`there is no submission ${id}`);
   return [grade, ...grade.parts].map((one) => [soFar(one), shareClass(one)]);
 };
 
-test('decided points have the colour of their share', () => {
+test('final scores are coloured by the fraction earned', () => {
   expect(shown('ada')).toEqual([
     ['8.5', 'some'],
     ['3', 'all'],
@@ -18,7 +18,7 @@ test('decided points have the colour of their share', () => {
   expect(shown('broken').map(([, colour]) => colour)).toEqual(['none', 'none', 'none', 'none']);
 });
 
-test('nothing is said by colour of a total, or of a part, before all its items are decided', () => {
+test('a total or a part has a neutral colour while any of its items is pending', () => {
   expect(shown('waiting')).toEqual(Array(4).fill(['…', 'open']));
   expect(shown('begun')).toEqual([
     ['3…', 'open'],

@@ -1,23 +1,25 @@
-/** Points as the pages show them: while an item has not had its turn, nothing is said by colour. */
+/** Formats points for the pages. A score has a neutral colour while any of its items is pending. */
 import { itemsOf, ungradedPoints, type Grade, type ItemGrade, type PartGrade } from '../score/grade.ts';
 
 export function isPending({ standing }: ItemGrade): boolean {
   return standing.state === 'pending';
 }
 
-/** `4`, or `4…` while more may come. */
+/** Returns `4`, or `4…` while items are pending. */
 export function soFar(graded: Grade | PartGrade): string {
   if (!itemsOf(graded).some(isPending)) return String(graded.earned);
   return graded.earned === 0 ? '…' : `${graded.earned}…`;
 }
 
-/** `87 / 100`, the first larger than the second. */
+/** Renders `87 / 100`, with the score in a larger font than the maximum. */
 export function figure(graded: Grade | PartGrade): string {
   return `<b>${soFar(graded)}</b><i>/ ${graded.maximum}</i>`;
 }
 
-/** For a bar or a tint: the earned share; `open` before all is decided, `void` if nothing can be earned.
- * `all` is never said while points are ungraded. */
+/**
+ * Returns the CSS class for the fraction of points earned: `open` while items are pending, and `void` if no
+ * points can be earned. Never returns `all` while some points are not graded.
+ */
 export function shareClass(graded: Grade | PartGrade): 'open' | 'void' | 'all' | 'some' | 'none' {
   const { earned, maximum } = graded;
   if (itemsOf(graded).some(isPending)) return 'open';

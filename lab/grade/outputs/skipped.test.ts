@@ -1,4 +1,4 @@
-/** A skipped item gets neither points nor zero, in every output. */
+/** In every output file, a skipped item counts as neither earned nor lost. */
 import { expect, test } from '@jest/globals';
 import { parse } from 'csv-parse/sync';
 import { parse as parseJunit } from 'junit2json';
@@ -36,13 +36,13 @@ test('the grading is incomplete', () => {
   expect(files.get('index.html')).not.toContain('all graded');
 });
 
-test('grades.csv leaves it out of score and maximum, and has no zero for a skipped part', () => {
+test('grades.csv excludes a skipped item from score and maximum, and leaves a skipped part empty', () => {
   expect(parse(files.get('grades.csv') ?? '', { columns: true })).toMatchObject([
     { score: '7', maximum: '7', 'not graded': '5.5', reads: '4', once: '' },
   ]);
 });
 
-test('autograders do not let other items stand for it', () => {
+test('autograder outputs do not scale up other items to replace a skipped one', () => {
   const results = json(own('results.json')) as { score: number; tests: { name: string }[] };
   expect(results.score).toBe(7);
   const fresh = results.tests.find(({ name }) => name === 'reads: fresh');
@@ -55,7 +55,7 @@ test('autograders do not let other items stand for it', () => {
   });
 });
 
-test('JUnit counts it as skipped', async () => {
+test('JUnit output marks a skipped item as skipped', async () => {
   expect(await parseJunit(own('junit.xml'))).toMatchObject({ tests: 5, skipped: 2, failures: 0, errors: 0 });
 });
 
@@ -63,7 +63,7 @@ test('earned points show what was examined', () => {
   for (const name of ['index.html', 'results.json']) expect(own(name)).toContain('operations: 1,400');
 });
 
-test('a lost item says why its reproducer is missing', () => {
+test('a lost item explains why it has no reproducer', () => {
   const reproducerError = 'Shrinking crashed.';
   const lost = { ...outcomes, 'reads/deposed/1': { ...fail, reproducerError } };
   const all = renderAll([gradeOf(smallRubric, submission(), progress(lost))], info);
@@ -71,7 +71,7 @@ test('a lost item says why its reproducer is missing', () => {
     expect(all.get(`submissions/ada/${name}`)).toContain(reproducerError);
 });
 
-test('a few graded items do not stand for a rubric on which the lab mostly failed', () => {
+test('there is no score if the lab failed on most items', () => {
   const never = [undecided('lab'), undecided('lab'), undecided('lab')];
   const jobs = ['reads/deposed/1', 'reads/deposed/2', 'reads/fresh/1', 'once/retries/1'];
   const all = { ...prepared, ...Object.fromEntries(jobs.map((job) => [job, never])) };

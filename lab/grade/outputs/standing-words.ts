@@ -1,4 +1,4 @@
-/** How an item stands, in words and in lines of text. */
+/** Describes grades and item statuses as plain text. */
 import { describeExamined } from '../../support/check-outcome.ts';
 import type { JobFinding } from '../work/job.ts';
 import type { ItemEvidence } from '../score/item-standing.ts';
@@ -11,7 +11,7 @@ import {
   type GradedStanding,
 } from '../score/grade.ts';
 
-/** Each state in words, as a mark on the page, and as the outcome of a test case. */
+/** For each state: its label, its symbol on the page, and its JUnit outcome. */
 export const states = {
   earned: { words: 'earned', mark: '✓', outcome: 'passed' },
   lost: { words: 'lost', mark: '✗', outcome: 'failure' },
@@ -23,7 +23,7 @@ export const states = {
   pending: { words: 'not graded yet', mark: '…', outcome: 'skipped' },
 } as const satisfies Readonly<Record<GradedStanding['state'], unknown>>;
 
-/** A grade in words, for systems that show its points beside the whole rubric's. */
+/** Describes a grade, for systems that show the score against the rubric's full total. */
 export function gradeWords(grade: Grade): string[] {
   const { earned, maximum, points, obstacle } = grade;
   return [
@@ -43,7 +43,7 @@ function notGradedWords(grade: Grade): string[] {
   return [`${open} Run the autograder again.`];
 }
 
-/** A line for each reason why items were skipped: the items, the reason and the remedy. */
+/** Returns one line per skip reason, with the affected items and the remedy. */
 export function skippedWords(grades: readonly Grade[]): string[] {
   const skipped = grades.flatMap(({ parts }) =>
     parts.flatMap((part) =>
@@ -59,14 +59,16 @@ export function skippedWords(grades: readonly Grade[]): string[] {
 
 export function whyOf(standing: GradedStanding): string {
   if ('why' in standing) return standing.why;
-  return standing.state === 'pending' ? 'Its turn has not come yet.' : '';
+  return standing.state === 'pending' ? 'This item has not been run yet.' : '';
 }
 
 export function evidenceOf(standing: GradedStanding): readonly ItemEvidence[] {
   return standing.state === 'earned' || standing.state === 'lost' ? standing.shown : [];
 }
 
-/** The evidence for earned points. Empty for runs that an earlier version of the lab graded. */
+/**
+ * Describes what was checked for an earned item. Empty for runs that an earlier version of the lab graded.
+ */
 export function examinedWords(standing: GradedStanding): string {
   if (standing.state !== 'earned') return '';
   const counts = describeExamined(sumCounts(standing.shown.map(({ examined }) => examined)));
@@ -76,7 +78,7 @@ export function examinedWords(standing: GradedStanding): string {
 
 const detailsMax = 40;
 
-/** Everything that shows why, as plain text. */
+/** Formats an item's description, result and evidence as plain text. */
 export function asText({ says, standing }: ItemGrade): string {
   const lines = [says, whyOf(standing) || examinedWords(standing)];
   for (const { findings, seed, run, replay, smallTest, reproducerError, remarks } of evidenceOf(standing)) {
@@ -84,32 +86,32 @@ export function asText({ says, standing }: ItemGrade): string {
       lines.push('', ...findings.flatMap(findingLines));
       if (seed !== undefined) lines.push(`  with seed ${seed}`);
       if (run !== undefined) lines.push(`  report: ${run}/report.html`);
-      if (replay !== undefined) lines.push(`  again: ${replay}`);
+      if (replay !== undefined) lines.push(`  replay: ${replay}`);
     }
     if (smallTest !== undefined) lines.push(...reproducerLines(smallTest));
     if (reproducerError !== undefined) lines.push('', reproducerError);
     for (const { property, summary } of remarks)
-      lines.push('', `Seen too, and no matter of this part: ${property}. ${summary}`);
+      lines.push('', `Also found, but not graded in this part: ${property}. ${summary}`);
   }
   return lines.filter((line, at) => line !== '' || (at > 0 && lines[at - 1] !== '')).join('\n');
 }
 
 function reproducerLines({ steps, seen, again }: NonNullable<ItemEvidence['smallTest']>): string[] {
   const numbered = steps.map((step, at) => `  ${at + 1}. ${step}`);
-  return ['', 'One node shows it alone:', ...numbered, `  ${seen}`, `  again: ${again}`];
+  return ['', 'Minimal reproducer with a single node:', ...numbered, `  ${seen}`, `  replay: ${again}`];
 }
 
 function findingLines({ property, summary, why, details }: JobFinding): string[] {
   return [
     `${property}: ${summary}`,
-    ...(why === undefined ? [] : [`Probably the cause: ${why}`]),
+    ...(why === undefined ? [] : [`Probable cause: ${why}`]),
     ...details.slice(0, detailsMax).map((line) => `  ${line}`),
   ];
 }
 
-/** The widest time limits, so that grades can be compared. */
+/** Describes the largest factor applied to the time limits, so that grades can be compared. */
 export function limitWords(widening: number): string {
   return widening === 1
-    ? 'Time limits were as the contract and the plans word them.'
-    : `Time limits were up to ${widening} times as long as the contract and the plans word them, since a machine that took part is slow.`;
+    ? 'The standard time limits of the contract and the plans were used.'
+    : `Time limits were extended to up to ${widening} times those of the contract and the plans, because a grading machine was slow.`;
 }

@@ -1,4 +1,4 @@
-/** The page of one submission: its points, the items that lost some, and the evidence. */
+/** Renders the page of one submission: its points, the items that lost points, and the evidence. */
 import { readFileSync } from 'node:fs';
 import { escaped } from '../../support/escape.ts';
 import { htmlPage, lexicon } from '../../results/report/html-page.ts';
@@ -21,7 +21,7 @@ export function renderSubmissionPage(grade: Grade, info: ClassInfo): string {
     ...skippedSection(grade),
     ...selectionSection(grade),
     ...grade.parts.map((part) => partSection(part, grade)),
-    `<footer><p>${limitWords(grade.widening)}</p><p>Points are earned by runs that pass. What could not be decided through the lab’s own fault counts neither way.</p><p>${lexicon}</p><p class="soft">submission ${escaped(grade.id)}, content ${grade.digest}</p></footer>`,
+    `<footer><p>${limitWords(grade.widening)}</p><p>Points are earned by runs that pass. Items that were inconclusive because of the lab are neither awarded nor deducted.</p><p>${lexicon}</p><p class="soft">submission ${escaped(grade.id)}, content ${grade.digest}</p></footer>`,
     '</main>',
   ]);
 }
@@ -44,14 +44,17 @@ function pageHeader(grade: Grade, { title, cluster }: ClassInfo): string {
   ].join('\n');
 }
 
-/** One part in the strip: as wide as its points, green as far as they are earned, and grey where they are not graded. */
+/**
+ * Renders one part of the score bar. Its width is proportional to the part's points; earned points are green
+ * and ungraded points grey.
+ */
 function segment(part: PartGrade): string {
   const { name, earned, maximum, points } = part;
   const percent = (some: number): number => Math.round((some / points) * 100);
   return `<a href="#${escaped(name)}" class="${shareClass(part)}" style="flex-grow:${points};--share:${percent(earned)}%;--graded:${percent(maximum)}%"><span>${escaped(name)}</span><em>${soFar(part)} / ${maximum}</em></a>`;
 }
 
-/** The first thing to mend. Parts build on each other, so later failures often follow from it. */
+/** Renders the first problem to fix. Parts build on each other, so it often causes the later failures. */
 function begin({ obstacle, parts }: Grade): string[] {
   if (obstacle !== undefined)
     return [
@@ -62,7 +65,7 @@ function begin({ obstacle, parts }: Grade): string[] {
   )[0];
   if (first === undefined) return [];
   return [
-    `<section class="begin broken"><h2>Begin here</h2><p><a href="#${escaped(first.part.name)}">${escaped(first.part.name)}: ${escaped(first.item.name)}</a>. ${escaped(first.item.says)} Parts build on each other: later losses may follow from this.</p></section>`,
+    `<section class="begin broken"><h2>Begin here</h2><p><a href="#${escaped(first.part.name)}">${escaped(first.part.name)}: ${escaped(first.item.name)}</a>. ${escaped(first.item.says)} Parts build on each other, so this may also cause later failures.</p></section>`,
   ];
 }
 
@@ -93,7 +96,7 @@ function partSection(part: PartGrade, grade: Grade): string {
 
 function itemBlock(item: ItemGrade, { obstacle }: Grade): string {
   const { standing, points, earned } = item;
-  // The reason for everything that was not tried stands at the top of the page once.
+  // The blocker is shown once at the top of the page, not on every item that it blocked.
   const why = standing.state === 'out-of-reach' && obstacle !== undefined ? '' : whyOf(standing);
   const examined = examinedWords(standing);
   const score = isUngraded(item) ? '?' : earned;
@@ -123,26 +126,29 @@ function evidenceBlock(evidence: ItemEvidence, lost: boolean): string[] {
 }
 
 function findingBlock({ property, summary, why, details }: JobFinding): string {
-  const cause = why === undefined ? '' : `<p><b>Probably the cause:</b> ${lines(why)}</p>`;
+  const cause = why === undefined ? '' : `<p><b>Probable cause:</b> ${lines(why)}</p>`;
   const promise = property === linearizableWrites ? promiseOfWrites : promiseOf(property);
   return `<div class="finding"><p><b>${escaped(property)}</b>${promise === '' ? '' : ` <span class="soft">${escaped(promise)}</span>`}</p><p>${lines(summary)}</p>${cause}${detailsBlock(details)}</div>`;
 }
 
 function smallTestBlock({ steps, seen, again }: NonNullable<ItemEvidence['smallTest']>): string {
-  return `<div class="finding"><p><b>One node shows it alone</b></p><ol>${steps.map((step) => `<li>${escaped(step)}</li>`).join('')}</ol><p>${escaped(seen)}</p><p>To play these steps again: <code>${escaped(again)}</code></p></div>`;
+  return `<div class="finding"><p><b>Minimal reproducer with a single node</b></p><ol>${steps.map((step) => `<li>${escaped(step)}</li>`).join('')}</ol><p>${escaped(seen)}</p><p>To replay these steps: <code>${escaped(again)}</code></p></div>`;
 }
 
 function remarkBlock({ property, summary }: JobFinding): string {
-  return `<p class="remark">Seen too, and no matter of this part: <b>${escaped(property)}</b>. ${lines(summary)}</p>`;
+  return `<p class="remark">Also found, but not graded in this part: <b>${escaped(property)}</b>. ${lines(summary)}</p>`;
 }
 
-/** Links to the run and the command that shows it again. The page lies two folders below the output's. */
+/**
+ * Renders the link to the run's report and the replay command. This page is two levels below the output
+ * folder.
+ */
 function where({ run, replay, seed }: ItemEvidence): string {
   const folder = run && escaped(run.split('/').map(encodeURIComponent).join('/'));
   const parts = [
-    ...(folder === undefined ? [] : [`<a href="../../${folder}/report.html">the run, on a timeline</a>`]),
+    ...(folder === undefined ? [] : [`<a href="../../${folder}/report.html">timeline of the run</a>`]),
     ...(seed === undefined ? [] : [`seed ${seed}`]),
-    ...(replay === undefined ? [] : [`again: <code>${escaped(replay)}</code>`]),
+    ...(replay === undefined ? [] : [`replay: <code>${escaped(replay)}</code>`]),
   ];
   return parts.length === 0 ? '' : `<p class="where">${parts.join(' · ')}</p>`;
 }

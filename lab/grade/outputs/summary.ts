@@ -1,13 +1,13 @@
-/** The end of a grading in the terminal. */
+/** The summary that is printed in the terminal when grading ends. */
 import { ungradedPoints, type Grade } from '../score/grade.ts';
 import { skippedWords } from './standing-words.ts';
 
-/** Whether every point is decided. */
+/** Returns whether every item has been graded. */
 export function isComplete(grade: Grade): boolean {
   return openPoints(grade) === '';
 }
 
-/** A line for each submission, and what is left to do. */
+/** Returns a line for each submission, followed by a note on anything that is not graded yet. */
 export function summaryLines(grades: readonly Grade[]): string[] {
   const width = Math.max(0, ...grades.map(({ name }) => name.length));
   const scores = grades.map((grade) => {
@@ -18,7 +18,7 @@ export function summaryLines(grades: readonly Grade[]): string[] {
   });
   if (grades.every(isComplete)) return scores;
   const incomplete =
-    'Grading is incomplete. Points that are not graded are neither awarded nor deducted, and the same command tries them again.';
+    'Grading is incomplete. Ungraded points are neither awarded nor deducted. Run the same command to retry them.';
   return [...scores, '', incomplete, ...skippedWords(grades)];
 }
 

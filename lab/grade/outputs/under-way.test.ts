@@ -5,7 +5,7 @@ import { inWords, remainingMs } from './under-way.ts';
 
 const fresh = { 'reads/deposed/1': pass, 'reads/deposed/2': pass, 'reads/fresh/1': pass };
 
-/** Of 12.5 points, each of which takes a second. */
+/** The rubric has 12.5 points. In these tests each point takes one second to grade. */
 const grade = (outcomes: Parameters<typeof progress>[0], ms: number, who = submission()): Grade => ({
   ...gradeOf(smallRubric, who, progress(outcomes)),
   ms,
@@ -16,12 +16,12 @@ const examined = grade(prepared, 3_000);
 const waiting = grade({}, 0);
 const broken = grade({}, 0, submission({ problem: 'It has no raft-lab.json.' }));
 
-test('open points take as long as decided ones did', () => {
+test('pending points are estimated at the rate of the graded ones', () => {
   expect(remainingMs([whole, nearlyWhole, examined, waiting], 1)).toBeCloseTo(3_000 + 9_500 + 12_500);
   expect(remainingMs([whole, whole], 1)).toBe(0);
 });
 
-test('processes share the work, but not that of one submission', () => {
+test('the work is divided among processes, but one submission is graded sequentially', () => {
   expect(remainingMs([whole, waiting, waiting, waiting, waiting], 2)).toBeCloseTo(25_000);
   expect(remainingMs([whole, waiting, waiting], 8)).toBeCloseTo(12_500);
 });
@@ -32,7 +32,7 @@ test('nothing is estimated before a submission is half done, or without workers'
   expect(remainingMs([nearlyWhole, waiting], 0)).toBeUndefined();
 });
 
-test('submissions that could not be tried do not make the others look quick', () => {
+test('submissions that could not be run do not lower the estimate', () => {
   expect(remainingMs([broken, broken, waiting], 1)).toBeUndefined();
   expect(remainingMs([broken, broken, whole, waiting], 1)).toBeCloseTo(12_500);
 });
@@ -44,6 +44,6 @@ test.each([
   [41 * 60_000, 'about 40 minutes'],
   [100 * 60_000, 'about 1.5 hours'],
   [12.1 * 3_600_000, 'about 12 hours'],
-])('%d ms are %s', (ms, words) => {
+])('formats %d ms as "%s"', (ms, words) => {
   expect(inWords(ms)).toBe(words);
 });

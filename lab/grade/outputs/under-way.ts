@@ -1,11 +1,13 @@
-/** While a class is being graded: how far it is, how long the rest will take, and the workers. */
+/**
+ * The progress section of the class page: finished submissions, estimated remaining time, and the workers.
+ */
 import { escaped } from '../../support/escape.ts';
 import { pointsOf } from '../rubric/rubric.ts';
 import { itemsOf, type Grade } from '../score/grade.ts';
 import type { WorkerNote } from '../work/workforce.ts';
 import { isPending } from './points.ts';
 
-/** Nothing when all is graded. The page's program renews the page as long as this section is there. */
+/** Empty once everything is graded. The page refreshes itself as long as this section exists. */
 export function underWaySection(grades: readonly Grade[], workers: readonly WorkerNote[]): string[] {
   const finished = grades.filter((grade) => grade.finished).length;
   if (finished === grades.length) return [];
@@ -16,7 +18,7 @@ export function underWaySection(grades: readonly Grade[], workers: readonly Work
     `<h2>${finished} of ${grades.length} graded${restMs === undefined ? '' : `, ${inWords(restMs)} to go`}</h2>`,
     `<progress max="${grades.length}" value="${finished}" aria-label="graded submissions"></progress>`,
     workers.length === 0
-      ? '<p>No worker is there. If the grading was ended, the same command goes on where it stopped.</p>'
+      ? '<p>No worker is running. If grading was stopped, run the same command to resume.</p>'
       : `<ul>${workers.map(workerLine).join('')}</ul>`,
     '<label class="scripted"><input type="checkbox" id="renew" checked> Keep this page up to date</label>',
     '</section>',
@@ -25,31 +27,34 @@ export function underWaySection(grades: readonly Grade[], workers: readonly Work
 
 function workerLine({ name, busy, processes, measured }: WorkerNote, at: number): string {
   const work = `<b>${escaped(name)}</b>: ${busy} of ${processes} ${processes === 1 ? 'process' : 'processes'} busy`;
-  if (measured === undefined) return `<li>${work}, has not measured itself yet</li>`;
+  if (measured === undefined) return `<li>${work}, not calibrated yet</li>`;
   const { factor, says } = measured;
   return `<li><details id="worker-${at}"><summary>${work}, time limits × ${factor}</summary><p>${escaped(says)}</p></details></li>`;
 }
 
-/** Early parts take less time a point than later ones, so one submission must have come this far. */
+/**
+ * The fraction of its points that one submission must have reached before an estimate is shown. Early parts
+ * take less time per point than later ones.
+ */
 const leastShare = 0.5;
 
 /**
- * How long the rest of a class will take, by the time that its jobs took so far; undefined while too little is
- * known. Points stand for the work that it takes to decide them.
- * @param processes that grade, all workers' together
+ * Estimates the remaining time from the average time per point so far. Returns undefined while there is too
+ * little data.
+ * @param processes the total number of grading processes on all workers
  */
 export function remainingMs(grades: readonly Grade[], processes: number): number | undefined {
-  // A submission that was given up early tells nothing about the others.
+  // A submission that was blocked early would distort the average.
   const work = grades.filter(({ obstacle }) => obstacle === undefined).map(pointsOfWork);
   const isKnown = work.some(({ done, rest }) => done > 0 && done >= leastShare * (done + rest));
   if (processes === 0 || !isKnown) return undefined;
   const msPerPoint = sum(work.map(({ ms }) => ms)) / sum(work.map(({ done }) => done));
   const rests = work.map(({ rest }) => rest * msPerPoint);
-  // The jobs of one submission are done one after another.
+  // The jobs of one submission run sequentially, so the slowest submission is a lower bound.
   return Math.max(...rests, sum(rests) / processes);
 }
 
-/** Items that take no run, since the submission leaves them out, are no work. */
+/** Items that are not attempted or not supported are never run, so they are not counted. */
 function pointsOfWork(grade: Grade): { done: number; rest: number; ms: number } {
   const items = itemsOf(grade).filter(
     ({ standing }) => standing.state !== 'not-attempted' && standing.state !== 'unsupported',
@@ -58,7 +63,7 @@ function pointsOfWork(grade: Grade): { done: number; rest: number; ms: number } 
   return { done: pointsOf(items) - rest, rest, ms: grade.ms };
 }
 
-/** `about 40 minutes`: no more exact than an estimate can be. */
+/** Formats a rough duration, such as `about 40 minutes`. */
 export function inWords(ms: number): string {
   const minutes = ms / 60_000;
   if (minutes < 1) return 'less than a minute';

@@ -10,7 +10,7 @@ import { describeWithRedis } from './testdata/with-redis.ts';
 
 const never = new AbortController().signal;
 
-describeWithRedis('a parcel', () => {
+describeWithRedis('a bundle', () => {
   let server: RedisServer;
   let redis: Redis;
   let parcels: Parcels;
@@ -33,7 +33,7 @@ describeWithRedis('a parcel', () => {
     await rm(directory, { recursive: true });
   });
 
-  test('brings a folder as it is, links and programs included, without the names that are left out', async () => {
+  test('transfers a folder with its links and executables, except for the excluded names', async () => {
     const name = await parcels.send(join(directory, 'from'), ['.git']);
     const to = join(directory, 'to');
     expect(await parcels.open(name, to)).toBe(true);
@@ -43,7 +43,7 @@ describeWithRedis('a parcel', () => {
     await expect(stat(join(to, 'inner/.git'))).rejects.toThrow('ENOENT');
   });
 
-  test('is gone once it was dropped', async () => {
+  test('is unavailable after it is deleted', async () => {
     const name = await parcels.send(join(directory, 'from'));
     expect(await parcels.keep(name)).toBe(true);
     await parcels.drop(name);
@@ -51,7 +51,7 @@ describeWithRedis('a parcel', () => {
     expect(await parcels.open(name, join(directory, 'none'))).toBe(false);
   });
 
-  test('of a folder that is not there says so', async () => {
+  test('of a missing folder fails with the error from tar', async () => {
     await expect(parcels.send(join(directory, 'nowhere'))).rejects.toThrow(
       /cannot pack .*nowhere: .*No such file/,
     );

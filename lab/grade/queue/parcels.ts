@@ -1,4 +1,7 @@
-/** Folders on their way to another machine: packed, named by their content, and left in Redis for a while. */
+/**
+ * Transfers folders between machines as bundles: tar archives, named by their hash and stored in Redis with a
+ * TTL.
+ */
 import { execFile } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
@@ -8,7 +11,7 @@ import type { Redis } from 'ioredis';
 import { LabError } from '../../support/lab-error.ts';
 import { layCopy } from '../submission/copy-submission.ts';
 
-/** A parcel is one value of Redis, which takes 512 MiB and holds it in memory. */
+/** Maximum size of a bundle. It is a single Redis value, which is held in memory and limited to 512 MiB. */
 const bytesMax = 256 * 2 ** 20;
 const keptSeconds = 3_600;
 const tryAgainMs = 1_000;
@@ -17,13 +20,13 @@ const keyOf = (name: string): string => `raft-lab:parcel:${name}`;
 
 export type Parcels = ReturnType<typeof parcelsIn>;
 
-/** @param over once it is aborted, a parcel that Redis refuses is given up */
+/** @param shutdown once it is aborted, an upload that Redis rejects is no longer retried */
 export function parcelsIn(redis: Redis, over: AbortSignal, onRefusal: (error: unknown) => void) {
   return {
     /**
-     * Resolves with the parcel's name. Redis refuses it while its memory is full: then this waits, since a build
-     * or a run must not be lost for that.
-     * @param leftOut names of files and folders that are not packed, at any depth
+     * Uploads a folder and resolves with the bundle's name. Retries while Redis rejects the write, as it does
+     * when it is out of memory, so that a finished build or run is not lost.
+     * @param excludedNames names of files and folders to leave out, at any depth
      * @throws LabError `store` if the folder is too large
      */
     async send(folder: string, leftOut: readonly string[] = []): Promise<string> {
@@ -42,22 +45,25 @@ export function parcelsIn(redis: Redis, over: AbortSignal, onRefusal: (error: un
       }
     },
 
-    /** Whether the parcel is there, and will be for a while. */
+    /** Resets the bundle's TTL. Returns false if the bundle no longer exists. */
     async keep(name: string): Promise<boolean> {
       return (await redis.expire(keyOf(name), keptSeconds)) === 1;
     },
 
-    /** Unpacks it into a folder, which is made. False if it is not there any more. */
+    /** Creates the folder and extracts the bundle into it. Returns false if the bundle no longer exists. */
     async open(name: string, into: string): Promise<boolean> {
       const packed = await redis.getBuffer(keyOf(name));
       if (packed === null) return false;
       await mkdir(into, { recursive: true });
-      // Links are made last and never followed, so that nothing lands beside the folder.
-      await tar(`unpack a parcel into ${into}`, ['-C', into, '-xzof', '-'], packed);
+      // tar creates links last and never follows them, so nothing is written outside the folder.
+      await tar(`unpack a bundle into ${into}`, ['-C', into, '-xzof', '-'], packed);
       return true;
     },
 
-    /** Unpacks a copy of a submission and puts it in its place, whole. False as above. */
+    /**
+     * Extracts a built copy of a submission and moves it to `to` once complete. Returns false if the bundle
+     * no longer exists.
+     */
     async openCopy(name: string, to: string): Promise<boolean> {
       if (!(await this.keep(name))) return false;
       await layCopy(to, (half) => this.open(name, half));
@@ -72,7 +78,7 @@ export function parcelsIn(redis: Redis, over: AbortSignal, onRefusal: (error: un
 
 /**
  * Resolves with the output of `tar`.
- * @param what for the error: `pack …`
+ * @param what the action, for error messages, such as `pack FOLDER`
  */
 async function tar(what: string, args: readonly string[], input?: Buffer): Promise<Buffer> {
   const running = promisify(execFile)('tar', args, { encoding: 'buffer', maxBuffer: bytesMax });
@@ -82,8 +88,8 @@ async function tar(what: string, args: readonly string[], input?: Buffer): Promi
   } catch (cause) {
     const { code, stderr } = cause as { readonly code: unknown; readonly stderr?: Buffer };
     if (code === 'ENOENT')
-      throw new LabError('environment', `cannot ${what}: this machine has no tar.`, { cause });
-    const tooLarge = `packed, it has more than ${bytesMax / 2 ** 20} MiB, which no queue carries. Grade it without --queue.`;
+      throw new LabError('environment', `cannot ${what}: tar is not installed on this machine.`, { cause });
+    const tooLarge = `it exceeds the queue's limit of ${bytesMax / 2 ** 20} MiB when compressed. Grade it without --queue.`;
     const why = code === 'ERR_CHILD_PROCESS_STDIO_MAXBUFFER' ? tooLarge : String(stderr ?? cause).trim();
     throw new LabError('store', `cannot ${what}: ${why}`);
   }

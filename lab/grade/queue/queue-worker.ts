@@ -1,4 +1,7 @@
-/** `raft-lab worker`: this machine takes tasks from the queue, until it is told to stop or is unfit for them. */
+/**
+ * `raft-lab worker`: runs tasks from the queue until it is stopped, or until this machine proves unable to
+ * grade.
+ */
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -28,14 +31,17 @@ import {
 } from './queued-task.ts';
 import { redisAt } from './redis.ts';
 
-/** After this silence of a worker, its task goes to another one. */
+/** If a worker does not renew its lock on a task for this long, the task is given to another worker. */
 const silenceMsMax = 20_000;
 const lookForSilentEveryMs = 10_000;
-/** After this many lost workers, assume that the task kills them. */
+/** After this many workers have died on a task, assume that the task itself kills them. */
 const lossesMax = 3;
-/** A task that this worker leaves to another one returns to the queue after this time. */
+/** A task that this worker declines becomes available again after this delay. */
 const leaveForMs = 2_000;
-/** Tasks under way heal and stop first; a Redis that is away may keep them from saying so. */
+/**
+ * Maximum wait for running tasks to shut down. If Redis is unreachable, they may never be able to report
+ * back.
+ */
 const closeWithinMs = 40_000;
 
 export interface QueueWorkerOptions {
@@ -47,9 +53,9 @@ export interface QueueWorkerOptions {
   readonly say: (line: string) => void;
 }
 
-/** @throws LabError if Redis cannot be reached, or the lab's own node fails on this machine */
+/** @throws LabError if Redis cannot be reached, or the reference node fails on this machine */
 export async function workForQueue({ url, name, processes, signal, say }: QueueWorkerOptions): Promise<void> {
-  /** Aborted, with the reason, if this machine turns out to be unfit to grade. Then it takes no more tasks. */
+  /** Aborted with the error if this machine proves unable to grade. The worker then accepts no more tasks. */
   const unfit = new AbortController();
   const over = AbortSignal.any([signal, unfit.signal]);
   const connection = await redisAt(url, over);
@@ -59,7 +65,7 @@ export async function workForQueue({ url, name, processes, signal, say }: QueueW
   const redis = cleanup.adopt(new Redis(connection), (client) => client.disconnect());
   const machine = cleanup.use(startMachine({ name, processes, folder, over, say }));
   const parcels = parcelsIn(redis, over, (error) =>
-    say(`Redis: ${messageOf(error)}. The task waits until it is back.`),
+    say(`Redis: ${messageOf(error)}. The task waits until Redis is available again.`),
   );
   const copies = await copiesOf(say);
 
@@ -69,7 +75,7 @@ export async function workForQueue({ url, name, processes, signal, say }: QueueW
     if (skip === undefined || announced.has(cluster)) return skip !== undefined;
     announced.add(cluster);
     say(
-      `${name}, in the ${cluster} cluster: ${describeSkip(skip)} Tasks that need them go to a worker that can. Without one, their items are skipped.`,
+      `${name}, in the ${cluster} cluster: ${describeSkip(skip)} Tasks that need disk faults go to a worker that supports them. If there is none, their items are skipped.`,
     );
     return true;
   };
@@ -81,7 +87,7 @@ export async function workForQueue({ url, name, processes, signal, say }: QueueW
     return workers.some((other) => other.name !== name && other.noDiskFaults?.[cluster] === undefined);
   };
 
-  // Containers are probed with the first task that needs it, since a worker may have no engine.
+  // Containers are probed only when a task needs them, because a worker may have no container engine.
   await lacksDiskFaults('process');
 
   const work: Processor<QueuedTask, QueuedAnswer> = async (job, token, jobSignal) => {
@@ -104,13 +110,13 @@ export async function workForQueue({ url, name, processes, signal, say }: QueueW
       if (done !== undefined && done.answer.kind !== 'stopped')
         return { ...done, answer: done.answer, ...(await sendFiles(parcels, task, done.answer, places)) };
     } catch (error) {
-      // A folder that is too large, or a disk that is full.
+      // A LabError here means that a folder is too large or the disk is full.
       if (!(error instanceof LabError)) throw error;
       return { ...notRun, answer: { kind: 'failed', message: error.message } };
     } finally {
       await rm(own, { recursive: true, force: true });
     }
-    // Another worker has to do it.
+    // The task was aborted here, so return it to the queue for another worker.
     await job.moveToWait(token);
     throw new WaitingError();
   };
@@ -121,14 +127,14 @@ export async function workForQueue({ url, name, processes, signal, say }: QueueW
     concurrency: processes,
     lockDuration: silenceMsMax,
     stalledInterval: lookForSilentEveryMs,
-    // Losses that are forgiven: BullMQ gives up at the next one.
+    // BullMQ tolerates this many stalls, and fails the task on the next one.
     maxStalledCount: lossesMax - 1,
   });
-  // Both connect again by themselves.
+  // Both clients reconnect automatically.
   redis.on('error', () => undefined);
   queue.on('error', () => undefined);
   queue.on('lockRenewalFailed', (jobs) =>
-    jobs.forEach((job) => queue.cancelJob(job, 'another worker has it')),
+    jobs.forEach((job) => queue.cancelJob(job, 'another worker took over the task')),
   );
   const tell = async (): Promise<void> => {
     const seconds = (3 * workerTellsEveryMs) / 1_000;
@@ -136,7 +142,7 @@ export async function workForQueue({ url, name, processes, signal, say }: QueueW
   };
   const telling = setInterval(() => void tell().catch(() => undefined), workerTellsEveryMs);
   await tell();
-  say(`${name} takes tasks, ${processes} at a time.`);
+  say(`${name} is accepting tasks, ${processes} at a time.`);
   if (!over.aborted) await once(over, 'abort');
   clearInterval(telling);
   await Promise.race([queue.close(), sleep(closeWithinMs, undefined, { ref: false })]);
@@ -144,7 +150,10 @@ export async function workForQueue({ url, name, processes, signal, say }: QueueW
   unfit.signal.throwIfAborted();
 }
 
-/** The same path on every machine, since a build may write absolute paths into its results. */
+/**
+ * Returns the folder for built copies. Its path is the same on every machine, because a build may embed
+ * absolute paths.
+ */
 async function copiesOf(say: (line: string) => void): Promise<string> {
   const folder = await ownTemporaryFolder(`raft-lab-copies-${process.getuid?.() ?? 0}`);
   const copies = isRoot() ? await reachableWork(folder, say) : folder;
@@ -152,7 +161,7 @@ async function copiesOf(say: (line: string) => void): Promise<string> {
   return copies;
 }
 
-/** Lays out the files that a task needs. False if its parcel is gone. */
+/** Downloads the files that a task needs. Returns false if its bundle no longer exists. */
 async function haveFiles(
   parcels: Parcels,
   { task, parcel }: QueuedTask,
@@ -169,7 +178,7 @@ async function haveFiles(
   return true;
 }
 
-/** Sends the files that a task made: the built copy, and those for the outputs. */
+/** Uploads what a task produced: the built copy, and the files for the output folder. */
 async function sendFiles(parcels: Parcels, task: Task, answer: WorkerAnswer, places: TaskFolders) {
   const isBuilt = task.kind === 'prepare' && answer.kind === 'outcome' && answer.outcome.verdict === 'pass';
   const copy = isBuilt ? await parcels.send(places.copy) : undefined;

@@ -24,10 +24,10 @@ afterEach(async () => {
 
 describeWithRedis('a queue', () => {
   test.each([
-    ['no worker is there yet', [], undefined],
-    ['one of two workers has them', [noDisks, undefined], undefined],
-    ['no worker has them', [noDisks, noDisks], noDisks],
-  ])('knows whether disk faults are missing if %s', async (_, skips, expected) => {
+    ['no worker has connected yet', [], undefined],
+    ['one of two workers supports them', [noDisks, undefined], undefined],
+    ['no worker supports them', [noDisks, noDisks], noDisks],
+  ])('reports whether disk faults are unavailable if %s', async (_, skips, expected) => {
     await using server = await RedisServer.start();
     const { signal } = new AbortController();
     await using cleanup = new AsyncDisposableStack();
@@ -43,7 +43,7 @@ describeWithRedis('a queue', () => {
     expect(await workforce.whyNoDiskFaults('process')).toEqual(expected);
   });
 
-  test('takes a submission that Redis refused once, when its memory was full', async () => {
+  test('retries a submission that Redis rejected while it was out of memory', async () => {
     await using server = await RedisServer.start();
     const connection = await redisAt(server.url, new AbortController().signal);
     await using cleanup = new AsyncDisposableStack();

@@ -1,6 +1,6 @@
 /**
- * Workers behind a queue, on machines that come and go. The queue lies in Redis. An outcome counts only when
- * the grader has it in the journal.
+ * A worker pool backed by a Redis queue. Workers on other machines may join and leave at any time. An outcome
+ * counts only once the grader has written it to the journal.
  */
 import { hash } from 'node:crypto';
 import { once } from 'node:events';
@@ -18,21 +18,23 @@ import { parcelsIn } from './parcels.ts';
 import { queueName, workersAt, type QueuedAnswer, type QueuedTask } from './queued-task.ts';
 import { redisAt } from './redis.ts';
 
-/** A task takes seconds at least. */
+/** How often a task's state is polled. Tasks take several seconds at least. */
 const lookEveryMs = 500;
 const readWorkersEveryMs = 5_000;
 const tryAgainMs = 1_000;
-/** When the grader is told to stop, it waits this long for a Redis that is away. */
+/** On shutdown, the grader waits at most this long for an unreachable Redis. */
 const stopWithinMs = 2_000;
-/** Redis keeps a finished task: a grader that was killed may come back for it. */
+/**
+ * Finished tasks stay in Redis for a day, so that a grader that was killed can still collect their results.
+ */
 const keptForADay = { removeOnComplete: { age: 24 * 3_600 }, removeOnFail: { age: 24 * 3_600 } };
 
 type QueuedJob = Job<QueuedTask, QueuedAnswer | null>;
 
 /**
- * @param over ends the wait for tasks. Those under way go on: their outcomes are there when the same class is
- * graded again
- * @throws LabError if Redis cannot be reached, or lets everybody in
+ * @param shutdown stops waiting for tasks. Running tasks continue, and their outcomes are collected when the
+ * same class is graded again
+ * @throws LabError if Redis cannot be reached, or requires no password
  */
 export async function queueWorkforce(
   url: string,
@@ -44,16 +46,16 @@ export async function queueWorkforce(
   const redis = new Redis(connection);
   let isAway = false;
   const tellAway = (error: unknown): void => {
-    if (!isAway) say(`Redis: ${messageOf(error)}. The class goes on when it is back.`);
+    if (!isAway) say(`Redis: ${messageOf(error)}. Grading resumes when Redis is available again.`);
     isAway = true;
   };
   const parcels = parcelsIn(redis, closed.signal, tellAway);
   const queue = new Queue<QueuedTask, QueuedAnswer | null>(queueName, { connection });
-  // Both connect again by themselves.
+  // Both clients reconnect automatically.
   redis.on('error', () => undefined);
   queue.on('error', () => undefined);
   const outOfPatience = once(over, 'abort').then(() => sleep(stopWithinMs, givenUp, { ref: false }));
-  /** Parcels by the folder that is in them. */
+  /** The name of each uploaded folder's bundle, by folder path. */
   const parcelOfFolder = new Map<string, Promise<string>>();
   let workers: readonly WorkerNote[] = [];
 
@@ -61,24 +63,24 @@ export async function queueWorkforce(
     workers = await workersAt(redis);
   };
 
-  /** A folder is packed once, for as long as Redis keeps the parcel. */
+  /** Uploads a folder, unless its earlier bundle is still in Redis. */
   const send = async (folder: string, without: readonly string[]): Promise<string> => {
     const before = await parcelOfFolder.get(folder);
     if (before !== undefined && (await parcels.keep(before))) return before;
     const sending = parcels.send(folder, without);
     parcelOfFolder.set(folder, sending);
-    // Another attempt must not get this one's failure.
+    // A failed upload is not cached, so that the next attempt uploads again.
     sending.catch(() => parcelOfFolder.delete(folder));
     return sending;
   };
 
-  /** Finds the task in the queue, or else adds it. */
+  /** Returns the task's job in the queue, and adds it if it is not there yet. */
   const handIn = async (
     task: Task,
     { source, copy }: TaskFolders,
     { attempt, rank }: TaskTurn,
   ): Promise<Job> => {
-    // The same task always has the same name. So it is done once, even if several graders hand it in.
+    // The job id is a hash of the task, so the task runs only once even if several graders enqueue it.
     const jobId = hash('sha256', JSON.stringify([task, attempt])).slice(0, 32);
     const earlier = await queue.getJob(jobId);
     if (earlier !== undefined) return earlier;
@@ -86,7 +88,10 @@ export async function queueWorkforce(
     return queue.add(task.kind, { task, parcel }, { jobId, priority: rank, ...keptForADay });
   };
 
-  /** The job when it has ended, or when the grader was told to stop; undefined if Redis has lost it. */
+  /**
+   * Waits until the job finishes or the grader shuts down. Returns undefined if the job has disappeared from
+   * Redis.
+   */
   const untilEnded = async ({ id = '' }: Job): Promise<QueuedJob | undefined> => {
     for (;;) {
       const job: QueuedJob | undefined = await queue.getJob(id);
@@ -95,7 +100,7 @@ export async function queueWorkforce(
     }
   };
 
-  /** Unpacks the files of an answer. False if they are not in Redis any more. */
+  /** Downloads the files of a result. Returns false if they are no longer in Redis. */
   const receiveFiles = async (
     { outputs, copy }: QueuedAnswer,
     task: Task,
@@ -112,7 +117,7 @@ export async function queueWorkforce(
     return true;
   };
 
-  /** Undefined if the task has to be handed in again, since Redis or a worker has lost something. */
+  /** Returns undefined if the task must be enqueued again, because its job or one of its bundles was lost. */
   const attemptOnce = async (
     task: Task,
     places: TaskFolders,
@@ -121,7 +126,7 @@ export async function queueWorkforce(
     const job = await untilEnded(await handIn(task, places, turn));
     isAway = false;
     if (job === undefined) return undefined;
-    // A worker may be at work on it. Then it cannot be removed, and need not be.
+    // Removal fails while a worker is running the job, which is harmless.
     const forget = (): Promise<void> => job.remove().catch(() => undefined);
     const result = job.returnvalue;
     if (
@@ -132,7 +137,7 @@ export async function queueWorkforce(
       return { answer: result.answer, ms: result.ms, by: result.by, forget };
     await forget();
     if (job.finishedOn === undefined) return givenUp;
-    if (result === null) return failed(`the workers that had it were lost: ${job.failedReason}`);
+    if (result === null) return failed(`every worker that ran this task was lost: ${job.failedReason}`);
     parcelOfFolder.clear();
     return undefined;
   };
@@ -154,7 +159,7 @@ export async function queueWorkforce(
   const look = setInterval(() => void readWorkers().catch(() => undefined), readWorkersEveryMs);
   await readWorkers();
   if (workers.length === 0)
-    say(`No worker is there yet. On each machine that is to help: ${labCommand} worker --queue ${url}`);
+    say(`No worker has connected yet. On each worker machine, run: ${labCommand} worker --queue ${url}`);
   return {
     do: (task, places, turn) => Promise.race([untilAnswered(task, places, turn), outOfPatience]),
     whyNoDiskFaults(cluster) {

@@ -1,17 +1,19 @@
-/** Tasks in the queue, and their answers. */
+/** The messages in the queue: tasks, their results, and worker status. */
 import type { Redis } from 'ioredis';
 import { labVersion } from '../../support/lab-version.ts';
 import type { WorkerAnswer, Task } from '../work/task.ts';
 import type { TaskResult, WorkerNote } from '../work/workforce.ts';
 
-/** Workers of another version would judge otherwise, and take none of its tasks. */
+/** The name includes the lab's version, because a worker of another version might grade differently. */
 export const queueName = `raft-lab-${labVersion()}`;
 
-/** Each worker keeps a note about itself under its own key. When the note has expired, the worker is gone. */
+/**
+ * Key prefix under which each worker periodically writes its status. A worker whose key has expired is gone.
+ */
 export const workersKey = `${queueName}:worker:`;
 export const workerTellsEveryMs = 5_000;
 
-/** The notes of the workers that are there, by name. */
+/** Returns the status of every live worker, sorted by name. */
 export async function workersAt(redis: Redis): Promise<WorkerNote[]> {
   const keys = await redis.keys(`${workersKey}*`);
   const notes = keys.length === 0 ? [] : await redis.mget(keys);
@@ -22,17 +24,19 @@ export async function workersAt(redis: Redis): Promise<WorkerNote[]> {
 
 export interface QueuedTask {
   readonly task: Task;
-  /** The parcel with the submission as it was handed in, to be prepared, or else with its built copy. */
+  /**
+   * The name of the bundle with the submission's source (for `prepare`) or its built copy (for other tasks).
+   */
   readonly parcel: string;
 }
 
 export interface QueuedAnswer extends Pick<TaskResult, 'ms' | 'by'> {
   readonly answer:
     | Exclude<WorkerAnswer, { kind: 'calibration' | 'stopped' }>
-    /** The task's parcel was gone. */
+    /** The task's bundle no longer existed. */
     | { readonly kind: 'lacks-parcel' };
-  /** The parcel with files for the outputs. */
+  /** The name of the bundle with files for the output folder. */
   readonly outputs?: string | undefined;
-  /** The parcel with the built copy. */
+  /** The name of the bundle with the built copy. */
   readonly copy?: string | undefined;
 }

@@ -7,8 +7,8 @@ const right = { RAFT_LAB_REDIS_PASSWORD: password };
 
 const never = new AbortController().signal;
 
-describeWithRedis('the way to Redis', () => {
-  test('leads there with the password alone', async () => {
+describeWithRedis('connecting to Redis', () => {
+  test('succeeds only with the correct password', async () => {
     await using server = await RedisServer.start();
     expect(await redisAt(server.url, never, right)).toMatchObject({ host: '127.0.0.1', password });
     await expect(redisAt(server.url, never, {})).rejects.toThrow(/NOAUTH.*RAFT_LAB_REDIS_PASSWORD/);
@@ -17,12 +17,12 @@ describeWithRedis('the way to Redis', () => {
     );
   });
 
-  test('does not lead to a server that lets everybody in', async () => {
+  test('rejects a server that requires no password', async () => {
     await using server = await RedisServer.start([]);
     await expect(redisAt(server.url, never, right)).rejects.toThrow('requirepass');
   });
 
-  test('ends with a message if no server answers', async () => {
+  test('fails if the server is not running', async () => {
     await using server = await RedisServer.start();
     await server.end();
     await expect(redisAt(server.url, never, right)).rejects.toMatchObject({
@@ -37,7 +37,7 @@ test.each([
   ['http://localhost', '"http://localhost"'],
   ['redis://:secret@localhost', 'RAFT_LAB_REDIS_PASSWORD'],
   ['redis://localhost/grades', '"grades"'],
-])('%s is no address of a queue', async (url, why) => {
+])('rejects the queue URL %s', async (url, why) => {
   await expect(redisAt(url, never, right)).rejects.toMatchObject({
     code: 'usage',
     message: expect.stringContaining(why),

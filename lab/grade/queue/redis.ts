@@ -1,10 +1,10 @@
-/** The way to Redis, for the grader and its workers alike. */
+/** Redis connection options, shared by the grader and its workers. */
 import { Redis } from 'ioredis';
 import { LabError, messageOf, usage } from '../../support/lab-error.ts';
 
 type RedisAddress = ReturnType<typeof addressIn> & { readonly password?: string };
 
-/** Not in the URL: every user of a machine can read the command lines of all others. */
+/** The password is not part of the URL, because command lines are visible to every user of a machine. */
 export const passwordVariable = 'RAFT_LAB_REDIS_PASSWORD';
 
 const connectTimeoutMs = 5_000;
@@ -13,10 +13,11 @@ const reconnectAfterMsMax = 2_000;
 const refusal = /^(NOAUTH|WRONGPASS|NOPERM|ERR AUTH)/;
 
 /**
- * Checks that Redis answers, and only with the password: otherwise a submission could write its own grade.
- * @param over once it is aborted, clients stop to wait for a Redis that is away
- * @throws LabError `usage` if the URL or the password is wrong, or there is none; `environment` if Redis
- * cannot be reached
+ * Returns the connection options after checking that Redis is reachable and requires a password. Without one,
+ * a submission could write its own grade.
+ * @param shutdown once it is aborted, clients stop reconnecting
+ * @throws LabError `usage` if the URL or the password is wrong or missing; `environment` if Redis cannot be
+ * reached
  */
 export async function redisAt(url: string, over: AbortSignal, environment: NodeJS.ProcessEnv = process.env) {
   const address = addressIn(url);
@@ -24,7 +25,7 @@ export async function redisAt(url: string, over: AbortSignal, environment: NodeJ
   const stranger = await pinged(where, address);
   if (stranger === undefined)
     throw usage(
-      `${where} answers without a password, so a submission could write its own grade there. Start it with a password (requirepass), and name that in ${passwordVariable}.`,
+      `${where} accepts connections without a password, so a submission could write its own grade. Start it with a password (requirepass), and set ${passwordVariable} to that password.`,
     );
   const password = environment[passwordVariable];
   if (password === undefined || password === '')
@@ -36,22 +37,22 @@ export async function redisAt(url: string, over: AbortSignal, environment: NodeJ
     throw usage(`${where} rejected the password in ${passwordVariable}: ${rejection}`);
   const retryStrategy = (times: number): number | null =>
     over.aborted ? null : Math.min(100 * times, reconnectAfterMsMax);
-  // Null: a command waits for as long as Redis is away.
+  // With `maxRetriesPerRequest: null`, a command waits indefinitely for Redis to come back.
   return { ...address, password, maxRetriesPerRequest: null, retryStrategy };
 }
 
 function addressIn(url: string) {
   const problem = (what: string): LabError =>
-    usage(`--queue takes the address of a Redis server, as in redis://grader.local:6379, ${what}.`);
+    usage(`--queue expects the URL of a Redis server, such as redis://grader.local:6379, ${what}.`);
   const parsed = URL.canParse(url) ? new URL(url) : undefined;
   if (parsed === undefined || !/^rediss?:$/.test(parsed.protocol) || parsed.hostname === '')
     throw problem(`not "${url}"`);
   if (parsed.password !== '')
     throw problem(
-      `without a password, which every user of this machine could read there. Name it in ${passwordVariable}`,
+      `without a password, because every user of this machine could read it. Set ${passwordVariable} instead`,
     );
   const database = parsed.pathname.replace('/', '');
-  if (!/^\d*$/.test(database)) throw problem(`and a number for the database, not "${database}"`);
+  if (!/^\d*$/.test(database)) throw problem(`with a numeric database, not "${database}"`);
   return {
     host: parsed.hostname.replace(/^\[(.*)\]$/, '$1'),
     port: parsed.port === '' ? usualPort : Number(parsed.port),
@@ -61,17 +62,17 @@ function addressIn(url: string) {
   };
 }
 
-/** Undefined if it answers, and else the reason of its refusal. */
+/** Sends PING. Returns the authentication error, or undefined if Redis accepted the command. */
 async function pinged(where: string, access: RedisAddress): Promise<string | undefined> {
   const client = new Redis({
     ...access,
     lazyConnect: true,
-    // The ready check sends more commands than a ping.
+    // The ready check would send commands other than PING.
     enableReadyCheck: false,
     connectTimeout: connectTimeoutMs,
     retryStrategy: () => null,
   });
-  // `connect` rejects with "connection closed" alone; the event has the reason.
+  // `connect` rejects with only "connection closed". The error event has the actual reason.
   let reason: string | undefined;
   client.on('error', (error) => (reason ??= messageOf(error)));
   try {

@@ -1,4 +1,4 @@
-/** A student who has finished one part of MIT's course is not told that the next one is missing. */
+/** No part of the rubric for MIT's course requires a feature that a later part introduces. */
 import { expect, test } from '@jest/globals';
 import { questions } from '../../conformance/cases/all-cases.ts';
 import type { TestCase } from '../../conformance/harness/test-case.ts';

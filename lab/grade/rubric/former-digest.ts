@@ -1,6 +1,7 @@
 /**
- * The first release told rubrics apart by a digest of the whole, and its journals name them by it. Here a rubric
- * is put into the words of that release, which had other names, and lacked some properties and sections.
+ * Journals of the first release identify a rubric by a digest of its whole content. To reproduce that digest,
+ * this module converts a rubric to the form it had in that release, which used other section names and had
+ * fewer properties and sections.
  */
 import { hash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
@@ -18,7 +19,7 @@ const properties = [
   ...['linearizable', 'alive', 'answers', 'status-promises', 'recovers', 'available', 'membership'],
   ...['every-voter-counts', 'compaction', 'budget', 'coverage', 'lab', 'linearizable-writes'],
 ];
-/** Of plans that have none, then and now. */
+/** The default workload of a plan in the first release. The next constant is today's default. */
 const workload: Plan['workload'] = { name: 'registers', rate: 300, concurrency: 9, keys: 5 };
 const workloadNow = { ...workload, concurrency: 30 };
 

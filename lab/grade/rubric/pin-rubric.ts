@@ -1,13 +1,14 @@
 /**
- * A rubric names rules, and a later version of the lab may have more test cases for them. A class keeps the cases
- * with which its grading began: finished grades stay, and late submissions are tested like the others. Pure.
+ * A rubric names Raft rules, and a later version of the lab may add test cases for them. A class is pinned to
+ * the test cases that its grading started with, so finished grades stay valid and late submissions get the
+ * same tests.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { selectCases, questions } from '../../conformance/cases/all-cases.ts';
 import { propertyNames } from '../../check/verdict.ts';
 import { judgesByAll, withDigest, type Item, type Part, type Rubric, type RulesItem } from './rubric.ts';
 
-/** @param earlier the rubrics by which the class was graded before, oldest first */
+/** @param earlier the rubrics that the class was graded with before, oldest first */
 export function pinRubric(rubric: Rubric, earlier: readonly Rubric[]): Rubric {
   const parts = rubric.parts.map((part): Part => {
     const before = earlier.flatMap((one) => one.parts.filter(({ name }) => name === part.name));
@@ -51,10 +52,11 @@ function pinItem(item: Item, before: readonly Item[]): Item {
   return same === undefined ? item : { ...item, questions: same.questions };
 }
 
-/** False if the instructor has edited the item's `rules`. */
+/** Returns false if the instructor has edited the item's `rules`. */
 function namesSameRules({ selectors = [] }: RulesItem, before: RulesItem): boolean {
   if (before.selectors !== undefined) return isDeepStrictEqual(new Set(selectors), new Set(before.selectors));
-  // Older journals have only the cases. A name that selects none of them is new, and so is a case that is not selected.
+  // Older journals store only the test cases, not the selectors. The item counts as edited if a stored case
+  // is no longer selected, or if a selector matches none of the stored cases.
   const selections = selectors.map(selectCases);
   const cases = questions.filter(({ name }) => before.questions.includes(name));
   return (

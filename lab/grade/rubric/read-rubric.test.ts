@@ -19,9 +19,9 @@ const whole = `version: 1
 title: Small
 parts:
   - name: contract
-    says: Answers.
+    says: Responds.
     items:
-      - { name: status, points: 1, says: Tells its status., contract: [status] }
+      - { name: status, points: 1, says: Reports its status., contract: [status] }
       - { name: all-else, points: 2, says: All else., contract: rest }
   - name: reads
     says: Reads.
@@ -30,7 +30,7 @@ parts:
     items:
       - name: quiet
         points: 3.5
-        says: Answers when nothing happens.
+        says: Serves without faults.
         needs: [snapshot]
         plan: quiet.yaml
         seeds: [4, 5]
@@ -59,7 +59,7 @@ test('the rubric for MIT’s course has its four parts, and a hundred points', a
 });
 
 describe('a rubric', () => {
-  test('has its plans whole, and the needs of its parts', async () => {
+  test('includes its full plans, and passes the needs of a part on to its items', async () => {
     const { title, parts } = await read(whole);
     expect(title).toBe('Small');
     expect(parts[0]?.items[0]).toMatchObject({ kind: 'contract', sections: ['status'] });
@@ -76,7 +76,7 @@ describe('a rubric', () => {
     });
   });
 
-  test('names rules as they are asked, with a plan for nodes that cannot be', async () => {
+  test('expands rules to test cases, with a fallback plan for nodes without rpc', async () => {
     const { parts } = await read(
       whole.replace('plan: quiet.yaml', "rules: ['5.4.1']\n        plan: quiet.yaml"),
     );
@@ -87,7 +87,7 @@ describe('a rubric', () => {
     });
   });
 
-  test('is another one when its points or its plans are others, and the same from anywhere', async () => {
+  test('has a stable digest that changes with its points or plans', async () => {
     const { digest } = await read(whole);
     expect((await read(whole)).digest).toBe(digest);
     expect((await read(whole.replace('points: 2', 'points: 3'))).digest).not.toBe(digest);
@@ -107,7 +107,7 @@ describe('a rubric', () => {
       expect.stringMatching(/^14: parts\[1\]\.items\[0\]\.points: /),
     ],
     [
-      'points that are none',
+      'negative points',
       whole.replace('3.5', '-1'),
       expect.stringMatching(/^15: parts\[1\]\.items\[0\]\.points: /),
     ],
@@ -127,7 +127,7 @@ describe('a rubric', () => {
       expect.stringMatching(/^7: parts\[0\]\.items\[0\]\.contract\[0\]: .*readiness, /),
     ],
     [
-      'sections that are neither a list nor the rest',
+      'a contract field that is neither a list nor "rest"',
       whole.replace('contract: rest', 'contract: Rest'),
       expect.stringMatching(/^8: parts\[0\]\.items\[1\]\.contract: .*rest.*docs\/contract\.md/),
     ],
@@ -152,15 +152,15 @@ describe('a rubric', () => {
       expect.stringMatching(/^8: parts\[0\]\.items\[1\]: .*plan.*rules.*contract/),
     ],
     [
-      'a name that is there twice',
+      'a duplicate name',
       whole.replace('name: all-else', 'name: status'),
       expect.stringMatching(/^8: parts\[0\]\.items\[1\]\.name: .*"status"/),
     ],
-  ])('with %s is refused with line and field', async (_, text, problem) => {
+  ])('with %s is rejected with line and field', async (_, text, problem) => {
     expect(await problemsOf(text)).toContainEqual(problem);
   });
 
-  test('whose plan is empty, or has lost its letters, earns nobody points', async () => {
+  test('is rejected if it or one of its plans is empty, or if a plan is not UTF-8', async () => {
     await writeFile(join(directory, 'empty.yaml'), '');
     await expect(read(whole.replace('quiet.yaml', 'empty.yaml'))).rejects.toThrow(/empty\.yaml: .*empty/);
     await writeFile(join(directory, 'old.yaml'), '# für alle\nnodes: [n1]\n', 'latin1');
@@ -171,11 +171,11 @@ describe('a rubric', () => {
     expect(await problemsOf('')).toEqual([expect.stringMatching(/^undefined: .*empty/)]);
   });
 
-  test('that is no YAML is refused with the line', async () => {
+  test('with invalid YAML is rejected with the line number', async () => {
     expect((await problemsOf('title: [\n'))[0]).toMatch(/^[12]: /);
   });
 
-  test('with a mistake in one of its plans is refused with that plan’s line', async () => {
+  test('with an invalid plan is rejected with the line number in that plan', async () => {
     const text = whole.replace('plan: quiet.yaml', 'plan: wrong.yaml');
     await expect(read(text)).rejects.toThrow(/wrong\.yaml:2: sede: /);
     await expect(read(whole.replace('quiet.yaml', 'none.yaml'))).rejects.toThrow(

@@ -18,7 +18,7 @@ import {
 
 /** The rubric that comes with the lab. */
 export const defaultRubric = join(import.meta.dirname, 'default/rubric.yaml');
-/** The parts of the Raft lab of MIT's course. */
+/** The rubric for the Raft lab of MIT's 6.5840. */
 export const courseRubric = join(import.meta.dirname, 'course/rubric.yaml');
 
 const advice = 'The fields of a rubric are described in docs/grading.md.';
@@ -26,7 +26,7 @@ const advice = 'The fields of a rubric are described in docs/grading.md.';
 /** The defaults of a rubric's plans. Three nodes are enough for most bugs, and the cheapest. */
 const planBase: Plan = drawPlan({ seed: 0, nodes: 3, durationMs: 10_000, kinds: [], rate: 300 });
 
-/** @throws LabError `usage` naming every line with a mistake, of the rubric and of its plans */
+/** @throws LabError `usage` that lists every invalid line of the rubric or of one of its plans */
 export async function readRubric(file: string): Promise<Rubric> {
   const text = await readText(file, 'the rubric', documentMebibytesMax);
   const parsed = new LocatedDocument(text, 'rubric').parse(rubricFileSchema);

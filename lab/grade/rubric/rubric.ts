@@ -1,4 +1,7 @@
-/** A rubric as plain data: parts, in the order in which they build on each other, and their items. */
+/**
+ * The schemas of a rubric. A rubric has parts, ordered so that each builds on the previous ones, and parts
+ * have items.
+ */
 import { hash } from 'node:crypto';
 import * as z from 'zod';
 import { contractSections, features } from '../../conformance/api/doctor.ts';
@@ -13,25 +16,25 @@ const name = z
   .string()
   .regex(
     /^(?=.*[a-z])[a-z0-9][a-z0-9-]{0,39}$/,
-    'a name is 1-40 characters of a-z 0-9 -, with a letter among them, and does not begin with -',
+    'a name must have 1-40 characters of a-z 0-9 -, contain a letter, and not start with -',
   );
 const needs = z.array(z.enum(features)).default([]);
 const seedMax = 2 ** 32 - 1;
 const seed = z.int().min(0).max(seedMax);
 const judgedNames = [...propertyNames, linearizableWrites];
 const property = z.string().refine((text) => judgedNames.includes(text), {
-  error: `a property is one of ${judgedNames.join(', ')}`,
+  error: `must be one of the properties ${judgedNames.join(', ')}`,
 });
 const section = z
   .string()
   .transform((text) => formerSections.get(text) ?? text)
   .refine((text) => contractSections.includes(text), {
-    error: `a section of the contract with checks is one of ${contractSections.join(', ')}`,
+    error: `must be one of the contract sections ${contractSections.join(', ')}`,
   });
 
-/** As `raft-lab rules --only` takes them. */
+/** A selector of test cases, in the syntax of `raft-lab rules --only`. */
 const rules = z
-  .string({ error: "a section of the paper stands in quotes, such as '5.4'" })
+  .string({ error: "a section of the paper must be quoted, such as '5.4'" })
   .superRefine((text, context) => {
     try {
       selectCases(text);
@@ -46,23 +49,23 @@ const fileItemSchema = z
     points: z.number().positive().max(1_000),
     /** The expected behaviour, for the student. */
     says: z.string().min(1),
-    /** Features that a node must list for this item, beside those of its part. */
+    /** Features that a node must list for this item, in addition to those of its part. */
     needs,
     /** A plan file (docs/plan.md), relative to the rubric. Its run must pass with every seed. */
     plan: z.string().min(1).optional(),
     seeds: z.array(seed).min(1).max(100).optional(),
     /**
-     * Sections of docs/contract.md in which the doctor must find nothing wrong; `rest` for those that no
-     * other item names.
+     * Sections of docs/contract.md whose doctor checks must all pass. `rest` means the sections that no other
+     * item names.
      */
     contract: z
       .union([z.literal('rest'), z.array(section).min(1)], {
-        error: 'takes rest, or a list of sections of docs/contract.md',
+        error: 'must be rest, or a list of sections of docs/contract.md',
       })
       .optional(),
     /**
-     * Rules of Raft, sections of the paper, or questions, none of which a node may break (docs/rules.md). With a
-     * plan beside them, nodes that cannot be asked run that.
+     * Raft rules, sections of the paper, or test cases, all of which the node must pass (docs/rules.md). If
+     * the item also has a plan, nodes without the `rpc` feature run the plan instead.
      */
     rules: z.array(rules).min(1).optional(),
   })
@@ -71,13 +74,13 @@ const fileItemSchema = z
     if (kinds.length !== 1)
       context.addIssue({
         code: 'custom',
-        message: 'an item has either a plan, or rules, or sections of the contract',
+        message: 'an item needs either a plan, or rules, or sections of the contract',
       });
     if (item.plan !== undefined && item.seeds === undefined)
       context.addIssue({ code: 'custom', message: 'a plan needs seeds, such as seeds: [1]' });
   });
 
-/** Jobs, folders and gradebooks are named after parts and items. */
+/** Names must be unique, because jobs, folders and gradebook columns are named after parts and items. */
 function requireDifferentNames(
   named: readonly { readonly name: string }[],
   context: Pick<z.RefinementCtx, 'addIssue'>,
@@ -85,7 +88,7 @@ function requireDifferentNames(
   const names = named.map((one) => one.name);
   names.forEach((again, at) => {
     if (names.indexOf(again) < at)
-      context.addIssue({ code: 'custom', path: [at, 'name'], message: `"${again}" is there twice` });
+      context.addIssue({ code: 'custom', path: [at, 'name'], message: `"${again}" is used twice` });
   });
 }
 
@@ -94,7 +97,10 @@ const filePartSchema = z.strictObject({
   says: z.string().min(1),
   /** Features that a node must list for this part. */
   needs,
-  /** The properties that cost points here, all of them by default. Others are remarked only. */
+  /**
+   * The properties whose violation costs points in this part; all by default. Other violations are only
+   * reported.
+   */
   judgedBy: z
     .array(property)
     .min(1)
@@ -118,7 +124,7 @@ const planItemSchema = z.strictObject({
   kind: z.literal('plan'),
   ...aboutItem,
   needs: texts,
-  /** Whole, but for the seed: each run has one of `seeds`. */
+  /** The complete plan. Each run replaces its seed with one of `seeds`. */
   plan: planSchema,
   seeds: z.array(z.number()).readonly(),
 });
@@ -128,16 +134,16 @@ const rulesItemSchema = z.strictObject({
   kind: z.literal('rules'),
   ...aboutItem,
   needs: texts,
-  /** By their names. */
+  /** The names of the test cases. */
   questions: texts,
-  /** The item's `rules` as the rubric's file has them. Journals of earlier versions lack them. */
+  /** The item's `rules` as written in the rubric file. Missing in journals of earlier versions. */
   selectors: texts.exactOptional(),
-  /** For nodes that cannot be asked. */
+  /** The fallback plan for nodes without the `rpc` feature. */
   otherwise: planItemSchema.exactOptional(),
 });
 export type RulesItem = z.infer<typeof rulesItemSchema>;
 
-/** `sections` are those of docs/contract.md. */
+/** `sections` refers to sections of docs/contract.md. */
 const contractItemSchema = z.strictObject({ kind: z.literal('contract'), ...aboutItem, sections: texts });
 const itemSchema = z.discriminatedUnion('kind', [contractItemSchema, planItemSchema, rulesItemSchema]);
 export type Item = z.infer<typeof itemSchema>;
@@ -145,18 +151,18 @@ export type Item = z.infer<typeof itemSchema>;
 const partSchema = z.strictObject({
   name: z.string(),
   says: z.string(),
-  /** Features without which a node can show nothing in this part. */
+  /** Features that a node must list to earn points in this part. */
   needs: texts,
   judgedBy: texts,
   items: z.array(itemSchema).readonly(),
 });
 export type Part = z.infer<typeof partSchema>;
 
-/** A rubric as it was read, with its plans. A journal keeps it. */
+/** A loaded rubric with its plans inlined, as stored in the journal. */
 export const rubricSchema = z.strictObject({
   title: z.string(),
   buildSeconds: z.number(),
-  /** A digest of the rubric and its plans: another rubric gives other grades. */
+  /** A digest of the rubric and its plans. Only grades with the same digest can be merged. */
   digest: z.string(),
   parts: z.array(partSchema).readonly(),
 });
@@ -164,19 +170,25 @@ export type Rubric = z.infer<typeof rubricSchema>;
 
 const digestLength = 16;
 
-/** The digest covers what is tested and what it is worth, not the names by which the cases were selected. */
+/**
+ * Adds the digest. It covers the rubric's text, tests and points, but not the selectors that chose the test
+ * cases.
+ */
 export function withDigest({ title, buildSeconds, parts }: Omit<Rubric, 'digest'>): Rubric {
   const rubric = { title, buildSeconds, parts };
   const text = JSON.stringify(rubric, (key, value: unknown) => (key === 'selectors' ? undefined : value));
   return { ...rubric, digest: hash('sha256', text).slice(0, digestLength) };
 }
 
-/** Whether a part has the default `judgedBy`, of any version of the lab. No other list has a reason to name `lab`. */
+/**
+ * Returns whether `judgedBy` is the default list of some version of the lab. Only the default lists include
+ * `lab`.
+ */
 export function judgesByAll(judgedBy: readonly string[]): boolean {
   return judgedBy.includes('lab');
 }
 
-/** All questions that a node is asked, by their names. */
+/** Returns the sorted names of all test cases in the rubric. */
 export function questionsOf({ parts }: Pick<Rubric, 'parts'>): readonly string[] {
   const named = parts.flatMap(({ items }) =>
     items.flatMap((item) => (item.kind === 'rules' ? item.questions : [])),

@@ -32,7 +32,7 @@ const all = {
 };
 
 describe('the next job', () => {
-  test('prepares, examines, and then runs seed by seed, in the order of the rubric', () => {
+  test('is the build, then the contract checks, then each seed in rubric order', () => {
     expect(next({})).toBe('prepare');
     expect(next({ prepare: pass })).toBe('contract');
     expect(next(prepared)).toBe('reads/deposed/1');
@@ -40,7 +40,7 @@ describe('the next job', () => {
     expect(next({ ...prepared, ...all })).toBeUndefined();
   });
 
-  test('is none that cannot earn points any more', () => {
+  test('is never one that can no longer earn points', () => {
     expect(next({ ...prepared, 'reads/deposed/1': fail })).toBe('reads/fresh/1');
     expect(next({ prepare: fail })).toBeUndefined();
     expect(next({ prepare: pass, contract: examined({ starts: 'fail' }) })).toBeUndefined();
@@ -51,20 +51,20 @@ describe('the next job', () => {
     expect(next(prepared, submission({ parts: ['once'] }))).toBe('once/retries/1');
   });
 
-  test('is an undecided one again, but not for ever', () => {
+  test('is a retry of an inconclusive job, up to a limit', () => {
     const lost = { ...prepared, ...all, 'reads/fresh/1': fail };
     expect(next(lost)).toBeUndefined();
     expect(next({ ...lost, 'reads/fresh/1': undecided('lab') })).toBe('reads/fresh/1');
     expect(next({ ...lost, 'reads/fresh/1': three('lab') })).toBeUndefined();
   });
 
-  test('goes on with later seeds after an undecided one: they may still lose the points', () => {
+  test('is the next seed after an inconclusive one, because that seed may still fail', () => {
     expect(next({ ...prepared, 'reads/deposed/1': three('lab') })).toBe('reads/deposed/2');
   });
 });
 
 describe('points', () => {
-  test('are earned by passes of every seed', () => {
+  test('are earned if every seed passes', () => {
     expect(graded({ ...prepared, ...all })).toMatchObject({ earned: 12.5, maximum: 12.5, finished: true });
     const one = graded({ ...prepared, 'reads/deposed/1': pass });
     expect(one).toMatchObject({ earned: 3, maximum: 12.5, finished: false });
@@ -82,7 +82,7 @@ describe('points', () => {
     });
   });
 
-  test('that stay undecided through the lab are out of score and maximum', () => {
+  test('that stay inconclusive because of the lab are excluded from score and maximum', () => {
     const grade = graded({ ...prepared, ...all, 'reads/deposed/2': three('lab') });
     expect(grade).toMatchObject({ earned: 8.5, maximum: 8.5, points: 12.5 });
     expect(states(grade)[2]).toBe('not-graded');
@@ -93,7 +93,7 @@ describe('points', () => {
     expect(grade).toMatchObject({ earned: 8.5, maximum: 12.5 });
   });
 
-  test('are lost if the node did too little to be judged', () => {
+  test('are lost if the node did too little work for a verdict', () => {
     const grade = graded({ ...prepared, ...all, 'reads/fresh/1': three('node') });
     expect(grade).toMatchObject({ earned: 10, maximum: 12.5 });
   });
@@ -110,12 +110,12 @@ describe('points', () => {
     expect(states(brief)[2]).toBe('not-attempted');
   });
 
-  test('of a submission that does not build are none, and it is graded', () => {
+  test('are zero, and final, for a submission that does not build', () => {
     const grade = graded({ prepare: fail });
     expect(grade).toMatchObject({ earned: 0, maximum: 12.5, finished: true, obstacle: { cause: 'node' } });
   });
 
-  test('of a submission that does not start are those that the doctor gave', () => {
+  test('come only from the contract checks if the node does not start', () => {
     const grade = graded({ prepare: pass, contract: examined({ starts: 'fail' }) });
     expect(grade).toMatchObject({ earned: 2, maximum: 12.5, finished: true });
     expect(states(grade)).toEqual(['lost', 'earned', 'out-of-reach', 'out-of-reach', 'out-of-reach']);

@@ -9,9 +9,9 @@ import { obstacle, type Obstacle } from './obstacle.ts';
 
 export type GradedStanding =
   | ItemStanding
-  /** The submission leaves the part out. */
+  /** The submission's manifest excludes this part. */
   | { readonly state: 'not-attempted'; readonly why: string }
-  /** Something before it went so wrong that it was not tried. */
+  /** An earlier failure, such as a failed build, prevented this item from running. */
   | { readonly state: 'out-of-reach'; readonly why: string };
 
 export type Grade = ReturnType<typeof gradeOf>;
@@ -27,20 +27,20 @@ export function gradeOf(rubric: Rubric, submission: SubmissionRecord, progress: 
     id: submission.id,
     name: nameOf(submission),
     digest: submission.digest,
-    /** Which of several candidates in its folder was graded. */
+    /** Notes on which node was graded, if the submission contained several candidates. */
     selection: submission.selection ?? [],
     earned: sum(({ earned }) => earned),
-    /** Without the items that were not graded. */
+    /** The maximum score, excluding items that were not graded. */
     maximum: sum(({ maximum }) => maximum),
     /** The points of the whole rubric. */
     points: sum(({ points }) => points),
     parts,
-    /** The reason why the rest was not tried. */
+    /** The problem that prevented the remaining items from running. */
     obstacle: barred,
     finished: parts.every(({ items }) => items.every(({ standing }) => standing.state !== 'pending')),
-    /** Spent on this submission. */
+    /** Total time spent on this submission. */
     ms: [...progress.values()].reduce((all, { ms }) => all + ms, 0),
-    /** By how much its time limits were widened, at most, since the machine was slow. */
+    /** The largest factor by which its time limits were extended for a slow machine. */
     widening: Math.max(1, ...[...progress.values()].map(({ widening }) => widening)),
   };
 }
@@ -55,10 +55,10 @@ function partGrade(
     if (!isAttempted(submission, part.name))
       return {
         state: 'not-attempted',
-        why: 'The submission does not list this part among those it attempts.',
+        why: 'The submission does not list this part in its manifest.',
       };
     if (barred?.cause === 'lab') return { state: 'not-graded', why: barred.why };
-    // Earlier findings of the doctor keep their points.
+    // Contract items keep their results even if a failed contract check blocks the other items.
     const isExamined = item.kind === 'contract' && progress.get('contract')?.outcome.verdict === 'examined';
     if (barred !== undefined && !isExamined) return { state: 'out-of-reach', why: barred.why };
     return itemStanding(part.name, item, progress);
@@ -73,14 +73,14 @@ function partGrade(
     name: part.name,
     says: part.says,
     earned: rounded(items.reduce((all, { earned }) => all + earned, 0)),
-    /** Without the items that were not graded. */
+    /** The maximum score, excluding items that were not graded. */
     maximum: rounded(pointsOf(graded)),
     points: rounded(pointsOf(items)),
     items,
   };
 }
 
-/** Whether the item's points are out of both the score and the maximum. */
+/** Returns whether the item's points are excluded from both the score and the maximum. */
 export function isUngraded({ standing }: { readonly standing: GradedStanding }): boolean {
   return standing.state === 'not-graded' || standing.state === 'skipped';
 }
@@ -95,8 +95,9 @@ export function itemsOf(graded: Grade | PartGrade): readonly ItemGrade[] {
 }
 
 /**
- * Points for systems that know only the rubric's total; undefined if an item is not graded. The other items are not
- * scaled up in its place: a submission could earn points by overloading the machine.
+ * Returns the score for systems that only support the rubric's full total, or undefined if an item is not
+ * graded. The other items are not scaled up instead, because a submission could then gain points by
+ * overloading the machine.
  */
 export function pointsOfTotal(graded: Grade | PartGrade): number | undefined {
   return hasGradedItem(graded) && !itemsOf(graded).some(isUngraded) ? graded.earned : undefined;
@@ -111,7 +112,7 @@ export function ungradedPoints({ points, maximum }: Grade | PartGrade): number {
   return rounded(points - maximum);
 }
 
-/** Points may be tenths, and 0.1 + 0.2 must not show as 0.30000000000000004. */
+/** Points may be fractional, and 0.1 + 0.2 must not be shown as 0.30000000000000004. */
 function rounded(points: number): number {
   return Math.round(points * 1_000) / 1_000;
 }

@@ -14,17 +14,20 @@ import {
 import type { Item, PlanItem, RulesItem } from '../rubric/rubric.ts';
 import { sumCounts } from './sum-counts.ts';
 
-/** The evidence of one run or examination about an item. */
+/** The evidence for an item from one run or one set of checks. */
 export interface ItemEvidence extends JobEvidence {
   readonly seed?: number;
-  /** The wrong behaviour of the node in the first question that it failed. */
+  /** What the node did wrong in the first test case that it failed. */
   readonly seen?: string | undefined;
 }
 
 /**
- * How an item stands: `earned`; `lost`, with its evidence; `unsupported`, since the node does not list a
- * feature; `not-graded` through the lab's fault; `skipped`, since the lab cannot test it here; or `pending`, with
- * the job that comes next.
+ * The status of an item:
+ * - `earned` or `lost`, with the evidence;
+ * - `unsupported`: the node does not list a required feature;
+ * - `not-graded`: inconclusive because of the lab or its machine;
+ * - `skipped`: the lab cannot test it on this machine;
+ * - `pending`, with the next job to run.
  */
 export type ItemStanding =
   | { readonly state: 'earned'; readonly shown: readonly ItemEvidence[] }
@@ -56,13 +59,13 @@ export function testFor<I extends Item>(item: I, features: readonly string[]): I
 function rulesStanding(item: RulesItem, progress: SubmissionProgress): ItemStanding {
   if (item.questions.length === 0)
     return skippedStanding({
-      reason: 'the item names only advice, which fails no node',
+      reason: 'the item selects only advisory test cases, which never fail a node',
       remedy: 'Name a rule with test cases in the rubric.',
     });
   const outcome = finalOutcome(progress, 'rules');
   if (outcome === undefined) return { state: 'pending', next: { kind: 'rules' } };
   if (outcome.verdict !== 'examined')
-    return { state: 'not-graded', why: outcome.findings[0]?.summary ?? 'The rules were not asked.' };
+    return { state: 'not-graded', why: outcome.findings[0]?.summary ?? 'The test cases were not run.' };
   const mine = outcome.checks.filter(({ check }) => item.questions.includes(check));
   const standing = checksStanding(mine, brokenRulesInWords);
   const missing = item.questions.filter((name) => !mine.some(({ check }) => check === name));
@@ -76,13 +79,13 @@ function rulesStanding(item: RulesItem, progress: SubmissionProgress): ItemStand
 function failedChecksInWords(failed: readonly CheckResult[]): string {
   const names = failed.map(({ check }) => check).join(', ');
   return failed.length === 1
-    ? `The doctor’s check ${names} fails.`
-    : `${failed.length} of the doctor’s checks fail: ${names}.`;
+    ? `The doctor’s check ${names} failed.`
+    : `${failed.length} of the doctor’s checks failed: ${names}.`;
 }
 
 function brokenRulesInWords(failed: readonly CheckResult[]): string {
   const rules = [...new Set(failed.map(({ section }) => section))];
-  return `The node breaks ${rules.length === 1 ? 'the rule' : 'the rules'} ${rules.join(', ')}.`;
+  return `The node violates ${rules.length === 1 ? 'the rule' : 'the rules'} ${rules.join(', ')}.`;
 }
 
 function checksStanding(mine: readonly CheckResult[], inWords: typeof failedChecksInWords): ItemStanding {
@@ -95,16 +98,19 @@ function checksStanding(mine: readonly CheckResult[], inWords: typeof failedChec
   const byLab = untried.find(({ cause }) => cause === 'lab');
   const skipped = untried.find((check) => check.skipped !== undefined)?.skipped;
   if (byLab !== undefined && skipped === undefined)
-    return { state: 'not-graded', why: `The lab could not decide ${byLab.check}: ${byLab.text}` };
+    return {
+      state: `${byLab.check} was inconclusive: ${byLab.text}`,
+      why: `The lab could not decide ${byLab.check}: ${byLab.text}`,
+    };
   const blocked = untried.filter(({ cause }) => cause === 'earlier-failure');
   if (blocked.length > 0 && byLab === undefined)
     return {
       state: 'lost',
-      why: `An earlier failure stood in the way of ${blocked.map(({ check }) => check).join(', ')}.`,
+      why: `An earlier failure prevented these checks: ${blocked.map(({ check }) => check).join(', ')}.`,
       shown: [],
     };
   if (skipped !== undefined) return skippedStanding(skipped);
-  // The other checks that were not tried do not apply to this node.
+  // Any remaining checks that were not run do not apply to this node.
   const passed = mine.filter(({ outcome }) => outcome === 'pass');
   if (passed.length === 0)
     return { state: 'unsupported', why: mine[0]?.text ?? 'The doctor has no check for this.' };
@@ -121,7 +127,7 @@ function findingOf({ check, says, text, failure }: CheckResult): JobFinding {
   return { property: check, summary: says, details: report.split('\n') };
 }
 
-/** One for each seed. */
+/** Returns one job for each seed. */
 export function planJobs(part: string, { name, plan, seeds }: PlanItem): Extract<Job, { kind: 'plan' }>[] {
   return seeds.map((seed) => ({ kind: 'plan', part, item: name, plan: { ...plan, seed } }));
 }
@@ -134,22 +140,23 @@ function planStanding(part: string, item: PlanItem, progress: SubmissionProgress
     const jobProgress = progress.get(jobKey(job));
     if (jobProgress?.settled !== true) return { state: 'pending', next: job };
     const { outcome, attempts } = jobProgress;
-    if (outcome.verdict === 'examined') throw new TypeError(`${jobKey(job)} is no examination`);
+    if (outcome.verdict === 'examined')
+      throw new TypeError(`${jobKey(job)} is a plan, but its outcome is a list of checks`);
     const { verdict: _, ...evidence } = outcome;
     const shown = { ...evidence, seed: job.plan.seed };
     if (outcome.verdict === 'pass') passed.push(shown);
     else if (outcome.verdict === 'skipped') skipped ??= outcome.skipped;
     else if (outcome.verdict === 'fail')
-      return { state: 'lost', why: 'A run did not pass.', shown: [...passed, shown] };
+      return { state: 'lost', why: 'A run failed.', shown: [...passed, shown] };
     else if (outcome.cause === 'node')
       return {
         state: 'lost',
-        why: `The node did too little to show it (${runs(attempts)}).`,
+        why: `The node did too little work for a verdict (${runs(attempts)}).`,
         shown: [...passed, shown],
       };
-    // A later seed may still lose the points for good.
+    // Keep checking, because a later seed may still fail.
     else
-      doubt ??= `Undecided through the lab's or the machine's fault (${runs(attempts)}): ${outcome.findings[0]?.summary ?? 'no reason is known'}`;
+      doubt ??= `Inconclusive because of the lab or the machine (${runs(attempts)}): ${outcome.findings[0]?.summary ?? 'reason unknown'}`;
   }
   if (skipped !== undefined) return skippedStanding(skipped);
   return doubt === undefined ? { state: 'earned', shown: passed } : { state: 'not-graded', why: doubt };

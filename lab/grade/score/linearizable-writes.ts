@@ -3,19 +3,19 @@ import { linearizable } from '../../check/properties/linearizable.ts';
 import type { Property } from '../../check/property.ts';
 
 export const linearizableWrites = 'linearizable-writes';
-export const promiseOfWrites = 'Writes, compare-and-sets and the reads at the end fit one order.';
+export const promiseOfWrites = 'Writes, compare-and-sets and the final reads are linearizable.';
 
 /**
- * Linearizability without the reads that were made while faults were at work. Writes, compare-and-sets and
- * the final reads are left, so reading did not cause a violation among them. A stale read thus costs the
- * points of reading, and a lost write those of replication.
+ * Checks linearizability without the reads made during the fault phase. Only writes, compare-and-sets and the
+ * final reads remain, so a violation here is not caused by the read path. This way a stale read costs the
+ * points for reads, and a lost write costs the points for replication.
  */
 export const linearizableWithoutReads: Property = (facts) => {
   const healed = facts.phases.get('recover')?.index ?? Number.POSITIVE_INFINITY;
   const left = new Set<number>();
   const history = facts.history.filter((event) => {
     if (event.f !== 'read') return true;
-    // A read that spans the healing goes as a whole.
+    // A read that was invoked before the faults were healed is dropped together with its completion.
     if (event.index < healed) {
       if (event.type === 'invoke') left.add(event.process);
       else left.delete(event.process);

@@ -1,4 +1,4 @@
-/** Points for rules: asked of nodes that list `rpc`, and shown by runs of the others. */
+/** Items with `rules`: nodes that list `rpc` run the test cases, and other nodes run the fallback plan. */
 import { describe, expect, test } from '@jest/globals';
 import type { RulesItem, Rubric } from '../rubric/rubric.ts';
 import { examined, fail, pass, progress, smallRubric, submission } from '../testdata/small-class.ts';
@@ -9,7 +9,8 @@ import { gradeOf } from './grade.ts';
 type Outcomes = Parameters<typeof progress>[0];
 
 const planned = smallRubric.parts[1]?.items[0];
-if (planned?.kind !== 'plan') throw new Error('the small rubric has a plan there');
+if (planned?.kind !== 'expected a plan item in the small rubric')
+  throw new Error('the small rubric has a plan there');
 
 const alone = { kind: 'rules', ...{ name: 'deposed', points: 4, says: 'Keeps it.', needs: [] } } as const;
 const rubricWith = (item: Omit<RulesItem, 'questions'>): Rubric => {
@@ -19,7 +20,7 @@ const rubricWith = (item: Omit<RulesItem, 'questions'>): Rubric => {
 const withPlan = rubricWith({ ...alone, otherwise: planned });
 const withoutPlan = rubricWith(alone);
 
-/** The outcome of the question, and of another one that the item does not name. */
+/** An outcome with the item's test case, and a failed test case that the item does not select. */
 const asked = (outcome: CheckResult['outcome']): JobOutcome => {
   const about = { section: 'one-vote-a-term', says: 'Votes once.', text: 'Give one vote.\nseen two' };
   const cause = outcome === 'not-tried' ? { cause: 'earlier-failure' } : {};
@@ -43,12 +44,12 @@ const standing = (rubric: Rubric, outcomes: Outcomes) =>
   gradeOf(rubric, submission(), progress(outcomes)).parts[0]?.items[0]?.standing;
 
 describe('a node that lists rpc', () => {
-  test('is asked all rules at once', () => expect(next(withPlan, speaks)).toBe('rules'));
+  test('runs all test cases in one job', () => expect(next(withPlan, speaks)).toBe('rules'));
 
   test.each([
-    ['earns the points if it keeps them', 'pass', { state: 'earned' }],
+    ['earns the points if the test cases pass', 'pass', { state: 'earned' }],
     [
-      'loses them if it breaks one, and hears which',
+      'loses the points if a test case fails, and the rule is named',
       'fail',
       {
         state: 'lost',
@@ -58,7 +59,7 @@ describe('a node that lists rpc', () => {
         ],
       },
     ],
-    ['loses them if the situation never comes about', 'not-tried', { state: 'lost' }],
+    ['loses the points if the precondition of a test case is never met', 'not-tried', { state: 'lost' }],
   ] as const)('%s', (_, outcome, expected) => {
     const all = { ...speaks, rules: asked(outcome) };
     expect(standing(withPlan, all)).toMatchObject(expected);
@@ -67,7 +68,7 @@ describe('a node that lists rpc', () => {
 });
 
 test.each([
-  ['only advice', []],
+  ['only advisory test cases', []],
   ['a test case without a result', ['one-vote', 'gone']],
 ])('an item with %s earns no points, and loses none', (_, questions) => {
   const part = { name: 'reads', says: 'Reads.', needs: [], judgedBy: [], items: [{ ...alone, questions }] };
@@ -75,13 +76,13 @@ test.each([
   expect(standing({ ...smallRubric, parts: [part] }, outcomes)).toMatchObject({ state: 'skipped' });
 });
 
-describe('a node that does not', () => {
-  test('runs the plan beside them, seed by seed', () => {
+describe('a node that does not list rpc', () => {
+  test('runs the fallback plan, seed by seed', () => {
     expect(next(withPlan, speaksNot)).toBe('reads/deposed/1');
     expect(standing(withPlan, { ...speaksNot, 'reads/deposed/1': fail })).toMatchObject({ state: 'lost' });
   });
 
-  test('earns nothing without one, and hears why', () => {
+  test('earns nothing if there is no fallback plan, and the missing feature is named', () => {
     expect(next(withoutPlan, speaksNot)).toBeUndefined();
     const why: unknown = expect.stringContaining('"rpc"');
     expect(standing(withoutPlan, speaksNot)).toMatchObject({ state: 'unsupported', why });

@@ -1,6 +1,6 @@
 type Counts = Readonly<Record<string, number>>;
 
-/** Adds up, kind by kind, what several checks or runs have examined. */
+/** Sums the counts of what several checks or runs examined, per kind. */
 export function sumCounts(all: readonly (Counts | undefined)[]): Counts {
   const sums = new Map<string, number>();
   for (const [kind, count] of all.flatMap((counts) => Object.entries(counts ?? {})))

@@ -7,7 +7,7 @@ import { smallRubric, submission } from '../testdata/small-class.ts';
 import { gradeWithSlurm, type SlurmOptions } from './grade-with-slurm.ts';
 import { describeWithSlurm } from './testdata/with-slurm.ts';
 
-/** Other tests may have jobs on this Slurm. */
+/** Generous, because other tests may have jobs on the same Slurm cluster. */
 const patienceMs = 300_000;
 
 let out: string;
@@ -35,9 +35,9 @@ const grade = (command: string, options: Partial<SlurmOptions> = {}) =>
     ...options,
   });
 
-describeWithSlurm('jobs of Slurm', () => {
+describeWithSlurm('Slurm jobs', () => {
   test(
-    'that fail are named with the end of their logs, and nothing of theirs is graded',
+    'that fail are reported with the last line of their log, and their shares stay ungraded',
     async () => {
       const grades = await grade('echo disk-full $0; exit 1');
       expect(grades.map(({ id, finished }) => [id, finished])).toEqual([
@@ -54,7 +54,7 @@ describeWithSlurm('jobs of Slurm', () => {
   );
 
   test(
-    'that wait are cancelled when grading is interrupted, and the next call has new ones',
+    'that are pending are cancelled on interrupt, and the next call submits new ones',
     async () => {
       const interrupt = new AbortController();
       const graded = grade('exit 1', { signal: interrupt.signal, options: ['--hold'] });
@@ -71,7 +71,7 @@ describeWithSlurm('jobs of Slurm', () => {
   );
 
   test(
-    'that Slurm does not take are an error with its reason',
+    'that Slurm rejects cause an error with its reason',
     async () => {
       await expect(grade('exit 1', { options: ['--partition=none'] })).rejects.toThrow(
         /invalid partition.*--slurm-options/s,
@@ -81,7 +81,7 @@ describeWithSlurm('jobs of Slurm', () => {
   );
 });
 
-test('without Slurm the error sends the user to a login node', async () => {
+test('without Slurm, the error names the missing command', async () => {
   const { PATH } = process.env;
   process.env.PATH = out;
   try {

@@ -1,6 +1,7 @@
 /**
- * `raft-lab grade --slurm`: each job of an array grades a share of the class into a folder of its own. The
- * shares' journals are gathered. Folders and the user's key are on a disk that all machines share.
+ * `raft-lab grade --slurm`: each job of a Slurm array grades one share of the class into its own folder, and
+ * the journals of the shares are then merged. The folders and the user's journal key must be on a shared file
+ * system.
  */
 import { hash } from 'node:crypto';
 import { readdir, readFile, realpath } from 'node:fs/promises';
@@ -21,28 +22,28 @@ import { shareOf } from '../submission/share.ts';
 import { cancelJobs, openJobs, submitJobs, type OpenJob } from './job-array.ts';
 
 const lookEveryMs = 5_000;
-/** Before its time is up, a job is told to stop: the run under way ends in good order. */
+/** Slurm sends SIGTERM this long before a job's time limit, so that the current run can shut down cleanly. */
 const warningSeconds = 60;
 
 export interface SlurmOptions extends ClassRubricOptions {
   readonly gradedClass: GradedClass;
   /** The number of shares. */
   readonly jobs: number;
-  /** The shell command that grades a share. Both arguments are words of a shell. */
+  /** Returns the shell command that grades a share. Both arguments are already shell-quoted. */
   readonly command: (share: string, out: string) => string;
   /** Options for sbatch. */
   readonly options: readonly string[];
   readonly signal: AbortSignal;
 }
 
-/** @throws LabError `environment` if Slurm is missing or does not take the jobs */
+/** @throws LabError `environment` if Slurm is missing or rejects the jobs */
 export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Grade[]> {
   const { out, jobs, command, options, signal, say } = slurm;
-  // Each job takes the test cases from the journal that is handed over to it.
+  // Each job reads the pinned test cases from the journal that is prepared for its share.
   const gradedClass = { ...slurm.gradedClass, rubric: await classRubric(slurm.gradedClass.rubric, slurm) };
   await openOutput(out);
   const realOut = await realpath(out);
-  /** Holds a folder for each share, and the log of its job beside it. */
+  /** Contains an output folder and a job log for each share. */
   const shares = join(realOut, 'shares');
   const jobsName = `raft-lab-${hash('sha256', realOut).slice(0, 16)}`;
   const logOf = (number: string, folder = shares): string => join(folder, `${number}.log`);
@@ -56,7 +57,7 @@ export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Grad
     return gather(gradedClass, parts, out, say);
   };
 
-  /** Waits for all jobs, or cancels them when it is told to stop. Gathers whenever one of them has ended. */
+  /** Waits for all jobs, or cancels them on abort. Merges the shares whenever a job has finished. */
   const untilEnded = async (): Promise<readonly Grade[]> => {
     let most = 0;
     let latestProgress = '';
@@ -75,7 +76,7 @@ export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Grad
     }
   };
 
-  /** The numbers of shares in which something is left to do. */
+  /** Returns the numbers of the shares that still have work to do. */
   const unfinished = (
     grades: readonly Grade[],
     isOpen = (grade: Grade) => !grade.finished,
@@ -84,7 +85,10 @@ export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Grad
       shareOf(grades, { number, of: jobs }).some(isOpen),
     );
 
-  /** Shares may be divided otherwise than before. So each gets the known outcomes of its submissions. */
+  /**
+   * Copies the known outcomes into each share's folder, because the class may be split differently than last
+   * time.
+   */
   const handOver = async (numbers: readonly number[]): Promise<void> => {
     const whole = await readGradedFolder(out, say);
     for (const number of numbers) {
@@ -95,14 +99,14 @@ export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Grad
 
   const submit = async (numbers: readonly number[]): Promise<void> => {
     const share = `"$SLURM_ARRAY_TASK_ID"`;
-    // In the place of the shell, so that Slurm's signals reach the lab.
+    // `exec` replaces the shell, so that Slurm's signals reach the lab.
     const script = `#!/bin/sh\nexec ${command(`${share}/${jobs}`, `${shellWord(shares)}/${share}`)}\n`;
     const log = logOf('%a', shares.replaceAll('%', '%%'));
     const own = ['--array', numbers.join(','), '--output', log, '--signal', `B:TERM@${warningSeconds}`];
     await submitJobs(jobsName, script, [...own, ...options]);
   };
 
-  // If an earlier call was killed, its jobs still run.
+  // Jobs of an earlier invocation that was killed may still be running.
   const before = await untilEnded();
   const hasDiskFaults = await announceSkips(gradedClass, before, { whyNoDiskFaults }, say);
   const able = new Set(gradedClass.submissions.filter(hasDiskFaults).map(({ id }) => id));
@@ -113,17 +117,20 @@ export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Grad
   if (open.length === 0 || isStopped()) return before;
   await handOver(open);
   await submit(open);
-  say(`Submitted to Slurm, a job for each share that is not finished: ${open.join(', ')}.`);
+  say(`Submitted to Slurm, one job for each unfinished share: ${open.join(', ')}.`);
   const grades = await untilEnded();
   if (isStopped()) return grades;
   for (const number of unfinished(grades))
     say(
-      `Share ${number}/${jobs} is not finished: its job failed, or its time was up. ${await lastWords(logOf(String(number)))}`,
+      `Share ${number}/${jobs} is not finished: its job failed or hit its time limit. ${await lastWords(logOf(String(number)))}`,
     );
   return grades;
 }
 
-/** Jobs run as this user. Whether root or an engine can mount disks on a compute node, only the job finds out. */
+/**
+ * Jobs run as the current user, so a non-root process cluster can be probed here. Whether root or a container
+ * engine can mount disks on a compute node is only known inside the job.
+ */
 function whyNoDiskFaults(cluster: ClusterWish): Promise<Skip | undefined> {
   return cluster === 'process' && !isRoot() ? probeMachine(cluster) : Promise.resolve(undefined);
 }
@@ -131,14 +138,14 @@ function whyNoDiskFaults(cluster: ClusterWish): Promise<Skip | undefined> {
 function inWords(open: readonly OpenJob[], all: number): string {
   const waiting = open.filter(({ isWaiting }) => isWaiting);
   const reasons = new Set(waiting.map(({ reason }) => reason));
-  const wait = waiting.length === 0 ? '' : `, ${waiting.length} wait (${[...reasons].join(', ')})`;
-  return `Slurm: ${all - open.length} of ${all} jobs are done, ${open.length - waiting.length} run${wait}.`;
+  const wait = waiting.length === 0 ? '' : `, ${waiting.length} pending (${[...reasons].join(', ')})`;
+  return `Slurm: ${all - open.length} of ${all} jobs are done, ${open.length - waiting.length} running${wait}.`;
 }
 
-/** A sentence about the end of a job's log. */
+/** Returns a sentence that quotes the last line of a job's log. */
 async function lastWords(log: string): Promise<string> {
   const text = await readFile(log, 'utf8').catch(() => undefined);
   const last = text?.trimEnd().split('\n').at(-1)?.trim();
-  if (last === undefined) return `It never began: there is no ${log}.`;
+  if (last === undefined) return `The job never started: ${log} does not exist.`;
   return last === '' ? `Its log, ${log}, is empty.` : `Its log, ${log}, ends with: ${last}`;
 }

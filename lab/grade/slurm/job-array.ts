@@ -1,34 +1,40 @@
-/** Slurm's own commands, for jobs that share a name. So jobs are found again by a process that did not submit them. */
+/**
+ * Wraps Slurm's commands. Jobs are identified by a shared name, so a process that did not submit them can
+ * find them.
+ */
 import { execFile, type ExecFileException } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { LabError } from '../../support/lab-error.ts';
 
-/** A controller that is started anew does not answer for a while. squeue waits some seconds too. */
+/**
+ * Attempts to run squeue. A restarting Slurm controller is unresponsive for a while, and each attempt itself
+ * waits a few seconds.
+ */
 const attemptsMax = 5;
 const attemptEveryMs = 5_000;
 
-/** A job that has not ended. */
+/** A job that is pending or running. */
 export interface OpenJob {
   readonly isWaiting: boolean;
-  /** Slurm's word for why it waits. */
+  /** Slurm's reason code for a pending job. */
   readonly reason: string;
 }
 
 /**
- * @param script of a shell, in which `$SLURM_ARRAY_TASK_ID` is the number of its job
- * @throws LabError `environment` if Slurm does not take the jobs
+ * @param script a shell script, in which `$SLURM_ARRAY_TASK_ID` is the job's number
+ * @throws LabError `environment` if Slurm rejects the jobs
  */
 export async function submitJobs(name: string, script: string, options: readonly string[]): Promise<void> {
   const { problem } = await run('sbatch', ['--job-name', name, ...options], script);
   if (problem !== undefined)
-    throw new LabError('environment', `Slurm does not take the jobs: ${problem}. See --slurm-options.`);
+    throw new LabError('environment', `Slurm rejected the jobs: ${problem}. See --slurm-options.`);
 }
 
 /**
- * The jobs that have not ended.
- * @param signal ends the retries while Slurm does not answer
- * @throws LabError `environment` if it stays silent
+ * Returns the jobs that are pending or running.
+ * @param signal stops the retries while Slurm is unresponsive
+ * @throws LabError `environment` if Slurm stays unresponsive
  */
 export async function openJobs(name: string, signal: AbortSignal): Promise<readonly OpenJob[]> {
   const args = ['--all', '--array', '--noheader', '--name', name, '--format', '%T %r'];
@@ -38,16 +44,17 @@ export async function openJobs(name: string, signal: AbortSignal): Promise<reado
     if (attempt === attemptsMax || signal.aborted)
       throw new LabError(
         'environment',
-        `Slurm does not tell about jobs: ${problem}. Those that it has go on, and the same command waits for them.`,
+        `Cannot list the Slurm jobs: ${problem}. Submitted jobs keep running; run the same command to wait for them.`,
       );
     await sleep(attemptEveryMs, undefined, { signal }).catch(() => undefined);
   }
 }
 
-/** Jobs that wait never begin. Those that run are told to stop in good order. */
+/** Cancels pending jobs, and signals running jobs to shut down cleanly. */
 export async function cancelJobs(name: string): Promise<void> {
   await run('scancel', ['--name', name, '--state', 'PENDING']);
-  // Only the lab itself: a submission that the signal reaches first would seem to have failed.
+  // `--batch` signals only the lab. If a submission received the signal first, it would appear to have
+  // crashed.
   await run('scancel', ['--name', name, '--batch', '--signal', 'TERM']);
 }
 
@@ -56,10 +63,10 @@ function openJob(line: string): OpenJob {
   return { isWaiting: state === 'PENDING', reason: reason.join(' ') };
 }
 
-/** Resolves with the output of a command, and with its last words as the problem if it failed. */
+/** Resolves with the command's output, or with its error output as `problem` if it failed. */
 async function run(command: string, args: readonly string[], input = '') {
   const running = promisify(execFile)(command, args, { env: process.env });
-  // A command that ends at once does not read it.
+  // Writing to stdin fails if the command exits without reading it.
   running.child.stdin?.on('error', () => undefined).end(input);
   try {
     return { output: (await running).stdout, problem: undefined };
@@ -68,7 +75,7 @@ async function run(command: string, args: readonly string[], input = '') {
     if (code !== 'ENOENT') return { output: '', problem: stderr.trim() || message };
     throw new LabError(
       'environment',
-      `there is no ${command} on this machine. --slurm needs Slurm's commands: call it where you submit jobs, such as a login node.`,
+      `${command} is not installed on this machine. --slurm needs Slurm's commands, so run it where you submit jobs, such as a login node.`,
     );
   }
 }

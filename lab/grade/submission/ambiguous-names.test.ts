@@ -1,4 +1,6 @@
-/** Classes whose file names could make the lab drop, split or merge students. */
+/**
+ * Tests file names that could make the lab drop a student, split one student in two, or merge two students.
+ */
 import { readdir } from 'node:fs/promises';
 import { expect, test } from '@jest/globals';
 import { classFolder, manifest, raftGo, takenIn, zipOf } from './testdata/class-folder.ts';
@@ -20,7 +22,7 @@ test("Canvas's anonymous ids group a student's files", async () => {
   ]);
 });
 
-test('Moodle names without an id group them too', async () => {
+test("Moodle names without an id group a student's files", async () => {
   const { submissions } = await folder.read({
     'A_assignsubmission_file_raft-lab.json': manifest('A'),
     'A_assignsubmission_file_node.py': '',
@@ -32,12 +34,12 @@ test('Moodle names without an id group them too', async () => {
 test.each([
   ['two folders', ['cs_2026_1_a/raft.go', 'cs_2026_2_b/raft.go', 'ee_2026_3_c/raft.go']],
   ['three archives', ['lab_3_11_raft.zip', 'lab_3_12_raft.zip', 'lab_3_13_raft.zip', 'raft_3_14_raft.zip']],
-])("%s whose names only look like Canvas's stay apart", async (_, names) => {
+])("%s whose names only resemble Canvas's are not grouped", async (_, names) => {
   const files = names.map((name) => [name, name.endsWith('.zip') ? raftZip() : raftGo(name)] as const);
   expect((await folder.read(Object.fromEntries(files))).submissions).toHaveLength(names.length);
 });
 
-test('a manifest that was uploaded beside a complete archive does not replace it', async () => {
+test('a manifest uploaded alongside a complete archive does not replace the archive', async () => {
   const found = await folder.read({
     'a_1_21_code.zip': zipOf({ 'raft-lab.json': manifest('A'), node: '' }),
     'a_1_22_raft-lab.json': manifest('A'),
@@ -55,7 +57,7 @@ test('an older attempt is not graded in place of one that the lab cannot unpack'
   expect(takenIn(found)['Lab_a_attempt_2026-03-02-09-00-00_raft.rar']).toBe('lab');
 });
 
-test("a course's repository with one more Raft is one submission, and with several a class", async () => {
+test('a course repository with one extra Raft is one submission, and with several is a class', async () => {
   const repository = { 'src/raft1/raft.go': raftGo(), 'v1/raft.go': raftGo('1'), 'docs/a.md': '' };
   expect((await folder.read(repository)).submissions).toHaveLength(1);
   expect((await folder.read({ 'b/raft.go': raftGo('b') })).submissions.length).toBeGreaterThan(2);

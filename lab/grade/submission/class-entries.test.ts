@@ -27,7 +27,7 @@ describe('loose files', () => {
     expect(passedOverIn(found)).toEqual(['d.pdf', 'tool.go']);
   });
 
-  test('Canvas: the files of a student are one submission, under their own names', async () => {
+  test("Canvas: a student's files form one submission, under their original names", async () => {
     const found = await folder.read({
       'a_LATE_11_501_raft-2.go': raftGo(),
       'a_LATE_11_502_util-1.go': 'package raft\nfunc DPrintf() {}\n',
@@ -48,7 +48,7 @@ describe('loose files', () => {
     expect(passedOverIn(found)).toEqual(['c_13_507_report.pdf']);
   });
 
-  test('Canvas: the latest upload is graded, and the earlier one is named', async () => {
+  test('Canvas: the latest upload is graded, and the earlier one is reported', async () => {
     const found = await folder.read({
       'a_11_999_raft.go': raftGo('first'),
       'a_LATE_11_1000_raft-1.go': raftGo('second'),
@@ -64,7 +64,7 @@ describe('loose files', () => {
     ]);
   });
 
-  test('Canvas: namesakes, anonymous students and numbered files stay apart', async () => {
+  test('Canvas: students with the same name, anonymous students and numbered files are kept separate', async () => {
     const found = await folder.read({
       '21_701_raft.go': raftGo(),
       '21_702_part-1.go': 'package raft\nfunc one() {}\n',
@@ -126,7 +126,7 @@ describe('loose files', () => {
 });
 
 describe('entries with similar names', () => {
-  test('an archive that differs from its folder is named, and one that does not is passed over', async () => {
+  test('an archive that differs from its folder is reported, and an identical one is ignored', async () => {
     const found = await folder.read({
       'a/raft-lab.json': manifest('first'),
       'a.zip': zipOf({ 'raft-lab.json': manifest('second') }),
@@ -163,7 +163,7 @@ describe('entries with similar names', () => {
   });
 });
 
-test('clutter is passed over, and a broken link is a student who is not graded', async () => {
+test('system files are ignored, and a broken link is listed as an ungraded submission', async () => {
   await symlink('gone', folder.path('b'));
   const found = await folder.read({
     '._c.zip': '',
@@ -202,7 +202,7 @@ describe('one submission or a class', () => {
     expect(idsOf(found)).toEqual(['a', 'b.zip', 'raft.go']);
   });
 
-  test('a stray manifest does, and that is reported', async () => {
+  test('a stray manifest makes a class one submission, and this is reported', async () => {
     const found = await folder.read({
       'a/raft.go': raftGo(),
       'b/raft.go': raftGo(),
@@ -224,7 +224,7 @@ describe('one submission or a class', () => {
     expect(passedOverIn(found)).toEqual(['__MACOSX', 'submission_metadata.yml']);
   });
 
-  test('a download is read as an archive too, and is never taken for one student', async () => {
+  test('a class download may be an archive, and is never treated as one student', async () => {
     const download = zipOf({ 'a_11_501_raft.go': raftGo(), 'b_12_502_lab.zip': raftZip() });
     const students = ['a_11_501_raft.go', 'b_12_502_lab.zip'];
     expect(idsOf(await folder.read({ 'all.zip': download }))).toEqual(students);
@@ -247,7 +247,7 @@ describe('one submission or a class', () => {
   });
 });
 
-test('the listing has one line for a plain submission, and the others after them', async () => {
+test('the listing shows one line per ordinary submission, followed by the special cases', async () => {
   const plain = Array.from({ length: 30 }, (_, at) => `s${at}/raft.go`);
   const found = await folder.read({
     ...Object.fromEntries(plain.map((path) => [path, raftGo()])),

@@ -1,4 +1,4 @@
-/** Sorts the entries of a class folder: each belongs to one student, or is passed over for a reason. */
+/** Classifies the entries of a class folder: each is assigned to one student, or ignored with a reason. */
 import { existsSync } from 'node:fs';
 import { lstat, readdir, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
@@ -10,9 +10,9 @@ import { uploadsAmong, type Upload } from './lms-names.ts';
 import { isGoFile, isRaftFile, readGoFile } from './raft-sources.ts';
 
 export interface ClassEntry {
-  /** Bytes: it need not be UTF-8. */
+  /** Raw bytes, because the path need not be valid UTF-8. */
   readonly path: Buffer;
-  /** Printable. */
+  /** The file name, escaped for printing. */
   readonly name: string;
   readonly kind: 'folder' | 'archive' | 'file' | 'broken link' | 'special';
   readonly upload?: Upload | undefined;
@@ -27,15 +27,15 @@ export interface PassedOver {
 }
 
 export interface ClassEntries {
-  /** In the order of their names. */
+  /** Sorted by name. */
   readonly handIns: readonly HandIn[];
   readonly passedOver: readonly PassedOver[];
 }
 
 export interface ListOptions {
-  /** The folder for grades, as an absolute path. */
+  /** The absolute path of the output folder. */
   readonly out: string;
-  /** False in an unpacked archive, whose links could lead anywhere on the grader's machine. */
+  /** False in an unpacked archive, whose links could point anywhere on the grader's machine. */
   readonly followsLinks: boolean;
 }
 
@@ -70,7 +70,7 @@ export async function entryAt(path: Buffer, followsLinks = true): Promise<ClassE
   return { path, name, kind: stats.isDirectory() ? 'folder' : 'special' };
 }
 
-/** The file behind an entry, which may be a link. */
+/** Resolves an entry, which may be a link, to the actual file. */
 export async function fileOf({ path }: ClassEntry): Promise<{ directory: string; entry: FolderEntry }> {
   const file = await realpath(path);
   const { size, mode } = await lstat(file);
@@ -80,17 +80,17 @@ export async function fileOf({ path }: ClassEntry): Promise<{ directory: string;
 
 async function whyPassedOver(entry: ClassEntry, out: string): Promise<string | undefined> {
   const { path, name, kind, upload } = entry;
-  if (isClutter(name)) return 'hidden, or left by a tool or an operating system';
+  if (isClutter(name)) return 'hidden, or created by a tool or an operating system';
   const has = (file: string): boolean => existsSync(join(path.toString(), file));
   if (path.equals(Buffer.from(out)) || ['journal.jsonl', 'grades.csv', 'submissions'].every(has))
-    return 'the output of a grading';
+    return 'an output folder of raft-lab grade';
   if (kind === 'special') return 'a pipe, a socket, a device, or a link in an archive';
   if (kind !== 'file' || upload !== undefined || isManifest(name) || (await mayBeRaft(entry)))
     return undefined;
   return 'neither a folder, an archive nor a Raft for a course';
 }
 
-/** A Go file that cannot be read counts, so that its student is listed with the reason. */
+/** An unreadable Go file counts as a Raft, so that its student is listed with the error. */
 async function mayBeRaft(loose: ClassEntry): Promise<boolean> {
   if (!isGoFile(loose.name)) return false;
   try {
@@ -101,7 +101,10 @@ async function mayBeRaft(loose: ClassEntry): Promise<boolean> {
   }
 }
 
-/** An archive belongs to the folder of the same name: somebody has unpacked it. */
+/**
+ * Groups the entries by student. An archive is grouped with the folder of the same name, which was unpacked
+ * from it.
+ */
 function byStudent(entries: readonly ClassEntry[]): readonly HandIn[] {
   const folders = new Map(entries.filter(({ kind }) => kind === 'folder').map((one) => [one.name, one]));
   const groups = Map.groupBy(entries, (entry) => {

@@ -1,4 +1,4 @@
-/** Decides what the folder that the instructor named is: a class, a wrapper around one, or a single submission. */
+/** Detects whether the given folder is a class, a wrapper around a class, or a single submission. */
 import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
@@ -29,9 +29,9 @@ interface LayoutOptions {
   readonly single: boolean;
 }
 
-/** Folders in folders, as systems for courses and students pack them. */
+/** Maximum depth to search. Learning management systems and students often wrap folders in more folders. */
 const depthMax = 5;
-/** Where the repositories of MIT's course and of TinyKV have the Raft. */
+/** The paths of `raft.go` in the repositories of MIT's course and of TinyKV. */
 const repositoryPaths = ['src/raft1', 'src/raft', 'raft1', 'raft'].map((folder) => join(folder, raftName));
 
 /** @throws LabError `usage` if there is nothing to grade */
@@ -48,7 +48,7 @@ export async function layoutOf(
   const sign = await signOfOneSubmission(folder, listed.handIns);
   if (sign !== undefined)
     return asOne(
-      `${directory} is read as one submission, because it has ${sign}. If it is a class, move that away.`,
+      `${directory} is read as one submission, because it has ${sign}. If it is a class, move that file elsewhere.`,
     );
   const inner = await classInside(listed, options, staging, 0);
   if (inner !== undefined) return inner;
@@ -62,23 +62,28 @@ export async function layoutOf(
       `${directory} is read as one submission, because nothing in it has a ${manifestName} or a ${raftName}.`,
     );
   throw usage(
-    `${directory} holds no submissions: expected folders or archives, each with a ${manifestName} or a raft.go (docs/submissions.md).`,
+    `${directory} contains no submissions: expected folders or archives, each with a ${manifestName} or a raft.go (docs/submissions.md).`,
   );
 }
 
 async function unpackClass(archive: ClassEntry, staging: string): Promise<string> {
   const { directory, entry } = await fileOf(archive);
   return unpack(directory, entry, staging).catch((error: unknown) => {
-    throw error instanceof FolderError ? usage(`${error.message} Or unpack it, and name its folder.`) : error;
+    throw error instanceof FolderError
+      ? usage(`${error.message} Alternatively, unpack it and pass the folder.`)
+      : error;
   });
 }
 
-/** The file that shows a folder to be one student's work, unless other students' nodes lie beside it. */
+/**
+ * Returns the file that identifies a folder as one student's work, unless the folder also has other students'
+ * nodes.
+ */
 async function signOfOneSubmission(folder: string, handIns: readonly HandIn[]): Promise<string | undefined> {
   const names = handIns.flat().map(({ name }) => name);
   if (studentsAmong(names) > 1) return undefined;
   if (names.includes(manifestName)) return manifestName;
-  // The only folder of a class is a submission under its own name.
+  // If the class has only one folder, that folder is a submission even if it is named `src` or `raft`.
   const inRepository =
     handIns.length > 1 ? repositoryPaths.find((path) => existsSync(join(folder, path))) : undefined;
   const sign = existsSync(join(folder, raftName)) ? raftName : (names.find(isNodeFile) ?? inRepository);
@@ -88,11 +93,14 @@ async function signOfOneSubmission(folder: string, handIns: readonly HandIn[]): 
   const strangers = (await holders(handIns)).filter(
     ([{ name, kind }]) => !isOwn(name) && !isBackup(name) && (kind !== 'file' || sign !== raftName),
   );
-  // One more node beside a course's Raft is more likely an earlier attempt than a class of two.
+  // A single extra node next to a course's Raft is more likely an earlier attempt than a second student.
   return strangers.length <= (sign === raftName || sign.startsWith('src/') ? 1 : 0) ? sign : undefined;
 }
 
-/** The class inside the only folder or archive, as GitHub Classroom and Gradescope deliver it. */
+/**
+ * Looks for a class inside the only folder or archive, which is how GitHub Classroom and Gradescope export
+ * it.
+ */
 async function classInside(
   outer: ClassEntries,
   options: ListOptions,
@@ -104,7 +112,7 @@ async function classInside(
     return undefined;
   if (wrapper.kind !== 'folder' && wrapper.kind !== 'archive') return undefined;
   const inside = { ...options, followsLinks: options.followsLinks && wrapper.kind === 'folder' };
-  // What cannot be opened is a submission, which reports the reason.
+  // A wrapper that cannot be opened is treated as a submission, which then reports the error.
   const folder =
     wrapper.kind === 'folder'
       ? wrapper.path.toString()
@@ -117,7 +125,8 @@ async function classInside(
   )
     return undefined;
   const nodes = (await holders(listed.handIns)).filter(([{ name }]) => !isBackup(name));
-  // Deeper down, or in an archive, several nodes are one student's unless a system has named them.
+  // Below the first level, or in an archive, several nodes are one student's work unless their names come
+  // from a learning management system.
   const isClass =
     studentsAmong(listed.handIns.flat().map(({ name }) => name)) > 1 ||
     (depth === 0 && wrapper.kind === 'folder' && nodes.length > 1);
@@ -133,7 +142,7 @@ function isNodeFile(name: string): boolean {
   return isManifest(name) || intendedName(name) === raftName;
 }
 
-/** Those that have a node or an archive, going by names. */
+/** Returns the students whose entries appear to contain a node or an archive, based on file names only. */
 async function holders(handIns: readonly HandIn[]): Promise<readonly HandIn[]> {
   const found = [];
   for (const handIn of handIns) {

@@ -1,11 +1,12 @@
-/** What the lab took for each student's submission, and what it passed over, as lines for the terminal. */
+/** Formats, for the terminal, which submission was found for each student and which entries were ignored. */
 
 import type { FoundClass } from './find-submissions.ts';
 import type { ReadSubmission } from './read-submission.ts';
 
 /**
- * One line for each plain submission. What needs a look comes after them, where it is still on the screen.
- * @param namesMax of the entries that are passed over for one reason
+ * Returns one line for each ordinary submission. Cases that need attention come last, so they stay on the
+ * screen.
+ * @param namesMax the maximum number of ignored entries to list per reason
  */
 export function classListing(
   { submissions, passedOver, lookalikes, reading }: FoundClass,
@@ -19,7 +20,7 @@ export function classListing(
   return [
     ...section('Submissions', readable.filter(({ selection }) => selection === undefined).map(takenLines)),
     ...section(
-      'Submissions in which the lab had to choose',
+      'Submissions with several candidates',
       readable.filter(({ selection }) => selection !== undefined).map(takenLines),
     ),
     ...section(
@@ -28,11 +29,11 @@ export function classListing(
     ),
     ...section('Submissions that cannot be graded as they are', withCause('lab').map(problemLines)),
     ...section(
-      'Graded separately, but named like one student',
+      'Graded separately, although the names suggest one student',
       lookalikes.map((names) => [names.join(', ')]),
     ),
     ...section(
-      'Passed over',
+      'Ignored',
       reasons.map(([reason, entries]) => [
         `${reason}:`,
         ...entries.slice(0, namesMax).map(({ name }) => `  ${name}`),
@@ -52,7 +53,7 @@ function section(title: string, items: readonly (readonly string[])[], count = i
   return count === 0 ? [] : [`${title} (${count}):`, ...items.flat().map((line) => `  ${line}`)];
 }
 
-/** The path of the taken file begins with the submission's id. */
+/** The path of the selected file starts with the submission's id, so the id needs no line of its own. */
 function takenLines({ id, taken = id, selection }: ReadSubmission): string[] {
   return selection === undefined ? [taken] : [id, ...selection.map((line) => `  ${line}`)];
 }

@@ -6,10 +6,7 @@ import type { FolderEntry } from '../../support/read-folder.ts';
 
 const digestLength = 16;
 
-/**
- * Of every file below a directory: its path, whether it can be executed, and its content. Of a link: its
- * target.
- */
+/** Hashes the path, executable bit and content of every file in `entries`, and the target of every link. */
 export async function contentDigest(directory: string, entries: readonly FolderEntry[]): Promise<string> {
   const hash = createHash('sha256');
   for (const { path, kind, bytes } of entries) {
@@ -21,7 +18,8 @@ export async function contentDigest(directory: string, entries: readonly FolderE
 }
 
 /**
- * A file may be larger than memory. A link or a pipe that took its place is neither followed nor waited for.
+ * Streams a file, which may be larger than memory. If it has been replaced by a link or a pipe, the link is
+ * not followed and the read does not block.
  */
 async function* piecesOf(file: string): AsyncGenerator<Buffer> {
   const handle = await open(file, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);

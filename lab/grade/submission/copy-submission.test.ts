@@ -14,7 +14,7 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { copySubmission, openFolders } from './copy-submission.ts';
 
-test('folders that a build closed are opened, but not the targets of links', async () => {
+test('read-only folders of a build are made writable, but link targets are not', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'raft-lab-copy-'));
   try {
     const copy = join(directory, 'copy');
@@ -33,7 +33,7 @@ test('folders that a build closed are opened, but not the targets of links', asy
   }
 });
 
-test('a script from Windows is repaired in the copy, and neither in the submission nor behind a link', async () => {
+test('CRLF line endings of a script are fixed in the copy, but not in the submission or in link targets', async () => {
   await using directory = await mkdtempDisposable(join(tmpdir(), 'raft-lab-copy-'));
   const at = (path: string): string => join(directory.path, path);
   const script = '#!/bin/sh\r\ntrue\r\n';

@@ -6,9 +6,9 @@ import { makeWorkFolder } from '../../cluster/process/work-folder.ts';
 import { isLeftOut } from './file-names.ts';
 
 /**
- * Copies a submission. The copy is built and run, and the submission's own folder stays as it was. If root
- * grades, the copy belongs to a user of its own.
- * @param complete adds the lab's files, before the copy has its place and its user
+ * Copies a submission, so that it can be built and run without changing the original. When grading as root,
+ * the copy is owned by a dedicated user.
+ * @param complete adds the lab's files before the copy is moved into place and changes owner
  */
 export async function copySubmission(
   from: string,
@@ -31,7 +31,9 @@ export async function removeLinks(directory: string): Promise<void> {
     if (entry.isSymbolicLink()) await rm(join(entry.parentPath, entry.name));
 }
 
-/** Replaces the copy at `to` by a new one, once that is whole. `fill` makes its folder. */
+/**
+ * Replaces the copy at `to`. `fill` creates a temporary folder, which is renamed to `to` once it is complete.
+ */
 export async function layCopy(to: string, fill: (half: string) => Promise<unknown>): Promise<void> {
   await openFolders(to);
   await rm(to, { recursive: true, force: true });
@@ -43,7 +45,10 @@ export async function layCopy(to: string, fill: (half: string) => Promise<unknow
   await rename(half, to);
 }
 
-/** Some builds close folders, as Go does with its modules. Open them again, to read and to remove them. */
+/**
+ * Makes all subfolders readable and writable, so they can be removed. Some builds restrict them, as Go does
+ * with its modules.
+ */
 export async function openFolders(directory: string): Promise<void> {
   const entries = await readdir(directory, { withFileTypes: true }).catch(() => []);
   for (const entry of entries) {

@@ -1,4 +1,4 @@
-/** Makes a submission of a Raft for a course, which has no manifest. */
+/** Turns a Raft written for a course, which has no manifest, into a submission. */
 import { hash } from 'node:crypto';
 import { basename, dirname, join } from 'node:path';
 import { readFolder, type FolderEntry } from '../../support/read-folder.ts';
@@ -30,7 +30,9 @@ const withoutModule: ManifestProblem = {
   cause: 'lab',
 };
 
-/** If the main file has another name, or the package has copies of its files, a corrected copy is graded. */
+/**
+ * If the main file is misnamed, or the package contains duplicate files, a corrected copy is graded instead.
+ */
 export async function courseNode({
   directory,
   entries,
@@ -59,7 +61,10 @@ export async function courseNode({
   return { directory: staged, digest: digestOf(digest, chosen, candidates), node, others };
 }
 
-/** The files that would keep the package from compiling: `raft (1).go`, `util copy.go`, `raft_test (1).go`. */
+/**
+ * Returns the duplicates that would break compilation, such as `raft (1).go`, `util copy.go` and `raft_test
+ * (1).go`.
+ */
 function copiesAmong(files: readonly GoFile[], main: string): string[] {
   const order = ({ path }: GoFile): number => (path === main ? 0 : path.length);
   const kept: GoFile[] = [];
@@ -78,8 +83,9 @@ function copiesAmong(files: readonly GoFile[], main: string): string[] {
 }
 
 /**
- * A journal knows a submission by its digest, and earlier releases graded the least deep Raft of a folder. Where
- * another one is selected, the digest differs, so that the results of the wrong Raft do not count for it.
+ * The journal identifies a submission by its digest, and earlier releases always graded the shallowest Raft
+ * in a folder. If another Raft is selected now, the digest must differ, so that the old results are not
+ * reused for it.
  */
 function digestOf(content: string, chosen: Candidate, candidates: readonly Candidate[]): string {
   const depthOf = ({ entry }: Candidate): number => entry.path.split('/').length;

@@ -1,8 +1,8 @@
-/** What the name of a file or folder says about it. */
+/** Classifies files and folders by their names. */
 
 export const manifestName = 'raft-lab.json';
 
-/** Folders that tools leave behind; they are no part of a submission. */
+/** Folders that tools create. They are not part of a submission. */
 export const leftOut: readonly string[] = ['.git', '__pycache__'];
 
 export function isLeftOut(name: string): boolean {
@@ -19,7 +19,7 @@ export function isClutter(name: string): boolean {
 
 const archiveExtension = /\.(?:zipx?|rar|7z|tar|tgz|tbz2?|txz|(?:tar\.)?(?:gz|bz2|xz|zst|lz|lzma))$/i;
 
-/** Includes formats that the lab cannot unpack: they are submissions all the same. */
+/** Also matches formats that the lab cannot unpack, because those files are still submissions. */
 export function isArchive(name: string): boolean {
   return archiveExtension.test(name);
 }
@@ -29,6 +29,7 @@ export function stemOf(name: string): string {
   return name.replace(isArchive(name) ? archiveExtension : /\.go$/i, '');
 }
 
+/** Words that mark a backup, in several languages. */
 const backupWord =
   /(?:^|[^a-z])(?:old|bak|backups?|copy|copie|copia|kopie|orig|prev|previous)(?:[^a-z]|$)|\(\d+\)$|~$|副本|备份|コピー/i;
 
@@ -40,7 +41,10 @@ export function isBackup(name: string): boolean {
 /** What browsers and file managers append to the name of a second copy. */
 const copySuffix = /(?: ?\(\d+\)|(?: -)? (?:copy|副本|コピー)(?: \d+)?|[-_. ](?:old|bak|backup|copy)){1,3}$/i;
 
-/** The same for names that differ only in case, Unicode normalization, archive type, or the suffix of a copy. */
+/**
+ * Returns a key that is equal for names that differ only in case, Unicode normalization, archive type or copy
+ * suffix.
+ */
 export function looseKey(name: string): string {
   return stemOf(name).normalize('NFKC').toLowerCase().replace(copySuffix, '');
 }
@@ -58,7 +62,7 @@ export function isManifest(name: string): boolean {
 
 const shownMax = 5;
 
-/** The first few names, for a message. */
+/** Joins the first few names for use in a message. */
 export function someNames(names: readonly string[]): string {
   const more = names.length > shownMax ? ` and ${names.length - shownMax} more` : '';
   return `${names.slice(0, shownMax).join(', ')}${more}`;

@@ -1,4 +1,4 @@
-/** Finds and ranks the places in a folder that could hold the student's node. */
+/** Finds and ranks the files in a folder that could define the student's node. */
 import { basename, dirname, join } from 'node:path';
 import type { FolderEntry } from '../../support/read-folder.ts';
 import { intendedName, isArchive, isBackup, isClutter, isManifest, manifestName } from './file-names.ts';
@@ -17,17 +17,17 @@ export interface Candidate {
   /** `mit` and `tinykv`: the main file of a Raft for a course, which needs no manifest. */
   readonly kind: 'manifest' | 'mit' | 'tinykv' | 'archive';
   readonly entry: FolderEntry;
-  /** Compared item by item; the lowest wins. */
+  /** Compared lexicographically; the lowest rank wins. */
   readonly rank: readonly number[];
-  /** Why it ranks low, if its name or content says so. */
+  /** The reason for a low rank, if the name or content shows one. */
   readonly flaw: 'a backup' | 'the unchanged skeleton' | undefined;
 }
 
 const kindOrder = ['manifest', 'raft', 'renamed manifest', 'renamed raft', 'archive'] as const;
-/** The tests of MIT's course are in `src/raft1` since 2025, and were in `src/raft` before. */
+/** Folders in order of preference. MIT's course uses `src/raft1` since 2025, and used `src/raft` before. */
 const coursePlaces = [/(?:^|\/)src\/raft1$/, /(?:^|\/)src\/raft$/, /(?:^|\/)raft1$/, /(?:^|\/)raft$/, /^/];
 
-/** The student's own files: no dependencies, and nothing hidden. */
+/** Returns the student's own files, without dependencies and hidden files. */
 export function ownEntries(entries: readonly FolderEntry[]): readonly FolderEntry[] {
   return entries.filter(({ path }) => !path.split('/').some((name) => isClutter(name) || name === 'vendor'));
 }
@@ -63,7 +63,7 @@ function ranked(kind: Candidate['kind'], entry: FolderEntry, isUnchanged = false
   };
 }
 
-/** One candidate for each folder that holds a Raft. */
+/** Returns one candidate for each folder that contains a Raft. */
 async function raftsIn(directory: string, entries: readonly FolderEntry[]): Promise<Candidate[]> {
   const sources = entries.filter(({ path }) => isGoFile(basename(path)) && !path.endsWith('_test.go'));
   const folders = [...Map.groupBy(sources, ({ path }) => dirname(path)).values()];
@@ -72,7 +72,7 @@ async function raftsIn(directory: string, entries: readonly FolderEntry[]): Prom
     for (const folder of some) found.push(await raftOf(directory, folder));
     return found.filter((one) => one !== undefined);
   };
-  // A course's repository has hundreds of Go files, which need not all be read.
+  // A course repository has hundreds of Go files, so first search only folders with "raft" in a file name.
   const named = await search(
     folders.filter((folder) => folder.some(({ path }) => /raft/i.test(basename(path)))),
   );
@@ -88,7 +88,10 @@ async function raftOf(directory: string, folder: readonly FolderEntry[]): Promis
   return kind && main && entry && ranked(kind, entry, isSkeleton(main));
 }
 
-/** `raft.go`, unless it is the skeleton; or else the last of its copies, or a file that has its content. */
+/**
+ * Picks the main file. In order of preference: `raft.go`, its last numbered copy, any file that declares
+ * `Raft`. An unchanged skeleton is picked only if there is nothing else.
+ */
 function mainFile(files: readonly GoFile[]): GoFile | undefined {
   const exact = files.filter(({ path, text }) => basename(path) === raftName && text !== '');
   const others = files

@@ -30,7 +30,7 @@ async function manifestOf(text: string | Buffer | undefined): Promise<Submission
 }
 
 describe('a class', () => {
-  test('is every folder, by name; files and hidden folders are nobody’s', async () => {
+  test('consists of all folders, sorted by name, without files and hidden folders', async () => {
     await handIn('eve', '{"name": "Eve", "command": "./node"}');
     await handIn('ada', '{"name": "Ada", "image": "ada:1"}');
     await handIn('.git');
@@ -42,7 +42,7 @@ describe('a class', () => {
     ]);
   });
 
-  test('may hold links to folders', async () => {
+  test('may contain links to folders', async () => {
     await handIn('ada', '{"name": "Ada", "image": "ada:1"}');
     await symlink('ada', join(directory, 'ada-again'));
     const found = await findSubmissions(directory, '/elsewhere');
@@ -50,13 +50,13 @@ describe('a class', () => {
     expect(new Set(found.map((one) => one.directory)).size).toBe(1);
   });
 
-  test('of one is a folder that has a raft-lab.json itself', async () => {
+  test('is a single submission if its folder has a raft-lab.json', async () => {
     await handIn('.', '{"name": "Ada", "command": ["node", "main.mjs"]}');
     await handIn('src');
     expect(await findSubmissions(directory, '/elsewhere')).toHaveLength(1);
   });
 
-  test('may have the grades in its midst, and no submission may', async () => {
+  test('may contain the output folder, but a submission may not', async () => {
     await handIn('ada', '{"name": "Ada", "image": "ada:1"}');
     await handIn('grades');
     expect(await findSubmissions(directory, join(directory, 'grades'))).toHaveLength(1);
@@ -83,7 +83,7 @@ describe('a class', () => {
     expect(Number(read)).toBe(count);
   }, 60_000);
 
-  test('that is empty, or not there, is a mistake', async () => {
+  test('that is empty or missing is a usage error', async () => {
     await expect(findSubmissions(directory, '/elsewhere')).rejects.toMatchObject({
       code: 'usage',
       message: expect.stringContaining('docs/submissions.md'),
@@ -95,7 +95,7 @@ describe('a class', () => {
   });
 });
 
-describe('a class as a course system hands it out', () => {
+describe('a class exported by a learning management system', () => {
   const ada = '{"name": "Ada", "command": "./node"}';
   const out = () => join(directory, 'grades');
   const found = async (folder = '.') =>
@@ -106,7 +106,7 @@ describe('a class as a course system hands it out', () => {
   const pack = (folder: string, program: string, ...parameters: string[]) =>
     execFileSync(program, parameters, { cwd: join(directory, folder) });
 
-  test('has nodes that lie deeper than they should', async () => {
+  test('may have nodes in subfolders', async () => {
     await handIn('101', ada);
     await handIn('102/my-raft', ada);
     await handIn('103/my-raft', ada);
@@ -118,7 +118,7 @@ describe('a class as a course system hands it out', () => {
     ]);
   });
 
-  test('has one folder around all submissions', async () => {
+  test('may have a wrapper folder around all submissions', async () => {
     await handIn('submissions/raft-b', ada);
     await handIn('submissions/raft-c/my-raft', ada);
     expect(await found()).toEqual([
@@ -127,7 +127,7 @@ describe('a class as a course system hands it out', () => {
     ]);
   });
 
-  test('has archives, in folders, in archives, or alone', async () => {
+  test('may have archives at the top level, in folders, or in other archives', async () => {
     await handIn('packed/my raft', ada);
     pack('packed', 'zip', '-qr', 'raft.zip', 'my raft');
     pack('packed', 'tar', '-czf', '../bob.tar.gz', 'raft.zip');
@@ -144,11 +144,11 @@ describe('a class as a course system hands it out', () => {
       ['packed', 'Ada'],
     ];
     expect(await found()).toEqual(expected);
-    // A second call finds what was unpacked.
+    // The second call reuses the unpacked archives.
     expect(await found()).toEqual(expected);
   });
 
-  test('has an archive that would write beside its folder, or without end', async () => {
+  test('cannot write outside its folder or exceed the size limit through an archive', async () => {
     await handIn('ada', ada);
     await writeFile(join(directory, 'beside'), 'as it was');
     pack('ada', 'tar', '-cPzf', '../up.tar.gz', 'raft-lab.json', '../beside');
@@ -173,7 +173,7 @@ describe('a class as a course system hands it out', () => {
     ]);
   });
 
-  test('is one student, who forgot the raft-lab.json', async () => {
+  test('may be a single student who forgot raft-lab.json', async () => {
     await mkdir(join(directory, 'eve/src'), { recursive: true });
     await mkdir(join(directory, 'eve/tests'));
     await writeFile(join(directory, 'eve/src/node.py'), '');
@@ -208,7 +208,7 @@ describe('a raft-lab.json', () => {
     expect(await manifestOf(text)).toEqual({ problem: expect.stringMatching(problem) });
   });
 
-  test('is read as Windows saves it, and never in a wrong alphabet', async () => {
+  test('may be saved in a Windows Unicode encoding, but not in a legacy code page', async () => {
     const text = '\uFEFF{"name": "Zoë",\r\n"command": "./node"}\r\n';
     expect(await manifestOf(text)).toMatchObject({ name: 'Zoë' });
     expect(await manifestOf(Buffer.from(text, 'utf16le'))).toMatchObject({ name: 'Zoë' });
@@ -217,36 +217,36 @@ describe('a raft-lab.json', () => {
     });
   });
 
-  test('may name an image beside a command, for machines without containers', async () => {
+  test('may name both an image and a command, for machines without containers', async () => {
     expect(
       await manifestOf('{"name": "Ada", "command": "./node", "dockerfile": "Dockerfile"}'),
     ).toHaveProperty('name');
   });
 });
 
-describe('a folder that nobody could have meant to hand in', () => {
+describe('a malformed submission', () => {
   const good = '{"name": "Ada", "command": "./node"}';
   const odd = () => join(directory, 'odd');
   const laughs = Array.from({ length: 12 }, (_, at) => `a${at}: &a${at} [${`*a${at - 1},`.repeat(9)}]`);
 
-  /** The problem of the folder `odd`. Its neighbour must be graded all the same. */
+  /** Returns the problem of the submission `odd`, and checks that the other submission is unaffected. */
   async function said(): Promise<string> {
     await handIn('ada', good);
     const [ada, strange, ...others] = await findSubmissions(directory, '/elsewhere');
     expect(ada?.manifest).toHaveProperty('name', 'Ada');
     expect(others).toEqual([]);
-    if (strange === undefined || !('problem' in strange.manifest)) throw new Error('nothing was said');
+    if (strange === undefined || !('problem' in strange.manifest)) throw new Error('no problem was reported');
     return strange.manifest.problem;
   }
 
   test.each([
     ['an alias without an anchor', '{"name": *nobody}', /^raft-lab\.json: Unresolved alias/],
     [
-      'aliases that stand for billions',
+      'exponentially expanding aliases',
       ['a: &a-1 [x]', ...laughs].join('\n'),
       /^raft-lab\.json: Excessive alias count/,
     ],
-    ['more text than fields could need', `{"name": "${'x'.repeat(20_000)}"}`, /20012.*16384/],
+    ['too many bytes', `{"name": "${'x'.repeat(20_000)}"}`, /20012.*16384/],
     [
       'a name of two lines',
       String.raw`{"name": "Ada\nEve", "command": "./node"}`,
@@ -270,11 +270,14 @@ describe('a folder that nobody could have meant to hand in', () => {
     expect(await said()).toMatch(/caf%E9.*UTF-8/);
   });
 
-  test.each(['raft-lab.json', 'control'])('has a pipe for %s, which nobody waits for', async (name) => {
-    await handIn('odd');
-    execFileSync('mkfifo', [join(odd(), name)]);
-    expect(await said()).toMatch(new RegExp(`^${name} .*pipe`));
-  });
+  test.each(['has a pipe as %s, which does not block the grader', 'control'])(
+    'has a pipe for %s, which nobody waits for',
+    async (name) => {
+      await handIn('odd');
+      execFileSync('mkfifo', [join(odd(), name)]);
+      expect(await said()).toMatch(new RegExp(`^${name} .*pipe`));
+    },
+  );
 
   test('has a socket', async () => {
     await handIn('odd', good);
@@ -287,7 +290,7 @@ describe('a folder that nobody could have meant to hand in', () => {
     }
   });
 
-  test('has a file of the host for its raft-lab.json, and none of it is quoted', async () => {
+  test('links raft-lab.json to a file of the host, whose content is not revealed', async () => {
     await writeFile(join(directory, 'secret'), 'the-secret: of the host');
     await handIn('odd');
     await symlink(join(directory, 'secret'), join(odd(), 'raft-lab.json'));
@@ -296,7 +299,7 @@ describe('a folder that nobody could have meant to hand in', () => {
     expect(problem).not.toContain('secret');
   });
 
-  test('has links that lead out, which count as links', async () => {
+  test('has links to the outside, which are not followed', async () => {
     await handIn('ada', good);
     await symlink('/dev/zero', join(directory, 'ada', 'endless'));
     await symlink('/', join(directory, 'ada', 'host'));
@@ -305,7 +308,7 @@ describe('a folder that nobody could have meant to hand in', () => {
     ]);
   });
 
-  test('has a name that is not UTF-8 itself: it is listed, and it costs nobody points', async () => {
+  test('has a folder name that is not UTF-8, and is listed without losing points', async () => {
     await handIn('ada', good);
     await mkdir(Buffer.from(`${directory}/jos\xe9`, 'latin1'));
     await handIn('jos%E9', good);
@@ -317,7 +320,7 @@ describe('a folder that nobody could have meant to hand in', () => {
     });
   });
 
-  test('has a name that no longer name could begin with', async () => {
+  test('has a name that is too long for an id, and gets a shortened one', async () => {
     await handIn('é'.repeat(127), good);
     const [found] = await findSubmissions(directory, '/elsewhere');
     expect(found?.id).toMatch(/^é{30}~[0-9a-f]{16}$/);
@@ -329,7 +332,7 @@ describe('the digest of a folder', () => {
   const digest = async () =>
     contentDigest(directory, await readFolder(directory, submissionLimits, isLeftOut));
 
-  test('is the same for the same content, wherever it lies', async () => {
+  test('ignores folders that tools create', async () => {
     await writeFile(join(directory, 'a'), '1');
     const before = await digest();
     await mkdir(join(directory, '__pycache__'));
@@ -337,7 +340,7 @@ describe('the digest of a folder', () => {
     expect(await digest()).toBe(before);
   });
 
-  test('is another for another name, content, mode or link', async () => {
+  test('changes with a name, content, mode or link target', async () => {
     const seen = new Set<string>();
     const file = join(directory, 'a');
     await writeFile(file, '1');

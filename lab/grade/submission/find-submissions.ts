@@ -9,20 +9,20 @@ import { shareOf, type Share } from './share.ts';
 import type { Submission } from './submission.ts';
 
 export interface ClassOptions {
-  /** The folder for grades; it may lie among the submissions, but in none of them. */
+  /** The output folder. It may be inside the class folder, but not inside a submission. */
   readonly out: string;
-  /** The place for unpacked archives and gathered files; `unpacked` in `out` by default. */
+  /** The folder for unpacked archives and collected loose files; `unpacked` in `out` by default. */
   readonly staging?: string;
   /** Only these submissions are read. */
   readonly share?: Share | undefined;
-  /** The folder is one submission, whatever it looks like. */
+  /** Treat the folder as one submission, regardless of its layout. */
   readonly single?: boolean | undefined;
 }
 
 export interface FoundClass {
-  /** In the order of their names. */
+  /** Sorted by name. */
   readonly submissions: readonly ReadSubmission[];
-  /** Every entry of the class folder that is no part of a submission. */
+  /** Every entry of the class folder that is not part of a submission. */
   readonly passedOver: readonly PassedOver[];
   /** Entries that are graded separately, and whose names suggest one student. */
   readonly lookalikes: readonly (readonly string[])[];
@@ -31,7 +31,9 @@ export interface FoundClass {
 }
 
 const whole: Share = { number: 1, of: 1 };
-/** Each submission that is being read has files open, of which a process may have a thousand. */
+/**
+ * Limits the submissions read concurrently, because a process may be limited to about a thousand open files.
+ */
 const readAtOnceMax = 32;
 
 /**
@@ -49,7 +51,7 @@ export async function readClass(directory: string, options: ClassOptions): Promi
   const around = submissions.find((one) => !relative(one.directory, out).startsWith('..'));
   if (around !== undefined)
     throw usage(
-      `${options.out} lies in the submission ${around.id}; name another place for the grades with --out.`,
+      `${options.out} is inside the submission ${around.id}. Choose another output folder with --out.`,
     );
   return {
     ...{ submissions, reading, lookalikes: lookalikesAmong(handIns) },
@@ -57,7 +59,7 @@ export async function readClass(directory: string, options: ClassOptions): Promi
   };
 }
 
-/** The submissions of `readClass` alone. */
+/** Like `readClass`, but returns only the submissions. */
 export async function findSubmissions(
   directory: string,
   out: string,

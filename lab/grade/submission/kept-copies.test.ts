@@ -17,7 +17,7 @@ async function copyOf(name: string, parcel: string): Promise<string> {
   return copy;
 }
 
-test('a copy is kept for its parcel, until its mark is gone', async () => {
+test('a copy is valid for its origin until its marker is removed', async () => {
   const ada = await copyOf('ada', 'first');
   expect(await keepsCopy(ada, 'first')).toBe(true);
   expect(await keepsCopy(ada, 'second')).toBe(false);
@@ -26,7 +26,7 @@ test('a copy is kept for its parcel, until its mark is gone', async () => {
   await rm(ada, { recursive: true });
 });
 
-test('a copy that nobody used for a day is cleared', async () => {
+test('a copy that was unused for a day is deleted', async () => {
   const twoDaysAgo = new Date(Date.now() - 48 * 3_600_000);
   for (const name of ['old', 'used']) {
     const copy = await copyOf(name, 'parcel');

@@ -1,18 +1,18 @@
-/** Built copies of submissions, which serve for all jobs, and for the next call of a grader or a worker. */
+/** Caches built copies of submissions, for reuse by later jobs and by later runs of a grader or worker. */
 import { existsSync } from 'node:fs';
 import { readdir, readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { replaceFile } from '../../support/replace-file.ts';
 
 /**
- * Says from which parcel or submission a copy is. It is written when the copy is whole and built, and whenever
- * it is used: an interrupted build leaves a copy without a mark.
+ * Suffix of the marker file that records which bundle or submission a copy came from. It is written after a
+ * successful build and on every use, so an interrupted build leaves no marker.
  */
 const mark = '.parcel';
-/** Delete copies that were unused for this long: their class is finished. */
+/** Copies that were unused for this long are deleted, since their class has presumably been graded. */
 const keptMs = 24 * 3_600_000;
 
-/** Whether the copy is there, whole, and from this parcel or submission. */
+/** Returns whether a complete copy from this bundle or submission exists, and if so records the use. */
 export async function keepsCopy(copy: string, from: string): Promise<boolean> {
   const marked = await readFile(`${copy}${mark}`, 'utf8').catch(() => undefined);
   if (marked !== from || !existsSync(copy)) return false;
@@ -22,7 +22,7 @@ export async function keepsCopy(copy: string, from: string): Promise<boolean> {
 
 /** @throws LabError `store` if the disk is full */
 export function markCopy(copy: string, from: string): Promise<void> {
-  return replaceFile(`${copy}${mark}`, from, 'Make room.');
+  return replaceFile(`${copy}${mark}`, from, 'Free some disk space.');
 }
 
 export function unmarkCopy(copy: string): Promise<void> {

@@ -1,4 +1,7 @@
-/** Gives the files of an unpacked archive UTF-8 names, and makes folders of the backslashes in them. */
+/**
+ * Converts the file names of an unpacked archive to UTF-8, and treats backslashes in them as folder
+ * separators.
+ */
 import { isUtf8 } from 'node:buffer';
 import { mkdir, readdir, rename } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -13,8 +16,9 @@ interface Leaf {
 const slash = Buffer.from('/');
 
 /**
- * Resolves with the folder that has the content under usable names: `from`, or else `to`.
- * @throws FolderError if a name leads out of the folder, or two entries have one name
+ * Resolves with `from` if all names are already usable. Otherwise moves the content to `to` and resolves with
+ * that.
+ * @throws FolderError if a path points outside the folder, or two entries have the same name
  */
 export async function withUsableNames(from: string, to: string): Promise<string> {
   const leaves = await leavesOf(from);
@@ -25,7 +29,7 @@ export async function withUsableNames(from: string, to: string): Promise<string>
   for (const { path, isFolder } of leaves) {
     // Decoding comes first: in Shift-JIS and GBK the second byte of a character may be a backslash.
     const name = (isUtf8(path) ? path.toString() : decode(path)).replaceAll('\\', '/');
-    if (name.split('/').includes('..')) throw new FolderError('a name in it leads out of its folder');
+    if (name.split('/').includes('..')) throw new FolderError('one of its paths points outside the archive');
     const target = join(to, name);
     if (isFolder || name.endsWith('/')) folders.add(target);
     else if (files.has(target)) throw new FolderError('two of its files have the same name');
@@ -44,7 +48,7 @@ export async function withUsableNames(from: string, to: string): Promise<string>
   return to;
 }
 
-/** Files, links and empty folders. */
+/** Returns all files, links and empty folders below `root`. */
 async function leavesOf(root: string): Promise<Leaf[]> {
   const leaves: Leaf[] = [];
   const open = [Buffer.alloc(0)];
@@ -59,19 +63,20 @@ async function leavesOf(root: string): Promise<Leaf[]> {
   return leaves;
 }
 
-/** The upper half of code page 437, which `TextDecoder` lacks. */
+/** The upper half of code page 437, which `TextDecoder` does not support. */
 const cp437 =
   'ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜ¢£¥₧ƒáíóúñÑªº¿⌐¬½¼¡«»░▒▓│┤╡╢╖╕╣║╗╝╜╛┐└┴┬├─┼╞╟╚╔╩╦╠═╬╧╨╤╥╙╘╒╓╫╪┘┌█▄▌▐▀αßΓπΣσµτΦΘΩδ∞φε∩≡±≥≤⌠⌡÷≈°∙·√ⁿ²■\u00A0';
 
 /**
- * An archive does not name its code page, so it is guessed from all its names together. A wrong guess changes how a
- * name looks, and nothing else.
+ * An archive does not record its code page, so it is guessed from all names together. A wrong guess only
+ * affects how the names look.
  */
 function decoderFor(names: readonly Buffer[]): (name: Buffer) => string {
   const all = Buffer.concat(names.flatMap((name) => [name, slash]));
   const fits = (encoding: string): boolean => {
     const text = new TextDecoder(encoding).decode(all);
-    // Text in another code page gives invalid, half-width or private characters, or isolated ones.
+    // Decoding with the wrong code page yields invalid, half-width or private-use characters, or only
+    // isolated CJK ones.
     return !/[\uFFFD\uFF61-\uFF9F\p{Co}]/u.test(text) && /[\u3040-\u30FF\u4E00-\u9FFF]{2}/.test(text);
   };
   const isGb2312 = all.every((byte) => byte < 0x80 || byte > 0xa0);

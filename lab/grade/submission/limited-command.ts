@@ -1,4 +1,7 @@
-/** Runs a submission's build on this machine, within limits, or tries its command. None of its processes is left behind. */
+/**
+ * Runs a submission's build on this machine with resource limits, or test-starts its command. No process is
+ * left behind.
+ */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { BuildWatch, type BuildEnd, type BuildLimits } from '../../cluster/build-watch.ts';
@@ -12,14 +15,14 @@ import { Watchdog } from '../../cluster/watchdog/watchdog.ts';
 const kibibyte = 1_024;
 const fileBlockBytes = 512;
 
-/** Every shell on every machine has `ulimit`, and all processes of the build inherit the limits. */
+/** Applies the limits with `ulimit`, which every shell has. All processes of the build inherit them. */
 const limitedShell =
   'ulimit -d "$1" && ulimit -f "$2" && ulimit -t "$3" && ulimit -c 0 && shift 3 && exec /bin/sh -c "$1"';
 
 /**
- * If root grades, the build runs as the owner of its folder. Elsewhere it runs as the grader, and is found
- * by its process group and a mark in its environment.
- * @param line is run by `sh` in `directory`, with the environment of the lab without the lab's own variables
+ * When grading as root, the build runs as the owner of its folder. Otherwise it runs as the current user, and
+ * its processes are identified by their process group and an environment variable.
+ * @param line a shell command, run in `directory` with the lab's environment minus the lab's own variables
  */
 export async function limitedCommand(
   line: string,
@@ -41,7 +44,8 @@ export async function limitedCommand(
   const numbers = [
     limits.memoryBytes / kibibyte,
     limits.fileBytes / fileBlockBytes,
-    // Processor time is a backstop. Processes that left the group are found by their user or their mark.
+    // The CPU time limit is only a backstop. Processes that left the group are found by user or environment
+    // variable.
     (2 * limits.timeMs) / 1_000,
   ].map((limit) => String(Math.ceil(limit)));
   const command = ['/bin/sh', '-c', limitedShell, 'sh', ...numbers, line] as const;
@@ -68,7 +72,7 @@ function endOf(child: ChildProcess): Promise<string | undefined> {
     child.once('error', (error) => resolve(error.message));
     child.once('exit', (code, by) => {
       if (code === 0) resolve(undefined);
-      else resolve(by === null ? `it ended with exit code ${code}` : `it was ended by ${by}`);
+      else resolve(by === null ? `it exited with code ${code}` : `it was killed by ${by}`);
     });
   });
 }

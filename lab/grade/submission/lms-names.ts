@@ -1,4 +1,4 @@
-/** The names that learning management systems give to the files of a class's download. */
+/** Parses the file names that learning management systems (LMS) use when they export a class. */
 import { isArchive, isManifest } from './file-names.ts';
 import { isGoFile, raftName } from './raft-sources.ts';
 
@@ -6,13 +6,13 @@ export interface Upload {
   readonly system: 'Canvas' | 'Moodle' | 'Blackboard';
   /** The same for all files of one student. */
   readonly student: string;
-  /** The student's own name for the file; empty for Moodle's folders and for what the system itself wrote. */
+  /** The original file name. Empty for Moodle's folders and for files that the LMS generated. */
   readonly file: string;
-  /** Sorts in the order of uploading. */
+  /** A string that sorts in upload order. */
   readonly uploaded: string;
 }
 
-/** Blackboard writes the word in the language of the course. */
+/** Blackboard translates the word "attempt" into the language of the course. */
 const attempt = 'attempt|intento|poging|tentativ[aeo]|versuch|f[oö]rs[öø][gk]|尝试';
 
 const patterns: readonly (readonly [Upload['system'], RegExp])[] = [
@@ -24,13 +24,13 @@ const patterns: readonly (readonly [Upload['system'], RegExp])[] = [
       'is',
     ),
   ],
-  // Anonymous grading leaves out the name, and may replace the user's number.
+  // With anonymous grading, Canvas omits the student's name and may replace the user id.
   [
     'Canvas',
     /^(?:(?<student>.*?)_)??(?:late_)?(?<user>anon_[a-z\d]{5}|\d+)_(?:(?<uploaded>\d+)_(?<file>.+)|(?:text|link)\.html)$/is,
   ],
 ];
-/** More nodes than this under one name from Canvas are those of several students. */
+/** If one Canvas name has more nodes than this, they are assumed to belong to different students. */
 const uploadsMax = 6;
 const digitsMax = 20;
 
@@ -50,7 +50,7 @@ export function nameBeforeResubmission({ system, file }: Upload): string {
   return system === 'Canvas' ? file.replace(/(?<=.)-\d+(?=(?:\.tar)?(?:\.\w+)?$)/, '') : file;
 }
 
-/** The entries of a folder that a system has named, by name. */
+/** Returns the parsed upload for each name that follows the pattern of an LMS. */
 export function uploadsAmong(names: readonly string[]): ReadonlyMap<string, Upload> {
   const all = names.flatMap((name) => {
     const upload = uploadOf(name);
@@ -62,7 +62,7 @@ export function uploadsAmong(names: readonly string[]): ReadonlyMap<string, Uplo
   return new Map(all.filter(([, { system, student }]) => system !== 'Canvas' || onCanvas.has(student)));
 }
 
-/** The number of students who have code among these entries, going by their names. */
+/** Returns how many students have code among these entries, based on the names only. */
 export function studentsAmong(names: readonly string[]): number {
   const uploads = [...uploadsAmong(names).values()].filter(
     ({ system, file }) => system !== 'Canvas' || isCode(file),
@@ -76,20 +76,21 @@ function isCode(file: string): boolean {
 }
 
 /**
- * Canvas's NAME_USER_FILEID_FILE also fits names such as `lab_3_1001_raft.zip`, and to group those would merge a
- * whole class into one student. So if NAME is the same throughout, only resubmissions of one file are grouped.
+ * Returns the students whose files really come from Canvas. Its pattern NAME_USER_FILEID_FILE also matches
+ * names such as `lab_3_1001_raft.zip`, and grouping those would merge a whole class into one student. So if
+ * NAME is the same in all entries, only resubmissions of one file are grouped.
  */
 function canvasStudents(uploads: readonly Upload[]): ReadonlySet<string> {
   const names = new Set(uploads.map(({ student }) => student.replace(/_\d+$/, '').toLowerCase()));
   if (names.size === 1 && !uploads.some(({ file }) => isCode(file))) return new Set();
   const isOneStudent = (own: readonly Upload[]): boolean => {
-    // A name without an extension is likely to be a folder's.
+    // A name without an extension is probably a folder.
     const nodes = own.filter(({ file }) => isArchive(file) || /\.go$|^[^.]+$/i.test(file));
     const whole = nodes.filter((one) => !isGoFile(one.file) || nameBeforeResubmission(one) === raftName);
     const isResubmitted =
       new Set(whole.map(nameBeforeResubmission)).size <= 1 &&
       new Set(whole.map(({ file }) => file)).size === whole.length;
-    // Such as the code and a report, each in an archive.
+    // A student may upload two archives, such as the code and a report.
     const isPair = whole.length <= 2 && whole.every(({ file }) => isCode(file));
     return (
       whole.length <= uploadsMax &&

@@ -1,4 +1,4 @@
-/** Gathers the loose files of one student into a folder, under the names that the student gave them. */
+/** Collects the loose files of one student into a folder, under their original names. */
 import { fileOf, type ClassEntry } from './class-entries.ts';
 import { isManifest } from './file-names.ts';
 import { nameBeforeResubmission } from './lms-names.ts';
@@ -7,11 +7,11 @@ import { stageFiles, type StagedFile } from './staging.ts';
 
 interface Gathered {
   readonly directory: string;
-  /** The entries of the class by their names in `directory`. */
+  /** The class entries that were used, by their file name in `directory`. */
   readonly used: ReadonlyMap<string, ClassEntry>;
 }
 
-/** @param files the newest first; of two versions of a file, the older is left out */
+/** @param files sorted newest first; only the newest version of each file is used */
 export async function gatherFiles(files: readonly ClassEntry[], staging: string): Promise<Gathered> {
   const staged = new Map<string, StagedFile>();
   const used = new Map<string, ClassEntry>();
@@ -26,7 +26,8 @@ export async function gatherFiles(files: readonly ClassEntry[], staging: string)
       const source = { ...(await readGoFile(directory, entry)), path: uploaded };
       if (sources.some((newer) => areVersions(source, newer))) continue;
       sources.push(source);
-      // `part-1.py` may be the student's own name for a file, so it gets both names. Go would compile both.
+      // `part-1.py` may be the original name or a resubmission of `part.py`, so other files are stored under
+      // both names. A Go file gets only one, because Go would compile both.
       names = names.slice(0, 1);
     }
     for (const as of names) {

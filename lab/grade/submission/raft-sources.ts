@@ -8,7 +8,10 @@ import type { FolderEntry } from '../../support/read-folder.ts';
 import { intendedName } from './file-names.ts';
 
 export const raftName = 'raft.go';
-/** Of a file, and about that of a package. They bound the time for comparing a package's files. */
+/**
+ * Maximum size of a file, and approximately of a package. With `packageFilesMax` it bounds the time to
+ * compare files.
+ */
 const sourceBytesMax = 2 ** 20;
 const packageFilesMax = 100;
 
@@ -28,7 +31,7 @@ export async function readGoFile(directory: string, { path, kind, bytes }: Folde
   return { path, text: isRead ? await readFile(join(directory, path), 'utf8') : '' };
 }
 
-/** The Go files of one folder, as far as they are within the limits; `raft.go` always is. */
+/** Reads the Go files of one folder up to the limits. `raft.go` is read first, so it is always included. */
 export async function readPackage(directory: string, folder: readonly FolderEntry[]): Promise<GoFile[]> {
   const isMain = ({ path }: FolderEntry): number => Number(basename(path) === raftName);
   const files = [];
@@ -42,13 +45,16 @@ export async function readPackage(directory: string, folder: readonly FolderEntr
   return files;
 }
 
-/** MIT's skeleton has its network in the package `labrpc`, and TinyKV its messages in `eraftpb`. */
+/** Detects the course from the imports: MIT's skeleton imports `labrpc`, and TinyKV's imports `eraftpb`. */
 export function skeletonOf({ text }: GoFile): 'mit' | 'tinykv' | undefined {
   if (/["`/]labrpc["`]/.test(text)) return 'mit';
   return /\/proto\/pkg\/eraftpb["`]/.test(text) ? 'tinykv' : undefined;
 }
 
-/** Whether a file could be the `raft.go` under another name. The course's tester imports `labrpc` too. */
+/**
+ * Returns whether a file could be a renamed `raft.go`. The course's test files are excluded; they import
+ * `labrpc` too.
+ */
 export function isRaftFile(file: GoFile): boolean {
   const name = intendedName(basename(file.path));
   if (skeletonOf(file) === undefined || name.endsWith('_test.go')) return false;
@@ -60,7 +66,7 @@ export function declaresRaft({ text }: GoFile): boolean {
   return /^type Raft struct\b/m.test(text);
 }
 
-/** Whether `RequestVote` is still as MIT hands it out. */
+/** Returns whether `RequestVote` is still the empty stub of MIT's skeleton. */
 export function isSkeleton({ text }: GoFile): boolean {
   return /\) RequestVote\([^)\n]{0,100}\) \{\s{0,20}\/\/ Your code here[^\n]{0,40}\s{0,20}\}/.test(text);
 }

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { describeAsRoot } from '../../cluster/testdata/as-root.ts';
 import { programOnPath, reachableWork } from './reachable-folder.ts';
 
-describeAsRoot('before root grades', () => {
+describeAsRoot('when grading as root', () => {
   const path = process.env.PATH;
   let directory: string;
   let out: string;
@@ -19,7 +19,7 @@ describeAsRoot('before root grades', () => {
     await rm(directory, { recursive: true });
   });
 
-  test('copies lie below the grades, or elsewhere if no submission can enter there, and that is said', async () => {
+  test('copies go into the output folder, or with a warning elsewhere if other users cannot enter it', async () => {
     const said: string[] = [];
     const elsewhere = await reachableWork(out, (line) => said.push(line));
     try {
@@ -37,7 +37,7 @@ describeAsRoot('before root grades', () => {
     expect(await reachableWork(out, () => undefined)).toBe(join(out, 'work'));
   });
 
-  test('programs that no submission will find are named', async () => {
+  test('PATH folders that submissions cannot access are reported', async () => {
     await chmod(directory, 0o711);
     const programs = join(directory, 'programs');
     await mkdir(programs, { mode: 0o700 });

@@ -1,6 +1,6 @@
 /**
- * If root grades, submissions run as users of their own (`own-user.ts`). This checks beforehand that another
- * user can reach the folders that a submission needs.
+ * When grading as root, each submission runs as a dedicated user (`own-user.ts`). This module checks in
+ * advance that such a user can access the folders that a submission needs.
  */
 import { execFile } from 'node:child_process';
 import { hash } from 'node:crypto';
@@ -16,10 +16,10 @@ const run = promisify(execFile);
 const printClosed = 'for folder; do cd "$folder" 2>/dev/null || printf "%s\\n" "$folder"; done';
 
 /**
- * The folder for the copies of submissions: below `out`, or among the temporary files if other users cannot
- * enter `out`, as below /root.
- * @param say takes warnings: about another folder, and about programs that submissions will not find
- * @throws LabError `usage` if a submission could not enter its own copy
+ * Returns the folder for the copies of submissions. It is inside `out`, or in the temporary folder if other
+ * users cannot enter `out` (for example under /root).
+ * @param say receives warnings about the fallback folder and about inaccessible programs
+ * @throws LabError `usage` if a submission could not access its own copy
  */
 export async function reachableWork(out: string, say: (line: string) => void): Promise<string> {
   const beside = resolve(out, 'work');
@@ -28,23 +28,23 @@ export async function reachableWork(out: string, say: (line: string) => void): P
   const closed = await closedTo([...new Set([beside, tmpdir(), ...path])]);
   if (closed.includes(tmpdir()))
     throw usage(
-      `If root grades, submissions run as users of their own. These cannot get into ${tmpdir()}, since it or a folder above it is closed to others. Name another place in TMPDIR, or open it: chmod o+x.`,
+      `When grading as root, submissions run as dedicated users. They cannot access ${tmpdir()}, because it or a parent folder is closed to other users. Set TMPDIR to another folder, or grant access with chmod o+x.`,
     );
   const programs = closed.filter((folder) => folder !== beside);
   if (programs.length > 0)
     say(
-      `Submissions run as users of their own and do not find the programs in ${programs.join(', ')}, which are closed to others. Install for everybody what they need.`,
+      `Submissions run as dedicated users and cannot access the programs in ${programs.join(', ')}. Install the tools that they need for all users.`,
     );
   if (!closed.includes(beside)) return beside;
-  // The same folder each time, so that a grading can go on with its builds, and its runs can be replayed.
+  // The name is deterministic, so that resumed grading can reuse its builds and stored runs can be replayed.
   const work = await ownTemporaryFolder(`raft-lab-work-${hash('sha256', beside).slice(0, 16)}`);
   say(
-    `Submissions run as users of their own. These cannot get into ${beside}, so their copies lie in ${work}.`,
+    `Submissions run as dedicated users and cannot access ${beside}, so their copies are stored in ${work}.`,
   );
   return work;
 }
 
-/** The path at which the grader finds a program that is named without one; undefined if there is none. */
+/** Looks up a bare program name in the grader's PATH. Returns undefined if it is not found. */
 export function programOnPath(program: string): string | undefined {
   if (program.includes('/')) return undefined;
   const candidates = (process.env.PATH ?? '').split(delimiter).map((folder) => join(folder, program));
@@ -61,7 +61,7 @@ async function closedTo(folders: readonly string[]): Promise<string[]> {
   } catch (cause) {
     throw new LabError(
       'environment',
-      `Root cannot start a program as another user here (${messageOf(cause)}), and submissions must not run as root. Grade as a user who is not root, or in containers: --cluster docker.`,
+      `Root cannot start a program as another user here (${messageOf(cause)}), and submissions must not run as root. Grade as a non-root user, or in containers with --cluster docker.`,
       { cause },
     );
   }

@@ -5,7 +5,7 @@ import { LocatedDocument, problemLines } from '../../formats/plan/located-docume
 import type { FolderEntry } from '../../support/read-folder.ts';
 import { manifestSchema, type Submission } from './submission.ts';
 
-/** Two lines are usual. */
+/** Maximum size of a manifest. A typical one has only two fields. */
 const manifestBytesMax = 16 * 1_024;
 
 export async function readManifest(
@@ -13,10 +13,10 @@ export async function readManifest(
   { path, kind, bytes }: FolderEntry,
 ): Promise<Submission['manifest']> {
   if (kind === 'link')
-    return { problem: `${path} is a link, and links are not followed. Hand in the file itself.` };
+    return { problem: `${path} is a link, and links are not followed. Submit the file itself.` };
   if (bytes > manifestBytesMax)
     return {
-      problem: `${path} has ${bytes} bytes, and may have ${manifestBytesMax}. Its fields are described in docs/grading.md.`,
+      problem: `${path} has ${bytes} bytes, but the limit is ${manifestBytesMax}. Its fields are described in docs/grading.md.`,
     };
   let text;
   try {

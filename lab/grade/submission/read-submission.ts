@@ -1,6 +1,6 @@
 /**
- * Reads the entries of one student as a submission. What cannot be read becomes that submission's problem, and the
- * rest of the class is graded all the same.
+ * Reads the entries of one student as a submission. A read error is recorded as that submission's problem,
+ * and does not affect the rest of the class.
  */
 import { isUtf8 } from 'node:buffer';
 import { hash } from 'node:crypto';
@@ -19,9 +19,9 @@ import { nameMax, type Submission } from './submission.ts';
 export { isLeftOut, leftOut } from './file-names.ts';
 
 export interface ReadSubmission extends Submission {
-  /** The file that makes it a node, as a path from the class folder; undefined if there is none. */
+  /** The selected manifest or Raft file, relative to the class folder. Undefined if there is none. */
   readonly taken: string | undefined;
-  /** The student's entries of the class folder that hold no other node. */
+  /** The student's other entries that were ignored, because they contain no node or the same files. */
   readonly passedOver: readonly PassedOver[];
 }
 
@@ -32,13 +32,13 @@ interface Attempt extends Selection {
   readonly used: readonly ClassEntry[];
 }
 
-/** The folder's name becomes part of longer ones, which have 255 bytes. */
+/** Maximum length of an id. It becomes part of longer file names, which are limited to 255 bytes. */
 const idBytesMax = 200;
 const nameBytesKept = 60;
 
 /**
- * The newest attempt that has a node is graded.
- * @param staging the place for the content of archives, and for gathered files
+ * Selects the newest attempt that contains a node.
+ * @param staging the folder for unpacked archives and collected loose files
  */
 export async function readSubmission(handIn: HandIn, staging: string): Promise<ReadSubmission> {
   const attempts: Attempt[] = [];
@@ -54,7 +54,7 @@ export async function readSubmission(handIn: HandIn, staging: string): Promise<R
   for (const entry of handIn.filter((one) => !chosen.used.includes(one))) {
     const attempt = attempts.find(({ used }) => used.includes(entry));
     if (attempt?.isEmpty === true)
-      passedOver.push({ name: entry.name, reason: 'holds no node; its student has another entry' });
+      passedOver.push({ name: entry.name, reason: 'contains no node, and the student has another entry' });
     else if (attempt?.taken !== undefined && (await haveSameFiles(attempt.directory, chosen.directory)))
       passedOver.push({ name: entry.name, reason: 'the same files as the entry that is graded' });
     else others.push(`${entry.name} (${whyNotTaken(entry, attempt, chosen)})`);
@@ -75,15 +75,18 @@ export async function readSubmission(handIn: HandIn, staging: string): Promise<R
   };
 }
 
-/** Whether no older attempt may be graded in its place. */
+/** Returns whether this attempt must be graded, without falling back to an older one. */
 function isDecisive({ entry: { kind, upload }, used, taken, node }: Attempt): boolean {
-  // The lab cannot read it, and it may hold a newer node.
+  // An attempt that the lab cannot read may contain a newer node.
   if (taken === undefined) return 'cause' in node && upload?.system === 'Blackboard';
   // A manifest alone has no code to run.
   return !(kind === 'file' && used.length === 1 && isManifest(upload?.file ?? ''));
 }
 
-/** The newest first, and a folder before the archive that it came from. Only Blackboard keeps attempts apart. */
+/**
+ * Sorts newest first, with a folder before the archive it came from. Only Blackboard distinguishes attempts
+ * of loose files.
+ */
 function attemptsOf(handIn: HandIn): readonly HandIn[] {
   const timeOf = ({ upload }: ClassEntry): string => upload?.uploaded ?? '';
   const isFolder = ({ kind }: ClassEntry): number => Number(kind === 'folder');
@@ -105,7 +108,7 @@ async function readAttempt(entries: HandIn, staging: string): Promise<Attempt> {
     if (entry.kind === 'broken link')
       throw new LabError(
         'environment',
-        `${entry.name} is a link to something that is not there. Restore it, and grade again.`,
+        `${entry.name} is a broken link. Restore its target, and grade again.`,
       );
     if (!entries.every(({ path }) => isUtf8(path)))
       throw new LabError(
@@ -142,16 +145,16 @@ function whyNotTaken(entry: ClassEntry, attempt: Attempt | undefined, chosen: At
   return isEarlier ? 'an earlier upload' : 'another upload of the same student';
 }
 
-/** Empty if there was no choice to make. */
+/** Describes which file was selected and which were not. Empty if there was no choice to make. */
 function selectionOf({ taken, isEmpty, entry }: Attempt, others: readonly string[]): readonly string[] {
   const rest =
-    others.length === 0 ? [] : [`${isEmpty ? 'Handed in' : 'Not taken'}: ${shown(someNames(others))}`];
+    others.length === 0 ? [] : [`${isEmpty ? 'Submitted' : 'Not selected'}: ${shown(someNames(others))}`];
   if (taken === undefined) return rest;
   const isRenamed = entry.kind !== 'file' && ![manifestName, raftName].includes(basename(taken));
-  return isRenamed || rest.length > 0 ? [`Taken: ${shown(taken)}`, ...rest] : [];
+  return isRenamed || rest.length > 0 ? [`Selected: ${shown(taken)}`, ...rest] : [];
 }
 
-/** A student's file name must not move the cursor of the instructor's terminal. */
+/** Escapes control characters, so that a student's file name cannot control the instructor's terminal. */
 function shown(text: string): string {
   return text.replaceAll(/[\p{Cc}\p{Zl}\p{Zp}]/gu, (character) => printableName(Buffer.from(character)));
 }

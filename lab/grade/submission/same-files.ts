@@ -4,7 +4,10 @@ import { contentDigest } from './content-digest.ts';
 import { isClutter } from './file-names.ts';
 import { submissionLimits } from './submission.ts';
 
-/** Whether two folders differ only in what unpacking changes: a folder around the files, their modes, and clutter. */
+/**
+ * Returns whether two folders have the same files, ignoring a wrapper folder, file modes, and hidden or
+ * system files.
+ */
 export async function haveSameFiles(one: string, other: string): Promise<boolean> {
   // A folder that cannot be read is reported as different.
   const [ours, theirs] = await Promise.all(

@@ -28,7 +28,7 @@ test.each([
   ['src/raft', 'src/raft.bak'],
   ['lab (1)/src/raft', 'lab (1)/backup/src/raft1'],
   ['work/mine', 'raft-old'],
-])('the Raft in %s wins over the one in %s, which is named', async (taken, other) => {
+])('the Raft in %s is preferred to the one in %s, which is reported', async (taken, other) => {
   const found = await submissionOf({ [`${taken}/raft.go`]: raftGo(), [`${other}/raft.go`]: raftGo() });
   expect(found.manifest).toEqual({ name: 'a', course: taken });
   expect(found.selection).toEqual(
@@ -49,7 +49,7 @@ test('a manifest wins over its backup', async () => {
   expect(found.manifest).toHaveProperty('name', 'new');
 });
 
-test('equally good nodes are not graded', async () => {
+test('equally ranked nodes are not graded', async () => {
   const found = await submissionOf({ 'x/raft.go': raftGo(), 'y/raft.go': raftGo() });
   expect(found.manifest).toEqual({ problem: expect.stringContaining('x/raft.go, y/raft.go'), cause: 'lab' });
 });
@@ -61,7 +61,7 @@ test('the digest is that of the folder, unless earlier releases graded another R
   expect(other.digest).not.toBe(await digestOfFolder());
 });
 
-test('copies of files, which would not compile, are left out and named', async () => {
+test('duplicate files that would break compilation are left out and reported', async () => {
   const util = 'package raft\nfunc DPrintf() {}\n';
   const found = await submissionOf({
     ...{ 'raft.go': raftGo('kept'), 'raft (1).go': raftGo(), 'raft_v2.go': raftGo() },
@@ -92,7 +92,7 @@ test.each(['Raft-Lab.json', 'raft-lab.json.txt', 'raft-lab.json.json', 'raft_lab
   },
 );
 
-test('of several archives, the one with a node is taken', async () => {
+test('of several archives, the one that contains a node is selected', async () => {
   const found = await submissionOf({
     'code.zip': zipOf({ 'raft.go': raftGo() }),
     'report.zip': zipOf({ 'a.pdf': '' }),
@@ -100,18 +100,18 @@ test('of several archives, the one with a node is taken', async () => {
   expect(found.taken).toBe('a/code.zip/raft.go');
 });
 
-test('a backup does not stand in for an archive that the lab cannot unpack', async () => {
+test('a backup is not graded in place of an archive that the lab cannot unpack', async () => {
   const found = await submissionOf({ 'final.7z': '', 'old/raft.go': raftGo() });
   expect(found.manifest).toEqual({ problem: expect.stringContaining('final.7z'), cause: 'lab' });
 });
 
-test('a name made of suffixes does not stall the grader', async () => {
+test('a name with many copy suffixes does not stall the grader', async () => {
   expect((await submissionOf({ [`x${' copy'.repeat(48)}x.go`]: '', 'raft.go': raftGo() })).taken).toBe(
     'a/raft.go',
   );
 });
 
-test('a submission without a node is told what it has', async () => {
+test('a submission without a node has its files listed', async () => {
   expect((await submissionOf({ 'node.py': '' })).selection).toEqual([expect.stringContaining('a/node.py')]);
 });
 

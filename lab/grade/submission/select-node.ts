@@ -1,4 +1,7 @@
-/** Selects the node in a folder that was handed in, looking into its archives, and records what it left aside. */
+/**
+ * Selects the node in a submitted folder, searching its archives too, and records the candidates that were
+ * not selected.
+ */
 import { basename, dirname, join } from 'node:path';
 import { LabError, messageOf } from '../../support/lab-error.ts';
 import { FolderError, readFolder, type FolderEntry } from '../../support/read-folder.ts';
@@ -17,11 +20,13 @@ export interface Selection {
   readonly digest: string;
   /** A Raft for a course has no manifest, and so no name of its own. */
   readonly node: Manifest | { readonly course: string } | ManifestProblem;
-  /** The file that makes it a node, as a path through the archives around it; undefined if there is none. */
+  /**
+   * The selected manifest or Raft file. The path includes any enclosing archives. Undefined if there is none.
+   */
   readonly taken: string | undefined;
-  /** The other nodes and versions, each with the reason if there is one. */
+  /** The candidates that were not selected, each with the reason if known. */
   readonly others: readonly string[];
-  /** Whether it was read, and nothing in it could be a node. */
+  /** True if the folder was read successfully and contains no candidate. */
   readonly isEmpty: boolean;
 }
 
@@ -29,7 +34,7 @@ export const missingManifest: ManifestProblem = { problem: `there is no ${manife
 
 /** Maximum depth of nested archives. Some learning management systems wrap a student's archive in another one. */
 const nestingMax = 3;
-/** Of one folder or archive of the class: each may take a gigabyte when it is unpacked. */
+/** Maximum number of archives unpacked per class entry. Each may expand to a gigabyte. */
 const archivesMax = 6;
 
 interface Search {
@@ -39,8 +44,8 @@ interface Search {
 }
 
 /**
- * Never rejects: what cannot be read has a problem for its node.
- * @param archive the archive in `directory` that was handed in, if not the folder itself was
+ * Never rejects. A read error is returned as the problem in `node`.
+ * @param archive the submitted archive in `directory`, if the submission is an archive and not a folder
  */
 export function selectNode(directory: string, staging: string, archive?: FolderEntry): Promise<Selection> {
   const search = { staging, nesting: 0, budget: { archives: archivesMax } };
@@ -58,9 +63,9 @@ export function unreadable(directory: string, error: unknown): Selection {
 async function inArchive(directory: string, archive: FolderEntry, search: Search): Promise<Selection> {
   try {
     search.budget.archives -= 1;
-    if (search.nesting >= nestingMax) throw new FolderError('there are only archives in its archives');
+    if (search.nesting >= nestingMax) throw new FolderError('its archives are nested too deeply');
     if (search.budget.archives < 0)
-      throw new FolderError(`there are more than ${archivesMax} archives. Hand in one`);
+      throw new FolderError(`there are more than ${archivesMax} archives. Submit only one`);
     const content = await unpack(directory, archive, search.staging);
     return await inFolder(content, { ...search, nesting: search.nesting + 1 });
   } catch (error) {
@@ -77,7 +82,7 @@ async function inFolder(directory: string, search: Search): Promise<Selection> {
   const topNames = [...new Set(entries.map(({ path }) => path.replace(/\/.*/s, '')))];
   if (!topNames.includes(manifestName) && studentsAmong(topNames) > 1)
     return without({
-      problem: `It holds the files of ${studentsAmong(topNames)} students. Grade it as a class of its own.`,
+      problem: `It contains the files of ${studentsAmong(topNames)} students. Grade it as a separate class.`,
       cause: 'lab',
     });
   const groups = await findCandidates(directory, entries);
@@ -92,10 +97,13 @@ async function inFolder(directory: string, search: Search): Promise<Selection> {
       else failed.set(candidate, inner);
     }
     const paths = [...found.keys()].map(({ entry }) => entry.path);
-    // Any of them may be the student's work, so a zero would be unfounded.
+    // Any of them may be the intended one, so the submission is left ungraded instead of getting zero points.
     if (found.size > 1)
-      return without({ problem: `there are several nodes, ${someNames(paths)}. Hand in one`, cause: 'lab' });
-    // A backup does not stand in for an archive that could not be read.
+      return without({
+        problem: `there are several nodes, ${someNames(paths)}. Submit only one`,
+        cause: 'lab',
+      });
+    // Do not fall back to a lower-ranked candidate, such as a backup, if an archive could not be read.
     if (found.size === 0 && group.some((one) => failed.get(one)?.isEmpty === false)) break;
     for (const [chosen, inner] of found) {
       const rest = candidates.filter((one) => one !== chosen && failed.get(one)?.isEmpty !== true);
@@ -134,7 +142,7 @@ async function nodeAt(
   return { ...found, directory: root, digest: await contentDigest(root, inside), node, others: [] };
 }
 
-/** The same selection, with its paths as seen from outside the folder or archive `name`. */
+/** Prefixes the paths of a selection with the name of the enclosing folder or archive. */
 export function within(name: string, selection: Selection): Selection {
   const { taken, others } = selection;
   return {

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { shareNamed, shareOf } from './share.ts';
 
-test('shares are disjoint, spread neighbours, and leave nothing out', () => {
+test('shares are disjoint, assigned round-robin, and cover every submission', () => {
   const letters = ['a', 'b', 'c', 'd', 'e', 'f', 'g'];
   const shares = ['1/3', '2/3', '3/3'].map((name) => shareOf(letters, shareNamed(name)).join(''));
   expect(shares).toEqual(['adg', 'be', 'cf']);

@@ -8,16 +8,16 @@ export interface Share {
 
 const sharesMax = 10_000;
 
-/** @throws LabError `usage` if the text names no share */
+/** @throws LabError `usage` if the text is not a valid share */
 export function shareNamed(text: string): Share {
   const [, number = 0, of = 0] = (/^(\d+)\/(\d+)$/.exec(text) ?? []).map(Number);
   if (number >= 1 && number <= of && of <= sharesMax) return { number, of };
   const range =
     of >= 1 && of <= sharesMax ? `from 1/${of} to ${of}/${of}` : 'such as 2/8, the second of eight';
-  throw usage(`--share takes one of several shares, ${range}, not "${text}".`);
+  throw usage(`--share expects a share ${range}, not "${text}".`);
 }
 
-/** Every eighth of them for a share of eight: neighbours, which may be alike, go to different machines. */
+/** Assigns elements round-robin, so that neighbours, which may be similar, go to different machines. */
 export function shareOf<One>(all: readonly One[], { number, of }: Share): readonly One[] {
   return all.filter((_, at) => at % of === number - 1);
 }

@@ -1,4 +1,7 @@
-/** Folders that the lab makes of what was handed in: unpacked archives, and files that are gathered or renamed. */
+/**
+ * Creates the folders that the lab derives from submissions: unpacked archives, and collected or renamed
+ * files.
+ */
 import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { chmod, copyFile, mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
@@ -17,8 +20,8 @@ export interface StagedFile {
 }
 
 /**
- * Resolves with the folder `key` in `staging`, which appears whole or not at all.
- * @param fill makes the content somewhere in a scratch folder, and resolves with its place
+ * Resolves with the folder `key` in `staging`, and creates it atomically if it does not exist.
+ * @param fill creates the content inside a scratch folder, and resolves with its path
  */
 export async function stageOnce(
   staging: string,
@@ -31,9 +34,9 @@ export async function stageOnce(
   const scratch = await mkdtemp(join(staging, '.half-'));
   try {
     const content = await fill(scratch);
-    // Other students' nodes must not read it.
+    // Other students' nodes must not be able to read the folder.
     await chmod(content, 0o700);
-    // Another grader may have been faster.
+    // Another grader may have created the folder in the meantime.
     await rename(content, to).catch((error: unknown) => {
       if (!existsSync(to)) throw error;
     });
@@ -44,13 +47,15 @@ export async function stageOnce(
 }
 
 /**
- * Resolves with a folder that has copies of these files.
- * @throws FolderError if they are larger than a submission may be
+ * Resolves with a folder that contains copies of these files.
+ * @throws FolderError if they exceed the size limit of a submission
  */
 export async function stageFiles(files: readonly StagedFile[], staging: string): Promise<string> {
   const { bytesMax } = submissionLimits;
   if (files.reduce((sum, { entry }) => sum + entry.bytes, 0) > bytesMax)
-    throw new FolderError(`Its files hold more than ${bytesMax / 2 ** 20} MiB. Hand in the sources only.`);
+    throw new FolderError(
+      `Its files total more than ${bytesMax / 2 ** 20} MiB. Submit only the source files.`,
+    );
   const contents = [];
   for (const { directory, entry, as } of files) contents.push([as, await contentDigest(directory, [entry])]);
   return stageOnce(

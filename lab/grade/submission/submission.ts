@@ -1,17 +1,16 @@
 /**
- * A submission: a folder with a `raft-lab.json` that says how to build and to start the node in it, or with a
- * Raft for MIT's course, which needs none.
+ * A submission is a folder with a manifest (`raft-lab.json`) that specifies how to build and start its node.
+ * A Raft for MIT's course needs no manifest.
  */
 import * as z from 'zod';
 
-/** The limits of a submission. */
 export const submissionLimits = { entriesMax: 50_000, bytesMax: 2 ** 30 };
 
-/** Of the name that the pages show. */
+/** Maximum length of the display name. */
 export const nameMax = 100;
 
 const commandLine = z.union([z.string().min(1), z.tuple([z.string().min(1)], z.string())], {
-  error: 'a command is a line of text, or a list of a program and its arguments',
+  error: 'must be a string, or a list of a program and its arguments',
 });
 
 export const manifestSchema = z
@@ -20,18 +19,18 @@ export const manifestSchema = z
       .string()
       .min(1)
       .max(nameMax)
-      .regex(/^\P{Cc}*$/u, 'a name is one line, without control characters'),
+      .regex(/^\P{Cc}*$/u, 'must be a single line without control characters'),
     /** Starts the node, without a shell, in a copy of the submission's folder. */
     command: commandLine.optional(),
     /** A container image that the engine has or can pull. */
     image: z.string().min(1).optional(),
     /** A Dockerfile in the folder, from which the image is built. */
     dockerfile: z.string().min(1).optional(),
-    /** The folder with a `raft.go` for MIT's course, `.` for this one. The lab makes a node of it. */
+    /** The folder that contains a `raft.go` for MIT's course, or `.`. The lab wraps it into a node. */
     course: z.string().min(1).optional(),
-    /** The lab's own node, for a class that demonstrates grading. */
+    /** Grade the lab's reference node. Used for demonstration classes. */
     reference: z.literal(true).optional(),
-    /** The lab's own node with one broken rule. */
+    /** Grade this mutant of the reference node. */
     mutant: z.string().min(1).optional(),
     /** A shell command, run once in the copy of the folder before the node is started. */
     build: z.string().min(1).optional(),
@@ -50,14 +49,14 @@ export const manifestSchema = z
       context.addIssue({
         code: 'custom',
         path: ['build'],
-        message: 'the lab builds a Raft for the course itself; leave it out',
+        message: "the lab builds a course's Raft itself; remove this field",
       });
     const [first, second] = kinds;
     const beside = second !== undefined && !(first === 'command' && kinds.length === 2);
     if (beside)
       context.addIssue({
         code: 'custom',
-        message: `has ${kinds.join(' and ')}; only a command may stand beside another one, for machines without containers`,
+        message: `has ${kinds.join(' and ')}; only command may be combined with one of the others, as a fallback for machines without containers`,
       });
   });
 
@@ -65,20 +64,20 @@ export type Manifest = z.infer<typeof manifestSchema>;
 
 const problemSchema = z.strictObject({
   problem: z.string(),
-  /** `lab` if the folder cannot be read through no fault of its author. Then no points depend on it. */
+  /** `lab` if the student is not at fault. The submission then loses no points. */
   cause: z.literal('lab').exactOptional(),
 });
 export type ManifestProblem = z.infer<typeof problemSchema>;
 
 /** A submission without its folder. */
 export const submissionRecordSchema = z.strictObject({
-  /** The folder's printable name, unique in the class. It also names the folder among the outputs. */
+  /** The folder's printable name, unique in the class. It also names the submission's output folder. */
   id: z.string(),
-  /** A digest of everything in the folder: a changed submission is graded anew. */
+  /** A digest of the folder's content. A submission whose digest has changed is graded again. */
   digest: z.string(),
-  /** The folder's manifest, or its problems, line by line. */
+  /** The manifest, or the reason why there is no valid one. */
   manifest: z.union([manifestSchema, problemSchema]),
-  /** What was graded and what was not, a sentence each. Absent if there was no choice. */
+  /** Sentences that describe which candidate was graded and which were not. Absent if there was no choice. */
   selection: z.array(z.string()).readonly().exactOptional(),
 });
 export type SubmissionRecord = z.infer<typeof submissionRecordSchema>;

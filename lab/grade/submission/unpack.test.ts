@@ -20,7 +20,7 @@ test.each([
   ['Shift-JIS, with a backslash as a second byte', '\x94\xAD\x95\x5C', '発表'],
   ['code page 437', '\x9Abung', 'Übung'],
   ['UTF-8', '\xE4\xBD\x9C\xE4\xB8\x9A', '作业'],
-])('a zip from Windows has names in %s', async (_, bytes, name) => {
+])('decodes the names of a Windows zip in %s', async (_, bytes, name) => {
   const zip = zipOf(
     { [`${bytes}/raft.go`]: raftGo(), [`${bytes}\\${bytes}.md`]: '' },
     { encoding: 'latin1' },
@@ -33,14 +33,14 @@ test.each([0, 3])('backslashes separate folders in a zip of system %d', async (s
   expect(await filesIn(zip)).toEqual(['src/raft/raft.go']);
 });
 
-test('a tar with Latin-1 names is read, but the same folder is not graded', async () => {
+test('a tar with Latin-1 names is read, but a folder with the same names is not graded', async () => {
   await folder.write({ 'a/raft.go': raftGo() });
   await writeFile(Buffer.from(folder.path('a/caf\xE9.txt'), 'latin1'), '');
   tar('-czf', 'b.tgz', 'a');
   expect(takenIn(await folder.read())).toEqual({ a: 'lab', 'b.tgz': 'b.tgz/a/raft.go' });
 });
 
-test('backslashes lead neither out of the folder nor through a link', async () => {
+test('backslashes cannot be used to write outside the folder or through a link', async () => {
   await folder.write({ '../outside/': '', 'x/out\\planted': '', 'x/raft.go': raftGo() });
   await symlink(folder.path('../outside'), folder.path('x/out'));
   tar('-cf', 'link.tar', 'x');
@@ -62,7 +62,7 @@ test('links in the archive of a class are not followed', async () => {
   expect(found.passedOver).toMatchObject([{ name: 'c' }]);
 });
 
-test('a format that the lab lacks is not graded, and a damaged archive earns nothing', async () => {
+test('an unsupported format is not graded, and a damaged archive earns nothing', async () => {
   const lzma = 14;
   const found = await folder.read({
     ...{ 'a.rar': 'Rar!', 'b.7z': '', 'c.zip': 'Rar!', 'e.zip': 'damaged' },
@@ -77,13 +77,13 @@ test('a format that the lab lacks is not graded, and a damaged archive earns not
   });
 });
 
-test('the content of an archive counts for more than its extension', async () => {
+test('the format of an archive is detected from its content before its extension', async () => {
   await folder.write({ '../raft.go': raftGo(), 'a.tar.gz': zipOf({ 'raft.go': raftGo() }) });
   tar('-czf', 'b.zip', '-C', '..', 'raft.go');
   expect(takenIn(await folder.read())).toEqual({ 'a.tar.gz': 'a.tar.gz/raft.go', 'b.zip': 'b.zip/raft.go' });
 });
 
-test('a submission cannot have any number of archives unpacked', async () => {
+test('the number of archives unpacked per submission is limited', async () => {
   const archives = Array.from(
     { length: 20 },
     (_, at) => [`${at}.zip`, zipOf({ [`file${at}`]: '' })] as const,

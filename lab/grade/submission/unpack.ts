@@ -1,6 +1,6 @@
 /**
- * Unpacks an archive that a student handed in, with the system's own tools. Both write nothing outside the
- * folder, make links last, and drop the bits by which a program takes its owner's rights.
+ * Unpacks a submitted archive with the system's `unzip` or `tar`. Both tools write nothing outside the target
+ * folder, create links last, and drop setuid and setgid bits.
  */
 import { spawn } from 'node:child_process';
 import { mkdir, open } from 'node:fs/promises';
@@ -19,22 +19,22 @@ import { withRawNames } from './zip-names.ts';
 type Command = readonly [program: string, ...parameters: string[]];
 interface Tool {
   readonly names: RegExp;
-  /** The first bytes of its archives, as Latin-1. They count for more than the name. */
+  /** Matches the first bytes of an archive, read as Latin-1. It takes precedence over the file name. */
   readonly magic: RegExp;
   /** @param scratch a path for a temporary file */
   readonly command: (archive: string, into: string, scratch: string) => Promise<Command>;
-  /** Its exit codes for an archive that is unpacked, perhaps with a warning. */
+  /** The exit codes that mean success, possibly with warnings. */
   readonly unpacked: readonly (number | null)[];
 }
 
-/** If root unpacks, tar would keep the archive's owners and modes. */
+/** Without these flags, tar run as root would keep the owners and modes stored in the archive. */
 const asGrader = ['--no-same-owner', '--no-same-permissions'];
 
 const tools: readonly Tool[] = [
   {
     names: /\.zip$/i,
     magic: /^PK\p{Cc}{2}/u,
-    // An empty password, since it would ask for one.
+    // An empty password keeps unzip from prompting for one.
     command: async (archive, into, scratch) => [
       ...(['unzip', '-qq', '-o', '-P', ''] as const),
       ...[await withRawNames(archive, scratch), '-d', into],
@@ -51,9 +51,12 @@ const tools: readonly Tool[] = [
 
 const magicBytes = 262;
 const unsupportedMagic = /^(?:Rar!|7z\xBC\xAF)/;
-/** `unzip`'s exit code for a compression or encryption method that it lacks. */
+/** `unzip`'s exit code for an unsupported compression or encryption method. */
 const unsupportedMethod = 81;
-/** Failures of the machine: no room, no decompressor, no permission, or too slow. */
+/**
+ * Errors for which the machine is at fault: a full disk, a missing decompressor, missing permissions, or a
+ * timeout.
+ */
 const machineFailure =
   /No space left|disk full|quota exceeded|Cannot exec|Permission denied|did not end within/i;
 
@@ -65,9 +68,10 @@ const limits = {
 };
 
 /**
- * Resolves with the folder of its content. An archive is unpacked once.
- * @param archive is in `directory`; @param staging the place for the folders of all archives
- * @throws FolderError if the archive is the reason, and LabError `environment` if the lab or this machine is
+ * Resolves with the folder that holds the archive's content. Each archive is unpacked only once.
+ * @param archive an entry of `directory`
+ * @param staging the parent folder of all unpacked archives
+ * @throws FolderError if the archive is at fault, and LabError `environment` if the lab or this machine is
  */
 export async function unpack(directory: string, archive: FolderEntry, staging: string): Promise<string> {
   const path = join(directory, archive.path);
@@ -82,9 +86,9 @@ export async function unpack(directory: string, archive: FolderEntry, staging: s
       return await withUsableNames(raw, join(scratch, 'renamed'));
     } catch (cause) {
       if (!(cause instanceof FolderError)) throw cause;
-      // A compressed file need not be a tar.
+      // The file may be compressed data that is not a tar archive, which is unsupported but not damaged.
       if (!tools.some(({ names }) => names.test(name))) throw notUnpackedHere(name, cause.message);
-      const message = `${name} cannot be unpacked: ${cause.message}. Pack it anew, and hand it in again.`;
+      const message = `${name} cannot be unpacked: ${cause.message}. Create the archive again and resubmit it.`;
       throw new FolderError(message, { cause });
     }
   });
@@ -100,7 +104,7 @@ async function toolFor(archive: string): Promise<Tool | undefined> {
 function notUnpackedHere(name: string, why: string): LabError {
   return new LabError(
     'environment',
-    `${name} cannot be unpacked here: ${why}. Unpack it into a folder ${stemOf(name)} beside it, and grade again.`,
+    `${name} cannot be unpacked here: ${why}. Unpack it into a folder ${stemOf(name)} next to it, and grade again.`,
   );
 }
 
@@ -116,7 +120,10 @@ async function run(
   const ended = new Promise<string | undefined>((resolve, reject) => {
     child.once('error', () =>
       reject(
-        new LabError('environment', `There is no ${program} on this machine to unpack ${name}. Install it.`),
+        new LabError(
+          `${program} is needed to unpack ${name}, but is not installed on this machine. Install it.`,
+          `There is no ${program} on this machine to unpack ${name}. Install it.`,
+        ),
       ),
     );
     child.once('close', (code) =>
@@ -128,7 +135,7 @@ async function run(
     if (problem === undefined) return;
     const [line = problem] = problem.split('\n');
     if (child.exitCode === unsupportedMethod)
-      throw notUnpackedHere(name, 'unzip lacks its compression method');
+      throw notUnpackedHere(name, 'unzip does not support its compression method');
     throw machineFailure.test(problem) ? notUnpackedHere(name, line) : new FolderError(line);
   } finally {
     child.kill('SIGKILL');

@@ -1,7 +1,8 @@
 /**
- * `unzip` converts the names in a zip from Windows from one Western code page to another. That destroys every other
- * encoding, UTF-8 included, and can give two files one name. It also turns a name that ends in a backslash into
- * a folder that only root can enter. It leaves names alone if the zip claims to come from NTFS.
+ * Works around `unzip`'s handling of zips from Windows. It converts their file names from one Western code
+ * page to another, which corrupts every other encoding, including UTF-8, and can give two files the same
+ * name. It also turns a name that ends in a backslash into a folder that only root can enter. It leaves names
+ * unchanged if the zip claims to come from NTFS, so this module patches the headers to claim that.
  */
 import { isAscii } from 'node:buffer';
 import { copyFile, chmod, open, type FileHandle } from 'node:fs/promises';
@@ -16,7 +17,7 @@ const windowsSystems: readonly number[] = [0, 6, 11];
 const unconverted = 0x0b_14;
 const directoryBytesMax = 64 * 2 ** 20;
 
-/** Resolves with a zip whose names `unzip` writes byte for byte: this one, or a patched one at `copy`. */
+/** Resolves with a zip whose names `unzip` leaves unchanged: the original, or a patched copy at `copy`. */
 export async function withRawNames(zip: string, copy: string): Promise<string> {
   await using original = await open(zip);
   const directory = await centralDirectory(original);
@@ -28,7 +29,7 @@ export async function withRawNames(zip: string, copy: string): Promise<string> {
   return copy;
 }
 
-/** Undefined if the zip is damaged, which `unzip` will report. */
+/** Returns undefined if the zip is damaged. `unzip` reports that later. */
 async function centralDirectory(zip: FileHandle): Promise<{ start: number; bytes: Buffer } | undefined> {
   const read = async (start: number, length: number): Promise<Buffer> =>
     (await zip.read(Buffer.alloc(length), 0, length, start)).buffer;

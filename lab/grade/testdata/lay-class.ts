@@ -1,10 +1,10 @@
-/** A class on the disk, for tests that grade it: submissions, a rubric, and a plan that takes a second. */
+/** Writes a class to disk for end-to-end tests: submissions, a rubric, and a one-second plan. */
 import { chmod, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 /**
- * @param folder gets `class/`, `rubric.yaml` and `quiet.yaml`
- * @param manifests by the submissions' ids
+ * @param folder receives `class/`, `rubric.yaml` and `quiet.yaml`
+ * @param manifests the manifest of each submission, by id
  */
 export async function layClass(
   folder: string,
@@ -12,7 +12,7 @@ export async function layClass(
   rubric: string,
   quiet = 'durationMs: 1000\nworkload: { name: registers, rate: 50, concurrency: 3, keys: 2 }\n',
 ): Promise<void> {
-  // If root grades, submissions run as users of their own, and these must reach the copies.
+  // When grading as root, submissions run as dedicated users, who need access to their copies.
   await chmod(folder, 0o711);
   for (const [id, manifest] of Object.entries(manifests)) {
     await mkdir(join(folder, 'class', id), { recursive: true });

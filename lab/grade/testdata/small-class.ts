@@ -1,7 +1,8 @@
-/** A rubric of three parts, and submissions whose outcomes a test chooses. */
+/** Test fixtures: a rubric with three parts, and submissions with chosen job outcomes. */
+import { jobAttemptsMax } from '../../support/overload.ts';
 import { withoutDiskFaults } from '../../support/check-outcome.ts';
 import { drawPlan } from '../../formats/plan/draw-plan.ts';
-import { attemptsMax, noEvidence, type CheckResult, type JobOutcome, type SubmissionProgress, type JobProgress } from '../work/job.ts';
+import { noEvidence, type CheckResult, type JobOutcome, type SubmissionProgress, type JobProgress } from '../work/job.ts';
 import type { Rubric } from '../rubric/rubric.ts';
 import { gradeOf, type Grade } from '../score/grade.ts';
 import type { Manifest, Submission } from '../submission/submission.ts';
@@ -17,7 +18,7 @@ export const smallRubric: Rubric = {
   parts: [
     {
       name: 'contract',
-      says: 'Answers.',
+      says: 'Responds.',
       needs: [],
       judgedBy: [],
       items: [
@@ -58,7 +59,7 @@ export const fail: JobOutcome = {
   remarks: [{ property: 'budget', summary: 'Sent too much.', details: [] }],
   run: 'submissions/ada/runs/reads-deposed-1',
   replay: 'raft-lab replay submissions/ada/runs/reads-deposed-1',
-  smallTest: { steps: ['The others elect n2.', 'A client reads <x> at n1.'], seen: 'n1 = 4', again: 'raft-lab again small.json' },
+  smallTest: { steps: ['The others elect n2.', 'A client reads <x> at n1.'], seen: 'n1 = 4', again: 'raft-lab replay small.json' },
 };
 export const undecided = (cause: 'lab' | 'node'): JobOutcome => ({
   verdict: 'undecided',
@@ -76,7 +77,7 @@ const checks: readonly (readonly [check: string, section: string])[] = [
   ['body-not-json', 'errors'],
 ];
 
-/** An examination in which the named checks fail, or were not tried. */
+/** Returns the outcome of the contract job, in which the given checks failed or were not run. */
 export function examined(
   wrong: Readonly<Record<string, 'fail' | 'lab' | 'earlier-failure'>> = {},
   features: readonly string[] = ['idempotency'],
@@ -87,20 +88,20 @@ export function examined(
     checks: checks.map(([check, section]): CheckResult => {
       const what = wrong[check];
       const about = { check, section, says: `It must ${check}.`, text: check };
-      const failure = { link: `docs/contract.md#${section}`, expected: 'this', seen: 'that', calls: [], hint: 'Mend it.' };
+      const failure = { link: `docs/contract.md#${section}`, expected: 'this', seen: 'that', calls: [], hint: 'Fix it.' };
       if (what === undefined) return { ...about, outcome: 'pass' };
       return what === 'fail' ? { ...about, outcome: 'fail', failure } : { ...about, outcome: 'not-tried', cause: what };
     }),
   };
 }
 
-/** The progress after these outcomes, each job's in their order. */
+/** Returns a submission's progress after these outcomes. An array lists successive attempts of one job. */
 export function progress(outcomes: Readonly<Record<string, JobOutcome | readonly JobOutcome[]>>): SubmissionProgress {
   return new Map(
     Object.entries(outcomes).map(([job, some]): [string, JobProgress] => {
       const all = Array.isArray(some) ? (some as readonly JobOutcome[]) : [some as JobOutcome];
       const outcome = all.at(-1) ?? pass;
-      const settled = outcome.verdict !== 'undecided' || all.length >= attemptsMax;
+      const settled = outcome.verdict !== 'undecided' || all.length >= jobAttemptsMax;
       return [job, { outcome, settled, attempts: all.length, ms: 1_500 * all.length, widening: 1 }];
     }),
   );
@@ -108,12 +109,12 @@ export function progress(outcomes: Readonly<Record<string, JobOutcome | readonly
 
 export const prepared = { prepare: pass, contract: examined() };
 
-/** One grade of each kind that there is. */
+/** Returns one grade for each situation that the outputs must handle. */
 export function smallClass(): Grade[] {
   const never = [undecided('lab'), undecided('lab'), undecided('lab')];
   const build: JobOutcome = {
     verdict: 'fail',
-    findings: [{ property: 'build', summary: 'It does not build: it ended with exit code 2, running make', details: ['node.c:1: error'] }],
+    findings: [{ property: 'build', summary: 'It does not build: it exited with code 2, running make', details: ['node.c:1: error'] }],
     remarks: [],
   };
   const all = { 'reads/deposed/1': pass, 'reads/deposed/2': pass, 'reads/fresh/1': pass, 'once/retries/1': pass };

@@ -1,15 +1,15 @@
 import { RunBuilder } from '../../check/testdata/run-builder.ts';
 import type { Run } from '../../check/facts/facts.ts';
 
-/** Writes on one key for two seconds and reads beside them, with the mistakes that a test wants. */
+/** Builds a two-second run with writes and reads on one key, and injects the given anomalies. */
 export function smallRun(
   wrong: {
     /** A read during the faults returns a value that was overwritten long before. */
     readonly stale?: true;
-    /** The last write that was acknowledged during the faults is nowhere afterwards. */
+    /** The last write that was acknowledged during the faults is missing afterwards. */
     readonly lost?: true;
     readonly lagMs?: number;
-    /** Processes wait for a processor this long in each second. */
+    /** CPU wait time per second. */
     readonly waitMs?: number;
     readonly skipped?: true;
     readonly coverage?: readonly { readonly name: string; readonly atLeast: number }[];
@@ -40,7 +40,7 @@ export function smallRun(
   for (const ms of [1_000, 2_000])
     if (wrong.waitMs !== undefined) run.observe(ms, { f: 'processor-wait', value: { ms: wrong.waitMs } });
   if (wrong.skipped === true)
-    run.stage(500, 's1', 'skipped', { kind: 'kill', target: 'leader' }, { reason: 'nobody leads' });
+    run.stage(500, 's1', 'skipped', { kind: 'kill', target: 'leader' }, { reason: 'there is no leader' });
   if (wrong.labFailure === true) run.observe(950, { f: 'lab-failure', value: { message: 'the disk is full' } });
   return run.observe(1_900, { f: 'usage', value: { peerBytesSent: {}, diskBytes: {} } }).phase(2_300, 'stop').build();
 }

@@ -1,6 +1,6 @@
 /**
- * Finds out whether a build failed because of this machine, and not because of the submission. Each `why…` returns
- * the machine's problem with its remedy, or undefined if it finds none.
+ * Detects builds that failed because of this machine and not because of the submission. Each `why…` function
+ * returns the machine's problem and its remedy, or undefined if it finds none.
  */
 import { constants, existsSync } from 'node:fs';
 import { access, statfs } from 'node:fs/promises';
@@ -10,7 +10,10 @@ import { ownTemporaryFolder } from '../../cluster/process/work-folder.ts';
 
 const freeBytesMin = 16 * 2 ** 20;
 
-/** Go, Cargo and npm cannot build without a home for their caches, and cron jobs and autograders often have none. */
+/**
+ * Provides a writable home folder. Go, Cargo and npm need one for their caches, and cron jobs and autograders
+ * often have none.
+ */
 export async function ensureHome(environment: NodeJS.ProcessEnv = process.env): Promise<void> {
   const allows = (mode: number): Promise<boolean> =>
     access(environment.HOME ?? '', mode).then(
@@ -19,25 +22,28 @@ export async function ensureHome(environment: NodeJS.ProcessEnv = process.env): 
     );
   if (await allows(constants.W_OK)) return;
   const folder = await ownTemporaryFolder(`raft-lab-home-${process.getuid?.() ?? 0}`);
-  // A read-only home may hold toolchains.
+  // Keep a read-only home, because it may contain toolchains, and redirect only the cache.
   if (await allows(constants.R_OK)) environment.XDG_CACHE_HOME ??= folder;
   else environment.HOME = folder;
 }
 
-/** The shell's and make's words for a program that is not in PATH, or only in folders that are closed to the user. */
+/**
+ * Matches the errors of sh and make for a program that is not in PATH, or only in folders that the user
+ * cannot access.
+ */
 const notFound =
   /^(?:\S*sh: (?:line )?(?:\d+: )?|make(?:\[\d+\])?: )([\w.+-]+): (?:(?:command )?not found|Permission denied|No such file or directory)$/im;
 
-/** @param output of a build on this machine, in `copy` */
+/** @param output the output of a build that ran on this machine in the folder `copy` */
 export function whyToolIsMissing(output: string, copy: string): string | undefined {
   const program = notFound.exec(output)?.[1];
   return program === undefined ? undefined : whyNotInstalled(program, copy);
 }
 
-/** A program without a path that the submission does not contain has to come from this machine. */
+/** A bare program name that is not a file of the submission must be installed on this machine. */
 export function whyNotInstalled(program: string, copy: string): string | undefined {
   if (program.includes('/') || existsSync(join(copy, program))) return undefined;
-  return `The submission's user finds no "${program}" on this machine. Install it for everybody and grade again, unless the submission has misspelled it.`;
+  return `"${program}" was not found on this machine for the submission's user. Unless the submission misspelled it, install it for all users and grade again.`;
 }
 
 export async function whyNoSpace(folders: readonly string[]): Promise<string | undefined> {
@@ -45,7 +51,7 @@ export async function whyNoSpace(folders: readonly string[]): Promise<string | u
     const disk = await statfs(folder).catch(() => undefined);
     // Some file systems report no size at all.
     if (disk !== undefined && disk.blocks > 0 && disk.bavail * disk.bsize < freeBytesMin)
-      return `The disk of ${folder} is full. Make room, and grade again.`;
+      return `The disk of ${folder} is full. Free some space, and grade again.`;
   }
   return undefined;
 }
@@ -53,9 +59,9 @@ export async function whyNoSpace(folders: readonly string[]): Promise<string | u
 const unreachableRegistry =
   /dial tcp|no such host|i\/o timeout|TLS handshake|toomanyrequests|connection (refused|reset)|Client\.Timeout|proxyconnect|Service Unavailable|ECONNRESET|ECONNREFUSED|EPIPE|socket hang up|no space left/i;
 
-/** @param end of an image's build, whose `problem` is the engine's message */
+/** @param end the result of an image build; its `problem` is the container engine's message */
 export function whyEngineFailed({ problem = '' }: BuildEnd): string | undefined {
-  // This message quotes the Dockerfile, which may contain any words.
+  // The message for a failed build step quotes the Dockerfile, so it could match the pattern by accident.
   if (problem.includes('returned a non-zero code') || !unreachableRegistry.test(problem)) return undefined;
   return `The container engine or its registry failed: ${problem}. Check both, or pull the base image beforehand, and grade again.`;
 }

@@ -5,15 +5,15 @@ import { calibrationOf, calibrationPlan, widenedPlan, wideningFor } from './cali
 
 const fast = { startMs: 1_500, silenceMs: 300, lagMs: 0 };
 
-describe('limits', () => {
-  test('stay as they are on a machine that is fast enough', () => {
+describe('time limits', () => {
+  test('are unchanged on a machine that is fast enough', () => {
     expect(wideningFor([fast, { ...fast, startMs: 4_000 }])).toMatchObject({
       factor: 1,
       says: expect.stringMatching(/^(?!.*\d times).*4\.0 s/),
     });
   });
 
-  test('widen with the longest measurement of the slowest worker', () => {
+  test('grow with the worst measurement of the slowest worker', () => {
     expect(wideningFor([fast, { ...fast, startMs: 7_000 }]).factor).toBe(2);
     expect(wideningFor([{ ...fast, silenceMs: 2_000 }]).factor).toBe(1.5);
     expect(wideningFor([{ ...fast, lagMs: 600 }])).toMatchObject({
@@ -22,18 +22,18 @@ describe('limits', () => {
     });
   });
 
-  test('widen four times at most', () => {
+  test('grow by a factor of four at most', () => {
     expect(wideningFor([{ ...fast, startMs: 1_000_000 }]).factor).toBe(4);
   });
 
-  test('of a plan are those that cost points', () => {
+  test('of a plan change only for recovery', () => {
     const widened = widenedPlan(calibrationPlan, { factor: 2.5, says: '' });
     expect(widened).toEqual({ ...calibrationPlan, recoverWithinMs: 12_500 });
     expect(contradictions(widened)).toEqual([]);
   });
 });
 
-test('a calibration is read from the run: the longest silence of writes, and the longest standstill', () => {
+test('calibration measures the longest gap between writes and the longest stall of a run', () => {
   const run = new RunBuilder()
     .phase(0, 'start')
     .phase(1_000, 'faults')

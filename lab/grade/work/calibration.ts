@@ -1,30 +1,31 @@
 /**
- * How slow this machine is, measured with the lab's own node, and by how much all time limits widen for it.
+ * Measures how slow this machine is by running the reference node, and derives a factor for all time limits.
  */
 import * as z from 'zod';
+import { calibratedFactor } from '../../support/overload.ts';
 import { drawPlan } from '../../formats/plan/draw-plan.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 
 export const calibrationSchema = z.strictObject({
-  /** From the beginning until every node was up. */
+  /** The time until every node was ready. */
   startMs: z.number(),
-  /** The longest time without an accepted write, over a leader that was killed and one that was cut off. */
+  /** The longest time without an acknowledged write, in a run that kills one leader and isolates another. */
   silenceMs: z.number(),
-  /** The longest standstill of the lab's own event loop. */
+  /** The longest stall of the lab's event loop. */
   lagMs: z.number(),
 });
 export type Calibration = z.infer<typeof calibrationSchema>;
 
-/** A machine with two free cores needs less. On a slower one, limits widen in proportion. */
+/**
+ * The baseline, which a machine with two idle cores stays below. On a slower machine, limits grow
+ * proportionally.
+ */
 const usual: Calibration = { startMs: 4_000, silenceMs: 1_500, lagMs: 250 };
 
 export type Widening = ReturnType<typeof wideningFor>;
 
-const factorMax = 4;
-const stepsInOne = 2;
-
-/** The reference node loses its leader twice. */
+/** A plan in which the cluster loses its leader twice. */
 export const calibrationPlan: Plan = {
   ...drawPlan({ seed: 1, nodes: 3, durationMs: 6_000, kinds: [], rate: 300 }),
   schedule: [
@@ -54,24 +55,24 @@ export function calibrationOf({ phases, operations, lags }: Facts, startMs: numb
   return { startMs, silenceMs: Math.round(silenceNs / 1e6), lagMs };
 }
 
-/** The slowest of several calibrations decides. */
+/** Returns the time limit factor. The slowest of the calibrations determines it. */
 export function wideningFor(calibrations: readonly Calibration[]) {
   const worst = (of: keyof Calibration): number => Math.max(0, ...calibrations.map((one) => one[of]));
   const ratios = (['startMs', 'silenceMs', 'lagMs'] as const).map((what) => worst(what) / usual[what]);
-  const factor = Math.min(factorMax, Math.max(1, Math.ceil(Math.max(...ratios) * stepsInOne) / stepsInOne));
-  const measured = `On this machine the lab's own node was up in ${seconds(worst('startMs'))}, went at most ${seconds(worst('silenceMs'))} without an accepted write when its leader was killed and cut off, and the lab stood still for at most ${worst('lagMs')} ms`;
+  const factor = calibratedFactor(Math.max(...ratios));
+  const measured = `On this machine the reference node started in ${seconds(worst('startMs'))}, acknowledged no write for at most ${seconds(worst('silenceMs'))} after losing its leader, and the lab stalled for at most ${worst('lagMs')} ms`;
   return {
-    /** All time limits are multiplied by it: 1 on a machine that is fast enough, at most `factorMax`. */
+    /** All time limits are multiplied by this factor. It is 1 on a machine that is fast enough. */
     factor,
-    /** For the reports. */
+    /** A description for the reports. */
     says:
       factor === 1
-        ? `${measured}: time limits are as the contract and the plans word them.`
-        : `${measured}: time limits are ${factor} times as long as the contract and the plans word them.`,
+        ? `${measured}. The standard time limits apply.`
+        : `${measured}. Time limits are ${factor} times the standard ones.`,
   };
 }
 
-/** The plan with more time to recover. The schedule and the clients' own timeouts stay. */
+/** Returns the plan with a longer recovery limit. The schedule and the clients' timeouts are unchanged. */
 export function widenedPlan(plan: Plan, { factor }: Widening): Plan {
   return { ...plan, recoverWithinMs: Math.round(plan.recoverWithinMs * factor) };
 }

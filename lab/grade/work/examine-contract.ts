@@ -19,9 +19,9 @@ import { despiteOverload, overloadWords, startLoadMeter, type Load, type TimedAt
 import type { Widening } from './calibration.ts';
 
 /**
- * Lets the doctor go through sections of the contract, and notes the features that all nodes list. Resolves
- * with undefined when it was told to stop.
- * @param leaderMs how long to wait for a leader, on a machine that is fast enough
+ * Runs the doctor's checks for the given contract sections, and records the features that all nodes list.
+ * Resolves with undefined if aborted.
+ * @param leaderMs how long to wait for a leader, before scaling for a slow machine
  */
 export async function examineContract(
   node: NodeUnderTest,
@@ -68,7 +68,8 @@ async function examineOnce(
   if (exitCodeOf(findings) === 4 && untried?.outcome === 'not-tried')
     return { result: labsFault(untried.check, untried.reason), timeouts: [] };
   const statuses = await statusesOf(cluster, factor);
-  // Without any status the node would seem to list no feature, and lose the items that need one.
+  // If every status request timed out, the node would seem to list no features and lose the items that need
+  // one.
   if (statuses.every(({ outcome }) => outcome.kind === 'none' && outcome.code === 'timeout'))
     timeouts.push(meter.lap());
   const features = [...featuresIn(statuses.filter((answer) => jsonObjectOf(answer) !== undefined))];
@@ -78,8 +79,9 @@ async function examineOnce(
 const serverError = 500;
 
 /**
- * A wrong response that came at once is wrong on any machine. A check may have lacked time if it waited as long as a
- * limit, or if the node last said that it has no leader or does not know the outcome.
+ * Returns whether a check may have failed only for lack of time: it ran as long as a time limit, or the
+ * node's last response reported no leader or an unknown outcome. An immediate wrong response is wrong on any
+ * machine.
  */
 function mayBeTimeout(finding: CheckFinding, ms: number, limitMs: number): boolean {
   if (finding.outcome === 'pass') return false;

@@ -1,4 +1,7 @@
-/** The smallest thing that is graded: kept in the journal, and not done again once it is decided. */
+/**
+ * A job is the smallest unit of grading. Its outcome is stored in the journal, and a conclusive job is never
+ * rerun.
+ */
 import * as z from 'zod';
 import { failureSchema } from '../../conformance/api/doctor.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
@@ -7,9 +10,9 @@ import { reproducerInfo } from '../../results/report/run-info.ts';
 export type Job =
   /** Copies the submission and builds it. */
   | { readonly kind: 'prepare' }
-  /** Lets the doctor examine it. */
+  /** Runs the doctor's contract checks. */
   | { readonly kind: 'contract' }
-  /** Runs the conformance cases that the rubric names or, in a retry, `only` those that are still open. */
+  /** Runs the rubric's conformance test cases. A retry runs `only` those without a conclusive result. */
   | { readonly kind: 'rules'; readonly only?: readonly string[] }
   /** Runs a plan of the rubric with one seed. */
   | { readonly kind: 'plan'; readonly part: string; readonly item: string; readonly plan: Plan };
@@ -18,12 +21,12 @@ export function jobKey(job: Job): string {
   return job.kind === 'plan' ? `${job.part}/${job.item}/${job.plan.seed}` : job.kind;
 }
 
-/** A failure, in words that a student can act on. */
+/** A failure, described so that a student can act on it. */
 const findingSchema = z.strictObject({
   /** The property or the check. */
   property: z.string(),
   summary: z.string(),
-  /** The rule that is probably broken, and the lines that show it. */
+  /** The rule that is probably violated, and the evidence for it. */
   why: z.string().optional(),
   /** Operations with their times, or a node's output. */
   details: z.array(z.string()),
@@ -34,12 +37,12 @@ export type JobFinding = z.infer<typeof findingSchema>;
 const skipSchema = z.strictObject({
   reason: z.string(),
   remedy: z.string(),
-  /** Set if only a machine that can inject disk faults can do better. */
+  /** Set if the job can be completed only on a machine that supports disk faults. */
   lacks: z.literal('disk-faults').optional(),
 });
 export type JobSkip = z.infer<typeof skipSchema>;
 
-/** An `Examined` of `check-outcome.ts`. Journals of earlier versions lack it. */
+/** An `Examined` of `check-outcome.ts`. Missing in journals of earlier versions. */
 const examinedSchema = z.record(z.string(), z.number()).readonly().optional();
 
 const checkSchema = z.strictObject({
@@ -47,37 +50,37 @@ const checkSchema = z.strictObject({
   section: z.string(),
   says: z.string(),
   outcome: z.enum(['pass', 'fail', 'not-tried']),
-  /** Why it was not tried, as the doctor names the causes. */
+  /** Why the check was not run, as one of the doctor's cause codes. */
   cause: z.string().optional(),
-  /** Set if it was not tried because the lab cannot test it here. */
+  /** Set if the check was not run because the lab cannot test it on this machine. */
   skipped: skipSchema.optional(),
   /** What a check that passed has examined. */
   examined: examinedSchema,
-  /** The wrong behaviour of the node, if the check is a question that it failed. */
+  /** What the node did wrong, if the check is a failed conformance test case. */
   seen: z.string().optional(),
-  /** The report of it, for people. */
+  /** The human-readable report. */
   text: z.string(),
-  /** Of a check of the doctor's that failed. */
+  /** The details of a failed doctor check. */
   failure: failureSchema.optional(),
 });
 export type CheckResult = z.infer<typeof checkSchema>;
 
 const evidence = {
-  /** The reasons for lost points, or for a run that decides nothing. */
+  /** Why points were lost, or why the run was inconclusive. */
   findings: z.array(findingSchema),
-  /** Broken properties that belong to another part. */
+  /** Violations of properties that are graded in another part. */
   remarks: z.array(findingSchema),
-  /** The run's folder, relative to the output's. */
+  /** The run's folder, relative to the output folder. */
   run: z.string().optional(),
-  /** The command that shows it again. */
+  /** The command that replays the run. */
   replay: z.string().optional(),
-  /** The fewest steps that show the failure with one node. */
+  /** The minimal single-node reproducer of the failure. */
   smallTest: reproducerInfo.strict().optional(),
-  /** Why the search for those steps failed. */
+  /** The error that stopped the search for a reproducer. */
   reproducerError: z.string().optional(),
-  /** What the deciding properties of a run that passed have examined. */
+  /** For a passed run: what the graded properties examined. */
   examined: examinedSchema,
-  /** Properties of such a run that could not be checked, each with the reason and the remedy. */
+  /** For a passed run: the properties that could not be checked, each with the reason and the remedy. */
   unchecked: z.array(z.string()).optional(),
 };
 
@@ -85,11 +88,11 @@ export const outcomeSchema = z.discriminatedUnion('verdict', [
   z.strictObject({ verdict: z.literal('pass'), ...evidence }),
   z.strictObject({ verdict: z.literal('fail'), ...evidence }),
   /**
-   * `lab`: the lab or its machine is the reason, and no points may depend on it. `node`: the node did too
-   * little to be judged.
+   * Inconclusive. With cause `lab`, the lab or its machine is at fault and no points may be lost. With cause
+   * `node`, the node did too little work for a verdict.
    */
   z.strictObject({ verdict: z.literal('undecided'), cause: z.enum(['lab', 'node']), ...evidence }),
-  /** The run found no violation, but did not test all that the item is about. */
+  /** The run found no violation, but could not test everything that the item covers. */
   z.strictObject({ verdict: z.literal('skipped'), skipped: skipSchema, ...evidence }),
   z.strictObject({
     verdict: z.literal('examined'),
@@ -109,29 +112,26 @@ export function failedOutcome(property: string, summary: string, details: string
   return { verdict: 'fail', findings: [{ property, summary, details }], remarks: [] };
 }
 
-/** The lab or its machine kept a job from being done. */
+/** The outcome of a job that could not be completed because of the lab or its machine. */
 export function labsFault(property: string, summary: string): JobOutcome {
   return { verdict: 'undecided', cause: 'lab', findings: [{ property, summary, details: [] }], remarks: [] };
 }
 
-/** How often one grading tries a job that stays undecided. A failure stands, and is not tried again. */
-export const attemptsMax = 3;
-
 export interface JobProgress {
   readonly outcome: JobOutcome;
-  /** Whether the outcome counts for the grade. If it decides nothing, `retries.ts` may still try again. */
+  /** Whether the outcome counts for the grade. `retries.ts` may still retry an inconclusive one. */
   readonly settled: boolean;
   readonly attempts: number;
-  /** The time of all attempts together. */
+  /** The total time of all attempts. */
   readonly ms: number;
-  /** By how much time limits were widened, at most. */
+  /** The largest factor by which time limits were extended in any attempt. */
   readonly widening: number;
 }
 
 /** The outcomes of a submission's jobs, by key. */
 export type SubmissionProgress = ReadonlyMap<string, JobProgress>;
 
-/** The outcome of a job that is settled. */
+/** Returns the outcome of a job, or undefined if it is not settled. */
 export function finalOutcome(progress: SubmissionProgress, job: string): JobOutcome | undefined {
   const { settled, outcome } = progress.get(job) ?? {};
   return settled === true ? outcome : undefined;

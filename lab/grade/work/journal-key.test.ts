@@ -13,10 +13,10 @@ const stateOf = (user: string) => ({ XDG_STATE_HOME: join(folder, user, '.local'
 const homeOf = (user: string): Promise<string> => Promise.resolve(join(folder, user));
 
 test.each([
-  ['the invoking user began', 'teacher', 'teacher'],
-  ['root began', 'root', 'root'],
-  ['a third user began', 'other', 'root'],
-])('under sudo, a journal that %s gets the right key', async (_, signer, expected) => {
+  ['the invoking user started', 'teacher', 'teacher'],
+  ['root started', 'root', 'root'],
+  ['a third user started', 'other', 'root'],
+])('under sudo, a journal that %s gets the expected key', async (_, signer, expected) => {
   await journalKey(stateOf('teacher'));
   const path = join(folder, 'journal.jsonl');
   await writeFile(path, signLines(['{"a":1}'], await journalKey(stateOf(signer))));

@@ -8,21 +8,21 @@ import { notStored, usage } from '../../support/lab-error.ts';
 import { readSignedLines } from './signed-lines.ts';
 
 const keyBytes = 32;
-/** Replaces the user's own key, so that gradings of several machines can be merged. */
+/** Overrides the user's own key, so that journals from several machines can be merged. */
 export const keyVariable = 'RAFT_LAB_JOURNAL_KEY';
 const givenLengthMin = 32;
 
 /**
- * The key that signs this user's journals. It comes from the environment. Otherwise it is made on first use,
- * and kept apart from the grades, in a file that only this user can read.
- * @throws LabError `usage` if the given one is short, and `store` if it cannot be kept
+ * Returns the key that signs this user's journals. Unless the environment provides one, it is generated on
+ * first use and stored outside the output folder, in a file that only this user can read.
+ * @throws LabError `usage` if the provided key is too short, and `store` if the key cannot be stored
  */
 export async function journalKey(environment: NodeJS.ProcessEnv = process.env): Promise<Buffer> {
   const keyText = environment[keyVariable];
   if (keyText !== undefined) {
     if (keyText.length >= givenLengthMin) return Buffer.from(keyText);
     throw usage(
-      `${keyVariable} has ${keyText.length} characters, and needs ${givenLengthMin} at least, such as "openssl rand -hex 32" prints. In CI, an empty one is a secret that this run does not get.`,
+      `${keyVariable} has ${keyText.length} characters, but needs at least ${givenLengthMin}. Generate a key with "openssl rand -hex 32". In CI, an empty value means that the secret is not available to this run.`,
     );
   }
   const file = keyFileIn(environment.XDG_STATE_HOME ?? stateIn(homedir()));
@@ -32,15 +32,15 @@ export async function journalKey(environment: NodeJS.ProcessEnv = process.env): 
     if (kept?.length === keyBytes) return kept;
     const half = `${file}.${randomBytes(4).toString('hex')}`;
     await writeFile(half, randomBytes(keyBytes), { mode: 0o600, flag: 'wx' });
-    // The second of two concurrent graders takes the key of the first.
+    // `link` fails if the file exists, so the second of two concurrent graders uses the key of the first.
     await link(half, file).catch((error: unknown) => {
       if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
     });
     await rm(half);
     return await readFile(file);
   } catch (cause) {
-    const advice = 'Name a folder that only you can write to in XDG_STATE_HOME.';
-    throw notStored('cannot keep the key that signs the journal of a grading', cause, advice);
+    const advice = 'Set XDG_STATE_HOME to a folder that only you can write to.';
+    throw notStored('cannot store the key that signs the grading journal', cause, advice);
   }
 }
 
@@ -48,8 +48,9 @@ const stateIn = (home: string): string => join(home, '.local', 'state');
 const keyFileIn = (state: string): string => join(state, 'raft-lab', 'journal-key');
 
 /**
- * The key for the journal at `path`, which need not exist. Under `sudo`, a journal that the invoking user began
- * continues with that user's key, so that root grades only what was skipped. No other user's key is trusted.
+ * Returns the key for the journal at `path`, which need not exist. Under `sudo`, a journal that the invoking
+ * user started keeps that user's key, so that root grades only what was skipped. No other user's key is
+ * trusted.
  */
 export async function keyForJournal(
   path: string,

@@ -8,7 +8,7 @@ const point = { check: 'starts', section: 'readiness', says: 'It starts.', outco
 const report = (...lines: string[]): string =>
   ['FAIL starts', 'contract  It starts.', '          docs/contract.md#readiness', ...lines].join('\n     ');
 const short = ['expected  200', 'seen      nothing', 'hint      Listen.'];
-/** A node's answers may have several lines, which the doctor did not indent. */
+/** A node's response may span several lines, which released versions of the doctor did not indent. */
 const long = [
   'expected  200',
   'seen      500 <p>\nbroken</p>',
@@ -30,11 +30,11 @@ function lineWith(check: CheckResult): string {
 
 function read(line: string): JobLine {
   const [job] = contentOf([line]).jobs;
-  if (job === undefined) throw new TypeError('the line is a job');
+  if (job === undefined) throw new TypeError('expected a job line');
   return job;
 }
 
-test('the text of a released journal becomes the data of its failure', () => {
+test('the failure text in a released journal is parsed into structured data', () => {
   const failure = {
     link: 'docs/contract.md#readiness',
     expected: '200',
@@ -51,24 +51,27 @@ test('the text of a released journal becomes the data of its failure', () => {
   });
 });
 
-test.each([[short], [long]])('a grade words a released failure as the release did', (lines) => {
-  const { outcome } = read(lineWith({ ...point, text: report(...lines) }));
-  const grade = gradeOf(smallRubric, submission(), progress({ prepare: pass, contract: outcome }));
-  const details = lines.flatMap((line) => line.split('\n'));
-  const head = ['FAIL starts', 'contract  It starts.', '          docs/contract.md#readiness'];
-  expect(grade.obstacle?.details).toEqual([...head, ...details]);
-  expect(grade.parts[0]?.items[0]?.standing).toMatchObject({
-    shown: [{ findings: [{ details: ['contract  docs/contract.md#readiness', ...details] }] }],
-  });
-});
+test.each([[short], [long]])(
+  'a grade shows a failure from a released journal with its original text',
+  (lines) => {
+    const { outcome } = read(lineWith({ ...point, text: report(...lines) }));
+    const grade = gradeOf(smallRubric, submission(), progress({ prepare: pass, contract: outcome }));
+    const details = lines.flatMap((line) => line.split('\n'));
+    const head = ['FAIL starts', 'contract  It starts.', '          docs/contract.md#readiness'];
+    expect(grade.obstacle?.details).toEqual([...head, ...details]);
+    expect(grade.parts[0]?.items[0]?.standing).toMatchObject({
+      shown: [{ findings: [{ details: ['contract  docs/contract.md#readiness', ...details] }] }],
+    });
+  },
+);
 
-test('a released line reads the same after it was merged, so that it is not taken for another attempt', () => {
+test('a released line is unchanged by merging, so that it is not counted as a second attempt', () => {
   const merged = JSON.stringify(read(lineWith({ ...point, text: report(...long) })));
   expect(JSON.stringify(read(merged))).toBe(merged);
 });
 
-test('the text is not read if the line has the data, or if it is no report of the doctor', () => {
-  const failure = { link: 'here', expected: 'this', seen: 'that', calls: [], hint: 'Mend it.' };
+test('the text is not parsed if the line has structured data, or if it is not a doctor report', () => {
+  const failure = { link: 'here', expected: 'this', seen: 'that', calls: [], hint: 'Fix it.' };
   for (const check of [
     { ...point, text: report(...short), failure },
     { ...point, text: 'Give one vote.\nexpected  one\nseen      two' },

@@ -1,4 +1,4 @@
-/** The two kinds of lines in a journal: the class that is graded, and a job that is done. */
+/** The two kinds of journal lines: the class that is being graded, and a finished job. */
 import * as z from 'zod';
 import type { Failure } from '../../conformance/api/doctor.ts';
 import { outcomeSchema } from './job.ts';
@@ -10,7 +10,10 @@ export const jobLineSchema = z.strictObject({
   digest: z.string(),
   cluster: z.string(),
   job: z.string(),
-  /** A digest of the job's content: under the same name, another rubric may have another plan. */
+  /**
+   * A digest of the job's definition, because a job with the same key may have a different plan in another
+   * rubric.
+   */
   content: z.string(),
   ms: z.number(),
   worker: z.string(),
@@ -19,7 +22,10 @@ export const jobLineSchema = z.strictObject({
 });
 export type JobLine = z.infer<typeof jobLineSchema>;
 
-/** A class as its journal keeps it: its pages can be written without its folder and without its rubric. */
+/**
+ * A class as stored in the journal. This suffices to render its pages without the class folder or the rubric
+ * file.
+ */
 const gradedClassSchema = z.strictObject({
   cluster: z.enum(['docker', 'process']),
   rubric: rubricSchema,
@@ -30,8 +36,8 @@ export type GradedClass = z.infer<typeof gradedClassSchema>;
 export const classLineSchema = z.strictObject({ class: gradedClassSchema });
 
 /**
- * The jobs, the class as the last line about it has it (none if an earlier version wrote the journal), and the
- * rubrics of all such lines.
+ * Parses journal lines into the jobs, the most recently recorded class, and the rubrics of all recorded
+ * classes. Journals of earlier versions record no class.
  */
 export function contentOf(lines: readonly string[]) {
   const jobs: JobLine[] = [];
@@ -46,7 +52,10 @@ export function contentOf(lines: readonly string[]) {
   return { gradedClass: classes.at(-1), rubrics: classes.map(({ rubric }) => rubric), jobs };
 }
 
-/** Released versions kept a failed check of the doctor's only as the text that its terminal showed. */
+/**
+ * Released versions stored a failed doctor check only as terminal text. This recovers the structured failure
+ * from it.
+ */
 function withFailures(line: JobLine): JobLine {
   if (line.outcome.verdict !== 'examined') return line;
   const checks = line.outcome.checks.map((check) => {

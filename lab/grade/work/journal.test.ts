@@ -15,7 +15,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(directory, { recursive: true, force: true }));
 
-/** The content of each job: its name, in this test. */
+/** The content digest of each job. This test uses a readable string instead. */
 const jobs = new Map(
   ['prepare', 'contract', 'reads/deposed/1', 'reads/fresh/1', 'a', 'b'].map((job) => [job, `does ${job}`]),
 );
@@ -52,7 +52,7 @@ async function filled(): Promise<void> {
   ]);
 }
 
-test('finished jobs are known again', async () => {
+test('finished jobs are restored when the journal is reopened', async () => {
   await filled();
   const again = await reopened();
   expect(again.of()).toEqual({ prepare: 'pass', contract: 'examined', 'reads/deposed/1': 'fail' });
@@ -65,23 +65,23 @@ test('finished jobs are known again', async () => {
   });
 });
 
-describe('does not count', () => {
+describe('a recorded job', () => {
   beforeEach(filled);
 
-  test('if the rubric has changed the job, and all others do', async () => {
+  test('is ignored if the rubric changed it, while the other jobs still count', async () => {
     const changed = new Map([...jobs, ['reads/deposed/1', 'does something else']]);
     expect((await reopened({ jobs: changed })).of()).toEqual({ prepare: 'pass', contract: 'examined' });
     await using journal = await open({ jobs: changed });
     expect(journal.wasGradedBefore(ada)).toBe(true);
   });
 
-  test('for another cluster, or a submission that has changed', async () => {
+  test('is ignored for another cluster or a changed submission', async () => {
     expect((await reopened({ cluster: 'docker' })).of()).toEqual({});
     expect((await reopened()).of({ ...ada, digest: 'other' })).toEqual({});
     expect((await reopened()).of({ ...ada, id: 'eve' })).toEqual({});
   });
 
-  test('and a new submission is told from one that was graded in another version', async () => {
+  test('distinguishes a resubmission from a new submission', async () => {
     await using journal = await open();
     expect(
       [ada, { ...ada, digest: 'other' }, { ...ada, id: 'eve' }].map((one) => journal.wasGradedBefore(one)),
@@ -89,7 +89,7 @@ describe('does not count', () => {
   });
 });
 
-test('a line that was torn when the lab was killed is nobody’s, and the next one stands by itself', async () => {
+test('a torn last line is discarded, and does not corrupt the next line', async () => {
   await filled();
   const whole = await readFile(file, 'utf8');
   await writeFile(file, whole.slice(0, -25));
@@ -105,7 +105,7 @@ describe('a line that the grader did not write', () => {
   const forged = `${JSON.stringify({ submission: 'ada', digest: ada.digest, cluster: 'process', job: 'reads/deposed/1', content: 'does reads/deposed/1', ms: 1, worker: 'here', widening: 1, outcome: pass })}\n`;
   beforeEach(filled);
 
-  test('does not count, and the user is told', async () => {
+  test('is ignored, with a warning', async () => {
     await appendFile(file, `${forged}nonsense\n`);
     expect((await reopened()).of()).toHaveProperty('reads/deposed/1', 'fail');
     expect(said).toEqual([expect.stringMatching(/^2 lines .*journal\.jsonl/)]);
@@ -116,7 +116,7 @@ describe('a line that the grader did not write', () => {
     expect((await reopened()).of()).toMatchObject({ 'reads/deposed/1': 'fail', 'reads/fresh/1': 'pass' });
   });
 
-  test('does not count under another key, nor in another place', async () => {
+  test('is detected by a different key, or by a missing predecessor', async () => {
     expect((await reopened({}, Buffer.alloc(32, 2))).of()).toEqual({});
     expect(said).toEqual([expect.stringMatching(/^3 lines/)]);
     const lines = (await readFile(file, 'utf8')).split('\n');
@@ -125,7 +125,7 @@ describe('a line that the grader did not write', () => {
     expect(said).toEqual([expect.stringMatching(/^1 lines/)]);
   });
 
-  test('is noticed while grading is at work, and told once', async () => {
+  test('is detected during grading, and reported once', async () => {
     {
       await using journal = await open();
       await appendFile(file, forged);
@@ -139,7 +139,7 @@ describe('a line that the grader did not write', () => {
   });
 });
 
-test('the key is made once, and only its user can read it', async () => {
+test('the key is generated once, and only its owner can read it', async () => {
   const environment = { XDG_STATE_HOME: join(directory, 'state') };
   const keys = await Promise.all([journalKey(environment), journalKey(environment)]);
   expect(keys[0]).toEqual(keys[1]);
@@ -148,13 +148,13 @@ test('the key is made once, and only its user can read it', async () => {
   await expect(journalKey({ XDG_STATE_HOME: '/dev/null' })).rejects.toThrow('XDG_STATE_HOME');
 });
 
-test('a key from the environment replaces the user’s, and is refused if it is short', async () => {
+test('a key from the environment overrides the user’s key, and is rejected if it is too short', async () => {
   const key = 'x'.repeat(32);
   expect(await journalKey({ RAFT_LAB_JOURNAL_KEY: key })).toEqual(Buffer.from(key));
   await expect(journalKey({ RAFT_LAB_JOURNAL_KEY: '' })).rejects.toThrow(/RAFT_LAB_JOURNAL_KEY.* 0 .* 32\b/);
 });
 
-test('the class is written when grading begins, and again only if it has changed', async () => {
+test('the class is recorded when grading starts, and again only if it has changed', async () => {
   const written = async () => (await readFile(file, 'utf8')).split('\n').length - 1;
   const gradedClass = { cluster: 'process', rubric: smallRubric, submissions: [ada] } as const;
   for (const expected of [1, 1]) {
@@ -168,7 +168,7 @@ test('the class is written when grading begins, and again only if it has changed
   expect(await readFile(file, 'utf8')).not.toContain(ada.directory);
 });
 
-test('an undecided job is settled by its third attempt, and earlier by a decision', async () => {
+test('an inconclusive job is settled by its third attempt, or earlier by a conclusive one', async () => {
   await using journal = await open();
   const tried = () => journal.progressOf(ada).get('a');
   await journal.done(ada, 'a', undecided('lab'), took(1));

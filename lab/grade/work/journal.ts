@@ -1,6 +1,7 @@
 /**
- * The outcomes of all jobs, one JSON object a line, on disk before they count. A grading that was killed
- * reads the journal and goes on. Points depend on it, so only lines that this user's grader has signed count.
+ * The journal records the outcome of every job as one line of JSON, which is flushed to disk before it
+ * counts. A grader that was killed resumes from it. Grades depend on it, so only lines signed with this
+ * user's key count.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { hash } from 'node:crypto';
@@ -20,21 +21,21 @@ import type { TaskResult } from './workforce.ts';
 import { formerDigest } from '../rubric/former-digest.ts';
 import { questionsOf, type Rubric } from '../rubric/rubric.ts';
 
-/** The journal's file, relative to the outputs. */
+/** The journal's file name in the output folder. */
 export const journalName = 'journal.jsonl';
 
-/** The circumstances of a grade, beside the submission. */
+/** The settings that a journal line must match to count, apart from the submission. */
 export interface Circumstances {
   readonly cluster: string;
-  /** A digest of the content of each job of the rubric, by the job's key. */
+  /** A digest of the definition of each job in the rubric, by job key. */
   readonly jobs: ReadonlyMap<string, string>;
-  /** The digest of the whole rubric, which lines from unsigned journals have as their content. */
+  /** The digest of the whole rubric. Lines imported from unsigned journals have it as their `content`. */
   readonly formerRubric?: string;
 }
 
 /**
- * A digest of the content of each job, by the job's key. So a change of the rubric repeats only the jobs that
- * it concerns, and none after a change of points or words.
+ * Returns a digest of each job's definition, by job key. After a rubric change, only the jobs whose digest
+ * changed are rerun. Points and descriptions are not part of these digests.
  */
 export function jobContents({ parts, buildSeconds }: Rubric): ReadonlyMap<string, string> {
   const contents = new Map<string, string>();
@@ -58,15 +59,14 @@ export function jobContents({ parts, buildSeconds }: Rubric): ReadonlyMap<string
   return contents;
 }
 
-/** The circumstances by which a journal tells which of its jobs count for a class. */
 export function circumstancesOf({ cluster, rubric }: Omit<GradedClass, 'submissions'>): Circumstances {
   return { cluster, jobs: jobContents(rubric), formerRubric: formerDigest(rubric) };
 }
 
 /**
- * Makes the folder for grades, keeps a second grading out of it, and opens its journal for this class.
- * @param cleanup closes the journal, and frees the folder
- * @throws LabError `store` while another grading holds the folder
+ * Creates and locks the output folder, and opens its journal for this class.
+ * @param cleanup closes the journal and releases the lock
+ * @throws LabError `store` if another grader holds the lock
  */
 export async function beginGrading(
   cleanup: AsyncDisposableStack,
@@ -79,7 +79,7 @@ export async function beginGrading(
   if (lock === undefined)
     throw new LabError(
       'store',
-      `another grading is at work in ${out}; wait for it, or name another place with --out.`,
+      `another grader is using ${out}. Wait for it to finish, or choose another folder with --out.`,
     );
   const circumstances = circumstancesOf(gradedClass);
   const path = join(out, journalName);
@@ -94,7 +94,7 @@ export interface JournalOptions {
   readonly path: string;
   readonly key: Buffer;
   readonly circumstances: Circumstances;
-  /** Takes warnings for the user about lines that others wrote into the journal. */
+  /** Receives warnings about journal lines that this grader did not write. */
   readonly say: (line: string) => void;
 }
 
@@ -103,7 +103,7 @@ export class Journal implements AsyncDisposable {
   readonly #path: string;
   readonly #say: (line: string) => void;
   readonly #circumstances: Circumstances;
-  /** By the submission's id. */
+  /** The job lines, by submission id. */
   readonly #jobs = new Map<string, JobLine[]>();
   #writing: Promise<void> = Promise.resolve();
   #gradedClass: GradedClass | undefined;
@@ -126,12 +126,12 @@ export class Journal implements AsyncDisposable {
     for (const line of jobs) journal.#take(line);
     if (file.foreign > 0)
       say(
-        `${file.foreign} lines of ${path} do not count, and what they are about is graded again: this user's grader did not sign them. Another user or another machine wrote them, or a submission did. To continue another user's grading as root, run sudo from that account.`,
+        `${file.foreign} lines of ${path} are not signed with this user's key, so they are ignored and their jobs are rerun. They were written by another user, another machine, or a submission. To continue another user's grading as root, run sudo from that account.`,
       );
     return journal;
   }
 
-  /** Writes the class into the journal, unless it stands there already. */
+  /** Records the class in the journal, unless it is already recorded unchanged. */
   async begin({ cluster, rubric, submissions }: GradedClass): Promise<void> {
     const records = submissions.map(({ id, digest, manifest, selection }) => ({
       id,
@@ -151,7 +151,7 @@ export class Journal implements AsyncDisposable {
     return new Map([...byJob].map(([job, attempts]) => [job, progressAfter(attempts)]));
   }
 
-  /** Whether an earlier version of the submission was graded, or this one by another rubric. */
+  /** Returns whether the submission was graded before in another version or with another rubric. */
   wasGradedBefore(submission: SubmissionRecord): boolean {
     const { cluster } = this.#circumstances;
     return this.jobsOf(submission.id).some(
@@ -159,12 +159,15 @@ export class Journal implements AsyncDisposable {
     );
   }
 
-  /** All jobs that were done for a submission, in other versions, rubrics and clusters too. */
+  /** Returns all recorded jobs of a submission, including those for other versions, rubrics and clusters. */
   jobsOf(id: string): readonly JobLine[] {
     return this.#jobs.get(id) ?? [];
   }
 
-  /** Whether a line is about this version of the submission, and about a job as this rubric has it. */
+  /**
+   * Returns whether a line matches this version of the submission, this cluster, and the rubric's definition
+   * of the job.
+   */
   counts({ id, digest }: SubmissionRecord, line: JobLine): boolean {
     const { cluster, jobs, formerRubric } = this.#circumstances;
     const isOfRubric =
@@ -185,7 +188,7 @@ export class Journal implements AsyncDisposable {
     await this.add({ ...about, ms: Math.round(ms), worker, widening, outcome });
   }
 
-  /** Takes over a line, as it may stand in another journal. */
+  /** Appends a job line, which may come from another journal. */
   async add(line: JobLine): Promise<void> {
     await this.#append(line);
     this.#take(line);
@@ -207,7 +210,11 @@ export class Journal implements AsyncDisposable {
         await this.#warnIfTouched();
         await this.#file.append(JSON.stringify(entry));
       } catch (cause) {
-        throw notStored(`cannot write ${this.#path}`, cause, 'Make room; the same command then goes on.');
+        throw notStored(
+          `cannot write ${this.#path}`,
+          cause,
+          'Free some disk space, then run the same command to resume.',
+        );
       }
     });
     return this.#writing;
@@ -217,7 +224,7 @@ export class Journal implements AsyncDisposable {
     if (!(await this.#file.wasTouched()) || this.#isUserWarned) return;
     this.#isUserWarned = true;
     this.#say(
-      `Somebody else wrote into ${this.#path} while grading was at work: a submission, as it seems. It does not count. Grade this class in containers (--cluster docker).`,
+      `Another process, probably a submission, wrote to ${this.#path} during grading. Its lines are ignored. Grade this class in containers (--cluster docker).`,
     );
   }
 }

@@ -1,6 +1,6 @@
 /**
- * This machine as one that does tasks: some processes, and how slow they are together, measured with the
- * lab's own node.
+ * The worker pool on this machine. It runs tasks in child processes, and calibrates their time limits by
+ * running the reference node.
  */
 import { join } from 'node:path';
 import type { Skip } from '../../support/check-outcome.ts';
@@ -12,17 +12,17 @@ import type { ClusterWish, TaskFolders, Task } from './task.ts';
 import { WorkerProcess } from './worker-process.ts';
 import type { TaskResult, TaskTurn, Workforce, WorkerNote } from './workforce.ts';
 
-/** A machine has other work too, and may be slower in an hour. */
+/** How long a calibration stays valid. The load from other work on the machine changes over time. */
 const calibratedForMs = 3_600_000;
-/** How often a calibration is tried if its process breaks down. */
+/** Maximum number of attempts at a calibration whose process fails. */
 const calibrationsMax = 3;
 
 export interface MachineOptions {
   readonly name: string;
   readonly processes: number;
-  /** For the runs with which it calibrates itself. */
+  /** The folder for the calibration runs. */
   readonly folder: string;
-  /** Gives up the tasks under way. They end soon, as `stopped`. */
+  /** Aborts all running tasks. They then finish soon with the response `stopped`. */
   readonly over: AbortSignal;
   readonly say: (line: string) => void;
 }
@@ -31,7 +31,7 @@ export function startMachine({ name, processes: count, folder, over, say }: Mach
   const entry = moduleBeside(import.meta.url, './main');
   const processes = Array.from({ length: count }, () => new WorkerProcess(entry));
   const free = [...processes];
-  /** Tasks that wait for a process, in the order of their arrival. */
+  /** Tasks that are waiting for a free process, in FIFO order. */
   const waiting: ((worker: WorkerProcess) => void)[] = [];
   const measurements = new Map<ClusterWish, { readonly widening: Widening; readonly atMs: number }>();
   const probes = new Map<ClusterWish, Promise<Skip | undefined>>();
@@ -58,12 +58,12 @@ export function startMachine({ name, processes: count, folder, over, say }: Mach
     }
   };
 
-  /** All processes at once, as they will be while they grade. */
+  /** Calibrates on all processes at once, to reproduce the load during grading. */
   const measure = async (cluster: ClusterWish): Promise<void> => {
     const all = await Promise.all(processes.map(() => take()));
     try {
       if (isOver()) return;
-      say(`Calibrating: the lab's own node runs ${count === 1 ? 'once' : `${count} times at once`}.`);
+      say(`Calibrating: running the reference node ${count === 1 ? 'once' : `${count} times at once`}.`);
       const calibrations = await Promise.all(all.map((worker, at) => calibrate(worker, cluster, at + 1)));
       const whole = calibrations.filter((one) => one !== undefined);
       if (whole.length < all.length) return;
@@ -75,7 +75,7 @@ export function startMachine({ name, processes: count, folder, over, say }: Mach
     }
   };
 
-  /** Undefined when it was told to stop meanwhile. */
+  /** Returns the time limit factor, and calibrates first if needed. Returns undefined if aborted. */
   const wideningIn = async (cluster: ClusterWish): Promise<Widening | undefined> => {
     for (;;) {
       const measurement = measurements.get(cluster);
@@ -88,7 +88,9 @@ export function startMachine({ name, processes: count, folder, over, say }: Mach
   };
 
   return {
-    /** Calibrates first if the last time was an hour ago. The signal stops this task alone. */
+    /**
+     * Runs a task, after recalibrating if the last calibration has expired. `signal` aborts only this task.
+     */
     async do(
       task: Task,
       places: TaskFolders,
@@ -103,8 +105,9 @@ export function startMachine({ name, processes: count, folder, over, say }: Mach
         const beganMs = performance.now();
         const answer = await worker.do({ kind: 'task', task, places, widening }, stop);
         const ms = performance.now() - beganMs;
-        if (answer.kind === 'calibration') throw new TypeError('a task ended as a calibration');
-        // The signal that ends everything may have reached the worker or the submission first. That is no failure.
+        if (answer.kind === 'calibration') throw new TypeError('a task returned a calibration result');
+        // A shutdown signal may have killed the worker or the submission first, which must not count as a
+        // failure.
         return { answer: isOver() ? { kind: 'stopped' } : answer, ms, by };
       } finally {
         give(worker);

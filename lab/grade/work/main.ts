@@ -1,6 +1,6 @@
 /**
- * A process that does the tasks of a grading, one at a time. So a large history or a crash disturbs no other
- * submission, and the process ends when the lab is gone.
+ * The worker process, which runs grading tasks one at a time. As a separate process, it keeps a large history
+ * or a crash from affecting other submissions. It exits when its parent does.
  */
 import { rm } from 'node:fs/promises';
 import { LabError, messageOf } from '../../support/lab-error.ts';
@@ -17,11 +17,11 @@ import { runPlan } from './run-plan.ts';
 import type { WorkerAnswer, Order } from './task.ts';
 import { calibrationOf, calibrationPlan, type Calibration } from './calibration.ts';
 
-/** Of the task under way. */
+/** Aborts the current task. */
 let stop = new AbortController();
-// The terminal's Ctrl-C reaches workers too. They wait for their parent's word.
+// Ctrl-C in the terminal also reaches the workers. They ignore it and wait for the parent's `stop` message.
 for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(name, () => undefined);
-// The lab is gone, however it went: watchdogs clear away the clusters.
+// Exit as soon as the parent is gone. Watchdog processes clean up the clusters.
 process.on('disconnect', () => process.exit(0));
 process.on('message', (message) => {
   if (message === 'stop') {
@@ -53,12 +53,12 @@ async function outcomeOf(
   signal: AbortSignal,
 ): Promise<JobOutcome | undefined> {
   if (task.kind === 'prepare') return prepare(task, places, signal);
-  // Another machine may have prepared it, or its image was removed since.
+  // The image may be missing here: another machine may have built it, or it was removed since.
   const image = await ownImage(task, places.copy, signal);
   if (image?.problem !== undefined)
     throw new LabError(
       'image',
-      `the submission's image was built before, and now it is not: ${image.problem}`,
+      `the submission's image built successfully before, but the rebuild failed: ${image.problem}`,
     );
   const node = await nodeUnderTest(task.submission, task.cluster, places.copy);
   switch (task.kind) {
@@ -74,7 +74,8 @@ async function outcomeOf(
 const readyFactor = 4;
 
 /**
- * Runs the lab's own node. If that one breaks a promise on this machine, no submission can be graded here.
+ * Runs the reference node. If it violates a safety property on this machine, no submission can be graded
+ * here.
  */
 async function calibrate(
   { cluster, runDirectory }: Extract<Order, { kind: 'calibrate' }>,
@@ -97,7 +98,7 @@ async function calibrate(
   if (broken !== undefined)
     throw new LabError(
       'environment',
-      `on this machine the lab's own node does not pass (${broken.name}: ${broken.evidence[0]?.summary ?? 'no evidence'}), so nobody can be graded here; the run is in ${runDirectory}.`,
+      `on this machine the reference node fails (${broken.name}: ${broken.evidence[0]?.summary ?? 'no evidence'}), so no submission can be graded here. The run is in ${runDirectory}.`,
     );
   return calibrationOf(facts, outcome.durationsMs.start);
 }

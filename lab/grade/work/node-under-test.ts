@@ -10,19 +10,23 @@ const readyTimeoutMs = 10_000;
 
 export interface NodeUnderTest extends ChosenCluster, Pick<LoneNode, 'labSyncsWrites'> {
   readonly choice: NodeChoice;
-  /** Environment variables of each node, beside the lab's own. */
+  /** Extra environment variables for each node. */
   readonly env: Readonly<Record<string, string>>;
 }
 
-/** Builds a Raft for MIT's course in a container, and runs it: any image could do that. */
+/**
+ * The image in which a Raft for MIT's course is built. The node also runs in it, although any image would do.
+ */
 export const goImage = 'golang:1.26';
 
-/** The tag of a submission's own image. Its content decides, so that it is built once. */
+/**
+ * Returns the image tag for a submission. It depends on the content digest, so each version is built once.
+ */
 export const imageOf = (digest: string): string => `raft-lab/submission:${digest}`;
 
 /**
- * The node of a submission, in a cluster that can run it.
- * @param directory the copy in which the submission was built
+ * Returns a submission's node, with a cluster that can run it.
+ * @param directory the built copy of the submission
  */
 export async function nodeUnderTest(
   { manifest, digest }: SubmissionRecord,
@@ -43,7 +47,7 @@ export async function nodeUnderTest(
   return gradedNode({ cluster, image, mutant }, image);
 }
 
-/** Without a command or an image, the choice is the lab's own node. */
+/** Without a command or an image, the choice selects the reference node. */
 export async function gradedNode(choice: NodeChoice, name?: string): Promise<NodeUnderTest> {
   const chosen = await chooseCluster(
     { ...choice, isStrangers: true },
@@ -52,15 +56,15 @@ export async function gradedNode(choice: NodeChoice, name?: string): Promise<Nod
   return { ...chosen, name: name ?? chosen.name, choice, env: {} };
 }
 
-/** Options that all clusters of a grading share. */
+/** Returns the options shared by all clusters that grading starts. */
 export function gradedClusterOptions({ factor }: Pick<Widening, 'factor'>) {
   const runId = `grade-${process.pid}-${randomBytes(4).toString('hex')}`;
   return { runId, readyTimeoutMs: readyTimeoutMs * factor };
 }
 
 /**
- * The cluster for a submission: the wanted one if the submission can run there, otherwise the other one;
- * undefined if it can run in neither.
+ * Returns the preferred cluster if the submission can run in it. A submission without a command falls back to
+ * containers. Returns undefined if containers are required and the submission has no image.
  */
 export function clusterOf(manifest: Manifest, wish: ClusterWish): ClusterWish | undefined {
   const { command, image, dockerfile, course, reference, mutant } = manifest;
@@ -70,7 +74,7 @@ export function clusterOf(manifest: Manifest, wish: ClusterWish): ClusterWish | 
   return command === undefined ? 'docker' : 'process';
 }
 
-/** As `clusterOf`, and the wanted one for a submission that cannot run. */
+/** Like `clusterOf`, but returns the preferred cluster for a submission that cannot run. */
 export function clusterFor({ manifest }: SubmissionRecord, wish: ClusterWish): ClusterWish {
   return 'problem' in manifest ? wish : (clusterOf(manifest, wish) ?? wish);
 }

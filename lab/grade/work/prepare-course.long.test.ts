@@ -1,4 +1,4 @@
-/** A Raft for MIT's course is built as it was handed in, and its folder stays as it was. */
+/** Builds a Raft for MIT's course as submitted, without modifying the submission's folder. */
 import { spawnSync } from 'node:child_process';
 import { cp, mkdir, mkdtemp, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -13,7 +13,7 @@ import { labsFault } from './job.ts';
 import { prepare } from './prepare.ts';
 
 const hasGo = spawnSync('go', ['version']).status === 0;
-if (!hasGo) process.stderr.write('SKIPPED: no Raft of the course was built, since there is no Go.\n');
+if (!hasGo) process.stderr.write('SKIPPED: the course build tests, because Go is not installed.\n');
 const testWithGo = hasGo ? test : test.skip;
 const solution = join(import.meta.dirname, '../../../examples/mit');
 
@@ -39,7 +39,7 @@ async function prepared() {
 }
 
 testWithGo(
-  'a solution is built in its copy, and nothing that a link leads to is written',
+  'a solution is built in its copy, and link targets are not modified',
   async () => {
     const digest = async () =>
       contentDigest(
@@ -61,7 +61,7 @@ testWithGo(
 );
 
 testWithGo(
-  'a solution that does not compile is told its own line',
+  'a compile error is reported with the line number in the student’s file',
   async () => {
     const file = join(folder, 'ada/src/raft1/raft.go');
     const text = await readFile(file, 'utf8');
@@ -75,14 +75,14 @@ testWithGo(
 );
 
 testWithGo.each([
-  ['without a cache builds all the same', { GOCACHE: 'off' }, { verdict: 'pass' }],
+  ['without a build cache still builds', { GOCACHE: 'off' }, { verdict: 'pass' }],
   ['that is broken costs no points', { GOROOT: '/nonexistent' }, { verdict: 'undecided', cause: 'lab' }],
 ])(
-  'a Go %s',
+  'a Go installation %s',
   async (_, variables, expected) => {
     const replaced = jest.replaceProperty(process, 'env', { ...process.env, ...variables });
     try {
-      // An error of the lab's becomes an undecided job in the worker.
+      // The worker turns a LabError into an inconclusive outcome, so the test does the same.
       const outcome = await prepared().catch((error: unknown) => {
         if (!(error instanceof LabError)) throw error;
         return labsFault('lab', error.message);

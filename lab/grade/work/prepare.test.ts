@@ -12,7 +12,7 @@ afterEach(() => rm(folder, { recursive: true, force: true }));
 
 async function prepared(how: { readonly command?: string; readonly build?: string }, buildSeconds = 60) {
   const places = { source: join(folder, 'ada'), copy: join(folder, 'work/ada'), outputs: folder };
-  // If root grades, the submission's own user must reach its copy.
+  // When grading as root, the submission's dedicated user needs access to its copy.
   await chmod(folder, 0o711);
   await mkdir(places.source);
   await writeFile(join(places.source, 'own-node'), '');
@@ -32,7 +32,7 @@ test.each([
   expect(await prepared(how)).toMatchObject(expected);
 });
 
-test('a build that times out while the lab itself is starved is undecided', async () => {
+test('a build that times out while the lab is starved of CPU is inconclusive', async () => {
   const starving = setInterval(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 150), 200);
   try {
     expect(await prepared({ build: 'sleep 60' }, 0.4)).toMatchObject(ofLab);
@@ -46,11 +46,11 @@ test.each([
   ['socket hang up', true],
   ['manifest for debian:nonsense not found', false],
   ["The command '/bin/sh -c echo no such host; false' returned a non-zero code: 1", false],
-])('an image that ends with %s', (problem, isOfMachine) => {
+])('decides whether the machine is at fault for the image build error %s', (problem, isOfMachine) => {
   expect(whyEngineFailed({ problem, output: '' }) !== undefined).toBe(isOfMachine);
 });
 
-test('builds get a home if the grader has none', async () => {
+test('builds get a home folder if the grader has none', async () => {
   const environments: NodeJS.ProcessEnv[] = [{}, { HOME: join(folder, 'missing') }, { HOME: folder }];
   for (const environment of environments) await ensureHome(environment);
   const made: unknown = expect.stringContaining('raft-lab-home-');

@@ -1,4 +1,7 @@
-/** Finds out whether this machine can inject power cuts and disk faults. Being root is not enough: in a container, root often cannot mount. */
+/**
+ * Probes whether this machine can inject power cuts and disk faults. Being root is not enough, because root
+ * in a container often cannot mount.
+ */
 import { withoutDiskFaults, type Skip } from '../../support/check-outcome.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { IdleClusters } from '../../conformance/runner/idle-clusters.ts';
@@ -7,7 +10,10 @@ import { usualSettings } from '../../conformance/harness/settings.ts';
 import { gradedNode } from './node-under-test.ts';
 import type { ClusterWish } from './task.ts';
 
-/** Creates a cluster with a disk, and starts no node. Undefined if the disk was mounted. */
+/**
+ * Creates a cluster with a disk, without starting a node. Returns why that failed, or undefined if the disk
+ * was mounted.
+ */
 export async function probeDisks(node: LoneNode): Promise<Skip | undefined> {
   await using nodes = await LoneNodes.prepare(node);
   await using clusters = new IdleClusters((settings) => nodes.open(settings));
@@ -17,7 +23,10 @@ export async function probeDisks(node: LoneNode): Promise<Skip | undefined> {
   return cause === undefined ? undefined : withoutDiskFaults(cause);
 }
 
-/** The same with the lab's own node. Undefined also if there is no such cluster here: the jobs then report that. */
+/**
+ * Probes with the reference node. Also returns undefined if the cluster is unavailable, which the jobs report
+ * later.
+ */
 export async function probeMachine(cluster: ClusterWish): Promise<Skip | undefined> {
   try {
     return await probeDisks(await gradedNode({ cluster }));

@@ -13,7 +13,7 @@ import { widenedPlan, type Widening } from './calibration.ts';
 import { gradedClusterOptions, type NodeUnderTest } from './node-under-test.ts';
 import { reproducerFile, type PlanTask } from './task.ts';
 
-/** Runs one plan with one seed on a submission. Resolves with undefined when it was told to stop. */
+/** Runs one plan with one seed on a submission. Resolves with undefined if aborted. */
 export async function runPlan(
   node: NodeUnderTest,
   { plan: asWorded, judgedBy, run, replay, replayedFrom, again }: PlanTask,
@@ -52,14 +52,15 @@ export async function runPlan(
 interface ItemRun {
   readonly plan: Plan;
   readonly judgedBy: readonly string[];
-  /** The folder of the run, its name in the evidence, and the command that shows it again. */
   readonly runDirectory: string;
+  /** The run's name in the evidence. */
   readonly runName: string;
+  /** The command that replays the run. */
   readonly replay: string;
   readonly widening: Pick<Widening, 'factor'>;
 }
 
-/** Runs a plan and judges it for its part. Resolves with undefined when it was told to stop. */
+/** Runs a plan and checks the properties of its part. Resolves with undefined if aborted. */
 export async function runForItem(
   node: NodeUnderTest,
   { plan, judgedBy, runDirectory, runName, replay, widening }: ItemRun,
@@ -69,7 +70,8 @@ export async function runForItem(
     plan,
     clusterOptions: { ...gradedClusterOptions(widening), env: node.env },
     signal,
-    // If another part judges reads, a wrong read must not end the run: later faults are still to be seen.
+    // If reads are graded in another part, a stale read must not stop the run before the later faults are
+    // injected.
     keepGoing: !judgedBy.includes('linearizable'),
   });
   await removed;
@@ -89,7 +91,7 @@ export async function runForItem(
   return { judgement, info, outcome: judgeItem(judgement, judgedBy, { run: runName, replay }) };
 }
 
-/** A run that passed keeps its plan and its results. Nobody needs its history. */
+/** Deletes the history, node logs and report of a passed run. Its plan and results are kept. */
 async function keepLittle(runDirectory: string): Promise<void> {
   for (const name of ['history.jsonl', 'nodes', 'report.html'])
     await rm(join(runDirectory, name), { recursive: true, force: true });

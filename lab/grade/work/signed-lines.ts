@@ -1,20 +1,20 @@
 /**
- * A file of JSON lines, each signed together with the signature of the line before. So lines that were added,
- * changed, repeated or left out are noticed.
+ * A file of JSON lines with chained signatures: each signature also covers the previous one. This detects
+ * inserted, modified, duplicated and removed lines.
  */
 import { createHmac } from 'node:crypto';
 import { open, readFile } from 'node:fs/promises';
 
 const signed = /^(\{.*),"signature":"([0-9a-f]{64})"\}$/;
 
-/** Reads a file that another process may be writing. Rejects if there is none. */
+/** Reads a file that another process may be writing. Rejects if the file does not exist. */
 export async function readSignedLines(path: string, key: Buffer) {
   return verified(wholeLines(await readFile(path)), key);
 }
 
 export type SignedLines = Awaited<ReturnType<typeof openSignedLines>>;
 
-/** Opens a file to add lines to it, and cuts off a last line that is not whole. */
+/** Opens a file for appending, and truncates an incomplete last line. */
 export async function openSignedLines(path: string, key: Buffer) {
   const content = await readFile(path).catch(() => Buffer.alloc(0));
   const file = await open(path, 'a');
@@ -22,12 +22,12 @@ export async function openSignedLines(path: string, key: Buffer) {
   if (whole.length < content.length) await file.truncate(whole.length);
   const { lines, foreign, last } = verified(whole, key);
   const sign = signer(key, last);
-  /** As long as the file is if nobody but us writes to it. */
+  /** The expected file size, if no other process writes to the file. */
   let bytes = whole.length;
   return {
     lines,
     foreign,
-    /** Appends a line, an object in JSON, and resolves when it is on the disk. */
+    /** Appends a line, which must be a JSON object, and resolves once it is flushed to disk. */
     async append(line: string): Promise<void> {
       const text = sign(line);
       await file.appendFile(text);
@@ -35,8 +35,8 @@ export async function openSignedLines(path: string, key: Buffer) {
       bytes += Buffer.byteLength(text);
     },
     /**
-     * Whether another process has changed the file's length since the last call. Its lines stay: they do not
-     * verify, and cutting them off could hit a later line of the lab's.
+     * Returns whether another process has changed the file's size since the last call. Its lines are left in
+     * place: they fail verification anyway, and truncating could remove a later line of the lab.
      */
     async wasTouched(): Promise<boolean> {
       const { size } = await file.stat();
@@ -48,15 +48,15 @@ export async function openSignedLines(path: string, key: Buffer) {
   };
 }
 
-/** The text of a whole file with these lines. */
+/** Returns the content of a new file with these lines, signed. */
 export function signLines(lines: readonly string[], key: Buffer): string {
   const sign = signer(key, '');
   return lines.map(sign).join('');
 }
 
 /**
- * Returns a function that gives the signed text of one line after another.
- * @param last the signature of the line before the first
+ * Returns a function that signs consecutive lines.
+ * @param last the signature of the preceding line
  */
 function signer(key: Buffer, last: string): (line: string) => string {
   return (line) => {
@@ -65,19 +65,22 @@ function signer(key: Buffer, last: string): (line: string) => string {
   };
 }
 
-/** The lines of a file before the first that anybody signed. */
+/** Returns the lines before the first line with a signature, whether or not it is valid. */
 export function linesBeforeSigned(text: string): readonly string[] {
   const lines = text.split('\n');
   const end = lines.findIndex((line) => signed.test(line));
   return end < 0 ? lines : lines.slice(0, end);
 }
 
-/** The writer may have been killed within a line: it is nobody's. */
+/** Drops an incomplete last line, which is left if the writer was killed. */
 function wholeLines(content: Buffer): Buffer {
   return content.subarray(0, content.lastIndexOf('\n') + 1);
 }
 
-/** The valid `lines` as they were written, the number of `foreign` ones, and the `last` valid signature. */
+/**
+ * Returns the valid `lines` without their signatures, the number of invalid (`foreign`) lines, and the `last`
+ * valid signature.
+ */
 function verified(content: Buffer, key: Buffer) {
   const lines: string[] = [];
   let foreign = 0;

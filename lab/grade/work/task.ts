@@ -1,4 +1,4 @@
-/** A task of grading and its answer: plain data, which may travel to another machine. */
+/** Grading tasks and their responses. They are plain data, so they can be sent to another machine. */
 import { join } from 'node:path';
 import type { ClusterKind } from '../../cluster/cluster.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
@@ -11,7 +11,7 @@ export type ClusterWish = Exclude<ClusterKind, 'sim'>;
 interface OfSubmission {
   readonly submission: SubmissionRecord;
   readonly cluster: ClusterWish;
-  /** For the build, also on another machine that has to repeat it. */
+  /** The build's time limit. Every task has it, because another machine may have to rebuild the image. */
   readonly buildSeconds: number;
 }
 
@@ -19,40 +19,40 @@ export interface PlanTask extends OfSubmission {
   readonly kind: 'plan';
   readonly plan: Plan;
   readonly judgedBy: readonly string[];
-  /** The run's folder, relative to the outputs. */
+  /** The run's folder, relative to the output folder. */
   readonly run: string;
-  /** For the run's record: the command that shows it again, and the copy with which it will. */
+  /** The command that replays the run. */
   readonly replay: string;
+  /** The grader's copy of the submission, which a replay will use. */
   readonly replayedFrom: string;
-  /** The command that plays the small test of a failure; undefined if none is to be made. */
+  /** The command that replays the reproducer of a failure. Undefined if no reproducer should be created. */
   readonly again: string | undefined;
 }
 
 export type Task =
-  /** `log`: the file for the build's output, relative to the outputs. */
+  /** `log` is the path of the build log, relative to the output folder. */
   | ({ readonly kind: 'prepare'; readonly log: string } & OfSubmission)
   | ({ readonly kind: 'contract' } & OfSubmission)
   | ({ readonly kind: 'rules'; readonly questions: readonly string[] } & OfSubmission)
   | PlanTask;
 
-/** The file for the output of a submission's build, relative to the outputs. */
+/** Returns the path of a submission's build log, relative to the output folder. */
 export function buildLogOf(id: string): string {
   return join('submissions', id, 'build.log');
 }
 
-/** The small test of a failure, in the folder of its run. */
+/** The file name of a failure's reproducer, in the folder of its run. */
 export const reproducerFile = 'small-test.json';
 
-/** The folders of a task. */
 export interface TaskFolders {
-  /** The submission as it was handed in. */
+  /** The original submission. */
   readonly source: string;
-  /** The copy of the submission, which `prepare` makes and builds. */
+  /** The copy of the submission, which `prepare` creates and builds. */
   readonly copy: string;
   readonly outputs: string;
 }
 
-/** An order to a worker's process. */
+/** A request to a worker process. */
 export type Order =
   | { readonly kind: 'calibrate'; readonly cluster: ClusterWish; readonly runDirectory: string }
   | { readonly kind: 'task'; readonly task: Task; readonly places: TaskFolders; readonly widening: Widening };
@@ -60,7 +60,7 @@ export type Order =
 export type WorkerAnswer =
   | { readonly kind: 'outcome'; readonly outcome: JobOutcome }
   | { readonly kind: 'calibration'; readonly calibration: Calibration }
-  /** The task was given up, since the worker was told to stop. */
+  /** The task was aborted. */
   | { readonly kind: 'stopped' }
   /** The lab itself failed. */
   | { readonly kind: 'failed'; readonly message: string };

@@ -26,7 +26,7 @@ const line = (job: string, outcome: JobOutcome, by = rubric): string =>
 const slow = { startMs: 8_000, silenceMs: 1_000, lagMs: 0 };
 const calibrated = `${JSON.stringify({ cluster: 'process', workers: 1, calibrations: [slow] })}\n`;
 const before = examined({ 'not-in-time': 'fail' });
-if (before.verdict !== 'examined') throw new TypeError('it is an examination');
+if (before.verdict !== 'expected a contract outcome') throw new TypeError('it is an examination');
 const contract = {
   ...before,
   checks: before.checks.map((check) => ({ ...check, section: 'what-the-lab-believes' })),
@@ -71,14 +71,14 @@ test('the jobs of an unsigned journal count, and are signed once', async () => {
   expect(said).toEqual([]);
 });
 
-test('unsigned lines behind signed ones do not count', async () => {
+test('unsigned lines after signed ones are ignored', async () => {
   await verdicts();
   await appendFile(file, line('reads/deposed/1', pass));
   expect(await verdicts()).toEqual(all);
   expect(said).toEqual([expect.stringMatching(/^1 lines .*journal\.jsonl/)]);
 });
 
-test('a job that a later version did again counts as that one found it', async () => {
+test('a job that a later version reran keeps the later outcome', async () => {
   await writeFile(file, '');
   {
     await using journal = await open();
@@ -94,7 +94,7 @@ test.each([
   ['for another rubric', () => Promise.resolve(), 'another', /--rubric.*--out/],
   ['that is world-writable', () => chmod(file, 0o666), rubric, /^(?!.*--rubric).*--out/],
   ['in a world-writable folder', () => chmod(folder, 0o777), rubric, /^(?!.*--rubric).*--out/],
-])('an unsigned journal %s is refused, and nothing is changed', async (_, spoil, formerRubric, message) => {
+])('an unsigned journal %s is rejected and left unchanged', async (_, spoil, formerRubric, message) => {
   await spoil();
   await expect(open(formerRubric)).rejects.toMatchObject({
     code: 'usage',
@@ -103,7 +103,7 @@ test.each([
   expect(await readFile(file, 'utf8')).toBe(unsigned);
 });
 
-test('jobs by several rubrics count for each', async () => {
+test('jobs from several rubrics each count for their own rubric', async () => {
   await appendFile(file, line('prepare', fail, 'another'));
   expect(await verdicts()).toEqual(all);
   expect(await verdicts('another')).toEqual({ prepare: 'fail' });

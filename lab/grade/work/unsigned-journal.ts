@@ -1,6 +1,6 @@
 /**
- * Journals of the first release are not signed. Their lines are taken over once, and signed: a class that is
- * graded stays graded.
+ * Journals of the first release are unsigned. Their lines are imported and signed once, so that a graded
+ * class stays graded.
  */
 import { copyFile, readFile, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
@@ -25,8 +25,9 @@ const calibratedSchema = z.strictObject({
 const lineSchema = z.union([jobSchema, calibratedSchema]);
 
 /**
- * @param rubric the digest that the first release gave to the rubric by which the class is graded
- * @throws LabError `usage` if others may have written the lines, or all are about another rubric
+ * @param rubric the current rubric's digest, as the first release would compute it
+ * @throws LabError `usage` if another user could have written the lines, or all of them belong to another
+ * rubric
  */
 export async function takeOverUnsigned(
   path: string,
@@ -38,7 +39,7 @@ export async function takeOverUnsigned(
   const unsigned = unsignedJobs(linesBeforeSigned(text));
   if (unsigned.length === 0) return;
   const { lines } = await readSignedLines(path, key);
-  // A later version may have graded some of it again. Then that counts.
+  // If a later version has rerun a job, its signed outcome wins.
   const again = new Set(contentOf(lines).jobs.map(aboutOf));
   const jobs = unsigned.filter((line) => !again.has(aboutOf(line)));
   if (jobs.length === 0) return;
@@ -46,20 +47,24 @@ export async function takeOverUnsigned(
   const others = await othersMayWrite(path);
   if (others !== undefined)
     throw usage(
-      `${path} has grades from an earlier version of the lab, which did not sign them, and ${others}: somebody else may have written them. Nothing was changed. If you trust them, copy the folder to a place that only you can write to, and grade there; else name a new folder with --out.`,
+      `${path} has unsigned grades from an earlier version of the lab, and ${others}, so they may be forged. Nothing was changed. If you trust them, copy the folder to a location that only you can write to and grade there. Otherwise choose a new folder with --out.`,
     );
   if (!jobs.some(({ content }) => content === rubric))
     throw usage(
-      `${path} has grades from an earlier version of the lab, by another rubric than this one, so that all of it would be graded again. Nothing was changed. Give the rubric of then with --rubric (the lab's own was lab/grade/rubrics/default.yaml), or name a new folder with --out.`,
+      `${path} has grades from an earlier version of the lab that used a different rubric, so everything would be graded again. Nothing was changed. Pass the original rubric with --rubric (the default was lab/grade/rubrics/default.yaml), or choose a new folder with --out.`,
     );
 
   const original = `${path}.unsigned`;
   await copyFile(path, original).catch((cause: unknown) => {
-    throw notStored(`cannot write ${original}`, cause, 'Make room; the same command then goes on.');
+    throw notStored(
+      `cannot write ${original}`,
+      cause,
+      'Free some disk space, then run the same command to resume.',
+    );
   });
   await replaceFile(path, signLines([...jobs.map((line) => JSON.stringify(line)), ...lines], key));
   say(
-    `${jobs.length} finished jobs in ${path} are from an earlier version of the lab, which did not sign them. They count, and are signed now; ${original} is the journal as it was.`,
+    `${jobs.length} finished jobs in ${path} are from an earlier version of the lab, which did not sign them. They are kept and have now been signed. The original journal is saved as ${original}.`,
   );
 }
 
@@ -67,7 +72,7 @@ function aboutOf({ submission, digest, cluster, job }: JobLine): string {
   return JSON.stringify([submission, digest, cluster, job]);
 }
 
-/** Lines that are of no kind are passed over, as they always were. */
+/** Lines that match no schema are ignored, as they were in the first release. */
 function unsignedJobs(lines: readonly string[]): JobLine[] {
   const jobs: JobLine[] = [];
   let widening = 1;
@@ -92,15 +97,18 @@ function inNamesOfNow(outcome: JobOutcome): JobOutcome {
   return { ...outcome, checks };
 }
 
-/** Whether another user than this one and root may have written a file, as a clause that says why. */
+/**
+ * Returns why a user other than the current one or root could have written the file, or undefined if none
+ * could.
+ */
 async function othersMayWrite(path: string): Promise<string | undefined> {
   const user = process.getuid?.() ?? 0;
   const everybody = 0o002;
-  // In a sticky folder (/tmp is one), files are safe from others.
+  // In a sticky folder such as /tmp, other users cannot replace the file.
   const sticky = 0o1000;
   const folder = await stat(dirname(path));
   const file = await stat(path);
   if (![folder, file].every(({ uid }) => uid === user || uid === 0)) return 'another user owns it';
   const isOpen = (file.mode & everybody) !== 0 || (folder.mode & (everybody | sticky)) === everybody;
-  return isOpen ? 'everybody can write to it' : undefined;
+  return isOpen ? 'it is world-writable' : undefined;
 }

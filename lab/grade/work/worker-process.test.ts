@@ -18,7 +18,7 @@ const breaksDown = order({ kind: 'prepare', log: 'none', ...about });
 const answers = order({ kind: 'contract', ...about });
 const isSilent: Order = { kind: 'calibrate', cluster: 'process', runDirectory: '/none' };
 
-test('a worker that breaks down has failed, and the next task finds another one', async () => {
+test('a crashed worker fails its task, and the next task gets a new process', async () => {
   await using worker = new WorkerProcess(entry);
   const first = await worker.do(answers);
   expect(await worker.do(breaksDown)).toEqual({
@@ -31,7 +31,7 @@ test('a worker that breaks down has failed, and the next task finds another one'
   expect(second).not.toEqual(first);
 });
 
-test('a worker does not know the key that signs grades', async () => {
+test('a worker does not inherit the key that signs grades', async () => {
   process.env[keyVariable] = 'x'.repeat(32);
   try {
     await using worker = new WorkerProcess(entry);
@@ -44,7 +44,7 @@ test('a worker does not know the key that signs grades', async () => {
   }
 });
 
-test('a worker is told to stop, and ends when it is not needed any more', async () => {
+test('a worker stops its task on abort, and exits when it is disposed', async () => {
   let pid = 0;
   {
     await using worker = new WorkerProcess(entry);

@@ -1,29 +1,31 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { busyFactorMax } from '../../support/fair-limit.ts';
+import { limitFactorMax } from '../../support/overload.ts';
 import { messageOf } from '../../support/lab-error.ts';
 import { keyVariable } from './journal-key.ts';
 import type { WorkerAnswer, Order } from './task.ts';
 
-/** On top of the time for a build or a plan. Every step has a limit of its own, and this one only makes sure. */
+/** Added to the time for a build or a plan. Every step has its own timeout, so this is only a backstop. */
 const allElseMs = 10 * 60_000;
-/** A worker that is told to stop ends its run in good order first. */
+/** How long a worker gets to shut down its run cleanly before it is killed. */
 const stopTimeoutMs = 30_000;
 
-/** The lab's side: a worker that is started when there is something to do, and again after it broke down. */
+/**
+ * The parent's handle for a worker process. The process is started on demand, and restarted after a crash.
+ */
 export class WorkerProcess implements AsyncDisposable {
   readonly #entry: string;
   #child: ChildProcess | undefined;
 
-  /** @param entry the module of the worker's process */
+  /** @param entry the entry module of the worker process */
   constructor(entry: string) {
     this.#entry = entry;
   }
 
   /**
-   * Never rejects: a worker that breaks down has failed like any other part of the lab.
-   * @param stop tells the worker to give up the order
+   * Never rejects. A crash or timeout of the worker is returned as a `failed` response.
+   * @param stop aborts the request
    */
   async do(order: Order, stop?: AbortSignal): Promise<WorkerAnswer> {
     const child = this.#child ?? this.#start();
@@ -33,13 +35,13 @@ export class WorkerProcess implements AsyncDisposable {
     stop?.addEventListener('abort', () => child.send('stop', () => undefined), { signal });
     const ended = async (): Promise<never> => {
       const [code, by] = (await once(child, 'exit', { signal })) as [number | null, string | null];
-      throw new Error(`the worker ended with ${by ?? `exit code ${code ?? 'unknown'}`}`);
+      throw new Error(`the worker exited with ${by ?? `code ${code ?? 'unknown'}`}`);
     };
     const late = async (): Promise<never> => {
       await sleep(limitMs, undefined, { signal });
       this.#child = undefined;
       child.kill('SIGKILL');
-      throw new Error(`it did not end within ${Math.ceil(limitMs / 60_000)} minutes`);
+      throw new Error(`the task did not finish within ${Math.ceil(limitMs / 60_000)} minutes`);
     };
     try {
       const message = once(child, 'message', { signal }) as Promise<[WorkerAnswer]>;
@@ -64,8 +66,8 @@ export class WorkerProcess implements AsyncDisposable {
   }
 
   #start(): ChildProcess {
-    // Flags that were meant for the lab's own process (a test runner's, a debugger's) are not passed on.
-    // Workers start submissions, and have no use for the key that signs grades.
+    // Node flags of the parent, such as those of a test runner or debugger, are not passed on. Neither is the
+    // key that signs grades, because workers start untrusted submissions.
     const { NODE_OPTIONS: _, [keyVariable]: _key, ...environment } = process.env;
     const execArgv = this.#entry.endsWith('.ts') ? ['--conditions=raft-lab:source'] : [];
     const child = fork(this.#entry, [], { execArgv, env: environment });
@@ -81,9 +83,9 @@ export class WorkerProcess implements AsyncDisposable {
 function limitOf(order: Order): number {
   if (order.kind === 'calibrate') return allElseMs;
   const { task, widening } = order;
-  // A build or an examination that timed out under load is repeated with longer limits.
-  const withRepeat = 1 + busyFactorMax;
-  // An image may take twice as long as a build, and comes after it.
+  // A build or contract check that timed out under load is retried with longer limits.
+  const withRepeat = 1 + limitFactorMax;
+  // The factor 3 covers the build, and then an image build that may take twice as long.
   if (task.kind === 'prepare') return withRepeat * 3_000 * task.buildSeconds + allElseMs;
   if (task.kind === 'contract') return withRepeat * widening.factor * allElseMs;
   return (task.kind === 'plan' ? task.plan.durationMs : 0) + widening.factor * allElseMs;

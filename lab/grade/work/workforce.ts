@@ -1,34 +1,41 @@
-/** The port behind which tasks are done: by this machine (`machine.ts`), or by others behind a queue. */
+/**
+ * The interface for running tasks, either on this machine (`local-pool.ts`) or on other machines through a
+ * queue.
+ */
 import type { Skip } from '../../support/check-outcome.ts';
 import type { ClusterWish, WorkerAnswer, TaskFolders, Task } from './task.ts';
 
 export interface Workforce extends AsyncDisposable {
   /**
-   * Does a task, or sees to it that it is done. A worker that breaks down is an answer too. Once the
-   * workforce's signal is aborted, tasks end soon, most of them `stopped`.
-   * @param places the grader's folders: files are taken from there, and lie there when this resolves
-   * @throws LabError if this machine can do no task at all
+   * Runs a task. A worker crash is returned as a result, not thrown. After the pool's signal is aborted,
+   * tasks finish soon, most of them as `stopped`.
+   * @param folders the grader's folders; inputs are read from them, and outputs are in them when this
+   * resolves
+   * @throws LabError if this machine cannot run any task
    */
   do(task: Task, places: TaskFolders, turn: TaskTurn): Promise<TaskResult>;
-  /** Undefined if a worker can inject power cuts and disk faults, or if that is not known yet. */
+  /** Returns undefined if some worker can inject power cuts and disk faults, or if that is not known yet. */
   whyNoDiskFaults(cluster: ClusterWish): Promise<Skip | undefined>;
-  /** The workers that are at work now. */
+  /** Returns the currently active workers. */
   workers(): readonly WorkerNote[];
 }
 
 export interface TaskTurn {
-  /** Which attempt at the task it is, from 1. */
+  /** The attempt number, starting at 1. */
   readonly attempt: number;
-  /** Of two tasks that wait, the one with the lower rank goes first: from 1. */
+  /** The priority among waiting tasks, starting at 1. A lower rank goes first. */
   readonly rank: number;
 }
 
 export interface TaskResult {
   readonly answer: Exclude<WorkerAnswer, { kind: 'calibration' }>;
   readonly ms: number;
-  /** The worker, and by how much it widened its time limits, since its machine is slow. */
+  /** The worker that ran the task, and the factor by which it extended the time limits. */
   readonly by: { readonly worker: string; readonly widening: number };
-  /** To be called when the outcome is kept: until then it can be had again. */
+  /**
+   * Deletes the result from the queue. Call it once the outcome is in the journal; until then it can be
+   * fetched again.
+   */
   readonly forget?: () => Promise<void>;
 }
 
@@ -36,8 +43,8 @@ export interface WorkerNote {
   readonly name: string;
   readonly processes: number;
   readonly busy: number;
-  /** The worker's calibration with the lab's own node; undefined before that. */
+  /** The worker's calibration. Undefined until it has been calibrated. */
   readonly measured: { readonly factor: number; readonly says: string } | undefined;
-  /** The kinds of cluster in which it has found that it cannot inject disk faults. */
+  /** The cluster kinds in which the worker cannot inject disk faults, with the reason. */
   readonly noDiskFaults?: Readonly<Partial<Record<ClusterWish, Skip>>>;
 }

@@ -1,4 +1,6 @@
-/** The program of the class's page. Without it the page is whole, but neither sorted, filtered nor renewed. */
+/**
+ * The script of the class page. It adds sorting, filtering and auto-refresh; the page is complete without it.
+ */
 import { createTable } from './table.mjs';
 import { renewWhile, resume } from './renewal.mjs';
 
@@ -10,14 +12,14 @@ const table = createTable(document.querySelector('table.class'), (column, order)
 });
 
 /**
- * The reader's choices live in the hash of the URL, so that a link keeps them:
+ * Returns the view settings. They are stored in the URL hash, so that a link preserves them:
  * `#column=2&order=descending&name=ada&lost=reads`.
  */
 function chosen() {
   return Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
 }
 
-/** Choices that are changed, beside those that stay; an empty one goes. */
+/** Merges `changes` into the view settings. An empty value removes a setting. */
 function choose(changes) {
   const choices = Object.entries({ ...chosen(), ...changes }).filter(([, value]) => value !== '');
   history.replaceState(history.state, '', `#${new URLSearchParams(choices)}`);

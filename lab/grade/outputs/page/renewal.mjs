@@ -1,11 +1,11 @@
 /**
- * The file is written anew after every job. The page loads it again and restores the reader's place in the
- * table, the focus, and the unfolded parts.
+ * Auto-refresh. The grader rewrites the page after every job, so this script reloads it and restores the
+ * scroll position, the focus and the expanded sections.
  */
 
 const everyMs = 5_000;
 
-/** A page that is in use, or out of sight, waits. */
+/** Reloads the page periodically, but not while it is hidden or the user is interacting with it. */
 export function renewWhile(isWanted) {
   let timer;
   const renew = () => {
@@ -36,13 +36,15 @@ function whereabouts() {
   };
 }
 
-/** After a renewal; otherwise the browser knows how far the page was scrolled. */
+/**
+ * Restores the view state after an auto-refresh. On any other load the browser restores the scroll position.
+ */
 export function resume() {
   if (history.state === null) return;
   const { scrolled, tableTop: topBefore, open, focused, caret } = history.state;
   history.replaceState(null, '');
   for (const id of open) document.getElementById(id)?.setAttribute('open', '');
-  // The sections above the table grow and go, and its rows are to stay.
+  // Sections above the table grow or disappear, so scroll relative to the table to keep its rows in place.
   scrollTo(scrollX, topBefore < 0 ? scrollY + tableTop() - topBefore : scrolled);
   addEventListener('load', () => setTimeout(() => (history.scrollRestoration = 'auto')));
   if (focused === undefined) return;

@@ -1,6 +1,6 @@
-/** The table of the class, sorted and filtered. */
+/** Sorts and filters the class table. */
 
-/** `onSort` hears the column and the order that were asked for. */
+/** `onSort` is called with the column and order that the user selected. */
 export function createTable(table, onSort) {
   const [body] = table.tBodies;
   const headers = [...table.tHead.rows[0].cells];
@@ -23,7 +23,7 @@ export function createTable(table, onSort) {
       });
       body.append(...(headers[column] === undefined ? rows : sorted(rows, column, order)));
     },
-    /** How many rows are left. */
+    /** Returns the number of visible rows. */
     filter(name, lost) {
       const wanted = plain(name);
       for (const row of rows) {
@@ -35,7 +35,7 @@ export function createTable(table, onSort) {
   };
 }
 
-/** Names from A, points from the most. */
+/** The first click sorts names ascending and points descending. Each further click reverses the order. */
 function nextOrder({ ariaSort }, column) {
   const first = column === 0 ? 'ascending' : 'descending';
   if (ariaSort === null) return first;
@@ -56,7 +56,7 @@ function sorted(rows, column, order) {
   return [...withValue, ...keyed.filter((one) => !isKnown(one))].map(({ row }) => row);
 }
 
-/** Without case and accents. */
+/** Normalizes text for matching by removing case and accents. */
 function plain(text) {
   return text.normalize('NFD').replaceAll(/\p{M}/gu, '').toLowerCase().trim();
 }

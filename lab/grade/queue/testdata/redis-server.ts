@@ -1,4 +1,4 @@
-/** A real Redis server for a test, which starts it, and ends and starts it again. */
+/** A real Redis server that a test can start, kill and restart. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -22,7 +22,7 @@ export class RedisServer implements AsyncDisposable {
     this.#options = options;
   }
 
-  /** @param options lines of its configuration; by default it wants `password` */
+  /** @param options configuration lines; by default the server requires `password` */
   static async start(options: readonly string[] = [`requirepass ${password}`]): Promise<RedisServer> {
     const server = new RedisServer(await freePort(), await mkdtemp(join(tmpdir(), 'raft-lab-redis-')), options);
     await server.start();
@@ -31,7 +31,7 @@ export class RedisServer implements AsyncDisposable {
 
   async start(): Promise<void> {
     const fixed = ['bind 127.0.0.1', `port ${this.#port}`, `dir ${this.#folder}`, 'save ""'];
-    // By a pipe: every user of a machine can read the command lines of all others.
+    // The configuration is passed on stdin, because command lines are visible to every user of a machine.
     const child = spawn('redis-server', ['-'], { stdio: ['pipe', 'pipe', 'ignore'] });
     child.stdin.end([...fixed, ...this.#options, ''].join('\n'));
     this.#child = child;

@@ -1,9 +1,9 @@
-/** Tests with a real Redis server. On a machine without one they are skipped, and say so. */
+/** `describe` for tests that need a real Redis server. Without one they are skipped with a notice. */
 import { spawnSync } from 'node:child_process';
 import { describe } from '@jest/globals';
 
 const found = spawnSync('redis-server', ['--version']).status === 0;
 if (!found)
-  process.stderr.write('SKIPPED: no queue was tried, since there is no redis-server (apt-get install redis-server).\n');
+  process.stderr.write('SKIPPED: the queue tests, because redis-server is not installed (apt-get install redis-server).\n');
 
 export const describeWithRedis = found ? describe : describe.skip;

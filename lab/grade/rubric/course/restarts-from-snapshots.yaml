@@ -1,4 +1,5 @@
-# Students choose their election time-outs, often up to a second, and save their whole log at each change: so the lab waits longer, and asks for less.
+# Students choose their own election timeouts, often up to a second, and persist their whole log on every
+# change. This plan therefore uses longer timeouts and a lighter workload than the default plans.
 nodes: [n1, n2, n3]
 electionMs: [500, 1000]
 heartbeatMs: 100

@@ -1,9 +1,11 @@
-# The four parts of the Raft lab of MIT's 6.5840 (6.824 before), for its raft.go files as they are: docs/grading.md.
-# Rules are asked of the student's own messages. If the lab cannot read these, the plan beside them runs.
-# A part asks for nothing that a later one brings, so its questions are named one by one: some rules have one for each part.
+# The four parts of the Raft lab of MIT's 6.5840 (formerly 6.824), for unmodified raft.go files:
+# docs/grading.md.
+# Test cases use the student's own RPC types. If the lab cannot decode those, the item's plan runs instead.
+# No part may require a feature of a later part. Some rules have test cases for several parts, so test cases
+# are listed individually.
 version: 1
 title: Raft for 6.5840
-# In a container Go compiles its own packages too, each time.
+# In a container, Go also compiles its standard library for every build.
 buildSeconds: 900
 
 parts:

@@ -1,4 +1,4 @@
-/** A real Slurm for the tests of its jobs; if none answers, they are skipped, and say so. */
+/** `describe` for tests that need a real Slurm cluster. Without one they are skipped with a notice. */
 import { spawnSync } from 'node:child_process';
 import { describe } from '@jest/globals';
 
@@ -10,6 +10,6 @@ const { stdout } = spawnSync('sinfo', ['--noheader', '--states=idle,mixed,alloca
 });
 const answers = typeof stdout === 'string' && stdout !== '';
 if (!answers)
-  process.stderr.write('SKIPPED: no job of Slurm was submitted, since none answers here (make slurm starts one).\n');
+  process.stderr.write('SKIPPED: the Slurm tests, because no Slurm cluster is available (make slurm starts one).\n');
 
 export const describeWithSlurm = answers ? describe : describe.skip;

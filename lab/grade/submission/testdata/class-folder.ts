@@ -36,7 +36,9 @@ export function classFolder() {
   return { path, write, read };
 }
 
-/** The taken file of each submission, or whose problem it is that there is none. */
+/**
+ * Returns, by id, each submission's selected file, or who is at fault (`lab` or `student`) if there is none.
+ */
 export function takenIn({ submissions }: FoundClass): Record<string, string | undefined> {
   return Object.fromEntries(
     submissions.map(({ id, taken, manifest: node }) => [id, 'problem' in node ? (node.cause ?? 'student') : taken]),
@@ -44,14 +46,14 @@ export function takenIn({ submissions }: FoundClass): Record<string, string | un
 }
 
 interface ZipOptions {
-  /** How names become bytes: with `latin1`, a name spells its bytes. */
+  /** The encoding of file names. With `latin1`, each character of a name is written as one raw byte. */
   readonly encoding?: 'utf8' | 'latin1';
   /** 0 is FAT, and 3 is Unix. */
   readonly system?: number;
   readonly method?: number;
 }
 
-/** An uncompressed zip, with names that `zip` would not write. */
+/** Builds an uncompressed zip. It allows file names that `zip` would not write. */
 export function zipOf(files: Files, { encoding = 'utf8', system = 0, method = 0 }: ZipOptions = {}): Buffer {
   const short = (...values: number[]): Buffer => Buffer.from(Uint16Array.from(values).buffer);
   const long = (...values: number[]): Buffer => Buffer.from(Uint32Array.from(values).buffer);

@@ -1,4 +1,4 @@
-/** A process that answers, breaks down, or falls silent, as its order says. */
+/** A fake worker process that responds, crashes or hangs, depending on the request. */
 process.on('disconnect', () => process.exit(0));
 process.on('message', (order) => {
   if (order === 'stop') process.send({ kind: 'stopped' });
