@@ -7,7 +7,7 @@ import type { SubmissionRecord } from './submission/submission.ts';
 import type { GradedClass } from './work/journal-lines.ts';
 import { clusterFor } from './work/node-under-test.ts';
 import type { ClusterWish } from './work/task.ts';
-import type { Workforce } from './work/workforce.ts';
+import type { WorkerPool } from './work/workforce.ts';
 
 /**
  * Lists the ungraded items that need disk faults, if no worker can inject them. The workers are probed only
@@ -16,20 +16,20 @@ import type { Workforce } from './work/workforce.ts';
  * @returns a function that returns whether a submission can be tested with disk faults
  */
 export async function announceSkips(
-  { rubric, submissions, cluster: wish }: GradedClass,
+  { rubric, submissions, cluster: preferred }: GradedClass,
   grades: readonly Grade[],
-  workforce: Pick<Workforce, 'whyNoDiskFaults'>,
+  pool: Pick<WorkerPool, 'whyNoDiskFaults'>,
   say: (line: string) => void,
 ): Promise<(submission: SubmissionRecord) => boolean> {
   const needed = new Map<ClusterWish, Map<string, DiskFaultItem>>();
   for (const [at, submission] of submissions.entries()) {
-    const cluster = clusterFor(submission, wish);
+    const cluster = clusterFor(submission, preferred);
     for (const item of openItems(rubric, submission, grades[at]))
       needed.set(cluster, (needed.get(cluster) ?? new Map<string, DiskFaultItem>()).set(item.name, item));
   }
   const skips = new Map<ClusterWish, Skip>();
   for (const [cluster, items] of needed) {
-    const skip = await workforce.whyNoDiskFaults(cluster);
+    const skip = await pool.whyNoDiskFaults(cluster);
     if (skip === undefined) continue;
     skips.set(cluster, skip);
     say(diskFaultNotice([...items.values()], skip));
@@ -38,7 +38,7 @@ export async function announceSkips(
     say(
       'Skipped points are neither awarded nor deducted. To grade them, run the same command on a machine that supports disk faults.',
     );
-  return (submission) => !skips.has(clusterFor(submission, wish));
+  return (submission) => !skips.has(clusterFor(submission, preferred));
 }
 
 const openStates: readonly string[] = ['pending', 'skipped', 'not-graded'];

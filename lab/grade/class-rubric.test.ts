@@ -6,17 +6,17 @@ import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globa
 import { classRubric } from './class-rubric.ts';
 import { grade } from './grade.ts';
 import { readRubric } from './rubric/read-rubric.ts';
-import { questionsOf, withDigest, type Item, type Rubric } from './rubric/rubric.ts';
+import { caseNamesOf, withDigest, type Item, type Rubric } from './rubric/rubric.ts';
 import { examined, pass, submission } from './testdata/small-class.ts';
 import { keyVariable } from './work/journal-key.ts';
 import { beginGrading, jobContents } from './work/journal.ts';
 
 let out: string;
-let said: string[];
-const say = (line: string): void => void said.push(line);
+let printed: string[];
+const say = (line: string): void => void printed.push(line);
 beforeEach(async () => {
   out = await mkdtemp(join(tmpdir(), 'raft-lab-class-rubric-'));
-  said = [];
+  printed = [];
   jest.replaceProperty(process, 'env', { ...process.env, [keyVariable]: 'k'.repeat(32) });
 });
 afterEach(async () => {
@@ -70,20 +70,20 @@ describe.each([
     const signal = AbortSignal.abort();
     const grades = await grade({ ...options, queue: undefined, cluster: 'process', signal });
     expect(grades).toMatchObject([{ finished: true, earned: 2 }]);
-    expect(said.join('\n')).toMatch(new RegExp(`p/votes: .*${newCase}[^]*--regrade`));
+    expect(printed.join('\n')).toMatch(new RegExp(`p/votes: .*${newCase}[^]*--regrade`));
   });
 
   test('keeps its test cases for late submissions, and its digest for merging', async () => {
     const { digest } = await gradeWithOneCase(keepsSelectors);
     const rubric = await classRubric(await rubricWith(byRule), { out, say });
-    expect(questionsOf(rubric)).toEqual([oldCase]);
+    expect(caseNamesOf(rubric)).toEqual([oldCase]);
     expect(rubric.digest).toBe(digest);
   });
 
   test('adopts the new test cases with --regrade, and still uses them afterwards', async () => {
     await gradeWithOneCase(keepsSelectors);
     const rubric = await classRubric(await rubricWith(byRule), { out, say, regrade: true });
-    expect(questionsOf(rubric)).toContain(newCase);
+    expect(caseNamesOf(rubric)).toContain(newCase);
     {
       await using cleanup = new AsyncDisposableStack();
       const gradedClass = { cluster: 'process', rubric, submissions: [ada] } as const;
@@ -99,7 +99,7 @@ describe.each([
       await gradeWithOneCase(keepsSelectors);
       const rubric = await rubricWith(edited);
       expect(await classRubric(rubric, { out, say })).toEqual(rubric);
-      expect(said).toEqual([]);
+      expect(printed).toEqual([]);
     },
   );
 });
@@ -114,5 +114,5 @@ test('plans are not run again when the lab gains a property', async () => {
   await using cleanup = new AsyncDisposableStack();
   await beginGrading(cleanup, out, { cluster: 'process', rubric, submissions: [ada] }, say);
   expect(jobContents(await classRubric(now, { out, say }))).toEqual(jobContents(rubric));
-  expect(said.join('\n')).toContain('p: messages');
+  expect(printed.join('\n')).toContain('p: messages');
 });

@@ -9,12 +9,14 @@ import type { Item, Part } from './rubric/rubric.ts';
 import type { SubmissionRecord } from './submission/submission.ts';
 import type { Task } from './work/task.ts';
 
-function planNeedsThem({ schedule }: Plan): boolean {
+function planNeedsDiskFaults({ schedule }: Plan): boolean {
   return schedule.some(({ fault }) => concernsDisks(fault));
 }
 
-function casesNeedThem(names: readonly string[], labSyncsWrites: boolean): boolean {
-  return questions.some((one) => names.includes(one.name) && needsDiskFaults(one, labSyncsWrites));
+function casesNeedDiskFaults(names: readonly string[], labSyncsWrites: boolean): boolean {
+  return questions.some(
+    (testCase) => names.includes(testCase.name) && needsDiskFaults(testCase, labSyncsWrites),
+  );
 }
 
 /**
@@ -26,8 +28,8 @@ export function isCourse({ manifest }: SubmissionRecord): boolean {
 }
 
 export function taskNeedsDiskFaults(task: Task): boolean {
-  if (task.kind === 'plan') return planNeedsThem(task.plan);
-  return task.kind === 'rules' && casesNeedThem(task.questions, isCourse(task.submission));
+  if (task.kind === 'plan') return planNeedsDiskFaults(task.plan);
+  return task.kind === 'rules' && casesNeedDiskFaults(task.questions, isCourse(task.submission));
 }
 
 export interface DiskFaultItem {
@@ -42,8 +44,8 @@ export function diskFaultItems(parts: readonly Part[], labSyncsWrites: boolean):
   const itemOf = (part: Part, item: Item): DiskFaultItem[] => {
     if (item.kind === 'contract') return [];
     const plan = item.kind === 'plan' ? item.plan : item.otherwise?.plan;
-    const byPlan = plan !== undefined && planNeedsThem(plan);
-    const byCases = item.kind === 'rules' && casesNeedThem(item.questions, labSyncsWrites);
+    const byPlan = plan !== undefined && planNeedsDiskFaults(plan);
+    const byCases = item.kind === 'rules' && casesNeedDiskFaults(item.questions, labSyncsWrites);
     if (!byPlan && !byCases) return [];
     const isPartial = item.kind === 'rules' && plan !== undefined && byPlan !== byCases;
     const onlyFor = byCases ? 'nodes with rpc' : 'nodes without rpc';

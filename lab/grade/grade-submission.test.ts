@@ -7,7 +7,7 @@ import { gradeSubmission } from './grade-submission.ts';
 import { examined, fail, pass, smallRubric, submission } from './testdata/small-class.ts';
 import { circumstancesOf, Journal } from './work/journal.ts';
 import type { JobOutcome } from './work/job.ts';
-import type { Workforce } from './work/workforce.ts';
+import type { WorkerPool } from './work/workforce.ts';
 
 let out: string;
 beforeEach(async () => {
@@ -25,33 +25,33 @@ const by = { worker: 'here', widening: 1 };
 async function grade(builds: (JobOutcome | 'interrupted')[], plansMax = 4) {
   const done: string[] = [];
   const interrupt = new AbortController();
-  const workforce: Pick<Workforce, 'do'> = {
+  const pool: Pick<WorkerPool, 'do'> = {
     async do(task, { copy }) {
       done.push(task.kind);
       if (task.kind === 'prepare') await mkdir(copy, { recursive: true });
       const plans = done.filter((kind) => kind === 'plan').length;
       const others = plans > plansMax ? 'interrupted' : task.kind === 'contract' ? examined() : pass;
       const outcome = task.kind === 'prepare' ? (builds.shift() ?? pass) : others;
-      if (outcome !== 'interrupted') return { answer: { kind: 'outcome', outcome }, ms: 1, by };
+      if (outcome !== 'interrupted') return { response: { kind: 'outcome', outcome }, ms: 1, by };
       interrupt.abort();
-      return { answer: { kind: 'stopped' }, ms: 1, by };
+      return { response: { kind: 'stopped' }, ms: 1, by };
     },
   };
-  return { done, said: await gradeWith(workforce, interrupt.signal) };
+  return { done, printed: await gradeWith(pool, interrupt.signal) };
 }
 
 /** Resolves with the grader's output. */
-async function gradeWith(workforce: Pick<Workforce, 'do'>, signal = new AbortController().signal) {
-  const said: string[] = [];
+async function gradeWith(pool: Pick<WorkerPool, 'do'>, signal = new AbortController().signal) {
+  const printed: string[] = [];
   const about = { rubric: smallRubric, cluster: 'process' } as const;
-  const say = (line: string): void => void said.push(line);
+  const say = (line: string): void => void printed.push(line);
   await using journal = await Journal.open({
     ...{ path: join(out, 'journal.jsonl'), key: Buffer.alloc(32), say },
     circumstances: circumstancesOf(about),
   });
   const write = (): Promise<void> => Promise.resolve();
-  await gradeSubmission({ ...about, out, copies: copies(), journal, workforce, signal, say, write }, ada, 1);
-  return said.join('\n');
+  await gradeSubmission({ ...about, out, copies: copies(), journal, pool, signal, say, write }, ada, 1);
+  return printed.join('\n');
 }
 
 const copies = () => join(out, 'work');
@@ -59,13 +59,13 @@ const copies = () => join(out, 'work');
 test('a missing copy is rebuilt, and a failure of the rebuild costs no points', async () => {
   expect((await grade([pass], 0)).done).toEqual(['prepare', 'contract', 'plan']);
   await rm(copies(), { recursive: true });
-  const { done, said } = await grade([fail, fail, fail]);
+  const { done, printed } = await grade([fail, fail, fail]);
   expect(done).toEqual(['prepare', 'prepare', 'prepare']);
-  expect(said).toMatch(/^ada {2}not finished.*linearizable/m);
+  expect(printed).toMatch(/^ada {2}not finished.*linearizable/m);
 
   const again = await grade([fail, pass]);
   expect(again.done).toEqual(['prepare', 'prepare', 'plan', 'plan', 'plan', 'plan']);
-  expect(again.said).toContain('12.5 of 12.5 points');
+  expect(again.printed).toContain('12.5 of 12.5 points');
 });
 
 test('a copy whose build was interrupted does not count as built', async () => {
@@ -76,18 +76,18 @@ test('a copy whose build was interrupted does not count as built', async () => {
 });
 
 test('only the first failure is shrunk to a reproducer', async () => {
-  const wishes: boolean[] = [];
-  const workforce: Pick<Workforce, 'do'> = {
+  const shrinkRequests: boolean[] = [];
+  const pool: Pick<WorkerPool, 'do'> = {
     async do(task, { copy }) {
       await mkdir(copy, { recursive: true });
       const isPlan = task.kind === 'plan';
-      if (isPlan) wishes.push(task.again !== undefined);
+      if (isPlan) shrinkRequests.push(task.again !== undefined);
       const outcome = isPlan ? fail : task.kind === 'contract' ? examined() : pass;
-      return { answer: { kind: 'outcome', outcome }, ms: 1, by };
+      return { response: { kind: 'outcome', outcome }, ms: 1, by };
     },
   };
-  await gradeWith(workforce);
-  expect(wishes).toEqual([true, false, false]);
+  await gradeWith(pool);
+  expect(shrinkRequests).toEqual([true, false, false]);
 });
 
 test('a built copy is reused by the next grader run', async () => {

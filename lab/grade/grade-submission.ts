@@ -6,18 +6,18 @@ import { join } from 'node:path';
 import { jobAttemptsMax } from '../support/overload.ts';
 import { describeSkip } from '../support/check-outcome.ts';
 import { againCommand, replayCommand } from '../support/lab-command.ts';
-import { questionsOf, type Rubric } from './rubric/rubric.ts';
+import { caseNamesOf, type Rubric } from './rubric/rubric.ts';
 import { nextRetry } from './retries.ts';
 import { gradeOf, ungradedPoints } from './score/grade.ts';
-import { keepsCopy, markCopy, unmarkCopy } from './submission/kept-copies.ts';
+import { hasCachedCopy, markCopy, unmarkCopy } from './submission/kept-copies.ts';
 import { nameOf, isAttempted, type Submission, type SubmissionRecord } from './submission/submission.ts';
 import { jobKey, labsFault, type Job, type JobOutcome, type SubmissionProgress } from './work/job.ts';
 import { isOpen } from './work/attempts.ts';
 import type { Journal } from './work/journal.ts';
 import { buildLogOf, reproducerFile, type ClusterWish, type TaskFolders, type Task } from './work/task.ts';
-import type { TaskResult, Workforce } from './work/workforce.ts';
+import type { TaskResult, WorkerPool } from './work/workforce.ts';
 import { itemStanding } from './score/item-standing.ts';
-import { obstacle } from './score/obstacle.ts';
+import { findBlocker } from './score/obstacle.ts';
 
 export interface Grading {
   readonly rubric: Rubric;
@@ -27,7 +27,7 @@ export interface Grading {
   /** The folder for the built copies of the submissions. */
   readonly copies: string;
   readonly journal: Journal;
-  readonly workforce: Pick<Workforce, 'do'>;
+  readonly pool: Pick<WorkerPool, 'do'>;
   /** Whether the worker pool can inject disk faults for this submission. False by default. */
   readonly hasDiskFaults?: (submission: SubmissionRecord) => boolean;
   readonly signal: AbortSignal;
@@ -38,23 +38,23 @@ export interface Grading {
 
 /** @param rank the submission's priority in the queue; a lower rank goes first */
 export async function gradeSubmission(grading: Grading, submission: Submission, rank: number): Promise<void> {
-  const { rubric, journal, workforce, signal, say } = grading;
+  const { rubric, journal, pool, signal, say } = grading;
   const { id, digest, directory } = submission;
   const copy = join(grading.copies, `${id}-${digest}`);
   // The origin includes the user id. Root must not reuse a copy that another user built, because its programs
   // would run as root.
   const origin = `${digest} ${process.getuid?.() ?? 0}`;
   /** The number of attempts made in this call, by job key. */
-  const made = new Map<string, number>();
+  const attemptsMade = new Map<string, number>();
   const hasDiskFaults = grading.hasDiskFaults?.(submission) ?? false;
   const interrupted = (): boolean => signal.aborted;
-  const places: TaskFolders = { source: directory, copy, outputs: grading.out };
+  const folders: TaskFolders = { source: directory, copy, outputs: grading.out };
 
   const perform = async (job: Job, attempt: number): Promise<TaskResult> => {
     const task = taskOf(grading, submission, job, copy);
-    if (job.kind !== 'prepare') return workforce.do(task, places, { attempt, rank });
+    if (job.kind !== 'prepare') return pool.do(task, folders, { attempt, rank });
     await unmarkCopy(copy);
-    const result = await workforce.do(task, places, { attempt, rank });
+    const result = await pool.do(task, folders, { attempt, rank });
     if (outcomeOf(result)?.verdict === 'pass') await markCopy(copy, origin);
     return result;
   };
@@ -65,13 +65,13 @@ export async function gradeSubmission(grading: Grading, submission: Submission, 
    */
   const whyNotBuilt = async (): Promise<string | undefined> => {
     let why: string | undefined;
-    for (let build = 1; !(await keepsCopy(copy, origin)); build += 1) {
+    for (let build = 1; !(await hasCachedCopy(copy, origin)); build += 1) {
       if (build > jobAttemptsMax || interrupted()) return why ?? 'interrupted';
       const result = await perform({ kind: 'prepare' }, 0);
       // Otherwise the queue would return this cached result for the next attempt.
       await result.forget?.();
       const outcome = outcomeOf(result);
-      why = outcome && inWords(outcome);
+      why = outcome && describeOutcome(outcome);
     }
     return undefined;
   };
@@ -80,23 +80,23 @@ export async function gradeSubmission(grading: Grading, submission: Submission, 
     const progress = journal.progressOf(submission);
     const job =
       nextJob(rubric, submission, progress) ??
-      nextRetry(rubric, submission, progress, { made, hasDiskFaults });
+      nextRetry(rubric, submission, progress, { attemptsMade, hasDiskFaults });
     if (job === undefined) break;
-    const lacking = job.kind === 'prepare' ? undefined : await whyNotBuilt();
+    const buildProblem = job.kind === 'prepare' ? undefined : await whyNotBuilt();
     if (interrupted()) return;
-    if (lacking !== undefined) {
+    if (buildProblem !== undefined) {
       say(
-        `${id}  not finished: its built copy is missing and cannot be rebuilt (${lacking}). This costs no points. Run the same command to resume.`,
+        `${id}  not finished: its built copy is missing and cannot be rebuilt (${buildProblem}). This costs no points. Run the same command to resume.`,
       );
       return;
     }
     const result = await perform(job, (progress.get(jobKey(job))?.attempts ?? 0) + 1);
     const outcome = outcomeOf(result);
     if (outcome === undefined) return;
-    made.set(jobKey(job), (made.get(jobKey(job)) ?? 0) + 1);
+    attemptsMade.set(jobKey(job), (attemptsMade.get(jobKey(job)) ?? 0) + 1);
     await journal.done(submission, jobKey(job), outcome, result);
     await result.forget?.();
-    say(`${id}  ${jobKey(job)}: ${inWords(outcome)} (${(result.ms / 1_000).toFixed(1)} s)`);
+    say(`${id}  ${jobKey(job)}: ${describeOutcome(outcome)} (${(result.ms / 1_000).toFixed(1)} s)`);
     await grading.write();
   }
   if (interrupted()) return;
@@ -114,7 +114,7 @@ export function nextJob(
   submission: SubmissionRecord,
   progress: SubmissionProgress,
 ): Job | undefined {
-  if (obstacle(submission, progress) !== undefined) return undefined;
+  if (findBlocker(submission, progress) !== undefined) return undefined;
   for (const kind of ['prepare', 'contract'] as const)
     if (progress.get(kind)?.settled !== true) return { kind };
   for (const part of rubric.parts) {
@@ -141,7 +141,7 @@ function taskOf(
     case 'contract':
       return { kind: 'contract', ...about };
     case 'rules':
-      return { kind: 'rules', questions: job.only ?? questionsOf(rubric), ...about };
+      return { kind: 'rules', questions: job.only ?? caseNamesOf(rubric), ...about };
     case 'plan': {
       const part = rubric.parts.find(({ name }) => name === job.part);
       if (part === undefined) throw new TypeError(`${jobKey(job)} is not in the rubric`);
@@ -165,18 +165,18 @@ function taskOf(
 }
 
 /** Returns undefined if the task was aborted. */
-function outcomeOf({ answer }: TaskResult): JobOutcome | undefined {
-  switch (answer.kind) {
+function outcomeOf({ response }: TaskResult): JobOutcome | undefined {
+  switch (response.kind) {
     case 'outcome':
-      return answer.outcome;
+      return response.outcome;
     case 'stopped':
       return undefined;
     case 'failed':
-      return labsFault('lab', answer.message);
+      return labsFault('lab', response.message);
   }
 }
 
-function inWords(outcome: JobOutcome): string {
+function describeOutcome(outcome: JobOutcome): string {
   switch (outcome.verdict) {
     case 'pass':
       return 'passed';

@@ -5,9 +5,9 @@
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { isRoot } from '../cluster/process/own-user.ts';
-import { reachableWork } from './submission/reachable-folder.ts';
+import { accessibleWorkFolder } from './submission/reachable-folder.ts';
 import { beginGrading } from './work/journal.ts';
-import { startMachine } from './work/machine.ts';
+import { startLocalPool } from './work/machine.ts';
 import { announceSkips } from './announce-skips.ts';
 import { classRubric, type ClassRubricOptions } from './class-rubric.ts';
 import { gradeSubmission, type Grading } from './grade-submission.ts';
@@ -16,7 +16,7 @@ import { gradeOf, type Grade } from './score/grade.ts';
 import type { Submission } from './submission/submission.ts';
 import { clusterOf } from './work/node-under-test.ts';
 import type { ClusterWish } from './work/task.ts';
-import type { Workforce } from './work/workforce.ts';
+import type { WorkerPool } from './work/workforce.ts';
 
 export interface GradeOptions extends ClassRubricOptions, Pick<Grading, 'rubric' | 'cluster' | 'signal'> {
   readonly submissions: readonly Submission[];
@@ -32,20 +32,21 @@ export async function grade(options: GradeOptions): Promise<readonly Grade[]> {
   const rubric = await classRubric(options.rubric, options);
   await using cleanup = new AsyncDisposableStack();
   const journal = await beginGrading(cleanup, out, { cluster, rubric, submissions }, say);
-  const runAsOthers = isRoot() && submissions.some((one) => runsHere(one, cluster));
-  const copies = runAsOthers ? await reachableWork(out, say) : join(out, 'work');
-  const workforce = cleanup.use(await workforceFor(options));
+  const runAsOthers = isRoot() && submissions.some((submission) => runsHere(submission, cluster));
+  const copies = runAsOthers ? await accessibleWorkFolder(out, say) : join(out, 'work');
+  const pool = cleanup.use(await createPool(options));
   const writeOutputs = outputsIn(out);
-  const grades = (): Grade[] => submissions.map((one) => gradeOf(rubric, one, journal.progressOf(one)));
-  const write = (atWork = workforce.workers()): Promise<void> =>
-    writeOutputs(grades(), { title: rubric.title, cluster, workers: atWork });
+  const grades = (): Grade[] =>
+    submissions.map((submission) => gradeOf(rubric, submission, journal.progressOf(submission)));
+  const write = (activeWorkers = pool.workers()): Promise<void> =>
+    writeOutputs(grades(), { title: rubric.title, cluster, workers: activeWorkers });
 
   // New submissions are graded before resubmissions.
-  const again = (one: Submission): number => Number(journal.wasGradedBefore(one));
-  const waiting = [...submissions.toSorted((a, b) => again(a) - again(b)).entries()];
+  const isResubmission = (submission: Submission): number => Number(journal.wasGradedBefore(submission));
+  const waiting = [...submissions.toSorted((a, b) => isResubmission(a) - isResubmission(b)).entries()];
   await write();
-  const hasDiskFaults = await announceSkips({ cluster, rubric, submissions }, grades(), workforce, say);
-  const grading = { ...options, rubric, copies, journal, workforce, hasDiskFaults, write };
+  const hasDiskFaults = await announceSkips({ cluster, rubric, submissions }, grades(), pool, say);
+  const grading = { ...options, rubric, copies, journal, pool, hasDiskFaults, write };
   await Promise.all(
     Array.from({ length: workers }, async () => {
       for (let next = waiting.shift(); next !== undefined; next = waiting.shift())
@@ -57,16 +58,16 @@ export async function grade(options: GradeOptions): Promise<readonly Grade[]> {
   return grades();
 }
 
-async function workforceFor({ queue, workers, out, signal: over, say }: GradeOptions): Promise<Workforce> {
+async function createPool({ queue, workers, out, signal: shutdown, say }: GradeOptions): Promise<WorkerPool> {
   if (queue === undefined)
-    return startMachine({ name: hostname(), processes: workers, folder: out, over, say });
+    return startLocalPool({ name: hostname(), processes: workers, folder: out, shutdown, say });
   // Imported lazily, because the queue client is slow to load.
-  const { queueWorkforce } = await import('./queue/queue-workforce.ts');
-  return queueWorkforce(queue, over, say);
+  const { createQueuePool } = await import('./queue/queue-workforce.ts');
+  return createQueuePool(queue, shutdown, say);
 }
 
 /** Returns whether the submission's code runs directly on this machine, outside a container. */
-function runsHere({ manifest }: Submission, wish: ClusterWish): boolean {
-  if ('problem' in manifest || clusterOf(manifest, wish) !== 'process') return false;
+function runsHere({ manifest }: Submission, preferred: ClusterWish): boolean {
+  if ('problem' in manifest || clusterOf(manifest, preferred) !== 'process') return false;
   return (manifest.command ?? manifest.build ?? manifest.course) !== undefined;
 }

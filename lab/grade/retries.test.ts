@@ -23,7 +23,7 @@ import {
 import type { CheckResult, JobOutcome } from './work/job.ts';
 import { circumstancesOf, Journal } from './work/journal.ts';
 import type { Task } from './work/task.ts';
-import type { Workforce } from './work/workforce.ts';
+import type { WorkerPool } from './work/workforce.ts';
 
 let out: string;
 beforeEach(async () => (out = await mkdtemp(join(tmpdir(), 'raft-lab-retries-'))));
@@ -73,12 +73,12 @@ function outcomeOn({ hasDisks, plans, cases, prepare = pass }: Machine, task: Ta
 async function gradeOn(machine: Machine) {
   const done: string[] = [];
   const notices: string[] = [];
-  const workforce: Pick<Workforce, 'do' | 'whyNoDiskFaults'> = {
+  const pool: Pick<WorkerPool, 'do' | 'whyNoDiskFaults'> = {
     async do(task, { copy }) {
       await mkdir(copy, { recursive: true });
       done.push(nameOf(task));
       return {
-        answer: { kind: 'outcome', outcome: outcomeOn(machine, task) },
+        response: { kind: 'outcome', outcome: outcomeOn(machine, task) },
         ms: 1,
         by: { worker: 'here', widening: 1 },
       };
@@ -95,10 +95,10 @@ async function gradeOn(machine: Machine) {
     circumstances: circumstancesOf(gradedClass),
   });
   const grade = () => gradeOf(rubric, ada, journal.progressOf(ada));
-  const hasDiskFaults = await announceSkips(gradedClass, [grade()], workforce, (line) => notices.push(line));
+  const hasDiskFaults = await announceSkips(gradedClass, [grade()], pool, (line) => notices.push(line));
   const rest = { out, copies: join(out, 'work'), signal: new AbortController().signal, say };
   await gradeSubmission(
-    { ...gradedClass, ...rest, journal, workforce, hasDiskFaults, write: () => Promise.resolve() },
+    { ...gradedClass, ...rest, journal, pool, hasDiskFaults, write: () => Promise.resolve() },
     ada,
     1,
   );

@@ -12,7 +12,7 @@ export interface RetryBudget {
    * Attempts made in this grader run, by job key. Earlier runs do not count, because the machine may have
    * been fixed.
    */
-  readonly made: ReadonlyMap<string, number>;
+  readonly attemptsMade: ReadonlyMap<string, number>;
   readonly hasDiskFaults: boolean;
 }
 
@@ -21,25 +21,27 @@ export function nextRetry(
   rubric: Rubric,
   submission: SubmissionRecord,
   progress: SubmissionProgress,
-  { made, hasDiskFaults }: RetryBudget,
+  { attemptsMade, hasDiskFaults }: RetryBudget,
 ): Job | undefined {
   /**
    * Other causes may be temporary, but a job that needs disk faults is retried only on a machine that has
    * them.
    */
-  const isWorthIt = (key: string, skipped: JobSkip | undefined): boolean =>
-    skipped?.lacks === undefined ? (made.get(key) ?? 0) < jobAttemptsMax : hasDiskFaults && !made.has(key);
+  const shouldRetry = (key: string, skipped: JobSkip | undefined): boolean =>
+    skipped?.lacks === undefined
+      ? (attemptsMade.get(key) ?? 0) < jobAttemptsMax
+      : hasDiskFaults && !attemptsMade.has(key);
 
   const isRepeated = (job: Job): boolean => {
     const outcome = progress.get(jobKey(job))?.outcome;
-    if (outcome?.verdict === 'skipped') return isWorthIt(jobKey(job), outcome.skipped);
-    return outcome?.verdict === 'undecided' && outcome.cause === 'lab' && isWorthIt(jobKey(job), undefined);
+    if (outcome?.verdict === 'skipped') return shouldRetry(jobKey(job), outcome.skipped);
+    return outcome?.verdict === 'undecided' && outcome.cause === 'lab' && shouldRetry(jobKey(job), undefined);
   };
 
   const openChecks = (key: 'contract' | 'rules') => {
     const outcome = progress.get(key)?.outcome;
     const checks = outcome?.verdict === 'examined' ? outcome.checks : [];
-    return checks.filter((check) => isOpen(check) && isWorthIt(key, check.skipped));
+    return checks.filter((check) => isOpen(check) && shouldRetry(key, check.skipped));
   };
 
   const basic = ([{ kind: 'prepare' }, { kind: 'contract' }] as const).find(isRepeated);

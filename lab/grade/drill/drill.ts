@@ -23,7 +23,7 @@ import { runForItem } from '../work/run-plan.ts';
  * How long to wait for a leader. It equals the limit in the plans, so a node without elections fails quickly.
  */
 const leaderMs = 5_000;
-const asWorded = { factor: 1 };
+const unscaled = { factor: 1 };
 
 export interface ItemResult {
   readonly standing: ItemStanding;
@@ -49,7 +49,7 @@ export function startDrill(node: NodeUnderTest, out: string, signal: AbortSignal
   /** Runs the item's contract checks. For other items it only reads the features that the node lists. */
   const examine = async (item: Item): Promise<boolean> => {
     const sections = item.kind === 'contract' ? item.sections : [];
-    const outcome = await examineContract(node, asWorded, signal, sections, leaderMs);
+    const outcome = await examineContract(node, unscaled, signal, sections, leaderMs);
     if (outcome === undefined) return false;
     if (outcome.verdict !== 'examined')
       throw new LabError('environment', `the node could not be examined: ${outcome.findings[0]?.summary}`);
@@ -58,12 +58,12 @@ export function startDrill(node: NodeUnderTest, out: string, signal: AbortSignal
   };
 
   /** Runs only the test cases of this item, which takes seconds. */
-  const ask = async ({ questions }: RulesItem): Promise<void> => {
+  const runCases = async ({ questions }: RulesItem): Promise<void> => {
     progress.delete('rules');
     let open = questions;
     let all: JobOutcome | undefined;
     for (let attempts = 1; open.length > 0 && attempts <= jobAttemptsMax; attempts += 1) {
-      const outcome = await askRules(node, open, asWorded, signal);
+      const outcome = await askRules(node, open, unscaled, signal);
       if (outcome?.verdict !== 'examined') return;
       all = decisiveOutcome(all ?? outcome, outcome);
       const hasFailed = outcome.checks.some((check) => check.outcome === 'fail');
@@ -77,7 +77,7 @@ export function startDrill(node: NodeUnderTest, out: string, signal: AbortSignal
     const { runId } = await createRunDirectory(out, `${name}-${item.name}`, plan, record);
     const runDirectory = join(out, runId);
     const replay = replayCommand(runDirectory);
-    const run = { plan, judgedBy, runDirectory, runName: runDirectory, replay, widening: asWorded };
+    const run = { plan, judgedBy, runDirectory, runName: runDirectory, replay, widening: unscaled };
     return runForItem(node, run, signal);
   };
 
@@ -106,7 +106,7 @@ export function startDrill(node: NodeUnderTest, out: string, signal: AbortSignal
     /** Puts items with test cases first, because they take seconds and name the violated rule. */
     inOrder({ items }: Part): readonly Item[] {
       const rank = ({ kind }: Item): number => (kind === 'rules' ? 0 : 1);
-      return lists('rpc') ? items.toSorted((one, other) => rank(one) - rank(other)) : items;
+      return lists('rpc') ? items.toSorted((a, b) => rank(a) - rank(b)) : items;
     },
     /**
      * Runs an item as grading does, but runs a plan with its first seed only. Retries while the result is
@@ -115,7 +115,7 @@ export function startDrill(node: NodeUnderTest, out: string, signal: AbortSignal
     async try(part: Part, item: Item): Promise<ItemResult | undefined> {
       const isExamined = progress.has('contract');
       if ((item.kind === 'contract' || !isExamined) && !(await examine(item))) return undefined;
-      if (item.kind === 'rules' && lists('rpc')) await ask(item);
+      if (item.kind === 'rules' && lists('rpc')) await runCases(item);
       const planned = testFor(item, lists('rpc') ? ['rpc'] : []);
       if (planned?.kind === 'plan') return run(part, { ...planned, seeds: planned.seeds.slice(0, 1) });
       const standing = itemStanding(part.name, item, progress);

@@ -58,7 +58,7 @@ export async function gather(
   const { cluster, rubric, submissions } = gradedClass;
   await using cleanup = new AsyncDisposableStack();
   const journal = await beginGrading(cleanup, out, gradedClass, say);
-  const submissionOf = new Map(submissions.map((one) => [one.id, one]));
+  const submissionOf = new Map(submissions.map((record) => [record.id, record]));
   for (const { folder, jobs } of folders)
     for (const line of newLines(journal, jobs)) {
       const submission = submissionOf.get(line.submission);
@@ -68,7 +68,7 @@ export async function gather(
         await copyEvidence(line, folder, out);
       await journal.add(lineFor(out, line));
     }
-  const grades = submissions.map((one) => gradeOf(rubric, one, journal.progressOf(one)));
+  const grades = submissions.map((record) => gradeOf(rubric, record, journal.progressOf(record)));
   await outputsIn(out)(grades, { title: rubric.title, cluster, workers: [] });
   return grades;
 }

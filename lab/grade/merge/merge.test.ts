@@ -14,62 +14,62 @@ const ada = submission({ name: 'Ada' }, 'ada');
 const bob = submission({ name: 'Bob' }, 'bob');
 
 let directory: string;
-let said: string[];
+let printed: string[];
 const at = (...path: string[]) => join(directory, ...path);
 beforeEach(async () => {
   directory = await mkdtemp(join(tmpdir(), 'raft-lab-merge-'));
   process.env[keyVariable] = ourKey;
-  said = [];
+  printed = [];
 });
 afterEach(async () => {
   delete process.env.RAFT_LAB_JOURNAL_KEY;
   await rm(directory, { recursive: true, force: true });
 });
 
-type Done = readonly [who: typeof ada, job: string, outcome: JobOutcome];
+type Done = readonly [student: typeof ada, job: string, outcome: JobOutcome];
 
 /** Writes an output folder with a journal, and for each run a report that contains the folder's name. */
 async function graded(
   folder: string,
   done: readonly Done[],
-  wrong: Partial<GradedClass> & { key?: string } = {},
+  overrides: Partial<GradedClass> & { key?: string } = {},
 ) {
-  const { key = ourKey, ...differs } = wrong;
-  const submissions = [...new Set(done.map(([who]) => who))];
+  const { key = ourKey, ...differs } = overrides;
+  const submissions = [...new Set(done.map(([student]) => student))];
   const gradedClass: GradedClass = { cluster: 'process', rubric: smallRubric, submissions, ...differs };
   await mkdir(at(folder), { recursive: true });
   await using journal = await Journal.open({
     path: at(folder, journalName),
     key: Buffer.from(key),
     circumstances: circumstancesOf(gradedClass),
-    say: (line) => said.push(line),
+    say: (line) => printed.push(line),
   });
   await journal.begin(gradedClass);
-  for (const [who, job, outcome] of done) {
+  for (const [student, job, outcome] of done) {
     const run = 'run' in outcome ? outcome.run : undefined;
     if (run !== undefined) {
       await mkdir(at(folder, run), { recursive: true });
       await writeFile(at(folder, run, 'report.html'), `from ${folder}`);
     }
-    await journal.done(who, job, outcome, { ms: 5, by: { worker: 'here', widening: 1 } });
+    await journal.done(student, job, outcome, { ms: 5, by: { worker: 'here', widening: 1 } });
   }
 }
 
 const merged = async (...folders: [string, ...string[]]) => {
   const [first, ...others] = folders.map((folder) => at(folder));
-  const grades = await merge([first ?? '', ...others], at('out'), (line) => said.push(line));
+  const grades = await merge([first ?? '', ...others], at('out'), (line) => printed.push(line));
   return Object.fromEntries(grades.map((grade) => [grade.id, grade]));
 };
 const read = (...path: string[]) => readFile(at(...path), 'utf8');
 
-const contract = (who: typeof ada): Done[] => [
-  [who, 'prepare', pass],
-  [who, 'contract', examined()],
+const contract = (student: typeof ada): Done[] => [
+  [student, 'prepare', pass],
+  [student, 'contract', examined()],
 ];
-const all = (who: typeof ada): Done[] => [
-  ...contract(who),
+const all = (student: typeof ada): Done[] => [
+  ...contract(student),
   ...['reads/deposed/1', 'reads/deposed/2', 'reads/fresh/1', 'once/retries/1'].map((job): Done => [
-    who,
+    student,
     job,
     pass,
   ]),
@@ -95,7 +95,7 @@ test('merges folders into one class with pages and evidence, and is idempotent',
   await merged('a', 'b');
   await merged('out', 'b');
   expect(await read('out', journalName)).toBe(journal);
-  expect(said).toEqual([]);
+  expect(printed).toEqual([]);
 });
 
 test('a second merge adds the grades that were finished in the meantime', async () => {
@@ -123,13 +123,13 @@ describe('a submission in several folders', () => {
   );
 
   test('has each attempt counted once across all folders', async () => {
-    const doubt: Done = [ada, 'reads/deposed/1', undecided('lab')];
-    await graded('once', [...contract(ada), doubt]);
-    await graded('twice', [...contract(ada), doubt, doubt]);
+    const inconclusive: Done = [ada, 'reads/deposed/1', undecided('lab')];
+    await graded('once', [...contract(ada), inconclusive]);
+    await graded('twice', [...contract(ada), inconclusive, inconclusive]);
     const state = async (...folders: [string, ...string[]]) =>
       (await merged(...folders)).ada?.parts[1]?.items[0]?.standing.state;
     expect(await state('once', 'twice', 'once')).toBe('pending');
-    await graded('twice', [doubt]);
+    await graded('twice', [inconclusive]);
     expect(await state('twice')).toBe('pending');
   });
 
@@ -138,8 +138,8 @@ describe('a submission in several folders', () => {
     await graded('old', all(ada));
     await graded('new', contract(changed));
     expect((await merged('old', 'new')).ada).toMatchObject({ digest: 'changed', earned: 3 });
-    expect(said).toEqual([expect.stringMatching(/^ada /)]);
-    expect(said[0]).toContain(at('new'));
+    expect(printed).toEqual([expect.stringMatching(/^ada /)]);
+    expect(printed[0]).toContain(at('new'));
   });
 });
 

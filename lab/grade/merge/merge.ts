@@ -45,11 +45,11 @@ function joinClasses(
       throw usage(
         `${first} was graded with --cluster ${cluster}, and ${folder} with --cluster ${other.cluster}. Grade into one of them again with the other's --cluster.`,
       );
-    for (const one of other.submissions) {
-      const before = submissions.get(one.id);
-      if (before !== undefined && before.digest !== one.digest)
-        say(`${one.id} was graded in two versions. The version in ${folder} is used.`);
-      submissions.set(one.id, one);
+    for (const submission of other.submissions) {
+      const before = submissions.get(submission.id);
+      if (before !== undefined && before.digest !== submission.digest)
+        say(`${submission.id} was graded in two versions. The version in ${folder} is used.`);
+      submissions.set(submission.id, submission);
     }
   }
   const inOrder = [...submissions.values()].toSorted((a, b) =>

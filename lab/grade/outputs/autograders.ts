@@ -9,7 +9,7 @@ import {
   type ItemGrade,
   type PartGrade,
 } from '../score/grade.ts';
-import { asText, gradeWords, states } from './standing-words.ts';
+import { formatItem, describeGrade, states } from './standing-words.ts';
 
 /** Renders `results.json` for Gradescope's autograder. The schema is in `testdata/gradescope.schema.json`. */
 export function renderGradescope(grade: Grade): string {
@@ -24,7 +24,7 @@ export function renderGradescope(grade: Grade): string {
     // Without a score, Gradescope treats the autograder as failed and lets it be rerun.
     score,
     execution_time: Math.round(grade.ms / 1_000),
-    output: gradeWords(grade).join('\n'),
+    output: describeGrade(grade).join('\n'),
     output_format: 'text',
     visibility: 'visible',
     stdout_visibility: 'hidden',
@@ -50,7 +50,7 @@ function testOf(part: PartGrade, item: ItemGrade, number: string) {
     // Items that could not be graded are also excluded from the maximum.
     max_score: isUngraded(item) ? 0 : item.points,
     ...(open ? {} : { status: state === 'earned' ? 'passed' : 'failed' }),
-    output: `${states[state].words}. ${asText(item)}`,
+    output: `${states[state].label}. ${formatItem(item)}`,
     output_format: 'text',
     tags: [part.name, state],
     visibility: 'visible',
@@ -65,7 +65,7 @@ export function renderPrairieLearn(grade: Grade): string {
     // An attempt that is not gradable does not count, so the student loses no points.
     gradable: points !== undefined,
     ...(points === undefined ? {} : { score: points / grade.points }),
-    message: gradeWords(grade).join('\n'),
+    message: describeGrade(grade).join('\n'),
     tests: grade.parts.flatMap((part) =>
       part.items
         .filter(({ standing }) => standing.state !== 'not-graded')
@@ -74,8 +74,8 @@ export function renderPrairieLearn(grade: Grade): string {
           description: item.says,
           points: item.earned,
           max_points: isSkipped(item) ? 0 : item.points,
-          message: states[item.standing.state].words,
-          output: asText(item),
+          message: states[item.standing.state].label,
+          output: formatItem(item),
         })),
     ),
   };
@@ -90,8 +90,12 @@ export function renderPrairieLearn(grade: Grade): string {
  */
 export function renderAutolab(grade: Grade): string {
   const items = grade.parts.flatMap(({ name, items: some }) =>
-    some.flatMap((item) => ['', `${name}: ${item.name}, ${states[item.standing.state].words}`, asText(item)]),
+    some.flatMap((item) => [
+      '',
+      `${name}: ${item.name}, ${states[item.standing.state].label}`,
+      formatItem(item),
+    ]),
   );
   const scores = Object.fromEntries(grade.parts.map((part) => [part.name, pointsOfTotal(part) ?? null]));
-  return [...gradeWords(grade), ...items, '', JSON.stringify({ scores }), ''].join('\n');
+  return [...describeGrade(grade), ...items, '', JSON.stringify({ scores }), ''].join('\n');
 }

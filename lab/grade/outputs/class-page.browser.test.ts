@@ -8,18 +8,20 @@ import type { Browser, Page } from 'playwright-core';
 import { barriersOn, describeInBrowser, launchBrowser } from '../../results/report/testdata/browser.ts';
 import { smallClass } from '../testdata/small-class.ts';
 import type { Grade } from '../score/grade.ts';
-import type { WorkerNote } from '../work/workforce.ts';
+import type { WorkerStatus } from '../work/workforce.ts';
 import { outputsIn } from './outputs.ts';
 
 const calibration = { factor: 1.5, says: 'It was up in 6.0 s.' };
-const workers: readonly WorkerNote[] = [
+const workers: readonly WorkerStatus[] = [
   { name: 'lab-1', processes: 2, busy: 2, measured: calibration },
   { name: 'lab-2', processes: 1, busy: 1, measured: undefined },
 ];
 /** Each submission's id is used as its name. */
 const grades = smallClass().map((grade) => ({ ...grade, name: grade.id }));
 const copies = (some: readonly Grade[]): Grade[] =>
-  Array.from({ length: 20 }, (_, at) => some.map((one) => ({ ...one, name: `${one.name} ${at}` }))).flat();
+  Array.from({ length: 20 }, (_, at) =>
+    some.map((grade) => ({ ...grade, name: `${grade.name} ${at}` })),
+  ).flat();
 
 const hourMs = 3_600_000;
 
@@ -27,7 +29,7 @@ describeInBrowser('the class page', () => {
   let directory: string;
   let browser: Browser;
   let page: Page;
-  const complaints: string[] = [];
+  const errors: string[] = [];
 
   const write = (some: readonly Grade[]) =>
     outputsIn(directory)(some, { title: 'Raft', cluster: 'process', workers });
@@ -46,8 +48,8 @@ describeInBrowser('the class page', () => {
   beforeEach(async () => {
     await write(grades);
     page = await browser.newPage({ viewport: { width: 1_180, height: 700 } });
-    page.on('console', (message) => complaints.push(message.text()));
-    page.on('pageerror', (error) => complaints.push(error.message));
+    page.on('console', (message) => errors.push(message.text()));
+    page.on('pageerror', (error) => errors.push(error.message));
     // A fake clock, so that the page refreshes only when a test advances time.
     await page.clock.install({ time: 0 });
     // The clock keeps running until it is paused and cannot go back, so the pause time is far ahead.
@@ -55,7 +57,7 @@ describeInBrowser('the class page', () => {
   });
   afterEach(async () => {
     await page.close();
-    expect(complaints.splice(0)).toEqual([]);
+    expect(errors.splice(0)).toEqual([]);
   });
 
   test('is sorted by keyboard and mouse, with ungraded submissions at the end', async () => {

@@ -6,11 +6,11 @@ import { escaped } from '../../support/escape.ts';
 import { htmlPage } from '../../results/report/html-page.ts';
 import { joinedScript } from '../../results/report/page-script.ts';
 import { isUngraded, ungradedPoints, type Grade, type ItemGrade, type PartGrade } from '../score/grade.ts';
-import type { WorkerNote } from '../work/workforce.ts';
-import { limitWords, skippedWords } from './standing-words.ts';
+import type { WorkerStatus } from '../work/workforce.ts';
+import { describeTimeLimits, describeSkips } from './standing-words.ts';
 import { isComplete } from './summary.ts';
-import { underWaySection } from './under-way.ts';
-import { figure, isPending, shareClass, soFar } from './points.ts';
+import { progressSection } from './under-way.ts';
+import { renderScore, isPending, scoreClass, formatEarned } from './points.ts';
 
 const css = ['./page.css', './page/class.css']
   .map((file) => readFileSync(new URL(file, import.meta.url), 'utf8'))
@@ -22,7 +22,7 @@ export interface ClassInfo {
   readonly title: string;
   readonly cluster: 'docker' | 'process';
   /** The active workers. Empty once everything is graded. */
-  readonly workers: readonly WorkerNote[];
+  readonly workers: readonly WorkerStatus[];
 }
 
 export function renderClassPage(grades: readonly Grade[], info: ClassInfo): string {
@@ -40,13 +40,13 @@ export function renderClassPage(grades: readonly Grade[], info: ClassInfo): stri
     '</div></header>',
     '<main>',
     '<div class="beside">',
-    ...underWaySection(grades, info.workers),
+    ...progressSection(grades, info.workers),
     ...mostLostSection(grades),
     '</div>',
     ...skippedSection(grades),
     ...notGradedSection(grades),
     ...classTable(grades),
-    `<footer><p>${limitWords(Math.max(1, ...grades.map(({ widening }) => widening)))}</p><p>Machine-readable results: <a href="grades.csv">grades.csv</a>, <a href="junit.xml">junit.xml</a>, and results for Gradescope, PrairieLearn and Autolab next to each submission’s page.</p></footer>`,
+    `<footer><p>${describeTimeLimits(Math.max(1, ...grades.map(({ widening }) => widening)))}</p><p>Machine-readable results: <a href="grades.csv">grades.csv</a>, <a href="junit.xml">junit.xml</a>, and results for Gradescope, PrairieLearn and Autolab next to each submission’s page.</p></footer>`,
     '</main>',
     `<script type="module">${script}</script>`,
   ];
@@ -98,7 +98,7 @@ function lossLine({ part, item, lostBy, graded }: ReturnType<typeof mostLost>[nu
 
 /** A skip usually affects the whole class, so each reason is listed once. */
 function skippedSection(grades: readonly Grade[]): string[] {
-  const reasons = skippedWords(grades).map((line) => `<p>${escaped(line)}</p>`);
+  const reasons = describeSkips(grades).map((line) => `<p>${escaped(line)}</p>`);
   if (reasons.length === 0) return [];
   return [
     `<section class="begin doubt" id="skipped"><h2>Grading is incomplete</h2>${reasons.join('')}`,
@@ -160,11 +160,11 @@ function filterForm(parts: readonly PartGrade[], count: number): string {
 
 function row(grade: Grade): string {
   const lost = grade.parts.flatMap(lostIn).join(' ');
-  const note = grade.obstacle?.why.split('\n')[0];
+  const note = grade.blocker?.why.split('\n')[0];
   return [
     `<tr${lost === '' ? '' : ` data-lost="${lost}"`}>`,
     `<th scope="row"><a href="${partLink(grade)}">${escaped(grade.name)}</a>${note === undefined ? '' : `<small>${escaped(note)}</small>`}</th>`,
-    `<td class="total"><span class="score ${shareClass(grade)}">${figure(grade)}</span></td>`,
+    `<td class="total"><span class="score ${scoreClass(grade)}">${renderScore(grade)}</span></td>`,
     ...grade.parts.map((part) => cell(grade, part)),
     '</tr>',
   ].join('');
@@ -174,7 +174,7 @@ function cell(grade: Grade, part: PartGrade): string {
   const missing = ungradedPoints(part);
   const title = missing > 0 ? ` title="${missing} points not graded"` : '';
   const mark = missing > 0 ? '<sup>?</sup>' : '';
-  return `<td class="part ${shareClass(part)}"${title}><a href="${partLink(grade, part.name)}">${part.maximum === 0 ? '–' : soFar(part)}${mark}</a></td>`;
+  return `<td class="part ${scoreClass(part)}"${title}><a href="${partLink(grade, part.name)}">${part.maximum === 0 ? '–' : formatEarned(part)}${mark}</a></td>`;
 }
 
 /**

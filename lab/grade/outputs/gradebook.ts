@@ -1,7 +1,7 @@
 /** `grades.csv`: a line for each submission, a column for each part. */
 import { stringify } from 'csv-stringify/sync';
 import { isSkipped, itemsOf, ungradedPoints, type Grade, type PartGrade } from '../score/grade.ts';
-import { skippedWords } from './standing-words.ts';
+import { describeSkips } from './standing-words.ts';
 
 export function renderGradebook(grades: readonly Grade[]): string {
   const parts = grades[0]?.parts.map(({ name }) => name) ?? [];
@@ -13,7 +13,7 @@ export function renderGradebook(grades: readonly Grade[]): string {
     'not graded': ungradedPoints(grade),
     finished: grade.finished ? 'yes' : 'no',
     ...Object.fromEntries(grade.parts.map((part) => [part.name, scoreOf(part)])),
-    note: grade.obstacle?.why ?? skippedWords([grade]).join(' '),
+    note: grade.blocker?.why ?? describeSkips([grade]).join(' '),
     digest: grade.digest,
   }));
   return stringify(rows, {

@@ -5,7 +5,7 @@
 import { junitXml, type JunitCase, type TestSuite } from '../../results/report/junit-xml.ts';
 import type { Grade, ItemGrade } from '../score/grade.ts';
 import type { ClassInfo } from './class-page.ts';
-import { asText, states, whyOf } from './standing-words.ts';
+import { formatItem, states, reasonOf } from './standing-words.ts';
 
 export function renderJunit(grade: Grade): string {
   return junitXml(grade.name, grade.ms, suitesOf(grade));
@@ -24,5 +24,11 @@ function suitesOf({ parts }: Grade, prefix = ''): TestSuite[] {
 function testCase(item: ItemGrade): JunitCase {
   const { name, standing } = item;
   const { state } = standing;
-  return { name, outcome: states[state].outcome, type: state, message: whyOf(standing), text: asText(item) };
+  return {
+    name,
+    outcome: states[state].outcome,
+    type: state,
+    message: reasonOf(standing),
+    text: formatItem(item),
+  };
 }

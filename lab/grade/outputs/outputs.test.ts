@@ -26,19 +26,19 @@ describe('results.json', () => {
   // The other submissions deliberately have no score, so that Gradescope shows a failed autograder.
   const begun = grades.filter(({ id, maximum, points }) => id !== 'waiting' && maximum === points);
   let valid: (data: unknown) => boolean;
-  let complaints: () => unknown;
+  let errors: () => unknown;
   beforeAll(async () => {
     const schema = JSON.parse(
       await readFile(join(import.meta.dirname, 'testdata/gradescope.schema.json'), 'utf8'),
     ) as Record<string, unknown>;
     const validate = new Ajv({ allErrors: true, strict: false }).compile(schema);
     valid = (data) => validate(data);
-    complaints = () => validate.errors;
+    errors = () => validate.errors;
   });
 
   test.each(begun)('of $id has the shape that Gradescope documents', ({ id }) => {
     const data: unknown = JSON.parse(text(`submissions/${id}/results.json`));
-    expect(valid(data) ? [] : complaints()).toEqual([]);
+    expect(valid(data) ? [] : errors()).toEqual([]);
   });
 
   test('fails schema validation if it is malformed', () => {
@@ -56,8 +56,8 @@ describe('results.json', () => {
         tests: { score: number; max_score: number }[];
       };
       expect(score).toBeCloseTo(earned);
-      expect(tests.reduce((sum, one) => sum + one.score, 0)).toBeCloseTo(earned);
-      expect(tests.reduce((sum, one) => sum + one.max_score, 0)).toBeCloseTo(maximum);
+      expect(tests.reduce((sum, testResult) => sum + testResult.score, 0)).toBeCloseTo(earned);
+      expect(tests.reduce((sum, testResult) => sum + testResult.max_score, 0)).toBeCloseTo(maximum);
     }
   });
 

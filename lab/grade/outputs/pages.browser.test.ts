@@ -15,7 +15,7 @@ describeInBrowser('the pages of a class', () => {
   let page: Page;
   /** Opens a page with auto-refresh off, so that it does not reload during a test. */
   const open = (name: string) => page.goto(`${pathToFileURL(join(directory, name)).href}#renewed=no`);
-  const complaints: string[] = [];
+  const errors: string[] = [];
   const requests: string[] = [];
 
   beforeAll(async () => {
@@ -28,8 +28,8 @@ describeInBrowser('the pages of a class', () => {
     await outputsIn(directory)(smallClass(), info);
     browser = await launchBrowser();
     page = await browser.newPage({ viewport: { width: 1_180, height: 900 } });
-    page.on('console', (message) => complaints.push(message.text()));
-    page.on('pageerror', (error) => complaints.push(error.message));
+    page.on('console', (message) => errors.push(message.text()));
+    page.on('pageerror', (error) => errors.push(error.message));
     page.on('request', (request) => requests.push(request.url()));
   });
 
@@ -51,7 +51,7 @@ describeInBrowser('the pages of a class', () => {
     );
     await page.locator('header a', { hasText: 'Raft <1>' }).click();
     expect(new URL(page.url()).pathname).toBe(join(directory, 'index.html'));
-    expect(complaints).toEqual([]);
+    expect(errors).toEqual([]);
     expect(requests.filter((url) => !url.startsWith('file:'))).toEqual([]);
   });
 

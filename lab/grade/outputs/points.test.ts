@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals';
 import { smallClass } from '../testdata/small-class.ts';
-import { shareClass, soFar } from './points.ts';
+import { scoreClass, formatEarned } from './points.ts';
 
 const shown = (id: string): (readonly [points: string, colour: string])[] => {
-  const grade = smallClass().find((one) => one.id === id);
+  const grade = smallClass().find((graded) => graded.id === id);
   if (grade === undefined) throw new Error(`there is no submission ${id}`);
-  return [grade, ...grade.parts].map((one) => [soFar(one), shareClass(one)]);
+  return [grade, ...grade.parts].map((graded) => [formatEarned(graded), scoreClass(graded)]);
 };
 
 test('final scores are coloured by the fraction earned', () => {

@@ -6,21 +6,21 @@ export function isPending({ standing }: ItemGrade): boolean {
 }
 
 /** Returns `4`, or `4…` while items are pending. */
-export function soFar(graded: Grade | PartGrade): string {
+export function formatEarned(graded: Grade | PartGrade): string {
   if (!itemsOf(graded).some(isPending)) return String(graded.earned);
   return graded.earned === 0 ? '…' : `${graded.earned}…`;
 }
 
 /** Renders `87 / 100`, with the score in a larger font than the maximum. */
-export function figure(graded: Grade | PartGrade): string {
-  return `<b>${soFar(graded)}</b><i>/ ${graded.maximum}</i>`;
+export function renderScore(graded: Grade | PartGrade): string {
+  return `<b>${formatEarned(graded)}</b><i>/ ${graded.maximum}</i>`;
 }
 
 /**
  * Returns the CSS class for the fraction of points earned: `open` while items are pending, and `void` if no
  * points can be earned. Never returns `all` while some points are not graded.
  */
-export function shareClass(graded: Grade | PartGrade): 'open' | 'void' | 'all' | 'some' | 'none' {
+export function scoreClass(graded: Grade | PartGrade): 'open' | 'void' | 'all' | 'some' | 'none' {
   const { earned, maximum } = graded;
   if (itemsOf(graded).some(isPending)) return 'open';
   if (maximum === 0) return 'void';

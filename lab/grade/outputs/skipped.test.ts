@@ -72,9 +72,9 @@ test('a lost item explains why it has no reproducer', () => {
 });
 
 test('there is no score if the lab failed on most items', () => {
-  const never = [undecided('lab'), undecided('lab'), undecided('lab')];
+  const alwaysInconclusive = [undecided('lab'), undecided('lab'), undecided('lab')];
   const jobs = ['reads/deposed/1', 'reads/deposed/2', 'reads/fresh/1', 'once/retries/1'];
-  const all = { ...prepared, ...Object.fromEntries(jobs.map((job) => [job, never])) };
+  const all = { ...prepared, ...Object.fromEntries(jobs.map((job) => [job, alwaysInconclusive])) };
   const results = renderAll([gradeOf(smallRubric, submission(), progress(all))], info);
   expect(json(results.get('submissions/ada/results.json') ?? '')).not.toHaveProperty('score');
 });

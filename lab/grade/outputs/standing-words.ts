@@ -3,53 +3,47 @@ import { describeExamined } from '../../support/check-outcome.ts';
 import type { JobFinding } from '../work/job.ts';
 import type { ItemEvidence } from '../score/item-standing.ts';
 import { sumCounts } from '../score/sum-counts.ts';
-import {
-  isSkipped,
-  ungradedPoints,
-  type Grade,
-  type ItemGrade,
-  type GradedStanding,
-} from '../score/grade.ts';
+import { isSkipped, ungradedPoints, type Grade, type ItemGrade, type GradedStatus } from '../score/grade.ts';
 
 /** For each state: its label, its symbol on the page, and its JUnit outcome. */
 export const states = {
-  earned: { words: 'earned', mark: '✓', outcome: 'passed' },
-  lost: { words: 'lost', mark: '✗', outcome: 'failure' },
-  'not-graded': { words: 'not graded', mark: '?', outcome: 'error' },
-  skipped: { words: 'skipped', mark: '?', outcome: 'skipped' },
-  'not-attempted': { words: 'not attempted', mark: '–', outcome: 'skipped' },
-  unsupported: { words: 'not supported', mark: '–', outcome: 'skipped' },
-  'out-of-reach': { words: 'not tried', mark: '✗', outcome: 'failure' },
-  pending: { words: 'not graded yet', mark: '…', outcome: 'skipped' },
-} as const satisfies Readonly<Record<GradedStanding['state'], unknown>>;
+  earned: { label: 'earned', mark: '✓', outcome: 'passed' },
+  lost: { label: 'lost', mark: '✗', outcome: 'failure' },
+  'not-graded': { label: 'not graded', mark: '?', outcome: 'error' },
+  skipped: { label: 'skipped', mark: '?', outcome: 'skipped' },
+  'not-attempted': { label: 'not attempted', mark: '–', outcome: 'skipped' },
+  unsupported: { label: 'not supported', mark: '–', outcome: 'skipped' },
+  'out-of-reach': { label: 'not tried', mark: '✗', outcome: 'failure' },
+  pending: { label: 'not graded yet', mark: '…', outcome: 'skipped' },
+} as const satisfies Readonly<Record<GradedStatus['state'], unknown>>;
 
 /** Describes a grade, for systems that show the score against the rubric's full total. */
-export function gradeWords(grade: Grade): string[] {
-  const { earned, maximum, points, obstacle } = grade;
+export function describeGrade(grade: Grade): string[] {
+  const { earned, maximum, points, blocker } = grade;
   return [
     `${grade.name}: ${earned} of ${maximum} points`,
     ...(grade.finished ? [] : ['Grading is not finished; more points may come.']),
-    ...(maximum < points ? notGradedWords(grade) : []),
-    ...(obstacle === undefined ? [] : [obstacle.why, ...obstacle.details]),
+    ...(maximum < points ? describeUngraded(grade) : []),
+    ...(blocker === undefined ? [] : [blocker.why, ...blocker.details]),
     ...grade.selection,
-    limitWords(grade.widening),
+    describeTimeLimits(grade.widening),
   ];
 }
 
-function notGradedWords(grade: Grade): string[] {
+function describeUngraded(grade: Grade): string[] {
   const open = `${ungradedPoints(grade)} points could not be graded through no fault of the submission.`;
-  const skipped = skippedWords([grade]);
+  const skipped = describeSkips([grade]);
   if (skipped.length > 0) return [`${open} They are neither awarded nor deducted.`, ...skipped];
   return [`${open} Run the autograder again.`];
 }
 
 /** Returns one line per skip reason, with the affected items and the remedy. */
-export function skippedWords(grades: readonly Grade[]): string[] {
+export function describeSkips(grades: readonly Grade[]): string[] {
   const skipped = grades.flatMap(({ parts }) =>
     parts.flatMap((part) =>
       part.items
         .filter(isSkipped)
-        .map(({ name, standing }) => ({ name: `${part.name}/${name}`, why: whyOf(standing) })),
+        .map(({ name, standing }) => ({ name: `${part.name}/${name}`, why: reasonOf(standing) })),
     ),
   );
   return [...Map.groupBy(skipped, ({ why }) => why)].map(
@@ -57,19 +51,19 @@ export function skippedWords(grades: readonly Grade[]): string[] {
   );
 }
 
-export function whyOf(standing: GradedStanding): string {
+export function reasonOf(standing: GradedStatus): string {
   if ('why' in standing) return standing.why;
   return standing.state === 'pending' ? 'This item has not been run yet.' : '';
 }
 
-export function evidenceOf(standing: GradedStanding): readonly ItemEvidence[] {
+export function evidenceOf(standing: GradedStatus): readonly ItemEvidence[] {
   return standing.state === 'earned' || standing.state === 'lost' ? standing.shown : [];
 }
 
 /**
  * Describes what was checked for an earned item. Empty for runs that an earlier version of the lab graded.
  */
-export function examinedWords(standing: GradedStanding): string {
+export function describeChecked(standing: GradedStatus): string {
   if (standing.state !== 'earned') return '';
   const counts = describeExamined(sumCounts(standing.shown.map(({ examined }) => examined)));
   const unchecked = new Set(standing.shown.flatMap((shown) => shown.unchecked ?? []));
@@ -79,8 +73,8 @@ export function examinedWords(standing: GradedStanding): string {
 const detailsMax = 40;
 
 /** Formats an item's description, result and evidence as plain text. */
-export function asText({ says, standing }: ItemGrade): string {
-  const lines = [says, whyOf(standing) || examinedWords(standing)];
+export function formatItem({ says, standing }: ItemGrade): string {
+  const lines = [says, reasonOf(standing) || describeChecked(standing)];
   for (const { findings, seed, run, replay, smallTest, reproducerError, remarks } of evidenceOf(standing)) {
     if (findings.length > 0) {
       lines.push('', ...findings.flatMap(findingLines));
@@ -110,7 +104,7 @@ function findingLines({ property, summary, why, details }: JobFinding): string[]
 }
 
 /** Describes the largest factor applied to the time limits, so that grades can be compared. */
-export function limitWords(widening: number): string {
+export function describeTimeLimits(widening: number): string {
   return widening === 1
     ? 'The standard time limits of the contract and the plans were used.'
     : `Time limits were extended to up to ${widening} times those of the contract and the plans, because a grading machine was slow.`;

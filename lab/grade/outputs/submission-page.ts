@@ -3,25 +3,32 @@ import { readFileSync } from 'node:fs';
 import { escaped } from '../../support/escape.ts';
 import { htmlPage, lexicon } from '../../results/report/html-page.ts';
 import { promiseOf } from '../../check/verdict.ts';
-import { linearizableWrites, promiseOfWrites } from '../score/linearizable-writes.ts';
+import { linearizableWrites, linearizableWritesDescription } from '../score/linearizable-writes.ts';
 import type { JobFinding } from '../work/job.ts';
 import type { ItemEvidence } from '../score/item-standing.ts';
 import { isUngraded, ungradedPoints, type Grade, type ItemGrade, type PartGrade } from '../score/grade.ts';
 import type { ClassInfo } from './class-page.ts';
-import { figure, isPending, shareClass, soFar } from './points.ts';
-import { limitWords, evidenceOf, examinedWords, skippedWords, states, whyOf } from './standing-words.ts';
+import { renderScore, isPending, scoreClass, formatEarned } from './points.ts';
+import {
+  describeTimeLimits,
+  evidenceOf,
+  describeChecked,
+  describeSkips,
+  states,
+  reasonOf,
+} from './standing-words.ts';
 
 const css = readFileSync(new URL('./page.css', import.meta.url), 'utf8');
 
 export function renderSubmissionPage(grade: Grade, info: ClassInfo): string {
-  return htmlPage(`${soFar(grade)} of ${grade.maximum}: ${grade.name}`, css, [
+  return htmlPage(`${formatEarned(grade)} of ${grade.maximum}: ${grade.name}`, css, [
     pageHeader(grade, info),
     '<main>',
-    ...begin(grade),
+    ...firstProblemSection(grade),
     ...skippedSection(grade),
     ...selectionSection(grade),
     ...grade.parts.map((part) => partSection(part, grade)),
-    `<footer><p>${limitWords(grade.widening)}</p><p>Points are earned by runs that pass. Items that were inconclusive because of the lab are neither awarded nor deducted.</p><p>${lexicon}</p><p class="soft">submission ${escaped(grade.id)}, content ${grade.digest}</p></footer>`,
+    `<footer><p>${describeTimeLimits(grade.widening)}</p><p>Points are earned by runs that pass. Items that were inconclusive because of the lab are neither awarded nor deducted.</p><p>${lexicon}</p><p class="soft">submission ${escaped(grade.id)}, content ${grade.digest}</p></footer>`,
     '</main>',
   ]);
 }
@@ -37,7 +44,7 @@ function pageHeader(grade: Grade, { title, cluster }: ClassInfo): string {
   return [
     '<header><div class="wide">',
     `<p class="soft"><a href="../../index.html">${escaped(title)}</a></p>`,
-    `<div class="headline"><h1>${escaped(grade.name)}</h1><p class="score ${shareClass(grade)}">${figure(grade)}</p></div>`,
+    `<div class="headline"><h1>${escaped(grade.name)}</h1><p class="score ${scoreClass(grade)}">${renderScore(grade)}</p></div>`,
     `<p class="soft">${facts.map(escaped).join(' · ')}</p>`,
     `<nav class="strip">${grade.parts.map(segment).join('')}</nav>`,
     '</div></header>',
@@ -51,14 +58,14 @@ function pageHeader(grade: Grade, { title, cluster }: ClassInfo): string {
 function segment(part: PartGrade): string {
   const { name, earned, maximum, points } = part;
   const percent = (some: number): number => Math.round((some / points) * 100);
-  return `<a href="#${escaped(name)}" class="${shareClass(part)}" style="flex-grow:${points};--share:${percent(earned)}%;--graded:${percent(maximum)}%"><span>${escaped(name)}</span><em>${soFar(part)} / ${maximum}</em></a>`;
+  return `<a href="#${escaped(name)}" class="${scoreClass(part)}" style="flex-grow:${points};--share:${percent(earned)}%;--graded:${percent(maximum)}%"><span>${escaped(name)}</span><em>${formatEarned(part)} / ${maximum}</em></a>`;
 }
 
 /** Renders the first problem to fix. Parts build on each other, so it often causes the later failures. */
-function begin({ obstacle, parts }: Grade): string[] {
-  if (obstacle !== undefined)
+function firstProblemSection({ blocker, parts }: Grade): string[] {
+  if (blocker !== undefined)
     return [
-      `<section class="begin ${obstacle.cause === 'lab' ? 'doubt' : 'broken'}"><h2>${obstacle.cause === 'lab' ? 'Not graded' : 'Begin here'}</h2><p>${lines(obstacle.why)}</p>${detailsBlock(obstacle.details)}</section>`,
+      `<section class="begin ${blocker.cause === 'lab' ? 'doubt' : 'broken'}"><h2>${blocker.cause === 'lab' ? 'Not graded' : 'Begin here'}</h2><p>${lines(blocker.why)}</p>${detailsBlock(blocker.details)}</section>`,
     ];
   const first = parts.flatMap((part) =>
     part.items.filter(({ standing }) => standing.state === 'lost').map((item) => ({ part, item })),
@@ -70,7 +77,7 @@ function begin({ obstacle, parts }: Grade): string[] {
 }
 
 function skippedSection(grade: Grade): string[] {
-  const skipped = skippedWords([grade]);
+  const skipped = describeSkips([grade]);
   if (skipped.length === 0) return [];
   return [
     `<section class="begin doubt"><h2>Grading is incomplete</h2><p>${lines(skipped.join('\n'))}</p><p>These points are neither awarded nor deducted.</p></section>`,
@@ -87,22 +94,22 @@ function selectionSection({ selection }: Grade): string[] {
 function partSection(part: PartGrade, grade: Grade): string {
   return [
     `<section class="part" id="${escaped(part.name)}">`,
-    `<h2><span>${escaped(part.name)}</span><span class="score ${shareClass(part)}">${figure(part)}</span></h2>`,
+    `<h2><span>${escaped(part.name)}</span><span class="score ${scoreClass(part)}">${renderScore(part)}</span></h2>`,
     `<p class="soft">${escaped(part.says)}</p>`,
     ...part.items.map((item) => itemBlock(item, grade)),
     '</section>',
   ].join('\n');
 }
 
-function itemBlock(item: ItemGrade, { obstacle }: Grade): string {
+function itemBlock(item: ItemGrade, { blocker }: Grade): string {
   const { standing, points, earned } = item;
   // The blocker is shown once at the top of the page, not on every item that it blocked.
-  const why = standing.state === 'out-of-reach' && obstacle !== undefined ? '' : whyOf(standing);
-  const examined = examinedWords(standing);
+  const why = standing.state === 'out-of-reach' && blocker !== undefined ? '' : reasonOf(standing);
+  const examined = describeChecked(standing);
   const score = isUngraded(item) ? '?' : earned;
   return [
     `<article class="item ${standing.state}">`,
-    `<div class="line"><span class="mark">${states[standing.state].mark}</span><span class="name">${escaped(item.name)}</span><span class="says">${escaped(item.says)}</span><span class="word">${states[standing.state].words}</span><span class="points">${isPending(item) ? '…' : score} / ${points}</span></div>`,
+    `<div class="line"><span class="mark">${states[standing.state].mark}</span><span class="name">${escaped(item.name)}</span><span class="says">${escaped(item.says)}</span><span class="word">${states[standing.state].label}</span><span class="points">${isPending(item) ? '…' : score} / ${points}</span></div>`,
     ...(why === '' ? [] : [`<p class="why">${lines(why)}</p>`]),
     ...(examined === ''
       ? []
@@ -115,23 +122,23 @@ function itemBlock(item: ItemGrade, { obstacle }: Grade): string {
 function evidenceBlock(evidence: ItemEvidence, lost: boolean): string[] {
   const blocks = [
     ...(lost ? evidence.findings.map(findingBlock) : []),
-    ...(evidence.smallTest === undefined ? [] : [smallTestBlock(evidence.smallTest)]),
+    ...(evidence.smallTest === undefined ? [] : [reproducerBlock(evidence.smallTest)]),
     ...(evidence.reproducerError === undefined
       ? []
       : [`<p class="remark">${lines(evidence.reproducerError)}</p>`]),
     ...evidence.remarks.map(remarkBlock),
   ];
   if (blocks.length === 0) return [];
-  return [`<div class="shown">`, ...blocks, where(evidence), '</div>'];
+  return [`<div class="shown">`, ...blocks, runLinks(evidence), '</div>'];
 }
 
 function findingBlock({ property, summary, why, details }: JobFinding): string {
   const cause = why === undefined ? '' : `<p><b>Probable cause:</b> ${lines(why)}</p>`;
-  const promise = property === linearizableWrites ? promiseOfWrites : promiseOf(property);
-  return `<div class="finding"><p><b>${escaped(property)}</b>${promise === '' ? '' : ` <span class="soft">${escaped(promise)}</span>`}</p><p>${lines(summary)}</p>${cause}${detailsBlock(details)}</div>`;
+  const description = property === linearizableWrites ? linearizableWritesDescription : promiseOf(property);
+  return `<div class="finding"><p><b>${escaped(property)}</b>${description === '' ? '' : ` <span class="soft">${escaped(description)}</span>`}</p><p>${lines(summary)}</p>${cause}${detailsBlock(details)}</div>`;
 }
 
-function smallTestBlock({ steps, seen, again }: NonNullable<ItemEvidence['smallTest']>): string {
+function reproducerBlock({ steps, seen, again }: NonNullable<ItemEvidence['smallTest']>): string {
   return `<div class="finding"><p><b>Minimal reproducer with a single node</b></p><ol>${steps.map((step) => `<li>${escaped(step)}</li>`).join('')}</ol><p>${escaped(seen)}</p><p>To replay these steps: <code>${escaped(again)}</code></p></div>`;
 }
 
@@ -143,7 +150,7 @@ function remarkBlock({ property, summary }: JobFinding): string {
  * Renders the link to the run's report and the replay command. This page is two levels below the output
  * folder.
  */
-function where({ run, replay, seed }: ItemEvidence): string {
+function runLinks({ run, replay, seed }: ItemEvidence): string {
   const folder = run && escaped(run.split('/').map(encodeURIComponent).join('/'));
   const parts = [
     ...(folder === undefined ? [] : [`<a href="../../${folder}/report.html">timeline of the run</a>`]),

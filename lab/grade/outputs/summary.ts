@@ -1,6 +1,6 @@
 /** The summary that is printed in the terminal when grading ends. */
 import { ungradedPoints, type Grade } from '../score/grade.ts';
-import { skippedWords } from './standing-words.ts';
+import { describeSkips } from './standing-words.ts';
 
 /** Returns whether every item has been graded. */
 export function isComplete(grade: Grade): boolean {
@@ -19,7 +19,7 @@ export function summaryLines(grades: readonly Grade[]): string[] {
   if (grades.every(isComplete)) return scores;
   const incomplete =
     'Grading is incomplete. Ungraded points are neither awarded nor deducted. Run the same command to retry them.';
-  return [...scores, '', incomplete, ...skippedWords(grades)];
+  return [...scores, '', incomplete, ...describeSkips(grades)];
 }
 
 function openPoints(grade: Grade): string {

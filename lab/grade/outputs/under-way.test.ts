@@ -1,13 +1,13 @@
 import { expect, test } from '@jest/globals';
 import { pass, prepared, progress, smallRubric, submission } from '../testdata/small-class.ts';
 import { gradeOf, type Grade } from '../score/grade.ts';
-import { inWords, remainingMs } from './under-way.ts';
+import { formatEstimate, remainingMs } from './under-way.ts';
 
 const fresh = { 'reads/deposed/1': pass, 'reads/deposed/2': pass, 'reads/fresh/1': pass };
 
 /** The rubric has 12.5 points. In these tests each point takes one second to grade. */
-const grade = (outcomes: Parameters<typeof progress>[0], ms: number, who = submission()): Grade => ({
-  ...gradeOf(smallRubric, who, progress(outcomes)),
+const grade = (outcomes: Parameters<typeof progress>[0], ms: number, student = submission()): Grade => ({
+  ...gradeOf(smallRubric, student, progress(outcomes)),
   ms,
 });
 const whole = grade({ ...prepared, ...fresh, 'once/retries/1': pass }, 12_500);
@@ -44,6 +44,6 @@ test.each([
   [41 * 60_000, 'about 40 minutes'],
   [100 * 60_000, 'about 1.5 hours'],
   [12.1 * 3_600_000, 'about 12 hours'],
-])('formats %d ms as "%s"', (ms, words) => {
-  expect(inWords(ms)).toBe(words);
+])('formats %d ms as "%s"', (ms, label) => {
+  expect(formatEstimate(ms)).toBe(label);
 });

@@ -4,18 +4,18 @@
 import { escaped } from '../../support/escape.ts';
 import { pointsOf } from '../rubric/rubric.ts';
 import { itemsOf, type Grade } from '../score/grade.ts';
-import type { WorkerNote } from '../work/workforce.ts';
+import type { WorkerStatus } from '../work/workforce.ts';
 import { isPending } from './points.ts';
 
 /** Empty once everything is graded. The page refreshes itself as long as this section exists. */
-export function underWaySection(grades: readonly Grade[], workers: readonly WorkerNote[]): string[] {
+export function progressSection(grades: readonly Grade[], workers: readonly WorkerStatus[]): string[] {
   const finished = grades.filter((grade) => grade.finished).length;
   if (finished === grades.length) return [];
   const processes = workers.reduce((sum, worker) => sum + worker.processes, 0);
   const restMs = remainingMs(grades, processes);
   return [
     '<section class="under-way" id="under-way">',
-    `<h2>${finished} of ${grades.length} graded${restMs === undefined ? '' : `, ${inWords(restMs)} to go`}</h2>`,
+    `<h2>${finished} of ${grades.length} graded${restMs === undefined ? '' : `, ${formatEstimate(restMs)} to go`}</h2>`,
     `<progress max="${grades.length}" value="${finished}" aria-label="graded submissions"></progress>`,
     workers.length === 0
       ? '<p>No worker is running. If grading was stopped, run the same command to resume.</p>'
@@ -25,7 +25,7 @@ export function underWaySection(grades: readonly Grade[], workers: readonly Work
   ];
 }
 
-function workerLine({ name, busy, processes, measured }: WorkerNote, at: number): string {
+function workerLine({ name, busy, processes, measured }: WorkerStatus, at: number): string {
   const work = `<b>${escaped(name)}</b>: ${busy} of ${processes} ${processes === 1 ? 'process' : 'processes'} busy`;
   if (measured === undefined) return `<li>${work}, not calibrated yet</li>`;
   const { factor, says } = measured;
@@ -36,7 +36,7 @@ function workerLine({ name, busy, processes, measured }: WorkerNote, at: number)
  * The fraction of its points that one submission must have reached before an estimate is shown. Early parts
  * take less time per point than later ones.
  */
-const leastShare = 0.5;
+const progressMin = 0.5;
 
 /**
  * Estimates the remaining time from the average time per point so far. Returns undefined while there is too
@@ -45,8 +45,8 @@ const leastShare = 0.5;
  */
 export function remainingMs(grades: readonly Grade[], processes: number): number | undefined {
   // A submission that was blocked early would distort the average.
-  const work = grades.filter(({ obstacle }) => obstacle === undefined).map(pointsOfWork);
-  const isKnown = work.some(({ done, rest }) => done > 0 && done >= leastShare * (done + rest));
+  const work = grades.filter(({ blocker }) => blocker === undefined).map(pointsOfWork);
+  const isKnown = work.some(({ done, rest }) => done > 0 && done >= progressMin * (done + rest));
   if (processes === 0 || !isKnown) return undefined;
   const msPerPoint = sum(work.map(({ ms }) => ms)) / sum(work.map(({ done }) => done));
   const rests = work.map(({ rest }) => rest * msPerPoint);
@@ -64,7 +64,7 @@ function pointsOfWork(grade: Grade): { done: number; rest: number; ms: number } 
 }
 
 /** Formats a rough duration, such as `about 40 minutes`. */
-export function inWords(ms: number): string {
+export function formatEstimate(ms: number): string {
   const minutes = ms / 60_000;
   if (minutes < 1) return 'less than a minute';
   if (minutes < 1.5) return 'about a minute';
@@ -74,5 +74,5 @@ export function inWords(ms: number): string {
 }
 
 function sum(numbers: readonly number[]): number {
-  return numbers.reduce((all, one) => all + one, 0);
+  return numbers.reduce((all, value) => all + value, 0);
 }

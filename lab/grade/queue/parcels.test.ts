@@ -3,23 +3,23 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { Redis } from 'ioredis';
-import { parcelsIn, type Parcels } from './parcels.ts';
-import { redisAt } from './redis.ts';
+import { createBundleStore, type BundleStore } from './parcels.ts';
+import { connectionOptions } from './redis.ts';
 import { password, RedisServer } from './testdata/redis-server.ts';
 import { describeWithRedis } from './testdata/with-redis.ts';
 
-const never = new AbortController().signal;
+const signal = new AbortController().signal;
 
 describeWithRedis('a bundle', () => {
   let server: RedisServer;
   let redis: Redis;
-  let parcels: Parcels;
+  let bundles: BundleStore;
   let directory: string;
   beforeAll(async () => {
     server = await RedisServer.start();
-    redis = new Redis(await redisAt(server.url, never, { RAFT_LAB_REDIS_PASSWORD: password }));
-    parcels = parcelsIn(redis, never, () => undefined);
-    directory = await mkdtemp(join(tmpdir(), 'raft-lab-parcels-'));
+    redis = new Redis(await connectionOptions(server.url, signal, { RAFT_LAB_REDIS_PASSWORD: password }));
+    bundles = createBundleStore(redis, signal, () => undefined);
+    directory = await mkdtemp(join(tmpdir(), 'raft-lab-bundles-'));
     const from = join(directory, 'from');
     await mkdir(join(from, 'inner/.git'), { recursive: true });
     await writeFile(join(from, 'inner/.git/config'), 'left');
@@ -34,9 +34,9 @@ describeWithRedis('a bundle', () => {
   });
 
   test('transfers a folder with its links and executables, except for the excluded names', async () => {
-    const name = await parcels.send(join(directory, 'from'), ['.git']);
+    const name = await bundles.upload(join(directory, 'from'), ['.git']);
     const to = join(directory, 'to');
-    expect(await parcels.open(name, to)).toBe(true);
+    expect(await bundles.download(name, to)).toBe(true);
     expect(await readFile(join(to, 'inner/node'), 'utf8')).toBe('text');
     expect((await stat(join(to, 'inner/node'))).mode & 0o111).not.toBe(0);
     expect(await readlink(join(to, 'absolute'))).toBe('/usr/bin/env');
@@ -44,15 +44,15 @@ describeWithRedis('a bundle', () => {
   });
 
   test('is unavailable after it is deleted', async () => {
-    const name = await parcels.send(join(directory, 'from'));
-    expect(await parcels.keep(name)).toBe(true);
-    await parcels.drop(name);
-    expect(await parcels.keep(name)).toBe(false);
-    expect(await parcels.open(name, join(directory, 'none'))).toBe(false);
+    const name = await bundles.upload(join(directory, 'from'));
+    expect(await bundles.refresh(name)).toBe(true);
+    await bundles.remove(name);
+    expect(await bundles.refresh(name)).toBe(false);
+    expect(await bundles.download(name, join(directory, 'none'))).toBe(false);
   });
 
   test('of a missing folder fails with the error from tar', async () => {
-    await expect(parcels.send(join(directory, 'nowhere'))).rejects.toThrow(
+    await expect(bundles.upload(join(directory, 'nowhere'))).rejects.toThrow(
       /cannot pack .*nowhere: .*No such file/,
     );
   });

@@ -9,19 +9,19 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import type { Redis } from 'ioredis';
 import { LabError } from '../../support/lab-error.ts';
-import { layCopy } from '../submission/copy-submission.ts';
+import { replaceCopy } from '../submission/copy-submission.ts';
 
 /** Maximum size of a bundle. It is a single Redis value, which is held in memory and limited to 512 MiB. */
 const bytesMax = 256 * 2 ** 20;
-const keptSeconds = 3_600;
-const tryAgainMs = 1_000;
+const ttlSeconds = 3_600;
+const retryDelayMs = 1_000;
 
 const keyOf = (name: string): string => `raft-lab:parcel:${name}`;
 
-export type Parcels = ReturnType<typeof parcelsIn>;
+export type BundleStore = ReturnType<typeof createBundleStore>;
 
 /** @param shutdown once it is aborted, an upload that Redis rejects is no longer retried */
-export function parcelsIn(redis: Redis, over: AbortSignal, onRefusal: (error: unknown) => void) {
+export function createBundleStore(redis: Redis, shutdown: AbortSignal, onRejected: (error: unknown) => void) {
   return {
     /**
      * Uploads a folder and resolves with the bundle's name. Retries while Redis rejects the write, as it does
@@ -29,29 +29,29 @@ export function parcelsIn(redis: Redis, over: AbortSignal, onRefusal: (error: un
      * @param excludedNames names of files and folders to leave out, at any depth
      * @throws LabError `store` if the folder is too large
      */
-    async send(folder: string, leftOut: readonly string[] = []): Promise<string> {
-      const exclude = leftOut.map((name) => `--exclude=${name}`);
+    async upload(folder: string, excludedNames: readonly string[] = []): Promise<string> {
+      const exclude = excludedNames.map((name) => `--exclude=${name}`);
       const packed = await tar(`pack ${folder}`, ['-C', folder, ...exclude, '-czf', '-', '.']);
       const name = hash('sha256', packed).slice(0, 32);
       for (let attempt = 1; ; attempt += 1) {
         try {
-          await redis.set(keyOf(name), packed, 'EX', keptSeconds);
+          await redis.set(keyOf(name), packed, 'EX', ttlSeconds);
           return name;
         } catch (error) {
-          if (over.aborted) throw error;
-          if (attempt === 1) onRefusal(error);
-          await sleep(tryAgainMs);
+          if (shutdown.aborted) throw error;
+          if (attempt === 1) onRejected(error);
+          await sleep(retryDelayMs);
         }
       }
     },
 
     /** Resets the bundle's TTL. Returns false if the bundle no longer exists. */
-    async keep(name: string): Promise<boolean> {
-      return (await redis.expire(keyOf(name), keptSeconds)) === 1;
+    async refresh(name: string): Promise<boolean> {
+      return (await redis.expire(keyOf(name), ttlSeconds)) === 1;
     },
 
     /** Creates the folder and extracts the bundle into it. Returns false if the bundle no longer exists. */
-    async open(name: string, into: string): Promise<boolean> {
+    async download(name: string, into: string): Promise<boolean> {
       const packed = await redis.getBuffer(keyOf(name));
       if (packed === null) return false;
       await mkdir(into, { recursive: true });
@@ -64,13 +64,13 @@ export function parcelsIn(redis: Redis, over: AbortSignal, onRefusal: (error: un
      * Extracts a built copy of a submission and moves it to `to` once complete. Returns false if the bundle
      * no longer exists.
      */
-    async openCopy(name: string, to: string): Promise<boolean> {
-      if (!(await this.keep(name))) return false;
-      await layCopy(to, (half) => this.open(name, half));
+    async downloadCopy(name: string, to: string): Promise<boolean> {
+      if (!(await this.refresh(name))) return false;
+      await replaceCopy(to, (temporary) => this.download(name, temporary));
       return true;
     },
 
-    async drop(name: string): Promise<void> {
+    async remove(name: string): Promise<void> {
       await redis.del(keyOf(name));
     },
   };

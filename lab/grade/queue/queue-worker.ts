@@ -15,34 +15,34 @@ import { LabError, messageOf } from '../../support/lab-error.ts';
 import { isRoot } from '../../cluster/process/own-user.ts';
 import { ownTemporaryFolder } from '../../cluster/process/work-folder.ts';
 import { taskNeedsDiskFaults } from '../disk-fault-items.ts';
-import { clearOldCopies, keepsCopy, markCopy, unmarkCopy } from '../submission/kept-copies.ts';
-import { reachableWork } from '../submission/reachable-folder.ts';
-import { startMachine } from '../work/machine.ts';
+import { clearOldCopies, hasCachedCopy, markCopy, unmarkCopy } from '../submission/kept-copies.ts';
+import { accessibleWorkFolder } from '../submission/reachable-folder.ts';
+import { startLocalPool } from '../work/machine.ts';
 import { clusterFor } from '../work/node-under-test.ts';
-import type { ClusterWish, WorkerAnswer, TaskFolders, Task } from '../work/task.ts';
-import { parcelsIn, type Parcels } from './parcels.ts';
+import type { ClusterWish, WorkerResponse, TaskFolders, Task } from '../work/task.ts';
+import { createBundleStore, type BundleStore } from './parcels.ts';
 import {
   queueName,
-  workersAt,
+  readWorkerStatuses,
   workersKey,
-  workerTellsEveryMs,
-  type QueuedAnswer,
+  workerStatusIntervalMs,
+  type QueuedResult,
   type QueuedTask,
 } from './queued-task.ts';
-import { redisAt } from './redis.ts';
+import { connectionOptions } from './redis.ts';
 
 /** If a worker does not renew its lock on a task for this long, the task is given to another worker. */
-const silenceMsMax = 20_000;
-const lookForSilentEveryMs = 10_000;
+const lockDurationMs = 20_000;
+const stalledCheckIntervalMs = 10_000;
 /** After this many workers have died on a task, assume that the task itself kills them. */
-const lossesMax = 3;
+const workerLossesMax = 3;
 /** A task that this worker declines becomes available again after this delay. */
-const leaveForMs = 2_000;
+const declineDelayMs = 2_000;
 /**
  * Maximum wait for running tasks to shut down. If Redis is unreachable, they may never be able to report
  * back.
  */
-const closeWithinMs = 40_000;
+const closeTimeoutMs = 40_000;
 
 export interface QueueWorkerOptions {
   readonly url: string;
@@ -57,14 +57,14 @@ export interface QueueWorkerOptions {
 export async function workForQueue({ url, name, processes, signal, say }: QueueWorkerOptions): Promise<void> {
   /** Aborted with the error if this machine proves unable to grade. The worker then accepts no more tasks. */
   const unfit = new AbortController();
-  const over = AbortSignal.any([signal, unfit.signal]);
-  const connection = await redisAt(url, over);
+  const shutdown = AbortSignal.any([signal, unfit.signal]);
+  const connection = await connectionOptions(url, shutdown);
   await using cleanup = new AsyncDisposableStack();
   const folder = await mkdtemp(join(tmpdir(), 'raft-lab-worker-'));
   cleanup.defer(() => rm(folder, { recursive: true, force: true }));
   const redis = cleanup.adopt(new Redis(connection), (client) => client.disconnect());
-  const machine = cleanup.use(startMachine({ name, processes, folder, over, say }));
-  const parcels = parcelsIn(redis, over, (error) =>
+  const machine = cleanup.use(startLocalPool({ name, processes, folder, shutdown, say }));
+  const bundles = createBundleStore(redis, shutdown, (error) =>
     say(`Redis: ${messageOf(error)}. The task waits until Redis is available again.`),
   );
   const copies = await copiesOf(say);
@@ -80,35 +80,37 @@ export async function workForQueue({ url, name, processes, signal, say }: QueueW
     return true;
   };
 
-  const isForAnother = async (task: Task): Promise<boolean> => {
+  const shouldDecline = async (task: Task): Promise<boolean> => {
     const cluster = clusterFor(task.submission, task.cluster);
     if (!taskNeedsDiskFaults(task) || !(await lacksDiskFaults(cluster))) return false;
-    const workers = await workersAt(redis);
+    const workers = await readWorkerStatuses(redis);
     return workers.some((other) => other.name !== name && other.noDiskFaults?.[cluster] === undefined);
   };
 
   // Containers are probed only when a task needs them, because a worker may have no container engine.
   await lacksDiskFaults('process');
 
-  const work: Processor<QueuedTask, QueuedAnswer> = async (job, token, jobSignal) => {
+  const work: Processor<QueuedTask, QueuedResult> = async (job, token, jobSignal) => {
     const { task } = job.data;
-    if (await isForAnother(task)) {
-      await job.moveToDelayed(Date.now() + leaveForMs, token);
+    if (await shouldDecline(task)) {
+      await job.moveToDelayed(Date.now() + declineDelayMs, token);
       throw new DelayedError();
     }
     const own = join(folder, job.id ?? '');
     const copy = join(copies, `${task.submission.id}-${task.submission.digest}`);
-    const places = { source: join(own, 'source'), copy, outputs: join(own, 'outputs') };
+    const folders = { source: join(own, 'source'), copy, outputs: join(own, 'outputs') };
     const notRun = { ms: 0, by: { worker: name, widening: 1 } };
     try {
-      if (!(await haveFiles(parcels, job.data, places)))
+      if (!(await downloadFiles(bundles, job.data, folders)))
         return { ...notRun, answer: { kind: 'lacks-parcel' } };
-      const done = await machine.do(task, places, { signal: jobSignal }).catch((error: unknown) => {
+      const done = await machine.do(task, folders, { signal: jobSignal }).catch((error: unknown) => {
         if (!(error instanceof LabError)) throw error;
         unfit.abort(error);
       });
-      if (done !== undefined && done.answer.kind !== 'stopped')
-        return { ...done, answer: done.answer, ...(await sendFiles(parcels, task, done.answer, places)) };
+      if (done !== undefined && done.response.kind !== 'stopped') {
+        const { response, ms, by } = done;
+        return { answer: response, ms, by, ...(await uploadFiles(bundles, task, response, folders)) };
+      }
     } catch (error) {
       // A LabError here means that a folder is too large or the disk is full.
       if (!(error instanceof LabError)) throw error;
@@ -125,10 +127,10 @@ export async function workForQueue({ url, name, processes, signal, say }: QueueW
     connection,
     name,
     concurrency: processes,
-    lockDuration: silenceMsMax,
-    stalledInterval: lookForSilentEveryMs,
+    lockDuration: lockDurationMs,
+    stalledInterval: stalledCheckIntervalMs,
     // BullMQ tolerates this many stalls, and fails the task on the next one.
-    maxStalledCount: lossesMax - 1,
+    maxStalledCount: workerLossesMax - 1,
   });
   // Both clients reconnect automatically.
   redis.on('error', () => undefined);
@@ -136,16 +138,16 @@ export async function workForQueue({ url, name, processes, signal, say }: QueueW
   queue.on('lockRenewalFailed', (jobs) =>
     jobs.forEach((job) => queue.cancelJob(job, 'another worker took over the task')),
   );
-  const tell = async (): Promise<void> => {
-    const seconds = (3 * workerTellsEveryMs) / 1_000;
+  const publishStatus = async (): Promise<void> => {
+    const seconds = (3 * workerStatusIntervalMs) / 1_000;
     await redis.set(`${workersKey}${name}`, JSON.stringify(machine.workers()[0]), 'EX', seconds);
   };
-  const telling = setInterval(() => void tell().catch(() => undefined), workerTellsEveryMs);
-  await tell();
+  const statusTimer = setInterval(() => void publishStatus().catch(() => undefined), workerStatusIntervalMs);
+  await publishStatus();
   say(`${name} is accepting tasks, ${processes} at a time.`);
-  if (!over.aborted) await once(over, 'abort');
-  clearInterval(telling);
-  await Promise.race([queue.close(), sleep(closeWithinMs, undefined, { ref: false })]);
+  if (!shutdown.aborted) await once(shutdown, 'abort');
+  clearInterval(statusTimer);
+  await Promise.race([queue.close(), sleep(closeTimeoutMs, undefined, { ref: false })]);
   await redis.del(`${workersKey}${name}`).catch(() => undefined);
   unfit.signal.throwIfAborted();
 }
@@ -156,32 +158,33 @@ export async function workForQueue({ url, name, processes, signal, say }: QueueW
  */
 async function copiesOf(say: (line: string) => void): Promise<string> {
   const folder = await ownTemporaryFolder(`raft-lab-copies-${process.getuid?.() ?? 0}`);
-  const copies = isRoot() ? await reachableWork(folder, say) : folder;
+  const copies = isRoot() ? await accessibleWorkFolder(folder, say) : folder;
   await clearOldCopies(copies);
   return copies;
 }
 
 /** Downloads the files that a task needs. Returns false if its bundle no longer exists. */
-async function haveFiles(
-  parcels: Parcels,
-  { task, parcel }: QueuedTask,
-  places: TaskFolders,
+async function downloadFiles(
+  bundles: BundleStore,
+  { task, parcel: bundle }: QueuedTask,
+  folders: TaskFolders,
 ): Promise<boolean> {
-  const { source, copy } = places;
+  const { source, copy } = folders;
   if (task.kind === 'prepare') {
     await unmarkCopy(copy);
-    return parcels.open(parcel, source);
+    return bundles.download(bundle, source);
   }
-  if (await keepsCopy(copy, parcel)) return true;
-  if (!(await parcels.openCopy(parcel, copy))) return false;
-  await markCopy(copy, parcel);
+  if (await hasCachedCopy(copy, bundle)) return true;
+  if (!(await bundles.downloadCopy(bundle, copy))) return false;
+  await markCopy(copy, bundle);
   return true;
 }
 
 /** Uploads what a task produced: the built copy, and the files for the output folder. */
-async function sendFiles(parcels: Parcels, task: Task, answer: WorkerAnswer, places: TaskFolders) {
-  const isBuilt = task.kind === 'prepare' && answer.kind === 'outcome' && answer.outcome.verdict === 'pass';
-  const copy = isBuilt ? await parcels.send(places.copy) : undefined;
-  if (copy !== undefined) await markCopy(places.copy, copy);
-  return { copy, outputs: existsSync(places.outputs) ? await parcels.send(places.outputs) : undefined };
+async function uploadFiles(bundles: BundleStore, task: Task, response: WorkerResponse, folders: TaskFolders) {
+  const isBuilt =
+    task.kind === 'prepare' && response.kind === 'outcome' && response.outcome.verdict === 'pass';
+  const copy = isBuilt ? await bundles.upload(folders.copy) : undefined;
+  if (copy !== undefined) await markCopy(folders.copy, copy);
+  return { copy, outputs: existsSync(folders.outputs) ? await bundles.upload(folders.outputs) : undefined };
 }

@@ -7,14 +7,14 @@ import { Redis } from 'ioredis';
 import { eventually } from '../../cluster/testdata/eventually.ts';
 import { noDisks, submission } from '../testdata/small-class.ts';
 import { queueName, workersKey } from './queued-task.ts';
-import { queueWorkforce } from './queue-workforce.ts';
-import { redisAt } from './redis.ts';
+import { createQueuePool } from './queue-workforce.ts';
+import { connectionOptions } from './redis.ts';
 import { password, RedisServer } from './testdata/redis-server.ts';
 import { describeWithRedis } from './testdata/with-redis.ts';
 
 let folder: string;
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'raft-lab-workforce-'));
+  folder = await mkdtemp(join(tmpdir(), 'raft-lab-queue-pool-'));
   process.env.RAFT_LAB_REDIS_PASSWORD = password;
 });
 afterEach(async () => {
@@ -31,7 +31,7 @@ describeWithRedis('a queue', () => {
     await using server = await RedisServer.start();
     const { signal } = new AbortController();
     await using cleanup = new AsyncDisposableStack();
-    const redis = cleanup.adopt(new Redis(await redisAt(server.url, signal)), (client) =>
+    const redis = cleanup.adopt(new Redis(await connectionOptions(server.url, signal)), (client) =>
       client.disconnect(),
     );
     for (const [at, skip] of skips.entries())
@@ -39,19 +39,19 @@ describeWithRedis('a queue', () => {
         `${workersKey}w${at}`,
         JSON.stringify({ name: `w${at}`, noDiskFaults: { process: skip } }),
       );
-    const workforce = cleanup.use(await queueWorkforce(server.url, signal, () => undefined));
-    expect(await workforce.whyNoDiskFaults('process')).toEqual(expected);
+    const pool = cleanup.use(await createQueuePool(server.url, signal, () => undefined));
+    expect(await pool.whyNoDiskFaults('process')).toEqual(expected);
   });
 
   test('retries a submission that Redis rejected while it was out of memory', async () => {
     await using server = await RedisServer.start();
-    const connection = await redisAt(server.url, new AbortController().signal);
+    const connection = await connectionOptions(server.url, new AbortController().signal);
     await using cleanup = new AsyncDisposableStack();
     const redis = cleanup.adopt(new Redis(connection), (client) => client.disconnect());
-    const queue = cleanup.adopt(new Queue(queueName, { connection }), (one) => one.close());
-    const said: string[] = [];
+    const queue = cleanup.adopt(new Queue(queueName, { connection }), (opened) => opened.close());
+    const printed: string[] = [];
     const stop = new AbortController();
-    const workforce = cleanup.use(await queueWorkforce(server.url, stop.signal, (line) => said.push(line)));
+    const pool = cleanup.use(await createQueuePool(server.url, stop.signal, (line) => printed.push(line)));
 
     cleanup.defer(() => stop.abort());
 
@@ -65,14 +65,14 @@ describeWithRedis('a queue', () => {
       cluster: 'process',
       buildSeconds: 9,
     } as const;
-    const places = { source: join(folder, 'source'), copy: join(folder, 'copy'), outputs: folder };
-    const done = workforce.do(task, places, { attempt: 1, rank: 1 });
-    await eventually(() => expect(said.join('\n')).toMatch(/Redis: OOM /));
+    const folders = { source: join(folder, 'source'), copy: join(folder, 'copy'), outputs: folder };
+    const done = pool.do(task, folders, { attempt: 1, rank: 1 });
+    await eventually(() => expect(printed.join('\n')).toMatch(/Redis: OOM /));
     expect(await queue.getPrioritizedCount()).toBe(0);
 
     await redis.config('SET', 'maxmemory', '0');
     await eventually(async () => expect(await queue.getPrioritizedCount()).toBe(1));
     stop.abort();
-    expect(await done).toMatchObject({ answer: { kind: 'stopped' } });
+    expect(await done).toMatchObject({ response: { kind: 'stopped' } });
   });
 });

@@ -13,118 +13,118 @@ import { labCommand } from '../../support/lab-command.ts';
 import { LabError, messageOf } from '../../support/lab-error.ts';
 import { leftOut } from '../submission/read-submission.ts';
 import type { TaskFolders, Task } from '../work/task.ts';
-import type { TaskResult, TaskTurn, WorkerNote, Workforce } from '../work/workforce.ts';
-import { parcelsIn } from './parcels.ts';
-import { queueName, workersAt, type QueuedAnswer, type QueuedTask } from './queued-task.ts';
-import { redisAt } from './redis.ts';
+import type { TaskResult, TaskScheduling, WorkerStatus, WorkerPool } from '../work/workforce.ts';
+import { createBundleStore } from './parcels.ts';
+import { queueName, readWorkerStatuses, type QueuedResult, type QueuedTask } from './queued-task.ts';
+import { connectionOptions } from './redis.ts';
 
 /** How often a task's state is polled. Tasks take several seconds at least. */
-const lookEveryMs = 500;
+const pollIntervalMs = 500;
 const readWorkersEveryMs = 5_000;
-const tryAgainMs = 1_000;
+const retryDelayMs = 1_000;
 /** On shutdown, the grader waits at most this long for an unreachable Redis. */
-const stopWithinMs = 2_000;
+const stopTimeoutMs = 2_000;
 /**
  * Finished tasks stay in Redis for a day, so that a grader that was killed can still collect their results.
  */
-const keptForADay = { removeOnComplete: { age: 24 * 3_600 }, removeOnFail: { age: 24 * 3_600 } };
+const retention = { removeOnComplete: { age: 24 * 3_600 }, removeOnFail: { age: 24 * 3_600 } };
 
-type QueuedJob = Job<QueuedTask, QueuedAnswer | null>;
+type QueuedJob = Job<QueuedTask, QueuedResult | null>;
 
 /**
  * @param shutdown stops waiting for tasks. Running tasks continue, and their outcomes are collected when the
  * same class is graded again
  * @throws LabError if Redis cannot be reached, or requires no password
  */
-export async function queueWorkforce(
+export async function createQueuePool(
   url: string,
-  over: AbortSignal,
+  shutdown: AbortSignal,
   say: (line: string) => void,
-): Promise<Workforce> {
+): Promise<WorkerPool> {
   const closed = new AbortController();
-  const connection = await redisAt(url, closed.signal);
+  const connection = await connectionOptions(url, closed.signal);
   const redis = new Redis(connection);
-  let isAway = false;
-  const tellAway = (error: unknown): void => {
-    if (!isAway) say(`Redis: ${messageOf(error)}. Grading resumes when Redis is available again.`);
-    isAway = true;
+  let isUnreachable = false;
+  const reportOutage = (error: unknown): void => {
+    if (!isUnreachable) say(`Redis: ${messageOf(error)}. Grading resumes when Redis is available again.`);
+    isUnreachable = true;
   };
-  const parcels = parcelsIn(redis, closed.signal, tellAway);
-  const queue = new Queue<QueuedTask, QueuedAnswer | null>(queueName, { connection });
+  const bundles = createBundleStore(redis, closed.signal, reportOutage);
+  const queue = new Queue<QueuedTask, QueuedResult | null>(queueName, { connection });
   // Both clients reconnect automatically.
   redis.on('error', () => undefined);
   queue.on('error', () => undefined);
-  const outOfPatience = once(over, 'abort').then(() => sleep(stopWithinMs, givenUp, { ref: false }));
+  const shutdownTimeout = once(shutdown, 'abort').then(() => sleep(stopTimeoutMs, stopped, { ref: false }));
   /** The name of each uploaded folder's bundle, by folder path. */
-  const parcelOfFolder = new Map<string, Promise<string>>();
-  let workers: readonly WorkerNote[] = [];
+  const bundleByFolder = new Map<string, Promise<string>>();
+  let workers: readonly WorkerStatus[] = [];
 
   const readWorkers = async (): Promise<void> => {
-    workers = await workersAt(redis);
+    workers = await readWorkerStatuses(redis);
   };
 
   /** Uploads a folder, unless its earlier bundle is still in Redis. */
-  const send = async (folder: string, without: readonly string[]): Promise<string> => {
-    const before = await parcelOfFolder.get(folder);
-    if (before !== undefined && (await parcels.keep(before))) return before;
-    const sending = parcels.send(folder, without);
-    parcelOfFolder.set(folder, sending);
+  const upload = async (folder: string, excludedNames: readonly string[]): Promise<string> => {
+    const before = await bundleByFolder.get(folder);
+    if (before !== undefined && (await bundles.refresh(before))) return before;
+    const sending = bundles.upload(folder, excludedNames);
+    bundleByFolder.set(folder, sending);
     // A failed upload is not cached, so that the next attempt uploads again.
-    sending.catch(() => parcelOfFolder.delete(folder));
+    sending.catch(() => bundleByFolder.delete(folder));
     return sending;
   };
 
   /** Returns the task's job in the queue, and adds it if it is not there yet. */
-  const handIn = async (
+  const enqueue = async (
     task: Task,
     { source, copy }: TaskFolders,
-    { attempt, rank }: TaskTurn,
+    { attempt, rank }: TaskScheduling,
   ): Promise<Job> => {
     // The job id is a hash of the task, so the task runs only once even if several graders enqueue it.
     const jobId = hash('sha256', JSON.stringify([task, attempt])).slice(0, 32);
     const earlier = await queue.getJob(jobId);
     if (earlier !== undefined) return earlier;
-    const parcel = task.kind === 'prepare' ? await send(source, leftOut) : await send(copy, []);
-    return queue.add(task.kind, { task, parcel }, { jobId, priority: rank, ...keptForADay });
+    const bundle = task.kind === 'prepare' ? await upload(source, leftOut) : await upload(copy, []);
+    return queue.add(task.kind, { task, parcel: bundle }, { jobId, priority: rank, ...retention });
   };
 
   /**
    * Waits until the job finishes or the grader shuts down. Returns undefined if the job has disappeared from
    * Redis.
    */
-  const untilEnded = async ({ id = '' }: Job): Promise<QueuedJob | undefined> => {
+  const waitUntilFinished = async ({ id = '' }: Job): Promise<QueuedJob | undefined> => {
     for (;;) {
       const job: QueuedJob | undefined = await queue.getJob(id);
-      if (job?.finishedOn !== undefined || job === undefined || over.aborted) return job;
-      await sleep(lookEveryMs);
+      if (job?.finishedOn !== undefined || job === undefined || shutdown.aborted) return job;
+      await sleep(pollIntervalMs);
     }
   };
 
   /** Downloads the files of a result. Returns false if they are no longer in Redis. */
-  const receiveFiles = async (
-    { outputs, copy }: QueuedAnswer,
+  const downloadFiles = async (
+    { outputs, copy }: QueuedResult,
     task: Task,
-    places: TaskFolders,
+    folders: TaskFolders,
   ): Promise<boolean> => {
     if (copy !== undefined) {
-      if (!(await parcels.openCopy(copy, places.copy))) return false;
-      parcelOfFolder.set(places.copy, Promise.resolve(copy));
+      if (!(await bundles.downloadCopy(copy, folders.copy))) return false;
+      bundleByFolder.set(folders.copy, Promise.resolve(copy));
     }
     if (outputs === undefined) return true;
-    if (task.kind === 'plan') await rm(join(places.outputs, task.run), { recursive: true, force: true });
-    if (!(await parcels.open(outputs, places.outputs))) return false;
-    await parcels.drop(outputs);
+    if (task.kind === 'plan') await rm(join(folders.outputs, task.run), { recursive: true, force: true });
+    if (!(await bundles.download(outputs, folders.outputs))) return false;
+    await bundles.remove(outputs);
     return true;
   };
 
   /** Returns undefined if the task must be enqueued again, because its job or one of its bundles was lost. */
   const attemptOnce = async (
     task: Task,
-    places: TaskFolders,
-    turn: TaskTurn,
+    folders: TaskFolders,
+    scheduling: TaskScheduling,
   ): Promise<TaskResult | undefined> => {
-    const job = await untilEnded(await handIn(task, places, turn));
-    isAway = false;
+    const job = await waitUntilFinished(await enqueue(task, folders, scheduling));
+    isUnreachable = false;
     if (job === undefined) return undefined;
     // Removal fails while a worker is running the job, which is harmless.
     const forget = (): Promise<void> => job.remove().catch(() => undefined);
@@ -132,50 +132,51 @@ export async function queueWorkforce(
     if (
       result !== null &&
       result.answer.kind !== 'lacks-parcel' &&
-      (await receiveFiles(result, task, places))
+      (await downloadFiles(result, task, folders))
     )
-      return { answer: result.answer, ms: result.ms, by: result.by, forget };
+      return { response: result.answer, ms: result.ms, by: result.by, forget };
     await forget();
-    if (job.finishedOn === undefined) return givenUp;
+    if (job.finishedOn === undefined) return stopped;
     if (result === null) return failed(`every worker that ran this task was lost: ${job.failedReason}`);
-    parcelOfFolder.clear();
+    bundleByFolder.clear();
     return undefined;
   };
 
-  const untilAnswered: Workforce['do'] = async (task, places, turn) => {
+  const runUntilResult: WorkerPool['do'] = async (task, folders, scheduling) => {
     for (;;) {
       try {
-        const answer = await attemptOnce(task, places, turn);
-        if (answer !== undefined) return answer;
+        const result = await attemptOnce(task, folders, scheduling);
+        if (result !== undefined) return result;
       } catch (error) {
-        if (over.aborted) return givenUp;
+        if (shutdown.aborted) return stopped;
         if (error instanceof LabError) return failed(error.message);
-        tellAway(error);
-        await sleep(tryAgainMs);
+        reportOutage(error);
+        await sleep(retryDelayMs);
       }
     }
   };
 
-  const look = setInterval(() => void readWorkers().catch(() => undefined), readWorkersEveryMs);
+  const workerPoll = setInterval(() => void readWorkers().catch(() => undefined), readWorkersEveryMs);
   await readWorkers();
   if (workers.length === 0)
     say(`No worker has connected yet. On each worker machine, run: ${labCommand} worker --queue ${url}`);
   return {
-    do: (task, places, turn) => Promise.race([untilAnswered(task, places, turn), outOfPatience]),
+    do: (task, folders, scheduling) =>
+      Promise.race([runUntilResult(task, folders, scheduling), shutdownTimeout]),
     whyNoDiskFaults(cluster) {
       const skips = workers.map(({ noDiskFaults }) => noDiskFaults?.[cluster]);
       return Promise.resolve(skips.includes(undefined) ? undefined : skips[0]);
     },
     workers: () => workers,
     async [Symbol.asyncDispose]() {
-      clearInterval(look);
+      clearInterval(workerPoll);
       closed.abort();
       const closing = queue.close().catch(() => undefined);
-      await Promise.race([closing, sleep(stopWithinMs, undefined, { ref: false })]);
+      await Promise.race([closing, sleep(stopTimeoutMs, undefined, { ref: false })]);
       redis.disconnect();
     },
   };
 }
 
-const givenUp: TaskResult = { answer: { kind: 'stopped' }, ms: 0, by: { worker: 'nobody', widening: 1 } };
-const failed = (message: string): TaskResult => ({ ...givenUp, answer: { kind: 'failed', message } });
+const stopped: TaskResult = { response: { kind: 'stopped' }, ms: 0, by: { worker: 'nobody', widening: 1 } };
+const failed = (message: string): TaskResult => ({ ...stopped, response: { kind: 'failed', message } });

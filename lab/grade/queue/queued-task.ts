@@ -1,8 +1,8 @@
 /** The messages in the queue: tasks, their results, and worker status. */
 import type { Redis } from 'ioredis';
 import { labVersion } from '../../support/lab-version.ts';
-import type { WorkerAnswer, Task } from '../work/task.ts';
-import type { TaskResult, WorkerNote } from '../work/workforce.ts';
+import type { WorkerResponse, Task } from '../work/task.ts';
+import type { TaskResult, WorkerStatus } from '../work/workforce.ts';
 
 /** The name includes the lab's version, because a worker of another version might grade differently. */
 export const queueName = `raft-lab-${labVersion()}`;
@@ -11,14 +11,14 @@ export const queueName = `raft-lab-${labVersion()}`;
  * Key prefix under which each worker periodically writes its status. A worker whose key has expired is gone.
  */
 export const workersKey = `${queueName}:worker:`;
-export const workerTellsEveryMs = 5_000;
+export const workerStatusIntervalMs = 5_000;
 
 /** Returns the status of every live worker, sorted by name. */
-export async function workersAt(redis: Redis): Promise<WorkerNote[]> {
+export async function readWorkerStatuses(redis: Redis): Promise<WorkerStatus[]> {
   const keys = await redis.keys(`${workersKey}*`);
-  const notes = keys.length === 0 ? [] : await redis.mget(keys);
-  return notes
-    .flatMap((note) => (note === null ? [] : [JSON.parse(note) as WorkerNote]))
+  const statuses = keys.length === 0 ? [] : await redis.mget(keys);
+  return statuses
+    .flatMap((json) => (json === null ? [] : [JSON.parse(json) as WorkerStatus]))
     .toSorted((a, b) => (a.name < b.name ? -1 : 1));
 }
 
@@ -30,9 +30,9 @@ export interface QueuedTask {
   readonly parcel: string;
 }
 
-export interface QueuedAnswer extends Pick<TaskResult, 'ms' | 'by'> {
+export interface QueuedResult extends Pick<TaskResult, 'ms' | 'by'> {
   readonly answer:
-    | Exclude<WorkerAnswer, { kind: 'calibration' | 'stopped' }>
+    | Exclude<WorkerResponse, { kind: 'calibration' | 'stopped' }>
     /** The task's bundle no longer existed. */
     | { readonly kind: 'lacks-parcel' };
   /** The name of the bundle with files for the output folder. */

@@ -2,15 +2,15 @@
 import { Redis } from 'ioredis';
 import { LabError, messageOf, usage } from '../../support/lab-error.ts';
 
-type RedisAddress = ReturnType<typeof addressIn> & { readonly password?: string };
+type RedisAddress = ReturnType<typeof parseRedisUrl> & { readonly password?: string };
 
 /** The password is not part of the URL, because command lines are visible to every user of a machine. */
 export const passwordVariable = 'RAFT_LAB_REDIS_PASSWORD';
 
 const connectTimeoutMs = 5_000;
-const usualPort = 6_379;
+const defaultPort = 6_379;
 const reconnectAfterMsMax = 2_000;
-const refusal = /^(NOAUTH|WRONGPASS|NOPERM|ERR AUTH)/;
+const authenticationError = /^(NOAUTH|WRONGPASS|NOPERM|ERR AUTH)/;
 
 /**
  * Returns the connection options after checking that Redis is reachable and requires a password. Without one,
@@ -19,29 +19,33 @@ const refusal = /^(NOAUTH|WRONGPASS|NOPERM|ERR AUTH)/;
  * @throws LabError `usage` if the URL or the password is wrong or missing; `environment` if Redis cannot be
  * reached
  */
-export async function redisAt(url: string, over: AbortSignal, environment: NodeJS.ProcessEnv = process.env) {
-  const address = addressIn(url);
+export async function connectionOptions(
+  url: string,
+  shutdown: AbortSignal,
+  environment: NodeJS.ProcessEnv = process.env,
+) {
+  const address = parseRedisUrl(url);
   const where = `Redis at ${address.host}:${address.port}`;
-  const stranger = await pinged(where, address);
-  if (stranger === undefined)
+  const anonymousError = await ping(where, address);
+  if (anonymousError === undefined)
     throw usage(
       `${where} accepts connections without a password, so a submission could write its own grade. Start it with a password (requirepass), and set ${passwordVariable} to that password.`,
     );
   const password = environment[passwordVariable];
   if (password === undefined || password === '')
     throw usage(
-      `${where} requires a password (${stranger}). Set the environment variable ${passwordVariable}.`,
+      `${where} requires a password (${anonymousError}). Set the environment variable ${passwordVariable}.`,
     );
-  const rejection = await pinged(where, { ...address, password });
+  const rejection = await ping(where, { ...address, password });
   if (rejection !== undefined)
     throw usage(`${where} rejected the password in ${passwordVariable}: ${rejection}`);
   const retryStrategy = (times: number): number | null =>
-    over.aborted ? null : Math.min(100 * times, reconnectAfterMsMax);
+    shutdown.aborted ? null : Math.min(100 * times, reconnectAfterMsMax);
   // With `maxRetriesPerRequest: null`, a command waits indefinitely for Redis to come back.
   return { ...address, password, maxRetriesPerRequest: null, retryStrategy };
 }
 
-function addressIn(url: string) {
+function parseRedisUrl(url: string) {
   const problem = (what: string): LabError =>
     usage(`--queue expects the URL of a Redis server, such as redis://grader.local:6379, ${what}.`);
   const parsed = URL.canParse(url) ? new URL(url) : undefined;
@@ -55,7 +59,7 @@ function addressIn(url: string) {
   if (!/^\d*$/.test(database)) throw problem(`with a numeric database, not "${database}"`);
   return {
     host: parsed.hostname.replace(/^\[(.*)\]$/, '$1'),
-    port: parsed.port === '' ? usualPort : Number(parsed.port),
+    port: parsed.port === '' ? defaultPort : Number(parsed.port),
     db: Number(database),
     ...(parsed.username === '' ? {} : { username: decodeURIComponent(parsed.username) }),
     ...(parsed.protocol === 'rediss:' ? { tls: {} } : {}),
@@ -63,7 +67,7 @@ function addressIn(url: string) {
 }
 
 /** Sends PING. Returns the authentication error, or undefined if Redis accepted the command. */
-async function pinged(where: string, access: RedisAddress): Promise<string | undefined> {
+async function ping(where: string, access: RedisAddress): Promise<string | undefined> {
   const client = new Redis({
     ...access,
     lazyConnect: true,
@@ -81,7 +85,7 @@ async function pinged(where: string, access: RedisAddress): Promise<string | und
     return undefined;
   } catch (cause) {
     const why = reason ?? messageOf(cause);
-    if (refusal.test(why)) return why;
+    if (authenticationError.test(why)) return why;
     throw new LabError('environment', `${where} cannot be reached: ${why}.`, { cause });
   } finally {
     client.disconnect();

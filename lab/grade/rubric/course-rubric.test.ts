@@ -12,7 +12,7 @@ const partsBefore = (name: string): readonly Part[] =>
     0,
     rubric.parts.findIndex((part) => part.name === name),
   );
-const questionsOf = (parts: readonly Part[]): readonly TestCase[] => {
+const casesOf = (parts: readonly Part[]): readonly TestCase[] => {
   const names = parts.flatMap(({ items }) =>
     items.flatMap((item) => (item.kind === 'rules' ? item.questions : [])),
   );
@@ -20,14 +20,14 @@ const questionsOf = (parts: readonly Part[]): readonly TestCase[] => {
 };
 
 test('before 3B nothing has to be committed', () => {
-  const asked = questionsOf(partsBefore('3b'));
-  expect(asked.length).toBeGreaterThan(5);
-  expect(asked.filter(({ withoutWrites }) => withoutWrites !== true)).toEqual([]);
+  const cases = casesOf(partsBefore('3b'));
+  expect(cases.length).toBeGreaterThan(5);
+  expect(cases.filter(({ withoutWrites }) => withoutWrites !== true)).toEqual([]);
 });
 
 test('before 3C no server is stopped', () => {
   const parts = partsBefore('3c');
-  expect(questionsOf(parts).filter(({ cluster }) => cluster?.powerCuts === true)).toEqual([]);
+  expect(casesOf(parts).filter(({ cluster }) => cluster?.powerCuts === true)).toEqual([]);
   const plans = parts.flatMap(({ items }) =>
     items.flatMap((item) => {
       if (item.kind === 'plan') return [item.plan];
@@ -39,6 +39,6 @@ test('before 3C no server is stopped', () => {
 });
 
 test('before 3D nothing is compacted', () => {
-  const needs = questionsOf(partsBefore('3d')).flatMap((question) => question.needs ?? []);
+  const needs = casesOf(partsBefore('3d')).flatMap((testCase) => testCase.needs ?? []);
   expect(needs).toEqual([]);
 });

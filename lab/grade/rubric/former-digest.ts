@@ -23,7 +23,7 @@ const properties = [
 const workload: Plan['workload'] = { name: 'registers', rate: 300, concurrency: 9, keys: 5 };
 const workloadNow = { ...workload, concurrency: 30 };
 
-const nameThen = new Map([...formerSections].map(([then, now]) => [now, then]));
+const formerNames = new Map([...formerSections].map(([then, now]) => [now, then]));
 
 export function formerDigest({ title, parts }: Rubric): string {
   const then = parts.map(({ name, says, judgedBy, items }) => ({
@@ -37,7 +37,7 @@ export function formerDigest({ title, parts }: Rubric): string {
 
 function formerItem(item: Item): Item {
   if (item.kind === 'contract') {
-    const named = item.sections.map((section) => nameThen.get(section) ?? section);
+    const named = item.sections.map((section) => formerNames.get(section) ?? section);
     return { ...item, sections: named.filter((section) => sections.includes(section)) };
   }
   if (item.kind === 'rules') return item;

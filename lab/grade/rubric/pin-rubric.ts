@@ -11,7 +11,7 @@ import { judgesByAll, withDigest, type Item, type Part, type Rubric, type RulesI
 /** @param earlier the rubrics that the class was graded with before, oldest first */
 export function pinRubric(rubric: Rubric, earlier: readonly Rubric[]): Rubric {
   const parts = rubric.parts.map((part): Part => {
-    const before = earlier.flatMap((one) => one.parts.filter(({ name }) => name === part.name));
+    const before = earlier.flatMap((candidate) => candidate.parts.filter(({ name }) => name === part.name));
     const itemsBefore = before.flatMap(({ items }) => items);
     return {
       ...part,
@@ -47,8 +47,8 @@ function pinProperties(now: readonly string[], before: readonly string[]): reado
 function pinItem(item: Item, before: readonly Item[]): Item {
   if (item.kind !== 'rules') return item;
   const same = before
-    .filter((one) => one.kind === 'rules')
-    .findLast((one) => one.name === item.name && namesSameRules(item, one));
+    .filter((candidate) => candidate.kind === 'rules')
+    .findLast((candidate) => candidate.name === item.name && namesSameRules(item, candidate));
   return same === undefined ? item : { ...item, questions: same.questions };
 }
 
@@ -60,10 +60,11 @@ function namesSameRules({ selectors = [] }: RulesItem, before: RulesItem): boole
   const selections = selectors.map(selectCases);
   const cases = questions.filter(({ name }) => before.questions.includes(name));
   return (
-    cases.every((one) => selections.some((selected) => selected.includes(one))) &&
+    cases.every((candidate) => selections.some((selected) => selected.includes(candidate))) &&
     selections.every(
       (selected) =>
-        selected.some((one) => cases.includes(one)) || selected.every(({ isAdvice }) => isAdvice === true),
+        selected.some((candidate) => cases.includes(candidate)) ||
+        selected.every(({ isAdvice }) => isAdvice === true),
     )
   );
 }

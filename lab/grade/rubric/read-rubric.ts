@@ -73,7 +73,7 @@ async function readItem(
   return {
     kind: 'rules',
     ...about,
-    questions: [...new Set(questions.map((question) => question.name))],
+    questions: [...new Set(questions.map((testCase) => testCase.name))],
     selectors: rules ?? [],
     ...(planItem === undefined ? {} : { otherwise: planItem }),
   };

@@ -85,10 +85,10 @@ function requireDifferentNames(
   named: readonly { readonly name: string }[],
   context: Pick<z.RefinementCtx, 'addIssue'>,
 ): void {
-  const names = named.map((one) => one.name);
-  names.forEach((again, at) => {
-    if (names.indexOf(again) < at)
-      context.addIssue({ code: 'custom', path: [at, 'name'], message: `"${again}" is used twice` });
+  const names = named.map((element) => element.name);
+  names.forEach((duplicate, at) => {
+    if (names.indexOf(duplicate) < at)
+      context.addIssue({ code: 'custom', path: [at, 'name'], message: `"${duplicate}" is used twice` });
   });
 }
 
@@ -189,7 +189,7 @@ export function judgesByAll(judgedBy: readonly string[]): boolean {
 }
 
 /** Returns the sorted names of all test cases in the rubric. */
-export function questionsOf({ parts }: Pick<Rubric, 'parts'>): readonly string[] {
+export function caseNamesOf({ parts }: Pick<Rubric, 'parts'>): readonly string[] {
   const named = parts.flatMap(({ items }) =>
     items.flatMap((item) => (item.kind === 'rules' ? item.questions : [])),
   );

@@ -15,12 +15,12 @@ import { gradeOf, type Grade } from './grade.ts';
 
 type Outcomes = Parameters<typeof progress>[0];
 
-const next = (outcomes: Outcomes, who = submission()): string | undefined => {
-  const job: Job | undefined = nextJob(smallRubric, who, progress(outcomes));
+const next = (outcomes: Outcomes, student = submission()): string | undefined => {
+  const job: Job | undefined = nextJob(smallRubric, student, progress(outcomes));
   return job === undefined ? undefined : jobKey(job);
 };
-const graded = (outcomes: Outcomes, who = submission()): Grade =>
-  gradeOf(smallRubric, who, progress(outcomes));
+const graded = (outcomes: Outcomes, student = submission()): Grade =>
+  gradeOf(smallRubric, student, progress(outcomes));
 const states = (grade: Grade): string[] =>
   grade.parts.flatMap(({ items }) => items.map(({ standing }) => standing.state));
 const three = (cause: 'lab' | 'node') => [undecided(cause), undecided(cause), undecided(cause)];
@@ -66,9 +66,9 @@ describe('the next job', () => {
 describe('points', () => {
   test('are earned if every seed passes', () => {
     expect(graded({ ...prepared, ...all })).toMatchObject({ earned: 12.5, maximum: 12.5, finished: true });
-    const one = graded({ ...prepared, 'reads/deposed/1': pass });
-    expect(one).toMatchObject({ earned: 3, maximum: 12.5, finished: false });
-    expect(states(one)).toEqual(['earned', 'earned', 'pending', 'pending', 'pending']);
+    const partial = graded({ ...prepared, 'reads/deposed/1': pass });
+    expect(partial).toMatchObject({ earned: 3, maximum: 12.5, finished: false });
+    expect(states(partial)).toEqual(['earned', 'earned', 'pending', 'pending', 'pending']);
   });
 
   test('that are lost carry their evidence', () => {
@@ -112,7 +112,7 @@ describe('points', () => {
 
   test('are zero, and final, for a submission that does not build', () => {
     const grade = graded({ prepare: fail });
-    expect(grade).toMatchObject({ earned: 0, maximum: 12.5, finished: true, obstacle: { cause: 'node' } });
+    expect(grade).toMatchObject({ earned: 0, maximum: 12.5, finished: true, blocker: { cause: 'node' } });
   });
 
   test('come only from the contract checks if the node does not start', () => {

@@ -5,9 +5,9 @@ import type { SubmissionProgress } from '../work/job.ts';
 import { pointsOf, type Item, type Part, type Rubric } from '../rubric/rubric.ts';
 import { isAttempted, nameOf, type SubmissionRecord } from '../submission/submission.ts';
 import { itemStanding, type ItemStanding } from './item-standing.ts';
-import { obstacle, type Obstacle } from './obstacle.ts';
+import { findBlocker, type Blocker } from './obstacle.ts';
 
-export type GradedStanding =
+export type GradedStatus =
   | ItemStanding
   /** The submission's manifest excludes this part. */
   | { readonly state: 'not-attempted'; readonly why: string }
@@ -19,8 +19,8 @@ export type PartGrade = ReturnType<typeof partGrade>;
 export type ItemGrade = PartGrade['items'][number];
 
 export function gradeOf(rubric: Rubric, submission: SubmissionRecord, progress: SubmissionProgress) {
-  const barred = obstacle(submission, progress);
-  const parts = rubric.parts.map((part) => partGrade(part, submission, progress, barred));
+  const blocker = findBlocker(submission, progress);
+  const parts = rubric.parts.map((part) => partGrade(part, submission, progress, blocker));
   const sum = (of: (part: PartGrade) => number): number =>
     rounded(parts.reduce((all, part) => all + of(part), 0));
   return {
@@ -36,7 +36,7 @@ export function gradeOf(rubric: Rubric, submission: SubmissionRecord, progress: 
     points: sum(({ points }) => points),
     parts,
     /** The problem that prevented the remaining items from running. */
-    obstacle: barred,
+    blocker,
     finished: parts.every(({ items }) => items.every(({ standing }) => standing.state !== 'pending')),
     /** Total time spent on this submission. */
     ms: [...progress.values()].reduce((all, { ms }) => all + ms, 0),
@@ -49,22 +49,22 @@ function partGrade(
   part: Part,
   submission: SubmissionRecord,
   progress: SubmissionProgress,
-  barred: Obstacle | undefined,
+  blocker: Blocker | undefined,
 ) {
-  const standingOf = (item: Item): GradedStanding => {
+  const statusOf = (item: Item): GradedStatus => {
     if (!isAttempted(submission, part.name))
       return {
         state: 'not-attempted',
         why: 'The submission does not list this part in its manifest.',
       };
-    if (barred?.cause === 'lab') return { state: 'not-graded', why: barred.why };
+    if (blocker?.cause === 'lab') return { state: 'not-graded', why: blocker.why };
     // Contract items keep their results even if a failed contract check blocks the other items.
     const isExamined = item.kind === 'contract' && progress.get('contract')?.outcome.verdict === 'examined';
-    if (barred !== undefined && !isExamined) return { state: 'out-of-reach', why: barred.why };
+    if (blocker !== undefined && !isExamined) return { state: 'out-of-reach', why: blocker.why };
     return itemStanding(part.name, item, progress);
   };
   const items = part.items.map((item) => {
-    const standing = standingOf(item);
+    const standing = statusOf(item);
     const { name, says, points } = item;
     return { name, says, points, earned: standing.state === 'earned' ? points : 0, standing };
   });
@@ -81,7 +81,7 @@ function partGrade(
 }
 
 /** Returns whether the item's points are excluded from both the score and the maximum. */
-export function isUngraded({ standing }: { readonly standing: GradedStanding }): boolean {
+export function isUngraded({ standing }: { readonly standing: GradedStatus }): boolean {
   return standing.state === 'not-graded' || standing.state === 'skipped';
 }
 

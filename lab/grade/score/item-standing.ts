@@ -42,13 +42,13 @@ export function itemStanding(part: string, item: Item, progress: SubmissionProgr
   if (contract?.verdict !== 'examined') return { state: 'pending', next: { kind: 'contract' } };
   const { checks, features } = contract;
   if (item.kind === 'contract') {
-    const mine = checks.filter(({ section }) => item.sections.includes(section));
-    return checksStanding(mine, failedChecksInWords);
+    const itemChecks = checks.filter(({ section }) => item.sections.includes(section));
+    return checksStatus(itemChecks, describeFailedChecks);
   }
   const test = testFor(item, features);
-  const lacking = test?.needs.filter((feature) => !features.includes(feature)) ?? ['rpc'];
-  if (test === undefined || lacking.length > 0) return unsupported(lacking);
-  return test.kind === 'rules' ? rulesStanding(test, progress) : planStanding(part, test, progress);
+  const missingFeatures = test?.needs.filter((feature) => !features.includes(feature)) ?? ['rpc'];
+  if (test === undefined || missingFeatures.length > 0) return unsupported(missingFeatures);
+  return test.kind === 'rules' ? rulesStatus(test, progress) : planStatus(part, test, progress);
 }
 
 /** Nodes that do not list `rpc` run the item's plan, if it has one. */
@@ -56,9 +56,9 @@ export function testFor<I extends Item>(item: I, features: readonly string[]): I
   return item.kind === 'rules' && !features.includes('rpc') ? item.otherwise : item;
 }
 
-function rulesStanding(item: RulesItem, progress: SubmissionProgress): ItemStanding {
+function rulesStatus(item: RulesItem, progress: SubmissionProgress): ItemStanding {
   if (item.questions.length === 0)
-    return skippedStanding({
+    return skippedStatus({
       reason: 'the item selects only advisory test cases, which never fail a node',
       remedy: 'Name a rule with test cases in the rubric.',
     });
@@ -66,35 +66,38 @@ function rulesStanding(item: RulesItem, progress: SubmissionProgress): ItemStand
   if (outcome === undefined) return { state: 'pending', next: { kind: 'rules' } };
   if (outcome.verdict !== 'examined')
     return { state: 'not-graded', why: outcome.findings[0]?.summary ?? 'The test cases were not run.' };
-  const mine = outcome.checks.filter(({ check }) => item.questions.includes(check));
-  const standing = checksStanding(mine, brokenRulesInWords);
-  const missing = item.questions.filter((name) => !mine.some(({ check }) => check === name));
+  const itemChecks = outcome.checks.filter(({ check }) => item.questions.includes(check));
+  const standing = checksStatus(itemChecks, describeViolatedRules);
+  const missing = item.questions.filter((name) => !itemChecks.some(({ check }) => check === name));
   if (missing.length === 0 || standing.state === 'lost') return standing;
-  return skippedStanding({
+  return skippedStatus({
     reason: `there is no result for ${missing.join(', ')}`,
     remedy: 'If this version of the lab no longer has these test cases, add --regrade.',
   });
 }
 
-function failedChecksInWords(failed: readonly CheckResult[]): string {
+function describeFailedChecks(failed: readonly CheckResult[]): string {
   const names = failed.map(({ check }) => check).join(', ');
   return failed.length === 1
     ? `The doctor’s check ${names} failed.`
     : `${failed.length} of the doctor’s checks failed: ${names}.`;
 }
 
-function brokenRulesInWords(failed: readonly CheckResult[]): string {
+function describeViolatedRules(failed: readonly CheckResult[]): string {
   const rules = [...new Set(failed.map(({ section }) => section))];
   return `The node violates ${rules.length === 1 ? 'the rule' : 'the rules'} ${rules.join(', ')}.`;
 }
 
-function checksStanding(mine: readonly CheckResult[], inWords: typeof failedChecksInWords): ItemStanding {
-  const failed = mine.filter(({ outcome }) => outcome === 'fail');
+function checksStatus(
+  itemChecks: readonly CheckResult[],
+  describeFailures: typeof describeFailedChecks,
+): ItemStanding {
+  const failed = itemChecks.filter(({ outcome }) => outcome === 'fail');
   if (failed.length > 0) {
     const evidence = { findings: failed.map(findingOf), remarks: [], seen: failed[0]?.seen };
-    return { state: 'lost', why: inWords(failed), shown: [evidence] };
+    return { state: 'lost', why: describeFailures(failed), shown: [evidence] };
   }
-  const untried = mine.filter(({ outcome }) => outcome === 'not-tried');
+  const untried = itemChecks.filter(({ outcome }) => outcome === 'not-tried');
   const byLab = untried.find(({ cause }) => cause === 'lab');
   const skipped = untried.find((check) => check.skipped !== undefined)?.skipped;
   if (byLab !== undefined && skipped === undefined)
@@ -109,16 +112,16 @@ function checksStanding(mine: readonly CheckResult[], inWords: typeof failedChec
       why: `An earlier failure prevented these checks: ${blocked.map(({ check }) => check).join(', ')}.`,
       shown: [],
     };
-  if (skipped !== undefined) return skippedStanding(skipped);
+  if (skipped !== undefined) return skippedStatus(skipped);
   // Any remaining checks that were not run do not apply to this node.
-  const passed = mine.filter(({ outcome }) => outcome === 'pass');
+  const passed = itemChecks.filter(({ outcome }) => outcome === 'pass');
   if (passed.length === 0)
-    return { state: 'unsupported', why: mine[0]?.text ?? 'The doctor has no check for this.' };
+    return { state: 'unsupported', why: itemChecks[0]?.text ?? 'The doctor has no check for this.' };
   const examined = sumCounts([{ checks: passed.length }, ...passed.map((check) => check.examined)]);
   return { state: 'earned', shown: [{ ...noEvidence, examined }] };
 }
 
-function skippedStanding(skipped: JobSkip): ItemStanding {
+function skippedStatus(skipped: JobSkip): ItemStanding {
   return { state: 'skipped', why: `Not tested: ${describeSkip(skipped)}`, skipped };
 }
 
@@ -132,9 +135,9 @@ export function planJobs(part: string, { name, plan, seeds }: PlanItem): Extract
   return seeds.map((seed) => ({ kind: 'plan', part, item: name, plan: { ...plan, seed } }));
 }
 
-function planStanding(part: string, item: PlanItem, progress: SubmissionProgress): ItemStanding {
+function planStatus(part: string, item: PlanItem, progress: SubmissionProgress): ItemStanding {
   const passed: ItemEvidence[] = [];
-  let doubt: string | undefined;
+  let inconclusiveReason: string | undefined;
   let skipped: JobSkip | undefined;
   for (const job of planJobs(part, item)) {
     const jobProgress = progress.get(jobKey(job));
@@ -156,16 +159,18 @@ function planStanding(part: string, item: PlanItem, progress: SubmissionProgress
       };
     // Keep checking, because a later seed may still fail.
     else
-      doubt ??= `Inconclusive because of the lab or the machine (${runs(attempts)}): ${outcome.findings[0]?.summary ?? 'reason unknown'}`;
+      inconclusiveReason ??= `Inconclusive because of the lab or the machine (${runs(attempts)}): ${outcome.findings[0]?.summary ?? 'reason unknown'}`;
   }
-  if (skipped !== undefined) return skippedStanding(skipped);
-  return doubt === undefined ? { state: 'earned', shown: passed } : { state: 'not-graded', why: doubt };
+  if (skipped !== undefined) return skippedStatus(skipped);
+  return inconclusiveReason === undefined
+    ? { state: 'earned', shown: passed }
+    : { state: 'not-graded', why: inconclusiveReason };
 }
 
-function unsupported(lacking: readonly string[]): ItemStanding {
+function unsupported(missingFeatures: readonly string[]): ItemStanding {
   return {
     state: 'unsupported',
-    why: `Not tried: the node does not list ${lacking.map((feature) => `"${feature}"`).join(' and ')} among the features in its status.`,
+    why: `Not tried: the node does not list ${missingFeatures.map((feature) => `"${feature}"`).join(' and ')} among the features in its status.`,
   };
 }
 

@@ -3,7 +3,7 @@ import { linearizable } from '../../check/properties/linearizable.ts';
 import type { Property } from '../../check/property.ts';
 
 export const linearizableWrites = 'linearizable-writes';
-export const promiseOfWrites = 'Writes, compare-and-sets and the final reads are linearizable.';
+export const linearizableWritesDescription = 'Writes, compare-and-sets and the final reads are linearizable.';
 
 /**
  * Checks linearizability without the reads made during the fault phase. Only writes, compare-and-sets and the

@@ -3,7 +3,7 @@ import { finalOutcome, type JobOutcome, type SubmissionProgress } from '../work/
 import type { SubmissionRecord } from '../submission/submission.ts';
 
 /** A problem that prevents all remaining items of a submission from being run. */
-export interface Obstacle {
+export interface Blocker {
   /** `lab` means that the submission is not at fault, and must not lose points. */
   readonly cause: 'lab' | 'node';
   readonly why: string;
@@ -11,14 +11,19 @@ export interface Obstacle {
 }
 
 /** Doctor checks that every plan depends on: the nodes start, and they elect a leader. */
-const vital: readonly string[] = ['starts', 'one-leader'];
+const essentialChecks: readonly string[] = ['starts', 'one-leader'];
 
-export function obstacle({ manifest }: SubmissionRecord, progress: SubmissionProgress): Obstacle | undefined {
+export function findBlocker(
+  { manifest }: SubmissionRecord,
+  progress: SubmissionProgress,
+): Blocker | undefined {
   if ('problem' in manifest) return { cause: manifest.cause ?? 'node', why: manifest.problem, details: [] };
-  return inPreparing(finalOutcome(progress, 'prepare')) ?? inContract(finalOutcome(progress, 'contract'));
+  return (
+    buildBlocker(finalOutcome(progress, 'prepare')) ?? contractBlocker(finalOutcome(progress, 'contract'))
+  );
 }
 
-function inPreparing(outcome: JobOutcome | undefined): Obstacle | undefined {
+function buildBlocker(outcome: JobOutcome | undefined): Blocker | undefined {
   if (outcome?.verdict !== 'fail' && outcome?.verdict !== 'undecided') return undefined;
   const [finding] = outcome.findings;
   return {
@@ -28,13 +33,15 @@ function inPreparing(outcome: JobOutcome | undefined): Obstacle | undefined {
   };
 }
 
-function inContract(outcome: JobOutcome | undefined): Obstacle | undefined {
+function contractBlocker(outcome: JobOutcome | undefined): Blocker | undefined {
   if (outcome === undefined) return undefined;
   if (outcome.verdict !== 'examined') {
     const [finding] = outcome.verdict === 'pass' ? [] : outcome.findings;
     return { cause: 'lab', why: finding?.summary ?? 'the doctor did not finish', details: [] };
   }
-  const broken = outcome.checks.find((one) => one.outcome === 'fail' && vital.includes(one.check));
+  const broken = outcome.checks.find(
+    (result) => result.outcome === 'fail' && essentialChecks.includes(result.check),
+  );
   if (broken === undefined) return undefined;
   const { check, says, text, failure } = broken;
   const report = failure === undefined ? text : [`FAIL ${check}`, ...failureLines(failure, says)].join('\n');

@@ -21,7 +21,7 @@ const withPlan = rubricWith({ ...alone, otherwise: planned });
 const withoutPlan = rubricWith(alone);
 
 /** An outcome with the item's test case, and a failed test case that the item does not select. */
-const asked = (outcome: CheckResult['outcome']): JobOutcome => {
+const casesOutcome = (outcome: CheckResult['outcome']): JobOutcome => {
   const about = { section: 'one-vote-a-term', says: 'Votes once.', text: 'Give one vote.\nseen two' };
   const cause = outcome === 'not-tried' ? { cause: 'earlier-failure' } : {};
   return {
@@ -34,8 +34,8 @@ const asked = (outcome: CheckResult['outcome']): JobOutcome => {
   };
 };
 
-const speaks = { prepare: pass, contract: examined({}, ['rpc']) };
-const speaksNot = { prepare: pass, contract: examined({}, []) };
+const withRpc = { prepare: pass, contract: examined({}, ['rpc']) };
+const withoutRpc = { prepare: pass, contract: examined({}, []) };
 const next = (rubric: Rubric, outcomes: Outcomes): string | undefined => {
   const job = nextJob(rubric, submission(), progress(outcomes));
   return job === undefined ? undefined : jobKey(job);
@@ -44,7 +44,7 @@ const standing = (rubric: Rubric, outcomes: Outcomes) =>
   gradeOf(rubric, submission(), progress(outcomes)).parts[0]?.items[0]?.standing;
 
 describe('a node that lists rpc', () => {
-  test('runs all test cases in one job', () => expect(next(withPlan, speaks)).toBe('rules'));
+  test('runs all test cases in one job', () => expect(next(withPlan, withRpc)).toBe('rules'));
 
   test.each([
     ['earns the points if the test cases pass', 'pass', { state: 'earned' }],
@@ -61,7 +61,7 @@ describe('a node that lists rpc', () => {
     ],
     ['loses the points if the precondition of a test case is never met', 'not-tried', { state: 'lost' }],
   ] as const)('%s', (_, outcome, expected) => {
-    const all = { ...speaks, rules: asked(outcome) };
+    const all = { ...withRpc, rules: casesOutcome(outcome) };
     expect(standing(withPlan, all)).toMatchObject(expected);
     expect(next(withPlan, all)).toBeUndefined();
   });
@@ -72,19 +72,19 @@ test.each([
   ['a test case without a result', ['one-vote', 'gone']],
 ])('an item with %s earns no points, and loses none', (_, questions) => {
   const part = { name: 'reads', says: 'Reads.', needs: [], judgedBy: [], items: [{ ...alone, questions }] };
-  const outcomes = { ...speaks, rules: asked('pass') };
+  const outcomes = { ...withRpc, rules: casesOutcome('pass') };
   expect(standing({ ...smallRubric, parts: [part] }, outcomes)).toMatchObject({ state: 'skipped' });
 });
 
 describe('a node that does not list rpc', () => {
   test('runs the fallback plan, seed by seed', () => {
-    expect(next(withPlan, speaksNot)).toBe('reads/deposed/1');
-    expect(standing(withPlan, { ...speaksNot, 'reads/deposed/1': fail })).toMatchObject({ state: 'lost' });
+    expect(next(withPlan, withoutRpc)).toBe('reads/deposed/1');
+    expect(standing(withPlan, { ...withoutRpc, 'reads/deposed/1': fail })).toMatchObject({ state: 'lost' });
   });
 
   test('earns nothing if there is no fallback plan, and the missing feature is named', () => {
-    expect(next(withoutPlan, speaksNot)).toBeUndefined();
+    expect(next(withoutPlan, withoutRpc)).toBeUndefined();
     const why: unknown = expect.stringContaining('"rpc"');
-    expect(standing(withoutPlan, speaksNot)).toMatchObject({ state: 'unsupported', why });
+    expect(standing(withoutPlan, withoutRpc)).toMatchObject({ state: 'unsupported', why });
   });
 });

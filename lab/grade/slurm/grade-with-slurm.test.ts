@@ -8,14 +8,14 @@ import { gradeWithSlurm, type SlurmOptions } from './grade-with-slurm.ts';
 import { describeWithSlurm } from './testdata/with-slurm.ts';
 
 /** Generous, because other tests may have jobs on the same Slurm cluster. */
-const patienceMs = 300_000;
+const timeoutMs = 300_000;
 
 let out: string;
-let said: string[];
+let printed: string[];
 beforeEach(async () => {
   out = await mkdtemp(join(tmpdir(), 'raft-lab-100%-slurm-'));
   process.env.RAFT_LAB_JOURNAL_KEY = 'x'.repeat(32);
-  said = [];
+  printed = [];
 });
 afterEach(async () => {
   delete process.env.RAFT_LAB_JOURNAL_KEY;
@@ -31,7 +31,7 @@ const grade = (command: string, options: Partial<SlurmOptions> = {}) =>
     command: (share) => `sh -c '${command}' ${share}`,
     options: [],
     signal: new AbortController().signal,
-    say: (line) => said.push(line),
+    say: (line) => printed.push(line),
     ...options,
   });
 
@@ -45,12 +45,12 @@ describeWithSlurm('Slurm jobs', () => {
         ['bob', false],
         ['eve', false],
       ]);
-      expect(said.filter((line) => line.startsWith('Share'))).toEqual([
+      expect(printed.filter((line) => line.startsWith('Share'))).toEqual([
         expect.stringMatching(/^Share 1\/2 .*shares\/1\.log.*: disk-full 1\/2$/),
         expect.stringMatching(/^Share 2\/2 .*shares\/2\.log.*: disk-full 2\/2$/),
       ]);
     },
-    patienceMs,
+    timeoutMs,
   );
 
   test(
@@ -59,15 +59,15 @@ describeWithSlurm('Slurm jobs', () => {
       const interrupt = new AbortController();
       const graded = grade('exit 1', { signal: interrupt.signal, options: ['--hold'] });
       try {
-        await eventually(() => expect(said.join('\n')).toMatch(/\b0 \w+, 2 \w+ \(JobHeldUser\)/));
+        await eventually(() => expect(printed.join('\n')).toMatch(/\b0 \w+, 2 \w+ \(JobHeldUser\)/));
       } finally {
         interrupt.abort();
         expect(await graded).toHaveLength(3);
       }
       await grade('exit 1', { jobs: 1 });
-      expect(said).toContainEqual(expect.stringMatching(/^Submitted .*: 1\.$/));
+      expect(printed).toContainEqual(expect.stringMatching(/^Submitted .*: 1\.$/));
     },
-    patienceMs,
+    timeoutMs,
   );
 
   test(
@@ -77,7 +77,7 @@ describeWithSlurm('Slurm jobs', () => {
         /invalid partition.*--slurm-options/s,
       );
     },
-    patienceMs,
+    timeoutMs,
   );
 });
 

@@ -21,7 +21,7 @@ import type { ClusterWish } from '../work/task.ts';
 import { shareOf } from '../submission/share.ts';
 import { cancelJobs, openJobs, submitJobs, type OpenJob } from './job-array.ts';
 
-const lookEveryMs = 5_000;
+const pollIntervalMs = 5_000;
 /** Slurm sends SIGTERM this long before a job's time limit, so that the current run can shut down cleanly. */
 const warningSeconds = 60;
 
@@ -52,13 +52,13 @@ export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Grad
   const gatherShares = async (): Promise<readonly Grade[]> => {
     const names = await readdir(shares).catch(() => []);
     const parts: GradedFolder[] = [];
-    for (const name of names.filter((one) => !one.endsWith('.log')))
+    for (const name of names.filter((fileName) => !fileName.endsWith('.log')))
       parts.push(await readGradedFolder(join(shares, name), say));
     return gather(gradedClass, parts, out, say);
   };
 
   /** Waits for all jobs, or cancels them on abort. Merges the shares whenever a job has finished. */
-  const untilEnded = async (): Promise<readonly Grade[]> => {
+  const waitUntilFinished = async (): Promise<readonly Grade[]> => {
     let most = 0;
     let latestProgress = '';
     let grades: readonly Grade[] | undefined;
@@ -69,10 +69,10 @@ export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Grad
       if (grades !== undefined && (open.length === 0 || isStopped())) return grades;
       before = open.length;
       most = Math.max(most, open.length);
-      const progress = inWords(open, most);
+      const progress = describeProgress(open, most);
       if (progress !== latestProgress) say(progress);
       latestProgress = progress;
-      await sleep(lookEveryMs, undefined, { signal }).catch(() => undefined);
+      await sleep(pollIntervalMs, undefined, { signal }).catch(() => undefined);
     }
   };
 
@@ -89,7 +89,7 @@ export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Grad
    * Copies the known outcomes into each share's folder, because the class may be split differently than last
    * time.
    */
-  const handOver = async (numbers: readonly number[]): Promise<void> => {
+  const prepareShares = async (numbers: readonly number[]): Promise<void> => {
     const whole = await readGradedFolder(out, say);
     for (const number of numbers) {
       const submissions = shareOf(gradedClass.submissions, { number, of: jobs });
@@ -107,7 +107,7 @@ export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Grad
   };
 
   // Jobs of an earlier invocation that was killed may still be running.
-  const before = await untilEnded();
+  const before = await waitUntilFinished();
   const hasDiskFaults = await announceSkips(gradedClass, before, { whyNoDiskFaults }, say);
   const able = new Set(gradedClass.submissions.filter(hasDiskFaults).map(({ id }) => id));
   const isOpen = (grade: Grade): boolean =>
@@ -115,14 +115,14 @@ export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Grad
     itemsOf(grade).some((item) => isUngraded(item) && (!isSkipped(item) || able.has(grade.id)));
   const open = unfinished(before, isOpen);
   if (open.length === 0 || isStopped()) return before;
-  await handOver(open);
+  await prepareShares(open);
   await submit(open);
   say(`Submitted to Slurm, one job for each unfinished share: ${open.join(', ')}.`);
-  const grades = await untilEnded();
+  const grades = await waitUntilFinished();
   if (isStopped()) return grades;
   for (const number of unfinished(grades))
     say(
-      `Share ${number}/${jobs} is not finished: its job failed or hit its time limit. ${await lastWords(logOf(String(number)))}`,
+      `Share ${number}/${jobs} is not finished: its job failed or hit its time limit. ${await describeLogEnd(logOf(String(number)))}`,
     );
   return grades;
 }
@@ -135,7 +135,7 @@ function whyNoDiskFaults(cluster: ClusterWish): Promise<Skip | undefined> {
   return cluster === 'process' && !isRoot() ? probeMachine(cluster) : Promise.resolve(undefined);
 }
 
-function inWords(open: readonly OpenJob[], all: number): string {
+function describeProgress(open: readonly OpenJob[], all: number): string {
   const waiting = open.filter(({ isWaiting }) => isWaiting);
   const reasons = new Set(waiting.map(({ reason }) => reason));
   const wait = waiting.length === 0 ? '' : `, ${waiting.length} pending (${[...reasons].join(', ')})`;
@@ -143,7 +143,7 @@ function inWords(open: readonly OpenJob[], all: number): string {
 }
 
 /** Returns a sentence that quotes the last line of a job's log. */
-async function lastWords(log: string): Promise<string> {
+async function describeLogEnd(log: string): Promise<string> {
   const text = await readFile(log, 'utf8').catch(() => undefined);
   const last = text?.trimEnd().split('\n').at(-1)?.trim();
   if (last === undefined) return `The job never started: ${log} does not exist.`;

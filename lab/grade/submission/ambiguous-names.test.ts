@@ -3,7 +3,7 @@
  */
 import { readdir } from 'node:fs/promises';
 import { expect, test } from '@jest/globals';
-import { classFolder, manifest, raftGo, takenIn, zipOf } from './testdata/class-folder.ts';
+import { classFolder, manifest, raftGo, selectedIn, zipOf } from './testdata/class-folder.ts';
 
 const folder = classFolder();
 const raftZip = () => zipOf({ 'raft.go': raftGo() });
@@ -45,7 +45,7 @@ test('a manifest uploaded alongside a complete archive does not replace the arch
     'a_1_22_raft-lab.json': manifest('A'),
     'b_2_23_raft.zip': raftZip(),
   });
-  expect(Object.keys(takenIn(found))).toEqual(['a_1_21_code.zip', 'b_2_23_raft.zip']);
+  expect(Object.keys(selectedIn(found))).toEqual(['a_1_21_code.zip', 'b_2_23_raft.zip']);
 });
 
 test('an older attempt is not graded in place of one that the lab cannot unpack', async () => {
@@ -54,7 +54,7 @@ test('an older attempt is not graded in place of one that the lab cannot unpack'
     'Lab_a_attempt_2026-03-02-09-00-00_raft.rar': 'Rar!',
     'Lab_b_attempt_2026-03-01-09-00-00_raft.zip': raftZip(),
   });
-  expect(takenIn(found)['Lab_a_attempt_2026-03-02-09-00-00_raft.rar']).toBe('lab');
+  expect(selectedIn(found)['Lab_a_attempt_2026-03-02-09-00-00_raft.rar']).toBe('lab');
 });
 
 test('a course repository with one extra Raft is one submission, and with several is a class', async () => {

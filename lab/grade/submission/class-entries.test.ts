@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { classListing } from './class-listing.ts';
 import { readClass, type FoundClass } from './find-submissions.ts';
-import { classFolder, manifest, raftGo, takenIn, zipOf } from './testdata/class-folder.ts';
+import { classFolder, manifest, raftGo, selectedIn, zipOf } from './testdata/class-folder.ts';
 
 const folder = classFolder();
 const idsOf = ({ submissions }: FoundClass) => submissions.map(({ id }) => id);
-const passedOverIn = ({ passedOver }: FoundClass) => passedOver.map(({ name }) => name);
+const ignoredIn = ({ ignored }: FoundClass) => ignored.map(({ name }) => name);
 const firstFolder = ({ submissions }: FoundClass) => submissions[0]?.directory ?? '';
 const raftZip = (version = '') => zipOf({ 'raft.go': raftGo(version) });
 
@@ -20,11 +20,11 @@ describe('loose files', () => {
       'd.pdf': '',
       'tool.go': 'package main\n',
     });
-    expect(found.submissions.map((one) => one.manifest)).toEqual(
+    expect(found.submissions.map((submission) => submission.manifest)).toEqual(
       ['a', 'b_raft', 'c'].map((name) => ({ name, course: '.' })),
     );
     expect(await readdir(firstFolder(found))).toEqual(['raft.go']);
-    expect(passedOverIn(found)).toEqual(['d.pdf', 'tool.go']);
+    expect(ignoredIn(found)).toEqual(['d.pdf', 'tool.go']);
   });
 
   test("Canvas: a student's files form one submission, under their original names", async () => {
@@ -38,14 +38,14 @@ describe('loose files', () => {
       'c_13_507_report.pdf': '',
       'd_14_link.html': '',
     });
-    expect(takenIn(found)).toEqual({
+    expect(selectedIn(found)).toEqual({
       'a_LATE_11_501_raft-2.go': 'a_LATE_11_501_raft-2.go',
       'b_12_504_raft-lab-1.json': 'b_12_504_raft-lab-1.json',
       'c_13_506_lab.zip': 'c_13_506_lab.zip/raft.go',
       'd_14_link.html': 'student',
     });
     expect(await readdir(firstFolder(found))).toEqual(['raft.go', 'raft_test.go', 'util.go']);
-    expect(passedOverIn(found)).toEqual(['c_13_507_report.pdf']);
+    expect(ignoredIn(found)).toEqual(['c_13_507_report.pdf']);
   });
 
   test('Canvas: the latest upload is graded, and the earlier one is reported', async () => {
@@ -107,7 +107,7 @@ describe('loose files', () => {
       'A A_31_assignsubmission_file',
       'B B_32_assignsubmission_file_raft-lab.json',
     ]);
-    expect(passedOverIn(found)).toEqual(['A A_31_assignsubmission_onlinetext']);
+    expect(ignoredIn(found)).toEqual(['A A_31_assignsubmission_onlinetext']);
   });
 
   test('Blackboard: the last attempt is graded without the files of earlier ones', async () => {
@@ -138,11 +138,11 @@ describe('entries with similar names', () => {
       ['a', [expect.stringContaining('a/raft-lab.json'), expect.stringMatching(/a\.zip.*differs/)]],
       ['b', undefined],
     ]);
-    expect(passedOverIn(found)).toEqual(['b.zip']);
+    expect(ignoredIn(found)).toEqual(['b.zip']);
   });
 
   test('an empty folder does not hide its archive', async () => {
-    expect(takenIn(await folder.read({ 'a/': '', 'a.zip': raftZip() }))).toEqual({
+    expect(selectedIn(await folder.read({ 'a/': '', 'a.zip': raftZip() }))).toEqual({
       'a.zip': 'a.zip/raft.go',
     });
   });
@@ -156,7 +156,7 @@ describe('entries with similar names', () => {
 
   test('a dot in a name does not shorten it', async () => {
     const found = await folder.read({ 'a.one/raft.go': raftGo(), 'a.two/raft.go': raftGo() });
-    expect(found.submissions.map((one) => one.manifest)).toMatchObject([
+    expect(found.submissions.map((submission) => submission.manifest)).toMatchObject([
       { name: 'a.one' },
       { name: 'a.two' },
     ]);
@@ -173,19 +173,21 @@ test('system files are ignored, and a broken link is listed as an ungraded submi
     'a/raft.go': raftGo(),
     'e/': '',
   });
-  expect(takenIn(found)).toEqual({ a: 'a/raft.go', b: 'lab', e: 'student' });
-  expect(passedOverIn(found)).toEqual(['._c.zip', '.d', 'Thumbs.db', '__MACOSX']);
+  expect(selectedIn(found)).toEqual({ a: 'a/raft.go', b: 'lab', e: 'student' });
+  expect(ignoredIn(found)).toEqual(['._c.zip', '.d', 'Thumbs.db', '__MACOSX']);
 });
 
 describe('one submission or a class', () => {
   test('with `single`, folders are never students', async () => {
     const files = { 'node/raft-lab.json': manifest('A'), 'report/design.md': '' };
     expect(idsOf(await folder.read(files))).toEqual(['node', 'report']);
-    expect(takenIn(await folder.read({}, { single: true }))).toEqual({ class: 'class/node/raft-lab.json' });
+    expect(selectedIn(await folder.read({}, { single: true }))).toEqual({
+      class: 'class/node/raft-lab.json',
+    });
   });
 
   test('with `single`, an empty folder still gets a grade', async () => {
-    expect(takenIn(await folder.read({}, { single: true }))).toEqual({ class: 'student' });
+    expect(selectedIn(await folder.read({}, { single: true }))).toEqual({ class: 'student' });
   });
 
   test.each(['', 'a/'])('a repository at "%s" is not split into its folders', async (at) => {
@@ -194,7 +196,9 @@ describe('one submission or a class', () => {
       [`${at}old/raft.go`]: raftGo(),
       [`${at}docs/`]: '',
     });
-    expect(found.submissions.map((one) => one.manifest)).toMatchObject([{ course: 'src/raft1' }]);
+    expect(found.submissions.map((submission) => submission.manifest)).toMatchObject([
+      { course: 'src/raft1' },
+    ]);
   });
 
   test('a stray raft.go does not make a class one submission', async () => {
@@ -208,7 +212,7 @@ describe('one submission or a class', () => {
       'b/raft.go': raftGo(),
       'raft-lab.json': manifest('X'),
     });
-    expect(found.reading).toContain('raft-lab.json');
+    expect(found.layoutNote).toContain('raft-lab.json');
     expect(found.submissions[0]?.selection?.join()).toMatch(/a\/raft\.go.*b\/raft\.go/);
   });
 
@@ -221,7 +225,7 @@ describe('one submission or a class', () => {
       '__MACOSX/': '',
     });
     expect(idsOf(found)).toEqual(['submission_1', 'submission_2']);
-    expect(passedOverIn(found)).toEqual(['__MACOSX', 'submission_metadata.yml']);
+    expect(ignoredIn(found)).toEqual(['__MACOSX', 'submission_metadata.yml']);
   });
 
   test('a class download may be an archive, and is never treated as one student', async () => {
@@ -231,7 +235,7 @@ describe('one submission or a class', () => {
     expect(idsOf(await readClass(folder.path('all.zip'), { out: folder.path('../grades') }))).toEqual(
       students,
     );
-    expect(takenIn(await folder.read({ 'c/raft.go': raftGo() }))).toEqual({
+    expect(selectedIn(await folder.read({ 'c/raft.go': raftGo() }))).toEqual({
       'all.zip': 'lab',
       c: 'c/raft.go',
     });

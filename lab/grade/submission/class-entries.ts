@@ -19,17 +19,17 @@ export interface ClassEntry {
 }
 
 /** The entries of one student. */
-export type HandIn = readonly [ClassEntry, ...ClassEntry[]];
+export type StudentEntries = readonly [ClassEntry, ...ClassEntry[]];
 
-export interface PassedOver {
+export interface IgnoredEntry {
   readonly name: string;
   readonly reason: string;
 }
 
 export interface ClassEntries {
   /** Sorted by name. */
-  readonly handIns: readonly HandIn[];
-  readonly passedOver: readonly PassedOver[];
+  readonly students: readonly StudentEntries[];
+  readonly ignored: readonly IgnoredEntry[];
 }
 
 export interface ListOptions {
@@ -51,15 +51,15 @@ export async function listClass(
   });
   const uploads = uploadsAmong(names.map(printableName).filter((name) => !isClutter(name)));
   const entries: ClassEntry[] = [];
-  const passedOver: PassedOver[] = [];
+  const ignored: IgnoredEntry[] = [];
   for (const name of names.toSorted((a, b) => Buffer.compare(a, b))) {
     const found = await entryAt(Buffer.concat([Buffer.from(join(directory, '/')), name]), followsLinks);
     const entry = { ...found, upload: uploads.get(found.name) };
-    const reason = await whyPassedOver(entry, out);
+    const reason = await whyIgnored(entry, out);
     if (reason === undefined) entries.push(entry);
-    else passedOver.push({ name: entry.name, reason });
+    else ignored.push({ name: entry.name, reason });
   }
-  return { handIns: byStudent(entries), passedOver };
+  return { students: byStudent(entries), ignored };
 }
 
 export async function entryAt(path: Buffer, followsLinks = true): Promise<ClassEntry> {
@@ -78,7 +78,7 @@ export async function fileOf({ path }: ClassEntry): Promise<{ directory: string;
   return { directory: dirname(file), entry: { path: basename(file), kind, bytes: size } };
 }
 
-async function whyPassedOver(entry: ClassEntry, out: string): Promise<string | undefined> {
+async function whyIgnored(entry: ClassEntry, out: string): Promise<string | undefined> {
   const { path, name, kind, upload } = entry;
   if (isClutter(name)) return 'hidden, or created by a tool or an operating system';
   const has = (file: string): boolean => existsSync(join(path.toString(), file));
@@ -105,8 +105,10 @@ async function mayBeRaft(loose: ClassEntry): Promise<boolean> {
  * Groups the entries by student. An archive is grouped with the folder of the same name, which was unpacked
  * from it.
  */
-function byStudent(entries: readonly ClassEntry[]): readonly HandIn[] {
-  const folders = new Map(entries.filter(({ kind }) => kind === 'folder').map((one) => [one.name, one]));
+function byStudent(entries: readonly ClassEntry[]): readonly StudentEntries[] {
+  const folders = new Map(
+    entries.filter(({ kind }) => kind === 'folder').map((entry) => [entry.name, entry]),
+  );
   const groups = Map.groupBy(entries, (entry) => {
     const owner = (entry.kind === 'archive' ? folders.get(stemOf(entry.name)) : undefined) ?? entry;
     return owner.upload?.student ?? owner;

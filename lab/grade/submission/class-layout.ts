@@ -10,7 +10,7 @@ import {
   listClass,
   type ClassEntries,
   type ClassEntry,
-  type HandIn,
+  type StudentEntries,
   type ListOptions,
 } from './class-entries.ts';
 import { intendedName, isArchive, isBackup, isClutter, isManifest, manifestName } from './file-names.ts';
@@ -20,7 +20,7 @@ import { unpack } from './unpack.ts';
 
 interface ClassLayout extends ClassEntries {
   /** How the folder was interpreted, unless it is a plain class. */
-  readonly reading: string | undefined;
+  readonly layoutNote: string | undefined;
 }
 
 interface LayoutOptions {
@@ -40,24 +40,24 @@ export async function layoutOf(
   { out, staging, single }: LayoutOptions,
 ): Promise<ClassLayout> {
   const root = await entryAt(Buffer.from(resolve(directory)));
-  const asOne = (reading?: string): ClassLayout => ({ handIns: [[root]], passedOver: [], reading });
+  const asOne = (layoutNote?: string): ClassLayout => ({ students: [[root]], ignored: [], layoutNote });
   if (single && root.kind !== 'broken link' && root.kind !== 'special') return asOne();
   const options = { out, followsLinks: root.kind !== 'archive' };
   const folder = root.kind === 'archive' ? await unpackClass(root, staging) : resolve(directory);
   const listed = await listClass(folder, options);
-  const sign = await signOfOneSubmission(folder, listed.handIns);
-  if (sign !== undefined)
+  const marker = await singleSubmissionMarker(folder, listed.students);
+  if (marker !== undefined)
     return asOne(
-      `${directory} is read as one submission, because it has ${sign}. If it is a class, move that file elsewhere.`,
+      `${directory} is read as one submission, because it has ${marker}. If it is a class, move that file elsewhere.`,
     );
   const inner = await classInside(listed, options, staging, 0);
   if (inner !== undefined) return inner;
   if (
-    listed.handIns.some(([{ upload }]) => upload !== undefined) ||
-    (await holders(listed.handIns)).length > 0
+    listed.students.some(([{ upload }]) => upload !== undefined) ||
+    (await studentsWithNodes(listed.students)).length > 0
   )
-    return { ...listed, reading: undefined };
-  if (listed.handIns.length + listed.passedOver.length > 0 && !`${out}/`.startsWith(join(folder, '/')))
+    return { ...listed, layoutNote: undefined };
+  if (listed.students.length + listed.ignored.length > 0 && !`${out}/`.startsWith(join(folder, '/')))
     return asOne(
       `${directory} is read as one submission, because nothing in it has a ${manifestName} or a ${raftName}.`,
     );
@@ -79,22 +79,27 @@ async function unpackClass(archive: ClassEntry, staging: string): Promise<string
  * Returns the file that identifies a folder as one student's work, unless the folder also has other students'
  * nodes.
  */
-async function signOfOneSubmission(folder: string, handIns: readonly HandIn[]): Promise<string | undefined> {
-  const names = handIns.flat().map(({ name }) => name);
+async function singleSubmissionMarker(
+  folder: string,
+  students: readonly StudentEntries[],
+): Promise<string | undefined> {
+  const names = students.flat().map(({ name }) => name);
   if (studentsAmong(names) > 1) return undefined;
   if (names.includes(manifestName)) return manifestName;
   // If the class has only one folder, that folder is a submission even if it is named `src` or `raft`.
   const inRepository =
-    handIns.length > 1 ? repositoryPaths.find((path) => existsSync(join(folder, path))) : undefined;
-  const sign = existsSync(join(folder, raftName)) ? raftName : (names.find(isNodeFile) ?? inRepository);
-  if (sign === undefined) return undefined;
+    students.length > 1 ? repositoryPaths.find((path) => existsSync(join(folder, path))) : undefined;
+  const marker = existsSync(join(folder, raftName)) ? raftName : (names.find(isNodeFile) ?? inRepository);
+  if (marker === undefined) return undefined;
   const isOwn = (name: string): boolean =>
     isNodeFile(name) || /^(?:src|raft1?|lab\w+-handin\..*)$/.test(name);
-  const strangers = (await holders(handIns)).filter(
-    ([{ name, kind }]) => !isOwn(name) && !isBackup(name) && (kind !== 'file' || sign !== raftName),
+  const otherStudents = (await studentsWithNodes(students)).filter(
+    ([{ name, kind }]) => !isOwn(name) && !isBackup(name) && (kind !== 'file' || marker !== raftName),
   );
   // A single extra node next to a course's Raft is more likely an earlier attempt than a second student.
-  return strangers.length <= (sign === raftName || sign.startsWith('src/') ? 1 : 0) ? sign : undefined;
+  return otherStudents.length <= (marker === raftName || marker.startsWith('src/') ? 1 : 0)
+    ? marker
+    : undefined;
 }
 
 /**
@@ -107,7 +112,7 @@ async function classInside(
   staging: string,
   depth: number,
 ): Promise<ClassLayout | undefined> {
-  const [[wrapper, ...twins] = [], ...others] = outer.handIns;
+  const [[wrapper, ...duplicates] = [], ...others] = outer.students;
   if (wrapper === undefined || others.length > 0 || wrapper.upload !== undefined || depth === depthMax)
     return undefined;
   if (wrapper.kind !== 'folder' && wrapper.kind !== 'archive') return undefined;
@@ -121,21 +126,27 @@ async function classInside(
   if (
     folder === undefined ||
     listed === undefined ||
-    (await signOfOneSubmission(folder, listed.handIns)) !== undefined
+    (await singleSubmissionMarker(folder, listed.students)) !== undefined
   )
     return undefined;
-  const nodes = (await holders(listed.handIns)).filter(([{ name }]) => !isBackup(name));
+  const nodes = (await studentsWithNodes(listed.students)).filter(([{ name }]) => !isBackup(name));
   // Below the first level, or in an archive, several nodes are one student's work unless their names come
   // from a learning management system.
   const isClass =
-    studentsAmong(listed.handIns.flat().map(({ name }) => name)) > 1 ||
+    studentsAmong(listed.students.flat().map(({ name }) => name)) > 1 ||
     (depth === 0 && wrapper.kind === 'folder' && nodes.length > 1);
   const found = isClass
-    ? { ...listed, reading: `The class is in ${wrapper.name}. If that is one student's work, pass --single.` }
+    ? {
+        ...listed,
+        layoutNote: `The class is in ${wrapper.name}. If that is one student's work, pass --single.`,
+      }
     : await classInside(listed, inside, staging, depth + 1);
   if (found === undefined) return undefined;
-  const unpacked = twins.map(({ name }) => ({ name, reason: 'the folder of the same name is read instead' }));
-  return { ...found, passedOver: [...outer.passedOver, ...unpacked, ...found.passedOver] };
+  const unpacked = duplicates.map(({ name }) => ({
+    name,
+    reason: 'the folder of the same name is read instead',
+  }));
+  return { ...found, ignored: [...outer.ignored, ...unpacked, ...found.ignored] };
 }
 
 function isNodeFile(name: string): boolean {
@@ -143,17 +154,18 @@ function isNodeFile(name: string): boolean {
 }
 
 /** Returns the students whose entries appear to contain a node or an archive, based on file names only. */
-async function holders(handIns: readonly HandIn[]): Promise<readonly HandIn[]> {
+async function studentsWithNodes(students: readonly StudentEntries[]): Promise<readonly StudentEntries[]> {
   const found = [];
-  for (const handIn of handIns) {
-    const [{ kind, path }] = handIn;
-    const isPacked = handIn.some((entry) => entry.kind === 'archive' || entry.kind === 'file');
-    if (isPacked || (kind === 'folder' && (await holdsNode(path.toString(), depthMax)))) found.push(handIn);
+  for (const studentEntries of students) {
+    const [{ kind, path }] = studentEntries;
+    const isPacked = studentEntries.some((entry) => entry.kind === 'archive' || entry.kind === 'file');
+    if (isPacked || (kind === 'folder' && (await containsNode(path.toString(), depthMax))))
+      found.push(studentEntries);
   }
   return found;
 }
 
-async function holdsNode(folder: string, depth: number): Promise<boolean> {
+async function containsNode(folder: string, depth: number): Promise<boolean> {
   if (depth === 0) return false;
   const all = await readdir(folder, { withFileTypes: true }).catch(() => []);
   const entries = all.filter(({ name }) => !isClutter(name));
@@ -166,6 +178,6 @@ async function holdsNode(folder: string, depth: number): Promise<boolean> {
   )
     return true;
   for (const entry of entries)
-    if (entry.isDirectory() && (await holdsNode(join(folder, entry.name), depth - 1))) return true;
+    if (entry.isDirectory() && (await containsNode(join(folder, entry.name), depth - 1))) return true;
   return false;
 }

@@ -9,19 +9,19 @@ import type { ReadSubmission } from './read-submission.ts';
  * @param namesMax the maximum number of ignored entries to list per reason
  */
 export function classListing(
-  { submissions, passedOver, lookalikes, reading }: FoundClass,
+  { submissions, ignored, lookalikes, layoutNote }: FoundClass,
   namesMax = Infinity,
 ): string[] {
   const readable = submissions.filter(({ manifest }) => !('problem' in manifest));
   const withCause = (cause: 'lab' | undefined) =>
     submissions.filter(({ manifest }) => 'problem' in manifest && manifest.cause === cause);
-  const reasons = [...Map.groupBy(passedOver, ({ reason }) => reason)];
+  const reasons = [...Map.groupBy(ignored, ({ reason }) => reason)];
 
   return [
-    ...section('Submissions', readable.filter(({ selection }) => selection === undefined).map(takenLines)),
+    ...section('Submissions', readable.filter(({ selection }) => selection === undefined).map(selectedLines)),
     ...section(
       'Submissions with several candidates',
-      readable.filter(({ selection }) => selection !== undefined).map(takenLines),
+      readable.filter(({ selection }) => selection !== undefined).map(selectedLines),
     ),
     ...section(
       'Submissions without a usable node, which earn no points',
@@ -39,11 +39,11 @@ export function classListing(
         ...entries.slice(0, namesMax).map(({ name }) => `  ${name}`),
         ...(entries.length > namesMax ? [`  and ${entries.length - namesMax} more; --list shows all`] : []),
       ]),
-      passedOver.length,
+      ignored.length,
     ),
 
-    ...(reading === undefined ? [] : [reading]),
-    ...(reading === undefined && readable.length === 1 && withCause(undefined).length > 0
+    ...(layoutNote === undefined ? [] : [layoutNote]),
+    ...(layoutNote === undefined && readable.length === 1 && withCause(undefined).length > 0
       ? ['If these are the folders of one student, pass --single.']
       : []),
   ];
@@ -54,8 +54,8 @@ function section(title: string, items: readonly (readonly string[])[], count = i
 }
 
 /** The path of the selected file starts with the submission's id, so the id needs no line of its own. */
-function takenLines({ id, taken = id, selection }: ReadSubmission): string[] {
-  return selection === undefined ? [taken] : [id, ...selection.map((line) => `  ${line}`)];
+function selectedLines({ id, selectedFile = id, selection }: ReadSubmission): string[] {
+  return selection === undefined ? [selectedFile] : [id, ...selection.map((line) => `  ${line}`)];
 }
 
 function problemLines({ id, manifest, selection = [] }: ReadSubmission): string[] {

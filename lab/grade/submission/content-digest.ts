@@ -12,7 +12,7 @@ export async function contentDigest(directory: string, entries: readonly FolderE
   for (const { path, kind, bytes } of entries) {
     hash.update(JSON.stringify([path, kind, bytes]));
     if (kind === 'link') hash.update(await readlink(join(directory, path)));
-    else for await (const chunk of piecesOf(join(directory, path))) hash.update(chunk);
+    else for await (const chunk of chunksOf(join(directory, path))) hash.update(chunk);
   }
   return hash.digest('hex').slice(0, digestLength);
 }
@@ -21,7 +21,7 @@ export async function contentDigest(directory: string, entries: readonly FolderE
  * Streams a file, which may be larger than memory. If it has been replaced by a link or a pipe, the link is
  * not followed and the read does not block.
  */
-async function* piecesOf(file: string): AsyncGenerator<Buffer> {
+async function* chunksOf(file: string): AsyncGenerator<Buffer> {
   const handle = await open(file, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
-  for await (const piece of handle.createReadStream()) yield piece as Buffer;
+  for await (const chunk of handle.createReadStream()) yield chunk as Buffer;
 }

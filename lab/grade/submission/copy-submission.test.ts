@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { copySubmission, openFolders } from './copy-submission.ts';
+import { copySubmission, makeFoldersWritable } from './copy-submission.ts';
 
 test('read-only folders of a build are made writable, but link targets are not', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'raft-lab-copy-'));
@@ -23,7 +23,7 @@ test('read-only folders of a build are made writable, but link targets are not',
     await symlink('../outside', join(copy, 'link'));
     for (const closed of ['copy/modules/inner', 'copy/modules', 'outside'])
       await chmod(join(directory, closed), 0o500);
-    await openFolders(copy);
+    await makeFoldersWritable(copy);
     const modeOf = async (path: string) => (await stat(join(directory, path))).mode & 0o777;
     expect(await Promise.all(['copy/modules', 'copy/modules/inner', 'outside'].map(modeOf))).toEqual([
       0o755, 0o755, 0o500,

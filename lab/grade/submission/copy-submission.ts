@@ -13,16 +13,16 @@ import { isLeftOut } from './file-names.ts';
 export async function copySubmission(
   from: string,
   to: string,
-  complete: (half: string) => Promise<void>,
+  complete: (temporary: string) => Promise<void>,
 ): Promise<void> {
-  await layCopy(to, async (half) => {
-    await cp(from, half, {
+  await replaceCopy(to, async (temporary) => {
+    await cp(from, temporary, {
       recursive: true,
       verbatimSymlinks: true,
       filter: (path) => path === from || !isLeftOut(basename(path)),
     });
-    await repairPrograms(half);
-    await complete(half);
+    await repairPrograms(temporary);
+    await complete(temporary);
   });
 }
 
@@ -34,27 +34,27 @@ export async function removeLinks(directory: string): Promise<void> {
 /**
  * Replaces the copy at `to`. `fill` creates a temporary folder, which is renamed to `to` once it is complete.
  */
-export async function layCopy(to: string, fill: (half: string) => Promise<unknown>): Promise<void> {
-  await openFolders(to);
+export async function replaceCopy(to: string, fill: (temporary: string) => Promise<unknown>): Promise<void> {
+  await makeFoldersWritable(to);
   await rm(to, { recursive: true, force: true });
   await makeWorkFolder(dirname(to));
-  const half = `${to}.half`;
-  await rm(half, { recursive: true, force: true });
-  await fill(half);
-  if (isRoot()) await giveToOwnUser(half);
-  await rename(half, to);
+  const temporary = `${to}.half`;
+  await rm(temporary, { recursive: true, force: true });
+  await fill(temporary);
+  if (isRoot()) await giveToOwnUser(temporary);
+  await rename(temporary, to);
 }
 
 /**
  * Makes all subfolders readable and writable, so they can be removed. Some builds restrict them, as Go does
  * with its modules.
  */
-export async function openFolders(directory: string): Promise<void> {
+export async function makeFoldersWritable(directory: string): Promise<void> {
   const entries = await readdir(directory, { withFileTypes: true }).catch(() => []);
   for (const entry of entries) {
     if (!entry.isDirectory()) continue;
     const folder = join(directory, entry.name);
     await chmod(folder, 0o755);
-    await openFolders(folder);
+    await makeFoldersWritable(folder);
   }
 }

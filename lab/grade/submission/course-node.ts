@@ -75,7 +75,7 @@ function copiesAmong(files: readonly GoFile[], main: string): string[] {
     const isCopy =
       name === raftName ||
       intendedName(name).endsWith('_test.go') ||
-      kept.some((one) => areVersions(one, file));
+      kept.some((candidate) => areVersions(candidate, file));
     if (file.path !== main && isCopy) copies.push(file.path);
     else kept.push(file);
   }
@@ -90,7 +90,7 @@ function copiesAmong(files: readonly GoFile[], main: string): string[] {
 function digestOf(content: string, chosen: Candidate, candidates: readonly Candidate[]): string {
   const depthOf = ({ entry }: Candidate): number => entry.path.split('/').length;
   const isLeastDeep = candidates.every(
-    (one) => basename(one.entry.path) !== raftName || depthOf(one) >= depthOf(chosen),
+    (candidate) => basename(candidate.entry.path) !== raftName || depthOf(candidate) >= depthOf(chosen),
   );
   return isLeastDeep ? content : hash('sha256', content + chosen.entry.path).slice(0, content.length);
 }

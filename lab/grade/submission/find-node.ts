@@ -25,7 +25,7 @@ export interface Candidate {
 
 const kindOrder = ['manifest', 'raft', 'renamed manifest', 'renamed raft', 'archive'] as const;
 /** Folders in order of preference. MIT's course uses `src/raft1` since 2025, and used `src/raft` before. */
-const coursePlaces = [/(?:^|\/)src\/raft1$/, /(?:^|\/)src\/raft$/, /(?:^|\/)raft1$/, /(?:^|\/)raft$/, /^/];
+const courseFolders = [/(?:^|\/)src\/raft1$/, /(?:^|\/)src\/raft$/, /(?:^|\/)raft1$/, /(?:^|\/)raft$/, /^/];
 
 /** Returns the student's own files, without dependencies and hidden files. */
 export function ownEntries(entries: readonly FolderEntry[]): readonly FolderEntry[] {
@@ -55,7 +55,7 @@ function ranked(kind: Candidate['kind'], entry: FolderEntry, isUnchanged = false
   const what = isRaft ? 'raft' : kind;
   const isExact = [manifestName, raftName].includes(basename(entry.path));
   const order = kindOrder.indexOf(what === 'archive' || isExact ? what : `renamed ${what}`);
-  const place = isRaft ? coursePlaces.findIndex((pattern) => pattern.test(dirname(entry.path))) : 0;
+  const place = isRaft ? courseFolders.findIndex((pattern) => pattern.test(dirname(entry.path))) : 0;
   const skeleton = isUnchanged ? 'the unchanged skeleton' : undefined;
   return {
     ...{ kind, entry, flaw: backups > 0 ? 'a backup' : skeleton },
@@ -70,7 +70,7 @@ async function raftsIn(directory: string, entries: readonly FolderEntry[]): Prom
   const search = async (some: readonly (readonly FolderEntry[])[]): Promise<Candidate[]> => {
     const found = [];
     for (const folder of some) found.push(await raftOf(directory, folder));
-    return found.filter((one) => one !== undefined);
+    return found.filter((candidate) => candidate !== undefined);
   };
   // A course repository has hundreds of Go files, so first search only folders with "raft" in a file name.
   const named = await search(
@@ -82,7 +82,7 @@ async function raftsIn(directory: string, entries: readonly FolderEntry[]): Prom
 async function raftOf(directory: string, folder: readonly FolderEntry[]): Promise<Candidate | undefined> {
   const files = await readPackage(directory, folder);
   const skeletons = files.map(skeletonOf);
-  const kind = (['mit', 'tinykv'] as const).find((one) => skeletons.includes(one));
+  const kind = (['mit', 'tinykv'] as const).find((candidate) => skeletons.includes(candidate));
   const main = mainFile(files);
   const entry = folder.find(({ path }) => path === main?.path);
   return kind && main && entry && ranked(kind, entry, isSkeleton(main));

@@ -17,13 +17,13 @@ beforeEach(async () => {
 });
 afterEach(() => rm(directory, { recursive: true, force: true }));
 
-async function handIn(id: string, manifest?: string | Buffer): Promise<void> {
+async function submit(id: string, manifest?: string | Buffer): Promise<void> {
   await mkdir(join(directory, id), { recursive: true });
   if (manifest !== undefined) await writeFile(join(directory, id, 'raft-lab.json'), manifest);
 }
 
 async function manifestOf(text: string | Buffer | undefined): Promise<Submission['manifest']> {
-  await handIn('ada', text);
+  await submit('ada', text);
   const [found] = await findSubmissions(directory, '/elsewhere');
   if (found === undefined) throw new Error('nothing found');
   return found.manifest;
@@ -31,9 +31,9 @@ async function manifestOf(text: string | Buffer | undefined): Promise<Submission
 
 describe('a class', () => {
   test('consists of all folders, sorted by name, without files and hidden folders', async () => {
-    await handIn('eve', '{"name": "Eve", "command": "./node"}');
-    await handIn('ada', '{"name": "Ada", "image": "ada:1"}');
-    await handIn('.git');
+    await submit('eve', '{"name": "Eve", "command": "./node"}');
+    await submit('ada', '{"name": "Ada", "image": "ada:1"}');
+    await submit('.git');
     await writeFile(join(directory, 'README.md'), '');
     const found = await findSubmissions(directory, '/elsewhere');
     expect(found.map(({ id, manifest }) => [id, 'name' in manifest && manifest.name])).toEqual([
@@ -43,22 +43,22 @@ describe('a class', () => {
   });
 
   test('may contain links to folders', async () => {
-    await handIn('ada', '{"name": "Ada", "image": "ada:1"}');
+    await submit('ada', '{"name": "Ada", "image": "ada:1"}');
     await symlink('ada', join(directory, 'ada-again'));
     const found = await findSubmissions(directory, '/elsewhere');
     expect(found.map(({ id }) => id)).toEqual(['ada', 'ada-again']);
-    expect(new Set(found.map((one) => one.directory)).size).toBe(1);
+    expect(new Set(found.map((submission) => submission.directory)).size).toBe(1);
   });
 
   test('is a single submission if its folder has a raft-lab.json', async () => {
-    await handIn('.', '{"name": "Ada", "command": ["node", "main.mjs"]}');
-    await handIn('src');
+    await submit('.', '{"name": "Ada", "command": ["node", "main.mjs"]}');
+    await submit('src');
     expect(await findSubmissions(directory, '/elsewhere')).toHaveLength(1);
   });
 
   test('may contain the output folder, but a submission may not', async () => {
-    await handIn('ada', '{"name": "Ada", "image": "ada:1"}');
-    await handIn('grades');
+    await submit('ada', '{"name": "Ada", "image": "ada:1"}');
+    await submit('grades');
     expect(await findSubmissions(directory, join(directory, 'grades'))).toHaveLength(1);
     const inAda = { code: 'usage', message: expect.stringMatching(/ada\/grades .* ada\b.*--out/) };
     await expect(findSubmissions(directory, join(directory, 'ada/grades'))).rejects.toMatchObject(inAda);
@@ -70,7 +70,7 @@ describe('a class', () => {
   test('may be larger than the number of files that a process may open', async () => {
     const [count, filesMax] = [600, 200];
     const manifest = '{"name": "Ada", "command": "./node"}';
-    await Promise.all(Array.from({ length: count }, (_, at) => handIn(`s${at}`, manifest)));
+    await Promise.all(Array.from({ length: count }, (_, at) => submit(`s${at}`, manifest)));
     const module = JSON.stringify(join(import.meta.dirname, 'find-submissions.ts'));
     const program = `
       const { findSubmissions } = await import(${module});
@@ -107,10 +107,10 @@ describe('a class exported by a learning management system', () => {
     execFileSync(program, parameters, { cwd: join(directory, folder) });
 
   test('may have nodes in subfolders', async () => {
-    await handIn('101', ada);
-    await handIn('102/my-raft', ada);
-    await handIn('103/my-raft', ada);
-    await handIn('103/older', ada);
+    await submit('101', ada);
+    await submit('102/my-raft', ada);
+    await submit('103/my-raft', ada);
+    await submit('103/older', ada);
     expect(await found()).toEqual([
       ['101', 'Ada'],
       ['102', 'Ada'],
@@ -119,8 +119,8 @@ describe('a class exported by a learning management system', () => {
   });
 
   test('may have a wrapper folder around all submissions', async () => {
-    await handIn('submissions/raft-b', ada);
-    await handIn('submissions/raft-c/my-raft', ada);
+    await submit('submissions/raft-b', ada);
+    await submit('submissions/raft-c/my-raft', ada);
     expect(await found()).toEqual([
       ['raft-b', 'Ada'],
       ['raft-c', 'Ada'],
@@ -128,7 +128,7 @@ describe('a class exported by a learning management system', () => {
   });
 
   test('may have archives at the top level, in folders, or in other archives', async () => {
-    await handIn('packed/my raft', ada);
+    await submit('packed/my raft', ada);
     pack('packed', 'zip', '-qr', 'raft.zip', 'my raft');
     pack('packed', 'tar', '-czf', '../bob.tar.gz', 'raft.zip');
     pack('packed', 'tar', '-czf', '../packed.tgz', 'my raft');
@@ -149,7 +149,7 @@ describe('a class exported by a learning management system', () => {
   });
 
   test('cannot write outside its folder or exceed the size limit through an archive', async () => {
-    await handIn('ada', ada);
+    await submit('ada', ada);
     await writeFile(join(directory, 'beside'), 'as it was');
     pack('ada', 'tar', '-cPzf', '../up.tar.gz', 'raft-lab.json', '../beside');
     await symlink(directory, join(directory, 'ada/out'));
@@ -230,8 +230,8 @@ describe('a malformed submission', () => {
   const laughs = Array.from({ length: 12 }, (_, at) => `a${at}: &a${at} [${`*a${at - 1},`.repeat(9)}]`);
 
   /** Returns the problem of the submission `odd`, and checks that the other submission is unaffected. */
-  async function said(): Promise<string> {
-    await handIn('ada', good);
+  async function problemOfOdd(): Promise<string> {
+    await submit('ada', good);
     const [ada, strange, ...others] = await findSubmissions(directory, '/elsewhere');
     expect(ada?.manifest).toHaveProperty('name', 'Ada');
     expect(others).toEqual([]);
@@ -253,38 +253,38 @@ describe('a malformed submission', () => {
       /^raft-lab\.json:1: name: /,
     ],
   ])('has a raft-lab.json with %s', async (_, manifest, problem) => {
-    await handIn('odd', manifest);
-    expect(await said()).toMatch(problem);
+    await submit('odd', manifest);
+    expect(await problemOfOdd()).toMatch(problem);
   });
 
   test('has a file larger than memory', async () => {
-    await handIn('odd', good);
+    await submit('odd', good);
     await writeFile(join(odd(), 'core'), '');
     await truncate(join(odd(), 'core'), 3 * 2 ** 30);
-    expect(await said()).toMatch(/1024 MiB.*core.*3072/);
+    expect(await problemOfOdd()).toMatch(/1024 MiB.*core.*3072/);
   });
 
   test('has a name that is not UTF-8', async () => {
-    await handIn('odd', good);
+    await submit('odd', good);
     await writeFile(Buffer.from(`${odd()}/caf\xe9`, 'latin1'), '');
-    expect(await said()).toMatch(/caf%E9.*UTF-8/);
+    expect(await problemOfOdd()).toMatch(/caf%E9.*UTF-8/);
   });
 
   test.each(['has a pipe as %s, which does not block the grader', 'control'])(
     'has a pipe for %s, which nobody waits for',
     async (name) => {
-      await handIn('odd');
+      await submit('odd');
       execFileSync('mkfifo', [join(odd(), name)]);
-      expect(await said()).toMatch(new RegExp(`^${name} .*pipe`));
+      expect(await problemOfOdd()).toMatch(new RegExp(`^${name} .*pipe`));
     },
   );
 
   test('has a socket', async () => {
-    await handIn('odd', good);
+    await submit('odd', good);
     const server = createServer();
     await new Promise<void>((resolve) => server.listen(join(odd(), 'control'), resolve));
     try {
-      expect(await said()).toMatch(/^control .*socket/);
+      expect(await problemOfOdd()).toMatch(/^control .*socket/);
     } finally {
       server.close();
     }
@@ -292,15 +292,15 @@ describe('a malformed submission', () => {
 
   test('links raft-lab.json to a file of the host, whose content is not revealed', async () => {
     await writeFile(join(directory, 'secret'), 'the-secret: of the host');
-    await handIn('odd');
+    await submit('odd');
     await symlink(join(directory, 'secret'), join(odd(), 'raft-lab.json'));
-    const problem = await said();
+    const problem = await problemOfOdd();
     expect(problem).toMatch(/^raft-lab\.json .*link/);
     expect(problem).not.toContain('secret');
   });
 
   test('has links to the outside, which are not followed', async () => {
-    await handIn('ada', good);
+    await submit('ada', good);
     await symlink('/dev/zero', join(directory, 'ada', 'endless'));
     await symlink('/', join(directory, 'ada', 'host'));
     expect(await findSubmissions(directory, '/elsewhere')).toMatchObject([
@@ -309,9 +309,9 @@ describe('a malformed submission', () => {
   });
 
   test('has a folder name that is not UTF-8, and is listed without losing points', async () => {
-    await handIn('ada', good);
+    await submit('ada', good);
     await mkdir(Buffer.from(`${directory}/jos\xe9`, 'latin1'));
-    await handIn('jos%E9', good);
+    await submit('jos%E9', good);
     const found = await findSubmissions(directory, '/elsewhere');
     expect(found.map(({ id }) => id)).toEqual(['ada', 'jos%25E9', 'jos%E9']);
     expect(found.at(-1)?.manifest).toEqual({
@@ -321,7 +321,7 @@ describe('a malformed submission', () => {
   });
 
   test('has a name that is too long for an id, and gets a shortened one', async () => {
-    await handIn('é'.repeat(127), good);
+    await submit('é'.repeat(127), good);
     const [found] = await findSubmissions(directory, '/elsewhere');
     expect(found?.id).toMatch(/^é{30}~[0-9a-f]{16}$/);
     expect(found?.manifest).toHaveProperty('name');

@@ -1,7 +1,7 @@
 import { join, relative, resolve } from 'node:path';
 import { usage } from '../../support/lab-error.ts';
 import { inParallel } from '../../cluster/network/in-parallel.ts';
-import type { HandIn, PassedOver } from './class-entries.ts';
+import type { StudentEntries, IgnoredEntry } from './class-entries.ts';
 import { layoutOf } from './class-layout.ts';
 import { looseKey } from './file-names.ts';
 import { readSubmission, type ReadSubmission } from './read-submission.ts';
@@ -23,11 +23,11 @@ export interface FoundClass {
   /** Sorted by name. */
   readonly submissions: readonly ReadSubmission[];
   /** Every entry of the class folder that is not part of a submission. */
-  readonly passedOver: readonly PassedOver[];
+  readonly ignored: readonly IgnoredEntry[];
   /** Entries that are graded separately, and whose names suggest one student. */
   readonly lookalikes: readonly (readonly string[])[];
   /** How the folder was interpreted, unless it is a plain class. */
-  readonly reading: string | undefined;
+  readonly layoutNote: string | undefined;
 }
 
 const whole: Share = { number: 1, of: 1 };
@@ -43,19 +43,19 @@ const readAtOnceMax = 32;
 export async function readClass(directory: string, options: ClassOptions): Promise<FoundClass> {
   const out = resolve(options.out);
   const { staging = join(out, 'unpacked'), share = whole, single = false } = options;
-  const { handIns, passedOver, reading } = await layoutOf(directory, { out, staging, single });
+  const { students, ignored, layoutNote } = await layoutOf(directory, { out, staging, single });
   const submissions = await inParallel(
     readAtOnceMax,
-    shareOf(handIns, share).map((handIn) => () => readSubmission(handIn, staging)),
+    shareOf(students, share).map((studentEntries) => () => readSubmission(studentEntries, staging)),
   );
-  const around = submissions.find((one) => !relative(one.directory, out).startsWith('..'));
-  if (around !== undefined)
+  const enclosing = submissions.find((submission) => !relative(submission.directory, out).startsWith('..'));
+  if (enclosing !== undefined)
     throw usage(
-      `${options.out} is inside the submission ${around.id}. Choose another output folder with --out.`,
+      `${options.out} is inside the submission ${enclosing.id}. Choose another output folder with --out.`,
     );
   return {
-    ...{ submissions, reading, lookalikes: lookalikesAmong(handIns) },
-    passedOver: [...passedOver, ...submissions.flatMap((one) => one.passedOver)],
+    ...{ submissions, layoutNote, lookalikes: lookalikesAmong(students) },
+    ignored: [...ignored, ...submissions.flatMap((submission) => submission.ignored)],
   };
 }
 
@@ -68,7 +68,7 @@ export async function findSubmissions(
   return (await readClass(directory, { out, share })).submissions;
 }
 
-function lookalikesAmong(handIns: readonly HandIn[]): readonly (readonly string[])[] {
-  const names = handIns.map(([{ name }]) => name);
+function lookalikesAmong(students: readonly StudentEntries[]): readonly (readonly string[])[] {
+  const names = students.map(([{ name }]) => name);
   return [...Map.groupBy(names, looseKey).values()].filter((alike) => alike.length > 1);
 }

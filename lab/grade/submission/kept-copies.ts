@@ -8,13 +8,13 @@ import { replaceFile } from '../../support/replace-file.ts';
  * Suffix of the marker file that records which bundle or submission a copy came from. It is written after a
  * successful build and on every use, so an interrupted build leaves no marker.
  */
-const mark = '.parcel';
+const markerSuffix = '.parcel';
 /** Copies that were unused for this long are deleted, since their class has presumably been graded. */
-const keptMs = 24 * 3_600_000;
+const unusedMsMax = 24 * 3_600_000;
 
 /** Returns whether a complete copy from this bundle or submission exists, and if so records the use. */
-export async function keepsCopy(copy: string, from: string): Promise<boolean> {
-  const marked = await readFile(`${copy}${mark}`, 'utf8').catch(() => undefined);
+export async function hasCachedCopy(copy: string, from: string): Promise<boolean> {
+  const marked = await readFile(`${copy}${markerSuffix}`, 'utf8').catch(() => undefined);
   if (marked !== from || !existsSync(copy)) return false;
   await markCopy(copy, from);
   return true;
@@ -22,20 +22,20 @@ export async function keepsCopy(copy: string, from: string): Promise<boolean> {
 
 /** @throws LabError `store` if the disk is full */
 export function markCopy(copy: string, from: string): Promise<void> {
-  return replaceFile(`${copy}${mark}`, from, 'Free some disk space.');
+  return replaceFile(`${copy}${markerSuffix}`, from, 'Free some disk space.');
 }
 
 export function unmarkCopy(copy: string): Promise<void> {
-  return rm(`${copy}${mark}`, { force: true });
+  return rm(`${copy}${markerSuffix}`, { force: true });
 }
 
 export async function clearOldCopies(folder: string): Promise<void> {
   for (const name of await readdir(folder)) {
-    if (!name.endsWith(mark)) continue;
+    if (!name.endsWith(markerSuffix)) continue;
     const path = join(folder, name);
     const used = await stat(path).catch(() => undefined);
-    if (used === undefined || Date.now() - used.mtimeMs < keptMs) continue;
+    if (used === undefined || Date.now() - used.mtimeMs < unusedMsMax) continue;
     await rm(path, { force: true });
-    await rm(path.slice(0, -mark.length), { recursive: true, force: true });
+    await rm(path.slice(0, -markerSuffix.length), { recursive: true, force: true });
   }
 }

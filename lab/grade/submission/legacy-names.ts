@@ -84,5 +84,7 @@ function decoderFor(names: readonly Buffer[]): (name: Buffer) => string {
   if (encoding !== undefined) return (name) => new TextDecoder(encoding).decode(name);
   if (all.every((byte) => byte < 0x80 || byte >= 0xc0)) return (name) => name.toString('latin1');
   return (name) =>
-    name.toString('latin1').replaceAll(/[\x80-\xFF]/g, (one) => cp437.charAt(one.charCodeAt(0) - 0x80));
+    name
+      .toString('latin1')
+      .replaceAll(/[\x80-\xFF]/g, (character) => cp437.charAt(character.charCodeAt(0) - 0x80));
 }

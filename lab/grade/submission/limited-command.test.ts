@@ -12,8 +12,8 @@ beforeAll(async () => {
 });
 afterAll(() => rm(directory, { recursive: true, force: true }));
 
-const never = new AbortController().signal;
-const build = (line: string, limits: Partial<BuildLimits> = {}, signal: AbortSignal = never) =>
+const neverAborted = new AbortController().signal;
+const build = (line: string, limits: Partial<BuildLimits> = {}, signal: AbortSignal = neverAborted) =>
   limitedCommand(line, directory, { ...buildLimits, ...limits }, signal);
 
 describe('a build', () => {

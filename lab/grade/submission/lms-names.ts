@@ -86,7 +86,9 @@ function canvasStudents(uploads: readonly Upload[]): ReadonlySet<string> {
   const isOneStudent = (own: readonly Upload[]): boolean => {
     // A name without an extension is probably a folder.
     const nodes = own.filter(({ file }) => isArchive(file) || /\.go$|^[^.]+$/i.test(file));
-    const whole = nodes.filter((one) => !isGoFile(one.file) || nameBeforeResubmission(one) === raftName);
+    const whole = nodes.filter(
+      (upload) => !isGoFile(upload.file) || nameBeforeResubmission(upload) === raftName,
+    );
     const isResubmitted =
       new Set(whole.map(nameBeforeResubmission)).size <= 1 &&
       new Set(whole.map(({ file }) => file)).size === whole.length;

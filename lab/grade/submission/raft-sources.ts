@@ -72,11 +72,11 @@ export function isSkeleton({ text }: GoFile): boolean {
 }
 
 /** Whether two files of a package are versions of one file, so that Go would refuse to compile both. */
-export function areVersions(one: GoFile, other: GoFile): boolean {
-  if ([one, other].some(({ text }) => /^\/\/(?:go:build| \+build) /m.test(text))) return false;
-  if (declaresRaft(one) && declaresRaft(other)) return true;
-  if (intendedName(basename(one.path)) !== intendedName(basename(other.path))) return false;
-  const [ours, theirs] = [declarationsOf(one), declarationsOf(other)];
+export function areVersions(first: GoFile, second: GoFile): boolean {
+  if ([first, second].some(({ text }) => /^\/\/(?:go:build| \+build) /m.test(text))) return false;
+  if (declaresRaft(first) && declaresRaft(second)) return true;
+  if (intendedName(basename(first.path)) !== intendedName(basename(second.path))) return false;
+  const [ours, theirs] = [declarationsOf(first), declarationsOf(second)];
   return ours.size === 0 || theirs.size === 0 || !ours.isDisjointFrom(theirs);
 }
 

@@ -21,25 +21,25 @@ const printClosed = 'for folder; do cd "$folder" 2>/dev/null || printf "%s\\n" "
  * @param say receives warnings about the fallback folder and about inaccessible programs
  * @throws LabError `usage` if a submission could not access its own copy
  */
-export async function reachableWork(out: string, say: (line: string) => void): Promise<string> {
-  const beside = resolve(out, 'work');
-  await makeWorkFolder(beside);
+export async function accessibleWorkFolder(out: string, say: (line: string) => void): Promise<string> {
+  const inOutput = resolve(out, 'work');
+  await makeWorkFolder(inOutput);
   const path = (process.env.PATH ?? '').split(delimiter).filter(isExecutable);
-  const closed = await closedTo([...new Set([beside, tmpdir(), ...path])]);
+  const closed = await inaccessibleAmong([...new Set([inOutput, tmpdir(), ...path])]);
   if (closed.includes(tmpdir()))
     throw usage(
       `When grading as root, submissions run as dedicated users. They cannot access ${tmpdir()}, because it or a parent folder is closed to other users. Set TMPDIR to another folder, or grant access with chmod o+x.`,
     );
-  const programs = closed.filter((folder) => folder !== beside);
+  const programs = closed.filter((folder) => folder !== inOutput);
   if (programs.length > 0)
     say(
       `Submissions run as dedicated users and cannot access the programs in ${programs.join(', ')}. Install the tools that they need for all users.`,
     );
-  if (!closed.includes(beside)) return beside;
+  if (!closed.includes(inOutput)) return inOutput;
   // The name is deterministic, so that resumed grading can reuse its builds and stored runs can be replayed.
-  const work = await ownTemporaryFolder(`raft-lab-work-${hash('sha256', beside).slice(0, 16)}`);
+  const work = await ownTemporaryFolder(`raft-lab-work-${hash('sha256', inOutput).slice(0, 16)}`);
   say(
-    `Submissions run as dedicated users and cannot access ${beside}, so their copies are stored in ${work}.`,
+    `Submissions run as dedicated users and cannot access ${inOutput}, so their copies are stored in ${work}.`,
   );
   return work;
 }
@@ -51,7 +51,7 @@ export function programOnPath(program: string): string | undefined {
   return candidates.find(isExecutable);
 }
 
-async function closedTo(folders: readonly string[]): Promise<string[]> {
+async function inaccessibleAmong(folders: readonly string[]): Promise<string[]> {
   try {
     const { stdout } = await run('/bin/sh', ['-c', printClosed, 'sh', ...folders], {
       cwd: '/',

@@ -8,7 +8,7 @@ import { realpath } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { LabError } from '../../support/lab-error.ts';
 import { printableName } from '../../support/printable-name.ts';
-import { fileOf, type ClassEntry, type HandIn, type PassedOver } from './class-entries.ts';
+import { fileOf, type ClassEntry, type StudentEntries, type IgnoredEntry } from './class-entries.ts';
 import { isManifest, manifestName, someNames, stemOf } from './file-names.ts';
 import { gatherFiles } from './loose-files.ts';
 import { raftName } from './raft-sources.ts';
@@ -20,9 +20,9 @@ export { isLeftOut, leftOut } from './file-names.ts';
 
 export interface ReadSubmission extends Submission {
   /** The selected manifest or Raft file, relative to the class folder. Undefined if there is none. */
-  readonly taken: string | undefined;
+  readonly selectedFile: string | undefined;
   /** The student's other entries that were ignored, because they contain no node or the same files. */
-  readonly passedOver: readonly PassedOver[];
+  readonly ignored: readonly IgnoredEntry[];
 }
 
 /** A folder, an archive, or the loose files of one attempt. */
@@ -40,26 +40,32 @@ const nameBytesKept = 60;
  * Selects the newest attempt that contains a node.
  * @param staging the folder for unpacked archives and collected loose files
  */
-export async function readSubmission(handIn: HandIn, staging: string): Promise<ReadSubmission> {
+export async function readSubmission(
+  studentEntries: StudentEntries,
+  staging: string,
+): Promise<ReadSubmission> {
   const attempts: Attempt[] = [];
-  for (const entries of attemptsOf(handIn)) attempts.push(await readAttempt(entries, staging));
+  for (const entries of attemptsOf(studentEntries)) attempts.push(await readAttempt(entries, staging));
   const chosen =
     attempts.find(isDecisive) ??
-    attempts.find(({ taken }) => taken !== undefined) ??
+    attempts.find(({ selectedFile }) => selectedFile !== undefined) ??
     attempts.find(({ isEmpty }) => !isEmpty) ??
     attempts[0];
-  if (chosen === undefined) throw new TypeError(`${handIn[0].name} has no attempt`);
+  if (chosen === undefined) throw new TypeError(`${studentEntries[0].name} has no attempt`);
   const others = [...chosen.others];
-  const passedOver: PassedOver[] = [];
-  for (const entry of handIn.filter((one) => !chosen.used.includes(one))) {
+  const ignored: IgnoredEntry[] = [];
+  for (const entry of studentEntries.filter((candidate) => !chosen.used.includes(candidate))) {
     const attempt = attempts.find(({ used }) => used.includes(entry));
     if (attempt?.isEmpty === true)
-      passedOver.push({ name: entry.name, reason: 'contains no node, and the student has another entry' });
-    else if (attempt?.taken !== undefined && (await haveSameFiles(attempt.directory, chosen.directory)))
-      passedOver.push({ name: entry.name, reason: 'the same files as the entry that is graded' });
-    else others.push(`${entry.name} (${whyNotTaken(entry, attempt, chosen)})`);
+      ignored.push({ name: entry.name, reason: 'contains no node, and the student has another entry' });
+    else if (
+      attempt?.selectedFile !== undefined &&
+      (await haveSameFiles(attempt.directory, chosen.directory))
+    )
+      ignored.push({ name: entry.name, reason: 'the same files as the entry that is graded' });
+    else others.push(`${entry.name} (${whyNotSelected(entry, attempt, chosen)})`);
   }
-  const { directory, digest, node, taken } = chosen;
+  const { directory, digest, node, selectedFile } = chosen;
   const id = idOf(chosen.entry);
   const manifest =
     'problem' in node || 'name' in node ? node : { name: stemOf(id).slice(0, nameMax), ...node };
@@ -69,16 +75,16 @@ export async function readSubmission(handIn: HandIn, staging: string): Promise<R
     directory,
     digest,
     manifest,
-    taken: taken && shown(taken),
-    passedOver,
+    selectedFile: selectedFile && escapeControls(selectedFile),
+    ignored,
     ...(selection.length > 0 && { selection }),
   };
 }
 
 /** Returns whether this attempt must be graded, without falling back to an older one. */
-function isDecisive({ entry: { kind, upload }, used, taken, node }: Attempt): boolean {
+function isDecisive({ entry: { kind, upload }, used, selectedFile, node }: Attempt): boolean {
   // An attempt that the lab cannot read may contain a newer node.
-  if (taken === undefined) return 'cause' in node && upload?.system === 'Blackboard';
+  if (selectedFile === undefined) return 'cause' in node && upload?.system === 'Blackboard';
   // A manifest alone has no code to run.
   return !(kind === 'file' && used.length === 1 && isManifest(upload?.file ?? ''));
 }
@@ -87,10 +93,10 @@ function isDecisive({ entry: { kind, upload }, used, taken, node }: Attempt): bo
  * Sorts newest first, with a folder before the archive it came from. Only Blackboard distinguishes attempts
  * of loose files.
  */
-function attemptsOf(handIn: HandIn): readonly HandIn[] {
+function attemptsOf(studentEntries: StudentEntries): readonly StudentEntries[] {
   const timeOf = ({ upload }: ClassEntry): string => upload?.uploaded ?? '';
   const isFolder = ({ kind }: ClassEntry): number => Number(kind === 'folder');
-  const newestFirst = handIn.toSorted(
+  const newestFirst = studentEntries.toSorted(
     (a, b) => timeOf(b).localeCompare(timeOf(a)) || isFolder(b) - isFolder(a),
   );
   const attempts = Map.groupBy(newestFirst, (entry) => {
@@ -102,7 +108,7 @@ function attemptsOf(handIn: HandIn): readonly HandIn[] {
   );
 }
 
-async function readAttempt(entries: HandIn, staging: string): Promise<Attempt> {
+async function readAttempt(entries: StudentEntries, staging: string): Promise<Attempt> {
   const [entry] = entries;
   try {
     if (entry.kind === 'broken link')
@@ -126,16 +132,18 @@ async function readAttempt(entries: HandIn, staging: string): Promise<Attempt> {
   }
 }
 
-async function readLooseFiles(files: HandIn, staging: string): Promise<Attempt> {
+async function readLooseFiles(files: StudentEntries, staging: string): Promise<Attempt> {
   const { directory, used } = await gatherFiles(files, staging);
   const selection = await selectNode(directory, staging);
-  const main = used.get(selection.taken ?? '');
-  return { ...selection, taken: main?.name, entry: main ?? files[0], used: [...used.values()] };
+  const main = used.get(selection.selectedFile ?? '');
+  return { ...selection, selectedFile: main?.name, entry: main ?? files[0], used: [...used.values()] };
 }
 
-function whyNotTaken(entry: ClassEntry, attempt: Attempt | undefined, chosen: Attempt): string {
+function whyNotSelected(entry: ClassEntry, attempt: Attempt | undefined, chosen: Attempt): string {
   const problem =
-    attempt?.taken === undefined && attempt && 'problem' in attempt.node ? attempt.node.problem : undefined;
+    attempt?.selectedFile === undefined && attempt && 'problem' in attempt.node
+      ? attempt.node.problem
+      : undefined;
   if (stemOf(entry.name) === chosen.entry.name)
     return problem === undefined
       ? 'it differs from its folder; remove the folder to grade the archive'
@@ -146,16 +154,21 @@ function whyNotTaken(entry: ClassEntry, attempt: Attempt | undefined, chosen: At
 }
 
 /** Describes which file was selected and which were not. Empty if there was no choice to make. */
-function selectionOf({ taken, isEmpty, entry }: Attempt, others: readonly string[]): readonly string[] {
+function selectionOf(
+  { selectedFile, isEmpty, entry }: Attempt,
+  others: readonly string[],
+): readonly string[] {
   const rest =
-    others.length === 0 ? [] : [`${isEmpty ? 'Submitted' : 'Not selected'}: ${shown(someNames(others))}`];
-  if (taken === undefined) return rest;
-  const isRenamed = entry.kind !== 'file' && ![manifestName, raftName].includes(basename(taken));
-  return isRenamed || rest.length > 0 ? [`Selected: ${shown(taken)}`, ...rest] : [];
+    others.length === 0
+      ? []
+      : [`${isEmpty ? 'Submitted' : 'Not selected'}: ${escapeControls(someNames(others))}`];
+  if (selectedFile === undefined) return rest;
+  const isRenamed = entry.kind !== 'file' && ![manifestName, raftName].includes(basename(selectedFile));
+  return isRenamed || rest.length > 0 ? [`Selected: ${escapeControls(selectedFile)}`, ...rest] : [];
 }
 
 /** Escapes control characters, so that a student's file name cannot control the instructor's terminal. */
-function shown(text: string): string {
+function escapeControls(text: string): string {
   return text.replaceAll(/[\p{Cc}\p{Zl}\p{Zp}]/gu, (character) => printableName(Buffer.from(character)));
 }
 

@@ -8,10 +8,10 @@ import { submissionLimits } from './submission.ts';
  * Returns whether two folders have the same files, ignoring a wrapper folder, file modes, and hidden or
  * system files.
  */
-export async function haveSameFiles(one: string, other: string): Promise<boolean> {
+export async function haveSameFiles(first: string, second: string): Promise<boolean> {
   // A folder that cannot be read is reported as different.
   const [ours, theirs] = await Promise.all(
-    [one, other].map((folder) => digestOfFiles(folder).catch(() => folder)),
+    [first, second].map((folder) => digestOfFiles(folder).catch(() => folder)),
   );
   return ours === theirs;
 }

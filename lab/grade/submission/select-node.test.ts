@@ -28,11 +28,11 @@ test.each([
   ['src/raft', 'src/raft.bak'],
   ['lab (1)/src/raft', 'lab (1)/backup/src/raft1'],
   ['work/mine', 'raft-old'],
-])('the Raft in %s is preferred to the one in %s, which is reported', async (taken, other) => {
-  const found = await submissionOf({ [`${taken}/raft.go`]: raftGo(), [`${other}/raft.go`]: raftGo() });
-  expect(found.manifest).toEqual({ name: 'a', course: taken });
+])('the Raft in %s is preferred to the one in %s, which is reported', async (selectedFile, other) => {
+  const found = await submissionOf({ [`${selectedFile}/raft.go`]: raftGo(), [`${other}/raft.go`]: raftGo() });
+  expect(found.manifest).toEqual({ name: 'a', course: selectedFile });
   expect(found.selection).toEqual(
-    [taken, other].map((at) => expect.stringContaining(join('a', at, 'raft.go'))),
+    [selectedFile, other].map((at) => expect.stringContaining(join('a', at, 'raft.go'))),
   );
 });
 
@@ -97,7 +97,7 @@ test('of several archives, the one that contains a node is selected', async () =
     'code.zip': zipOf({ 'raft.go': raftGo() }),
     'report.zip': zipOf({ 'a.pdf': '' }),
   });
-  expect(found.taken).toBe('a/code.zip/raft.go');
+  expect(found.selectedFile).toBe('a/code.zip/raft.go');
 });
 
 test('a backup is not graded in place of an archive that the lab cannot unpack', async () => {
@@ -106,7 +106,7 @@ test('a backup is not graded in place of an archive that the lab cannot unpack',
 });
 
 test('a name with many copy suffixes does not stall the grader', async () => {
-  expect((await submissionOf({ [`x${' copy'.repeat(48)}x.go`]: '', 'raft.go': raftGo() })).taken).toBe(
+  expect((await submissionOf({ [`x${' copy'.repeat(48)}x.go`]: '', 'raft.go': raftGo() })).selectedFile).toBe(
     'a/raft.go',
   );
 });

@@ -23,7 +23,7 @@ export interface Selection {
   /**
    * The selected manifest or Raft file. The path includes any enclosing archives. Undefined if there is none.
    */
-  readonly taken: string | undefined;
+  readonly selectedFile: string | undefined;
   /** The candidates that were not selected, each with the reason if known. */
   readonly others: readonly string[];
   /** True if the folder was read successfully and contains no candidate. */
@@ -57,7 +57,7 @@ export function unreadable(directory: string, error: unknown): Selection {
   const isExplained = error instanceof FolderError || error instanceof LabError;
   const problem = isExplained ? error.message : `The folder cannot be read: ${messageOf(error)}`;
   const node = error instanceof FolderError ? { problem } : { problem, cause: 'lab' as const };
-  return { directory, digest: 'unread', node, taken: undefined, others: [], isEmpty: false };
+  return { directory, digest: 'unread', node, selectedFile: undefined, others: [], isEmpty: false };
 }
 
 async function inArchive(directory: string, archive: FolderEntry, search: Search): Promise<Selection> {
@@ -77,7 +77,7 @@ async function inFolder(directory: string, search: Search): Promise<Selection> {
   const entries = await readFolder(directory, submissionLimits, isLeftOut);
   const without = async (node: ManifestProblem, isEmpty = false): Promise<Selection> => ({
     ...{ directory, digest: await contentDigest(directory, entries), node },
-    ...{ taken: undefined, others: [], isEmpty },
+    ...{ selectedFile: undefined, others: [], isEmpty },
   });
   const topNames = [...new Set(entries.map(({ path }) => path.replace(/\/.*/s, '')))];
   if (!topNames.includes(manifestName) && studentsAmong(topNames) > 1)
@@ -93,7 +93,7 @@ async function inFolder(directory: string, search: Search): Promise<Selection> {
     for (const candidate of group) {
       const inner =
         candidate.kind === 'archive' ? await inArchive(directory, candidate.entry, search) : undefined;
-      if (inner === undefined || inner.taken !== undefined) found.set(candidate, inner);
+      if (inner === undefined || inner.selectedFile !== undefined) found.set(candidate, inner);
       else failed.set(candidate, inner);
     }
     const paths = [...found.keys()].map(({ entry }) => entry.path);
@@ -104,9 +104,9 @@ async function inFolder(directory: string, search: Search): Promise<Selection> {
         cause: 'lab',
       });
     // Do not fall back to a lower-ranked candidate, such as a backup, if an archive could not be read.
-    if (found.size === 0 && group.some((one) => failed.get(one)?.isEmpty === false)) break;
+    if (found.size === 0 && group.some((other) => failed.get(other)?.isEmpty === false)) break;
     for (const [chosen, inner] of found) {
-      const rest = candidates.filter((one) => one !== chosen && failed.get(one)?.isEmpty !== true);
+      const rest = candidates.filter((other) => other !== chosen && failed.get(other)?.isEmpty !== true);
       const selection =
         inner === undefined
           ? await nodeAt(directory, entries, chosen, candidates, search)
@@ -133,7 +133,7 @@ async function nodeAt(
   { staging }: Search,
 ): Promise<Selection> {
   const { path } = chosen.entry;
-  const found = { taken: path, isEmpty: false };
+  const found = { selectedFile: path, isEmpty: false };
   if (chosen.kind !== 'manifest')
     return { ...found, ...(await courseNode({ directory, entries, chosen, candidates, staging })) };
   const root = join(directory, dirname(path));
@@ -144,10 +144,10 @@ async function nodeAt(
 
 /** Prefixes the paths of a selection with the name of the enclosing folder or archive. */
 export function within(name: string, selection: Selection): Selection {
-  const { taken, others } = selection;
+  const { selectedFile, others } = selection;
   return {
     ...selection,
-    taken: taken && `${name}/${taken}`,
+    selectedFile: selectedFile && `${name}/${selectedFile}`,
     others: others.map((path) => `${name}/${path}`),
   };
 }

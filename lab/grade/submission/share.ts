@@ -18,6 +18,6 @@ export function shareNamed(text: string): Share {
 }
 
 /** Assigns elements round-robin, so that neighbours, which may be similar, go to different machines. */
-export function shareOf<One>(all: readonly One[], { number, of }: Share): readonly One[] {
+export function shareOf<Element>(all: readonly Element[], { number, of }: Share): readonly Element[] {
   return all.filter((_, at) => at % of === number - 1);
 }

@@ -52,8 +52,8 @@ export const manifestSchema = z
         message: "the lab builds a course's Raft itself; remove this field",
       });
     const [first, second] = kinds;
-    const beside = second !== undefined && !(first === 'command' && kinds.length === 2);
-    if (beside)
+    const hasConflict = second !== undefined && !(first === 'command' && kinds.length === 2);
+    if (hasConflict)
       context.addIssue({
         code: 'custom',
         message: `has ${kinds.join(' and ')}; only command may be combined with one of the others, as a fallback for machines without containers`,

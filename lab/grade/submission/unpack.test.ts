@@ -4,7 +4,7 @@ import { expect, test } from '@jest/globals';
 import { readFolder } from '../../support/read-folder.ts';
 import { readClass } from './find-submissions.ts';
 import { submissionLimits } from './submission.ts';
-import { classFolder, raftGo, takenIn, zipOf } from './testdata/class-folder.ts';
+import { classFolder, raftGo, selectedIn, zipOf } from './testdata/class-folder.ts';
 
 const folder = classFolder();
 const tar = (...parameters: string[]) => execFileSync('tar', parameters, { cwd: folder.path() });
@@ -37,7 +37,7 @@ test('a tar with Latin-1 names is read, but a folder with the same names is not 
   await folder.write({ 'a/raft.go': raftGo() });
   await writeFile(Buffer.from(folder.path('a/caf\xE9.txt'), 'latin1'), '');
   tar('-czf', 'b.tgz', 'a');
-  expect(takenIn(await folder.read())).toEqual({ a: 'lab', 'b.tgz': 'b.tgz/a/raft.go' });
+  expect(selectedIn(await folder.read())).toEqual({ a: 'lab', 'b.tgz': 'b.tgz/a/raft.go' });
 });
 
 test('backslashes cannot be used to write outside the folder or through a link', async () => {
@@ -46,7 +46,7 @@ test('backslashes cannot be used to write outside the folder or through a link',
   tar('-cf', 'link.tar', 'x');
   await rm(folder.path('x'), { recursive: true });
   const up = zipOf({ 'raft.go': raftGo(), '..\\..\\..\\..\\outside\\planted': '' }, { system: 3 });
-  expect(takenIn(await folder.read({ 'up.zip': up }))).toEqual({
+  expect(selectedIn(await folder.read({ 'up.zip': up }))).toEqual({
     'link.tar': 'student',
     'up.zip': 'student',
   });
@@ -58,8 +58,8 @@ test('links in the archive of a class are not followed', async () => {
   await symlink(folder.path('../outside'), folder.path('c'));
   tar('-cf', '../all.tar', 'a', 'b', 'c');
   const found = await readClass(folder.path('../all.tar'), { out: folder.path('../grades') });
-  expect(Object.keys(takenIn(found))).toEqual(['a', 'b']);
-  expect(found.passedOver).toMatchObject([{ name: 'c' }]);
+  expect(Object.keys(selectedIn(found))).toEqual(['a', 'b']);
+  expect(found.ignored).toMatchObject([{ name: 'c' }]);
 });
 
 test('an unsupported format is not graded, and a damaged archive earns nothing', async () => {
@@ -68,7 +68,7 @@ test('an unsupported format is not graded, and a damaged archive earns nothing',
     ...{ 'a.rar': 'Rar!', 'b.7z': '', 'c.zip': 'Rar!', 'e.zip': 'damaged' },
     'd.zip': zipOf({ 'raft.go': raftGo() }, { method: lzma }),
   });
-  expect(takenIn(found)).toEqual({
+  expect(selectedIn(found)).toEqual({
     'a.rar': 'lab',
     'b.7z': 'lab',
     'c.zip': 'lab',
@@ -80,7 +80,10 @@ test('an unsupported format is not graded, and a damaged archive earns nothing',
 test('the format of an archive is detected from its content before its extension', async () => {
   await folder.write({ '../raft.go': raftGo(), 'a.tar.gz': zipOf({ 'raft.go': raftGo() }) });
   tar('-czf', 'b.zip', '-C', '..', 'raft.go');
-  expect(takenIn(await folder.read())).toEqual({ 'a.tar.gz': 'a.tar.gz/raft.go', 'b.zip': 'b.zip/raft.go' });
+  expect(selectedIn(await folder.read())).toEqual({
+    'a.tar.gz': 'a.tar.gz/raft.go',
+    'b.zip': 'b.zip/raft.go',
+  });
 });
 
 test('the number of archives unpacked per submission is limited', async () => {
@@ -88,7 +91,7 @@ test('the number of archives unpacked per submission is limited', async () => {
     { length: 20 },
     (_, at) => [`${at}.zip`, zipOf({ [`file${at}`]: '' })] as const,
   );
-  expect(takenIn(await folder.read({ 'a.zip': zipOf(Object.fromEntries(archives)) }))).toEqual({
+  expect(selectedIn(await folder.read({ 'a.zip': zipOf(Object.fromEntries(archives)) }))).toEqual({
     'a.zip': 'student',
   });
   expect((await readdir(folder.path('../grades/unpacked'))).length).toBeLessThan(10);

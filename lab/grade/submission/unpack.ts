@@ -77,7 +77,7 @@ export async function unpack(directory: string, archive: FolderEntry, staging: s
   const path = join(directory, archive.path);
   const name = basename(path);
   const tool = await toolFor(path);
-  if (tool === undefined) throw notUnpackedHere(name, 'the lab reads zip and tar archives');
+  if (tool === undefined) throw cannotUnpackHere(name, 'the lab reads zip and tar archives');
   return stageOnce(staging, `archive-${await contentDigest(directory, [archive])}`, async (scratch) => {
     const raw = join(scratch, 'raw');
     await mkdir(raw);
@@ -87,7 +87,7 @@ export async function unpack(directory: string, archive: FolderEntry, staging: s
     } catch (cause) {
       if (!(cause instanceof FolderError)) throw cause;
       // The file may be compressed data that is not a tar archive, which is unsupported but not damaged.
-      if (!tools.some(({ names }) => names.test(name))) throw notUnpackedHere(name, cause.message);
+      if (!tools.some(({ names }) => names.test(name))) throw cannotUnpackHere(name, cause.message);
       const message = `${name} cannot be unpacked: ${cause.message}. Create the archive again and resubmit it.`;
       throw new FolderError(message, { cause });
     }
@@ -101,7 +101,7 @@ async function toolFor(archive: string): Promise<Tool | undefined> {
   return tools.find(({ magic }) => magic.test(start)) ?? tools.find(({ names }) => names.test(archive));
 }
 
-function notUnpackedHere(name: string, why: string): LabError {
+function cannotUnpackHere(name: string, why: string): LabError {
   return new LabError(
     'environment',
     `${name} cannot be unpacked here: ${why}. Unpack it into a folder ${stemOf(name)} next to it, and grade again.`,
@@ -135,8 +135,8 @@ async function run(
     if (problem === undefined) return;
     const [line = problem] = problem.split('\n');
     if (child.exitCode === unsupportedMethod)
-      throw notUnpackedHere(name, 'unzip does not support its compression method');
-    throw machineFailure.test(problem) ? notUnpackedHere(name, line) : new FolderError(line);
+      throw cannotUnpackHere(name, 'unzip does not support its compression method');
+    throw machineFailure.test(problem) ? cannotUnpackHere(name, line) : new FolderError(line);
   } finally {
     child.kill('SIGKILL');
   }

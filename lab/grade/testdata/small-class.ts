@@ -79,14 +79,14 @@ const checks: readonly (readonly [check: string, section: string])[] = [
 
 /** Returns the outcome of the contract job, in which the given checks failed or were not run. */
 export function examined(
-  wrong: Readonly<Record<string, 'fail' | 'lab' | 'earlier-failure'>> = {},
+  overrides: Readonly<Record<string, 'fail' | 'lab' | 'earlier-failure'>> = {},
   features: readonly string[] = ['idempotency'],
 ): JobOutcome {
   return {
     verdict: 'examined',
     features: [...features],
     checks: checks.map(([check, section]): CheckResult => {
-      const what = wrong[check];
+      const what = overrides[check];
       const about = { check, section, says: `It must ${check}.`, text: check };
       const failure = { link: `docs/contract.md#${section}`, expected: 'this', seen: 'that', calls: [], hint: 'Fix it.' };
       if (what === undefined) return { ...about, outcome: 'pass' };
@@ -111,20 +111,20 @@ export const prepared = { prepare: pass, contract: examined() };
 
 /** Returns one grade for each situation that the outputs must handle. */
 export function smallClass(): Grade[] {
-  const never = [undecided('lab'), undecided('lab'), undecided('lab')];
+  const alwaysInconclusive = [undecided('lab'), undecided('lab'), undecided('lab')];
   const build: JobOutcome = {
     verdict: 'fail',
     findings: [{ property: 'build', summary: 'It does not build: it exited with code 2, running make', details: ['node.c:1: error'] }],
     remarks: [],
   };
   const all = { 'reads/deposed/1': pass, 'reads/deposed/2': pass, 'reads/fresh/1': pass, 'once/retries/1': pass };
-  const of = (who: Submission, outcomes: Parameters<typeof progress>[0]) => gradeOf(smallRubric, who, progress(outcomes));
+  const of = (student: Submission, outcomes: Parameters<typeof progress>[0]) => gradeOf(smallRubric, student, progress(outcomes));
   return [
     of(submission({ name: '=HYPERLINK("x")' }, 'whole'), { ...prepared, ...all }),
     of(submission({}, 'ada'), { ...prepared, ...all, 'reads/deposed/1': fail }),
     of(submission({}, 'broken'), { prepare: build }),
     of(submission({ problem: 'raft-lab.json:2: name: is missing' }, 'nameless'), {}),
-    of(submission({}, 'unlucky'), { ...prepared, ...all, 'reads/fresh/1': never }),
+    of(submission({}, 'unlucky'), { ...prepared, ...all, 'reads/fresh/1': alwaysInconclusive }),
     of(submission({ parts: ['contract'] }, 'brief'), { prepare: pass, contract: examined({ 'body-not-json': 'fail' }, []) }),
     of(submission({}, 'waiting'), { prepare: pass }),
     of(submission({}, 'begun'), { ...prepared, 'reads/deposed/1': fail }),

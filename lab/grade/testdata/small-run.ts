@@ -3,7 +3,7 @@ import type { Run } from '../../check/facts/facts.ts';
 
 /** Builds a two-second run with writes and reads on one key, and injects the given anomalies. */
 export function smallRun(
-  wrong: {
+  anomalies: {
     /** A read during the faults returns a value that was overwritten long before. */
     readonly stale?: true;
     /** The last write that was acknowledged during the faults is missing afterwards. */
@@ -16,15 +16,15 @@ export function smallRun(
     readonly labFailure?: true;
   } = {},
 ): Run {
-  const run = new RunBuilder({ coverage: [...(wrong.coverage ?? [])] }).phase(0, 'start').allUp(10).phase(50, 'faults');
+  const run = new RunBuilder({ coverage: [...(anomalies.coverage ?? [])] }).phase(0, 'start').allUp(10).phase(50, 'faults');
   for (let ms = 60; ms < 2_200; ms += 40)
     for (const node of ['n1', 'n2', 'n3'])
       run.status(ms, node, { role: node === 'n1' ? 'leader' : 'follower', term: 1, commitIndex: 1, appliedIndex: 1 });
   for (let ms = 100; ms <= 1_000; ms += 100) {
     run.write(`v${ms}`, { process: 0, from: ms, to: ms + 10 });
-    run.read(wrong.stale && ms === 800 ? 'v200' : `v${ms}`, { process: 1, from: ms + 20, to: ms + 30 });
+    run.read(anomalies.stale && ms === 800 ? 'v200' : `v${ms}`, { process: 1, from: ms + 20, to: ms + 30 });
   }
-  const kept = wrong.lost === true ? 'v900' : 'v1000';
+  const kept = anomalies.lost === true ? 'v900' : 'v1000';
   run.phase(1_200, 'heal').phase(1_210, 'recover');
   run.write('after', { process: 0, key: 'y', from: 1_220, to: 1_230 });
   run.phase(1_300, 'final-reads');
@@ -36,11 +36,11 @@ export function smallRun(
     run.read('after', { process: 3, key: 'y', node, from: from + 30, to: from + 40 });
     run.cutOff(from + 50, []);
   }
-  if (wrong.lagMs !== undefined) run.lag(900, wrong.lagMs);
+  if (anomalies.lagMs !== undefined) run.lag(900, anomalies.lagMs);
   for (const ms of [1_000, 2_000])
-    if (wrong.waitMs !== undefined) run.observe(ms, { f: 'processor-wait', value: { ms: wrong.waitMs } });
-  if (wrong.skipped === true)
+    if (anomalies.waitMs !== undefined) run.observe(ms, { f: 'processor-wait', value: { ms: anomalies.waitMs } });
+  if (anomalies.skipped === true)
     run.stage(500, 's1', 'skipped', { kind: 'kill', target: 'leader' }, { reason: 'there is no leader' });
-  if (wrong.labFailure === true) run.observe(950, { f: 'lab-failure', value: { message: 'the disk is full' } });
+  if (anomalies.labFailure === true) run.observe(950, { f: 'lab-failure', value: { message: 'the disk is full' } });
   return run.observe(1_900, { f: 'usage', value: { peerBytesSent: {}, diskBytes: {} } }).phase(2_300, 'stop').build();
 }

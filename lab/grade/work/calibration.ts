@@ -21,7 +21,7 @@ export type Calibration = z.infer<typeof calibrationSchema>;
  * The baseline, which a machine with two idle cores stays below. On a slower machine, limits grow
  * proportionally.
  */
-const usual: Calibration = { startMs: 4_000, silenceMs: 1_500, lagMs: 250 };
+const baseline: Calibration = { startMs: 4_000, silenceMs: 1_500, lagMs: 250 };
 
 export type Widening = ReturnType<typeof wideningFor>;
 
@@ -57,8 +57,9 @@ export function calibrationOf({ phases, operations, lags }: Facts, startMs: numb
 
 /** Returns the time limit factor. The slowest of the calibrations determines it. */
 export function wideningFor(calibrations: readonly Calibration[]) {
-  const worst = (of: keyof Calibration): number => Math.max(0, ...calibrations.map((one) => one[of]));
-  const ratios = (['startMs', 'silenceMs', 'lagMs'] as const).map((what) => worst(what) / usual[what]);
+  const worst = (of: keyof Calibration): number =>
+    Math.max(0, ...calibrations.map((calibration) => calibration[of]));
+  const ratios = (['startMs', 'silenceMs', 'lagMs'] as const).map((what) => worst(what) / baseline[what]);
   const factor = calibratedFactor(Math.max(...ratios));
   const measured = `On this machine the reference node started in ${seconds(worst('startMs'))}, acknowledged no write for at most ${seconds(worst('silenceMs'))} after losing its leader, and the lab stalled for at most ${worst('lagMs')} ms`;
   return {

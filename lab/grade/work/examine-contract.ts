@@ -52,8 +52,8 @@ async function examineOnce(
     ...gradedClusterOptions({ factor }),
     env: node.env,
   });
-  const usualLimits = Object.entries({ ...defaultLimits, leaderMs });
-  const limits = Object.fromEntries(usualLimits.map(([name, ms]) => [name, ms * factor]));
+  const baseLimits = Object.entries({ ...defaultLimits, leaderMs });
+  const limits = Object.fromEntries(baseLimits.map(([name, ms]) => [name, ms * factor]));
   const checks = checksIn(sections);
   const findings: CheckFinding[] = [];
   const timeouts: Load[] = [];
@@ -72,7 +72,7 @@ async function examineOnce(
   // one.
   if (statuses.every(({ outcome }) => outcome.kind === 'none' && outcome.code === 'timeout'))
     timeouts.push(meter.lap());
-  const features = [...featuresIn(statuses.filter((answer) => jsonObjectOf(answer) !== undefined))];
+  const features = [...featuresIn(statuses.filter((status) => jsonObjectOf(status) !== undefined))];
   return { result: { verdict: 'examined', checks: findings.map(resultOf), features }, timeouts };
 }
 

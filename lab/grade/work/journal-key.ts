@@ -30,13 +30,13 @@ export async function journalKey(environment: NodeJS.ProcessEnv = process.env): 
     await mkdir(dirname(file), { recursive: true, mode: 0o700 });
     const kept = await readFile(file).catch(() => undefined);
     if (kept?.length === keyBytes) return kept;
-    const half = `${file}.${randomBytes(4).toString('hex')}`;
-    await writeFile(half, randomBytes(keyBytes), { mode: 0o600, flag: 'wx' });
+    const temporary = `${file}.${randomBytes(4).toString('hex')}`;
+    await writeFile(temporary, randomBytes(keyBytes), { mode: 0o600, flag: 'wx' });
     // `link` fails if the file exists, so the second of two concurrent graders uses the key of the first.
-    await link(half, file).catch((error: unknown) => {
+    await link(temporary, file).catch((error: unknown) => {
       if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
     });
-    await rm(half);
+    await rm(temporary);
     return await readFile(file);
   } catch (cause) {
     const advice = 'Set XDG_STATE_HOME to a folder that only you can write to.';

@@ -58,7 +58,7 @@ test.each([[short], [long]])(
     const grade = gradeOf(smallRubric, submission(), progress({ prepare: pass, contract: outcome }));
     const details = lines.flatMap((line) => line.split('\n'));
     const head = ['FAIL starts', 'contract  It starts.', '          docs/contract.md#readiness'];
-    expect(grade.obstacle?.details).toEqual([...head, ...details]);
+    expect(grade.blocker?.details).toEqual([...head, ...details]);
     expect(grade.parts[0]?.items[0]?.standing).toMatchObject({
       shown: [{ findings: [{ details: ['contract  docs/contract.md#readiness', ...details] }] }],
     });

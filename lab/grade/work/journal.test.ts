@@ -11,7 +11,7 @@ let file: string;
 beforeEach(async () => {
   directory = await mkdtemp(join(tmpdir(), 'raft-lab-journal-'));
   file = join(directory, 'journal.jsonl');
-  said = [];
+  printed = [];
 });
 afterEach(() => rm(directory, { recursive: true, force: true }));
 
@@ -24,21 +24,23 @@ const took = (ms: number, widening = 1) => ({ ms, by: { worker: 'here', widening
 const ada = submission();
 
 const ours = Buffer.alloc(32, 1);
-let said: string[];
+let printed: string[];
 const open = (circumstances: Partial<typeof usual> = {}, key = ours) =>
   Journal.open({
     path: file,
     key,
     circumstances: { ...usual, ...circumstances },
-    say: (line) => said.push(line),
+    say: (line) => printed.push(line),
   });
 
 async function reopened(circumstances: Partial<typeof usual> = {}, key = ours) {
-  said = [];
+  printed = [];
   await using journal = await open(circumstances, key);
   return {
-    of: (who = ada) =>
-      Object.fromEntries([...journal.progressOf(who)].map(([job, tried]) => [job, tried.outcome.verdict])),
+    of: (student = ada) =>
+      Object.fromEntries(
+        [...journal.progressOf(student)].map(([job, tried]) => [job, tried.outcome.verdict]),
+      ),
     tried: (job: string) => journal.progressOf(ada).get(job),
   };
 }
@@ -84,7 +86,9 @@ describe('a recorded job', () => {
   test('distinguishes a resubmission from a new submission', async () => {
     await using journal = await open();
     expect(
-      [ada, { ...ada, digest: 'other' }, { ...ada, id: 'eve' }].map((one) => journal.wasGradedBefore(one)),
+      [ada, { ...ada, digest: 'other' }, { ...ada, id: 'eve' }].map((record) =>
+        journal.wasGradedBefore(record),
+      ),
     ).toEqual([false, true, false]);
   });
 });
@@ -108,7 +112,7 @@ describe('a line that the grader did not write', () => {
   test('is ignored, with a warning', async () => {
     await appendFile(file, `${forged}nonsense\n`);
     expect((await reopened()).of()).toHaveProperty('reads/deposed/1', 'fail');
-    expect(said).toEqual([expect.stringMatching(/^2 lines .*journal\.jsonl/)]);
+    expect(printed).toEqual([expect.stringMatching(/^2 lines .*journal\.jsonl/)]);
     {
       await using journal = await open();
       await journal.done(ada, 'reads/fresh/1', pass, took(5));
@@ -118,11 +122,11 @@ describe('a line that the grader did not write', () => {
 
   test('is detected by a different key, or by a missing predecessor', async () => {
     expect((await reopened({}, Buffer.alloc(32, 2))).of()).toEqual({});
-    expect(said).toEqual([expect.stringMatching(/^3 lines/)]);
+    expect(printed).toEqual([expect.stringMatching(/^3 lines/)]);
     const lines = (await readFile(file, 'utf8')).split('\n');
     await writeFile(file, [lines[0], lines[2], ''].join('\n'));
     expect((await reopened()).of()).toEqual({ prepare: 'pass' });
-    expect(said).toEqual([expect.stringMatching(/^1 lines/)]);
+    expect(printed).toEqual([expect.stringMatching(/^1 lines/)]);
   });
 
   test('is detected during grading, and reported once', async () => {
@@ -130,12 +134,12 @@ describe('a line that the grader did not write', () => {
       await using journal = await open();
       await appendFile(file, forged);
       await journal.done(ada, 'reads/fresh/1', pass, took(5));
-      expect(said).toEqual([expect.stringMatching(/journal\.jsonl.*--cluster docker/)]);
+      expect(printed).toEqual([expect.stringMatching(/journal\.jsonl.*--cluster docker/)]);
       await appendFile(file, forged);
     }
-    expect(said).toHaveLength(1);
+    expect(printed).toHaveLength(1);
     expect((await reopened()).of()).toMatchObject({ 'reads/deposed/1': 'fail', 'reads/fresh/1': 'pass' });
-    expect(said).toEqual([expect.stringMatching(/^2 lines/)]);
+    expect(printed).toEqual([expect.stringMatching(/^2 lines/)]);
   });
 });
 

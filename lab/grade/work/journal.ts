@@ -16,10 +16,10 @@ import type { SubmissionRecord } from '../submission/submission.ts';
 import { openSignedLines, type SignedLines } from './signed-lines.ts';
 import { progressAfter } from './attempts.ts';
 import { jobKey, type JobOutcome, type SubmissionProgress, type Job } from './job.ts';
-import { takeOverUnsigned } from './unsigned-journal.ts';
+import { importUnsigned } from './unsigned-journal.ts';
 import type { TaskResult } from './workforce.ts';
 import { formerDigest } from '../rubric/former-digest.ts';
-import { questionsOf, type Rubric } from '../rubric/rubric.ts';
+import { caseNamesOf, type Rubric } from '../rubric/rubric.ts';
 
 /** The journal's file name in the output folder. */
 export const journalName = 'journal.jsonl';
@@ -43,7 +43,7 @@ export function jobContents({ parts, buildSeconds }: Rubric): ReadonlyMap<string
     void contents.set(jobKey(job), hash('sha256', JSON.stringify(content)).slice(0, 16));
   add({ kind: 'prepare' }, buildSeconds);
   add({ kind: 'contract' }, 'contract');
-  const questions = questionsOf({ parts });
+  const questions = caseNamesOf({ parts });
   if (questions.length > 0) add({ kind: 'rules' }, questions);
   for (const { name, judgedBy, items } of parts)
     for (const item of items) {
@@ -118,12 +118,12 @@ export class Journal implements AsyncDisposable {
 
   static async open(options: JournalOptions): Promise<Journal> {
     const { path, key, say, circumstances } = options;
-    await takeOverUnsigned(path, key, circumstances.formerRubric, say);
+    await importUnsigned(path, key, circumstances.formerRubric, say);
     const file = await openSignedLines(path, key);
     const journal = new Journal(file, options);
     const { gradedClass, jobs } = contentOf(file.lines);
     journal.#gradedClass = gradedClass;
-    for (const line of jobs) journal.#take(line);
+    for (const line of jobs) journal.#remember(line);
     if (file.foreign > 0)
       say(
         `${file.foreign} lines of ${path} are not signed with this user's key, so they are ignored and their jobs are rerun. They were written by another user, another machine, or a submission. To continue another user's grading as root, run sudo from that account.`,
@@ -191,23 +191,23 @@ export class Journal implements AsyncDisposable {
   /** Appends a job line, which may come from another journal. */
   async add(line: JobLine): Promise<void> {
     await this.#append(line);
-    this.#take(line);
+    this.#remember(line);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#writing.catch(() => undefined);
-    await this.#warnIfTouched().catch(() => undefined);
+    await this.#warnIfModified().catch(() => undefined);
     await this.#file[Symbol.asyncDispose]();
   }
 
-  #take(line: JobLine): void {
+  #remember(line: JobLine): void {
     this.#jobs.set(line.submission, [...this.jobsOf(line.submission), line]);
   }
 
   #append(entry: JobLine | { readonly class: GradedClass }): Promise<void> {
     this.#writing = this.#writing.then(async () => {
       try {
-        await this.#warnIfTouched();
+        await this.#warnIfModified();
         await this.#file.append(JSON.stringify(entry));
       } catch (cause) {
         throw notStored(
@@ -220,8 +220,8 @@ export class Journal implements AsyncDisposable {
     return this.#writing;
   }
 
-  async #warnIfTouched(): Promise<void> {
-    if (!(await this.#file.wasTouched()) || this.#isUserWarned) return;
+  async #warnIfModified(): Promise<void> {
+    if (!(await this.#file.wasModified()) || this.#isUserWarned) return;
     this.#isUserWarned = true;
     this.#say(
       `Another process, probably a submission, wrote to ${this.#path} during grading. Its lines are ignored. Grade this class in containers (--cluster docker).`,

@@ -10,24 +10,24 @@ import { wideningFor, type Widening } from './calibration.ts';
 import { probeMachine } from './probe-disks.ts';
 import type { ClusterWish, TaskFolders, Task } from './task.ts';
 import { WorkerProcess } from './worker-process.ts';
-import type { TaskResult, TaskTurn, Workforce, WorkerNote } from './workforce.ts';
+import type { TaskResult, TaskScheduling, WorkerPool, WorkerStatus } from './workforce.ts';
 
 /** How long a calibration stays valid. The load from other work on the machine changes over time. */
 const calibratedForMs = 3_600_000;
 /** Maximum number of attempts at a calibration whose process fails. */
 const calibrationsMax = 3;
 
-export interface MachineOptions {
+export interface LocalPoolOptions {
   readonly name: string;
   readonly processes: number;
   /** The folder for the calibration runs. */
   readonly folder: string;
   /** Aborts all running tasks. They then finish soon with the response `stopped`. */
-  readonly over: AbortSignal;
+  readonly shutdown: AbortSignal;
   readonly say: (line: string) => void;
 }
 
-export function startMachine({ name, processes: count, folder, over, say }: MachineOptions) {
+export function startLocalPool({ name, processes: count, folder, shutdown, say }: LocalPoolOptions) {
   const entry = moduleBeside(import.meta.url, './main');
   const processes = Array.from({ length: count }, () => new WorkerProcess(entry));
   const free = [...processes];
@@ -37,11 +37,11 @@ export function startMachine({ name, processes: count, folder, over, say }: Mach
   const probes = new Map<ClusterWish, Promise<Skip | undefined>>();
   const noDiskFaults: Partial<Record<ClusterWish, Skip>> = {};
   let measuring: Promise<void> | undefined;
-  const isOver = (): boolean => over.aborted;
+  const isShuttingDown = (): boolean => shutdown.aborted;
 
-  const take = async (): Promise<WorkerProcess> =>
+  const acquire = async (): Promise<WorkerProcess> =>
     free.shift() ?? new Promise((resolve) => waiting.push(resolve));
-  const give = (worker: WorkerProcess): void => {
+  const release = (worker: WorkerProcess): void => {
     const next = waiting.shift();
     if (next === undefined) free.push(worker);
     else next(worker);
@@ -50,28 +50,28 @@ export function startMachine({ name, processes: count, folder, over, say }: Mach
   const calibrate = async (worker: WorkerProcess, cluster: ClusterWish, at: number) => {
     const runDirectory = join(folder, 'calibration', String(at));
     for (let attempt = 1; ; attempt += 1) {
-      const answer = await worker.do({ kind: 'calibrate', cluster, runDirectory }, over);
-      if (answer.kind === 'calibration') return answer.calibration;
-      if (isOver()) return undefined;
-      if (answer.kind === 'failed' && attempt >= calibrationsMax)
-        throw new LabError('environment', `the machine could not be calibrated: ${answer.message}`);
+      const response = await worker.do({ kind: 'calibrate', cluster, runDirectory }, shutdown);
+      if (response.kind === 'calibration') return response.calibration;
+      if (isShuttingDown()) return undefined;
+      if (response.kind === 'failed' && attempt >= calibrationsMax)
+        throw new LabError('environment', `the machine could not be calibrated: ${response.message}`);
     }
   };
 
   /** Calibrates on all processes at once, to reproduce the load during grading. */
   const measure = async (cluster: ClusterWish): Promise<void> => {
-    const all = await Promise.all(processes.map(() => take()));
+    const all = await Promise.all(processes.map(() => acquire()));
     try {
-      if (isOver()) return;
+      if (isShuttingDown()) return;
       say(`Calibrating: running the reference node ${count === 1 ? 'once' : `${count} times at once`}.`);
       const calibrations = await Promise.all(all.map((worker, at) => calibrate(worker, cluster, at + 1)));
-      const whole = calibrations.filter((one) => one !== undefined);
+      const whole = calibrations.filter((calibration) => calibration !== undefined);
       if (whole.length < all.length) return;
       const widening = wideningFor(whole);
       say(widening.says);
       measurements.set(cluster, { widening, atMs: performance.now() });
     } finally {
-      for (const worker of all) give(worker);
+      for (const worker of all) release(worker);
     }
   };
 
@@ -81,7 +81,7 @@ export function startMachine({ name, processes: count, folder, over, say }: Mach
       const measurement = measurements.get(cluster);
       if (measurement !== undefined && performance.now() - measurement.atMs < calibratedForMs)
         return measurement.widening;
-      if (isOver()) return undefined;
+      if (isShuttingDown()) return undefined;
       measuring ??= measure(cluster).finally(() => (measuring = undefined));
       await measuring;
     }
@@ -93,24 +93,24 @@ export function startMachine({ name, processes: count, folder, over, say }: Mach
      */
     async do(
       task: Task,
-      places: TaskFolders,
-      { signal = over }: Partial<TaskTurn> & { readonly signal?: AbortSignal | undefined },
+      folders: TaskFolders,
+      { signal = shutdown }: Partial<TaskScheduling> & { readonly signal?: AbortSignal | undefined },
     ): Promise<TaskResult> {
       const widening = await wideningIn(task.cluster);
       const by = { worker: name, widening: widening?.factor ?? 1 };
-      const worker = await take();
-      const stop = AbortSignal.any([over, signal]);
+      const worker = await acquire();
+      const stop = AbortSignal.any([shutdown, signal]);
       try {
-        if (widening === undefined || stop.aborted) return { answer: { kind: 'stopped' }, ms: 0, by };
+        if (widening === undefined || stop.aborted) return { response: { kind: 'stopped' }, ms: 0, by };
         const beganMs = performance.now();
-        const answer = await worker.do({ kind: 'task', task, places, widening }, stop);
+        const response = await worker.do({ kind: 'task', task, folders, widening }, stop);
         const ms = performance.now() - beganMs;
-        if (answer.kind === 'calibration') throw new TypeError('a task returned a calibration result');
+        if (response.kind === 'calibration') throw new TypeError('a task returned a calibration result');
         // A shutdown signal may have killed the worker or the submission first, which must not count as a
         // failure.
-        return { answer: isOver() ? { kind: 'stopped' } : answer, ms, by };
+        return { response: isShuttingDown() ? { kind: 'stopped' } : response, ms, by };
       } finally {
-        give(worker);
+        release(worker);
       }
     },
     async whyNoDiskFaults(cluster: ClusterWish): Promise<Skip | undefined> {
@@ -120,12 +120,12 @@ export function startMachine({ name, processes: count, folder, over, say }: Mach
       if (skip !== undefined) noDiskFaults[cluster] = skip;
       return skip;
     },
-    workers(): readonly WorkerNote[] {
+    workers(): readonly WorkerStatus[] {
       const latest = [...measurements.values()].at(-1)?.widening;
       return [{ name, processes: count, busy: count - free.length, measured: latest, noDiskFaults }];
     },
     async [Symbol.asyncDispose](): Promise<void> {
       await Promise.all(processes.map((worker) => worker[Symbol.asyncDispose]()));
     },
-  } satisfies Workforce;
+  } satisfies WorkerPool;
 }

@@ -14,7 +14,7 @@ import type { JobOutcome } from './job.ts';
 import { gradedClusterOptions, gradedNode, nodeUnderTest } from './node-under-test.ts';
 import { ownImage, prepare } from './prepare.ts';
 import { runPlan } from './run-plan.ts';
-import type { WorkerAnswer, Order } from './task.ts';
+import type { WorkerResponse, WorkerRequest } from './task.ts';
 import { calibrationOf, calibrationPlan, type Calibration } from './calibration.ts';
 
 /** Aborts the current task. */
@@ -29,17 +29,17 @@ process.on('message', (message) => {
     return;
   }
   stop = new AbortController();
-  void answerTo(message as Order, stop.signal).then((answer) => process.send?.(answer));
+  void handleRequest(message as WorkerRequest, stop.signal).then((response) => process.send?.(response));
 });
 
-async function answerTo(order: Order, signal: AbortSignal): Promise<WorkerAnswer> {
+async function handleRequest(request: WorkerRequest, signal: AbortSignal): Promise<WorkerResponse> {
   try {
     await ensureHome();
-    if (order.kind === 'calibrate') {
-      const calibration = await calibrate(order, signal);
+    if (request.kind === 'calibrate') {
+      const calibration = await calibrate(request, signal);
       return calibration === undefined ? { kind: 'stopped' } : { kind: 'calibration', calibration };
     }
-    const outcome = await outcomeOf(order, signal);
+    const outcome = await outcomeOf(request, signal);
     return outcome === undefined || signal.aborted ? { kind: 'stopped' } : { kind: 'outcome', outcome };
   } catch (error) {
     if (signal.aborted) return { kind: 'stopped' };
@@ -49,25 +49,25 @@ async function answerTo(order: Order, signal: AbortSignal): Promise<WorkerAnswer
 }
 
 async function outcomeOf(
-  { task, places, widening }: Extract<Order, { kind: 'task' }>,
+  { task, folders, widening }: Extract<WorkerRequest, { kind: 'task' }>,
   signal: AbortSignal,
 ): Promise<JobOutcome | undefined> {
-  if (task.kind === 'prepare') return prepare(task, places, signal);
+  if (task.kind === 'prepare') return prepare(task, folders, signal);
   // The image may be missing here: another machine may have built it, or it was removed since.
-  const image = await ownImage(task, places.copy, signal);
+  const image = await ownImage(task, folders.copy, signal);
   if (image?.problem !== undefined)
     throw new LabError(
       'image',
       `the submission's image built successfully before, but the rebuild failed: ${image.problem}`,
     );
-  const node = await nodeUnderTest(task.submission, task.cluster, places.copy);
+  const node = await nodeUnderTest(task.submission, task.cluster, folders.copy);
   switch (task.kind) {
     case 'contract':
       return examineContract(node, widening, signal);
     case 'rules':
       return askRules(node, task.questions, widening, signal);
     case 'plan':
-      return runPlan(node, task, places.outputs, widening, signal);
+      return runPlan(node, task, folders.outputs, widening, signal);
   }
 }
 
@@ -78,7 +78,7 @@ const readyFactor = 4;
  * here.
  */
 async function calibrate(
-  { cluster, runDirectory }: Extract<Order, { kind: 'calibrate' }>,
+  { cluster, runDirectory }: Extract<WorkerRequest, { kind: 'calibrate' }>,
   signal: AbortSignal,
 ): Promise<Calibration | undefined> {
   const node = await gradedNode({ cluster });

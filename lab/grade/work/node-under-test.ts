@@ -30,11 +30,11 @@ export const imageOf = (digest: string): string => `raft-lab/submission:${digest
  */
 export async function nodeUnderTest(
   { manifest, digest }: SubmissionRecord,
-  wish: ClusterWish,
+  preferred: ClusterWish,
   directory: string,
 ): Promise<NodeUnderTest> {
   if ('problem' in manifest) throw new TypeError('there is nothing to run');
-  const cluster = clusterOf(manifest, wish) ?? wish;
+  const cluster = clusterOf(manifest, preferred) ?? preferred;
   const { command, dockerfile, mutant, course } = manifest;
   if (course !== undefined) {
     const cmd = [`./${courseProgram}`] as const;
@@ -66,15 +66,15 @@ export function gradedClusterOptions({ factor }: Pick<Widening, 'factor'>) {
  * Returns the preferred cluster if the submission can run in it. A submission without a command falls back to
  * containers. Returns undefined if containers are required and the submission has no image.
  */
-export function clusterOf(manifest: Manifest, wish: ClusterWish): ClusterWish | undefined {
+export function clusterOf(manifest: Manifest, preferred: ClusterWish): ClusterWish | undefined {
   const { command, image, dockerfile, course, reference, mutant } = manifest;
-  if (course !== undefined || reference === true || mutant !== undefined) return wish;
+  if (course !== undefined || reference === true || mutant !== undefined) return preferred;
   const contained = image !== undefined || dockerfile !== undefined;
-  if (wish === 'docker') return contained ? 'docker' : undefined;
+  if (preferred === 'docker') return contained ? 'docker' : undefined;
   return command === undefined ? 'docker' : 'process';
 }
 
 /** Like `clusterOf`, but returns the preferred cluster for a submission that cannot run. */
-export function clusterFor({ manifest }: SubmissionRecord, wish: ClusterWish): ClusterWish {
-  return 'problem' in manifest ? wish : (clusterOf(manifest, wish) ?? wish);
+export function clusterFor({ manifest }: SubmissionRecord, preferred: ClusterWish): ClusterWish {
+  return 'problem' in manifest ? preferred : (clusterOf(manifest, preferred) ?? preferred);
 }

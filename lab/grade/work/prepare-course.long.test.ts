@@ -26,7 +26,7 @@ beforeEach(async () => {
 afterEach(() => rm(folder, { recursive: true, force: true }));
 
 async function prepared() {
-  const places = { source: join(folder, 'ada'), copy: join(folder, 'work/ada'), outputs: folder };
+  const folders = { source: join(folder, 'ada'), copy: join(folder, 'work/ada'), outputs: folder };
   const submission = { id: 'ada', digest: '', manifest: { name: 'Ada', course: 'src/raft1' } };
   const task = {
     kind: 'prepare',
@@ -35,7 +35,7 @@ async function prepared() {
     cluster: 'process',
     buildSeconds: 600,
   } as const;
-  return prepare(task, places, new AbortController().signal);
+  return prepare(task, folders, new AbortController().signal);
 }
 
 testWithGo(
@@ -45,7 +45,7 @@ testWithGo(
       contentDigest(
         folder,
         await readFolder(join(folder, 'ada'), submissionLimits).then((all) =>
-          all.map((one) => ({ ...one, path: `ada/${one.path}` })),
+          all.map((entry) => ({ ...entry, path: `ada/${entry.path}` })),
         ),
       );
     await mkdir(join(folder, 'labrpc'));

@@ -11,14 +11,14 @@ beforeEach(async () => (folder = await mkdtemp(join(tmpdir(), 'raft-lab-prepare-
 afterEach(() => rm(folder, { recursive: true, force: true }));
 
 async function prepared(how: { readonly command?: string; readonly build?: string }, buildSeconds = 60) {
-  const places = { source: join(folder, 'ada'), copy: join(folder, 'work/ada'), outputs: folder };
+  const folders = { source: join(folder, 'ada'), copy: join(folder, 'work/ada'), outputs: folder };
   // When grading as root, the submission's dedicated user needs access to its copy.
   await chmod(folder, 0o711);
-  await mkdir(places.source);
-  await writeFile(join(places.source, 'own-node'), '');
+  await mkdir(folders.source);
+  await writeFile(join(folders.source, 'own-node'), '');
   const submission = { id: 'ada', digest: '', manifest: { name: 'Ada', command: './own-node', ...how } };
   const task = { kind: 'prepare', log: 'build.log', submission, cluster: 'process', buildSeconds } as const;
-  return prepare(task, places, new AbortController().signal);
+  return prepare(task, folders, new AbortController().signal);
 }
 
 const ofLab = { verdict: 'undecided', cause: 'lab' };
@@ -53,6 +53,6 @@ test.each([
 test('builds get a home folder if the grader has none', async () => {
   const environments: NodeJS.ProcessEnv[] = [{}, { HOME: join(folder, 'missing') }, { HOME: folder }];
   for (const environment of environments) await ensureHome(environment);
-  const made: unknown = expect.stringContaining('raft-lab-home-');
-  expect(environments.map(({ HOME }) => HOME)).toEqual([made, made, folder]);
+  const attemptsMade: unknown = expect.stringContaining('raft-lab-home-');
+  expect(environments.map(({ HOME }) => HOME)).toEqual([attemptsMade, attemptsMade, folder]);
 });

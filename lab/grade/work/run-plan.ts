@@ -16,12 +16,12 @@ import { reproducerFile, type PlanTask } from './task.ts';
 /** Runs one plan with one seed on a submission. Resolves with undefined if aborted. */
 export async function runPlan(
   node: NodeUnderTest,
-  { plan: asWorded, judgedBy, run, replay, replayedFrom, again }: PlanTask,
+  { plan: originalPlan, judgedBy, run, replay, replayedFrom, again }: PlanTask,
   outputs: string,
   widening: Widening,
   signal: AbortSignal,
 ): Promise<JobOutcome | undefined> {
-  const plan = widenedPlan(asWorded, widening);
+  const plan = widenedPlan(originalPlan, widening);
   const runDirectory = join(outputs, run);
   await rm(runDirectory, { recursive: true, force: true });
   const record = nodeRecord({ ...node.choice, directory: replayedFrom }, node, node.env);
@@ -30,11 +30,11 @@ export async function runPlan(
   const result = await runForItem(node, itemRun, signal);
   if (result === undefined) return undefined;
   const { outcome, judgement, info } = result;
-  if (outcome.verdict === 'pass' && outcome.remarks.length === 0) await keepLittle(runDirectory);
+  if (outcome.verdict === 'pass' && outcome.remarks.length === 0) await pruneRun(runDirectory);
   if (outcome.verdict !== 'fail' || again === undefined) return outcome;
   const file = join(runDirectory, reproducerFile);
   const errors: string[] = [];
-  const wish = {
+  const options = {
     file,
     again,
     record,
@@ -42,7 +42,7 @@ export async function runPlan(
     say: () => undefined,
     onError: (why: string) => void errors.push(why),
   };
-  const smallTest = await reproducerOfRun(judgement, node, wish);
+  const smallTest = await reproducerOfRun(judgement, node, options);
   if (smallTest === undefined)
     return errors.length === 0 ? outcome : { ...outcome, reproducerError: errors.join('\n') };
   await writeReports(judgement, { ...info, smallTest });
@@ -92,7 +92,7 @@ export async function runForItem(
 }
 
 /** Deletes the history, node logs and report of a passed run. Its plan and results are kept. */
-async function keepLittle(runDirectory: string): Promise<void> {
+async function pruneRun(runDirectory: string): Promise<void> {
   for (const name of ['history.jsonl', 'nodes', 'report.html'])
     await rm(join(runDirectory, name), { recursive: true, force: true });
 }

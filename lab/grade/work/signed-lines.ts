@@ -38,11 +38,11 @@ export async function openSignedLines(path: string, key: Buffer) {
      * Returns whether another process has changed the file's size since the last call. Its lines are left in
      * place: they fail verification anyway, and truncating could remove a later line of the lab.
      */
-    async wasTouched(): Promise<boolean> {
+    async wasModified(): Promise<boolean> {
       const { size } = await file.stat();
-      const wasTouched = size !== bytes;
+      const wasModified = size !== bytes;
       bytes = size;
-      return wasTouched;
+      return wasModified;
     },
     [Symbol.asyncDispose]: () => file.close(),
   };

@@ -8,14 +8,14 @@ import type { JobOutcome } from './job.ts';
 
 export type ClusterWish = Exclude<ClusterKind, 'sim'>;
 
-interface OfSubmission {
+interface TaskBase {
   readonly submission: SubmissionRecord;
   readonly cluster: ClusterWish;
   /** The build's time limit. Every task has it, because another machine may have to rebuild the image. */
   readonly buildSeconds: number;
 }
 
-export interface PlanTask extends OfSubmission {
+export interface PlanTask extends TaskBase {
   readonly kind: 'plan';
   readonly plan: Plan;
   readonly judgedBy: readonly string[];
@@ -31,9 +31,9 @@ export interface PlanTask extends OfSubmission {
 
 export type Task =
   /** `log` is the path of the build log, relative to the output folder. */
-  | ({ readonly kind: 'prepare'; readonly log: string } & OfSubmission)
-  | ({ readonly kind: 'contract' } & OfSubmission)
-  | ({ readonly kind: 'rules'; readonly questions: readonly string[] } & OfSubmission)
+  | ({ readonly kind: 'prepare'; readonly log: string } & TaskBase)
+  | ({ readonly kind: 'contract' } & TaskBase)
+  | ({ readonly kind: 'rules'; readonly questions: readonly string[] } & TaskBase)
   | PlanTask;
 
 /** Returns the path of a submission's build log, relative to the output folder. */
@@ -53,11 +53,16 @@ export interface TaskFolders {
 }
 
 /** A request to a worker process. */
-export type Order =
+export type WorkerRequest =
   | { readonly kind: 'calibrate'; readonly cluster: ClusterWish; readonly runDirectory: string }
-  | { readonly kind: 'task'; readonly task: Task; readonly places: TaskFolders; readonly widening: Widening };
+  | {
+      readonly kind: 'task';
+      readonly task: Task;
+      readonly folders: TaskFolders;
+      readonly widening: Widening;
+    };
 
-export type WorkerAnswer =
+export type WorkerResponse =
   | { readonly kind: 'outcome'; readonly outcome: JobOutcome }
   | { readonly kind: 'calibration'; readonly calibration: Calibration }
   /** The task was aborted. */

@@ -12,11 +12,11 @@ const rubric = 'digest-of-then';
 
 let folder: string;
 let file: string;
-let said: string[];
+let printed: string[];
 beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), 'raft-lab-unsigned-'));
   file = join(folder, 'journal.jsonl');
-  said = [];
+  printed = [];
   await writeFile(file, unsigned);
 });
 afterEach(() => rm(folder, { recursive: true, force: true }));
@@ -45,11 +45,11 @@ const open = (formerRubric = rubric) =>
     path: file,
     key: Buffer.alloc(32, 1),
     circumstances: { jobs, cluster: 'process', formerRubric },
-    say: (each) => said.push(each),
+    say: (each) => printed.push(each),
   });
 
 async function verdicts(formerRubric = rubric) {
-  said = [];
+  printed = [];
   await using journal = await open(formerRubric);
   return Object.fromEntries([...journal.progressOf(ada)].map(([job, { outcome }]) => [job, outcome.verdict]));
 }
@@ -65,17 +65,17 @@ test('the jobs of an unsigned journal count, and are signed once', async () => {
       checks: before.checks.map(() => ({ section: 'outcomes' })),
     });
   }
-  expect(said).toEqual([expect.stringMatching(/^4 .*journal\.jsonl\.unsigned/)]);
+  expect(printed).toEqual([expect.stringMatching(/^4 .*journal\.jsonl\.unsigned/)]);
   expect(await readFile(`${file}.unsigned`, 'utf8')).toBe(unsigned);
   expect(await verdicts()).toEqual(all);
-  expect(said).toEqual([]);
+  expect(printed).toEqual([]);
 });
 
 test('unsigned lines after signed ones are ignored', async () => {
   await verdicts();
   await appendFile(file, line('reads/deposed/1', pass));
   expect(await verdicts()).toEqual(all);
-  expect(said).toEqual([expect.stringMatching(/^1 lines .*journal\.jsonl/)]);
+  expect(printed).toEqual([expect.stringMatching(/^1 lines .*journal\.jsonl/)]);
 });
 
 test('a job that a later version reran keeps the later outcome', async () => {
@@ -87,7 +87,7 @@ test('a job that a later version reran keeps the later outcome', async () => {
   }
   await writeFile(file, unsigned + (await readFile(file, 'utf8')));
   expect(await verdicts()).toEqual({ ...all, 'reads/deposed/1': 'pass' });
-  expect(said).toEqual([expect.stringMatching(/^2 .*journal\.jsonl\.unsigned/)]);
+  expect(printed).toEqual([expect.stringMatching(/^2 .*journal\.jsonl\.unsigned/)]);
 });
 
 test.each([

@@ -29,7 +29,7 @@ const lineSchema = z.union([jobSchema, calibratedSchema]);
  * @throws LabError `usage` if another user could have written the lines, or all of them belong to another
  * rubric
  */
-export async function takeOverUnsigned(
+export async function importUnsigned(
   path: string,
   key: Buffer,
   rubric: string | undefined,
@@ -40,8 +40,8 @@ export async function takeOverUnsigned(
   if (unsigned.length === 0) return;
   const { lines } = await readSignedLines(path, key);
   // If a later version has rerun a job, its signed outcome wins.
-  const again = new Set(contentOf(lines).jobs.map(aboutOf));
-  const jobs = unsigned.filter((line) => !again.has(aboutOf(line)));
+  const rerun = new Set(contentOf(lines).jobs.map(jobIdentity));
+  const jobs = unsigned.filter((line) => !rerun.has(jobIdentity(line)));
   if (jobs.length === 0) return;
 
   const others = await othersMayWrite(path);
@@ -68,7 +68,7 @@ export async function takeOverUnsigned(
   );
 }
 
-function aboutOf({ submission, digest, cluster, job }: JobLine): string {
+function jobIdentity({ submission, digest, cluster, job }: JobLine): string {
   return JSON.stringify([submission, digest, cluster, job]);
 }
 
@@ -82,13 +82,20 @@ function unsignedJobs(lines: readonly string[]): JobLine[] {
     if ('calibrations' in data) widening = wideningFor(data.calibrations).factor;
     else {
       const { rubric, outcome, ms, ...about } = data;
-      jobs.push({ ...about, content: rubric, ms, worker: '', widening, outcome: inNamesOfNow(outcome) });
+      jobs.push({
+        ...about,
+        content: rubric,
+        ms,
+        worker: '',
+        widening,
+        outcome: withCurrentSectionNames(outcome),
+      });
     }
   }
   return jobs;
 }
 
-function inNamesOfNow(outcome: JobOutcome): JobOutcome {
+function withCurrentSectionNames(outcome: JobOutcome): JobOutcome {
   if (outcome.verdict !== 'examined') return outcome;
   const checks = outcome.checks.map((check) => ({
     ...check,

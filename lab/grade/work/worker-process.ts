@@ -4,10 +4,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { limitFactorMax } from '../../support/overload.ts';
 import { messageOf } from '../../support/lab-error.ts';
 import { keyVariable } from './journal-key.ts';
-import type { WorkerAnswer, Order } from './task.ts';
+import type { WorkerResponse, WorkerRequest } from './task.ts';
 
 /** Added to the time for a build or a plan. Every step has its own timeout, so this is only a backstop. */
-const allElseMs = 10 * 60_000;
+const backstopMs = 10 * 60_000;
 /** How long a worker gets to shut down its run cleanly before it is killed. */
 const stopTimeoutMs = 30_000;
 
@@ -27,11 +27,11 @@ export class WorkerProcess implements AsyncDisposable {
    * Never rejects. A crash or timeout of the worker is returned as a `failed` response.
    * @param stop aborts the request
    */
-  async do(order: Order, stop?: AbortSignal): Promise<WorkerAnswer> {
+  async do(request: WorkerRequest, stop?: AbortSignal): Promise<WorkerResponse> {
     const child = this.#child ?? this.#start();
-    const limitMs = limitOf(order);
-    const over = new AbortController();
-    const { signal } = over;
+    const limitMs = limitOf(request);
+    const finished = new AbortController();
+    const { signal } = finished;
     stop?.addEventListener('abort', () => child.send('stop', () => undefined), { signal });
     const ended = async (): Promise<never> => {
       const [code, by] = (await once(child, 'exit', { signal })) as [number | null, string | null];
@@ -44,14 +44,14 @@ export class WorkerProcess implements AsyncDisposable {
       throw new Error(`the task did not finish within ${Math.ceil(limitMs / 60_000)} minutes`);
     };
     try {
-      const message = once(child, 'message', { signal }) as Promise<[WorkerAnswer]>;
-      child.send(order);
-      const [answer] = await Promise.race([message, ended(), late()]);
-      return answer;
+      const message = once(child, 'message', { signal }) as Promise<[WorkerResponse]>;
+      child.send(request);
+      const [response] = await Promise.race([message, ended(), late()]);
+      return response;
     } catch (error) {
       return { kind: 'failed', message: messageOf(error) };
     } finally {
-      over.abort();
+      finished.abort();
     }
   }
 
@@ -80,13 +80,13 @@ export class WorkerProcess implements AsyncDisposable {
   }
 }
 
-function limitOf(order: Order): number {
-  if (order.kind === 'calibrate') return allElseMs;
-  const { task, widening } = order;
+function limitOf(request: WorkerRequest): number {
+  if (request.kind === 'calibrate') return backstopMs;
+  const { task, widening } = request;
   // A build or contract check that timed out under load is retried with longer limits.
   const withRepeat = 1 + limitFactorMax;
   // The factor 3 covers the build, and then an image build that may take twice as long.
-  if (task.kind === 'prepare') return withRepeat * 3_000 * task.buildSeconds + allElseMs;
-  if (task.kind === 'contract') return withRepeat * widening.factor * allElseMs;
-  return (task.kind === 'plan' ? task.plan.durationMs : 0) + widening.factor * allElseMs;
+  if (task.kind === 'prepare') return withRepeat * 3_000 * task.buildSeconds + backstopMs;
+  if (task.kind === 'contract') return withRepeat * widening.factor * backstopMs;
+  return (task.kind === 'plan' ? task.plan.durationMs : 0) + widening.factor * backstopMs;
 }

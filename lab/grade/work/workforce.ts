@@ -3,9 +3,9 @@
  * queue.
  */
 import type { Skip } from '../../support/check-outcome.ts';
-import type { ClusterWish, WorkerAnswer, TaskFolders, Task } from './task.ts';
+import type { ClusterWish, WorkerResponse, TaskFolders, Task } from './task.ts';
 
-export interface Workforce extends AsyncDisposable {
+export interface WorkerPool extends AsyncDisposable {
   /**
    * Runs a task. A worker crash is returned as a result, not thrown. After the pool's signal is aborted,
    * tasks finish soon, most of them as `stopped`.
@@ -13,14 +13,14 @@ export interface Workforce extends AsyncDisposable {
    * resolves
    * @throws LabError if this machine cannot run any task
    */
-  do(task: Task, places: TaskFolders, turn: TaskTurn): Promise<TaskResult>;
+  do(task: Task, folders: TaskFolders, scheduling: TaskScheduling): Promise<TaskResult>;
   /** Returns undefined if some worker can inject power cuts and disk faults, or if that is not known yet. */
   whyNoDiskFaults(cluster: ClusterWish): Promise<Skip | undefined>;
   /** Returns the currently active workers. */
-  workers(): readonly WorkerNote[];
+  workers(): readonly WorkerStatus[];
 }
 
-export interface TaskTurn {
+export interface TaskScheduling {
   /** The attempt number, starting at 1. */
   readonly attempt: number;
   /** The priority among waiting tasks, starting at 1. A lower rank goes first. */
@@ -28,7 +28,7 @@ export interface TaskTurn {
 }
 
 export interface TaskResult {
-  readonly answer: Exclude<WorkerAnswer, { kind: 'calibration' }>;
+  readonly response: Exclude<WorkerResponse, { kind: 'calibration' }>;
   readonly ms: number;
   /** The worker that ran the task, and the factor by which it extended the time limits. */
   readonly by: { readonly worker: string; readonly widening: number };
@@ -39,7 +39,7 @@ export interface TaskResult {
   readonly forget?: () => Promise<void>;
 }
 
-export interface WorkerNote {
+export interface WorkerStatus {
   readonly name: string;
   readonly processes: number;
   readonly busy: number;

@@ -3,29 +3,29 @@
  * scroll position, the focus and the expanded sections.
  */
 
-const everyMs = 5_000;
+const refreshIntervalMs = 5_000;
 
 /** Reloads the page periodically, but not while it is hidden or the user is interacting with it. */
-export function renewWhile(isWanted) {
+export function refreshWhile(isWanted) {
   let timer;
-  const renew = () => {
+  const refresh = () => {
     if (document.hidden || !isWanted() || !getSelection().isCollapsed) {
       wait();
       return;
     }
     history.scrollRestoration = 'manual';
-    history.replaceState(whereabouts(), '');
+    history.replaceState(viewState(), '');
     location.reload();
   };
   const wait = () => {
     clearTimeout(timer);
-    timer = setTimeout(renew, everyMs);
+    timer = setTimeout(refresh, refreshIntervalMs);
   };
   for (const use of ['keydown', 'pointerdown', 'scroll']) addEventListener(use, wait, { passive: true });
   wait();
 }
 
-function whereabouts() {
+function viewState() {
   const focused = document.activeElement;
   return {
     scrolled: scrollY,
@@ -39,7 +39,7 @@ function whereabouts() {
 /**
  * Restores the view state after an auto-refresh. On any other load the browser restores the scroll position.
  */
-export function resume() {
+export function restoreViewState() {
   if (history.state === null) return;
   const { scrolled, tableTop: topBefore, open, focused, caret } = history.state;
   history.replaceState(null, '');
@@ -49,7 +49,7 @@ export function resume() {
   addEventListener('load', () => setTimeout(() => (history.scrollRestoration = 'auto')));
   if (focused === undefined) return;
   const found = [...document.querySelectorAll('a, button, input, select, summary')].find(
-    (one) => keyOf(one) === focused,
+    (element) => keyOf(element) === focused,
   );
   found?.focus({ preventScroll: true });
   if (typeof caret === 'number') found?.setSelectionRange(caret, caret);

@@ -25,10 +25,10 @@ export function createTable(table, onSort) {
     },
     /** Returns the number of visible rows. */
     filter(name, lost) {
-      const wanted = plain(name);
+      const wanted = normalize(name);
       for (const row of rows) {
         const isLost = lost === '' || (row.dataset.lost ?? '').split(' ').includes(lost);
-        row.hidden = !isLost || !plain(row.querySelector('a').textContent).includes(wanted);
+        row.hidden = !isLost || !normalize(row.querySelector('a').textContent).includes(wanted);
       }
       return rows.filter((row) => !row.hidden).length;
     },
@@ -53,10 +53,10 @@ function sorted(rows, column, order) {
   const isKnown = ({ key }) => !Number.isNaN(key);
   const withValue = keyed.filter(isKnown);
   withValue.sort((a, b) => sign * (column === 0 ? compare(a.key, b.key) : a.key - b.key));
-  return [...withValue, ...keyed.filter((one) => !isKnown(one))].map(({ row }) => row);
+  return [...withValue, ...keyed.filter((entry) => !isKnown(entry))].map(({ row }) => row);
 }
 
 /** Normalizes text for matching by removing case and accents. */
-function plain(text) {
+function normalize(text) {
   return text.normalize('NFD').replaceAll(/\p{M}/gu, '').toLowerCase().trim();
 }

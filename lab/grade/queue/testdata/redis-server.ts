@@ -35,7 +35,7 @@ export class RedisServer implements AsyncDisposable {
     const child = spawn('redis-server', ['-'], { stdio: ['pipe', 'pipe', 'ignore'] });
     child.stdin.end([...fixed, ...this.#options, ''].join('\n'));
     this.#child = child;
-    for await (const said of child.stdout) if (String(said).includes('Ready to accept connections')) break;
+    for await (const chunk of child.stdout) if (String(chunk).includes('Ready to accept connections')) break;
   }
 
   async end(): Promise<void> {

@@ -2,14 +2,14 @@
 import { spawnSync } from 'node:child_process';
 import { describe } from '@jest/globals';
 
-const patienceMs = 10_000;
+const timeoutMs = 10_000;
 
 const { stdout } = spawnSync('sinfo', ['--noheader', '--states=idle,mixed,allocated'], {
   encoding: 'utf8',
-  timeout: patienceMs,
+  timeout: timeoutMs,
 });
-const answers = typeof stdout === 'string' && stdout !== '';
-if (!answers)
+const isAvailable = typeof stdout === 'string' && stdout !== '';
+if (!isAvailable)
   process.stderr.write('SKIPPED: the Slurm tests, because no Slurm cluster is available (make slurm starts one).\n');
 
-export const describeWithSlurm = answers ? describe : describe.skip;
+export const describeWithSlurm = isAvailable ? describe : describe.skip;

@@ -39,9 +39,9 @@ export function classFolder() {
 /**
  * Returns, by id, each submission's selected file, or who is at fault (`lab` or `student`) if there is none.
  */
-export function takenIn({ submissions }: FoundClass): Record<string, string | undefined> {
+export function selectedIn({ submissions }: FoundClass): Record<string, string | undefined> {
   return Object.fromEntries(
-    submissions.map(({ id, taken, manifest: node }) => [id, 'problem' in node ? (node.cause ?? 'student') : taken]),
+    submissions.map(({ id, selectedFile, manifest: node }) => [id, 'problem' in node ? (node.cause ?? 'student') : selectedFile]),
   );
 }
 
