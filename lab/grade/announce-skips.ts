@@ -7,7 +7,7 @@ import type { SubmissionRecord } from './submission/submission.ts';
 import type { GradedClass } from './work/journal-lines.ts';
 import { clusterFor } from './work/node-under-test.ts';
 import type { ClusterWish } from './work/task.ts';
-import type { WorkerPool } from './work/workforce.ts';
+import type { WorkerPool } from './work/worker-pool.ts';
 
 /**
  * Lists the ungraded items that need disk faults, if no worker can inject them. The workers are probed only

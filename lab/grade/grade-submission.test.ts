@@ -7,7 +7,7 @@ import { gradeSubmission } from './grade-submission.ts';
 import { examined, fail, pass, smallRubric, submission } from './testdata/small-class.ts';
 import { circumstancesOf, Journal } from './work/journal.ts';
 import type { JobOutcome } from './work/job.ts';
-import type { WorkerPool } from './work/workforce.ts';
+import type { WorkerPool } from './work/worker-pool.ts';
 
 let out: string;
 beforeEach(async () => {

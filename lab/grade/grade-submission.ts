@@ -9,15 +9,15 @@ import { againCommand, replayCommand } from '../support/lab-command.ts';
 import { caseNamesOf, type Rubric } from './rubric/rubric.ts';
 import { nextRetry } from './retries.ts';
 import { gradeOf, ungradedPoints } from './score/grade.ts';
-import { hasCachedCopy, markCopy, unmarkCopy } from './submission/kept-copies.ts';
+import { hasCachedCopy, markCopy, unmarkCopy } from './submission/copy-cache.ts';
 import { nameOf, isAttempted, type Submission, type SubmissionRecord } from './submission/submission.ts';
 import { jobKey, labsFault, type Job, type JobOutcome, type SubmissionProgress } from './work/job.ts';
 import { isOpen } from './work/attempts.ts';
 import type { Journal } from './work/journal.ts';
 import { buildLogOf, reproducerFile, type ClusterWish, type TaskFolders, type Task } from './work/task.ts';
-import type { TaskResult, WorkerPool } from './work/workforce.ts';
+import type { TaskResult, WorkerPool } from './work/worker-pool.ts';
 import { itemStanding } from './score/item-standing.ts';
-import { findBlocker } from './score/obstacle.ts';
+import { findBlocker } from './score/blocker.ts';
 
 export interface Grading {
   readonly rubric: Rubric;

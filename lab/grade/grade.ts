@@ -5,9 +5,9 @@
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { isRoot } from '../cluster/process/own-user.ts';
-import { accessibleWorkFolder } from './submission/reachable-folder.ts';
+import { accessibleWorkFolder } from './submission/work-folder.ts';
 import { beginGrading } from './work/journal.ts';
-import { startLocalPool } from './work/machine.ts';
+import { startLocalPool } from './work/local-pool.ts';
 import { announceSkips } from './announce-skips.ts';
 import { classRubric, type ClassRubricOptions } from './class-rubric.ts';
 import { gradeSubmission, type Grading } from './grade-submission.ts';
@@ -16,7 +16,7 @@ import { gradeOf, type Grade } from './score/grade.ts';
 import type { Submission } from './submission/submission.ts';
 import { clusterOf } from './work/node-under-test.ts';
 import type { ClusterWish } from './work/task.ts';
-import type { WorkerPool } from './work/workforce.ts';
+import type { WorkerPool } from './work/worker-pool.ts';
 
 export interface GradeOptions extends ClassRubricOptions, Pick<Grading, 'rubric' | 'cluster' | 'signal'> {
   readonly submissions: readonly Submission[];
@@ -62,7 +62,7 @@ async function createPool({ queue, workers, out, signal: shutdown, say }: GradeO
   if (queue === undefined)
     return startLocalPool({ name: hostname(), processes: workers, folder: out, shutdown, say });
   // Imported lazily, because the queue client is slow to load.
-  const { createQueuePool } = await import('./queue/queue-workforce.ts');
+  const { createQueuePool } = await import('./queue/queue-pool.ts');
   return createQueuePool(queue, shutdown, say);
 }
 

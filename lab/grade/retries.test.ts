@@ -23,7 +23,7 @@ import {
 import type { CheckResult, JobOutcome } from './work/job.ts';
 import { circumstancesOf, Journal } from './work/journal.ts';
 import type { Task } from './work/task.ts';
-import type { WorkerPool } from './work/workforce.ts';
+import type { WorkerPool } from './work/worker-pool.ts';
 
 let out: string;
 beforeEach(async () => (out = await mkdtemp(join(tmpdir(), 'raft-lab-retries-'))));

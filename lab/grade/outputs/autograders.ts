@@ -9,7 +9,7 @@ import {
   type ItemGrade,
   type PartGrade,
 } from '../score/grade.ts';
-import { formatItem, describeGrade, states } from './standing-words.ts';
+import { formatItem, describeGrade, states } from './describe-grade.ts';
 
 /** Renders `results.json` for Gradescope's autograder. The schema is in `testdata/gradescope.schema.json`. */
 export function renderGradescope(grade: Grade): string {

@@ -8,7 +8,7 @@ import type { Browser, Page } from 'playwright-core';
 import { barriersOn, describeInBrowser, launchBrowser } from '../../results/report/testdata/browser.ts';
 import { smallClass } from '../testdata/small-class.ts';
 import type { Grade } from '../score/grade.ts';
-import type { WorkerStatus } from '../work/workforce.ts';
+import type { WorkerStatus } from '../work/worker-pool.ts';
 import { outputsIn } from './outputs.ts';
 
 const calibration = { factor: 1.5, says: 'It was up in 6.0 s.' };

@@ -6,10 +6,10 @@ import { escaped } from '../../support/escape.ts';
 import { htmlPage } from '../../results/report/html-page.ts';
 import { joinedScript } from '../../results/report/page-script.ts';
 import { isUngraded, ungradedPoints, type Grade, type ItemGrade, type PartGrade } from '../score/grade.ts';
-import type { WorkerStatus } from '../work/workforce.ts';
-import { describeTimeLimits, describeSkips } from './standing-words.ts';
+import type { WorkerStatus } from '../work/worker-pool.ts';
+import { describeTimeLimits, describeSkips } from './describe-grade.ts';
 import { isComplete } from './summary.ts';
-import { progressSection } from './under-way.ts';
+import { progressSection } from './progress.ts';
 import { renderScore, isPending, scoreClass, formatEarned } from './points.ts';
 
 const css = ['./page.css', './page/class.css']

@@ -1,7 +1,7 @@
 /** `grades.csv`: a line for each submission, a column for each part. */
 import { stringify } from 'csv-stringify/sync';
 import { isSkipped, itemsOf, ungradedPoints, type Grade, type PartGrade } from '../score/grade.ts';
-import { describeSkips } from './standing-words.ts';
+import { describeSkips } from './describe-grade.ts';
 
 export function renderGradebook(grades: readonly Grade[]): string {
   const parts = grades[0]?.parts.map(({ name }) => name) ?? [];

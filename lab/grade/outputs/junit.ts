@@ -5,7 +5,7 @@
 import { junitXml, type JunitCase, type TestSuite } from '../../results/report/junit-xml.ts';
 import type { Grade, ItemGrade } from '../score/grade.ts';
 import type { ClassInfo } from './class-page.ts';
-import { formatItem, states, reasonOf } from './standing-words.ts';
+import { formatItem, states, reasonOf } from './describe-grade.ts';
 
 export function renderJunit(grade: Grade): string {
   return junitXml(grade.name, grade.ms, suitesOf(grade));

@@ -16,7 +16,7 @@ import {
   describeSkips,
   states,
   reasonOf,
-} from './standing-words.ts';
+} from './describe-grade.ts';
 
 const css = readFileSync(new URL('./page.css', import.meta.url), 'utf8');
 

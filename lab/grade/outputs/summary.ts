@@ -1,6 +1,6 @@
 /** The summary that is printed in the terminal when grading ends. */
 import { ungradedPoints, type Grade } from '../score/grade.ts';
-import { describeSkips } from './standing-words.ts';
+import { describeSkips } from './describe-grade.ts';
 
 /** Returns whether every item has been graded. */
 export function isComplete(grade: Grade): boolean {

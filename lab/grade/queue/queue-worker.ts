@@ -15,12 +15,12 @@ import { LabError, messageOf } from '../../support/lab-error.ts';
 import { isRoot } from '../../cluster/process/own-user.ts';
 import { ownTemporaryFolder } from '../../cluster/process/work-folder.ts';
 import { taskNeedsDiskFaults } from '../disk-fault-items.ts';
-import { clearOldCopies, hasCachedCopy, markCopy, unmarkCopy } from '../submission/kept-copies.ts';
-import { accessibleWorkFolder } from '../submission/reachable-folder.ts';
-import { startLocalPool } from '../work/machine.ts';
+import { clearOldCopies, hasCachedCopy, markCopy, unmarkCopy } from '../submission/copy-cache.ts';
+import { accessibleWorkFolder } from '../submission/work-folder.ts';
+import { startLocalPool } from '../work/local-pool.ts';
 import { clusterFor } from '../work/node-under-test.ts';
 import type { ClusterWish, WorkerResponse, TaskFolders, Task } from '../work/task.ts';
-import { createBundleStore, type BundleStore } from './parcels.ts';
+import { createBundleStore, type BundleStore } from './bundles.ts';
 import {
   queueName,
   readWorkerStatuses,

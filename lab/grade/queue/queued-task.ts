@@ -2,7 +2,7 @@
 import type { Redis } from 'ioredis';
 import { labVersion } from '../../support/lab-version.ts';
 import type { WorkerResponse, Task } from '../work/task.ts';
-import type { TaskResult, WorkerStatus } from '../work/workforce.ts';
+import type { TaskResult, WorkerStatus } from '../work/worker-pool.ts';
 
 /** The name includes the lab's version, because a worker of another version might grade differently. */
 export const queueName = `raft-lab-${labVersion()}`;

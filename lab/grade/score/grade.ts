@@ -5,7 +5,7 @@ import type { SubmissionProgress } from '../work/job.ts';
 import { pointsOf, type Item, type Part, type Rubric } from '../rubric/rubric.ts';
 import { isAttempted, nameOf, type SubmissionRecord } from '../submission/submission.ts';
 import { itemStanding, type ItemStanding } from './item-standing.ts';
-import { findBlocker, type Blocker } from './obstacle.ts';
+import { findBlocker, type Blocker } from './blocker.ts';
 
 export type GradedStatus =
   | ItemStanding

@@ -17,7 +17,7 @@ import { openSignedLines, type SignedLines } from './signed-lines.ts';
 import { progressAfter } from './attempts.ts';
 import { jobKey, type JobOutcome, type SubmissionProgress, type Job } from './job.ts';
 import { importUnsigned } from './unsigned-journal.ts';
-import type { TaskResult } from './workforce.ts';
+import type { TaskResult } from './worker-pool.ts';
 import { formerDigest } from '../rubric/former-digest.ts';
 import { caseNamesOf, type Rubric } from '../rubric/rubric.ts';
 

@@ -7,7 +7,7 @@ import { whyGoFailed } from '../../course/go-environment.ts';
 import { layCourse } from '../../course/lay-course.ts';
 import { copySubmission, makeFoldersWritable, removeLinks } from '../submission/copy-submission.ts';
 import { limitedCommand, whyNotStarted } from '../submission/limited-command.ts';
-import { programOnPath } from '../submission/reachable-folder.ts';
+import { programOnPath } from '../submission/work-folder.ts';
 import { noEvidence, failedOutcome, labsFault, type JobOutcome } from './job.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
 import { LabError } from '../../support/lab-error.ts';

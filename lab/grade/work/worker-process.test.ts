@@ -6,7 +6,7 @@ import { keyVariable } from './journal-key.ts';
 import type { WorkerRequest, Task } from './task.ts';
 import { WorkerProcess } from './worker-process.ts';
 
-const entry = join(import.meta.dirname, 'testdata/frail-worker.mjs');
+const entry = join(import.meta.dirname, 'testdata/fake-worker.mjs');
 const about = { submission: submission(), cluster: 'process', buildSeconds: 1 } as const;
 const request = (task: Task): WorkerRequest => ({
   kind: 'task',

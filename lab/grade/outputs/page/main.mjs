@@ -2,7 +2,7 @@
  * The script of the class page. It adds sorting, filtering and auto-refresh; the page is complete without it.
  */
 import { createTable } from './table.mjs';
-import { refreshWhile, restoreViewState } from './renewal.mjs';
+import { refreshWhile, restoreViewState } from './refresh.mjs';
 
 const form = document.getElementById('filter');
 const refresh = document.getElementById('renew');

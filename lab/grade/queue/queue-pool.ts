@@ -13,8 +13,8 @@ import { labCommand } from '../../support/lab-command.ts';
 import { LabError, messageOf } from '../../support/lab-error.ts';
 import { leftOut } from '../submission/read-submission.ts';
 import type { TaskFolders, Task } from '../work/task.ts';
-import type { TaskResult, TaskScheduling, WorkerStatus, WorkerPool } from '../work/workforce.ts';
-import { createBundleStore } from './parcels.ts';
+import type { TaskResult, TaskScheduling, WorkerStatus, WorkerPool } from '../work/worker-pool.ts';
+import { createBundleStore } from './bundles.ts';
 import { queueName, readWorkerStatuses, type QueuedResult, type QueuedTask } from './queued-task.ts';
 import { connectionOptions } from './redis.ts';
 

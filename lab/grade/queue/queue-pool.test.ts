@@ -7,7 +7,7 @@ import { Redis } from 'ioredis';
 import { eventually } from '../../cluster/testdata/eventually.ts';
 import { noDisks, submission } from '../testdata/small-class.ts';
 import { queueName, workersKey } from './queued-task.ts';
-import { createQueuePool } from './queue-workforce.ts';
+import { createQueuePool } from './queue-pool.ts';
 import { connectionOptions } from './redis.ts';
 import { password, RedisServer } from './testdata/redis-server.ts';
 import { describeWithRedis } from './testdata/with-redis.ts';

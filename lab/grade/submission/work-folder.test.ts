@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { describeAsRoot } from '../../cluster/testdata/as-root.ts';
-import { programOnPath, accessibleWorkFolder } from './reachable-folder.ts';
+import { programOnPath, accessibleWorkFolder } from './work-folder.ts';
 
 describeAsRoot('when grading as root', () => {
   const path = process.env.PATH;

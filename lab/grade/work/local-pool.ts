@@ -10,7 +10,7 @@ import { wideningFor, type Widening } from './calibration.ts';
 import { probeMachine } from './probe-disks.ts';
 import type { ClusterWish, TaskFolders, Task } from './task.ts';
 import { WorkerProcess } from './worker-process.ts';
-import type { TaskResult, TaskScheduling, WorkerPool, WorkerStatus } from './workforce.ts';
+import type { TaskResult, TaskScheduling, WorkerPool, WorkerStatus } from './worker-pool.ts';
 
 /** How long a calibration stays valid. The load from other work on the machine changes over time. */
 const calibratedForMs = 3_600_000;

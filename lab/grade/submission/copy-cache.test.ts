@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, readdir, rm, utimes } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { clearOldCopies, hasCachedCopy, markCopy, unmarkCopy } from './kept-copies.ts';
+import { clearOldCopies, hasCachedCopy, markCopy, unmarkCopy } from './copy-cache.ts';
 
 let folder: string;
 beforeAll(async () => {

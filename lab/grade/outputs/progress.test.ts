@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { pass, prepared, progress, smallRubric, submission } from '../testdata/small-class.ts';
 import { gradeOf, type Grade } from '../score/grade.ts';
-import { formatEstimate, remainingMs } from './under-way.ts';
+import { formatEstimate, remainingMs } from './progress.ts';
 
 const fresh = { 'reads/deposed/1': pass, 'reads/deposed/2': pass, 'reads/fresh/1': pass };
 

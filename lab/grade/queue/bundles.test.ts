@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { Redis } from 'ioredis';
-import { createBundleStore, type BundleStore } from './parcels.ts';
+import { createBundleStore, type BundleStore } from './bundles.ts';
 import { connectionOptions } from './redis.ts';
 import { password, RedisServer } from './testdata/redis-server.ts';
 import { describeWithRedis } from './testdata/with-redis.ts';

@@ -4,7 +4,7 @@
 import { escaped } from '../../support/escape.ts';
 import { pointsOf } from '../rubric/rubric.ts';
 import { itemsOf, type Grade } from '../score/grade.ts';
-import type { WorkerStatus } from '../work/workforce.ts';
+import type { WorkerStatus } from '../work/worker-pool.ts';
 import { isPending } from './points.ts';
 
 /** Empty once everything is graded. The page refreshes itself as long as this section exists. */
