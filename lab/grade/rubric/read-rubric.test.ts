@@ -95,7 +95,26 @@ describe('a rubric', () => {
     expect((await read(whole)).digest).not.toBe(digest);
   });
 
+  test('is the same, including its digest, with `description` in place of `says`', async () => {
+    expect(await read(whole.replaceAll('says:', 'description:'))).toEqual(await read(whole));
+  });
+
   test.each([
+    [
+      'a part without a description',
+      whole.replace('    says: Reads.\n', ''),
+      expect.stringMatching(/^9: parts\[1\]: .*description/),
+    ],
+    [
+      'an item without a description',
+      whole.replace('says: All else., ', ''),
+      expect.stringMatching(/^8: parts\[0\]\.items\[1\]: .*description/),
+    ],
+    [
+      'two descriptions',
+      whole.replace('says: All else.', 'says: A., description: B.'),
+      expect.stringMatching(/^8: parts\[0\]\.items\[1\]\.says: /),
+    ],
     [
       'an unknown field',
       whole.replace('says: Reads.', 'say: Reads.'),

@@ -40,7 +40,7 @@ export async function readRubric(file: string): Promise<Rubric> {
   for (const part of parts) {
     const items: Item[] = [];
     for (const item of part.items) items.push(await readItem(item, part, rest, dirname(file)));
-    const { name, says, needs, judgedBy } = part;
+    const { name, description = '', says = description, needs, judgedBy } = part;
     read.push({ name, says, needs, judgedBy, items });
   }
   return withDigest({ title, buildSeconds, parts: read });
@@ -50,7 +50,8 @@ async function readItem(
   {
     name,
     points,
-    says,
+    description = '',
+    says = description,
     needs,
     plan,
     seeds = [],
@@ -69,11 +70,11 @@ async function readItem(
       ? undefined
       : { kind: 'plan', ...about, plan: await readPlanFile(resolve(directory, plan), planBase), seeds };
   if (planItem !== undefined && rules === undefined) return planItem;
-  const questions = (rules ?? []).flatMap(selectCases).filter(({ isAdvice }) => isAdvice !== true);
+  const cases = (rules ?? []).flatMap(selectCases).filter(({ isAdvice }) => isAdvice !== true);
   return {
     kind: 'rules',
     ...about,
-    questions: [...new Set(questions.map((testCase) => testCase.name))],
+    questions: [...new Set(cases.map((testCase) => testCase.name))],
     selectors: rules ?? [],
     ...(planItem === undefined ? {} : { otherwise: planItem }),
   };

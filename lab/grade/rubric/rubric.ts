@@ -43,12 +43,32 @@ const rules = z
     }
   });
 
+const descriptionFields = {
+  /** The expected behaviour, shown to the student. */
+  description: z.string().min(1).optional(),
+  /** The former name of `description`. Journals and digests use it for both spellings. */
+  says: z.string().min(1).optional(),
+};
+
+function requireOneDescription(
+  { description, says }: z.infer<z.ZodObject<typeof descriptionFields>>,
+  context: Pick<z.RefinementCtx, 'addIssue'>,
+): void {
+  if (description === undefined && says === undefined)
+    context.addIssue({ code: 'custom', message: 'needs a description of the expected behaviour' });
+  if (description !== undefined && says !== undefined)
+    context.addIssue({
+      code: 'custom',
+      path: ['says'],
+      message: 'is the former name of description; remove it',
+    });
+}
+
 const fileItemSchema = z
   .strictObject({
     name,
     points: z.number().positive().max(1_000),
-    /** The expected behaviour, for the student. */
-    says: z.string().min(1),
+    ...descriptionFields,
     /** Features that a node must list for this item, in addition to those of its part. */
     needs,
     /** A plan file (docs/plan.md), relative to the rubric. Its run must pass with every seed. */
@@ -70,6 +90,7 @@ const fileItemSchema = z
     rules: z.array(rules).min(1).optional(),
   })
   .superRefine((item, context) => {
+    requireOneDescription(item, context);
     const kinds = [item.rules ?? item.plan, item.contract].filter((kind) => kind !== undefined);
     if (kinds.length !== 1)
       context.addIssue({
@@ -92,21 +113,23 @@ function requireDifferentNames(
   });
 }
 
-const filePartSchema = z.strictObject({
-  name,
-  says: z.string().min(1),
-  /** Features that a node must list for this part. */
-  needs,
-  /**
-   * The properties whose violation costs points in this part; all by default. Other violations are only
-   * reported.
-   */
-  judgedBy: z
-    .array(property)
-    .min(1)
-    .default([...propertyNames]),
-  items: z.array(fileItemSchema).min(1).superRefine(requireDifferentNames),
-});
+const filePartSchema = z
+  .strictObject({
+    name,
+    ...descriptionFields,
+    /** Features that a node must list for this part. */
+    needs,
+    /**
+     * The properties whose violation costs points in this part; all by default. Other violations are only
+     * reported.
+     */
+    judgedBy: z
+      .array(property)
+      .min(1)
+      .default([...propertyNames]),
+    items: z.array(fileItemSchema).min(1).superRefine(requireDifferentNames),
+  })
+  .superRefine(requireOneDescription);
 
 export const rubricFileSchema = z.strictObject({
   version: z.literal(1),
