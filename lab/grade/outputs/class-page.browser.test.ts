@@ -102,7 +102,7 @@ describeInBrowser('the class page', () => {
     const renewed = page.waitForEvent('load');
     await page.clock.runFor(6_000);
     await renewed;
-    expect(await page.locator('#under-way').count()).toBe(0);
+    expect(await page.locator('#progress').count()).toBe(0);
     expect(await page.locator('#not-graded').count()).toBe(1);
     expect(await tableTop()).toBeCloseTo(Number(topBefore), 0);
     expect(await page.getByRole('status').innerText()).toBe('40 of 120');
@@ -121,7 +121,7 @@ describeInBrowser('the class page', () => {
     await open('#lost=reads&renewed=no');
     await page.clock.resume();
     await page.locator('summary', { hasText: 'lab-1' }).click();
-    const [calibrated, uncalibrated] = await page.locator('#under-way li').allInnerTexts();
+    const [calibrated, uncalibrated] = await page.locator('#progress li').allInnerTexts();
     expect(calibrated).toContain(calibration.says);
     expect(uncalibrated).toMatch(/^lab-2[^×]*$/);
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(390);

@@ -76,7 +76,7 @@ describe('results.json', () => {
 describe('a submission that the lab could not grade', () => {
   const whole = grades.find(({ id }) => id === 'whole');
   if (whole === undefined) throw new Error('there is no such grade');
-  const standing = { state: 'not-graded', why: 'The machine stood still.' } as const;
+  const standing = { state: 'not-graded', why: 'The machine stalled.' } as const;
   const lost = <Item extends { earned: number }>(item: Item) => ({ ...item, earned: 0, standing });
   /** Returns a grade whose first `count` parts were not graded, and whose other parts earned full points. */
   const without = (count: number) => {

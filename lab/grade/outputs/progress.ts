@@ -14,7 +14,7 @@ export function progressSection(grades: readonly Grade[], workers: readonly Work
   const processes = workers.reduce((sum, worker) => sum + worker.processes, 0);
   const restMs = remainingMs(grades, processes);
   return [
-    '<section class="under-way" id="under-way">',
+    '<section class="progress" id="progress">',
     `<h2>${finished} of ${grades.length} graded${restMs === undefined ? '' : `, ${formatEstimate(restMs)} to go`}</h2>`,
     `<progress max="${grades.length}" value="${finished}" aria-label="graded submissions"></progress>`,
     workers.length === 0

@@ -102,8 +102,8 @@ function checksStatus(
   const skipped = untried.find((check) => check.skipped !== undefined)?.skipped;
   if (byLab !== undefined && skipped === undefined)
     return {
-      state: `${byLab.check} was inconclusive: ${byLab.text}`,
-      why: `The lab could not decide ${byLab.check}: ${byLab.text}`,
+      state: 'not-graded',
+      why: `${byLab.check} was inconclusive: ${byLab.text}`,
     };
   const blocked = untried.filter(({ cause }) => cause === 'earlier-failure');
   if (blocked.length > 0 && byLab === undefined)

@@ -9,8 +9,7 @@ import { gradeOf } from './grade.ts';
 type Outcomes = Parameters<typeof progress>[0];
 
 const planned = smallRubric.parts[1]?.items[0];
-if (planned?.kind !== 'expected a plan item in the small rubric')
-  throw new Error('the small rubric has a plan there');
+if (planned?.kind !== 'plan') throw new Error('expected a plan item in the small rubric');
 
 const alone = { kind: 'rules', ...{ name: 'deposed', points: 4, says: 'Keeps it.', needs: [] } } as const;
 const rubricWith = (item: Omit<RulesItem, 'questions'>): Rubric => {

@@ -107,7 +107,7 @@ async function mayBeRaft(loose: ClassEntry): Promise<boolean> {
  */
 function byStudent(entries: readonly ClassEntry[]): readonly StudentEntries[] {
   const folders = new Map(
-    entries.filter(({ kind }) => kind === 'folder').map((entry) => [entry.name, entry]),
+    entries.filter(({ kind }) => kind === 'folder').map((folder) => [folder.name, folder]),
   );
   const groups = Map.groupBy(entries, (entry) => {
     const owner = (entry.kind === 'archive' ? folders.get(stemOf(entry.name)) : undefined) ?? entry;

@@ -270,8 +270,8 @@ describe('a malformed submission', () => {
     expect(await problemOfOdd()).toMatch(/caf%E9.*UTF-8/);
   });
 
-  test.each(['has a pipe as %s, which does not block the grader', 'control'])(
-    'has a pipe for %s, which nobody waits for',
+  test.each(['raft-lab.json', 'control'])(
+    'has a pipe as %s, which does not block the grader',
     async (name) => {
       await submit('odd');
       execFileSync('mkfifo', [join(odd(), name)]);

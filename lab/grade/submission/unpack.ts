@@ -121,8 +121,8 @@ async function run(
     child.once('error', () =>
       reject(
         new LabError(
+          'environment',
           `${program} is needed to unpack ${name}, but is not installed on this machine. Install it.`,
-          `There is no ${program} on this machine to unpack ${name}. Install it.`,
         ),
       ),
     );

@@ -43,8 +43,8 @@ export function jobContents({ parts, buildSeconds }: Rubric): ReadonlyMap<string
     void contents.set(jobKey(job), hash('sha256', JSON.stringify(content)).slice(0, 16));
   add({ kind: 'prepare' }, buildSeconds);
   add({ kind: 'contract' }, 'contract');
-  const questions = caseNamesOf({ parts });
-  if (questions.length > 0) add({ kind: 'rules' }, questions);
+  const caseNames = caseNamesOf({ parts });
+  if (caseNames.length > 0) add({ kind: 'rules' }, caseNames);
   for (const { name, judgedBy, items } of parts)
     for (const item of items) {
       const planned = item.kind === 'rules' ? item.otherwise : item;

@@ -56,10 +56,7 @@ async function prepareOnce(
       'Grading runs in containers, but the manifest names neither an image nor a dockerfile.',
     );
   if (manifest.course !== undefined && cluster === 'process' && programOnPath('go') === undefined)
-    return labsFault(
-      '"go" is not installed on this machine. Install it (https://go.dev/dl).',
-      'There is no "go" on this machine. Install it (https://go.dev/dl).',
-    );
+    return labsFault('build', '"go" is not installed on this machine. Install it (https://go.dev/dl).');
   const logFile = join(outputs, log);
   await makeFolder(dirname(logFile));
   const { buildImage, image, course } = manifest;

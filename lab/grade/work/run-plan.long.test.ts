@@ -17,8 +17,7 @@ afterAll(() => rm(out, { recursive: true, force: true }));
 test('a failure records the error that stopped the search for its reproducer', async () => {
   const { parts } = await readRubric(defaultRubric);
   const item = parts.flatMap(({ items }) => items).find(({ name }) => name === 'lonely-leader');
-  if (item?.kind !== 'expected a plan item in the default rubric')
-    throw new Error('the default rubric has this plan');
+  if (item?.kind !== 'plan') throw new Error('expected a plan item in the default rubric');
   const node = await gradedNode({ cluster: 'process', mutant: 'early-ack' });
   const message = 'no port is free';
   const create: CreateCluster = (options) =>

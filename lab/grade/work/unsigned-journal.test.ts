@@ -26,7 +26,7 @@ const line = (job: string, outcome: JobOutcome, by = rubric): string =>
 const slow = { startMs: 8_000, silenceMs: 1_000, lagMs: 0 };
 const calibrated = `${JSON.stringify({ cluster: 'process', workers: 1, calibrations: [slow] })}\n`;
 const before = examined({ 'not-in-time': 'fail' });
-if (before.verdict !== 'expected a contract outcome') throw new TypeError('it is an examination');
+if (before.verdict !== 'examined') throw new TypeError('expected a contract outcome');
 const contract = {
   ...before,
   checks: before.checks.map((check) => ({ ...check, section: 'what-the-lab-believes' })),
