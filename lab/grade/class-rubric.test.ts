@@ -24,8 +24,8 @@ afterEach(async () => {
   await rm(out, { recursive: true, force: true });
 });
 
-async function rubricWith(test: string): Promise<Rubric> {
-  const item = `{ name: votes, points: 2, says: Votes., ${test} }`;
+async function rubricWith(test: string, description = 'Votes.'): Promise<Rubric> {
+  const item = `{ name: votes, points: 2, description: ${description}, ${test} }`;
   await writeFile(join(out, 'quiet.yaml'), 'durationMs: 1000\n');
   await writeFile(
     join(out, 'rubric.yaml'),
@@ -71,6 +71,24 @@ describe.each([
     const grades = await grade({ ...options, queue: undefined, cluster: 'process', signal });
     expect(grades).toMatchObject([{ finished: true, earned: 2 }]);
     expect(printed.join('\n')).toMatch(new RegExp(`p/votes: .*${newCase}[^]*--regrade`));
+  });
+
+  test('stays graded after the descriptions of its rubric are reworded', async () => {
+    await gradeWithOneCase(keepsSelectors);
+    const options = {
+      submissions: [ada],
+      rubric: await rubricWith(byRule, 'Reworded.'),
+      out,
+      say,
+      workers: 1,
+    };
+    const grades = await grade({
+      ...options,
+      queue: undefined,
+      cluster: 'process',
+      signal: AbortSignal.abort(),
+    });
+    expect(grades).toMatchObject([{ finished: true, earned: 2 }]);
   });
 
   test('keeps its test cases for late submissions, and its digest for merging', async () => {

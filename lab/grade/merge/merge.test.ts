@@ -107,6 +107,18 @@ test('a second merge adds the grades that were finished in the meantime', async 
   expect([first?.finished, second?.finished]).toEqual([true, true]);
 });
 
+/** The parts of the small rubric, with the same change in every item. */
+const withItems = (change: { points: number } | { says: string }) =>
+  smallRubric.parts.map((part) => ({ ...part, items: part.items.map((item) => ({ ...item, ...change })) }));
+
+test('merges folders whose rubrics differ only in title and descriptions', async () => {
+  const parts = withItems({ says: 'Reworded.' }).map((part) => ({ ...part, says: 'Reworded.' }));
+  await graded('a', all(ada));
+  await graded('b', all(bob), { rubric: { ...smallRubric, title: 'Reworded', parts, digest: 'other' } });
+  const complete = { finished: true, earned: 12.5 };
+  expect(await merged('a', 'b')).toMatchObject({ ada: complete, bob: complete });
+});
+
 describe('a submission in several folders', () => {
   test.each([
     ['before', ['failing', 'passing']],
@@ -148,7 +160,9 @@ describe('merging rejects', () => {
   const usageError = (message: RegExp) => ({ code: 'usage', message: expect.stringMatching(message) });
 
   test('a different rubric', async () => {
-    await graded('b', all(bob), { rubric: { ...smallRubric, digest: 'other' } });
+    await graded('b', all(bob), {
+      rubric: { ...smallRubric, parts: withItems({ points: 9 }), digest: 'other' },
+    });
     await expect(merged('a', 'b')).rejects.toMatchObject(usageError(/\/a .*\/b .*--regrade/));
   });
 

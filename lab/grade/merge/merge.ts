@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { usage } from '../../support/lab-error.ts';
 import type { GradedClass } from '../work/journal-lines.ts';
 import type { Grade } from '../score/grade.ts';
+import { haveSameScoring } from '../rubric/rubric.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
 import { journalName } from '../work/journal.ts';
 import { gather, readGradedFolder, type GradedFolder } from './gather.ts';
@@ -37,7 +38,7 @@ function joinClasses(
   const { cluster, rubric } = gradedClass;
   const submissions = new Map<string, SubmissionRecord>();
   for (const { folder, gradedClass: other } of parts) {
-    if (other.rubric.digest !== rubric.digest)
+    if (!haveSameScoring(other.rubric, rubric))
       throw usage(
         `${first} and ${folder} were graded with different rubrics. Grade into one of them again with the other's rubric; runs that both rubrics share are kept. If they were started by different versions of the lab, grade into both again with --regrade.`,
       );

@@ -185,7 +185,7 @@ export type Part = z.infer<typeof partSchema>;
 export const rubricSchema = z.strictObject({
   title: z.string(),
   buildSeconds: z.number(),
-  /** A digest of the rubric and its plans. Only grades with the same digest can be merged. */
+  /** A digest of the rubric and its plans. It is stored in the journal. */
   digest: z.string(),
   parts: z.array(partSchema).readonly(),
 });
@@ -201,6 +201,14 @@ export function withDigest({ title, buildSeconds, parts }: Omit<Rubric, 'digest'
   const rubric = { title, buildSeconds, parts };
   const text = JSON.stringify(rubric, (key, value: unknown) => (key === 'selectors' ? undefined : value));
   return { ...rubric, digest: hash('sha256', text).slice(0, digestLength) };
+}
+
+/** Returns whether two rubrics have the same tests and points. Their titles and descriptions may differ. */
+export function haveSameScoring(first: Rubric, second: Rubric): boolean {
+  const ignoredKeys = ['title', 'says', 'digest', 'selectors'];
+  const scoring = (rubric: Rubric): string =>
+    JSON.stringify(rubric, (key, value: unknown) => (ignoredKeys.includes(key) ? undefined : value));
+  return scoring(first) === scoring(second);
 }
 
 /**

@@ -10,21 +10,21 @@ buildSeconds: 900
 
 parts:
   - name: 3a
-    says: One node leads in each term, and another one when it is gone.
+    description: Each term has one leader, and a failed leader is replaced.
     items:
       - name: one-leader
         points: 5
-        says: The nodes elect one leader, and all of them know it.
+        description: The nodes elect one leader, and all of them recognize it.
         contract: [readiness, status]
       - name: votes
         points: 10
-        says: A node votes once in a term, and never for a candidate of an earlier one.
+        description: A node votes at most once per term, and never for a candidate from an earlier term.
         rules: [no-vote-for-older-term, one-vote, vote-given-again, candidate-votes-for-itself-only]
         plan: elections.yaml
         seeds: [1]
       - name: elections
         points: 10
-        says: Only the votes of a majority make a leader, and silence brings another election.
+        description: A candidate needs the votes of a majority, and an election without a winner is repeated.
         rules:
           - two-of-five-elect-nobody
           - own-vote-elects-nobody
@@ -36,11 +36,11 @@ parts:
         seeds: [1]
 
   - name: 3b
-    says: All logs become the same, and what a majority has is committed and stays.
+    description: All logs converge, and entries that a majority has are committed and never lost.
     items:
       - name: voters
         points: 5
-        says: A node votes only for a log that is as up to date as its own.
+        description: A node votes only for a candidate whose log is at least as up to date as its own.
         rules:
           - newer-last-term-wins
           - shorter-log-loses
@@ -53,7 +53,7 @@ parts:
         seeds: [1]
       - name: followers
         points: 8
-        says: A follower takes its leader's log, and loses nothing that a majority may have.
+        description: A follower adopts its leader's log, and never discards entries that may be committed.
         rules:
           - old-leader-refused
           - gap-refused
@@ -68,7 +68,7 @@ parts:
         seeds: [1]
       - name: leaders
         points: 7
-        says: A leader commits what a majority has, of its own term, and brings its followers back.
+        description: A leader commits entries of its own term once a majority has them, and repairs its followers' logs.
         rules:
           - write-waits-for-majority
           - two-of-five-commit-nothing
@@ -89,16 +89,16 @@ parts:
         seeds: [1]
       - name: cut-off
         points: 10
-        says: Whoever is cut off, the others agree, and all do when the network is whole.
+        description: The majority reaches agreement while any node is isolated, and all nodes agree after the partition heals.
         plan: lonely-leader.yaml
         seeds: [2]
 
   - name: 3c
-    says: Term, vote and log are saved before anybody is told.
+    description: The term, the vote and the log are persisted before the node responds.
     items:
       - name: saved
         points: 10
-        says: A restarted node knows its term, its vote and its log.
+        description: A restarted node still has its term, its vote and its log.
         rules:
           - vote-survives-restart
           - own-vote-survives-restart
@@ -112,23 +112,23 @@ parts:
         seeds: [1]
       - name: restarts
         points: 10
-        says: Nodes are killed, one and all, and nothing that was acknowledged is missing.
+        description: No acknowledged write is lost when one node or all nodes are killed.
         plan: restarts.yaml
         seeds: [2]
 
   - name: 3d
-    says: The log stays short, and a snapshot holds all that the log did.
+    description: The log is compacted, and a snapshot contains all the state of the entries that it replaces.
     needs: [snapshot]
     items:
       - name: restarts
         points: 10
-        says: A node comes back from its snapshot and the log behind it.
+        description: A node recovers from its snapshot and the log entries after it.
         rules: [snapshot-remembered]
         plan: restarts-from-snapshots.yaml
         seeds: [1]
       - name: installs
         points: 10
-        says: A follower that lacks what was discarded gets a snapshot, and lacks nothing then.
+        description: A follower that needs discarded entries is sent a snapshot, and catches up completely.
         rules:
           - snapshot-sent
           - installs-news
@@ -139,6 +139,6 @@ parts:
         seeds: [1]
       - name: left-behind
         points: 5
-        says: A follower that comes back to a snapshot is needed then, and lacks nothing.
+        description: A follower that caught up from a snapshot has all the data when it is needed for a quorum.
         plan: left-behind.yaml
         seeds: [2]
