@@ -5,7 +5,14 @@ import { readFileSync } from 'node:fs';
 import { escaped } from '../../support/escape.ts';
 import { htmlPage } from '../../results/report/html-page.ts';
 import { joinedScript } from '../../results/report/page-script.ts';
-import { isUngraded, ungradedPoints, type Grade, type ItemGrade, type PartGrade } from '../score/grade.ts';
+import {
+  isUngraded,
+  ungradedPoints,
+  type Grade,
+  type GradedStatus,
+  type ItemGrade,
+  type PartGrade,
+} from '../score/grade.ts';
 import type { WorkerStatus } from '../work/worker-pool.ts';
 import { describeTimeLimits, describeSkips } from './describe-grade.ts';
 import { isComplete } from './summary.ts';
@@ -64,7 +71,7 @@ const lostByMin = 2;
 export function mostLost(grades: readonly Grade[]) {
   const losses = (grades[0]?.parts ?? []).flatMap((part, at) =>
     part.items.map((item, i) => {
-      const having = (state: ItemGrade['standing']['state']): Grade[] =>
+      const having = (state: GradedStatus['state']): Grade[] =>
         grades.filter((grade) => grade.parts[at]?.items[i]?.standing.state === state);
       const lostBy = having('lost');
       // The remaining submissions did not run the item, or had no conclusive result.

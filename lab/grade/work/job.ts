@@ -136,5 +136,3 @@ export function finalOutcome(progress: SubmissionProgress, job: string): JobOutc
   const { settled, outcome } = progress.get(job) ?? {};
   return settled === true ? outcome : undefined;
 }
-
-export { jobAttemptsMax as attemptsMax } from '../../support/overload.ts';

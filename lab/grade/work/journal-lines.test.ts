@@ -51,19 +51,16 @@ test('the failure text in a released journal is parsed into structured data', ()
   });
 });
 
-test.each([[short], [long]])(
-  'a grade shows a failure from a released journal with its original text',
-  (lines) => {
-    const { outcome } = read(lineWith({ ...point, text: report(...lines) }));
-    const grade = gradeOf(smallRubric, submission(), progress({ prepare: pass, contract: outcome }));
-    const details = lines.flatMap((line) => line.split('\n'));
-    const head = ['FAIL starts', 'contract  It starts.', '          docs/contract.md#readiness'];
-    expect(grade.blocker?.details).toEqual([...head, ...details]);
-    expect(grade.parts[0]?.items[0]?.standing).toMatchObject({
-      shown: [{ findings: [{ details: ['contract  docs/contract.md#readiness', ...details] }] }],
-    });
-  },
-);
+test.each([[short], [long]])('a grade shows every line of a failure from a released journal', (lines) => {
+  const { outcome } = read(lineWith({ ...point, text: report(...lines) }));
+  const grade = gradeOf(smallRubric, submission(), progress({ prepare: pass, contract: outcome }));
+  const details = lines.flatMap((line) => line.replace('  asked  ', '  request').split('\n'));
+  const head = ['FAIL starts', 'contract  It starts.', '          docs/contract.md#readiness'];
+  expect(grade.blocker?.details).toEqual([...head, ...details]);
+  expect(grade.parts[0]?.items[0]?.standing).toMatchObject({
+    shown: [{ findings: [{ details: ['contract  docs/contract.md#readiness', ...details] }] }],
+  });
+});
 
 test('a released line is unchanged by merging, so that it is not counted as a second attempt', () => {
   const merged = JSON.stringify(read(lineWith({ ...point, text: report(...long) })));
