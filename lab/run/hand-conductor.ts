@@ -128,23 +128,23 @@ export class ManualDriver implements RunDriver {
     };
     this.#validate(step);
     const ending = new AbortController();
-    const inForce = Promise.withResolvers<readonly NodeId[]>();
+    const injected = Promise.withResolvers<readonly NodeId[]>();
     recorder.onEvent((event) => {
       if (event.process !== 'nemesis' || event.value.step !== step.id) return;
       const { stage, nodes, reason = '' } = event.value;
-      if (stage === 'in-force') inForce.resolve(nodes);
+      if (stage === 'in-force') injected.resolve(nodes);
       if (stage === 'skipped')
-        inForce.reject(new Error(`${step.fault.kind} of ${step.fault.target} was not injected: ${reason}.`));
+        injected.reject(new Error(`${step.fault.kind} of ${step.fault.target} was not injected: ${reason}.`));
     });
     const beganNs = clock.nowNs();
     const over = this.#requireNemesis().runStep(step, beganNs, AbortSignal.any([signal, ending.signal]));
     this.#steps.push({ ending, over });
     // If the step ends before the fault became active, the run has ended.
     over.then(
-      () => inForce.reject(new RunOver(signal.reason)),
-      (error: unknown) => inForce.reject(error),
+      () => injected.reject(new RunOver(signal.reason)),
+      (error: unknown) => injected.reject(error),
     );
-    const nodes = await inForce.promise;
+    const nodes = await injected.promise;
     const driven: ManualStep = {
       id: step.id,
       fault: step.fault,

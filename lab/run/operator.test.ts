@@ -8,13 +8,13 @@ import {
 import type { Cluster } from '../cluster/cluster.ts';
 import type { OperatorEvent } from '../formats/history/history.ts';
 import { editOf } from './nemesis/edit.ts';
-import { drawPlan } from '../formats/plan/draw-plan.ts';
+import { generatePlan } from '../formats/plan/draw-plan.ts';
 import { Operator } from './operator.ts';
 import { Recorder } from './recorder.ts';
 import { Stage } from './stage.ts';
 
 const voters = ['n1', 'n2', 'n3'];
-const plan = drawPlan({ seed: 1, nodes: 3, durationMs: 1_000, kinds: [], rate: 1 });
+const plan = generatePlan({ seed: 1, nodes: 3, durationMs: 1_000, kinds: [], rate: 1 });
 
 const json = (status: number, body: object): EndpointResponse => ({
   status,

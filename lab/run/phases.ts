@@ -58,7 +58,7 @@ export interface PhaseSettings {
 export async function runPhases(
   stage: Stage,
   durationsMs: { start: number; run: number },
-  { pins, conductor, lacking, isStuck }: PhaseSettings,
+  { pins, conductor: driver, lacking, isStuck }: PhaseSettings,
 ): Promise<void> {
   const { plan, recorder, observer, signal } = stage;
   const operator = new Operator(stage);
@@ -77,15 +77,15 @@ export async function runPhases(
   try {
     await stage.until(() => observer.leader !== null, firstLeaderWithinMs);
     const hasLeader = observer.leader !== null;
-    const workload = (await conductor?.begin(nemesis)) ?? plan.workload;
-    if (isStuck !== undefined && conductor === undefined)
+    const workload = (await driver?.begin(nemesis)) ?? plan.workload;
+    if (isStuck !== undefined && driver === undefined)
       stopWhenStuck(stage, isStuck, workloadStop.signal).catch(fail);
     const working = clients.work(workload, AbortSignal.any([signal, workloadStop.signal]));
     working.catch(fail);
     try {
       if (hasLeader) {
         recorder.enter('faults');
-        await (conductor?.drive() ?? Promise.all([nemesis.run(signal), stage.sleep(plan.durationMs)]));
+        await (driver?.drive() ?? Promise.all([nemesis.run(signal), stage.sleep(plan.durationMs)]));
         // If the recorder has evicted old events, the run was long enough to meet all coverage requirements.
         if (lacking !== undefined && recorder.hasAll && !isOver(stage))
           await nemesis.secondChances(() => lacking(recorder.events), signal);

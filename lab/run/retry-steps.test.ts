@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { NemesisEvent } from '../formats/history/history.ts';
-import { drawPlan } from '../formats/plan/draw-plan.ts';
+import { generatePlan } from '../formats/plan/draw-plan.ts';
 import { NemesisRunner } from './nemesis-runner.ts';
 import { Recorder } from './recorder.ts';
 import { Stage } from './stage.ts';
@@ -14,7 +14,7 @@ async function ranWithLateLeader(demanded: readonly string[]): Promise<string[]>
   const recorder = new Recorder(clock.nowNs, { append: () => undefined, close: () => Promise.resolve() });
   const cut = { kind: 'partition', target: 'leader', cut: 'close' } as const;
   const plan = {
-    ...drawPlan({ seed: 1, nodes: 3, durationMs: 40_000, kinds: [], rate: 1 }),
+    ...generatePlan({ seed: 1, nodes: 3, durationMs: 40_000, kinds: [], rate: 1 }),
     schedule: [
       { id: 'halves', afterMs: 0, forMs: 100, fault: { ...cut, shape: 'halves' as const } },
       { id: 'leader', afterMs: 1_000, forMs: 100, fault: { ...cut, shape: 'isolate' as const } },

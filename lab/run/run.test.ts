@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals';
 import type { OwnCluster } from '../cluster/own-cluster.ts';
 import { LabError } from '../support/lab-error.ts';
-import { drawPlan } from '../formats/plan/draw-plan.ts';
+import { generatePlan } from '../formats/plan/draw-plan.ts';
 import { run, type RunSettings } from './run.ts';
 
 const settings: Omit<RunSettings, 'createCluster'> = {
-  plan: drawPlan({ seed: 1, nodes: 3, durationMs: 1_000, kinds: [], rate: 1 }),
+  plan: generatePlan({ seed: 1, nodes: 3, durationMs: 1_000, kinds: [], rate: 1 }),
   clusterOptions: {
     runId: 'run',
     source: { kind: 'command', argv: ['nothing'] },

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { drawPlan, possibleKinds, type PlanOptions, type Times } from './draw-plan.ts';
+import { generatePlan, possibleKinds, type PlanOptions, type Times } from './draw-plan.ts';
 import { generatedKinds as kinds, planSchema, type FaultKind } from './plan.ts';
 import { contradictions } from './read-plan.ts';
 
@@ -16,14 +16,14 @@ const options = fc.record({
 
 describe('a generated plan', () => {
   test('is the same for the same options, and differs for another seed', () => {
-    expect(drawPlan(base)).toEqual(drawPlan(base));
-    expect(drawPlan(base).schedule).not.toEqual(drawPlan({ ...base, seed: 2 }).schedule);
+    expect(generatePlan(base)).toEqual(generatePlan(base));
+    expect(generatePlan(base).schedule).not.toEqual(generatePlan({ ...base, seed: 2 }).schedule);
   });
 
   test('is valid and consistent for any options', () => {
     fc.assert(
       fc.property(options, (generated) => {
-        const plan = drawPlan(generated);
+        const plan = generatePlan(generated);
         expect(planSchema.parse(plan)).toEqual(plan);
         expect(contradictions(plan)).toEqual([]);
         for (const { fault } of plan.schedule) expect(generated.kinds).toContain(fault.kind);
@@ -38,7 +38,7 @@ describe('a generated plan', () => {
         fc.pre(longest !== 300);
         const times: Times = { heartbeatMs: 1, electionMs: [Math.floor(longest / 2), longest] };
         const wanted = { ...generated, times, changesJointly };
-        const plan = drawPlan(wanted);
+        const plan = generatePlan(wanted);
         expect(planSchema.parse(plan)).toEqual(plan);
         expect(contradictions(plan)).toEqual([]);
         const needs = plan.coverage.map(({ name }) => name);
@@ -52,7 +52,7 @@ describe('a generated plan', () => {
   test('has both of two requested kinds in 45 s if elections take up to 3 s', () => {
     const times: Times = { heartbeatMs: 100, electionMs: [1_500, 3_000] };
     for (let seed = 0; seed < 50; seed += 1) {
-      const { schedule } = drawPlan({
+      const { schedule } = generatePlan({
         ...base,
         seed,
         durationMs: 45_000,
@@ -66,7 +66,7 @@ describe('a generated plan', () => {
   test('has every requested fault, every kind of cut and at least three deposed leaders in a minute', () => {
     fc.assert(
       fc.property(fc.integer({ min: 0, max: 2 ** 32 - 1 }), (seed) => {
-        const { schedule, coverage } = drawPlan({ ...base, seed });
+        const { schedule, coverage } = generatePlan({ ...base, seed });
         expect(new Set(schedule.map(({ fault }) => fault.kind))).toEqual(new Set(kinds));
         expect(coverage).toContainEqual({ name: 'elections', atLeast: 3 });
         for (const cut of ['close', 'black-hole', 'hold'])
@@ -78,7 +78,7 @@ describe('a generated plan', () => {
   test('kills and power-cuts all nodes at once in every minute, which exposes an unpersisted log', () => {
     fc.assert(
       fc.property(fc.integer({ min: 0, max: 2 ** 32 - 1 }), (seed) => {
-        const { schedule } = drawPlan({ ...base, seed });
+        const { schedule } = generatePlan({ ...base, seed });
         const targetsOf = (kind: FaultKind) =>
           schedule.flatMap(({ fault }) => (fault.kind === kind ? [fault.target] : []));
         expect(targetsOf('kill')).toContain('all');
@@ -91,7 +91,7 @@ describe('a generated plan', () => {
   test('changes the membership in every minute, uses a spare, and requires coverage of each kind of change', () => {
     fc.assert(
       fc.property(fc.integer({ min: 0, max: 2 ** 32 - 1 }), (seed) => {
-        const { schedule, coverage, nodes, voters } = drawPlan({ ...base, seed });
+        const { schedule, coverage, nodes, voters } = generatePlan({ ...base, seed });
         expect([nodes.length, voters.length]).toEqual([6, 5]);
         const changes = schedule.flatMap(({ fault }) => (fault.kind === 'membership' ? [fault] : []));
         expect(changes.at(-2)).toMatchObject({ change: 'replace', stays: true });
@@ -104,7 +104,7 @@ describe('a generated plan', () => {
   });
 
   test('has no spare if it has no membership faults', () => {
-    const { nodes, voters } = drawPlan({ ...base, kinds: ['kill', 'fall-behind'] });
+    const { nodes, voters } = generatePlan({ ...base, kinds: ['kill', 'fall-behind'] });
     expect(nodes).toEqual(voters);
   });
 
@@ -115,7 +115,7 @@ describe('a generated plan', () => {
   ])('with %i voters has only the membership changes that this size allows', (size, expected) => {
     const seen = new Set<string>();
     for (let seed = 0; seed < 20; seed += 1) {
-      for (const { fault } of drawPlan({ ...base, seed, nodes: size }).schedule)
+      for (const { fault } of generatePlan({ ...base, seed, nodes: size }).schedule)
         if (fault.kind === 'membership') seen.add(fault.change);
     }
     expect([...seen].sort()).toEqual(expected);
@@ -124,7 +124,7 @@ describe('a generated plan', () => {
   test('has shifting majorities, concurrent votes and a change without a new majority in every minute', () => {
     fc.assert(
       fc.property(fc.integer({ min: 0, max: 2 ** 32 - 1 }), (seed) => {
-        const { schedule } = drawPlan({ ...base, seed });
+        const { schedule } = generatePlan({ ...base, seed });
         const targets = schedule.map(({ fault }) => fault.target);
         expect(
           schedule.some(({ anewEveryMs, fault }) => anewEveryMs !== undefined && fault.target === 'ahead'),
@@ -147,7 +147,7 @@ describe('a generated plan', () => {
 
   test('lets no other fault overlap a combination', () => {
     for (const seed of [1, 2, 3, 4, 5]) {
-      const { schedule } = drawPlan({ ...base, seed, durationMs: 300_000 });
+      const { schedule } = generatePlan({ ...base, seed, durationMs: 300_000 });
       // Finds the two steps of `changeWithoutNewMajority`. The second one refers to the first.
       const pairs = schedule.flatMap((second) => {
         const first = schedule.find(({ id }) => second.fault.target === `unlike:${id}`);

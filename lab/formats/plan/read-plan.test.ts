@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
-import { drawPlan } from './draw-plan.ts';
+import { generatePlan } from './draw-plan.ts';
 import { PlanError, readPlan } from './read-plan.ts';
 import { expectGolden } from '../../support/testing/golden.ts';
 
-const base = drawPlan({ seed: 1, nodes: 5, durationMs: 10_000, kinds: [], rate: 100 });
+const base = generatePlan({ seed: 1, nodes: 5, durationMs: 10_000, kinds: [], rate: 100 });
 
 function problemsOf(text: string): string[] {
   try {
@@ -126,7 +126,7 @@ describe('a valid plan file', () => {
 
   test('may be a generated plan of six hours', () => {
     const durationMs = 6 * 3_600_000;
-    const long = drawPlan({ seed: 1, nodes: 5, durationMs, kinds: ['kill'], rate: 100 });
+    const long = generatePlan({ seed: 1, nodes: 5, durationMs, kinds: ['kill'], rate: 100 });
     expect(long.schedule.length).toBeGreaterThan(10_000);
     expect(readPlan(JSON.stringify(long, null, 2), 'plan.json', base)).toEqual(long);
   });

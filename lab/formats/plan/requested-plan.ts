@@ -1,7 +1,7 @@
 /** Generates the plan for the options of `raft-lab test`, with notes on where it differs from the request. */
 import { usage } from '../../support/lab-error.ts';
 import { votersMax } from './card.ts';
-import { drawPlan, possibleKinds, type PlanOptions } from './draw-plan.ts';
+import { generatePlan, possibleKinds, type PlanOptions } from './draw-plan.ts';
 import type { Plan } from './plan.ts';
 import { defaultDurationMs, shortPlanRemark } from './short-plan.ts';
 
@@ -22,9 +22,9 @@ export function requestedPlan(
 ): { readonly plan: Plan; readonly notes: string[] } {
   if (namesKinds) rejectImpossible(wanted);
   const options = { ...wanted, durationMs: givesTime ? wanted.durationMs : defaultDurationMs(wanted) };
-  const bestEffort = drawPlan({ ...options, requiredKinds: [] });
+  const bestEffort = generatePlan({ ...options, requiredKinds: [] });
   const isRequired = namesKinds || bestEffort.schedule.length === 0;
-  const plan = isRequired ? drawPlan({ ...options, requiredKinds: possibleKinds(options) }) : bestEffort;
+  const plan = isRequired ? generatePlan({ ...options, requiredKinds: possibleKinds(options) }) : bestEffort;
   const notes: string[] = [];
   if (options.durationMs > wanted.durationMs)
     notes.push(

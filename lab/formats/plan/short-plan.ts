@@ -1,5 +1,5 @@
 /** Checks whether a run is long enough for the requested fault kinds, and finds a duration that is. */
-import { drawPlan, possibleKinds, slowdownOf, type PlanOptions } from './draw-plan.ts';
+import { generatePlan, possibleKinds, slowdownOf, type PlanOptions } from './draw-plan.ts';
 import { durationMsMax, type FaultKind } from './plan.ts';
 
 /** A suggested duration must work for this many seeds, since the next run may use a different seed. */
@@ -8,7 +8,7 @@ const kindsNamedMax = 4;
 
 /** Returns the possible fault kinds that are missing from the schedule. */
 function missingKinds(options: PlanOptions): FaultKind[] {
-  const planned = new Set(drawPlan(options).schedule.map(({ fault }) => fault.kind));
+  const planned = new Set(generatePlan(options).schedule.map(({ fault }) => fault.kind));
   return possibleKinds(options).filter((kind) => !planned.has(kind));
 }
 
