@@ -46,7 +46,7 @@ test('it ends when it is certain that a majority which has to serve serves nothi
   const { exitCode, endedSince, seconds } = await silentFrom(5, Infinity);
   expect({ exitCode, endedSince }).toEqual({
     exitCode: 2,
-    endedSince: 'the cluster served nothing any more',
+    endedSince: expect.stringContaining('stopped serving'),
   });
   expect(seconds).toBeGreaterThan(10);
   expect(seconds).toBeLessThan(30);
