@@ -120,8 +120,10 @@ test('doctor names the node on its first and last line, and prints a shared skip
   const lines = stdout.trimEnd().split('\n');
   expect(lines[0]).toContain(command);
   expect(lines.at(-1)).toContain(command);
-  // All other checks are skipped with a reference to the check "starts".
-  expect(stdout.match(/"starts"/g)).toHaveLength(1);
+  // Most checks are skipped because no node started. Checks with the same reason share one line.
+  const reasons = [...stdout.matchAll(/^skip .*? {2}\((.*)/gm)].map(([, reason]) => reason);
+  expect(reasons).toEqual([...new Set(reasons)]);
+  expect(stdout).toMatch(/^skip [\w-]+, [\w-]+/m);
   expect(exitCode).toBe(1);
 });
 
