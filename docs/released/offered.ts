@@ -25,7 +25,7 @@ import { stepSchema } from '../../lab/conformance/steps/steps.ts';
 import { nodeRecordSchema } from '../../lab/results/run-store/node-record.ts';
 import { raftRuleNames } from '../../lab/check/invariants/catalogue.ts';
 import { propertyNames } from '../../lab/check/verdict.ts';
-import { recheckRun } from './judge-again.ts';
+import { recheckRun } from './recheck-run.ts';
 import { rulesJson } from './rules-json.ts';
 
 const root = resolve(import.meta.dirname, '../..');

@@ -15,7 +15,7 @@ import { keyVariable } from '../../lab/grade/work/journal-key.ts';
 import { drawPlan } from '../../lab/formats/plan/draw-plan.ts';
 import { readPlan } from '../../lab/formats/plan/read-plan.ts';
 import type { Results } from '../../lab/results/report/results.ts';
-import { recheckRun } from './judge-again.ts';
+import { recheckRun } from './recheck-run.ts';
 
 const stored = join(import.meta.dirname, 'testdata');
 const first = join(stored, '7d7b012');

@@ -12,7 +12,7 @@ import {
 } from '../conformance/api/doctor.ts';
 import { chooseNode } from '../course/choose-node.ts';
 import { suiting } from '../cluster/adapters/systems.ts';
-import { describeNode } from './node-in-words.ts';
+import { describeNode } from './describe-node.ts';
 import { wrapLines } from './wrap-lines.ts';
 import { interruptSignal } from './interrupt.ts';
 import { labCommand } from '../support/lab-command.ts';

@@ -32,8 +32,8 @@ import { renderPlay, renderSteps } from '../conformance/report/render-reproducer
 import { reproducerOfRun } from '../conformance/shrink/reproducer-of-run.ts';
 import { nodeRecord } from '../results/run-store/node-record.ts';
 import { listed } from '../check/words.ts';
-import { drillAdvice } from './begin-here.ts';
-import { describeNode } from './node-in-words.ts';
+import { drillAdvice } from './drill-advice.ts';
+import { describeNode } from './describe-node.ts';
 import { wrapLines } from './wrap-lines.ts';
 import { interruptSignal } from './interrupt.ts';
 import { clusterOption } from './option-values.ts';

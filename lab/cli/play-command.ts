@@ -3,7 +3,7 @@ import { ManualDriver } from '../run/hand-conductor.ts';
 import { planByHand } from '../formats/plan/plan-by-hand.ts';
 import { randomSeed } from '../formats/plan/draw-plan.ts';
 import { suiting } from '../cluster/adapters/systems.ts';
-import { executeRun } from './conduct-run.ts';
+import { executeRun } from './execute-run.ts';
 import { clusterOption, numberOption, rateOption, type ClusterChoice } from './option-values.ts';
 import { addRunOptions, type RunOptions } from './run-options.ts';
 

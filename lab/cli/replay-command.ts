@@ -7,7 +7,7 @@ import { pinsOf, pinsSomething, type Pins } from '../run/nemesis/pins.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { readStoredPlan } from '../formats/plan/read-plan-file.ts';
 import { addReproducerOptions, replayReproducers } from './again-command.ts';
-import { executeRun } from './conduct-run.ts';
+import { executeRun } from './execute-run.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { readNodeRecord } from '../results/run-store/node-record.ts';
 import { chosenNode } from './chosen-node.ts';

@@ -6,7 +6,7 @@ import { requestedPlan } from '../formats/plan/requested-plan.ts';
 import { usage } from '../support/lab-error.ts';
 import { notPromised, suiting } from '../cluster/adapters/systems.ts';
 import { worthwhileRuns } from '../check/notes/worth.ts';
-import { executeRun } from './conduct-run.ts';
+import { executeRun } from './execute-run.ts';
 import {
   clusterOption,
   nemesisList,

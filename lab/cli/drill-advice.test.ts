@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { Item, Part } from '../grade/rubric/rubric.ts';
-import { drillAdvice } from './begin-here.ts';
+import { drillAdvice } from './drill-advice.ts';
 
 const item = { name: 'starts', says: 'Starts and reports its status.' } as Item;
 const part = { name: 'contract', items: [item] } as unknown as Part;

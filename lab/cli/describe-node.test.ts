@@ -1,6 +1,6 @@
 import { test } from '@jest/globals';
 import { expectGolden } from '../support/testing/golden.ts';
-import { describeNode } from './node-in-words.ts';
+import { describeNode } from './describe-node.ts';
 
 test('describes each kind of node under test', () => {
   const lines = [
