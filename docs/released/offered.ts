@@ -69,7 +69,7 @@ export async function currentNames(): Promise<readonly string[]> {
     ...of('journal.jsonl', [...fieldsOf(jobLineSchema), ...fieldsOf(classLineSchema)]),
     ...of('node.json', fieldsOf(nodeRecordSchema)),
     ...of('results.json', keysOf(await failedResults())),
-    ...of('small-test.json', smallTestFields()),
+    ...of('small-test.json', reproducerFields()),
     ...of('rules.json', keysOf(rulesJson)),
     ...of(
       'rules.json answers[].outcome =',
@@ -105,7 +105,7 @@ function casesOf(rule: string): string[] {
  * Returns the fields of a reproducer file, including those of each kind of step, such as `step append:
  * peers`.
  */
-function smallTestFields(): string[] {
+function reproducerFields(): string[] {
   const steps = stepSchema.options.flatMap((step) =>
     fieldsOf(step).map((field) => `step ${step.shape.do.value}: ${field}`),
   );

@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { begin, drill, home, run } from './testdata/new-project.ts';
+import { startProject, drill, home, run } from './testdata/new-project.ts';
 
 const starters = readdirSync(join(home, 'examples/starters'), { withFileTypes: true })
   .filter((entry) => entry.isDirectory())
@@ -34,7 +34,7 @@ for (const language of starters) {
   (missing.includes(language) ? test.skip : test)(
     `the starter in ${language} gets its first task, and its solution passes`,
     async () => {
-      const commands = await begin(language);
+      const commands = await startProject(language);
       const patch = join(home, `examples/solved/${language}.patch`);
       expect(run(`cd my-${language} && git apply '${patch}'`)).toMatchObject({ status: 0, stderr: '' });
       for (const part of partsOf(language)) {

@@ -5,14 +5,14 @@
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { begin, directory, lay, run } from './testdata/new-project.ts';
+import { startProject, directory, create, run } from './testdata/new-project.ts';
 
 test('the TypeScript starter gets its first task', async () => {
-  await begin('typescript');
+  await startProject('typescript');
 });
 
 test('the links in the pages of a starter resolve', () => {
-  lay('python linked');
+  create('python linked');
   const pages = ['README.md', 'STAGES.md'].map((name) =>
     readFileSync(join(directory, 'linked', name), 'utf8'),
   );
@@ -25,11 +25,11 @@ test('the links in the pages of a starter resolve', () => {
 });
 
 test('rejects a non-empty folder and an unknown language', () => {
-  lay('python taken');
-  expect(lay('python taken')).toMatchObject({
+  create('python taken');
+  expect(create('python taken')).toMatchObject({
     status: 64,
     stdout: '',
     stderr: expect.stringMatching(/taken.*empty/),
   });
-  expect(lay('cobol other')).toMatchObject({ status: 64, stderr: expect.stringMatching(/cobol.*python/) });
+  expect(create('cobol other')).toMatchObject({ status: 64, stderr: expect.stringMatching(/cobol.*python/) });
 });

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 
 const main = join(import.meta.dirname, 'main.ts');
-const loneNode = join(import.meta.dirname, 'testdata/lone-node.mjs');
+const singleNodeScript = join(import.meta.dirname, 'testdata/lone-node.mjs');
 const pollIntervalMs = 100;
 
 let store: string;
@@ -45,7 +45,7 @@ const isServed = (link: string): Promise<boolean> =>
   );
 
 test('--open serves a run from its start, until the store is deleted', async () => {
-  const command = `${process.execPath} ${loneNode}`;
+  const command = `${process.execPath} ${singleNodeScript}`;
   const brief = ['--nodes', '1', '--time', '2', '--nemesis', 'none', '--rate', '100'];
   let shown = '';
   const { exitCode, stderr } = await raftLab(

@@ -7,7 +7,7 @@ import { hasLoopDevices } from '../cluster/testdata/loop-devices.ts';
 import { readPlan } from '../formats/plan/read-plan.ts';
 import { runPlan, runWorkload, startCluster } from './index.ts';
 
-const loneNode = join(import.meta.dirname, '../cli/testdata/lone-node.mjs');
+const singleNodeScript = join(import.meta.dirname, '../cli/testdata/lone-node.mjs');
 
 let out: string;
 beforeAll(async () => {
@@ -16,9 +16,9 @@ beforeAll(async () => {
 afterAll(() => rm(out, { recursive: true, force: true }));
 
 /** Settings for a single node without consensus. `bug` selects one of its deliberate bugs. */
-const lone = (bug?: string) => ({
+const singleNode = (bug?: string) => ({
   nodes: 1,
-  command: [process.execPath, loneNode] as const,
+  command: [process.execPath, singleNodeScript] as const,
   out,
   seed: 1,
   ...(bug === undefined ? {} : { env: { LONE_NODE: bug } }),
@@ -29,7 +29,7 @@ const usageError = (data: RegExp) => ({ code: 'usage', message: expect.stringMat
 
 describe('a manually controlled cluster', () => {
   test('cuts the power, or rejects with the remedy if the machine cannot inject power cuts', async () => {
-    await using cluster = await startCluster(lone());
+    await using cluster = await startCluster(singleNode());
     const outcome = await cluster.cutPower('all').catch((error: unknown) => error);
     expect(outcome).toMatchObject(
       hasLoopDevices()
@@ -85,7 +85,7 @@ describe('a manually controlled cluster', () => {
   });
 
   test('can be stopped twice, and rejects faults afterwards', async () => {
-    const cluster = await startCluster(lone());
+    const cluster = await startCluster(singleNode());
     expect(await cluster.leader()).toBe('n1');
     await cluster.stop();
     await cluster.stop();
@@ -120,7 +120,7 @@ describe('a manually controlled cluster', () => {
   });
 
   test('rejects invalid faults', async () => {
-    await using cluster = await startCluster(lone());
+    await using cluster = await startCluster(singleNode());
     await expect(cluster.partition('n1')).rejects.toMatchObject(usageError(/partition/));
     await expect(cluster.kill('n7')).rejects.toMatchObject(usageError(/n7.*n1/));
     await expect(cluster.kill('leader!')).rejects.toMatchObject(usageError(/followers:K/));
@@ -129,13 +129,13 @@ describe('a manually controlled cluster', () => {
 
 describe('a faulty node', () => {
   test('that does not start rejects with its exit code, its output and the report', async () => {
-    const starting = startCluster(lone('exits-at-once'));
+    const starting = startCluster(singleNode('exits-at-once'));
     const output = 'cannot find my configuration';
     await expect(starting).rejects.toThrow(new RegExp(`n1.*code 3\\b.*${output}.*report\\.html`, 's'));
   });
 
   test('stops the run and the test body at the first violation', async () => {
-    await using cluster = await startCluster(lone('reads-are-stale'));
+    await using cluster = await startCluster(singleNode('reads-are-stale'));
     let finished = false;
     const history = await runWorkload(cluster, {
       async during() {
@@ -151,7 +151,7 @@ describe('a faulty node', () => {
   });
 
   test('that crashes makes the matcher fail as inconclusive, also under .not', async () => {
-    await using cluster = await startCluster(lone('dies-under-load'));
+    await using cluster = await startCluster(singleNode('dies-under-load'));
     const history = await runWorkload(cluster, { durationMs: 20_000 });
     expect(() => expect(history).toBeLinearizable()).toThrow(/inconclusive: [^]*code 7\b/);
     expect(() => expect(history).not.toBeLinearizable()).toThrow(/inconclusive: [^]*code 7\b/);
@@ -160,19 +160,19 @@ describe('a faulty node', () => {
 
 describe('a test', () => {
   test('that throws during its workload fails with its own error', async () => {
-    await using cluster = await startCluster(lone());
+    await using cluster = await startCluster(singleNode());
     const error = new Error('from the test');
     await expect(runWorkload(cluster, { during: () => Promise.reject(error) })).rejects.toBe(error);
   });
 
   test('whose timeout is shorter than its workload gets an error with the timeout to set', async () => {
-    await using cluster = await startCluster(lone());
+    await using cluster = await startCluster(singleNode());
     const run = runWorkload(cluster, { durationMs: 60_000 });
     await expect(run).rejects.toMatchObject(usageError(/20 s.*60 s.*test\(name, fn, 120000\)/));
   }, 20_000);
 
   test('that is about to time out gets an explanation before Jest aborts it', async () => {
-    await using cluster = await startCluster(lone());
+    await using cluster = await startCluster(singleNode());
     const run = runWorkload(cluster, { during: () => cluster.sleep(600_000) });
     await expect(run).rejects.toMatchObject(usageError(/20 s.*test\(name, fn, 60000\)/));
   }, 20_000);
@@ -181,7 +181,7 @@ describe('a test', () => {
 test('runPlan runs a plan file, and rejects a missing one', async () => {
   await expect(runPlan('nowhere.yaml')).rejects.toMatchObject(usageError(/nowhere\.yaml/));
   const plan = join(import.meta.dirname, 'testdata/pause.yaml');
-  const history = await runPlan(plan, lone());
+  const history = await runPlan(plan, singleNode());
   expect(history.judgement.coverage).toContainEqual({ name: 'fault:pause', needed: 1, seen: 1 });
   expect(history).toBeLinearizable();
   expect(history.verdict).toBe('pass');

@@ -16,7 +16,9 @@ const nodes = ['n1', 'n2', 'n3'];
  * A correct three-second run of three nodes. Clients write and read, and the leader is isolated for one
  * second.
  */
-function soundRun(coverage: Run['plan']['coverage'] = [{ name: 'fault:partition', atLeast: 1 }]): RunBuilder {
+function correctRun(
+  coverage: Run['plan']['coverage'] = [{ name: 'fault:partition', atLeast: 1 }],
+): RunBuilder {
   const run = new RunBuilder({ coverage })
     .phase(0, 'start')
     .allUp(40)
@@ -42,9 +44,9 @@ function historyOf(run: Run): RunHistory {
   return new RunHistory(run, judge(run), smallRunInfo);
 }
 
-const sound = historyOf(soundRun().build());
-const stale = () => soundRun().read('v200', { process: 4, node: 'n3', from: 2_700, to: 2_705 });
-const dying = (run: RunBuilder) =>
+const correct = historyOf(correctRun().build());
+const stale = () => correctRun().read('v200', { process: 4, node: 'n3', from: 2_700, to: 2_705 });
+const withCrash = (run: RunBuilder) =>
   run.observe(2_900, { f: 'exit', node: 'n3', value: { code: 7, signal: null, output: 'panic: index 12' } });
 
 /** Returns the first evidence of a property, which must have some. */
@@ -66,8 +68,8 @@ function failing(expectation: () => unknown): string {
 
 describe('toBeLinearizable', () => {
   test('passes for a linearizable history, and fails under .not', () => {
-    expect(sound).toBeLinearizable();
-    expect(failing(() => expect(sound).not.toBeLinearizable())).toContain(
+    expect(correct).toBeLinearizable();
+    expect(failing(() => expect(correct).not.toBeLinearizable())).toContain(
       'expect(history).not.toBeLinearizable()\n',
     );
   });
@@ -93,7 +95,7 @@ describe('toBeLinearizable', () => {
   });
 
   test('fails for a violation even if a node crashed, and also shows that node’s output', () => {
-    const history = historyOf(dying(stale()).build());
+    const history = historyOf(withCrash(stale()).build());
     expect(history).not.toBeLinearizable();
     const message = failing(() => expect(history).toBeLinearizable());
     expect(message).toContain(summaryOf(history, 'linearizable'));
@@ -102,11 +104,11 @@ describe('toBeLinearizable', () => {
   });
 
   test.each<[string, Run, string]>([
-    ['a required fault had no effect', soundRun([{ name: 'fault:kill', atLeast: 1 }]).build(), 'coverage'],
-    ['a node crashed', dying(soundRun()).build(), 'alive'],
+    ['a required fault had no effect', correctRun([{ name: 'fault:kill', atLeast: 1 }]).build(), 'coverage'],
+    ['a node crashed', withCrash(correctRun()).build(), 'alive'],
     [
       'the lab failed',
-      soundRun()
+      correctRun()
         .observe(2_900, { f: 'lab-failure', value: { message: 'the proxy exited' } })
         .build(),
       'lab',
@@ -124,7 +126,7 @@ describe('toBeLinearizable', () => {
   });
 
   test.each([
-    ['a promise', Promise.resolve(sound), 'await'],
+    ['a promise', Promise.resolve(correct), 'await'],
     ['an array', [], 'object'],
   ])('rejects %s', (_name, received, hint) => {
     expect(failing(() => expect(received).toBeLinearizable())).toContain(hint);
@@ -133,11 +135,11 @@ describe('toBeLinearizable', () => {
 
 describe('toHaveOneLeaderPerTerm', () => {
   test('passes if every term had one leader', () => {
-    expect(sound).toHaveOneLeaderPerTerm();
+    expect(correct).toHaveOneLeaderPerTerm();
   });
 
   test('fails if two nodes claim to lead the same term', () => {
-    const rival = soundRun();
+    const rival = correctRun();
     // Two consecutive status responses, between the regular ones that come every 50 ms.
     for (const ms of [2_020, 2_040]) rival.status(ms, 'n3', { role: 'leader', term: 2 });
     const message = failing(() => expect(historyOf(rival.build())).toHaveOneLeaderPerTerm());
@@ -154,9 +156,9 @@ describe('toHaveOneLeaderPerTerm', () => {
 
 describe('toRecoverWithin', () => {
   test('measures from the end of the last fault, not from the end of the workload', () => {
-    expect(sound).toRecoverWithin(600);
-    expect(sound).not.toRecoverWithin(400);
-    expect(failing(() => expect(sound).toRecoverWithin(400))).toMatch(/0\.400 s.*0\.496 s/);
+    expect(correct).toRecoverWithin(600);
+    expect(correct).not.toRecoverWithin(400);
+    expect(failing(() => expect(correct).toRecoverWithin(400))).toMatch(/0\.400 s.*0\.496 s/);
   });
 
   test('is inconclusive without a fault', () => {

@@ -3,10 +3,10 @@ import { shellWord } from './shell-word.ts';
 /**
  * Whether the lab was started from `node_modules/.bin`, which is on the PATH only for `npx` and npm scripts.
  */
-const isOfPackage = /[\\/]node_modules[\\/]\.bin[\\/]/.test(process.argv[1] ?? '');
+const isPackageBin = /[\\/]node_modules[\\/]\.bin[\\/]/.test(process.argv[1] ?? '');
 
 /** The command by which the user started the lab, so that printed commands can be copied and run. */
-export const labCommand = process.env.RAFT_LAB_COMMAND ?? (isOfPackage ? 'npx raft-lab' : 'raft-lab');
+export const labCommand = process.env.RAFT_LAB_COMMAND ?? (isPackageBin ? 'npx raft-lab' : 'raft-lab');
 
 /** Returns the command that replays a stored run or a reproducer file. */
 export function replayCommand(path: string): string {

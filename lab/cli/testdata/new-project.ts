@@ -19,7 +19,7 @@ export function run(command: string) {
   });
   return { stdout, stderr, status };
 }
-export const lay = (args: string) => run(`"$RAFT_LAB_COMMAND" new ${args}`);
+export const create = (args: string) => run(`"$RAFT_LAB_COMMAND" new ${args}`);
 
 const inconclusiveExitCode = 3;
 const attemptsMax = 3;
@@ -37,8 +37,8 @@ return isInconclusive ? Promise.reject(new Error(`inconclusive drill\n${result.s
  * Creates a starter, runs the printed commands, and asserts that they name the first task. Returns the
  * commands.
  */
-export async function begin(language: string): Promise<string> {
-  const created = lay(`${language} my-${language}`);
+export async function startProject(language: string): Promise<string> {
+  const created = create(`${language} my-${language}`);
   expect(created).toMatchObject({ status: 0, stderr: '' });
   const lines = created.stdout.split('\n').filter((line) => line.startsWith('  '));
   expect(lines.length).toBeGreaterThan(1);
