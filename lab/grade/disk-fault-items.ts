@@ -33,7 +33,7 @@ export function taskNeedsDiskFaults(task: Task): boolean {
 }
 
 export interface DiskFaultItem {
-  /** `part/item`. */
+  /** The name in the form `part/item`. */
   readonly name: string;
   readonly points: number;
   /** Set if only one of the item's two variants (test cases, or the fallback plan) needs disk faults. */

@@ -5,7 +5,7 @@
 import { join } from 'node:path';
 import { jobAttemptsMax } from '../support/overload.ts';
 import { describeSkip } from '../support/check-outcome.ts';
-import { againCommand, replayCommand } from '../support/lab-command.ts';
+import { replayCommand } from '../support/lab-command.ts';
 import { caseNamesOf, type Rubric } from './rubric/rubric.ts';
 import { nextRetry } from './retries.ts';
 import { gradeOf, ungradedPoints } from './score/grade.ts';
@@ -157,7 +157,7 @@ function taskOf(
         replayedFrom: copy,
         // Only the first failure is shrunk: the student should start there, and shrinking takes half a
         // minute.
-        again: hasFailed ? undefined : againCommand(join(out, run, reproducerFile)),
+        again: hasFailed ? undefined : replayCommand(join(out, run, reproducerFile)),
         ...about,
       };
     }

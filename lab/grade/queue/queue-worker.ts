@@ -46,7 +46,7 @@ const closeTimeoutMs = 40_000;
 
 export interface QueueWorkerOptions {
   readonly url: string;
-  /** Unique among the workers. */
+  /** A name that is unique among the workers. */
   readonly name: string;
   readonly processes: number;
   readonly signal: AbortSignal;

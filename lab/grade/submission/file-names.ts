@@ -24,7 +24,7 @@ export function isArchive(name: string): boolean {
   return archiveExtension.test(name);
 }
 
-/** `raft` for `raft.tar.gz` and `raft.go`. Other dots belong to the name, as in `first.last`. */
+/** Strips an archive or `.go` extension. Other dots are part of the name, as in `first.last`. */
 export function stemOf(name: string): string {
   return name.replace(isArchive(name) ? archiveExtension : /\.go$/i, '');
 }
@@ -38,7 +38,7 @@ export function isBackup(name: string): boolean {
   return backupWord.test(stemOf(name));
 }
 
-/** What browsers and file managers append to the name of a second copy. */
+/** The suffixes that browsers and file managers append to the name of a duplicate file. */
 const copySuffix = /(?: ?\(\d+\)|(?: -)? (?:copy|副本|コピー)(?: \d+)?|[-_. ](?:old|bak|backup|copy)){1,3}$/i;
 
 /**
@@ -49,7 +49,7 @@ export function looseKey(name: string): string {
   return stemOf(name).normalize('NFKC').toLowerCase().replace(copySuffix, '');
 }
 
-/** `raft.go` for `Raft (1).go`, `raft-2.go` and `raft.go.txt`. */
+/** Returns the intended file name: `raft.go` for `Raft (1).go`, `raft-2.go` and `raft.go.txt`. */
 export function intendedName(name: string): string {
   const [, stem = name, extension = ''] = /^(.+?)(\.\w+)(?:\.txt|\.rtf|\2)?$/is.exec(name) ?? [];
   return `${stem.replace(copySuffix, '').replace(/[- ]\d+$/, '')}${extension}`.toLowerCase();

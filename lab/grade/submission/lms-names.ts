@@ -4,7 +4,7 @@ import { isGoFile, raftName } from './raft-sources.ts';
 
 export interface Upload {
   readonly system: 'Canvas' | 'Moodle' | 'Blackboard';
-  /** The same for all files of one student. */
+  /** A key that identifies the student across all of their files. */
   readonly student: string;
   /** The original file name. Empty for Moodle's folders and for files that the LMS generated. */
   readonly file: string;

@@ -11,9 +11,9 @@ import { copyFile, chmod, open, type FileHandle } from 'node:fs/promises';
 const header = { signature: 0x02_01_4b_50, bytes: 46, madeBy: 4, system: 5, lengths: 28 };
 const end = { signature: Buffer.from('PK\x05\x06'), bytes: 22, size: 12, commentBytesMax: 0xff_ff };
 const end64 = { signature: 0x06_06_4b_50, bytes: 76, size: 40 };
-/** FAT, HPFS and NTFS. */
+/** The host system codes of FAT, HPFS and NTFS. */
 const windowsSystems: readonly number[] = [0, 6, 11];
-/** Version 2.0 on NTFS. */
+/** The "version made by" value for zip 2.0 on NTFS. */
 const unconverted = 0x0b_14;
 const directoryBytesMax = 64 * 2 ** 20;
 

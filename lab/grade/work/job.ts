@@ -23,7 +23,7 @@ export function jobKey(job: Job): string {
 
 /** A failure, described so that a student can act on it. */
 const findingSchema = z.strictObject({
-  /** The property or the check. */
+  /** The name of the violated property or the failed check. */
   property: z.string(),
   summary: z.string(),
   /** The rule that is probably violated, and the evidence for it. */

@@ -135,7 +135,7 @@ export async function ownImage(
     directory: copy,
     dockerfile: manifest.dockerfile,
     tag: imageOf(digest),
-    // Twice the time, since the base image may have to be pulled first.
+    // An image gets twice the build time limit, because the base image may have to be pulled first.
     limits: { ...buildLimits, timeMs: 2 * buildSeconds * 1_000 },
     signal,
   });

@@ -48,7 +48,7 @@ export function selectedIn({ submissions }: FoundClass): Record<string, string |
 interface ZipOptions {
   /** The encoding of file names. With `latin1`, each character of a name is written as one raw byte. */
   readonly encoding?: 'utf8' | 'latin1';
-  /** 0 is FAT, and 3 is Unix. */
+  /** The host system in the zip header: 0 is FAT, and 3 is Unix. */
   readonly system?: number;
   readonly method?: number;
 }
