@@ -29,7 +29,7 @@ describe('the register workload', () => {
     );
     expect(written.length).toBeGreaterThan(2_000);
     expect(new Set(written).size).toBe(written.length);
-    expect(written.filter((one) => one.endsWith(' ')).sort()).toEqual(['x0 ', 'x1 ', 'x2 ']);
+    expect(written.filter((entry) => entry.endsWith(' ')).sort()).toEqual(['x0 ', 'x1 ', 'x2 ']);
   });
 
   test('has about 40% reads, and a third of its writes are compare-and-sets', () => {

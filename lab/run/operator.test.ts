@@ -77,7 +77,7 @@ function operating(responses: readonly (EndpointResponse | EndpointError)[], lea
       .filter((event): event is OperatorEvent => event.process === 'operator')
       .map(({ type }) => type);
   const force = (configuration: typeof membership): void => void (membership = configuration);
-  const possible = () => stage.configurations.possible.map((one) => one.voters.join('+'));
+  const possible = () => stage.configurations.possible.map((configuration) => configuration.voters.join('+'));
   return { operator, events, force, possible, seen };
 }
 

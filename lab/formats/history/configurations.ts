@@ -94,7 +94,7 @@ export class Configurations {
 
   #all(): Membership[] {
     const all = [this.#base, ...[...this.#pending.values()].map(({ to }) => to)];
-    return [...new Map(all.map((one) => [nameOf(one), one])).values()];
+    return [...new Map(all.map((configuration) => [nameOf(configuration), configuration])).values()];
   }
 }
 

@@ -21,47 +21,47 @@ export const shapeWords: Readonly<Record<Partition['shape'], string>> = {
 
 /** Returns a short description for a progress line or a chart label, such as `isolate n3 (bytes lost)`. */
 export function describeFault(fault: Fault, nodes: readonly string[]): string {
-  const whom = nodes.length > 0 ? nodes.join('+') : fault.target;
+  const targets = nodes.length > 0 ? nodes.join('+') : fault.target;
   const how = 'cut' in fault ? ` (${cutWords[fault.cut]})` : '';
   switch (fault.kind) {
     case 'partition':
-      if (fault.shape === 'isolate') return `isolate ${whom}${how}`;
-      if (fault.shape === 'one-way') return `cut ${fault.direction ?? ''} ${whom}${how}`;
+      if (fault.shape === 'isolate') return `isolate ${targets}${how}`;
+      if (fault.shape === 'one-way') return `cut ${fault.direction ?? ''} ${targets}${how}`;
       return `${shapeWords[fault.shape]}${how}`;
     case 'latency':
-      return `latency ${whom} ${fault.latencyMs}±${fault.jitterMs} ms`;
+      return `latency ${targets} ${fault.latencyMs}±${fault.jitterMs} ms`;
     case 'bandwidth':
-      return `bandwidth ${whom} ${fault.kilobytesPerSecond} kB/s`;
+      return `bandwidth ${targets} ${fault.kilobytesPerSecond} kB/s`;
     case 'slicer':
-      return `messages of ${whom} in chunks of ${fault.averageBytes} B`;
+      return `messages of ${targets} in chunks of ${fault.averageBytes} B`;
     case 'reset':
-      return `reset ${whom} every ${fault.afterMs} ms`;
+      return `reset ${targets} every ${fault.afterMs} ms`;
     case 'lost-requests':
     case 'lost-answers':
-      return `${fault.kind} ${whom}${how}`;
+      return `${fault.kind} ${targets}${how}`;
     case 'kill':
     case 'pause':
     case 'snapshot':
-      return `${fault.kind} ${whom}`;
+      return `${fault.kind} ${targets}`;
     case 'fall-behind':
-      return `${whom} falls behind${how}`;
+      return `${targets} falls behind${how}`;
     case 'power-cut':
-      return `power cut at ${whom}`;
+      return `power cut at ${targets}`;
     case 'stalled-disk':
-      return `disk of ${whom} stalls`;
+      return `disk of ${targets} stalls`;
     case 'failing-disk':
-      return `disk of ${whom} is ${fault.how}`;
+      return `disk of ${targets} is ${fault.how}`;
     case 'membership':
       return describeChange(fault, nodes);
     case 'transfer':
-      return `transfer to ${whom}`;
+      return `transfer to ${targets}`;
     case 'rest':
-      return `no client requests to ${whom}`;
+      return `no client requests to ${targets}`;
     case 'burst':
-      return `${fault.count} ${fault.of}s at ${whom}`;
+      return `${fault.count} ${fault.of}s at ${targets}`;
     case 'message': {
       const which = fault.answer === true ? `response to ${fault.of}` : fault.of;
-      return `${fault.how} ${which} from ${whom}${(fault.nth ?? 1) > 1 ? `, number ${fault.nth}` : ''}`;
+      return `${fault.how} ${which} from ${targets}${(fault.nth ?? 1) > 1 ? `, number ${fault.nth}` : ''}`;
     }
   }
 }

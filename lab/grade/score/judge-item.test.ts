@@ -87,7 +87,7 @@ describe('an inconclusive run', () => {
     const judgement = judge(smallRun());
     const evidence = [{ summary: 'Late.', events: [], overloaded: true }] as const;
     const late = { name: 'recovers', verdict: 'undecided', concern: 'liveness', evidence } as const;
-    const all = judgement.properties.map((one) => (one.name === late.name ? late : one));
+    const all = judgement.properties.map((result) => (result.name === late.name ? late : result));
     expect(judgeItem({ ...judgement, properties: all }, writes, {})).toMatchObject({
       verdict: 'undecided',
       cause: 'lab',

@@ -13,7 +13,7 @@ const nodeInconclusiveMin = 2;
 /** @param attempts at least one, in chronological order */
 export function progressAfter(attempts: readonly Attempt[]): JobProgress {
   const outcomes = attempts.map(({ outcome }) => outcome);
-  const inconclusive = outcomes.filter((one) => one.verdict === 'undecided');
+  const inconclusive = outcomes.filter((outcome) => outcome.verdict === 'undecided');
   const { lab = [], node = [] } = Object.groupBy(inconclusive, ({ cause }) => cause);
   const decisive = outcomes.reduce(decisiveOutcome);
   const attributed = (node.length < nodeInconclusiveMin ? lab : node).at(-1) ?? decisive;

@@ -165,10 +165,10 @@ describe('a step', () => {
     const fresh = granting();
     await membership.begin(resolved(change('add', 'spare'), ['n6']), fresh.context);
     expect(fresh.started).toEqual(['n6']);
-    const known = granting();
-    const context = { ...known.context, view: () => view(everything, { nodes: [...five, 'n6'] }) };
+    const alreadyStarted = granting();
+    const context = { ...alreadyStarted.context, view: () => view(everything, { nodes: [...five, 'n6'] }) };
     await membership.begin(resolved(change('add', 'spare'), ['n6']), context);
-    expect(known.started).toEqual([]);
+    expect(alreadyStarted.started).toEqual([]);
   });
 
   test('that targets the leader uses the leader at the time of the request', async () => {

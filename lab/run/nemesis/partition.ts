@@ -78,7 +78,7 @@ function shortOfQuorum({ nodes, leader, possible }: View, random: Random): reado
   for (let tries = 0; tries < ordersTried; tries += 1) {
     const found = new Set([leader]);
     for (const node of random.sample(nodes, nodes.length))
-      if (!isQuorum(possible, (one) => one === node || found.has(one))) found.add(node);
+      if (!isQuorum(possible, (voter) => voter === node || found.has(voter))) found.add(node);
     if (found.size > side.length) side = [...found];
   }
   return side;
