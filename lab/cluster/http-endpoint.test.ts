@@ -122,7 +122,7 @@ describe('an endpoint gives up', () => {
     const error = await failure(get({ timeoutMs: 50 }));
     expect(error).toBeInstanceOf(EndpointError);
     expect(error).toMatchObject({ code: 'timeout' });
-    expect((error as Error).message).toMatch(/GET http:.*\/status: no whole answer within 50 ms/);
+    expect((error as Error).message).toMatch(/GET http:.*\/status: .*\b50 ms/);
     // The connection is not used again: its answer may still come.
     answer = (socket) => socket.write(ok('{}'));
     await endpoint.send(get());
@@ -139,7 +139,7 @@ describe('an endpoint gives up', () => {
     answer = (socket) => socket.write(ok('x'.repeat(2_000_000)));
     const error = await failure(get());
     expect(error).toMatchObject({ code: 'closed' });
-    expect((error as Error).message).toContain('longer than');
+    expect((error as Error).message).toContain(`${2 ** 20} bytes`);
   });
 
   test('as not-sent, when nobody listens', async () => {

@@ -33,7 +33,7 @@ test('the file holds every life, each line with the time of its first byte', asy
     log.beginLife();
     print(0.5, 'up\n\nrea');
     print(1, 'dy\n');
-    print(2.0004, 'cut off in mid-sen');
+    print(2.0004, 'unfinish');
     clock.seconds = 12.3;
     log.beginLife();
     print(86_399.9999, 'up again');
@@ -44,7 +44,7 @@ test('the file holds every life, each line with the time of its first byte', asy
       '    0.500 s  up',
       '    0.500 s  ',
       '    0.500 s  ready',
-      '    2.000 s  cut off in mid-sen',
+      '    2.000 s  unfinish',
       '   12.300 s  --- life 2 of n1 begins ---',
       '86400.000 s  up again',
     ].join('\n'),
@@ -70,14 +70,15 @@ test('a node that prints nothing but line ends cannot fill the disk with stamps'
   const { size } = await stat(path);
   expect(size).toBeLessThan(66 * 1024 * 1024);
   const end = (await readFile(path)).subarray(-300).toString('utf8');
-  expect(end).toMatch(/the rest is not kept\n.* s {2}--- life 2 of n1 begins ---\n$/);
+  expect(end).toMatch(/\[raft-lab\] .*67108864 bytes.*\n.* s {2}--- life 2 of n1 begins ---\n$/);
 });
 
 test('the tail is what the latest life printed, without stamps', async () => {
   await using log = openLog();
   log.beginLife();
-  log.write(Buffer.from('last words of the first life\n'));
-  expect(log.tail()).toBe('last words of the first life\n');
+  const output = 'first incarnation\n';
+  log.write(Buffer.from(output));
+  expect(log.tail()).toBe(output);
   log.beginLife();
   expect(log.tail()).toBe('');
   log.write(Buffer.from('{"msg":"no configuration"}\n'));

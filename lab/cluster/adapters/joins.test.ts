@@ -25,7 +25,7 @@ function system(changes: Partial<Members> = {}) {
   };
   const hands = {
     ...{ names: new Map([['n4', 'n4:7004']]), start: act('start'), wipe: act('wipe'), end: act('end') },
-    expectEnd: (one: string) => void done.push(`expect the end of ${one}`),
+    expectEnd: (one: string) => void done.push(`expectExit ${one}`),
     isReached: () => Promise.resolve(true),
   };
   return { joins: new Joins(members, now.voters, hands), members, hands, done };
@@ -53,7 +53,10 @@ test('a newcomer that no leader has reached stays a learner, also if the system 
   const hurried = { ...node('n1'), leftMs: 1 };
   hands.isReached = () => Promise.resolve(false);
   await joins.start('n4');
-  await expect(joins.change(hurried, four)).rejects.toThrow('n4 has not heard from a leader yet');
+  await expect(joins.change(hurried, four)).rejects.toMatchObject({
+    type: 'change-in-progress',
+    message: expect.stringContaining('n4'),
+  });
   expect(await members.list(hurried)).toEqual({ ...three, learners: ['n4'] });
   hands.isReached = () => Promise.resolve(true);
   expect(await joins.change(hurried, four)).toMatchObject(four);
@@ -66,7 +69,7 @@ test('a removed node ends, waits, and comes back with an empty disk', async () =
   const two = { voters: ['n1', 'n2'], learners: [] };
   const { index } = await joins.change(node('n1'), two);
   await joins.start('n3');
-  expect(done).toEqual(['expect the end of n3', 'end n3']);
+  expect(done).toEqual(['expectExit n3', 'end n3']);
   const back = await joins.change(node('n1'), three);
   expect(done.slice(2)).toEqual(['wipe n3', 'start n3']);
   expect(back.index).toBeGreaterThan(index);
@@ -153,7 +156,7 @@ test('a second request is refused until the first has ended', async () => {
   const { joins } = system();
   await joins.start('n4');
   const first = joins.change(node('n1'), four);
-  await expect(joins.change(node('n2'), four)).rejects.toThrow('has not ended yet');
+  await expect(joins.change(node('n2'), four)).rejects.toMatchObject({ type: 'change-in-progress' });
   expect(await first).toMatchObject(four);
   expect(await joins.change(node('n2'), three)).toMatchObject(three);
 });

@@ -15,11 +15,13 @@ test('a system is known by its name', async () => {
 });
 
 test('says what to do about another name, a file that is not there, and one that is no adapter', async () => {
-  await expect(adapterFor('consul')).rejects.toThrow(/etcd, nats.*such as \.\/consul\.ts/);
-  await expect(adapterFor(join(folder, 'none.mjs'))).rejects.toThrow('cannot be loaded');
+  await expect(adapterFor('consul')).rejects.toThrow(/etcd, nats.*\.\/consul\.ts/);
+  await expect(adapterFor(join(folder, 'none.mjs'))).rejects.toThrow(
+    /none\.mjs.*(Cannot find module|ENOENT)/,
+  );
   const file = join(folder, 'half.mjs');
   await writeFile(file, 'export const adapter = { launch() {}, read() {} };');
-  await expect(adapterFor(file)).rejects.toThrow('lacks write, compareAndSet, status');
+  await expect(adapterFor(file)).rejects.toThrow('write, compareAndSet, status');
 });
 
 test('a default run takes no power from a system that says it acknowledges writes before they are on a disk', async () => {
@@ -29,16 +31,12 @@ test('a default run takes no power from a system that says it acknowledges write
 });
 
 test('only a system whose messages the lab knows can be asked, and the error says how to name them', async () => {
-  await expect(requireWire('nats')).rejects.toThrow(
-    'the adapter nats names no `wire`. It knows those of rpc, etcd, hashicorp-raft',
-  );
+  await expect(requireWire('nats')).rejects.toThrow(/nats.*`wire`.*rpc, etcd, hashicorp-raft/);
   const file = join(folder, 'wired.mjs');
   const wired = (wire: string) =>
     `const call = () => 0; export const adapter = { launch: call, read: call, write: call, compareAndSet: call, status: call, wire: ${wire} };`;
   await writeFile(file, wired('"hashicorp"'));
-  await expect(requireWire(file)).rejects.toThrow(
-    /wire: expected one of rpc, etcd, hashicorp-raft.*"hashicorp"/,
-  );
+  await expect(requireWire(file)).rejects.toThrow(/wire:.*rpc, etcd, hashicorp-raft.*"hashicorp"/);
   const right = join(folder, 'right.mjs');
   await writeFile(right, wired('{ library: "hashicorp-raft", firstByte: 1 }'));
   await requireWire(right);

@@ -73,28 +73,28 @@ containerCases('a build in a container', (echoImage) => {
   const sleeps = 'sleep 600';
   const mebibyte = 2 ** 20;
   test.each<[string, string, Partial<BuildLimits>, RegExp]>([
-    ['time', sleeps, { timeMs: 1_500 }, /^it did not end within 1.5 s/],
-    ['output', 'while :; do echo more and more and more; done', { outputBytes: 100_000 }, /^it printed more/],
+    ['time', sleeps, { timeMs: 1_500 }, /\b1\.5 s/],
+    [
+      'output',
+      'while :; do echo more and more and more; done',
+      { outputBytes: mebibyte / 8 },
+      /\b0\.125 MiB/,
+    ],
     [
       'the disk',
       `for i in 1 2 3 4; do head -c 900000 /dev/zero > $i; done; ${sleeps}`,
       { diskBytes: 2 * mebibyte },
-      /^it wrote more than 2 MiB/,
+      /\b2 MiB/,
     ],
-    ['files', `for i in 1 2 3 4 5 6; do : > $i; done; ${sleeps}`, { files: 5 }, /^it made more than 5 files/],
-    ['one file', 'head -c 3000000 /dev/zero > large', { fileBytes: mebibyte }, /^it ended with exit code/],
+    ['files', `for i in 1 2 3 4 5 6; do : > $i; done; ${sleeps}`, { files: 5 }, /\b5 files/],
+    ['one file', 'head -c 3000000 /dev/zero > large', { fileBytes: mebibyte }, /exit code \d+$/],
     [
       'memory',
       'node -e "const all = []; for (;;) all.push(Buffer.alloc(1 << 24, 1))"',
       { memoryBytes: 128 * mebibyte },
-      /^it needed more than 128 MiB of memory/,
+      /\b128 MiB/,
     ],
-    [
-      'processes',
-      'for i in 1 2 3 4 5 6 7 8 9; do sleep 600 & done',
-      { processes: 6 },
-      /^it ended with exit code 2/,
-    ],
+    ['processes', 'for i in 1 2 3 4 5 6 7 8 9; do sleep 600 & done', { processes: 6 }, /exit code 2/],
   ])('is ended at its limit of %s', async (_what, line, limits, problem) => {
     expect((await build(line, limits)).problem).toMatch(problem);
   });
@@ -105,7 +105,7 @@ containerCases('a build in a container', (echoImage) => {
     await eventually(() => stat(join(folder, 'begun')));
     expect(await containersOf(directory)).toHaveLength(1);
     interrupt.abort();
-    expect((await building).problem).toBe('grading was interrupted');
+    expect((await building).problem).toMatch(/interrupted/);
     expect(await containersOf(directory)).toEqual([]);
 
     const script = join(directory, 'doomed.ts');

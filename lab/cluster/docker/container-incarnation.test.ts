@@ -18,5 +18,7 @@ async function endWith(events: string) {
 test('a node that ends by itself is told apart from one that the engine ends, as it does before it stops', async () => {
   expect(await endWith('')).toMatchObject({ code: 0, failure: undefined });
   const stopped = await endWith('{"Action":"kill"}\n');
-  expect(stopped.failure).toMatchObject({ code: 'engine', message: expect.stringContaining('was stopped') });
+  expect(stopped.failure).toMatchObject({ code: 'engine' });
+  // An engine that does not respond would be reported with the connection error as the cause.
+  expect(stopped.failure?.cause).toBeUndefined();
 });

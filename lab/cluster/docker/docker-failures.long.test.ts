@@ -111,7 +111,7 @@ describeContainers('when something is wrong', (echoImage) => {
     // On a busy machine it takes its time to fill the memory.
     const error = await startError(optionsFor(running(hoard), 60_000));
     expect(error).toMatchObject({ name: 'NodeStartError', reason: 'exited' });
-    expect(error).toMatchObject({ message: expect.stringContaining('more than 512 MiB of memory') });
+    expect(error).toMatchObject({ message: expect.stringContaining('512 MiB') });
   });
 
   test('disposing in the middle of a start leaves nothing', async () => {

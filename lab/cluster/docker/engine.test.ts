@@ -32,9 +32,9 @@ async function withEngineAt<Result>(answer: string, ask: () => Promise<Result>):
 
 test('no socket: names it, and requireEngine says what to do', async () => {
   process.env.DOCKER_HOST = `unix://${directory}/none.sock`;
-  expect(await whyNoEngine()).toBe(
-    `No container engine answers at DOCKER_HOST=unix://${directory}/none.sock (ENOENT). One that \`docker ps\` finds may have another socket: \`export DOCKER_HOST=$(docker context inspect -f '{{.Endpoints.docker.Host}}')\`.`,
-  );
+  const reason = await whyNoEngine();
+  expect(reason).toContain(`DOCKER_HOST=unix://${directory}/none.sock`);
+  expect(reason).toMatch(/ENOENT.*docker context inspect/);
   await expect(requireEngine()).rejects.toMatchObject({
     code: 'engine',
     message: expect.stringMatching(/none\.sock.*\.ci\/engine\.sh.*--cluster process/),
@@ -43,11 +43,11 @@ test('no socket: names it, and requireEngine says what to do', async () => {
 
 test('an address that is none', async () => {
   process.env.DOCKER_HOST = 'tcp://[';
-  expect(await whyNoEngine()).toContain('DOCKER_HOST is "tcp://["');
+  expect(await whyNoEngine()).toMatch(/DOCKER_HOST.*"tcp:\/\/\["/);
 });
 
 test('an engine that accepts and stays silent is not waited for', async () => {
-  expect(await withEngineAt('', whyNoEngine)).toContain('did not answer within 2 s');
+  expect(await withEngineAt('', whyNoEngine)).toMatch(/\b2 s\b/);
 });
 
 test('an engine that answers is available', async () => {

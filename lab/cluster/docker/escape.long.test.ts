@@ -78,9 +78,14 @@ describeContainers('from inside a node', (echoImage) => {
       { name: `the engine at ${name}`, host, port: 2375 },
       ...published.map((port) => ({ name: `published port ${port} at ${name}`, host, port })),
     ]);
+    const ownAdminPort: Target = {
+      name: "Toxiproxy's admin port on the node's network",
+      host: own.toxiproxy,
+      port: adminPort,
+    };
     const forbidden: Target[] = [
       ...onHost,
-      { name: "Toxiproxy's admin port on its own network", host: own.toxiproxy, port: adminPort },
+      ownAdminPort,
       { name: "Toxiproxy's admin port on the front", host: front.toxiproxy, port: adminPort },
       { name: "Toxiproxy's admin port on the other network", host: other.toxiproxy, port: adminPort },
       { name: 'its own entrance', host: front.toxiproxy, port: 9001 },
@@ -99,7 +104,7 @@ describeContainers('from inside a node', (echoImage) => {
     expect(reached).toEqual([]);
     // A refusal comes from somebody: only Toxiproxy on its own network may be there to refuse.
     const refused = forbidden.filter(({ name }) => report.dials[name] === 'ECONNREFUSED');
-    expect(refused.map(({ name }) => name)).toEqual(["Toxiproxy's admin port on its own network"]);
+    expect(refused).toEqual([ownAdminPort]);
     expect(report.interfaces).toEqual([own.node]);
     expect(report.foreignName).toBe('unknown');
     expect(report.engineSocket).toBe(false);

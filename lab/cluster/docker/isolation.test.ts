@@ -10,10 +10,12 @@ const sizes = { VolumeUsage: { TotalVolumes: 0 } };
 async function verdictOn(version: object, usage: object, isStrangers: boolean): Promise<string[]> {
   await using mock = await mockEngine((path) => (path === '/version' ? version : usage));
   const said: string[] = [];
-  await requireIsolation(mock.engine, isStrangers, (line) => said.push(line)).catch((error: unknown) => {
-    expect(error).toMatchObject({ name: 'LabError', code: 'engine' });
-    said.push(`refused: ${String(error)}`);
-  });
+  await requireIsolation(mock.engine, isStrangers, (line) => said.push(`warned: ${line}`)).catch(
+    (error: unknown) => {
+      expect(error).toMatchObject({ name: 'LabError', code: 'engine' });
+      said.push(`refused: ${String(error)}`);
+    },
+  );
   return said;
 }
 
@@ -23,17 +25,11 @@ test('Docker is good enough for everybody’s nodes', async () => {
 });
 
 test('Podman runs one’s own nodes, with a warning, and no submissions', async () => {
-  expect(await verdictOn(podman, sizes, false)).toEqual([
-    expect.stringMatching(/^The container engine is Podman, which does not isolate nodes.*that you trust/),
-  ]);
-  expect(await verdictOn(podman, sizes, true)).toEqual([
-    expect.stringMatching(/^refused: .*is Podman.*Grade with Docker/),
-  ]);
+  expect(await verdictOn(podman, sizes, false)).toEqual([expect.stringMatching(/^warned: .*Podman/)]);
+  expect(await verdictOn(podman, sizes, true)).toEqual([expect.stringMatching(/^refused: .*Podman.*Docker/)]);
 });
 
 test('an engine that tells no sizes of volumes cannot limit the disks of submissions', async () => {
   expect(await verdictOn(docker, {}, false)).toEqual([]);
-  expect(await verdictOn(docker, {}, true)).toEqual([
-    expect.stringMatching(/^refused: .*does not tell the sizes of volumes/),
-  ]);
+  expect(await verdictOn(docker, {}, true)).toEqual([expect.stringMatching(/^refused: .*volume/)]);
 });

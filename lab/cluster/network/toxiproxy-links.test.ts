@@ -106,7 +106,10 @@ describe('links', () => {
     ]);
     await links.lift('cut');
     expect(await streams()).toEqual([]);
-    await expect(links.move('cut', cut)).rejects.toThrow('no fault named cut is in force');
+    await expect(links.move('cut', cut)).rejects.toMatchObject({
+      code: 'links',
+      message: expect.stringMatching(/\bcut\b/),
+    });
   });
 
   // Toxiproxy answers no call about a toxic before a reset while a connection ends, and then none at all.
@@ -131,7 +134,7 @@ describe('links', () => {
     const rules: LinkRule[] = [...cut, { flow: { from: 'n1', to: 'n9' }, effect: { kind: 'close' } }];
     await expect(links.impose('cut', rules)).rejects.toMatchObject({
       code: 'links',
-      message: 'there is no link from n1 to n9',
+      message: expect.stringMatching(/n1.*n9/),
     });
     expect(await toxics()).toEqual([]);
     // The name is free: nothing was imposed under it.
@@ -143,7 +146,8 @@ describe('links', () => {
     await expect(links.impose('cut', cut)).rejects.toMatchObject({
       name: 'LabError',
       code: 'links',
-      message: expect.stringMatching(/refused with 404: .*proxy not found/) as unknown,
+      status: 404,
+      message: expect.stringContaining('proxy not found'),
     });
     await links.lift('cut');
     expect(await toxics()).toEqual([]);
@@ -164,7 +168,8 @@ test('a proxy that does not answer holds nobody up for long', async () => {
   const url = `http://127.0.0.1:${(silent.address() as AddressInfo).port}`;
   await expect(connectToxiproxy(url, 200).getVersion()).rejects.toMatchObject({
     code: 'links',
-    message: `GET ${url}/version on the links' proxy failed: no answer within 200 ms`,
+    timedOut: true,
+    message: expect.stringMatching(`GET ${url}/version .* 200 ms`),
   });
   silent.closeAllConnections();
   silent.close();

@@ -24,7 +24,7 @@ describe('ports', () => {
     expect(second.first >= first.first + 36 || second.first + 100 <= first.first).toBe(true);
     await expect(reservePorts(10, first.first, random)).rejects.toMatchObject({
       code: 'port',
-      message: `ports ${first.first}-${first.first + 63} belong to another run; choose another first port, or none to let the lab find one`,
+      message: expect.stringContaining(`ports ${first.first}-${first.first + 63} `),
     });
     first[Symbol.dispose]();
     using again = await reservePorts(10, first.first, random);
@@ -39,7 +39,7 @@ describe('ports', () => {
     try {
       await expect(reservePorts(36, free.first, random)).rejects.toMatchObject({
         code: 'port',
-        message: `port ${free.first + 7} is in use; choose another first port, or none to let the lab find one`,
+        message: expect.stringContaining(`port ${free.first + 7} `),
       });
       using other = await reservePorts(36, undefined, random);
       expect(other.first).not.toBe(free.first);

@@ -71,13 +71,13 @@ describe('a node that does not come up', () => {
       }),
     );
     expect(error).toMatchObject({ reason: 'not-ready', output: 'thinking\n' });
-    expect((error as Error).message).toMatch(/not ready 3000 ms after its start.*ECONNREFUSED/s);
+    expect((error as Error).message).toMatch(/3000 ms.*ECONNREFUSED/s);
   });
 
   test('because it answers anything but 200', async () => {
     const error = await startError(options(serving(503, '"warming up"'), { readyTimeoutMs }));
     expect(error).toMatchObject({ reason: 'not-ready' });
-    expect((error as Error).message).toContain('an answer of 503');
+    expect((error as Error).message).toMatch(/503.*warming up/);
   });
 
   test('because its status is no JSON', async () => {
@@ -105,7 +105,7 @@ describe('a node that does not come up', () => {
     const { firstPort } = taken;
     const error = await startError(options('', { firstPort }));
     expect(error).toMatchObject({ name: 'LabError', code: 'port' });
-    expect((error as Error).message).toContain(`port ${firstPort + 2} is in use`);
+    expect((error as Error).message).toContain(`port ${firstPort + 2} `);
   });
 });
 
@@ -138,7 +138,7 @@ describe('a node that stood still', () => {
       ['sh', '-c', '"$0" -e "$1"; exit 3', process.execPath, script],
     ] as const) {
       const { log, exits } = await endOf(argv);
-      expect(log).toMatch(/sends SIGQUIT.*\n.*goroutine 1/);
+      expect(log).toMatch(/SIGQUIT.*\n.*goroutine 1/);
       expect(exits).toBe(0);
     }
   });

@@ -8,5 +8,5 @@ test('a line may begin with spaces, as any JSON may', () => {
 });
 
 test('another protocol is refused at its first byte, before a line ends', () => {
-  expect(() => read('hello')).toThrow('another protocol');
+  expect(() => read('hello')).toThrow('docs/rpc.md');
 });

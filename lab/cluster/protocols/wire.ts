@@ -51,7 +51,15 @@ export interface WireAnswer {
   readonly answer: Answer;
 }
 
-/** A library has no message for a call of the lab. The error's message says why, as a clause. */
+type UntranslatableCode = 'snapshot-members' | 'joint-change' | 'self-removal' | 'demotion';
+
+/** Thrown if the peer protocol cannot express an RPC that a test case sends. The message gives the reason as a clause. */
 export class Untranslatable extends Error {
   override readonly name = 'Untranslatable';
+  readonly code: UntranslatableCode;
+
+  constructor(code: UntranslatableCode, message: string) {
+    super(message);
+    this.code = code;
+  }
 }

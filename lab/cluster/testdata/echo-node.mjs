@@ -105,7 +105,7 @@ const routes = {
     return {};
   },
   'POST /exit': () => {
-    console.log(`${id} was asked to exit`);
+    console.log(`${id} exits`);
     setTimeout(() => process.exit(3), 10);
     return {};
   },

@@ -93,8 +93,8 @@ export function describeCluster(name: string, subject: ClusterSubject): void {
     testLinks(trial);
 
     test('refuses to wipe or to start a node that runs', async () => {
-      await expect(cluster.wipe('n1')).rejects.toThrow(/runs/);
-      await expect(cluster.start('n1')).rejects.toThrow(/runs/);
+      await expect(cluster.wipe('n1')).rejects.toThrow(/^n1 .*\brun/);
+      await expect(cluster.start('n1')).rejects.toThrow(/^n1 .*\brun/);
     });
 
     test('stops a node gently and keeps what it printed, with its time, and where a new life begins', async () => {
@@ -131,7 +131,7 @@ export function describeCluster(name: string, subject: ClusterSubject): void {
       await echo.exit('n2');
       await eventually(() => expect(exits).toHaveLength(1));
       expect(exits[0]).toMatchObject({ node: 'n2', code: 3, signal: null });
-      expect(exits[0]?.output).toContain('n2 was asked to exit');
+      expect(exits[0]?.output).toContain('n2 exits');
       // Nothing more comes of it, and the node can be started again.
       await cluster.kill('n2');
       await cluster.start('n2');
@@ -147,9 +147,9 @@ export function describeCluster(name: string, subject: ClusterSubject): void {
       );
       await echo.fill('n2', diskBytesMax / 2);
       await eventually(() => expect(exits).toHaveLength(before + 1));
-      const limit = 'it kept more than 8 MiB in RAFT_DATA';
+      const limit = expect.stringMatching(/\b8 MiB.*RAFT_DATA/);
       expect(exits.at(-1)).toMatchObject({ node: 'n2', signal: 'SIGKILL', limit });
-      expect(exits.at(-1)?.output).toContain(`[raft-lab] ended, since ${limit}`);
+      expect(exits.at(-1)?.output).toMatch(/\[raft-lab\] .*\b8 MiB.*RAFT_DATA/);
       await cluster.wipe('n2');
       await cluster.start('n2');
       await echo.hears('n1', 'n2');

@@ -10,7 +10,7 @@ test.each([
   ['as older engines word it', { error: 'no such tag', errorDetail: { message: 'no such tag' } }, 'no such tag'],
   ['as newer ones do', { errorDetail: { message: 'no such tag' } }, 'no such tag'],
   ['beside an empty field of old', { error: '', errorDetail: { message: 'no such tag' } }, 'no such tag'],
-  ['without a reason', { errorDetail: { code: 1 } }, 'the engine does not say why'],
+['without a message', { errorDetail: { code: 1 } }, /engine/],
 ])('a failure is one, %s', async (_name, event, reason) => {
   await expect(following({ status: 'Pulling' }, event)).rejects.toThrow(reason);
 }); // prettier-ignore

@@ -13,6 +13,6 @@ function stalledEngine(): { readonly engine: Docker; readonly answer: Readable }
 test('a download that stands still is given up, also when it had begun', async () => {
   const { engine, answer } = stalledEngine();
   const pulling = pullImage(engine, 'node:24', { firstSignMs: 5_000, standstillMs: 50 });
-  await expect(pulling).rejects.toThrow('the registry was silent for 0.05 s');
+  await expect(pulling).rejects.toThrow('0.05 s');
   expect(answer.destroyed).toBe(true);
 });

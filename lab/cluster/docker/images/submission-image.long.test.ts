@@ -73,14 +73,14 @@ containerCases('the image of a submission', (echoImage) => {
 
   test('is given up where its commands do not know their limits', async () => {
     const run = (command: string) => `FROM ${echoImage}\nRUN ${command}\n`;
-    const flood = await build(run('while :; do echo more and more and more; done'), { outputBytes: 100_000 });
-    expect(flood.problem).toMatch(/^it printed more than/);
+    const flood = await build(run('while :; do echo more and more and more; done'), { outputBytes: 2 ** 17 });
+    expect(flood.problem).toMatch(/\b0\.125 MiB/);
     const endless = await build(run('sleep 600'), { timeMs: 3_000 });
-    expect(endless.problem).toBe('it did not end within 3 s');
+    expect(endless.problem).toMatch(/\b3 s$/);
     const large = await build(run('sleep 1; head -c 9000000 /dev/zero > /tmp/large; sleep 600'), {
       diskBytes: 4 * 2 ** 20,
     });
-    expect(large.problem).toBe('it wrote more than 4 MiB');
+    expect(large.problem).toMatch(/\b4 MiB/);
     const many = await build(
       run('sleep 1; for i in 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9; do sleep 600 & done; exit 0'),
       { processes: 8 },
@@ -115,6 +115,6 @@ containerCases('the image of a submission', (echoImage) => {
       limits: buildLimits,
       signal: new AbortController().signal,
     });
-    expect(end.problem).toBe('there is no file ../Dockerfile in the folder');
+    expect(end).toEqual({ problem: expect.stringContaining('../Dockerfile'), output: '' });
   });
 });

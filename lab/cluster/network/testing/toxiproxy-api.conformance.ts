@@ -6,6 +6,8 @@ import type { Api } from '../testdata/api.ts';
 
 const upstream = '127.0.0.1:9';
 const listen = '127.0.0.1:0';
+/** The operating system's text for EADDRINUSE, which both servers pass on. */
+const addressInUse = 'address already in use';
 
 export function describeApi(api: () => Api): void {
   const call: Api['call'] = (...request) => api().call(...request);
@@ -61,7 +63,7 @@ export function describeApi(api: () => Api): void {
       const taken = `127.0.0.1:${(server.address() as AddressInfo).port}`;
       expect(await call('POST', '/proxies', { name: 'b', upstream, listen: taken })).toMatchObject({
         status: 500,
-        body: { error: expect.stringContaining('address already in use') as unknown },
+        body: { error: expect.stringContaining(addressInUse) as unknown },
       });
       server.close();
       expect((await call('DELETE', '/proxies/b')).status).toBe(404);

@@ -25,11 +25,13 @@ test('a member that is added, promoted and removed comes through as changes of e
 });
 
 test.each([
-  [{ voters: ['n1'], learners: [] }, 'one member at a time'],
-  [{ voters: ['n1', 'n2'], learners: ['n3'] }, 'no voter a learner'],
-  [{ voters: ['n2', 'n3'], learners: [] }, 'ends when it is no voter'],
-])('no change leads to %j', (configuration, why) => {
-  expect(() => played().write(append(configuration))).toThrow(why);
+  [{ voters: ['n1'], learners: [] }, 'joint-change'],
+  [{ voters: ['n1', 'n2'], learners: ['n3'] }, 'demotion'],
+  [{ voters: ['n2', 'n3'], learners: [] }, 'self-removal'],
+])('rejects the configuration %j, which etcd cannot reach in one change', (configuration, code) => {
+  expect(() => played().write(append(configuration))).toThrow(
+    expect.objectContaining({ name: 'Untranslatable', code }),
+  );
 });
 
 test('a peer that is added again goes by its new number, also if a late message has the old one', () => {

@@ -56,7 +56,8 @@ export class PlayedMembers {
   write(call: Call): Call {
     if (call.type === 'InstallSnapshot' && call.configuration !== undefined)
       throw new Untranslatable(
-        'a snapshot of etcd has its members in its database, which the lab does not write',
+        'snapshot-members',
+        'an etcd snapshot stores its members in a database file, which the lab cannot write',
       );
     if (call.type !== 'AppendEntries') return call;
     let before: AppendEntries = call;
@@ -79,10 +80,12 @@ export class PlayedMembers {
       (one) => from !== undefined && roleIn(from, one) !== roleIn(to, one),
     );
     if (from === undefined || name === undefined || others.length > 0)
-      throw new Untranslatable('etcd changes one member at a time');
-    if (name === this.#node) throw new Untranslatable('a member of etcd ends when it is no voter any more');
+      throw new Untranslatable('joint-change', 'etcd changes one member at a time');
+    if (name === this.#node)
+      throw new Untranslatable('self-removal', 'an etcd member exits when it stops being a voter');
     const [was, is] = [roleIn(from, name), roleIn(to, name)];
-    if (was === 'voter' && is === 'learner') throw new Untranslatable('etcd makes no voter a learner');
+    if (was === 'voter' && is === 'learner')
+      throw new Untranslatable('demotion', 'etcd cannot demote a voter to a learner');
     const nodeId = this.idOf(name);
     // The number is too large for one of JavaScript.
     const member = `{"id":${nodeId},"peerURLs":["http://${this.#addresses.get(name)}"],"isLearner":${is === 'learner'},"isPromote":${was === 'learner'}}`;

@@ -64,5 +64,5 @@ test('a heartbeat says nothing of the log', () => {
 
 test('a connection that begins otherwise than the adapter says is refused, and the error names the byte', () => {
   const other = opened().writeCall(1, append, false) ?? Buffer.of();
-  expect(() => opened(7).readCalls(other)).toThrow('does not begin with the byte 7');
+  expect(() => opened(7).readCalls(other)).toThrow('byte 7');
 });

@@ -135,7 +135,7 @@ describe('an ear', () => {
     expect(requests.out).toEqual({ text: `${textOf([vote(1)])}${text}${textOf([vote(3)])}`, hasEnded: true });
     expect(recorded()).toEqual([
       expect.objectContaining({ id: 1 }),
-      { unheard: expect.stringMatching(/^between n1 and n2: ./) },
+      { unheard: expect.stringMatching(/n1.*n2: ./) },
     ]);
   });
 
@@ -151,7 +151,7 @@ describe('an ear', () => {
   test('says so where another connection speaks another protocol', () => {
     connection().requests.ear.write(Buffer.from('hello'));
     connection().requests.say(vote(1));
-    expect(recorded()).toMatchObject([{ unheard: expect.stringContaining('another protocol') }, { id: 1 }]);
+    expect(recorded()).toMatchObject([{ unheard: expect.stringContaining('docs/rpc.md') }, { id: 1 }]);
   });
 
   test('hands on what it cannot keep', () => {
@@ -169,7 +169,7 @@ describe('an ear', () => {
     for (const id of Array(10).keys()) requests.say(append(id, 'x'.repeat(100_000)));
     const heard = recorded();
     expect(heard.length).toBeLessThan(10);
-    expect(heard.at(-1)).toEqual({ unheard: 'the nodes have sent more than 600000 bytes' });
+    expect(heard.at(-1)).toEqual({ unheard: expect.stringContaining('600000 bytes') });
   });
 });
 
