@@ -4,8 +4,8 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from '@jest/globals';
 import { mutants } from '../lab/support/mutants.ts';
-import { linkedIn } from '../lab/sim/playground/link.ts';
-import { scenes } from '../lab/sim/playground/scenarios/scenarios.ts';
+import { parseLink } from '../lab/sim/playground/link.ts';
+import { scenarios } from '../lab/sim/playground/scenarios/scenarios.ts';
 import { anchorsIn, linksIn, pathsIn } from './testing/markdown.ts';
 
 const docs = fileURLToPath(new URL('.', import.meta.url));
@@ -15,9 +15,9 @@ const pages = [...inDocs, ...atRoot].filter((file) => file.endsWith('.md'));
 
 /** Whether the playground has the scene or the mutant of a link. */
 function isOpened(hash: string): boolean {
-  const linked = linkedIn(hash);
+  const linked = parseLink(hash);
   if (linked === undefined) return false;
-  if ('scene' in linked) return scenes.some(({ name }) => name === linked.scene);
+  if ('scenario' in linked) return scenarios.some(({ name }) => name === linked.scenario);
   return !('seed' in linked) || mutants.some(({ name }) => name === linked.mutant);
 }
 

@@ -25,9 +25,9 @@ afterAll(() => void (assertions.areOn = true));
 async function simulated(
   name: string,
   seed: number,
-  told: 'traced' | 'overheard' | undefined,
+  evidenceSource: 'traced' | 'overheard' | undefined,
 ): Promise<Judgement> {
-  const options = { ...simDefaults, seed, blackBox: true, ...(told && { [told]: true }) };
+  const options = { ...simDefaults, seed, blackBox: true, ...(evidenceSource && { [evidenceSource]: true }) };
   return (await simulate(options, mutantNamed(name))).judgement;
 }
 
@@ -42,7 +42,7 @@ function nodesAt({ moment }: StoryStep): string {
 }
 
 function textOf(story: Story): string {
-  const { headline, steps, beside } = storyLines(story, 'en');
+  const { headline, steps, explanations } = storyLines(story, 'en');
   return [
     headline,
     '',
@@ -53,14 +53,14 @@ function textOf(story: Story): string {
         : [`${step}${of.mark === undefined ? '' : ` ${markSigns[of.mark]}`}`, `   ${nodesAt(of)}`];
     }),
     '',
-    ...beside.map(([heading, says]) => `${heading}: ${says}`),
+    ...explanations.map(([heading, sentence]) => `${heading}: ${sentence}`),
     '',
   ].join('\n');
 }
 
 function chineseOf(story: Story): string[] {
-  const { headline, steps, beside } = storyLines(story, 'zh');
-  return [headline, ...steps, ...story.steps.map(({ title }) => title.zh), ...beside.flat()];
+  const { headline, steps, explanations } = storyLines(story, 'zh');
+  return [headline, ...steps, ...story.steps.map(({ title }) => title.zh), ...explanations.flat()];
 }
 
 test.each([
@@ -79,6 +79,6 @@ test.each([
 ] as const)('%s', async (name, run) => {
   const story = buildStory(await run());
   if (story === undefined) throw new Error('expected a run that fails');
-  expect(chineseOf(story).filter((said) => /[a-z]{2,} [a-z]{2,}/.test(said))).toEqual([]);
+  expect(chineseOf(story).filter((line) => /[a-z]{2,} [a-z]{2,}/.test(line))).toEqual([]);
   expectGolden(textOf(story), join(testdata, `${name}.txt`));
 });

@@ -1,12 +1,12 @@
 import { paletteCss } from './palette.ts';
 import type { Topic } from './moment.ts';
 
-/** Neighbouring terms are to look different, and none like the red of a broken rule. */
+/** Consecutive terms get clearly different hues. Reds are skipped, because red marks a violation. */
 const firstHue = 205;
 const goldenAngle = 137.508;
 const reds = 40;
 
-/** A hue around the wheel, without its reds. */
+/** Returns the hue of a term in degrees. */
 export function termHue(term: number): number {
   const turn = (firstHue + (term - 1) * goldenAngle) % 360;
   return Math.round(reds / 2 + (turn * (360 - reds)) / 360);
@@ -23,7 +23,7 @@ const topicColours: Readonly<Record<Topic, string>> = {
   snapshot: 'cas',
 };
 
-/** The style of every drawing; it uses the variables of the palette. */
+/** The style sheet of all diagrams. It uses the CSS variables from `palette.ts`. */
 export const diagramCss = [
   '.diagram{font:12px ui-sans-serif,system-ui,"DejaVu Sans",sans-serif;fill:var(--text)}',
   '.diagram .soft{fill:var(--soft)}',
@@ -50,8 +50,9 @@ export const diagramCss = [
   '.diagram .lane.pre-candidate{stroke-dasharray:1 4}',
   '.diagram .lane.down{stroke:var(--line);stroke-width:1.5;stroke-dasharray:1 5}',
   '.diagram .lane.paused{opacity:.35}',
-  // Names at the end of lanes are for pages that show only the end.
-  '.diagram .again{display:none}',
+  // The node names at the right end of the lanes appear only on narrow screens, where the left end is
+  // scrolled away.
+  '.diagram .end-label{display:none}',
   '.diagram .lost{stroke-dasharray:2 3}',
   '.diagram .now{stroke:var(--text);stroke-width:1}',
   '.diagram .mark{fill:var(--mark)}',
@@ -60,7 +61,7 @@ export const diagramCss = [
   ),
 ].join('\n');
 
-/** A drawing as a file of its own. */
+/** Turns an inline SVG into a standalone file by adding the namespace and the styles. */
 export function standalone(svg: string): string {
   return `${svg.replace('<svg', '<svg xmlns="http://www.w3.org/2000/svg"').replace('>', `><style>${paletteCss}\n${diagramCss}</style>`)}\n`;
 }

@@ -1,48 +1,47 @@
-/** The key of the drawings: each shape and colour with its meaning. */
+/** The legend of the diagrams. */
 import { termColour } from './colours.ts';
 
 type Language = 'en' | 'zh';
 
-const disc = (looks: string, inside = ''): string =>
-  `<g class="${looks}" style="--term:${termColour(1)}"><circle class="body" cx="9" cy="9" r="7"/>${inside}</g>`;
+const disc = (style: string, inside = ''): string =>
+  `<g class="${style}" style="--term:${termColour(1)}"><circle class="body" cx="9" cy="9" r="7"/>${inside}</g>`;
 const message = (topic: string, r = 5): string => `<circle class="${topic}" cx="9" cy="9" r="${r}"/>`;
-const parcel = (topic: string): string =>
-  `<rect class="${topic}" x="4" y="4" width="10" height="10" rx="2"/>`;
-const square = (looks: string): string =>
-  `<rect x="2" y="2" width="14" height="14" rx="3" fill="${termColour(1)}" stroke="${termColour(1)}" ${looks}/>`;
+const batch = (topic: string): string => `<rect class="${topic}" x="4" y="4" width="10" height="10" rx="2"/>`;
+const square = (style: string): string =>
+  `<rect x="2" y="2" width="14" height="14" rx="3" fill="${termColour(1)}" stroke="${termColour(1)}" ${style}/>`;
 
 type Meaning = readonly [drawing: string, en: string, zh: string];
 
 const meanings: Readonly<Record<'nodes' | 'messages' | 'logs', readonly Meaning[]>> = {
   nodes: [
-    [disc('leader'), 'leader, in the colour of its term', '领导者，颜色表示任期'],
-    [disc('pre-candidate'), 'pre-vote: asks whether it could win', 'pre-vote：询问能否当选'],
-    [disc('candidate'), 'candidate: asks for votes', '候选人：正在拉票'],
-    [
-      '<circle class="ballot given" cx="9" cy="9" r="4"/>',
-      'in a node: a vote for it',
-      '节点内：一张投给它的票',
-    ],
+    [disc('leader'), 'leader (coloured by term)', '领导者，颜色表示任期'],
+    [disc('pre-candidate'), 'pre-candidate (pre-vote)', '预候选人（预投票）'],
+    [disc('candidate'), 'candidate', '候选人'],
+    ['<circle class="ballot given" cx="9" cy="9" r="4"/>', 'vote received', '已获得的选票'],
     [
       '<circle class="timer" cx="9" cy="9" r="7" pathLength="1" stroke-dasharray=".6 1" transform="rotate(-90 9 9)"/>',
-      'time left until it calls an election',
-      '距离发起选举的时间',
+      'remaining election timeout',
+      '剩余的选举超时',
     ],
-    ['<path class="link cut" d="M0 9h18"/>', 'a link that is cut', '切断的链路'],
+    ['<path class="link cut" d="M0 9h18"/>', 'cut link', '切断的链路'],
   ],
   messages: [
-    [message('election'), 'a request for a vote, or a vote', '拉票或投票'],
-    [parcel('entries'), 'entries', '日志'],
-    [message('answer'), 'an acknowledgement', '确认'],
-    [message('refusal'), 'a refusal', '拒绝'],
-    [message('heartbeat', 2.5), 'a heartbeat', '心跳'],
-    [parcel('snapshot'), 'a snapshot', '快照'],
+    [message('election'), 'vote request or vote', '投票请求或选票'],
+    [batch('entries'), 'log entries', '日志条目'],
+    [message('answer'), 'acknowledgement', '确认'],
+    [message('refusal'), 'rejection', '拒绝'],
+    [message('heartbeat', 2.5), 'heartbeat', '心跳'],
+    [batch('snapshot'), 'snapshot', '快照'],
   ],
   logs: [
-    [square('fill-opacity=".95"'), 'in a log: committed', '日志中：已提交'],
-    [square('fill-opacity=".18"'), 'not committed', '未提交'],
+    [square('fill-opacity=".95"'), 'committed entry', '已提交的条目'],
+    [square('fill-opacity=".18"'), 'uncommitted entry', '未提交的条目'],
     [square('fill-opacity=".18" stroke-dasharray="2 2"'), 'not on disk yet', '尚未落盘'],
-    ['<rect x="0" y="5" width="18" height="8" rx="4" fill="var(--line)"/>', 'in a snapshot', '在快照里'],
+    [
+      '<rect x="0" y="5" width="18" height="8" rx="4" fill="var(--line)"/>',
+      'compacted into a snapshot',
+      '已压缩进快照',
+    ],
   ],
 };
 
@@ -51,12 +50,12 @@ export const keyCss = [
   '.key svg{display:inline-block;width:15px;height:15px;vertical-align:-3px}',
 ].join('\n');
 
-/** @returns HTML: a list that takes the room that there is */
+/** Returns the legend as an HTML list that wraps to the available width. */
 export function renderKey(
   language: Language = 'en',
-  of: readonly (keyof typeof meanings)[] = ['nodes', 'messages', 'logs'],
+  sections: readonly (keyof typeof meanings)[] = ['nodes', 'messages', 'logs'],
 ): string {
-  const entries = of.flatMap((kind) => meanings[kind]);
+  const entries = sections.flatMap((kind) => meanings[kind]);
   const items = entries.map(
     ([drawing, en, zh]) =>
       `<li><svg class="diagram" viewBox="0 0 18 18" aria-hidden="true">${drawing}</svg> ${language === 'en' ? en : zh}</li>`,

@@ -1,4 +1,4 @@
-/** A node's log as a strip of entries: terms by colour, and how far each part of it has come. */
+/** Renders a node's log as a row of entries, coloured by term. */
 import { escaped } from '../../support/escape.ts';
 import { termColour } from './colours.ts';
 import type { NodeMoment } from './moment.ts';
@@ -6,28 +6,31 @@ import type { NodeMoment } from './moment.ts';
 const entryWidth = 21;
 const entryHeight = 24;
 
-/** The numbers of the entries, to stand above logs that begin with the same one. Those of `marked` stand out. */
+/**
+ * Renders the log indexes as a header for logs that start at `fromIndex`. Indexes in `marked` are
+ * highlighted.
+ */
 export function renderIndexes(fromIndex: number, count: number, marked: readonly number[] = []): string {
   const size = Math.min(9, 32 / String(fromIndex + count).length);
   const numbers = Array.from({ length: count }, (_, at) => {
     const x = (at + 0.5) * entryWidth;
-    const looks = marked.includes(fromIndex + at) ? 'marked' : 'soft';
-    return `<text class="${looks}" style="font-size:${size}px" x="${x}" y="10">${fromIndex + at}</text>`;
+    const style = marked.includes(fromIndex + at) ? 'marked' : 'soft';
+    return `<text class="${style}" style="font-size:${size}px" x="${x}" y="10">${fromIndex + at}</text>`;
   });
   return `<svg class="diagram log" viewBox="0 0 ${count * entryWidth + 2} 13" aria-hidden="true">${numbers.join('')}</svg>`;
 }
 
-/** Committed entries are full, others pale. Entries that are not on disk yet have a dashed edge. */
+/** Committed entries are solid and uncommitted entries are pale. Unflushed entries have a dashed border. */
 export function renderLog(node: NodeMoment, fromIndex: number, count: number): string {
   const { entries, snapshotIndex, commitIndex, flushedIndex } = node;
   const x = (index: number): number => (index - fromIndex) * entryWidth + 1;
   const covered = Math.min(snapshotIndex - fromIndex + 1, count);
   const visibleEntries = entries.filter(({ index }) => index >= fromIndex && index < fromIndex + count);
   return [
-    `<svg class="diagram log" viewBox="0 0 ${count * entryWidth + 2} ${entryHeight + 2}" role="img" aria-label="the log of ${escaped(node.id)}: up to entry ${node.lastIndex}, committed up to ${commitIndex}">`,
+    `<svg class="diagram log" viewBox="0 0 ${count * entryWidth + 2} ${entryHeight + 2}" role="img" aria-label="log of ${escaped(node.id)}: last index ${node.lastIndex}, commit index ${commitIndex}">`,
     `<rect x="1" y="1" width="${count * entryWidth - 2}" height="${entryHeight - 2}" rx="3" fill="var(--surface)"/>`,
     covered > 0
-      ? `<rect x="1" y="6" width="${covered * entryWidth - 2}" height="12" rx="6" fill="var(--line)"><title>in the snapshot up to ${snapshotIndex}</title></rect>`
+      ? `<rect x="1" y="6" width="${covered * entryWidth - 2}" height="12" rx="6" fill="var(--line)"><title>snapshot up to index ${snapshotIndex}</title></rect>`
       : '',
     ...visibleEntries.map(({ index, term, says }) => {
       const isCommitted = index <= commitIndex;

@@ -1,20 +1,23 @@
-/** A cluster at one moment: all of it in the simulator, and the statuses of real nodes. */
+/**
+ * The data that the diagrams render. The simulator provides every field; for real nodes only the status is
+ * available.
+ */
 
 export type NodeState = 'down' | 'starting' | 'up' | 'paused';
-/** `pre-candidate`: it asks whether it could win, and calls no election yet (thesis §9.6). Real nodes do not tell. */
+/** A `pre-candidate` is in the pre-vote phase (thesis §9.6). Real nodes do not report this role. */
 export type NodeRole = 'leader' | 'follower' | 'pre-candidate' | 'candidate' | 'learner' | 'idle';
 
-/** How long a node goes on waiting for a leader. */
+/** A node's election timer. */
 interface Timer {
   readonly endNs: number;
-  /** The longest time-out that a node may draw: the same for all, so that they can be compared. */
+  /** The maximum election timeout. All timers are rendered on this scale, so that they can be compared. */
   readonly longestNs: number;
 }
 
 export interface LoggedEntry {
   readonly index: number;
   readonly term: number;
-  /** The entry in a few words, such as `x ← 7`. */
+  /** A short description of the entry, such as `x ← 7`. */
   readonly says: string;
 }
 
@@ -25,23 +28,23 @@ export interface NodeMoment {
   readonly term: number;
   readonly votedFor: string | null;
   readonly leader: string | null;
-  /** Entries up to here are in the snapshot; those after it are `entries`, if they are known. */
+  /** The last index that the snapshot covers. `entries` contains the later entries, if they are known. */
   readonly snapshotIndex: number;
   readonly entries: readonly LoggedEntry[];
   readonly lastIndex: number;
-  /** Up to here the log is on disk. */
+  /** The last log index that is flushed to disk. */
   readonly flushedIndex: number;
   readonly commitIndex: number;
   readonly registers: ReadonlyMap<string, string>;
   readonly voters: readonly string[];
-  /** In a joint configuration, the voters that are being left. */
+  /** The old voters of a joint configuration. */
   readonly outgoing: readonly string[];
-  /** The voters that are for it, until it has committed something as a leader. */
+  /** The nodes that voted for this node. Cleared once it commits an entry as leader. */
   readonly votes?: readonly string[];
   readonly timer?: Timer;
 }
 
-/** A node before it has told anything. */
+/** Returns the state of a node that has not reported anything yet. */
 export function unheard(id: string): NodeMoment {
   return {
     ...{ id, state: 'down', role: 'idle', term: 0, votedFor: null, leader: null },
@@ -50,25 +53,25 @@ export function unheard(id: string): NodeMoment {
   };
 }
 
-/** The node's state and role in a word. */
-export function standingWord({ state, role }: Pick<NodeMoment, 'state' | 'role'>): string {
+/** Returns the role of a running node, and otherwise its process state, such as `down`. */
+export function describeRole({ state, role }: Pick<NodeMoment, 'state' | 'role'>): string {
   if (state !== 'up') return state;
   return role === 'pre-candidate' ? 'pre-vote' : role;
 }
 
-/** The kinds of messages that a reader tells apart. */
+/** The message categories that the diagrams distinguish by colour. */
 export type Topic = 'election' | 'entries' | 'answer' | 'refusal' | 'heartbeat' | 'snapshot';
 
-/** A message on its way, from its leaving to its end. */
+/** One message, from when it is sent until it arrives or is lost. */
 export interface Passage {
   readonly id: number;
   readonly from: string;
   readonly to: string;
   readonly topic: Topic;
-  /** The message in a few words. */
+  /** A short description of the message. */
   readonly says: string;
   readonly sentNs: number;
-  /** When it arrives or is lost; undefined while a link holds it back. */
+  /** When the message arrives or is lost. Undefined while a network fault holds it back. */
   readonly endNs: number | undefined;
   readonly fate: 'under way' | 'arrived' | 'lost';
 }
@@ -78,15 +81,17 @@ export interface LinkCut {
   readonly to: string;
 }
 
+/** The state of the cluster at one point in time. */
 export interface Moment {
   readonly atNs: number;
   readonly nodes: readonly NodeMoment[];
-  /** Under way at this moment. */
+  /** The messages in flight. */
   readonly passages: readonly Passage[];
   readonly cuts: readonly LinkCut[];
 }
 
-export interface Standing {
+/** A time span in which a node's state, role and term do not change. */
+export interface RoleSpan {
   readonly node: string;
   readonly fromNs: number;
   readonly toNs: number;
@@ -95,19 +100,19 @@ export interface Standing {
   readonly term: number;
 }
 
-/** An instant worth a mark, such as a broken rule. */
+/** A violation to mark in the diagram: of a Raft rule, or of linearizability (`client`). */
 export interface Mark {
   readonly node: string;
   readonly atNs: number;
   readonly kind: 'rule' | 'client';
 }
 
-/** A piece of time, for a diagram in which it runs from left to right. */
+/** The input of a space-time diagram: everything that happened between two times. */
 export interface Stretch {
   readonly fromNs: number;
   readonly toNs: number;
   readonly nodes: readonly string[];
-  readonly standings: readonly Standing[];
+  readonly standings: readonly RoleSpan[];
   readonly passages: readonly Passage[];
   readonly marks: readonly Mark[];
 }

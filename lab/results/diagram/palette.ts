@@ -1,4 +1,4 @@
-/** The colours of all pages and their canvases, for light and for dark. */
+/** The colours of all pages and canvases, in the light and the dark theme. */
 const palette: Readonly<Record<string, readonly [light: string, dark: string]>> = {
   background: ['#ffffff', '#12161c'],
   surface: ['#f6f7f9', '#1a2028'],
@@ -44,7 +44,7 @@ function variables(theme: 0 | 1): string {
   return [`color-scheme:${theme === 0 ? 'light' : 'dark'}`, ...lines].join(';');
 }
 
-/** Follows the system, until the reader chooses. */
+/** The theme follows the system setting unless `data-theme` overrides it. */
 export const paletteCss = [
   `:root{${variables(0)}}`,
   `@media (prefers-color-scheme:dark){:root:not([data-theme=light]){${variables(1)}}}`,

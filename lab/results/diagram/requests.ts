@@ -1,49 +1,53 @@
-/** The latest requests of clients, with their answers. */
+/** The table of the most recent client requests and their responses. */
 import { escaped } from '../../support/escape.ts';
 import type { ClientEvent } from '../../formats/history/history.ts';
 
-/** As many as fit beside the picture. */
+/** The number of rows that fit next to the cluster diagram. */
 const shownMax = 8;
 
-/** A client's request, and its answer if it has one. */
+/** A client request and, once it has completed, its response. */
 interface Request {
   readonly invocation: ClientEvent;
   readonly completion: ClientEvent | undefined;
 }
 
 const words = {
-  none: { en: 'Nobody has asked for anything yet.', zh: '还没有人提出请求。' },
-  waits: { en: 'waits', zh: '等待中' },
-  fail: { en: 'refused', zh: '被拒绝' },
+  none: { en: 'No requests yet.', zh: '还没有请求。' },
+  waits: { en: 'pending', zh: '等待中' },
+  fail: { en: 'rejected', zh: '被拒绝' },
   info: { en: 'unknown', zh: '未知' },
-  nothing: { en: 'nothing', zh: '空' },
+  nothing: { en: 'not set', zh: '空' },
 } as const;
-type Say = (name: keyof typeof words) => string;
+type Translate = (name: keyof typeof words) => string;
 
 export class LatestRequests {
-  /** The newest first. */
+  /** Newest first. */
   #all: readonly Request[] = [];
 
   see(event: ClientEvent): void {
     if (event.type === 'invoke')
       this.#all = [{ invocation: event, completion: undefined }, ...this.#all.slice(0, shownMax - 1)];
     else
-      this.#all = this.#all.map((one) =>
-        one.completion === undefined && one.invocation.process === event.process
-          ? { ...one, completion: event }
-          : one,
+      this.#all = this.#all.map((request) =>
+        request.completion === undefined && request.invocation.process === event.process
+          ? { ...request, completion: event }
+          : request,
       );
   }
 
   rows(language: 'en' | 'zh' = 'en'): string {
-    const say: Say = (name) => words[name][language];
-    if (this.#all.length === 0) return `<tr><td>${say('none')}</td></tr>`;
-    return this.#all.map((request) => row(request, say)).join('');
+    const translate: Translate = (name) => words[name][language];
+    if (this.#all.length === 0) return `<tr><td>${translate('none')}</td></tr>`;
+    return this.#all.map((request) => row(request, translate)).join('');
   }
 }
 
-function row({ invocation, completion }: Request, say: Say): string {
-  const cells = [completion?.node ?? invocation.node, requestWords(invocation), answerWords(completion, say)];
+function row({ invocation, completion }: Request, translate: Translate): string {
+  const cells = [
+    completion?.node ?? invocation.node,
+    formatRequest(invocation),
+    formatResponse(completion, translate),
+  ];
   return [
     `<tr class="${completion?.type ?? ''}"><td class="soft">${(invocation.time / 1e9).toFixed(2)} s</td>`,
     ...cells.map((cell) => `<td>${escaped(cell)}</td>`),
@@ -51,16 +55,16 @@ function row({ invocation, completion }: Request, say: Say): string {
   ].join('');
 }
 
-/** A client's request in a few signs, such as `x ← 7`. */
-function requestWords({ f, key, value }: ClientEvent): string {
+/** Formats a request compactly, such as `x ← 7`. */
+function formatRequest({ f, key, value }: ClientEvent): string {
   if (f === 'read') return `${key}?`;
   if (f === 'write') return `${key} ← ${value}`;
   return 'to' in value ? `${key}: ${value.from ?? '∅'} → ${value.to}` : key;
 }
 
-function answerWords(completion: Request['completion'], say: Say): string {
-  if (completion === undefined) return say('waits');
-  if (completion.type === 'fail' || completion.type === 'info') return say(completion.type);
-  if (completion.f === 'read') return completion.value ?? say('nothing');
+function formatResponse(completion: Request['completion'], translate: Translate): string {
+  if (completion === undefined) return translate('waits');
+  if (completion.type === 'fail' || completion.type === 'info') return translate(completion.type);
+  if (completion.f === 'read') return completion.value ?? translate('nothing');
   return completion.f === 'cas' && 'swapped' in completion.value && !completion.value.swapped ? '✗' : '✓';
 }

@@ -1,49 +1,49 @@
-/** The nodes in a ring, with the messages between them at one moment. */
+/** Renders the nodes in a ring, with the messages that are in flight between them. */
 import { escaped } from '../../support/escape.ts';
 import { termColour } from './colours.ts';
-import { standingWord, type Moment, type NodeMoment, type NodeRole, type Passage } from './moment.ts';
+import { describeRole, type Moment, type NodeMoment, type NodeRole, type Passage } from './moment.ts';
 
 const width = 560;
 const height = 470;
 const centre = { x: width / 2, y: height / 2 + 4 };
 const radius = 172;
 const nodeRadius = 34;
-/** Messages keep to the right of their link, so that two ways do not hide each other. */
+/** Messages travel on the right-hand side of their link, so that the two directions do not overlap. */
 const laneOffset = 7;
 const ballotWidth = 9;
-const mayCallElections: ReadonlySet<NodeRole> = new Set(['follower', 'pre-candidate', 'candidate']);
+const rolesWithElectionTimer: ReadonlySet<NodeRole> = new Set(['follower', 'pre-candidate', 'candidate']);
 
 interface Point {
   readonly x: number;
   readonly y: number;
 }
 
-/** @returns an SVG; nodes have `data-node`, and links `data-link`, for pages that act on them */
+/** Returns an SVG. Nodes have a `data-node` and links a `data-link` attribute, for click handlers. */
 export function renderRing(moment: Moment): string {
   const { nodes, passages, atNs } = moment;
-  const places = new Map(nodes.map(({ id }, at) => [id, placeOf(at, nodes.length)]));
+  const positions = new Map(nodes.map(({ id }, at) => [id, positionOf(at, nodes.length)]));
   return [
-    `<svg class="diagram" viewBox="0 0 ${width} ${height}" role="img" aria-label="the nodes and the messages between them">`,
-    ...linksOf(moment, places),
-    ...passages.flatMap((passage) => dot(passage, atNs, places)),
-    ...nodes.map((node) => drawnNode(node, places.get(node.id) ?? centre, atNs)),
+    `<svg class="diagram" viewBox="0 0 ${width} ${height}" role="img" aria-label="nodes and messages in flight">`,
+    ...linksOf(moment, positions),
+    ...passages.flatMap((transmission) => dot(transmission, atNs, positions)),
+    ...nodes.map((node) => renderNode(node, positions.get(node.id) ?? centre, atNs)),
     '</svg>',
   ].join('');
 }
 
-function placeOf(at: number, count: number): Point {
+function positionOf(at: number, count: number): Point {
   const angle = (2 * Math.PI * at) / count - Math.PI / 2;
   return { x: centre.x + radius * Math.cos(angle), y: centre.y + radius * Math.sin(angle) };
 }
 
-function linksOf({ nodes, cuts }: Moment, places: ReadonlyMap<string, Point>): string[] {
+function linksOf({ nodes, cuts }: Moment, positions: ReadonlyMap<string, Point>): string[] {
   return nodes.flatMap(({ id: one }, at) =>
     nodes.slice(at + 1).map(({ id: other }) => {
       const isCut = cuts.some(
         ({ from, to }) => (from === one && to === other) || (from === other && to === one),
       );
-      const from = places.get(one) ?? centre;
-      const to = places.get(other) ?? centre;
+      const from = positions.get(one) ?? centre;
+      const to = positions.get(other) ?? centre;
       const ends = `x1="${round(from.x)}" y1="${round(from.y)}" x2="${round(to.x)}" y2="${round(to.y)}"`;
       const name = escaped(`${one} ${other}`);
       return `<g class="link-hold" data-link="${name}"><line class="grip" ${ends}/><line class="link${isCut ? ' cut' : ''}" ${ends}/></g>`;
@@ -54,14 +54,14 @@ function linksOf({ nodes, cuts }: Moment, places: ReadonlyMap<string, Point>): s
 function dot(
   { from, to, topic, says, sentNs, endNs }: Passage,
   atNs: number,
-  places: ReadonlyMap<string, Point>,
+  positions: ReadonlyMap<string, Point>,
 ): string[] {
-  const begin = places.get(from);
-  const end = places.get(to);
+  const begin = positions.get(from);
+  const end = positions.get(to);
   if (begin === undefined || end === undefined) return [];
   const length = Math.hypot(end.x - begin.x, end.y - begin.y);
   const along = { x: (end.x - begin.x) / length, y: (end.y - begin.y) / length };
-  // A message that is held back waits near its sender.
+  // A message that a fault holds back is shown near its sender.
   const share = endNs === undefined ? 0.06 : (atNs - sentNs) / Math.max(1, endNs - sentNs);
   const way = nodeRadius + share * (length - 2 * nodeRadius);
   const x = begin.x + along.x * way - along.y * laneOffset;
@@ -74,28 +74,30 @@ function dot(
   ];
 }
 
-function drawnNode(node: NodeMoment, { x, y }: Point, atNs: number): string {
+function renderNode(node: NodeMoment, { x, y }: Point, atNs: number): string {
   const { id, state, role, term } = node;
   return [
     `<g class="node ${state} ${state === 'down' ? '' : role}" style="--term:${termColour(term)}" data-node="${escaped(id)}" transform="translate(${round(x)} ${round(y)})">`,
     `<circle class="body" r="${nodeRadius}"/>`,
-    waiting(node, atNs),
+    electionTimer(node, atNs),
     ...ballots(node),
     `<text class="name" y="1">${escaped(id)}</text>`,
     `<text class="name" style="font-size:11px;font-weight:500" y="16">term ${term}</text>`,
-    `<text class="soft" y="${nodeRadius + 18}">${standingWord(node)}</text>`,
+    `<text class="soft" y="${nodeRadius + 18}">${describeRole(node)}</text>`,
     '</g>',
   ].join('');
 }
 
-/** An arc as long as the rest of the node's time-out: the node with the shortest one is next to call an election. */
-function waiting({ state, role, timer }: NodeMoment, atNs: number): string {
-  if (timer === undefined || state !== 'up' || !mayCallElections.has(role)) return '';
+/**
+ * Renders the remaining election timeout as an arc. The node with the shortest arc starts the next election.
+ */
+function electionTimer({ state, role, timer }: NodeMoment, atNs: number): string {
+  if (timer === undefined || state !== 'up' || !rolesWithElectionTimer.has(role)) return '';
   const left = Math.max(0, (timer.endNs - atNs) / timer.longestNs);
   return `<circle class="timer" r="${nodeRadius + 5}" pathLength="1" stroke-dasharray="${left.toFixed(3)} 1" transform="rotate(-90)"/>`;
 }
 
-/** A dot for each voter, full if it voted for this node. */
+/** Renders one dot per voter, filled if that voter voted for this node. */
 function ballots({ voters, outgoing, votes = [] }: NodeMoment): string[] {
   if (votes.length === 0) return [];
   const all = [...new Set([...voters, ...outgoing])];

@@ -1,37 +1,37 @@
-/** A stretch of time: a lane for each node, and an arrow for each message from its leaving to its arrival. */
+/** Renders a space-time diagram: one lane per node, and one arrow per message from sender to receiver. */
 import { escaped } from '../../support/escape.ts';
 import { termColour } from './colours.ts';
-import { standingWord, type Mark, type Passage, type Standing, type Stretch } from './moment.ts';
+import { describeRole, type Mark, type Passage, type RoleSpan, type Stretch } from './moment.ts';
 import { round } from './ring.ts';
 
 const width = 760;
 const left = 34;
 const top = 22;
 const laneHeight = 52;
-/** About this number of grid lines, each with its time. */
+/** The approximate number of labelled grid lines. */
 const gridLines = 6;
 const stepsMs = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000];
 
-/** @param nowNs the present moment, marked by a line */
-export function renderSpaceTime(stretch: Stretch, nowNs?: number): string {
-  const { fromNs, toNs, nodes, standings, passages, marks } = stretch;
+/** @param nowNs the current time, which is marked by a vertical line */
+export function renderSpaceTime(timeWindow: Stretch, nowNs?: number): string {
+  const { fromNs, toNs, nodes, standings, passages, marks } = timeWindow;
   const height = top + nodes.length * laneHeight;
   const x = (atNs: number): number =>
-    round(left + ((clamped(atNs, stretch) - fromNs) / Math.max(1, toNs - fromNs)) * (width - left - 8));
+    round(left + ((clamped(atNs, timeWindow) - fromNs) / Math.max(1, toNs - fromNs)) * (width - left - 8));
   const y = (node: string): number => top + (nodes.indexOf(node) + 0.5) * laneHeight;
-  const isDrawn = (node: string): boolean => nodes.includes(node);
+  const hasLane = (node: string): boolean => nodes.includes(node);
   return [
     `<svg class="diagram" viewBox="0 0 ${width} ${height}" role="img" aria-label="messages between the nodes from ${inMs(fromNs)} to ${inMs(toNs)}">`,
-    ...grid(stretch, x, height),
+    ...grid(timeWindow, x, height),
     ...nodes.map(
       (node) =>
-        `<text x="14" y="${y(node) + 4}">${escaped(node)}</text><text class="again" x="${width - 14}" y="${y(node) - 8}">${escaped(node)}</text>`,
+        `<text x="14" y="${y(node) + 4}">${escaped(node)}</text><text class="end-label" x="${width - 14}" y="${y(node) - 8}">${escaped(node)}</text>`,
     ),
-    ...standings.filter(({ node }) => isDrawn(node)).map((standing) => lane(standing, x, y)),
+    ...standings.filter(({ node }) => hasLane(node)).map((span) => lane(span, x, y)),
     ...passages
-      .filter(({ from, to }) => isDrawn(from) && isDrawn(to))
-      .flatMap((passage) => arrow(passage, toNs, x, y)),
-    ...marks.filter(({ node }) => isDrawn(node)).map((mark) => drawnMark(mark, x, y)),
+      .filter(({ from, to }) => hasLane(from) && hasLane(to))
+      .flatMap((transmission) => arrow(transmission, toNs, x, y)),
+    ...marks.filter(({ node }) => hasLane(node)).map((mark) => renderMark(mark, x, y)),
     nowNs === undefined
       ? ''
       : `<line class="now" x1="${x(nowNs)}" x2="${x(nowNs)}" y1="${top - 6}" y2="${height}"/>`,
@@ -59,30 +59,30 @@ function grid({ fromNs, toNs }: Stretch, x: Across, height: number): string[] {
   return lines;
 }
 
-function lane({ node, fromNs, toNs, state, role, term }: Standing, x: Across, y: Down): string {
-  const looks = state === 'down' || state === 'starting' ? 'down' : `${state} ${role}`;
-  return `<line class="lane ${looks}" style="--term:${termColour(term)}" x1="${x(fromNs)}" x2="${x(toNs)}" y1="${y(node)}" y2="${y(node)}"><title>${escaped(node)}: ${standingWord({ state, role })}, term ${term}</title></line>`;
+function lane({ node, fromNs, toNs, state, role, term }: RoleSpan, x: Across, y: Down): string {
+  const style = state === 'down' || state === 'starting' ? 'down' : `${state} ${role}`;
+  return `<line class="lane ${style}" style="--term:${termColour(term)}" x1="${x(fromNs)}" x2="${x(toNs)}" y1="${y(node)}" y2="${y(node)}"><title>${escaped(node)}: ${describeRole({ state, role })}, term ${term}</title></line>`;
 }
 
-function arrow(passage: Passage, toNs: number, x: Across, y: Down): string[] {
-  const { from, to, topic, says, sentNs, endNs = toNs, fate } = passage;
+function arrow(transmission: Passage, toNs: number, x: Across, y: Down): string[] {
+  const { from, to, topic, says, sentNs, endNs = toNs, fate } = transmission;
   const begin = { x: x(sentNs), y: y(from) };
-  // A lost message ends half-way.
+  // The arrow of a lost message stops halfway.
   const isLost = fate === 'lost';
   const part = isLost ? 0.5 : endNs > toNs ? (toNs - sentNs) / (endNs - sentNs) : 1;
   const end = { x: x(Math.min(endNs, toNs)), y: begin.y + (y(to) - begin.y) * part };
   const line = `<line class="${topic}${isLost ? ' lost' : ''}" stroke-width="${topic === 'heartbeat' ? 0.6 : 1.6}" x1="${begin.x}" y1="${begin.y}" x2="${end.x}" y2="${round(end.y)}"><title>${escaped(`${from} → ${to}: ${says}${isLost ? ' (lost)' : ''}`)}</title></line>`;
-  const isThere = fate === 'arrived' && endNs <= toNs;
-  if (topic === 'heartbeat' || (!isThere && !isLost)) return [line];
+  const hasArrived = fate === 'arrived' && endNs <= toNs;
+  if (topic === 'heartbeat' || (!hasArrived && !isLost)) return [line];
   const tip = isLost
     ? `<text style="fill:var(--failed)" x="${end.x}" y="${round(end.y) + 4}">×</text>`
     : `<circle class="${topic}" cx="${end.x}" cy="${end.y}" r="2.6"/>`;
   return [line, tip];
 }
 
-function drawnMark({ node, atNs, kind }: Mark, x: Across, y: Down): string {
+function renderMark({ node, atNs, kind }: Mark, x: Across, y: Down): string {
   const at = { x: x(atNs), y: y(node) };
-  const title = kind === 'rule' ? 'a rule is broken' : 'a client is misled';
+  const title = kind === 'rule' ? 'Raft rule violated' : 'linearizability violated';
   return `<path class="mark" d="M${at.x} ${at.y - 7}l6 11h-12z"><title>${title}</title></path>`;
 }
 

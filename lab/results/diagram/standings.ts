@@ -1,18 +1,20 @@
-import type { NodeMoment, Standing } from './moment.ts';
+import type { NodeMoment, RoleSpan } from './moment.ts';
 
-/** The state, role and term of each node over time. A standing ends when one of them changes. */
+/**
+ * Records the state, role and term of each node over time. A new span starts whenever one of them changes.
+ */
 export class Standings {
-  readonly #all: Standing[] = [];
+  readonly #all: RoleSpan[] = [];
 
   take(node: string, { state, role, term }: Pick<NodeMoment, 'state' | 'role' | 'term'>, atNs: number): void {
-    const at = this.#all.findLastIndex((one) => one.node === node);
+    const at = this.#all.findLastIndex((span) => span.node === node);
     const before = this.#all[at];
     if (before?.state === state && before.role === role && before.term === term) return;
     if (before !== undefined) this.#all[at] = { ...before, toNs: atNs };
     this.#all.push({ node, fromNs: atNs, toNs: Infinity, state, role, term });
   }
 
-  between(fromNs: number, toNs: number): readonly Standing[] {
-    return this.#all.filter((one) => one.toNs > fromNs && one.fromNs < toNs);
+  between(fromNs: number, toNs: number): readonly RoleSpan[] {
+    return this.#all.filter((span) => span.toNs > fromNs && span.fromNs < toNs);
   }
 }

@@ -4,7 +4,7 @@ import { paletteCss } from '../diagram/palette.ts';
 import { escaped } from '../../support/escape.ts';
 import type { Text } from '../story/text.ts';
 
-/** Common to all pages. */
+/** The base styles of all pages. */
 const baseCss = [
   '*{box-sizing:border-box}',
   'body{margin:0;background:var(--background);color:var(--text);font:15px/1.5 ui-sans-serif,system-ui,"Segoe UI",Roboto,"DejaVu Sans","Noto Sans CJK SC",sans-serif}',
@@ -18,14 +18,17 @@ const baseCss = [
   'summary{cursor:pointer}',
   'a{color:var(--accent)}',
   '.soft{color:var(--soft)}',
-  // Verdicts, wherever they stand.
+  // Each verdict class sets the colours for the element that has it.
   '.pass{--colour:var(--pass);--tint:var(--pass-soft)}',
   '.fail{--colour:var(--failed);--tint:var(--failed-soft)}',
   '.undecided{--colour:var(--undecided);--tint:var(--undecided-soft)}',
   '.error{--colour:var(--error);--tint:var(--error-soft)}',
 ].join('\n');
 
-/** The style of a page with drawings: the common sheets, and then these, by their paths below `lab`. */
+/**
+ * Returns the CSS for a page with diagrams: the common styles, followed by the files at `paths` (relative to
+ * `lab`).
+ */
 export function styleSheets(...paths: readonly string[]): string {
   const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
   return [diagramCss, ...['results/report/page/common.css', ...paths].map(read)].join('\n');
@@ -34,12 +37,12 @@ export function styleSheets(...paths: readonly string[]): string {
 const policies = {
   'no scripts': '',
   scripts: "; script-src 'unsafe-inline'",
-  /** These scripts may also speak to the server that the page came from. */
+  /** Also allows scripts to connect to the server that served the page. */
   'connected scripts': "; script-src 'unsafe-inline'; connect-src 'self'",
 };
 export type Scripts = keyof typeof policies;
 
-/** A page in one file, which needs no network, and may load nothing. */
+/** Returns a self-contained HTML page. Its content security policy forbids loading external resources. */
 export function htmlPage(
   title: string,
   css: string,
@@ -65,11 +68,14 @@ export function htmlPage(
   ].join('\n');
 }
 
-/** An element of the page, with its text in Chinese for the browsers that prefer that. */
+/**
+ * Returns an element with English text. The page script swaps in the Chinese text if the browser prefers
+ * Chinese.
+ */
 export function bilingual(tag: string, { en, zh }: Text, attributes = ''): string {
   return `<${tag} ${attributes} data-zh="${escaped(zh)}">${escaped(en)}</${tag}>`;
 }
 
-/** Explains the lab's own words in evidence and on the timeline; HTML. */
+/** HTML that explains the notation used in the evidence and on the timeline. */
 export const lexicon =
-  'Times count from the start of the run. A <b>process</b> is a client of the lab; after an unknown answer it goes on under a new number. <code>c14-22</code> is the 22nd value that client 14 wrote.';
+  'Times are measured from the start of the run. A <b>process</b> is a test client; after a request with an unknown outcome, the client continues under a new process number. <code>c14-22</code> is the 22nd value that client 14 wrote.';

@@ -1,9 +1,9 @@
-/** `report.html`: the story or the verdict, the timeline, the evidence, and the numbers, in one file. */
+/** Renders `report.html`: the failure story or the verdict, the timeline, the evidence and the statistics. */
 import type { Story } from '../story/story.ts';
 import { buildStory } from '../story/tell-story.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { escaped } from '../../support/escape.ts';
-import { harmless, headline } from './headline.ts';
+import { ruleViolationNote, headline } from './headline.ts';
 import { bilingual, htmlPage, lexicon, styleSheets } from './html-page.ts';
 import type { RunInfo } from './run-info.ts';
 import { packedData } from './packed-data.ts';
@@ -15,7 +15,7 @@ import { coverageTable, faultTable, latencyTable, planDetails } from './tables.t
 import { timelineData } from './timeline-data.ts';
 import { joinedScript } from './page-script.ts';
 
-/** The style sheet and the program that are part of every report. */
+/** The style sheet and the script that are inlined into every report. */
 const pageCss = styleSheets('results/report/page/page.css', 'results/report/page/story.css');
 export const pageScript = joinedScript(new URL('./page/main.mjs', import.meta.url));
 
@@ -51,10 +51,10 @@ export function renderHtml(judgement: Judgement, results: Results, info: RunInfo
   return htmlPage(`${results.verdict}: ${info.runId}`, pageCss, body, 'scripts');
 }
 
-/** A failure begins with its story, any other run with the verdict and its numbers. */
+/** The header shows the story's headline for a failed run, and otherwise the verdict and the statistics. */
 function pageHeader(judgement: Judgement, results: Results, info: RunInfo, story: Story | undefined): string {
-  const theme = '<button id="theme" title="light or dark">◐</button>';
-  const note = harmless(judgement);
+  const theme = '<button id="theme" title="switch between light and dark theme">◐</button>';
+  const note = ruleViolationNote(judgement);
   const top =
     story === undefined
       ? [
@@ -78,9 +78,9 @@ function runFacts(
     ...(proxy === null ? [] : [['proxy', describeProxy(proxy)] satisfies [string, string]]),
     ['node', node],
     ['seed', String(seed)],
-    ['operations', `${operations.ok} ok, ${operations.fail} refused, ${operations.info} unknown`],
-    ['rate', `${okPerSecond} ok a second`],
-    ['clients and faults', `${(durationsMs.run / 1_000).toFixed(1)} s, checked in ${durationsMs.check} ms`],
+    ['operations', `${operations.ok} ok, ${operations.fail} rejected, ${operations.info} unknown`],
+    ['throughput', `${okPerSecond} ok/s`],
+    ['duration', `${(durationsMs.run / 1_000).toFixed(1)} s, checked in ${durationsMs.check} ms`],
   ];
   return [
     `<ul class="facts row">${facts.map(([name, value]) => `<li><span class="soft">${name}</span><b>${escaped(value)}</b></li>`).join('')}</ul>`,
@@ -92,13 +92,13 @@ const swatches: readonly (readonly [name: string, colour: string])[] = [
   ['read', 'read'],
   ['write', 'write'],
   ['compare-and-set', 'cas'],
-  ['refused', 'fail'],
+  ['rejected', 'fail'],
   ['unknown', 'info'],
   ['fault', 'fault'],
   ['candidate', 'candidate'],
   ['node down', 'down'],
   ['paused', 'paused'],
-  ['the lab stood still', 'lag-veil'],
+  ['test runner stalled', 'lag-veil'],
 ];
 
 const timelineSection = [
@@ -107,14 +107,14 @@ const timelineSection = [
   `<p class="small">${lexicon}</p>`,
   '<div class="row buttons">',
   '<button id="zoom-in" title="zoom in (+)">+</button><button id="zoom-out" title="zoom out (−)">−</button><button id="zoom-all" title="the whole run (0)">whole run</button>',
-  '<select id="key" aria-label="emphasise one key"><option value="">all keys</option></select>',
-  '<button id="forget" hidden>forget the evidence</button>',
+  '<select id="key" aria-label="highlight one key"><option value="">all keys</option></select>',
+  '<button id="forget" hidden>clear highlight</button>',
   '<span id="span" class="mono"></span>',
-  '<span class="hint small">drag moves · Ctrl + wheel or double-click zooms · drag over the strip chooses · keys + − 0 ← →, with Shift for the cursor</span>',
+  '<span class="hint small">drag to pan · Ctrl + wheel or double-click to zoom · drag over the overview to select · keys: + − 0 ← →, Shift + ← → for the cursor</span>',
   '</div>',
-  '<div class="stage"><canvas id="overview" aria-label="the whole run in short"></canvas><canvas id="timeline" tabindex="0" aria-label="timeline of the run"></canvas>',
+  '<div class="stage"><canvas id="overview" aria-label="overview of the run"></canvas><canvas id="timeline" tabindex="0" aria-label="timeline of the run"></canvas>',
   '<div id="cursor"></div>',
-  '<details id="nodes" open><summary>Nodes at <b></b>, as they had last answered</summary><div class="scroll" tabindex="0"><table></table></div></details>',
+  '<details id="nodes" open><summary>Last reported node status at <b></b></summary><div class="scroll" tabindex="0"><table></table></div></details>',
   '</div>',
   '<div class="legend row small">',
   ...swatches.map(([name, colour]) => `<span><i style="--swatch:var(--${colour})"></i>${name}</span>`),
@@ -123,6 +123,6 @@ const timelineSection = [
 ].join('\n');
 
 function footer(info: RunInfo): string {
-  const again = [`raft-lab check ${info.directory}`, ...(info.replay === undefined ? [] : [info.replay])];
-  return `<footer class="small">${again.map((command) => `<code>${escaped(command)}</code>`).join(' · ')}</footer>`;
+  const commands = [`raft-lab check ${info.directory}`, ...(info.replay === undefined ? [] : [info.replay])];
+  return `<footer class="small">${commands.map((command) => `<code>${escaped(command)}</code>`).join(' · ')}</footer>`;
 }

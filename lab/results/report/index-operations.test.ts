@@ -38,14 +38,14 @@ test('inLane finds every operation that overlaps the time range', () => {
 
 test('endsIn counts operations by completion time, including the last operation of the run', () => {
   const parts = [...index.endsIn(0, fromUs, toUs, 4)];
-  const answered = all.filter((at) => operations.outcome[at] === 0);
+  const succeeded = all.filter((at) => operations.outcome[at] === 0);
   const within = (from: number, to: number) =>
-    answered.filter((at) => endOf(at) >= from && endOf(at) < to).length;
+    succeeded.filter((at) => endOf(at) >= from && endOf(at) < to).length;
   expect(parts.slice(0, 3)).toEqual(
     [0, 1, 2].map((part) => within(fromUs + part * 50_000, fromUs + (part + 1) * 50_000)),
   );
-  const lastUs = Math.max(...answered.map(endOf));
-  expect([...index.endsIn(0, 0, lastUs, 7)].reduce((sum, count) => sum + count, 0)).toBe(answered.length);
+  const lastUs = Math.max(...succeeded.map(endOf));
+  expect([...index.endsIn(0, 0, lastUs, 7)].reduce((sum, count) => sum + count, 0)).toBe(succeeded.length);
 });
 
 test('withLines finds an operation by the history line of its invocation or of its completion', () => {

@@ -1,10 +1,12 @@
-/** Test cases as JUnit XML, which CI systems read. */
+/** Renders test cases as JUnit XML for CI systems. */
 import { escaped } from '../../support/escape.ts';
 
 export interface JunitCase {
   readonly name: string;
   readonly outcome: 'passed' | 'failure' | 'error' | 'skipped';
-  /** Why it did not pass, in a word, in a sentence, and with everything that shows it. */
+  /**
+   * For a test case that did not pass: a one-word category, a one-sentence message, and the full evidence.
+   */
   readonly type?: string;
   readonly message?: string;
   readonly text?: string;
@@ -36,7 +38,7 @@ function suiteLines({ name, ms, cases, properties = {}, output = [] }: TestSuite
   return [
     `  <testsuite name="${escaped(name)}" ${counts(cases, ms)}>`,
     ...(facts.length === 0 ? [] : ['    <properties>', ...facts, '    </properties>']),
-    ...cases.map((one) => `    ${caseLine(name, one)}`),
+    ...cases.map((testCase) => `    ${caseLine(name, testCase)}`),
     ...(output.length === 0 ? [] : [`    <system-out>${escaped(output.join('\n'))}</system-out>`]),
     '  </testsuite>',
   ];

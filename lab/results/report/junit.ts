@@ -1,7 +1,7 @@
 /**
- * `junit.xml`: each property is a test case. A violation is a failure. An undecided property, or a fault of the
- * lab, is an error. If the lab ended the run at a violation, undecided properties are skipped. Every
- * skipped fault, property and sub-check is a skipped test case.
+ * Renders `junit.xml`, with one test case per property. A violation is a failure. An inconclusive property or
+ * a lab failure is an error, except that inconclusive properties are skipped if the run was stopped early at
+ * a violation. Every skipped fault, property and sub-check is a skipped test case.
  */
 import { describeSkip } from '../../support/check-outcome.ts';
 import type { Evidence, PropertyResult } from '../../check/property.ts';
@@ -10,7 +10,7 @@ import { junitXml, type JunitCase } from './junit-xml.ts';
 import type { Results } from './results.ts';
 import { describeProxy } from './skips.ts';
 
-/** GitLab and Jenkins know a test by its class and name, which are the same in each run. */
+/** GitLab and Jenkins identify a test by class and name, so the class must be the same in every run. */
 const suite = 'raft-lab';
 
 export function renderJunit(judgement: Judgement, results: Results): string {
@@ -21,7 +21,7 @@ export function renderJunit(judgement: Judgement, results: Results): string {
     message: describeSkip(check),
   }));
   const endedEarly = judgement.verdict === 'fail' && !judgement.facts.phases.has('recover');
-  const cases = [...judgement.properties.map((one) => testCase(one, endedEarly)), ...skipped];
+  const cases = [...judgement.properties.map((property) => testCase(property, endedEarly)), ...skipped];
   const properties = {
     run,
     verdict,

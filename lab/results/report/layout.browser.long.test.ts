@@ -20,7 +20,7 @@ const failing = judge(run);
 const broken = failing.properties.find(({ verdict }) => verdict === 'fail');
 
 /** Returns three failed properties with eight pieces of evidence each. */
-function brokenThrice(): PropertyResult[] {
+function threeFailures(): PropertyResult[] {
   if (broken === undefined) throw new Error('expected the stale read to be found');
   const evidence = Array.from({ length: 8 }, () => broken.evidence).flat();
   return ['linearizable', 'alive', 'status-promises'].map((name) => ({ ...broken, name, evidence }));
@@ -30,7 +30,7 @@ const pages: Readonly<Record<string, Judgement>> = {
   failing,
   'failing three properties': {
     ...failing,
-    properties: [...brokenThrice(), ...failing.properties.filter(({ verdict }) => verdict !== 'fail')],
+    properties: [...threeFailures(), ...failing.properties.filter(({ verdict }) => verdict !== 'fail')],
   },
   'failing, with traces': judge({ ...run, traces: smallTraces }),
   inconclusive: judge(smallRun({ stale: false })),

@@ -1,4 +1,4 @@
-/** The role and state of each node over time, from its answers to `GET /status` and the faults. */
+/** Computes each node's role and state over time from its `GET /status` responses and the injected faults. */
 import type { NodeId, Status } from '../../formats/history/history.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import type { Uptime, Poll } from '../../check/facts/polls.ts';
@@ -11,11 +11,14 @@ export interface NodeBand {
   readonly toNs: number;
 }
 
-/** A node that does not answer for this long is shown as silent. */
+/** A longer gap between two status responses is shown as a gap in the node's band. */
 const silentAfterNs = 1_500_000_000;
-const shownAfterLastAnswerNs = 150_000_000;
+const shownAfterLastResponseNs = 150_000_000;
 
-/** In the order of time. A status holds until the next one, a pause or the end of the process. */
+/**
+ * Returns each node's bands in chronological order. A status lasts until the next status, a pause or a
+ * process exit.
+ */
 export function nodeBands({
   plan,
   pollsByNode,
@@ -40,11 +43,11 @@ function roleBands(polls: readonly Poll[], silent: readonly NodeBand[], endNs: n
   const bands: NodeBand[] = [];
   polls.forEach(({ status, answeredNs }, at) => {
     const nextNs = polls[at + 1]?.answeredNs ?? endNs;
-    const heardNs = nextNs - answeredNs > silentAfterNs ? answeredNs + shownAfterLastAnswerNs : nextNs;
+    const validUntilNs = nextNs - answeredNs > silentAfterNs ? answeredNs + shownAfterLastResponseNs : nextNs;
     const silencedNs = silent
       .filter((band) => band.toNs > answeredNs)
       .map((band) => Math.max(band.fromNs, answeredNs));
-    const toNs = Math.min(heardNs, ...silencedNs);
+    const toNs = Math.min(validUntilNs, ...silencedNs);
     const last = bands.at(-1);
     if (last?.state === status.role && last.term === status.term && last.toNs === answeredNs)
       bands[bands.length - 1] = { ...last, toNs };
@@ -55,8 +58,8 @@ function roleBands(polls: readonly Poll[], silent: readonly NodeBand[], endNs: n
 }
 
 function downBands(lives: readonly Uptime[], endNs: number): NodeBand[] {
-  return lives.flatMap((life, at): NodeBand[] => {
+  return lives.flatMap((uptime, at): NodeBand[] => {
     const upNs = lives[at + 1]?.fromNs ?? endNs;
-    return life.toNs >= upNs ? [] : [{ state: 'down', term: 0, fromNs: life.toNs, toNs: upNs }];
+    return uptime.toNs >= upNs ? [] : [{ state: 'down', term: 0, fromNs: uptime.toNs, toNs: upNs }];
   });
 }

@@ -24,13 +24,13 @@ const data = timelineData(run, []);
 const at = (node: number, ms: number) => nodeAt(data.bands[node], data.statuses[node], ms * 1_000);
 
 test('shows a node’s latest status until the node is paused, goes down or reports a new status', () => {
-  const told = { term: 2, leader: 'n1', commit: 7, applied: 6, last: 9, snapshot: 4 };
-  expect(at(0, 50)).toEqual({ state: 'no answer' });
-  expect(at(0, 150)).toMatchObject({ state: 'leader', ...told });
-  expect(at(0, 250)).toMatchObject({ state: 'paused', ...told });
+  const status = { term: 2, leader: 'n1', commit: 7, applied: 6, last: 9, snapshot: 4 };
+  expect(at(0, 50)).toEqual({ state: 'no response' });
+  expect(at(0, 150)).toMatchObject({ state: 'leader', ...status });
+  expect(at(0, 250)).toMatchObject({ state: 'paused', ...status });
   expect(at(0, 450)).toEqual({ state: 'down' });
   // The node is up again, but its status from before the restart is out of date.
-  expect(at(0, 550)).toEqual({ state: 'no answer' });
+  expect(at(0, 550)).toEqual({ state: 'no response' });
   expect(at(0, 650)).toMatchObject({ state: 'follower', term: 3, leader: null, commit: null, voters: null });
 });
 

@@ -1,20 +1,25 @@
-/** The data of the timeline as base64, small also with 100,000 operations: `page/unpack.mjs` reads it. */
+/**
+ * Compresses the timeline data so that a report with 100,000 operations stays small. `page/unpack.mjs`
+ * decodes it.
+ */
 import { deflateSync } from 'node:zlib';
 import { kinds, type TimelineData } from './timeline-data.ts';
 
-/** Leaves out data that follows from other columns. Growing numbers become differences, which are shorter. */
+/**
+ * Returns deflated JSON as base64. Derivable columns are omitted, and increasing numbers are delta-encoded.
+ */
 export function packedData({ operations, ...others }: TimelineData): string {
   const { lane, ...columns } = operations;
   const { process, from, line, endLine, f, key, call } = columns;
   const laneOf: number[] = [];
-  process.forEach((one, at) => (laneOf[one] = lane[at] ?? 0));
-  const beginning = (at: number): string => `${kinds[f[at] ?? 0]} ${others.keys[key[at] ?? 0]}`;
+  process.forEach((id, at) => (laneOf[id] = lane[at] ?? 0));
+  const prefix = (at: number): string => `${kinds[f[at] ?? 0]} ${others.keys[key[at] ?? 0]}`;
   const packed = {
     ...columns,
     from: differences(from),
     line: differences(line),
     endLine: endLine.map((end, at) => end - (line[at] ?? 0)),
-    call: call.map((text, at) => text.slice(beginning(at).length)),
+    call: call.map((text, at) => text.slice(prefix(at).length)),
   };
   return deflateSync(JSON.stringify({ ...others, kinds, laneOf, operations: packed })).toString('base64');
 }

@@ -18,7 +18,7 @@ test('the joined script contains every module of the page', async () => {
   expect(modules.length).toBeGreaterThan(5);
   for (const name of modules) {
     const source = await readFile(new URL(name, directory), 'utf8');
-    const [line] = source.split('\n').filter((one) => /^(export )?(const|function) /.test(one));
+    const [line] = source.split('\n').filter((text) => /^(export )?(const|function) /.test(text));
     expect(pageScript).toContain(line?.replace('export ', ''));
   }
 });

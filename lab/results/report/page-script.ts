@@ -1,8 +1,9 @@
 import { readFileSync } from 'node:fs';
 
 /**
- * A module of a page, behind all that it imports, as one script, so that the page is one file; imports and exports
- * fall away. The modules import only each other, each in one line, and none of their names collide.
+ * Bundles a page's main module and its imports into one inline script, by concatenating them and removing the
+ * `import` and `export` keywords. The modules may import only each other, every import must fit on one line,
+ * and top-level names must be unique across the modules.
  */
 export function joinedScript(main: URL): string {
   const joined = new Map<string, string>();

@@ -1,4 +1,7 @@
-/** The properties on the page: broken or undecided ones with their evidence, and the rest in lines to unfold. */
+/**
+ * Renders the properties in `report.html`: failed or inconclusive ones as cards with evidence, and the others
+ * collapsed.
+ */
 import { describeExamined } from '../../support/check-outcome.ts';
 import { escaped } from '../../support/escape.ts';
 import type { HistoryEvent, NodeId } from '../../formats/history/history.ts';
@@ -9,20 +12,20 @@ import { listed, seconds } from '../../check/words.ts';
 import { groupSkips } from './skips.ts';
 
 const words: Readonly<Record<PropertyResult['verdict'], string>> = {
-  pass: '✓ holds',
-  fail: '✗ broken',
-  undecided: '? undecided',
+  pass: '✓ passed',
+  fail: '✗ failed',
+  undecided: '? inconclusive',
 };
 
-/** @returns the parts above and below the timeline */
+/** Returns the HTML of the most important cards (`first`) and of the collapsed groups (`rest`). */
 export function propertyCards({ facts, properties, skipped }: Judgement, hasLogs: boolean) {
   const having = (verdict: PropertyResult['verdict']): readonly PropertyResult[] =>
     properties.filter((property) => property.verdict === verdict);
-  const [broken, undecided, held] = [having('fail'), having('undecided'), having('pass')];
-  /** The first piece of evidence is in sight, the others are more of the same. */
+  const [failed, undecided, passed] = [having('fail'), having('undecided'), having('pass')];
+  /** Only the first piece of evidence is expanded, because the others are usually similar. */
   const card = ({ name, verdict, evidence }: PropertyResult, at: number): string => {
-    const [first = '', ...others] = evidence.map((one, place) =>
-      evidenceBlock(one, facts, at === 0 && place === 0, hasLogs),
+    const [first = '', ...others] = evidence.map((item, place) =>
+      evidenceBlock(item, facts, at === 0 && place === 0, hasLogs),
     );
     const more =
       others.length === 0
@@ -30,24 +33,28 @@ export function propertyCards({ facts, properties, skipped }: Judgement, hasLogs
         : `<details><summary>${others.length} more</summary>${others.join('\n')}</details>`;
     return section(verdict, name, words[verdict], promiseOf(name), `${first}\n${more}`);
   };
-  const ticks = held.map(({ name }) => `<span><b>✓</b> ${escaped(name)}</span>`);
+  const ticks = passed.map(({ name }) => `<span><b>✓</b> ${escaped(name)}</span>`);
   const rest = [
-    ...(held.length === 0 ? [] : [line('pass', ticks.join(' '), held.map(quiet))]),
-    ...(skipped.length === 0 ? [] : [skipList(skipped, broken.length === 0)]),
+    ...(passed.length === 0 ? [] : [line('pass', ticks.join(' '), passed.map(compactCard))]),
+    ...(skipped.length === 0 ? [] : [skipList(skipped, failed.length === 0)]),
   ].join('\n');
-  if (broken.length > 0) {
-    const why = facts.phases.has('recover') ? '' : ', since the run ended before the cluster was healed';
+  if (failed.length > 0) {
+    const why = facts.phases.has('recover') ? '' : ' because the run ended before the cluster was healed';
     const names = undecided.map(({ name }) => escaped(name)).join(', ');
-    // Beside a violation, undecided properties matter little: the run ended at it, or suffered from it.
-    const doubts = line('undecided', `<b>?</b> Not decided${why}: ${names}`, undecided.map(quiet));
+    // After a violation, inconclusive properties are collapsed, because the violation is usually their cause.
+    const inconclusiveLine = line(
+      'undecided',
+      `<b>?</b> Inconclusive${why}: ${names}`,
+      undecided.map(compactCard),
+    );
     return {
-      first: `<h2>What went wrong</h2>${broken.map(card).join('\n')}`,
-      rest: undecided.length === 0 ? rest : `${doubts}\n${rest}`,
+      first: `<h2>Failed checks</h2>${failed.map(card).join('\n')}`,
+      rest: undecided.length === 0 ? rest : `${inconclusiveLine}\n${rest}`,
     };
   }
   return undecided.length === 0
     ? { first: rest, rest: '' }
-    : { first: `<h2>What is not decided</h2>${undecided.map(card).join('\n')}`, rest };
+    : { first: `<h2>Inconclusive checks</h2>${undecided.map(card).join('\n')}`, rest };
 }
 
 function skipList(skipped: Judgement['skipped'], isOpen: boolean): string {
@@ -58,7 +65,7 @@ function skipList(skipped: Judgement['skipped'], isOpen: boolean): string {
   return `<details class="line skipped"${isOpen ? ' open' : ''}><summary><b>–</b> ${count} skipped</summary><ul class="skips">${items.join('')}</ul></details>`;
 }
 
-function quiet(result: PropertyResult): string {
+function compactCard(result: PropertyResult): string {
   const { name, verdict, evidence } = result;
   const summaries = [
     ...evidence.map(({ summary }) => summary),
@@ -73,16 +80,16 @@ function line(kind: string, summary: string, cards: readonly string[]): string {
   return `<details class="line ${kind}"><summary>${summary}</summary><div class="tiles">${cards.join('\n')}</div></details>`;
 }
 
-function section(kind: string, name: string, word: string, promise: string, content = ''): string {
+function section(kind: string, name: string, word: string, invariant: string, content = ''): string {
   return [
     `<section class="property ${kind}" id="${escaped(name)}"><div class="row"><b class="name">${escaped(name)}</b>`,
-    `<b class="word">${word}</b><span class="promise soft">${escaped(promise)}</span></div>${content}</section>`,
+    `<b class="word">${word}</b><span class="invariant soft">${escaped(invariant)}</span></div>${content}</section>`,
   ].join('');
 }
 
 /**
- * One piece of evidence: its sentence, the operations that show it, and the logs that say more.
- * @param isOpen whether the details are unfolded
+ * Renders one piece of evidence: its summary, its details, and pointers to the timeline and the node logs.
+ * @param isOpen whether the details are expanded
  */
 function evidenceBlock(
   { summary, events, details = [] }: Evidence,
@@ -104,7 +111,7 @@ function whereToLook(lines: readonly number[], { history }: Facts, hasLogs: bool
   const logs = [...new Set(events.flatMap(nodesOf))].toSorted().map((node) => `nodes/${node}.log`);
   const output =
     hasLogs && logs.length > 0
-      ? `<small>or read what the nodes printed from ${seconds(first.time)} to ${seconds(last.time)}: ${escaped(listed(logs))}</small>`
+      ? `<small>or read the node logs from ${seconds(first.time)} to ${seconds(last.time)}: ${escaped(listed(logs))}</small>`
       : '';
   return `<p class="row"><button data-lines="${escaped(JSON.stringify(lines))}">Show on the timeline</button>${output}</p>`;
 }

@@ -18,7 +18,7 @@ describeInBrowser('the report in a browser', () => {
   let directory: string;
   let browser: Browser;
   let page: Page;
-  const complaints: string[] = [];
+  const consoleOutput: string[] = [];
   const requests: string[] = [];
 
   beforeAll(async () => {
@@ -27,11 +27,11 @@ describeInBrowser('the report in a browser', () => {
     await writeReports(judge(run), { ...smallRunInfo, directory });
     browser = await launchBrowser();
     page = await browser.newPage({ viewport: { width: 1_200, height: 900 }, hasTouch: true });
-    page.on('console', (message) => complaints.push(message.text()));
-    page.on('pageerror', (error) => complaints.push(error.message));
+    page.on('console', (message) => consoleOutput.push(message.text()));
+    page.on('pageerror', (error) => consoleOutput.push(error.message));
     page.on('request', (request) => requests.push(request.url()));
     await page.goto(pathToFileURL(join(directory, 'report.html')).href);
-    await inSight((us) => us > 0);
+    await visibleSeconds((us) => us > 0);
   });
 
   afterAll(async () => {
@@ -40,7 +40,7 @@ describeInBrowser('the report in a browser', () => {
   });
 
   /** Waits until the length of the visible time range satisfies `wanted`, and returns it in seconds. */
-  async function inSight(wanted: (seconds: number) => boolean): Promise<number> {
+  async function visibleSeconds(wanted: (seconds: number) => boolean): Promise<number> {
     let seconds = Number.NaN;
     for (let tries = 0; tries < triesMax; tries += 1) {
       seconds = Number.parseFloat(await page.locator('#span').innerText());
@@ -63,31 +63,31 @@ describeInBrowser('the report in a browser', () => {
   }
 
   /** Returns the screen position at the given fraction of the timeline's width, in the node track. */
-  async function placeOf(share: number): Promise<[x: number, y: number]> {
+  async function positionOf(share: number): Promise<[x: number, y: number]> {
     const box = await page.locator('#timeline').boundingBox();
     if (box === null) throw new Error('expected the timeline to be on the page');
     return [box.x + 92 + (box.width - 92 - 12) * share, box.y + 100];
   }
 
   test('opens the timeline on the evidence, and draws the whole run', async () => {
-    expect(await inSight((seconds) => seconds < 1)).toBeGreaterThan(0.5);
+    expect(await visibleSeconds((seconds) => seconds < 1)).toBeGreaterThan(0.5);
     await page.click('#zoom-all');
-    expect(await inSight((seconds) => seconds > 1.8)).toBeCloseTo(1.98, 1);
+    expect(await visibleSeconds((seconds) => seconds > 1.8)).toBeCloseTo(1.98, 1);
     expect(await painted()).toBeGreaterThan(20_000);
   });
 
   test('zooms by button, key and wheel, and back to the whole run', async () => {
     await page.click('#zoom-in');
-    const once = await inSight((seconds) => seconds < 1.9);
+    const once = await visibleSeconds((seconds) => seconds < 1.9);
     await page.locator('#timeline').press('+');
-    const twice = await inSight((seconds) => seconds < once * 0.9);
+    const twice = await visibleSeconds((seconds) => seconds < once * 0.9);
     await page.locator('#timeline').hover({ position: { x: 600, y: 200 } });
     await page.keyboard.down('Control');
     await page.mouse.wheel(0, -200);
     await page.keyboard.up('Control');
-    await inSight((seconds) => seconds < twice * 0.9);
+    await visibleSeconds((seconds) => seconds < twice * 0.9);
     await page.click('#zoom-all');
-    await inSight((seconds) => seconds > 1.8);
+    await visibleSeconds((seconds) => seconds > 1.8);
   });
 
   test('dragging over the overview selects the visible range', async () => {
@@ -97,13 +97,13 @@ describeInBrowser('the report in a browser', () => {
     await page.mouse.down();
     await page.mouse.move(box.x + 350, box.y + 20, { steps: 4 });
     await page.mouse.up();
-    await inSight((seconds) => seconds < 0.2);
+    await visibleSeconds((seconds) => seconds < 0.2);
     await page.click('#zoom-all');
   });
 
   test('evidence highlights its operations on the timeline, and a tooltip describes them', async () => {
     await page.click('#linearizable [data-lines]');
-    await inSight((seconds) => seconds > 0.5 && seconds < 1);
+    await visibleSeconds((seconds) => seconds > 0.5 && seconds < 1);
     expect(await page.locator('#forget').isVisible()).toBe(true);
     // The stale read is near the right end, in the second lane from the top.
     const box = await page.locator('#timeline').boundingBox();
@@ -145,7 +145,7 @@ describeInBrowser('the report in a browser', () => {
     for (let presses = 0; presses < 25; presses += 1) await timeline.press('Shift+ArrowRight');
     await page.locator('#nodes b', { hasText: /^(0\.99|1\.0)/ }).waitFor();
     expect((await rows())[1]).toBe('n2 down');
-    await page.touchscreen.tap(...(await placeOf(0.75)));
+    await page.touchscreen.tap(...(await positionOf(0.75)));
     await page.locator('#nodes b', { hasText: /^1\.4/ }).waitFor();
     expect((await rows())[2]).toBe('n3 leader 3');
   });
@@ -163,7 +163,7 @@ describeInBrowser('the report in a browser', () => {
   test('a button in the fault table zooms the timeline to that fault', async () => {
     await page.click('summary:has-text("2 faults")');
     await page.click('[data-step="kill-1"]');
-    await inSight((seconds) => seconds < 0.6);
+    await visibleSeconds((seconds) => seconds < 0.6);
   });
 
   test('switches between the dark and the light theme', async () => {
@@ -177,7 +177,7 @@ describeInBrowser('the report in a browser', () => {
 
   test('made no network requests and logged no errors', () => {
     expect(requests).toEqual([expect.stringMatching(/^file:.*report\.html$/)]);
-    expect(complaints).toEqual([]);
+    expect(consoleOutput).toEqual([]);
   });
 
   test('is shown in Chinese if the browser prefers Chinese', async () => {

@@ -79,18 +79,21 @@ describe('results.json', () => {
 });
 
 describe('junit.xml', () => {
-  const one = (verdict: PropertyResult['verdict'], concern: PropertyResult['concern']): PropertyResult => ({
+  const propertyWith = (
+    verdict: PropertyResult['verdict'],
+    concern: PropertyResult['concern'],
+  ): PropertyResult => ({
     ...resultOf('p', verdict, concern),
     evidence: [{ summary: 'a < b & "c"\u0001', events: [], details: ['<x>'] }],
   });
   const xmlOf = (property: PropertyResult) => renderJunit(withProperties(property), results);
 
   test('a violation is a failure; an inconclusive check and a lab failure are errors', () => {
-    expect(xmlOf(one('fail', 'safety'))).toContain('<failure type="safety"');
-    expect(xmlOf(one('fail', 'liveness'))).toContain('<failure type="liveness"');
-    expect(xmlOf(one('undecided', 'safety'))).toContain('<error type="undecided"');
-    expect(xmlOf(one('fail', 'lab'))).toContain('<error type="lab"');
-    expect(xmlOf(one('pass', 'safety'))).not.toMatch(/<failure|<error/);
+    expect(xmlOf(propertyWith('fail', 'safety'))).toContain('<failure type="safety"');
+    expect(xmlOf(propertyWith('fail', 'liveness'))).toContain('<failure type="liveness"');
+    expect(xmlOf(propertyWith('undecided', 'safety'))).toContain('<error type="undecided"');
+    expect(xmlOf(propertyWith('fail', 'lab'))).toContain('<error type="lab"');
+    expect(xmlOf(propertyWith('pass', 'safety'))).not.toMatch(/<failure|<error/);
   });
 
   test('a skipped check is a skipped test case with its reason', () => {
@@ -109,7 +112,10 @@ describe('junit.xml', () => {
   test('marks inconclusive properties as skipped if the run was stopped at a violation', () => {
     const phases = new Map([...judgement.facts.phases].filter(([phase]) => phase !== 'recover'));
     const ended = { ...judgement, verdict: 'fail', facts: { ...judgement.facts, phases } } as const;
-    const both = { ...ended, properties: [one('fail', 'safety'), one('undecided', 'liveness')] };
+    const both = {
+      ...ended,
+      properties: [propertyWith('fail', 'safety'), propertyWith('undecided', 'liveness')],
+    };
     expect(renderJunit(both, results)).toMatch(/failures="1" errors="0"/);
     expect(renderJunit({ ...both, verdict: 'undecided' }, results)).toMatch(/errors="1"/);
   });
@@ -123,7 +129,7 @@ describe('junit.xml', () => {
   });
 
   test('escapes text that comes from nodes', () => {
-    const xml = xmlOf(one('fail', 'safety'));
+    const xml = xmlOf(propertyWith('fail', 'safety'));
     expect(xml).toContain('message="a &lt; b &amp; &quot;c&quot;\ufffd"');
     expect(xml).toContain('  &lt;x&gt;');
   });
@@ -163,8 +169,8 @@ describe('the terminal summary', () => {
     const text = renderSummary(judgement, results, info, { colour: false });
     expect(text).toContain('  ? every-voter-counts, budget');
     const good = smallRun({ stale: false });
-    const doubtful = judge(good);
-    const alone = renderSummary(doubtful, renderResults(doubtful, info), info, { colour: false });
+    const inconclusive = judge(good);
+    const alone = renderSummary(inconclusive, renderResults(inconclusive, info), info, { colour: false });
     expect(alone).toMatch(/^\nUNDECIDED /);
     expect(alone).toMatch(/\? every-voter-counts\n +.*\bn1\b/);
   });
@@ -237,18 +243,18 @@ test('reports name the violated rule: in the headline of a failed run, and in a 
   const deed = { node: 'n1', atNs: 5e8, says: 'n1 voted twice.' };
   const cause = { rule: 'one-vote-a-term', says: 'n1 voted twice.', proof: [], deed } as const;
   const failed = { ...judgement, cause };
-  const inWords = (of: Judgement) => renderSummary(of, renderResults(of, info), info, { colour: false });
+  const summaryOf = (of: Judgement) => renderSummary(of, renderResults(of, info), info, { colour: false });
   const story = buildStory(failed);
   expect(story).toMatchObject({ rule: cause.rule, node: 'n1' });
-  const [headline, correct] = [story?.headline.en, story?.does?.en];
+  const [headline, correct] = [story?.headline.en, story?.correctBehaviour?.en];
   expect(correct).toContain('§5.2');
-  expect(inWords(failed)).toContain(`FAIL ${headline}\n`);
-  expect(inWords(failed).replaceAll(/\s+/g, ' ')).toContain(correct);
+  expect(summaryOf(failed)).toContain(`FAIL ${headline}\n`);
+  expect(summaryOf(failed).replaceAll(/\s+/g, ' ')).toContain(correct);
   const html = renderHtml(failed, renderResults(failed, info), info);
   expect(html).toContain(`>${escaped(headline ?? '')}</h1>`);
   expect(html).toContain(`>${escaped(correct ?? '')}</p>`);
   const passed = { ...withProperties(), verdict: 'pass', cause } as const;
-  expect(inWords(passed).replaceAll(/\s+/g, ' ')).toContain(cause.says);
+  expect(summaryOf(passed).replaceAll(/\s+/g, ' ')).toContain(cause.says);
   expect(renderHtml(passed, renderResults(passed, info), info)).toContain(cause.says);
 });
 

@@ -1,6 +1,7 @@
-/** `results.json`: the verdict and its numbers, for machines. `docs/results.md` is the prose. */
+/**
+ * Builds `results.json`, the machine-readable verdict and statistics. `docs/results.md` documents the format.
+ */
 import type { Operation } from '../../formats/history/operations.ts';
-import type { Cause } from '../../check/diagnosis/cause.ts';
 import { responseTimesDuringFaults } from '../../check/starvation.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import type { RunInfo } from './run-info.ts';
@@ -13,7 +14,7 @@ export function renderResults(judgement: Judgement, info: RunInfo) {
     operations.filter((operation) => operation.outcome === outcome).length;
   const working = phases.get('faults');
   const workedSeconds = working === undefined ? 0 : (working.toNs - working.fromNs) / 1e9;
-  const answered = responseTimesDuringFaults(judgement.facts);
+  const succeeded = responseTimesDuringFaults(judgement.facts);
   return {
     version: 1 as const,
     run: info.runId,
@@ -23,13 +24,13 @@ export function renderResults(judgement: Judgement, info: RunInfo) {
     cluster: info.cluster,
     /** The proxy that injected the network faults; null in the simulator, and if the run did not record it. */
     proxy: judgement.facts.proxy ?? null,
-    /** How many voters there were in the beginning. */
+    /** The number of initial voters. */
     nodes: plan.voters.length,
     node: info.node,
     operations: { ok: count('ok'), fail: count('fail'), info: count('info'), total: operations.length },
     properties: judgement.properties,
-    /** The rule that was probably broken first; null if it is not known. */
-    cause: causeInShort(judgement),
+    /** The Raft rule that was probably violated first, or null if none was identified. */
+    cause: summarizeCause(judgement),
     notJudged: judgement.notJudged.map(({ name, notJudged, remedy, kind }) => ({
       name,
       reason: notJudged,
@@ -39,8 +40,8 @@ export function renderResults(judgement: Judgement, info: RunInfo) {
     /** Everything that was not checked: faults, properties and sub-checks. */
     skipped: judgement.skipped,
     coverage: judgement.coverage,
-    /** Answered operations a second, while clients and faults were at work. */
-    okPerSecond: workedSeconds > 0 ? Math.round(answered.length / workedSeconds) : 0,
+    /** Successful operations per second during the fault phase. */
+    okPerSecond: workedSeconds > 0 ? Math.round(succeeded.length / workedSeconds) : 0,
     latencyMs: latencyByKind(operations),
     durationsMs: info.durationsMs,
     plan: {
@@ -48,7 +49,7 @@ export function renderResults(judgement: Judgement, info: RunInfo) {
       nodes: plan.nodes,
       voters: plan.voters,
       workload: plan.workload,
-      /** How many steps of each kind the schedule holds. */
+      /** The number of scheduled faults of each kind. */
       faults: Object.fromEntries(
         Map.groupBy(plan.schedule, ({ fault }) => fault.kind)
           .entries()
@@ -56,28 +57,29 @@ export function renderResults(judgement: Judgement, info: RunInfo) {
       ),
     },
     notes: info.notes ?? [],
-    /** The command that runs the plan again; null if there is none. */
+    /** The command that replays the plan, or null if there is none. */
     replay: info.replay ?? null,
-    /** The failure as a test of one node; null if there is none. */
+    /** The single-node reproducer of the failure, or null if there is none. */
     smallTest: info.smallTest ?? null,
   };
 }
 
-function causeInShort({ cause }: Judgement): Pick<Cause, 'rule' | 'says' | 'proof'> | null {
+function summarizeCause({
+  cause,
+}: Judgement): Pick<NonNullable<Judgement['cause']>, 'rule' | 'says' | 'proof'> | null {
   return cause === undefined ? null : { rule: cause.rule, says: cause.says, proof: cause.proof };
 }
 
-/** Milliseconds, of the operations that were answered. */
+/** The count and the latency percentiles of successful operations, in milliseconds. */
 type LatencyMs = Readonly<Record<'count' | 'p50' | 'p90' | 'p99' | 'max', number>>;
 
 const kinds = ['read', 'write', 'cas'] as const;
 
-/** Times to an answer, by kind of operation. */
 function latencyByKind(operations: readonly Operation[]): Partial<Record<Operation['f'], LatencyMs>> {
-  const answered = operations.filter(({ outcome }) => outcome === 'ok');
+  const succeeded = operations.filter(({ outcome }) => outcome === 'ok');
   return Object.fromEntries(
     kinds.flatMap((kind) => {
-      const sorted = answered
+      const sorted = succeeded
         .filter(({ f }) => f === kind)
         .map(({ startNs, endNs }) => Math.round((endNs - startNs) / 1_000) / 1_000)
         .toSorted((a, b) => a - b);

@@ -5,36 +5,39 @@ export interface RunInfo {
   /** The name of the run's directory. */
   readonly runId: string;
   readonly cluster: 'docker' | 'process' | 'sim';
-  /** The tested node, for people: a command line, an image, or the reference node and its mutant. */
+  /** A description of the node under test: a command line, an image, or the reference node and its mutant. */
   readonly node: string;
-  /** The run's directory, as its user would type it. */
+  /** The path of the run's directory, as the user would type it. */
   readonly directory: string;
   readonly durationsMs: { readonly start: number; readonly run: number; readonly check: number };
-  /** The lab's command, as its user typed it: `./raft-lab` in a checkout. */
+  /** How the user invoked the lab, such as `./raft-lab` in a checkout. */
   readonly command: string;
-  /** The command that runs the same plan again, if there is one. */
+  /** The command that replays the plan, if there is one. */
   readonly replay?: string;
-  /** Remarks for the reader, such as a torn last line or an interruption. */
+  /** Notes for the user, for example that the run was interrupted or the last history line is incomplete. */
   readonly notes?: readonly string[];
-  /** The address of a simulated run in the playground. */
+  /** The playground link of a simulated run. */
   readonly playground?: string;
-  /** The fewest steps that show the failure with one node. */
+  /** The minimal steps that reproduce the failure on a single node. */
   readonly smallTest?: ReproducerInfo;
-  /** Other projects that made the same mistake. */
+  /** Public reports of the same bug in other projects. */
   readonly known?: string;
 }
 
 export const reproducerInfo = z.object({
-  /** In words. */
+  /** One sentence per step. */
   steps: z.array(z.string()).readonly(),
-  /** The mistake after them. */
+  /** The violation that the steps lead to. */
   seen: z.string(),
-  /** The command that plays it again. */
+  /** The command that replays the reproducer. */
   again: z.string(),
 });
 export type ReproducerInfo = Readonly<z.infer<typeof reproducerInfo>>;
 
-/** The command to run when a failure is mended. Nobody mends a simulated node, but its run can be played. */
+/**
+ * Returns the command to run after fixing the bug. A simulated run has no user code to fix, so its command
+ * opens the playground.
+ */
 export function nextCommand({ replay, command, directory, playground }: RunInfo): string {
   if (playground !== undefined) return `make playground  # then open ${playground}`;
   return replay ?? `${command} check ${directory}`;

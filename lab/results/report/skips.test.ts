@@ -48,7 +48,7 @@ describe.each([
     ['messages', describeSkip(captureSkipped)],
     ['status-promises/equal-hashes', 'appliedHash'],
   ])('lists %s as skipped', (name, why) => {
-    const line = text.split('\n').find((one) => one.includes('skipped') && one.includes(name));
+    const line = text.split('\n').find((row) => row.includes('skipped') && row.includes(name));
     expect(line).toContain(why);
   });
 

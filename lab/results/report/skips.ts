@@ -1,4 +1,4 @@
-/** Skipped checks and the proxy in words, for every output of a run. */
+/** Formats the skipped checks and the proxy for all output formats of a run. */
 import { describeSkip } from '../../support/check-outcome.ts';
 import type { RunSetup } from '../../formats/history/setup.ts';
 import type { SkippedCheck } from '../../check/property.ts';
@@ -10,7 +10,7 @@ interface SkipGroup {
   readonly why: string;
 }
 
-/** Checks that were skipped for the same reason are listed together. */
+/** Groups the checks that were skipped for the same reason. */
 export function groupSkips(skipped: readonly SkippedCheck[]): SkipGroup[] {
   return [...Map.groupBy(skipped, describeSkip)].map(([why, checks]) => ({
     names: checks.map(({ name }) => name).join(', '),
@@ -18,7 +18,7 @@ export function groupSkips(skipped: readonly SkippedCheck[]): SkipGroup[] {
   }));
 }
 
-/** One line for each reason. */
+/** Returns one line per skip reason. */
 export function skipLines(skipped: readonly SkippedCheck[]): string[] {
   return groupSkips(skipped).map(({ names, why }) => `skipped ${names}: ${why}`);
 }

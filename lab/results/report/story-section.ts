@@ -1,8 +1,11 @@
-/** The story of a failure. Every step is drawn here; the page shows one at a time. */
+/**
+ * Renders the failure story in `report.html`. The HTML contains all steps, and the page script shows one at a
+ * time.
+ */
 import { renderRing } from '../diagram/ring.ts';
 import { renderSpaceTime } from '../diagram/space-time.ts';
 import { escaped } from '../../support/escape.ts';
-import { stretchesBefore } from '../story/message-arrows.ts';
+import { windowsBefore } from '../story/message-arrows.ts';
 import { scenarioFor } from '../story/playground-scenarios.ts';
 import { markSigns, type StoryStep, type Story } from '../story/story.ts';
 import { sidesOf } from '../story/story-lines.ts';
@@ -18,35 +21,35 @@ const texts = {
     en: `step ${at} of ${of} · ${time}`,
     zh: `第 ${at} 步，共 ${of} 步 · ${time}`,
   }),
-  mistake: { en: 'the rule is broken', zh: '违反了规则' },
-  harm: { en: 'the harm shows', zh: '后果显现' },
-  lately: {
-    en: 'Nodes are drawn as they last told of themselves.',
+  violation: { en: 'rule violation', zh: '违反规则' },
+  symptom: { en: 'visible symptom', zh: '可见的症状' },
+  lastReported: {
+    en: 'Each node is shown in the state that it last reported.',
     zh: '图中的节点是它们最近一次报告的状态。',
   },
   next: { en: 'Next step →', zh: '下一步 →' },
   back: { en: '← Back', zh: '← 上一步' },
-  again: { en: 'From the beginning ↺', zh: '从头开始 ↺' },
-  play: { en: 'To play it:', zh: '播放这次运行：' },
-  right: { en: 'To play it as it should be:', zh: '在演示页中观看正确的做法：' },
-  alone: { en: 'One node shows it alone', zh: '单个节点即可重现' },
-  once: { en: 'To play these steps again:', zh: '再次运行这些步骤：' },
-  known: { en: 'Known from others:', zh: '其他项目中的同类错误：' },
-  mended: { en: 'When it is mended:', zh: '修好之后，运行：' },
+  again: { en: 'Start over ↺', zh: '从头开始 ↺' },
+  play: { en: 'To watch this run:', zh: '观看这次运行：' },
+  correct: { en: 'See the correct behaviour in the playground:', zh: '在演示页中观看正确的做法：' },
+  reproducer: { en: 'Minimal reproducer (single node)', zh: '最小复现用例（单节点）' },
+  replay: { en: 'To replay it:', zh: '重放：' },
+  known: { en: 'The same bug in other projects:', zh: '其他项目中的同类缺陷：' },
+  afterFix: { en: 'After fixing the bug, run:', zh: '修复之后，运行：' },
   log: { en: 'log', zh: '日志' },
-  committed: { en: 'committed up to', zh: '已提交到' },
-  valueOf: (key: string): Text => ({ en: `${key} here`, zh: `这里的 ${key}` }),
+  committed: { en: 'commit index', zh: '已提交到' },
+  valueOf: (key: string): Text => ({ en: `value of ${key}`, zh: `${key} 的值` }),
   legend: {
-    en: 'Colour and number: the term of an entry. Full: known to be committed. Underlined: what the evidence is about.',
+    en: 'Colour and number show an entry’s term. Solid entries are known to be committed. Underlined indexes appear in the evidence.',
     zh: '颜色和数字：条目的任期。实色：已知提交。下划线：证据所涉及的条目。',
   },
   unknown: {
-    en: 'From the status of the nodes; they told nothing of their entries.',
-    zh: '来自各节点的状态；它们没有说明自己的条目。',
+    en: 'Based on the nodes’ status responses. Their log entries are not known.',
+    zh: '数据来自各节点的状态响应，日志条目未知。',
   },
   messages: {
-    en: 'The last messages before this step. Brown: a vote, until its candidate leads. Green: entries. Blue: an acknowledgement, until the leader commits.',
-    zh: '这一步之前的最后几条消息。棕色：选票，直到候选者当选。绿色：条目。蓝色：确认，直到领导者提交。',
+    en: 'The last messages before this step. Brown: votes, ending when the candidate is elected. Green: log entries. Blue: acknowledgements, ending when the leader commits.',
+    zh: '这一步之前的最后几条消息。棕色：选票，直到候选人当选。绿色：条目。蓝色：确认，直到领导者提交。',
   },
 } as const;
 
@@ -55,26 +58,26 @@ export function storySection(story: Story, facts: Facts, info: RunInfo): string 
   const last = story.steps.length - 1;
   return [
     '<section class="column story" id="story">',
-    ...smallTest(info),
+    ...reproducerSection(info),
     ...story.steps.map((step, at) => picture(story, step, at, at === last)),
     `<ol class="steps">${story.steps.map((step, at) => stepButton(step, at, at === last)).join('')}</ol>`,
-    signs(story),
+    markLegend(story),
     `<div class="sides tiles">${sidesOf(story)
       .map(
-        ([heading, says], at) =>
-          `<section class="${at === 0 ? 'fail' : 'pass'}">${bilingual('h2', heading)}${bilingual('p', says)}</section>`,
+        ([heading, sentence], at) =>
+          `<section class="${at === 0 ? 'fail' : 'pass'}">${bilingual('h2', heading)}${bilingual('p', sentence)}</section>`,
       )
       .join('')}</div>`,
     ...(known === undefined ? [] : [`<p>${bilingual('span', texts.known)} ${escaped(known)}</p>`]),
-    ...playedRight(story),
+    ...playgroundLink(story),
     '<p class="row">',
     bilingual(
       'button',
       texts.again,
-      `id="story-on" data-next="${texts.next.en}" data-next-zh="${texts.next.zh}"`,
+      `id="story-next" data-next="${texts.next.en}" data-next-zh="${texts.next.zh}"`,
     ),
     bilingual('button', texts.back, 'id="story-back"'),
-    `<span>${bilingual('span', playground === undefined ? texts.mended : texts.play)} <code>${escaped(nextCommand(info))}</code></span>`,
+    `<span>${bilingual('span', playground === undefined ? texts.afterFix : texts.play)} <code>${escaped(nextCommand(info))}</code></span>`,
     '</p>',
     ...messages(story, facts),
     '</section>',
@@ -83,51 +86,55 @@ export function storySection(story: Story, facts: Facts, info: RunInfo): string 
 
 function messages({ steps }: Story, facts: Facts): string[] {
   const timesNs = steps.map(({ atNs }) => atNs);
-  return stretchesBefore(timesNs, facts).map(
-    (stretch, at) =>
-      `<figure data-messages="${at}"${at === steps.length - 1 ? '' : ' hidden'}><div class="space-time" tabindex="0">${renderSpaceTime(stretch, timesNs[at])}</div>${bilingual('small', texts.messages)}</figure>`,
+  return windowsBefore(timesNs, facts).map(
+    (timeWindow, at) =>
+      `<figure data-messages="${at}"${at === steps.length - 1 ? '' : ' hidden'}><div class="space-time" tabindex="0">${renderSpaceTime(timeWindow, timesNs[at])}</div>${bilingual('small', texts.messages)}</figure>`,
   );
 }
 
-/** The fewest steps that show the failure, and the command that plays them. */
-function smallTest({ smallTest: test }: RunInfo): string[] {
+/** Renders the reproducer's steps and its replay command. */
+function reproducerSection({ smallTest: test }: RunInfo): string[] {
   if (test === undefined) return [];
   return [
-    '<div class="small-test">',
-    bilingual('h2', texts.alone),
+    '<div class="reproducer">',
+    bilingual('h2', texts.reproducer),
     `<ol>${test.steps.map((step) => `<li>${escaped(step)}</li>`).join('')}</ol>`,
     `<p><b>${escaped(test.seen)}</b></p>`,
-    `<p>${bilingual('span', texts.once)} <code>${escaped(test.again)}</code></p>`,
+    `<p>${bilingual('span', texts.replay)} <code>${escaped(test.again)}</code></p>`,
     '</div>',
   ];
 }
 
-/** Explains the marks of the steps, and why a follower may seem to be ahead of its leader. */
-function signs({ steps }: Story): string {
-  const marks = (['mistake', 'harm'] as const).filter((mark) => steps.some((step) => step.mark === mark));
+/** Explains the symbols on the steps, and why a follower may appear to be ahead of its leader. */
+function markLegend({ steps }: Story): string {
+  const marks = (['violation', 'symptom'] as const).filter((mark) =>
+    steps.some((step) => step.mark === mark),
+  );
   const explained = marks.map((mark) => `<span>${markSigns[mark]} ${bilingual('span', texts[mark])}</span>`);
-  return `<p class="signs row small">${[...explained, bilingual('span', texts.lately)].join('')}</p>`;
+  return `<p class="signs row small">${[...explained, bilingual('span', texts.lastReported)].join('')}</p>`;
 }
 
-/** Leads to the same situation with the rule in force. */
-function playedRight({ rule }: Story): string[] {
-  const scene = rule && scenarioFor[rule];
-  if (scene === undefined) return [];
-  return [`<p>${bilingual('span', texts.right)} <code>docs/playground.html#scene=${scene}</code></p>`];
+/** Links to the playground scenario in which correct nodes face the same situation. */
+function playgroundLink({ rule }: Story): string[] {
+  const scenario = rule && scenarioFor[rule];
+  if (scenario === undefined) return [];
+  return [
+    `<p>${bilingual('span', texts.correct)} <code>docs/playground.html#scenario=${scenario}</code></p>`,
+  ];
 }
 
 function picture(story: Story, step: StoryStep, at: number, isCurrent: boolean): string {
   return [
     `<div data-picture="${at}"${isCurrent ? '' : ' hidden'}>`,
     bilingual('small', texts.step(at + 1, story.steps.length, timeOf(step.atNs))),
-    bilingual('p', step.says, 'class="says" aria-live="polite"'),
+    bilingual('p', step.sentence, 'class="sentence" aria-live="polite"'),
     ...printedLines(step),
     `<div class="view">${renderRing(step.moment)}<div>${storyLogs(story, step)}</div></div>`,
     '</div>',
   ].join('');
 }
 
-/** The node's own words, such as those of `DPrintf` in MIT's course. */
+/** Renders the node's debug output at this step, such as `DPrintf` lines in the MIT course. */
 function printedLines({ printed }: StoryStep): string[] {
   if (printed === undefined) return [];
   return [
@@ -140,9 +147,12 @@ function stepButton({ atNs, title, mark }: StoryStep, at: number, isCurrent: boo
   return `<li><button data-to="${at}"${mark === undefined ? '' : ` class="${mark}"`}${isCurrent ? ' aria-current="step"' : ''}><b>${at + 1} · ${timeOf(atNs)}${sign}</b>${bilingual('span', title)}</button></li>`;
 }
 
-/** The nodes at a step, as a table: their logs below each other, and the value of the key. */
-function storyLogs({ steps, key, marked }: Story, { moment, part, mark, node: speaker }: StoryStep): string {
-  // A column stays from the first step to the last.
+/** Renders a table with each node's log and its value of the key at this step. */
+function storyLogs(
+  { steps, key, marked }: Story,
+  { moment, part, mark, node: responder }: StoryStep,
+): string {
+  // A column is shown in every step if any step has data for it.
   const occurs = (of: (node: NodeMoment) => boolean): boolean =>
     steps.some((step) => step.moment.nodes.some(of));
   const hasLogs = occurs(({ entries }) => entries.length > 0);
@@ -152,8 +162,8 @@ function storyLogs({ steps, key, marked }: Story, { moment, part, mark, node: sp
     const leads = role === 'leader' && state === 'up' ? ' ★' : '';
     const log = hasLogs ? renderLog(node, part.from, part.count) : String(commitIndex);
     const value = shortened(registers.get(key ?? '') ?? '?');
-    const speaks = id === speaker ? ` class="speaks ${mark ?? ''}"` : '';
-    return `<tr${speaks}><th>${escaped(id)}${leads}</th><td>${log}</td>${hasValues ? `<td class="value mono">${escaped(value)}</td>` : ''}</tr>`;
+    const rowClass = id === responder ? ` class="responder ${mark ?? ''}"` : '';
+    return `<tr${rowClass}><th>${escaped(id)}${leads}</th><td>${log}</td>${hasValues ? `<td class="value mono">${escaped(value)}</td>` : ''}</tr>`;
   };
   const head = hasLogs
     ? `${bilingual('th', texts.log)}<td>${renderIndexes(part.from, part.count, marked)}</td>`

@@ -25,9 +25,9 @@ describe.each([
     beforeAll(async () => {
       directory = await mkdtemp(join(tmpdir(), 'raft-lab-story-'));
       const judgement = await recorded('real-early-ack');
-      const told = buildStory(judgement);
-      if (told === undefined) throw new Error('expected a run that fails');
-      story = told;
+      const built = buildStory(judgement);
+      if (built === undefined) throw new Error('expected a run that fails');
+      story = built;
       await writeReports(judgement, { ...smallRunInfo, directory });
       browser = await launchBrowser();
       page = await browser.newPage({
@@ -44,16 +44,16 @@ describe.each([
       await rm(directory, { recursive: true });
     });
 
-    const inSight = '[data-picture]:not([hidden])';
+    const visibleStep = '[data-picture]:not([hidden])';
     const shown = async () => ({
-      says: await page.locator(`${inSight} .says`).innerText(),
+      sentence: await page.locator(`${visibleStep} .sentence`).innerText(),
       leaders: await page
-        .locator(`${inSight} .node.leader`)
+        .locator(`${visibleStep} .node.leader`)
         .evaluateAll((nodes) => nodes.map((node) => (node as { dataset: { node: string } }).dataset.node)),
-      values: await page.locator(`${inSight} .value`).allInnerTexts(),
+      values: await page.locator(`${visibleStep} .value`).allInnerTexts(),
     });
-    const expected = ({ says, moment }: StoryStep) => ({
-      says: says[language],
+    const expected = ({ sentence, moment }: StoryStep) => ({
+      sentence: sentence[language],
       leaders: moment.nodes
         .filter(({ role, state }) => role === 'leader' && state === 'up')
         .map(({ id }) => id),

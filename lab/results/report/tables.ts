@@ -1,4 +1,4 @@
-/** The numbers below the timeline. */
+/** The tables below the timeline in `report.html`. */
 import type { Plan } from '../../formats/plan/plan.ts';
 import { meaningOfNeed } from '../../check/needs.ts';
 import { seconds } from '../../check/words.ts';
@@ -12,8 +12,8 @@ export function latencyTable({ latencyMs }: Results): string {
     number(count),
     ...[p50, p90, p99, max].map((ms) => number(ms.toFixed(1))),
   ]);
-  const head = ['answers', 'median ms', '90 %', '99 %', 'most'].map(numberHead).join('');
-  return `<section><h2>Latency of what was answered</h2>${table(`<th>operation</th>${head}`, rows)}</section>`;
+  const head = ['count', 'median ms', 'p90', 'p99', 'max'].map(numberHead).join('');
+  return `<section><h2>Latency of successful operations</h2>${table(`<th>operation</th>${head}`, rows)}</section>`;
 }
 
 export function coverageTable({ coverage }: Results): string {
@@ -23,21 +23,21 @@ export function coverageTable({ coverage }: Results): string {
     number(needed),
     notJudged === undefined ? number(seen, seen < needed) : number('skipped'),
   ]);
-  const head = `<th>what</th>${numberHead('needed')}${numberHead('seen')}`;
-  return `<section><h2>What had to be seen</h2>${table(head, rows)}</section>`;
+  const head = `<th>event</th>${numberHead('required')}${numberHead('seen')}`;
+  return `<section><h2>Coverage required for a pass</h2>${table(head, rows)}</section>`;
 }
 
 export function faultTable({ faults }: TimelineData): string {
   if (faults.length === 0) return '';
-  const rows = faults.map(({ step, label, times: [, inForceUs, endsUs] }) => [
+  const rows = faults.map(({ step, label, times: [, activeUs, endsUs] }) => [
     cell(`<code>${escaped(step)}</code>`),
     cell(escaped(label)),
-    ...[inForceUs, endsUs].map((us) => number(seconds(us * 1_000))),
+    ...[activeUs, endsUs].map((us) => number(seconds(us * 1_000))),
     cell(`<button data-step="${escaped(step)}">Show</button>`),
   ]);
-  const head = `<th>step</th><th>fault</th>${numberHead('in force from')}${numberHead('to')}<th>timeline</th>`;
+  const head = `<th>step</th><th>fault</th>${numberHead('active from')}${numberHead('to')}<th>timeline</th>`;
   const count = faults.length === 1 ? '1 fault' : `${faults.length} faults`;
-  return `<details><summary>${count}, with the nodes that were struck</summary><div class="scroll" tabindex="0">${table(head, rows)}</div></details>`;
+  return `<details><summary>${count}, with target nodes</summary><div class="scroll" tabindex="0">${table(head, rows)}</div></details>`;
 }
 
 export function planDetails(plan: Plan): string {
@@ -45,8 +45,8 @@ export function planDetails(plan: Plan): string {
 }
 
 const cell = (html: string): string => `<td>${html}</td>`;
-const number = (html: string | number, isLacking = false): string =>
-  `<td class="number${isLacking ? ' lacking' : ''}">${html}</td>`;
+const number = (html: string | number, isInsufficient = false): string =>
+  `<td class="number${isInsufficient ? ' insufficient' : ''}">${html}</td>`;
 const numberHead = (name: string): string => `<th class="number">${name}</th>`;
 
 function table(head: string, rows: readonly (readonly string[])[]): string {

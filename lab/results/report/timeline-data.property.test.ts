@@ -12,9 +12,9 @@ test('packRows never overlaps two intervals in a row, and uses no more rows than
   fc.assert(
     fc.property(intervals, (list) => {
       const rows = packRows(list);
-      for (const [a, one] of list.entries())
+      for (const [a, interval] of list.entries())
         for (const [b, other] of list.entries())
-          if (a < b && rows[a] === rows[b]) expect(other.from).toBeGreaterThanOrEqual(one.to);
+          if (a < b && rows[a] === rows[b]) expect(other.from).toBeGreaterThanOrEqual(interval.to);
       const open = list.map(({ from }, at) => list.slice(0, at + 1).filter(({ to }) => to > from).length);
       expect(Math.max(-1, ...rows) + 1).toBeLessThanOrEqual(Math.max(0, ...open) + 1);
     }),

@@ -1,4 +1,7 @@
-/** The timeline of a run as plain data for the page: times in microseconds, operations in columns. */
+/**
+ * Converts a run to the plain data that the timeline renders. Times are in microseconds, and operations are
+ * stored by column.
+ */
 import { termHue } from '../diagram/colours.ts';
 import type { Operation } from '../../formats/history/operations.ts';
 import { describeFault, nameFault } from '../../formats/plan/describe-fault.ts';
@@ -25,26 +28,26 @@ export function timelineData(facts: Facts, properties: readonly PropertyResult[]
     phases: [...phases].map(([phase, { fromNs, toNs }]) => [phase, microseconds(fromNs), microseconds(toNs)]),
     faults,
     faultRows: Math.max(0, ...faults.map(({ row }) => row + 1)),
-    /** By node, in the order of `nodes`. */
+    /** The role bands of each node, in the order of `nodes`. */
     bands: plan.nodes.map((node) =>
       (bands.get(node) ?? []).map(
         ({ state, term, fromNs, toNs }) => [state, term, microseconds(fromNs), microseconds(toNs)] as const,
       ),
     ),
-    /** Times in which the lab's own event loop stood still. */
+    /** The intervals in which the test runner's event loop was stalled. */
     lags: lags.map(({ fromNs, toNs }) => [microseconds(fromNs), microseconds(toNs)]),
     lanes: Math.max(0, ...lanes.values().map((lane) => lane + 1)),
     operations: columnsOf(facts, lanes),
-    /** Lines of the history that evidence names and that belong to no operation: index and time. */
+    /** The index and time of each history line that appears in evidence and is not a client operation. */
     marks: marksOf(facts, properties),
-    /** By node: its answers to `GET /status`. */
+    /** Each node's responses to `GET /status`. */
     statuses: plan.nodes.map((node) => (pollsByNode.get(node) ?? []).map(statusRow)),
-    /** By term: a term has one colour on the whole page. */
+    /** The hue of each term, so that the timeline uses the same colours as the diagrams. */
     hues: Object.fromEntries(polls.map(({ status: { term } }) => [term, termHue(term)])),
   };
 }
 
-/** The fields have the names of the columns below the timeline. */
+/** Returns one row of the node table. The field names are the column headings. */
 function statusRow({ answeredNs, status }: Poll) {
   const { voters = [], learners = [] } = status;
   const learning = learners.length === 0 ? '' : ` (${learners.toSorted().join(' ')})`;
@@ -69,7 +72,10 @@ function keysOf(operations: readonly Operation[]): string[] {
   return [...new Set(operations.map(({ key }) => key))].toSorted();
 }
 
-/** Packs intervals, which are in the order of their beginnings, into few rows. Returns the row of each. */
+/**
+ * Assigns each interval to the first row in which it overlaps no other. The intervals must be sorted by
+ * start.
+ */
 export function packRows(intervals: readonly { readonly from: number; readonly to: number }[]): number[] {
   const freeFrom: number[] = [];
   return intervals.map(({ from, to }) => {
@@ -80,7 +86,10 @@ export function packRows(intervals: readonly { readonly from: number; readonly t
   });
 }
 
-/** A client whose operation stays open goes on under a new process number: that one takes its lane. */
+/**
+ * Assigns a lane to each process. A client gets a new process number after an unknown outcome, so lanes are
+ * reused.
+ */
 function processLanes(operations: readonly Operation[], endNs: number): Map<number, number> {
   const spans = new Map<number, { from: number; to: number }>();
   for (const { process, startNs, endNs: end } of operations) {
@@ -94,7 +103,7 @@ function processLanes(operations: readonly Operation[], endNs: number): Map<numb
   return new Map(processes.map(([process], at) => [process, rows[at] ?? 0]));
 }
 
-/** A kind or an outcome is a number: its place in the lists above. */
+/** Returns one array per field. `f` and `outcome` are stored as indexes into `kinds` and `outcomes`. */
 function columnsOf({ plan, operations, endNs }: Facts, lanes: ReadonlyMap<number, number>) {
   const keys = keysOf(operations);
   const column = <T>(of: (operation: Operation) => T): T[] => operations.map(of);
@@ -113,7 +122,7 @@ function columnsOf({ plan, operations, endNs }: Facts, lanes: ReadonlyMap<number
     error: column((operation) =>
       [operation.completion?.error ?? [], attemptsOf(operation) ?? []].flat().join('; '),
     ),
-    /** Lines of the invocation and of the completion (-1 if there is none). */
+    /** The history lines of the invocation and of the completion (-1 if there is none). */
     line: column(({ invoke }) => invoke.index),
     endLine: column(({ completion }) => completion?.index ?? -1),
   };
@@ -122,13 +131,13 @@ function columnsOf({ plan, operations, endNs }: Facts, lanes: ReadonlyMap<number
 function faultBars({ steps }: Facts) {
   const bars = steps.filter(({ last }) => last.value.stage !== 'skipped');
   const rows = packRows(bars.map(({ times: [from, , , to] }) => ({ from, to })));
-  return bars.map(({ step, fault, nodes, times: [begins, inForce, ends, over], last }, at) => ({
+  return bars.map(({ step, fault, nodes, times: [begins, active, ends, over], last }, at) => ({
     step,
-    /** For bars without room for the label. */
+    /** The short label, used if the bar is too narrow for `label`. */
     name: nameFault(fault),
     label: `${describeFault(fault, nodes)}${last.value.stage === 'failed' ? ' (failed)' : ''}`,
-    /** The lab begins to impose it, it is in force, the lab begins to lift it, it is lifted. */
-    times: [microseconds(begins), microseconds(inForce), microseconds(ends), microseconds(over)] as const,
+    /** When injection starts, when the fault is active, when removal starts, and when removal is complete. */
+    times: [microseconds(begins), microseconds(active), microseconds(ends), microseconds(over)] as const,
     row: rows[at] ?? 0,
   }));
 }

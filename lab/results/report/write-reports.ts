@@ -1,4 +1,3 @@
-/** Puts the reports of a run into its directory. */
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { notStored } from '../../support/lab-error.ts';
@@ -9,12 +8,12 @@ import { renderJunit } from './junit.ts';
 import { renderResults, type Results } from './results.ts';
 import type { RunInfo } from './run-info.ts';
 
-const advice = 'Make room there; "raft-lab check" then writes it again from the history.';
+const advice = 'Free some disk space, then run "raft-lab check" to regenerate it from the history.';
 
 /**
- * Writes `junit.xml`, `report.html` and, last and whole, `results.json`: open pages take it as the sign that the run is
- * judged, and then lead to the report.
- * @throws LabError `store` if the directory cannot take them
+ * Writes `junit.xml`, `report.html` and `results.json` to the run's directory. `results.json` is written last
+ * and atomically, because live pages link to the report as soon as it exists.
+ * @throws LabError `store` if a file cannot be written
  */
 export async function writeReports(judgement: Judgement, info: RunInfo): Promise<Results> {
   const { directory } = info;

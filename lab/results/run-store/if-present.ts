@@ -1,4 +1,7 @@
-/** Resolves with undefined if the file does not exist. Any other error is passed on: an unreadable file is not an absent one. */
+/**
+ * Resolves with undefined if the file does not exist. Other errors are rethrown, so that an unreadable file
+ * is not treated as missing.
+ */
 export async function ifPresent<T>(reading: Promise<T>): Promise<T | undefined> {
   try {
     return await reading;

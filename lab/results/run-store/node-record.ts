@@ -1,7 +1,7 @@
 /**
- * `node.json` in a run's folder: the tested node and its cluster, so that the run can be replayed. Secrets
- * are not kept: an environment variable whose name looks secret is recorded by its name alone, and a replay
- * asks for it again.
+ * `node.json` records the node under test and its cluster, so that a run can be replayed. If the name of an
+ * environment variable suggests a secret, only the name is stored, and the user must supply the value again
+ * for a replay.
  */
 import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
@@ -21,13 +21,13 @@ export const nodeRecordSchema = z.strictObject({
     z.strictObject({
       kind: z.literal('command'),
       argv: z.tuple([z.string()], z.string()),
-      /** The folder in which it was started, since a command may be relative to it. */
+      /** The working directory, since the command may contain relative paths. */
       directory: z.string(),
-      /** The image in which it ran, unless it was a process. */
+      /** The container image. Absent if the command ran as a local process. */
       image: z.string().optional(),
     }),
     z.strictObject({ kind: z.literal('image'), image: z.string() }),
-    /** A Raft for MIT's course, which a replay builds again. */
+    /** A Raft implementation for the MIT course. A replay rebuilds it. */
     z.strictObject({
       kind: z.literal('course'),
       folder: z.string(),
@@ -35,17 +35,20 @@ export const nodeRecordSchema = z.strictObject({
       image: z.string().optional(),
     }),
   ]),
-  /** The system whose API the node has, or the file of its adapter, if it does not keep the contract itself. */
+  /**
+   * The name of a built-in adapter or the path of an adapter file. Absent if the node implements the contract
+   * itself.
+   */
   speaks: z.string().optional(),
   env: z.record(z.string(), z.string()),
-  /** Names of variables whose values were not kept. */
+  /** The names of the secret variables, whose values are not stored. */
   withheld: z.array(z.string()),
 });
 export type NodeRecord = z.infer<typeof nodeRecordSchema>;
 
 const secretName = /TOKEN|SECRET|PASSWORD|PASSWD|PASSPHRASE|CREDENTIAL|PRIVATE|API_?KEY|_KEY$|^KEY$/i;
 
-/** Whether a variable's value is kept out of everything that is stored. */
+/** Returns whether a variable's name suggests a secret. The values of such variables are never stored. */
 export function isSecret(name: string): boolean {
   return secretName.test(name);
 }
@@ -60,14 +63,14 @@ export function nodeRecord(
     version: 1,
     cluster: kind,
     node: nodeOf(choice),
-    // An adapter that a test brought as an object is in that test.
+    // An adapter that a Jest test passed as an object cannot be stored.
     ...(typeof choice.adapter === 'string' && { speaks: nameOfSystem(choice.adapter) }),
     env: Object.fromEntries(entries.filter(([name]) => !isSecret(name))),
     withheld: entries.map(([name]) => name).filter(isSecret),
   };
 }
 
-/** A file by its whole path, since a replay may begin elsewhere. */
+/** Makes the path of an adapter file absolute, since a replay may run in another directory. */
 function nameOfSystem(speaks: string): string {
   return systemNames.includes(speaks) ? speaks : resolve(speaks);
 }
@@ -89,7 +92,7 @@ function nodeOf(choice: Omit<NodeChoice, 'cluster'>): NodeRecord['node'] {
   return { kind: 'reference', ...(mutant === undefined ? {} : { mutant }) };
 }
 
-/** The tested node, for people. */
+/** Returns a short description of the node under test. */
 export function testedNode({ node }: NodeRecord): string {
   switch (node.kind) {
     case 'reference':
@@ -103,7 +106,7 @@ export function testedNode({ node }: NodeRecord): string {
   }
 }
 
-/** The choice that runs the recorded node again, in the same kind of cluster. */
+/** Returns the options that start the recorded node again in the same kind of cluster. */
 export function choiceOf({ speaks, ...record }: NodeRecord): NodeChoice {
   return { ...nodeChoiceOf(record), ...(speaks !== undefined && { adapter: speaks }) };
 }
@@ -122,8 +125,8 @@ function nodeChoiceOf({ cluster, node }: Pick<NodeRecord, 'cluster' | 'node'>): 
 }
 
 /**
- * The record of a stored run; undefined if there is none, as in folders of earlier versions.
- * @throws LabError `usage` if it cannot be read, or is not as the lab wrote it
+ * Reads a run's `node.json`. Returns undefined if there is none, as in runs stored by earlier versions.
+ * @throws LabError `usage` if the file is unreadable or invalid
  */
 export async function readNodeRecord(directory: string): Promise<NodeRecord | undefined> {
   const file = join(directory, nodeFile);
@@ -135,7 +138,7 @@ export async function readNodeRecord(directory: string): Promise<NodeRecord | un
     return nodeRecordSchema.parse(JSON.parse(text));
   } catch {
     throw usage(
-      `${file} is not as the lab wrote it. Say what to run with --cmd, --course, --image or --mutant.`,
+      `${file} is not a valid node record. Specify the node with --cmd, --course, --image or --mutant.`,
     );
   }
 }

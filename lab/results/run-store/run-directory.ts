@@ -6,12 +6,12 @@ import type { Plan } from '../../formats/plan/plan.ts';
 import { nodeFile, type NodeRecord } from './node-record.ts';
 
 export interface RunDirectory {
-  /** `<time>-<name>`, and the process id if two runs begin in the same second. */
+  /** `<time>-<name>`, followed by the process id if two runs start in the same second. */
   readonly runId: string;
   readonly path: string;
 }
 
-/** Makes `<store>/<time>-<name>/`, and points `<store>/latest` at it. */
+/** Creates `<store>/<time>-<name>/`, and points the symlink `<store>/latest` at it. */
 export async function createRunDirectory(
   store: string,
   name: string,
@@ -27,19 +27,19 @@ export async function createRunDirectory(
     const runId = await makeUnique(store, `${stamp}-${name}`);
     const path = resolve(store, runId);
     await fillRunDirectory(path, plan, node);
-    // A link is replaced by renaming over it, so that `latest` is never missing.
+    // Replace the symlink atomically by renaming, so that `latest` is never missing.
     const link = join(store, `.latest-${process.pid}`);
     await rm(link, { force: true });
     await symlink(runId, link);
     await rename(link, join(store, 'latest'));
     return { runId, path };
   } catch (cause) {
-    const advice = 'Make room, or name another place with --out.';
-    throw notStored(`cannot keep the run in ${store}`, cause, advice);
+    const advice = 'Free some disk space, or choose another folder with --out.';
+    throw notStored(`cannot store the run in ${store}`, cause, advice);
   }
 }
 
-/** Writes the facts that are known before the run: its plan, and the tested node. */
+/** Writes the files that exist before the run starts: `plan.json` and `node.json`. */
 export async function fillRunDirectory(path: string, plan: Plan, node?: NodeRecord): Promise<void> {
   await mkdir(join(path, 'nodes'), { recursive: true });
   await keepPlan(path, plan);
@@ -50,7 +50,7 @@ export async function keepPlan(path: string, plan: Plan): Promise<void> {
   await writeFile(join(path, 'plan.json'), `${JSON.stringify(plan, null, 2)}\n`);
 }
 
-/** How many runs of one process may begin in the same second. */
+/** The maximum number of runs that one process can start in the same second. */
 const sameSecondMax = 100;
 
 async function makeUnique(store: string, wanted: string): Promise<string> {

@@ -1,11 +1,11 @@
-/** The facts about a stored run that only its earlier results tell. */
+/** Reads the facts about a stored run that are recorded only in its `results.json`. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
 import type { HistoryEvent } from '../../formats/history/history.ts';
 import { parseJson } from '../../support/parse-json.ts';
 import { reproducerInfo } from '../report/run-info.ts';
-import type { BrokenLaw, Law } from '../../check/invariants/law.ts';
+import type { Facts } from '../../check/facts/facts.ts';
 import { raftRuleNames } from '../../check/invariants/catalogue.ts';
 
 const storedResults = z.looseObject({
@@ -27,26 +27,34 @@ const storedResults = z.looseObject({
 });
 export type StoredResults = z.infer<typeof storedResults>;
 
-/** @returns undefined of a run that was not judged, or whose results are damaged: `check` writes them anew */
+/** Returns undefined if `results.json` is missing or corrupt. `raft-lab check` then writes a new one. */
 export async function readStoredResults(directory: string): Promise<StoredResults | undefined> {
   const text = await readFile(join(directory, 'results.json'), 'utf8').catch(() => '');
   return storedResults.safeParse(parseJson(text)).data;
 }
 
-const laws: readonly Law[] = [...raftRuleNames, 'core'];
+const invariants = [...raftRuleNames, 'core'] as const;
 
-/** The law that the simulator saw broken: the history says only how its node ended. */
-export function brokenLawIn(
+/**
+ * Recovers the invariant violation that the simulator detected. The history records only that the node
+ * exited.
+ */
+export function simulatorViolationIn(
   results: StoredResults | undefined,
   history: readonly HistoryEvent[],
-): BrokenLaw | undefined {
+): Facts['brokenLaw'] {
   if (results?.cluster !== 'sim') return undefined;
   for (const { name, evidence } of results.properties) {
-    const law = laws.find((one) => one === name);
+    const violated = invariants.find((invariant) => invariant === name);
     const [shown] = evidence;
     const end = history[shown?.events[0] ?? -1];
-    if (law !== undefined && shown !== undefined && end?.f === 'exit')
-      return { law, node: end.node, atNs: end.time, message: shown.summary.replace(/^At [\d.]+ s: /, '') };
+    if (violated !== undefined && shown !== undefined && end?.f === 'exit')
+      return {
+        law: violated,
+        node: end.node,
+        atNs: end.time,
+        message: shown.summary.replace(/^At [\d.]+ s: /, ''),
+      };
   }
   return undefined;
 }

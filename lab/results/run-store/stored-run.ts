@@ -1,4 +1,4 @@
-/** Carries out a plan, keeps the run in a folder, and writes its reports. */
+/** Runs a plan, stores the run in a folder, and writes its reports. */
 import { readdir, readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { ChosenCluster } from '../../cluster/choose-cluster.ts';
@@ -17,26 +17,27 @@ import { readTrace, type TraceEvent } from '../../formats/history/trace.ts';
 import { messageOf } from '../../support/lab-error.ts';
 import { requireValidPlan } from '../../formats/plan/read-plan.ts';
 import { ifPresent } from './if-present.ts';
-import { brokenLawIn, readStoredResults } from './stored-results.ts';
+import { simulatorViolationIn, readStoredResults } from './stored-results.ts';
 
 type OwnSettings = 'createCluster' | 'clusterOptions' | 'lacking' | 'isStuck' | 'openHistory';
 
 export interface StoredRunSettings extends Omit<RunSettings, OwnSettings> {
-  /** Differences from an ordinary run's cluster. */
+  /** Overrides of the default cluster options. */
   readonly clusterOptions?: Partial<RunSettings['clusterOptions']>;
 }
 
-/** The facts about a run before it is judged. */
+/** The `RunInfo` that is available before the history is checked. */
 export type UnjudgedInfo = Omit<RunInfo, 'durationsMs'> & Pick<RunOutcome, 'durationsMs'>;
 
-/** Runs a plan on the chosen cluster; the history and the output of the nodes go into the run's folder. */
+/** Runs a plan on the chosen cluster, and writes the history and the node logs to `directory`. */
 export async function runInto(
   directory: string,
   { create, source }: ChosenCluster,
   { clusterOptions, ...settings }: StoredRunSettings,
 ): Promise<RunOutcome> {
   const { plan } = settings;
-  // A replay follows its recording, also one of the simulator or of a release with fewer checks.
+  // A replay is not validated, because its plan may come from the simulator or from a release with fewer
+  // checks.
   if (settings.pins === undefined) requireValidPlan(plan);
   return run({
     ...settings,
@@ -56,12 +57,12 @@ export async function runInto(
   });
 }
 
-/** Judges a run by its history, and by what it recorded beside it. */
+/** Checks a run's history together with the node logs and captured messages in its folder. */
 export async function judgeStored(recorded: Run, directory: string): Promise<Judgement> {
   return judge({ ...recorded, ...(await readRecords(directory, recorded.history)) });
 }
 
-/** Judges a run that is over and removed, and writes the reports into its folder. */
+/** Checks a run whose cluster has been torn down, and writes the reports to its folder. */
 export async function judgeAndReport(
   recorded: Run,
   { durationsMs, ...info }: UnjudgedInfo,
@@ -77,8 +78,8 @@ export async function judgeAndReport(
 const suffix = '.log';
 
 /**
- * Everything that a run recorded beside its history. A record that is there and cannot be read leaves the run open: if
- * it counted as none, a broken rule would pass without a word.
+ * Reads a run's node logs, traces and captured messages. A file that exists but cannot be read is listed in
+ * `unread`, which makes the run inconclusive. Treating it as missing could hide a violation.
  */
 async function readRecords(directory: string, history: readonly HistoryEvent[]) {
   const folder = join(directory, 'nodes');
@@ -106,11 +107,11 @@ async function readRecords(directory: string, history: readonly HistoryEvent[]) 
   let messages: readonly MessageLine[] | undefined;
   if (files.includes(messagesFile)) {
     const { passed, problem } = readMessages((await textOf(messagesFile)) ?? '');
-    // The lines after a damaged one are missing like those after a gap.
+    // A corrupt line is treated as a gap in the capture, since the messages after it are missing.
     const time = passed.at(-1)?.time ?? 0;
-    messages = problem === undefined ? passed : [...passed, { time, unheard: 'the line is damaged' }];
+    messages = problem === undefined ? passed : [...passed, { time, unheard: 'the line is corrupt' }];
     if (problem !== undefined) unread.push(`nodes/${problem}`);
   }
   const results = await readStoredResults(directory);
-  return { traces, logs, messages, brokenLaw: brokenLawIn(results, history), unread };
+  return { traces, logs, messages, brokenLaw: simulatorViolationIn(results, history), unread };
 }

@@ -1,15 +1,18 @@
-/** Everything that the buttons of a live page do to a real cluster: faults of its run that begin, or end. */
+/**
+ * The actions behind the buttons of a live page. Each action injects a fault into the real cluster or removes
+ * one.
+ */
 import * as z from 'zod';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Fault } from '../../formats/plan/plan.ts';
 
-/** A fault in force, and the nodes that it struck. */
+/** An active fault and the nodes that it affects. */
 export interface ActiveFault {
   readonly fault: Fault;
   readonly nodes: readonly NodeId[];
 }
 
-const begins = {
+const injectors = {
   write: (target) => ({ kind: 'burst', of: 'write', count: 1, target }),
   read: (target) => ({ kind: 'burst', of: 'read', count: 1, target }),
   lead: (target) => ({ kind: 'transfer', target }),
@@ -19,7 +22,7 @@ const begins = {
   pause: (target) => ({ kind: 'pause', target }),
   isolate: (target) => ({ kind: 'partition', shape: 'isolate', target, cut: 'black-hole' }),
   remove: (target) => ({ kind: 'membership', change: 'remove', target }),
-  /** The cluster has one spare, which is the node that is meant. */
+  /** The cluster has exactly one spare node, so the target is implied. */
   add: () => ({ kind: 'membership', change: 'add', target: 'spare' }),
 } satisfies Record<string, (target: NodeId) => Fault>;
 
@@ -27,7 +30,7 @@ const ends = {
   start: ({ kind }) => kind === 'kill' || kind === 'power-cut',
   resume: ({ kind }) => kind === 'pause',
   rejoin: (fault) => fault.kind === 'partition' && fault.others === undefined,
-  /** A voter that was removed comes back; a spare that was added leaves. */
+  /** `return` adds a removed voter back. `dismiss` removes a spare node that was added. */
   return: (fault) => fault.kind === 'membership' && fault.change === 'remove',
   dismiss: (fault) => fault.kind === 'membership' && fault.change === 'add',
 } satisfies Record<string, (fault: Fault) => boolean>;
@@ -35,34 +38,34 @@ const ends = {
 const onLink = {
   cut: (target, others) => ({ kind: 'partition', shape: 'isolate', target, others, cut: 'black-hole' }),
   slow: (target, others) => ({ kind: 'latency', target, others, latencyMs: 150, jitterMs: 0 }),
-} satisfies Record<string, (one: NodeId, other: NodeId) => Fault>;
+} satisfies Record<string, (target: NodeId, other: NodeId) => Fault>;
 
 const node = z.string();
 const link = z.tuple([node, node]);
-export const actSchema = z.union([
-  z.strictObject({ do: z.enum(namesOf(begins)), node }),
+export const actionSchema = z.union([
+  z.strictObject({ do: z.enum(namesOf(injectors)), node }),
   z.strictObject({ do: z.enum(namesOf(ends)), node }),
   z.strictObject({ do: z.enum(namesOf(onLink)), link }),
   z.strictObject({ do: z.literal('heal'), link }),
 ]);
-export type ButtonAct = z.infer<typeof actSchema>;
+export type ButtonAction = z.infer<typeof actionSchema>;
 
-/** The fault that an act begins; undefined if it ends one. */
-export function begunBy(act: ButtonAct): Fault | undefined {
-  if ('link' in act) return act.do === 'heal' ? undefined : onLink[act.do](...act.link);
-  return act.do in begins ? begins[act.do as keyof typeof begins](act.node) : undefined;
+/** Returns the fault that an action injects, or undefined if the action removes a fault. */
+export function faultInjectedBy(action: ButtonAction): Fault | undefined {
+  if ('link' in action) return action.do === 'heal' ? undefined : onLink[action.do](...action.link);
+  return action.do in injectors ? injectors[action.do as keyof typeof injectors](action.node) : undefined;
 }
 
-/** Whether an act ends this fault. */
-export function isEndedBy(act: ButtonAct, { fault, nodes }: ActiveFault): boolean {
-  if ('link' in act) {
+/** Returns whether an action removes the given fault. */
+export function isRemovedBy(action: ButtonAction, { fault, nodes }: ActiveFault): boolean {
+  if ('link' in action) {
     const ends = 'others' in fault ? [fault.target, fault.others] : [];
-    return act.do === 'heal' && act.link.every((end) => ends.includes(end));
+    return action.do === 'heal' && action.link.every((end) => ends.includes(end));
   }
-  return act.do in ends && nodes.includes(act.node) && ends[act.do as keyof typeof ends](fault);
+  return action.do in ends && nodes.includes(action.node) && ends[action.do as keyof typeof ends](fault);
 }
 
-/** Whether a fault is over as soon as it was asked for. */
+/** Returns whether a fault is a one-off request that has no duration. */
 export function isMomentary({ kind }: Fault): boolean {
   return kind === 'burst' || kind === 'transfer' || kind === 'snapshot';
 }

@@ -1,76 +1,76 @@
 /**
- * Shows a run while it goes on, from a process of its own: so it costs the run next to nothing, and is still there when the
- * report is.
+ * Starts the live page's server in a separate process, so that it does not slow down the run and can still
+ * serve the report after the run has exited.
  */
 import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { messageOf } from '../../support/lab-error.ts';
 import { moduleBeside } from '../../support/module-beside.ts';
-import type { ButtonAct } from './acts.ts';
+import type { ButtonAction } from './acts.ts';
 
-/** A busy machine takes its time to start a process. */
+/** Generous, because starting a process can be slow on an overloaded machine. */
 const startTimeoutMs = 30_000;
 
-/** To the companion: the run that it shows. */
-export interface CompanionTask {
+/** The first message to the server process, which names the run to show. */
+export interface ServerTask {
   readonly store: string;
   readonly run: string;
   readonly isDriven: boolean;
 }
 
-/** From the companion: it is there, or a button was pressed. */
-export type CompanionMessage =
-  { readonly link: string } | { readonly number: number; readonly act: ButtonAct };
+/** A message from the server process: its link once it is ready, or an action that the user requested. */
+export type ServerMessage =
+  { readonly link: string } | { readonly number: number; readonly action: ButtonAction };
 
-/** Back to it; without a problem, all went well. */
-export interface CompanionReply {
+/** The reply to an action request. `problem` is absent on success. */
+export interface ActionReply {
   readonly number: number;
   readonly problem?: string;
 }
 
 /**
- * Resolves with the link of the run's page. The companion ends by itself, some time after this process, when
- * no page is open any more.
- * @param drive carries out the buttons, if the cluster is driven from the page
+ * Starts the server process and resolves with the link to the run's page. The server exits on its own once
+ * this process has exited and no page has been open for a while.
+ * @param drive performs the user's actions, if the page may control the cluster
  */
 export async function startCompanion(
   store: string,
   run: string,
-  drive?: (act: ButtonAct) => Promise<void>,
+  drive?: (action: ButtonAction) => Promise<void>,
 ): Promise<string> {
   const { NODE_OPTIONS: _, ...env } = process.env;
-  // In a session of its own it hears no Ctrl-C that is meant for the run.
+  // Detach the child, so that it does not receive the Ctrl-C that stops the run.
   const child = fork(moduleBeside(import.meta.url, './main'), { detached: true, stdio: 'ignore', env });
-  child.send({ store, run, isDriven: drive !== undefined } satisfies CompanionTask);
+  child.send({ store, run, isDriven: drive !== undefined } satisfies ServerTask);
   try {
     const limit = AbortSignal.timeout(startTimeoutMs);
     const ended = once(child, 'exit', { signal: limit }).then(() => {
-      throw new Error('its process ended');
+      throw new Error('the server process exited');
     });
-    const [call] = (await Promise.race([once(child, 'message', { signal: limit }), ended])) as [
-      CompanionMessage,
+    const [message] = (await Promise.race([once(child, 'message', { signal: limit }), ended])) as [
+      ServerMessage,
     ];
-    if (!('link' in call)) throw new Error('it was not ready');
+    if (!('the server process did not send its link' in message)) throw new Error('it was not ready');
     child.unref();
     child.channel?.unref();
     if (drive !== undefined)
-      child.on('message', (pressed: CompanionMessage) => void answer(child, pressed, drive));
-    return call.link;
+      child.on('message', (pressed: ServerMessage) => void handleAction(child, pressed, drive));
+    return message.link;
   } catch (error) {
     child.kill('SIGKILL');
     throw error;
   }
 }
 
-async function answer(
+async function handleAction(
   child: ChildProcess,
-  call: CompanionMessage,
-  drive: (act: ButtonAct) => Promise<void>,
+  message: ServerMessage,
+  drive: (action: ButtonAction) => Promise<void>,
 ): Promise<void> {
-  if (!('act' in call)) return;
-  const { number, act } = call;
-  const problem = await drive(act).then(() => undefined, messageOf);
-  const reply: CompanionReply = { number, ...(problem === undefined ? {} : { problem }) };
-  // A companion that is gone has nobody to tell.
+  if (!('action' in message)) return;
+  const { number, action } = message;
+  const problem = await drive(action).then(() => undefined, messageOf);
+  const reply: ActionReply = { number, ...(problem === undefined ? {} : { problem }) };
+  // Ignore send errors: if the server has exited, no page is waiting for the reply.
   child.send(reply, () => undefined);
 }

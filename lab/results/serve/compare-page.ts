@@ -1,4 +1,4 @@
-/** Two judged runs side by side. */
+/** The page that compares the results of two runs side by side. */
 import { describeSkip } from '../../support/check-outcome.ts';
 import { escaped } from '../../support/escape.ts';
 import { badge } from './outcome.ts';
@@ -10,75 +10,78 @@ export interface JudgedRun {
   readonly results: ResultsExcerpt;
 }
 
-/** A row: its name, and the HTML of both cells. */
-type Row = readonly [name: string, one: string, other: string];
+/** A table row: its heading, and the HTML of the cell for each run. */
+type Row = readonly [name: string, first: string, second: string];
 
-export function comparePage(one: JudgedRun, other: JudgedRun): string {
+export function comparePage(first: JudgedRun, second: JudgedRun): string {
   const isSame = ([, a, b]: Row): boolean => a === b;
-  const rows = rowsOf(one.results, other.results);
+  const rows = rowsOf(first.results, second.results);
   const head = ({ id }: JudgedRun) =>
     `<th><a href="/runs/${encodeURIComponent(id)}/">${escaped(id)}</a></th>`;
-  const drawn = ([name, a, b]: Row) => `<tr><th>${escaped(name)}</th><td>${a}</td><td>${b}</td></tr>`;
+  const renderRow = ([name, a, b]: Row) => `<tr><th>${escaped(name)}</th><td>${a}</td><td>${b}</td></tr>`;
   const table = (caption: string, some: readonly Row[]) =>
     some.length === 0
       ? ''
-      : `<h2>${caption}</h2><table class="compared"><thead><tr><td></td>${head(one)}${head(other)}</tr></thead><tbody>${some.map(drawn).join('')}</tbody></table>`;
-  return servedPage('Two runs', [
-    '<header class="row"><h1>Two runs</h1><a href="/">All runs</a></header>',
+      : `<h2>${caption}</h2><table class="compared"><thead><tr><td></td>${head(first)}${head(second)}</tr></thead><tbody>${some.map(renderRow).join('')}</tbody></table>`;
+  return servedPage('Compare runs', [
+    '<header class="row"><h1>Compare runs</h1><a href="/">All runs</a></header>',
     '<main>',
     table(
-      'In this they differ',
+      'Differences',
       rows.filter((row) => !isSame(row)),
     ),
-    table('In this they are the same', rows.filter(isSame)),
+    table('Same in both runs', rows.filter(isSame)),
     '</main>',
   ]);
 }
 
-function rowsOf(one: ResultsExcerpt, other: ResultsExcerpt): Row[] {
+function rowsOf(first: ResultsExcerpt, second: ResultsExcerpt): Row[] {
   const row = (name: string, of: (results: ResultsExcerpt) => string | number): Row => [
     name,
-    escaped(String(of(one))),
-    escaped(String(of(other))),
+    escaped(String(of(first))),
+    escaped(String(of(second))),
   ];
-  const properties = namesIn(one, other, (results) =>
+  const properties = namesIn(first, second, (results) =>
     [...results.properties, ...skipsOf(results)].map(({ name }) => name),
   );
-  const kinds = namesIn(one, other, ({ latencyMs }) => Object.keys(latencyMs));
-  const faults = namesIn(one, other, ({ plan }) => Object.keys(plan.faults));
+  const kinds = namesIn(first, second, ({ latencyMs }) => Object.keys(latencyMs));
+  const faults = namesIn(first, second, ({ plan }) => Object.keys(plan.faults));
   return [
-    ['verdict', badge({ kind: 'judged', results: one }), badge({ kind: 'judged', results: other })],
-    ...properties.map((name): Row => [name, propertyOf(one, name), propertyOf(other, name)]),
+    ['verdict', badge({ kind: 'judged', results: first }), badge({ kind: 'judged', results: second })],
+    ...properties.map((name): Row => [name, propertyOf(first, name), propertyOf(second, name)]),
     row('node', ({ node }) => node),
     row('cluster', ({ cluster, nodes }) => `${nodes} × ${cluster}`),
     row('seed', ({ seed }) => seed),
-    row('length', ({ durationsMs }) => `${Math.round(durationsMs.run / 1_000)} s`),
+    row('duration', ({ durationsMs }) => `${Math.round(durationsMs.run / 1_000)} s`),
     ...faults.map((name) => row(`planned faults: ${name}`, ({ plan }) => plan.faults[name] ?? 0)),
-    row('answers a second', ({ okPerSecond }) => okPerSecond),
-    row('ok, refused, unknown', ({ operations: { ok, fail, info } }) => `${ok}, ${fail}, ${info}`),
-    ...kinds.map((name) => row(`${name}, median / 99 %`, ({ latencyMs }) => latencyWords(latencyMs[name]))),
+    row('ok requests per second', ({ okPerSecond }) => okPerSecond),
+    row('ok, rejected, unknown', ({ operations: { ok, fail, info } }) => `${ok}, ${fail}, ${info}`),
+    ...kinds.map((name) => row(`${name}, median / 99 %`, ({ latencyMs }) => formatLatency(latencyMs[name]))),
   ];
 }
 
 function namesIn(
-  one: ResultsExcerpt,
-  other: ResultsExcerpt,
+  first: ResultsExcerpt,
+  second: ResultsExcerpt,
   of: (results: ResultsExcerpt) => readonly string[],
 ): string[] {
-  return [...new Set([...of(one), ...of(other)])];
+  return [...new Set([...of(first), ...of(second)])];
 }
 
-/** The evidence belongs to the run, so two failures of one property differ. */
+/**
+ * Renders a property's result. The cell includes the evidence, so two failures of the same property count as
+ * a difference.
+ */
 function propertyOf(results: ResultsExcerpt, wanted: string): string {
   const skip = skipsOf(results).find(({ name }) => name === wanted);
   if (skip !== undefined) return `<b>skipped</b> ${escaped(describeSkip(skip))}`;
   const property = results.properties.find(({ name }) => name === wanted);
   if (property === undefined) return '–';
   const [first] = property.evidence;
-  const says = property.verdict === 'pass' || first === undefined ? '' : ` ${escaped(first.summary)}`;
-  return `<b class="word ${property.verdict}">${property.verdict}</b>${says}`;
+  const summary = property.verdict === 'pass' || first === undefined ? '' : ` ${escaped(first.summary)}`;
+  return `<b class="word ${property.verdict}">${property.verdict}</b>${summary}`;
 }
 
-function latencyWords(latency: ResultsExcerpt['latencyMs'][string] | undefined): string {
+function formatLatency(latency: ResultsExcerpt['latencyMs'][string] | undefined): string {
   return latency === undefined ? 'none' : `${latency.p50.toFixed(1)} / ${latency.p99.toFixed(1)} ms`;
 }

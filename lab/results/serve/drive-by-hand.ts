@@ -1,25 +1,26 @@
 import type { ManualDriver } from '../../run/hand-conductor.ts';
 import { RunOver } from '../../run/run-over.ts';
 import { usage } from '../../support/lab-error.ts';
-import { begunBy, isEndedBy, isMomentary, type ButtonAct } from './acts.ts';
+import { faultInjectedBy, isRemovedBy, isMomentary, type ButtonAction } from './acts.ts';
 
 /**
- * Carries out a button's act on the cluster; resolves when it is in force.
- * @throws Error with the reason, for the reader of the page
+ * Performs a button's action on the cluster, and resolves once it has taken effect.
+ * @throws Error with a message to show on the page
  */
-export async function driveByHand(conductor: ManualDriver, act: ButtonAct): Promise<void> {
+export async function driveByHand(driver: ManualDriver, action: ButtonAction): Promise<void> {
   try {
-    const fault = begunBy(act);
+    const fault = faultInjectedBy(action);
     if (fault === undefined) {
-      conductor.requireStage();
-      if (!conductor.inForce.some((one) => isEndedBy(act, one))) throw usage('That is so already.');
-      await conductor.liftAll((one) => isEndedBy(act, one));
+      driver.requireStage();
+      if (!driver.inForce.some((active) => isRemovedBy(action, active)))
+        throw usage('There is no such active fault to remove.');
+      await driver.liftAll((active) => isRemovedBy(action, active));
       return;
     }
-    const struck = await conductor.strike(fault);
-    if (isMomentary(fault)) await struck.lift();
+    const activeFault = await driver.strike(fault);
+    if (isMomentary(fault)) await activeFault.lift();
   } catch (error) {
-    // The message of `RunOver` is for the author of a test, and would confuse here.
-    throw error instanceof RunOver ? new Error('The run is over.', { cause: error }) : error;
+    // The message of `RunOver` is written for test authors and would be confusing on the page.
+    throw error instanceof RunOver ? new Error('The run has finished.', { cause: error }) : error;
   }
 }

@@ -1,12 +1,12 @@
-/** Keeps other pages that its reader has open away from the server, and everybody without the token from the nodes. */
+/** Middleware that rejects requests from other websites, and actions that do not carry the token. */
 import { hash, randomBytes, timingSafeEqual } from 'node:crypto';
 import type { RequestHandler } from 'express';
 
 export const newToken = (): string => randomBytes(16).toString('base64url');
 
 /**
- * Answers only requests to a name of this machine. Another site could make its own name lead here, and its
- * page would then count as one of this server's.
+ * Accepts only same-origin requests whose Host header is a loopback name. Checking the host prevents DNS
+ * rebinding, in which another site points its own name at this server.
  */
 export const onlyLocalNames: RequestHandler = (request, response, next) => {
   const { host = '', origin } = request.headers;
@@ -16,10 +16,12 @@ export const onlyLocalNames: RequestHandler = (request, response, next) => {
     response
       .status(403)
       .type('text')
-      .send('This server answers only pages of its own. Open the link that raft-lab printed.\n');
+      .send(
+        'This server accepts only same-origin requests to localhost. Open the link that raft-lab printed.\n',
+      );
 };
 
-/** Lets only requests through that carry the token of the link. */
+/** Accepts only requests that carry the token as a bearer token. */
 export function onlyWith(token: string): RequestHandler {
   const digest = (text: string): Buffer => hash('sha256', text, 'buffer');
   const expected = digest(`Bearer ${token}`);
@@ -30,7 +32,7 @@ export function onlyWith(token: string): RequestHandler {
         .status(403)
         .type('text')
         .send(
-          'The token of the link is missing or wrong. To act on the nodes, open the whole link that raft-lab play printed.\n',
+          'The token is missing or invalid. To control the nodes, open the complete link that raft-lab play printed.\n',
         );
   };
 }

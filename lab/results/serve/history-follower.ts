@@ -7,11 +7,10 @@ const lineFeed = 0x0a;
 const chunkBytes = 2 ** 20;
 
 /**
- * Reads a history while it is written, from another process too: its writer does nothing for it. Returns a
- * function that reads the lines that were added since its last call, up to the last whole one. They are not
- * validated: that would cost more than all the rest, on the machine of the run. It rejects with a `LabError`
- * `store` if a line is no JSON.
- * @param see is told every event, once and in order
+ * Tails a history file that another process may still be writing. Returns a function that reads the complete
+ * lines added since its previous call, and rejects with LabError `store` if a line is not JSON. Events are
+ * not validated against the schema, because that would take too much CPU time from the run.
+ * @param see called once for each event, in order
  */
 export function followHistory(file: string, see: (event: HistoryEvent) => void): () => Promise<void> {
   let readBytes = 0;
@@ -21,7 +20,7 @@ export function followHistory(file: string, see: (event: HistoryEvent) => void):
     try {
       return JSON.parse(line) as HistoryEvent;
     } catch (cause) {
-      throw new LabError('store', `${file}, line ${lines}, is damaged.`, { cause });
+      throw new LabError('store', `${file}, line ${lines}, is not valid JSON.`, { cause });
     }
   };
   return async () => {
@@ -33,7 +32,7 @@ export function followHistory(file: string, see: (event: HistoryEvent) => void):
         const { bytesRead } = await handle.read(buffer, 0, buffer.length, readBytes);
         const end = buffer.subarray(0, bytesRead).lastIndexOf(lineFeed);
         if (end === -1 && bytesRead < buffer.length) return;
-        // A line may be longer than a chunk: a node's output is in some.
+        // A line that contains a node's output can be longer than the buffer.
         if (end === -1) buffer = Buffer.allocUnsafe(2 * buffer.length);
         else for (const line of buffer.toString('utf8', 0, end).split('\n')) see(parsed(line));
         readBytes += end + 1;

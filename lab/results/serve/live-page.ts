@@ -1,4 +1,4 @@
-/** The page of a run that goes on. Its changing parts come from `live-parts.ts`. */
+/** The page of a run in progress. `live-parts.ts` renders the parts that change. */
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import { escaped } from '../../support/escape.ts';
@@ -8,7 +8,7 @@ import { servedPage } from './page-shell.ts';
 
 const script = joinedScript(new URL('./page/main.mjs', import.meta.url));
 
-/** @param node the node under test, for people */
+/** @param node a description of the node under test */
 export function livePage(id: string, node: string, plan: Plan, isDriven: boolean): string {
   const title = `${plan.voters.length} × ${node}`;
   return servedPage(
@@ -21,14 +21,14 @@ export function livePage(id: string, node: string, plan: Plan, isDriven: boolean
       '<div class="stage">',
       '<div class="ring" id="ring"></div>',
       '<div class="side">',
-      '<section class="panel" aria-label="Now"><dl id="numbers"><dt class="soft">phase</dt><dd>reading the history …</dd></dl></section>',
-      `<ul class="nodes">${plan.nodes.map((one) => `<li>${cardHolder(one, isDriven)}</li>`).join('')}</ul>`,
+      '<section class="panel" aria-label="Current status"><dl id="numbers"><dt class="soft">phase</dt><dd>reading the history …</dd></dl></section>',
+      `<ul class="nodes">${plan.nodes.map((name) => `<li>${cardHolder(name, isDriven)}</li>`).join('')}</ul>`,
       ...(isDriven
-        ? [...plan.nodes.map(panel), '<p class="soft" id="hint">Press a node to act on it.</p>']
+        ? [...plan.nodes.map(panel), '<p class="soft" id="hint">Select a node to see its actions.</p>']
         : []),
       '<section class="panel clients"><h2>Clients</h2><table id="requests"></table></section>',
       '</div>',
-      '<div class="space-time" id="lately" tabindex="0" role="group" aria-label="The last seconds"></div>',
+      '<div class="space-time" id="lately" tabindex="0" role="group" aria-label="Recent events"></div>',
       '</div>',
       '</main>',
       `<script type="module">${script}</script>`,
@@ -41,7 +41,7 @@ function panel(node: NodeId): string {
   return `<section class="panel" aria-label="${escaped(node)}" data-of="${escaped(node)}" id="${escaped(panelOf(node))}" hidden></section>`;
 }
 
-/** A button if it chooses the node to act on. */
+/** Returns the container of a node's card. It is a button if the page can control the cluster. */
 function cardHolder(node: NodeId, isDriven: boolean): string {
   const id = escaped(cardOf(node));
   return isDriven

@@ -1,4 +1,4 @@
-/** A run as a picture of its cluster, and its numbers: a fold over the history. */
+/** The current cluster state and statistics of a run, updated incrementally from its history events. */
 import { LatestRequests } from '../diagram/requests.ts';
 import { Standings } from '../diagram/standings.ts';
 import { unheard, type LinkCut, type Moment, type NodeMoment, type Stretch } from '../diagram/moment.ts';
@@ -13,14 +13,17 @@ export class LiveRun {
   readonly plan: Plan;
   readonly progress = new Progress();
   readonly requests = new LatestRequests();
-  /** The time of the last event: a run that goes on has some every moment. */
+  /**
+   * The time of the latest event. A run in progress records events often enough for this to serve as its
+   * clock.
+   */
   nowNs = 0;
   readonly #nodes: Map<NodeId, NodeMoment>;
   readonly #standings = new Standings();
   readonly #configurations: Configurations;
-  /** By step. */
-  readonly #inForce = new Map<string, NemesisEvent['value']>();
-  /** In the final reads. */
+  /** The active faults, by step id. */
+  readonly #activeFaults = new Map<string, NemesisEvent['value']>();
+  /** The nodes that are currently isolated for the final reads. */
   #cutOff: readonly NodeId[] = [];
 
   constructor(plan: Plan) {
@@ -29,14 +32,13 @@ export class LiveRun {
     this.#configurations = new Configurations(plan.voters);
   }
 
-  /** The configuration that was last known to be in force. */
+  /** The most recent configuration that is known to have been in effect. */
   get members(): Membership {
     return this.#configurations.possible[0] ?? { voters: [], learners: [] };
   }
 
-  /** Faults in force. */
-  get inForce(): readonly NemesisEvent['value'][] {
-    return [...this.#inForce.values()];
+  get activeFaults(): readonly NemesisEvent['value'][] {
+    return [...this.#activeFaults.values()];
   }
 
   see(event: HistoryEvent): void {
@@ -53,22 +55,23 @@ export class LiveRun {
   }
 
   /**
-   * The last `ns` of the run, up to a whole second, so that the picture is drawn once a second. It ends with the
-   * present also in a young run: a narrow screen shows only its end.
+   * Returns the last `ns` of the run. The end is rounded down to a whole second, so the diagram changes once
+   * per second. In a run shorter than `ns` the window still ends at the present, because a narrow screen
+   * shows only the end.
    */
-  lately(ns: number): Stretch {
+  recentWindow(ns: number): Stretch {
     const toNs = Math.max(Math.floor(this.nowNs / 1e9), 1) * 1e9;
     const fromNs = Math.max(0, toNs - ns);
     const standings = this.#standings
       .between(fromNs, toNs)
-      .map((one) => ({ ...one, toNs: Math.min(one.toNs, this.nowNs) }));
+      .map((span) => ({ ...span, toNs: Math.min(span.toNs, this.nowNs) }));
     return { fromNs, toNs, nodes: this.plan.nodes, standings, passages: [], marks: [] };
   }
 
   #seeFault({ value }: NemesisEvent): void {
     const { step, stage, fault, nodes } = value;
-    if (stage === 'in-force') this.#inForce.set(step, value);
-    if (stage === 'over' || stage === 'failed') this.#inForce.delete(step);
+    if (stage === 'in-force') this.#activeFaults.set(step, value);
+    if (stage === 'over' || stage === 'failed') this.#activeFaults.delete(step);
     if (fault.kind !== 'pause' || (stage !== 'in-force' && stage !== 'over')) return;
     for (const node of nodes)
       if (this.#nodes.get(node)?.state !== 'down')
@@ -108,7 +111,7 @@ export class LiveRun {
   }
 
   #cuts(): LinkCut[] {
-    const rules = this.inForce.flatMap((fault) => fault.rules);
+    const rules = this.activeFaults.flatMap((fault) => fault.rules);
     const others = this.plan.nodes.filter((node) => !this.#cutOff.includes(node));
     return [
       ...rules.filter(isCut).map(({ flow }) => flow),

@@ -1,50 +1,60 @@
-/** The process that shows one run, and the store around it. It ends by itself. */
+/**
+ * The entry point of the server process that shows a live run and its store. It exits once it is no longer
+ * used.
+ */
 import { existsSync } from 'node:fs';
 import { setPriority } from 'node:os';
 import { join } from 'node:path';
-import type { ButtonAct } from './acts.ts';
-import type { CompanionMessage, CompanionReply, CompanionTask } from './companion.ts';
+import type { ButtonAction } from './acts.ts';
+import type { ServerMessage, ActionReply, ServerTask } from './companion.ts';
 import { startServer } from './server.ts';
 
-/** The run comes first. */
+/** The nice value. The run under test must get the CPU first. */
 const lowPriority = 10;
-const lookEveryMs = 1_000;
-/** Its reader may be at the report, which needs no server, and come back. */
+const idleCheckEveryMs = 1_000;
+/**
+ * The server stays up this long without an open connection, because the user may be reading the report and
+ * navigate back.
+ */
 const quietMsMax = 300_000;
 
-const waiting = new Map<number, (reply: CompanionReply) => void>();
+const waiting = new Map<number, (reply: ActionReply) => void>();
 let calls = 0;
 
-process.once('message', (run) => void show(run as CompanionTask));
+process.once('message', (run) => void show(run as ServerTask));
 
-async function show({ store, run, isDriven }: CompanionTask): Promise<void> {
+async function show({ store, run, isDriven }: ServerTask): Promise<void> {
   setPriority(lowPriority);
-  const server = await startServer({ store, port: 0, ...(isDriven ? { driven: { run, act: ask } } : {}) });
-  process.on('message', (reply: CompanionReply) => waiting.get(reply.number)?.(reply));
+  const server = await startServer({
+    store,
+    port: 0,
+    ...(isDriven ? { driven: { run, action: requestAction } } : {}),
+  });
+  process.on('message', (reply: ActionReply) => waiting.get(reply.number)?.(reply));
   process.once('disconnect', () => {
-    for (const [number, hear] of waiting) hear({ number, problem: 'The run is over.' });
+    for (const [number, resolve] of waiting) resolve({ number, problem: 'The run has finished.' });
   });
   const token = isDriven ? `#token=${server.token}` : '';
-  call({ link: `${server.url}runs/${encodeURIComponent(run)}/${token}` });
+  send({ link: `${server.url}runs/${encodeURIComponent(run)}/${token}` });
   setInterval(() => {
     const isUnused = !process.connected && server.quietMs() > quietMsMax;
     if (isUnused || !existsSync(join(store, run))) process.exit(0);
-  }, lookEveryMs);
+  }, idleCheckEveryMs);
 }
 
-/** Has the run's process do it. */
-async function ask(act: ButtonAct): Promise<void> {
-  if (!process.connected) throw new Error('The run is over.');
+/** Forwards an action to the parent process, which controls the cluster, and waits for the reply. */
+async function requestAction(action: ButtonAction): Promise<void> {
+  if (!process.connected) throw new Error('The run has finished.');
   calls += 1;
   const number = calls;
-  const { promise, resolve } = Promise.withResolvers<CompanionReply>();
+  const { promise, resolve } = Promise.withResolvers<ActionReply>();
   waiting.set(number, resolve);
-  call({ number, act });
+  send({ number, action });
   const { problem } = await promise;
   waiting.delete(number);
   if (problem !== undefined) throw new Error(problem);
 }
 
-function call(what: CompanionMessage): void {
+function send(what: ServerMessage): void {
   process.send?.(what, () => undefined);
 }

@@ -1,28 +1,26 @@
-/**
- * The acts that are possible on one node and its links now: the buttons of the playground, for a real node.
- */
+/** Renders the buttons for the actions that are currently possible on a real node and its links. */
 import type { NodeMoment } from '../diagram/moment.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { escaped } from '../../support/escape.ts';
-import { isEndedBy, type ButtonAct } from './acts.ts';
+import { isRemovedBy, type ButtonAction } from './acts.ts';
 import type { LiveRun } from './live-run.ts';
 
-const labels: Readonly<Record<ButtonAct['do'], string>> = {
+const labels: Readonly<Record<ButtonAction['do'], string>> = {
   write: 'write x0',
   read: 'read x0',
-  lead: 'make it lead',
+  lead: 'make leader',
   snapshot: 'take a snapshot',
   kill: 'kill',
-  'cut-power': 'cut the power',
+  'cut power': 'cut the power',
   start: 'start',
   pause: 'pause',
   resume: 'resume',
-  isolate: 'cut off',
+  isolate: 'isolate',
   rejoin: 'reconnect',
-  remove: 'remove from the voters',
-  return: 'add to the voters',
-  add: 'add to the voters',
-  dismiss: 'remove from the voters',
+  remove: 'remove from voters',
+  return: 'add to voters',
+  add: 'add to voters',
+  dismiss: 'remove from voters',
   cut: 'cut',
   slow: 'slow down',
   heal: 'heal',
@@ -30,54 +28,56 @@ const labels: Readonly<Record<ButtonAct['do'], string>> = {
 
 export function nodeButtons(run: LiveRun, node: NodeMoment): string {
   const { id } = node;
-  const isStruck = (act: ButtonAct): boolean => run.inForce.some((one) => isEndedBy(act, one));
-  const others = run.moment.nodes.filter((one) => one.id !== id && one.state === 'up');
+  const hasFaultFor = (action: ButtonAction): boolean =>
+    run.activeFaults.some((fault) => isRemovedBy(action, fault));
+  const others = run.moment.nodes.filter((peer) => peer.id !== id && peer.state === 'up');
   return [
     `<h2>${escaped(id)}</h2><div class="row buttons">`,
-    ...actsOn(run, node, isStruck).map((act) => button({ do: act, node: id })),
+    ...actionsOn(run, node, hasFaultFor).map((action) => button({ do: action, node: id })),
     '</div>',
     ...(node.state !== 'up' || others.length === 0
       ? []
       : [
           '<h3>Links to</h3><div class="row">',
-          ...others.map((other) => linkButtons([id, other.id], isStruck)),
+          ...others.map((other) => linkButtons([id, other.id], hasFaultFor)),
           '</div>',
         ]),
   ].join('');
 }
 
-function actsOn(
+function actionsOn(
   { plan, members }: LiveRun,
   { id, state, role }: NodeMoment,
-  isStruck: (act: ButtonAct) => boolean,
-): Exclude<ButtonAct, { readonly link: unknown }>['do'][] {
+  hasFaultFor: (action: ButtonAction) => boolean,
+): Exclude<ButtonAction, { readonly link: unknown }>['do'][] {
   const isMember = members.voters.includes(id);
   const isSpare = !plan.voters.includes(id);
   const change = isSpare ? (isMember ? 'dismiss' : 'add') : isMember ? 'remove' : 'return';
   if (state === 'paused') return ['resume'];
-  if (state !== 'up') return isStruck({ do: 'start', node: id }) ? ['start'] : isSpare ? ['add'] : [];
+  if (state !== 'up') return hasFaultFor({ do: 'start', node: id }) ? ['start'] : isSpare ? ['add'] : [];
   return [
     ...(['write', 'read', 'kill', 'cut-power', 'pause'] as const),
-    ...(['snapshot', isStruck({ do: 'rejoin', node: id }) ? 'rejoin' : 'isolate', change] as const),
-    // Last, so that no button moves when leadership does.
+    ...(['snapshot', hasFaultFor({ do: 'rejoin', node: id }) ? 'rejoin' : 'isolate', change] as const),
+    // This button comes last, so that the others do not move when the leader changes.
     ...(role === 'leader' ? [] : (['lead'] as const)),
   ];
 }
 
-function linkButtons(link: [NodeId, NodeId], isStruck: (act: ButtonAct) => boolean): string {
-  const acts = isStruck({ do: 'heal', link }) ? (['heal'] as const) : (['cut', 'slow'] as const);
-  return `<span><b>${escaped(link[1])}</b> ${acts.map((act) => button({ do: act, link })).join(' ')}</span>`;
+function linkButtons(link: [NodeId, NodeId], hasFaultFor: (action: ButtonAction) => boolean): string {
+  const actions = hasFaultFor({ do: 'heal', link }) ? (['heal'] as const) : (['cut', 'slow'] as const);
+  return `<span><b>${escaped(link[1])}</b> ${actions.map((action) => button({ do: action, link })).join(' ')}</span>`;
 }
 
-/** By its id, the page finds the focused button again when its neighbours have changed. */
-function button(act: ButtonAct): string {
-  const about = 'link' in act ? act.link : [act.node];
-  const label = 'link' in act ? ` aria-label="${escaped(`${labels[act.do]} ${about.join(' – ')}`)}"` : '';
-  return `<button id="${escaped([places[act.do] ?? act.do, ...about].join('-'))}" data-act="${escaped(JSON.stringify(act))}"${label}>${labels[act.do]}</button>`;
+/** Each button has a stable id, so that the page can restore the focus after an update. */
+function button(action: ButtonAction): string {
+  const about = 'link' in action ? action.link : [action.node];
+  const label =
+    'link' in action ? ` aria-label="${escaped(`${labels[action.do]} ${about.join(' – ')}`)}"` : '';
+  return `<button id="${escaped([replacedButtons[action.do] ?? action.do, ...about].join('-'))}" data-act="${escaped(JSON.stringify(action))}"${label}>${labels[action.do]}</button>`;
 }
 
-/** A button that undoes another takes its place, and the focus. */
-const places: Readonly<Partial<Record<ButtonAct['do'], ButtonAct['do']>>> = {
+/** A button that undoes an action has the id of the button that it replaces, and so keeps the focus. */
+const replacedButtons: Readonly<Partial<Record<ButtonAction['do'], ButtonAction['do']>>> = {
   start: 'kill',
   resume: 'pause',
   rejoin: 'isolate',

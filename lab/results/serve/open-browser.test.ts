@@ -17,14 +17,14 @@ beforeEach(async () => {
 });
 afterEach(() => rm(directory, { recursive: true }));
 
-async function layOpener(script: string): Promise<void> {
+async function installOpener(script: string): Promise<void> {
   const file = join(directory, 'xdg-open');
   await writeFile(file, `#!/bin/sh\n${script}\n`);
   await chmod(file, 0o755);
 }
 
 onLinux('passes the link to xdg-open', async () => {
-  await layOpener(`echo "$1" > ${directory}/opened`);
+  await installOpener(`echo "$1" > ${directory}/opened`);
   expect(await openBrowser(link, env)).toBeUndefined();
   expect(await readFile(join(directory, 'opened'), 'utf8')).toBe(`${link}\n`);
 });
@@ -33,7 +33,7 @@ onLinux(
   'returns a different reason for a missing opener, a failed opener and a missing display',
   async () => {
     const missing = await openBrowser(link, env);
-    await layOpener('exit 3');
+    await installOpener('exit 3');
     const reasons = [missing, await openBrowser(link, env), await openBrowser(link, { PATH: directory })];
     expect(new Set(reasons.filter((reason) => reason !== undefined)).size).toBe(3);
     expectGolden(`${reasons.join('\n')}\n`, new URL('testdata/no-browser.txt', import.meta.url));

@@ -7,22 +7,23 @@ const openers: Readonly<Partial<Record<NodeJS.Platform, readonly [string, ...str
   win32: ['cmd', '/c', 'start', ''],
 };
 const otherOpener = ['xdg-open'] as const;
-/** An opener that still runs by then is the browser itself. */
-const patienceMs = 1_000;
+/** If the opener is still running after this time, it is assumed to have started the browser. */
+const timeoutMs = 1_000;
 
-/** @returns the reason why no browser was opened; undefined if one was */
+/**
+ * Opens the link in the user's browser. Returns undefined on success, and otherwise the reason for the
+ * failure.
+ */
 export async function openBrowser(link: string, env = process.env): Promise<string | undefined> {
   const [program, ...args] = openers[process.platform] ?? otherOpener;
   if (program === 'xdg-open' && !env.DISPLAY && !env.WAYLAND_DISPLAY) return 'there is no display';
   const child = spawn(program, [...args, link], { stdio: 'ignore', detached: true, env });
   child.unref();
   try {
-    const [code] = (await once(child, 'exit', { signal: AbortSignal.timeout(patienceMs) })) as [
-      number | null,
-    ];
+    const [code] = (await once(child, 'exit', { signal: AbortSignal.timeout(timeoutMs) })) as [number | null];
     return code === 0 ? undefined : `${program} found no browser`;
   } catch (error) {
     const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
-    return isMissing ? `there is no ${program}` : undefined;
+    return isMissing ? `${program} is not installed` : undefined;
   }
 }

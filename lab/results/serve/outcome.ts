@@ -1,4 +1,4 @@
-/** The outcome of a run, with the colours of the terminal; HTML. */
+/** Renders the outcome of a stored run as HTML, in the same colours as the terminal. */
 import { join } from 'node:path';
 import { labCommand } from '../../support/lab-command.ts';
 import { escaped } from '../../support/escape.ts';
@@ -7,35 +7,39 @@ import { skipLines } from '../report/skips.ts';
 import { shellWord } from '../../support/shell-word.ts';
 import { skipsOf, type RunState, type StoredRun } from './stored-runs.ts';
 
-/** Of the states that are called otherwise on a page. */
-const words: Readonly<Record<string, string>> = { running: 'runs', 'broken-off': 'broken off' };
+/** Display names of the states whose name differs on the page. */
+export const stateNames: Readonly<Record<string, string>> = { 'broken-off': 'aborted' };
 
 export function badge(state: RunState): string {
   const name = state.kind === 'judged' ? state.results.verdict : state.kind;
-  return `<b class="badge ${name}">${words[name] ?? name}</b>`;
+  return `<b class="badge ${name}">${stateNames[name] ?? name}</b>`;
 }
 
-/** The first finding, or the next step, as plain text; empty for a run that goes on. */
+/**
+ * Returns the run's most important finding, or the command that repairs its results. Empty for a run in
+ * progress.
+ */
 export function finding(store: string, { id, state }: StoredRun): string {
   const judgeAgain = `${labCommand} check ${shellWord(join(store, id))}`;
   switch (state.kind) {
     case 'running':
       return '';
     case 'broken-off':
-      return `Nobody judged it. This does: ${judgeAgain}`;
+      return `The run was never checked. To check it, run: ${judgeAgain}`;
     case 'damaged':
-      return `Its results.json is damaged (${state.problem}). This writes it again: ${judgeAgain}`;
+      return `Its results.json is damaged (${state.problem}). To regenerate it, run: ${judgeAgain}`;
     case 'judged': {
       const { properties } = state.results;
       const worst =
-        properties.find((one) => one.verdict === 'fail') ?? properties.find((one) => one.verdict !== 'pass');
+        properties.find(({ verdict }) => verdict === 'fail') ??
+        properties.find(({ verdict }) => verdict !== 'pass');
       const [first] = worst?.evidence ?? [];
       return first === undefined ? headline(state.results).en : `${worst?.name ?? ''}: ${first.summary}`;
     }
   }
 }
 
-/** The skipped checks of a run. Their reasons and remedies unfold. */
+/** Renders a run's skipped checks, with their reasons and remedies in a collapsed section. */
 export function skipsHtml(state: RunState): string {
   const skipped = state.kind === 'judged' ? skipsOf(state.results) : [];
   if (skipped.length === 0) return '';
@@ -46,9 +50,9 @@ export function skipsHtml(state: RunState): string {
   return `<details class="soft"><summary>skipped: ${escaped(summary)}</summary>${lines.join('')}</details>`;
 }
 
-/** For the page of a run that may have ended while it was looked at. */
+/** Renders the outcome banner of a live page. Empty while the run is in progress. */
 export function outcomeOf(store: string, run: StoredRun | undefined): string {
-  if (run === undefined) return 'The folder of this run is gone.';
+  if (run === undefined) return 'The folder of this run was removed.';
   if (run.state.kind === 'running') return '';
   const report = run.state.kind === 'judged' ? ' <a href="report.html">Open the report</a>' : '';
   return `${badge(run.state)} ${escaped(finding(store, run))}${report}${skipsHtml(run.state)}`;

@@ -1,4 +1,4 @@
-/** The parts that all served pages share. They look like the playground. */
+/** The page frame that all served pages share. It uses the same panel styles as the playground. */
 import { escaped } from '../../support/escape.ts';
 import { htmlPage, styleSheets, type Scripts } from '../report/html-page.ts';
 
@@ -8,7 +8,7 @@ export function servedPage(title: string, body: readonly string[], scripts: Scri
   return htmlPage(title, css, body, scripts);
 }
 
-/** A page with one sentence, as for a wrong address. */
+/** Returns a page that shows a single message, such as a 404 error. */
 export function messagePage(title: string, sentence: string): string {
   return servedPage(title, [
     `<header class="row"><h1>${escaped(title)}</h1></header>`,

@@ -8,24 +8,24 @@ import { phaseWords } from '../../run/progress.ts';
 import { barriersOn, describeInBrowser, launchBrowser } from '../report/testdata/browser.ts';
 import { smallRun } from '../report/testdata/small-run.ts';
 import { startServer, type PageServer } from './server.ts';
-import { keepJudgedRun, keepRun } from './testdata/small-store.ts';
+import { storeCheckedRun, storeRun } from './testdata/small-store.ts';
 
 describeInBrowser('the pages of a store', () => {
   let store: string;
   let server: PageServer;
   let browser: Browser;
   let page: Page;
-  const complaints: string[] = [];
+  const consoleOutput: string[] = [];
 
   beforeAll(async () => {
     store = await mkdtemp(join(tmpdir(), 'raft-lab-store-'));
-    await keepJudgedRun(store, '1-calm', { stale: false });
-    await keepJudgedRun(store, '2-stale', { stale: true });
+    await storeCheckedRun(store, '1-calm', { stale: false });
+    await storeCheckedRun(store, '2-stale', { stale: true });
     server = await startServer({ store, port: 0 });
     browser = await launchBrowser();
     page = await browser.newPage({ viewport: { width: 1_280, height: 900 } });
-    page.on('console', (message) => complaints.push(message.text()));
-    page.on('pageerror', (error) => complaints.push(error.message));
+    page.on('console', (message) => consoleOutput.push(message.text()));
+    page.on('pageerror', (error) => consoleOutput.push(error.message));
   });
   afterAll(async () => {
     await browser.close();
@@ -55,7 +55,7 @@ describeInBrowser('the pages of a store', () => {
 
   test('follow a run while its history is written, until it has a verdict', async () => {
     const run = smallRun({ stale: true });
-    const directory = await keepRun(store, '3-running', { ...run, history: [] });
+    const directory = await storeRun(store, '3-running', { ...run, history: [] });
     const add = (from: number, to: number) =>
       appendFile(
         join(directory, 'history.jsonl'),
@@ -93,6 +93,6 @@ describeInBrowser('the pages of a store', () => {
 
   test('log no errors to the console', () => {
     // The 404 comes from the request for a missing run above.
-    expect(complaints.filter((line) => !line.includes('404'))).toEqual([]);
+    expect(consoleOutput.filter((line) => !line.includes('404'))).toEqual([]);
   });
 });

@@ -5,7 +5,7 @@ import express, { type ErrorRequestHandler, type Express, type Response } from '
 import { messageOf } from '../../support/lab-error.ts';
 import { readStoredPlan } from '../../formats/plan/read-plan-file.ts';
 import { readNodeRecord, testedNode } from '../run-store/node-record.ts';
-import { actSchema, type ButtonAct } from './acts.ts';
+import { actionSchema, type ButtonAction } from './acts.ts';
 import { comparePage, type JudgedRun } from './compare-page.ts';
 import { onlyLocalNames, onlyWith } from './guard.ts';
 import { livePage } from './live-page.ts';
@@ -17,8 +17,8 @@ import { watchRun, type Watch } from './watch.ts';
 
 export interface DrivenRun {
   readonly run: string;
-  /** Rejects with a message for the reader. */
-  readonly act: (act: ButtonAct) => Promise<void>;
+  /** Performs an action. Rejects with a message to show to the user. */
+  readonly action: (action: ButtonAction) => Promise<void>;
 }
 
 export function pagesOf(store: string, token: string, driven: DrivenRun | undefined): Express {
@@ -36,23 +36,28 @@ export function pagesOf(store: string, token: string, driven: DrivenRun | undefi
   });
 
   app.get('/', async ({ query }, response) => {
-    const filter = { text: wordsIn(query.text)[0] ?? '', state: wordsIn(query.state)[0] ?? '' };
+    const filter = { text: queryValues(query.text)[0] ?? '', state: queryValues(query.state)[0] ?? '' };
     response.send(runsPage(store, await runsOf(store), filter));
   });
   app.get('/compare', async ({ query }, response) => {
-    const chosen = await Promise.all(wordsIn(query.run).map((id) => runOf(store, id)));
-    const [one, other, ...more] = chosen.flatMap(judged);
-    if (one === undefined || other === undefined || more.length > 0)
-      say(response, 400, 'Two runs are compared', `Choose two judged runs; ${chosen.length} were chosen.`);
-    else response.send(comparePage(one, other));
+    const chosen = await Promise.all(queryValues(query.run).map((id) => runOf(store, id)));
+    const [first, second, ...more] = chosen.flatMap(judged);
+    if (first === undefined || second === undefined || more.length > 0)
+      sendMessage(
+        response,
+        400,
+        'Cannot compare',
+        `Select exactly two runs that have results. You selected ${chosen.length}.`,
+      );
+    else response.send(comparePage(first, second));
   });
 
   const watches = new Map<string, Watch>();
   app.get('/runs/:run/', async ({ params: { run: id } }, response) => {
     const run = await runOf(store, id);
-    if (run === undefined) sayUnknown(response, id);
+    if (run === undefined) sendUnknownRun(response, id);
     else if (run.state.kind === 'judged') response.redirect('report.html');
-    else if (run.state.kind === 'damaged') say(response, 500, id, finding(store, run));
+    else if (run.state.kind === 'damaged') sendMessage(response, 500, id, finding(store, run));
     else {
       const folder = join(store, id);
       const record = await readNodeRecord(folder);
@@ -62,7 +67,7 @@ export function pagesOf(store: string, token: string, driven: DrivenRun | undefi
   });
   app.get('/runs/:run/live', async ({ params: { run: id } }, response) => {
     if ((await runOf(store, id)) === undefined) {
-      sayUnknown(response, id);
+      sendUnknownRun(response, id);
       return;
     }
     const plan = await readStoredPlan(join(store, id, 'plan.json'));
@@ -74,48 +79,59 @@ export function pagesOf(store: string, token: string, driven: DrivenRun | undefi
   });
   app.get('/runs/:run/report.html', async ({ params: { run: id } }, response) => {
     const run = await runOf(store, id);
-    // A link may lead out of the folder.
+    // Use lstat to reject symlinks, which could point outside the store.
     const found = run && (await lstat(join(store, id, 'report.html')).catch(() => undefined));
     if (found?.isFile() === true) response.sendFile('report.html', { root: join(store, id) });
-    else if (run === undefined) sayUnknown(response, id);
-    else say(response, 404, id, 'This run has no report. raft-lab check writes it from the history.');
+    else if (run === undefined) sendUnknownRun(response, id);
+    else
+      sendMessage(
+        response,
+        404,
+        id,
+        'This run has no report. Run raft-lab check to generate it from the history.',
+      );
   });
   app.post('/runs/:run/acts', onlyWith(token), express.json(), async ({ params, body }, response) => {
-    const act = actSchema.safeParse(body);
-    if (driven === undefined || driven.run !== params.run || !act.success) {
-      response.status(400).type('text').send('The page asked for something that cannot be done to this run.');
+    const action = actionSchema.safeParse(body);
+    if (driven === undefined || driven.run !== params.run || !action.success) {
+      response
+        .status(400)
+        .type('text')
+        .send('The action is invalid, or this run cannot be controlled from its page.');
       return;
     }
     try {
-      await driven.act(act.data);
+      await driven.action(action.data);
       response.status(204).end();
     } catch (error) {
       response.status(409).type('text').send(messageOf(error));
     }
   });
 
-  app.use((_request, response) => say(response, 404, 'No such page', 'Nothing is at this address.'));
-  app.use(answerError);
+  app.use((_request, response) =>
+    sendMessage(response, 404, 'No such page', 'There is no page at this address.'),
+  );
+  app.use(handleError);
   return app;
 }
 
-const answerError: ErrorRequestHandler = (error: unknown, _request, response, _next) => {
-  say(response, 500, 'This page cannot be shown', messageOf(error));
+const handleError: ErrorRequestHandler = (error: unknown, _request, response, _next) => {
+  sendMessage(response, 500, 'This page cannot be shown', messageOf(error));
 };
 
-function say(response: Response, status: number, title: string, sentence: string): void {
+function sendMessage(response: Response, status: number, title: string, sentence: string): void {
   response.status(status).send(messagePage(title, sentence));
 }
 
-function sayUnknown(response: Response, id: string): void {
-  say(response, 404, 'No such run', `The store has no run "${id}". It may have been removed.`);
+function sendUnknownRun(response: Response, id: string): void {
+  sendMessage(response, 404, 'No such run', `The store has no run "${id}". It may have been removed.`);
 }
 
 function judged(run: StoredRun | undefined): JudgedRun[] {
   return run?.state.kind === 'judged' ? [{ id: run.id, results: run.state.results }] : [];
 }
 
-/** The values of a field in an address, which may be there any number of times. */
-function wordsIn(value: unknown): string[] {
-  return [value].flat().filter((one) => typeof one === 'string');
+/** Returns all values of a query parameter, which may be absent or repeated. */
+function queryValues(value: unknown): string[] {
+  return [value].flat().filter((item) => typeof item === 'string');
 }

@@ -1,17 +1,20 @@
-/** The runs of a store with their outcomes. Two of them can be compared. The page needs no program. */
+/**
+ * The page that lists the runs of a store, with a filter and a form to compare two runs. It uses no
+ * JavaScript.
+ */
 import { basename, resolve } from 'node:path';
 import { labCommand } from '../../support/lab-command.ts';
 import { escaped } from '../../support/escape.ts';
-import { badge, finding, skipsHtml } from './outcome.ts';
+import { badge, finding, skipsHtml, stateNames } from './outcome.ts';
 import { servedPage } from './page-shell.ts';
 import type { StoredRun } from './stored-runs.ts';
 
-/** More are not drawn at once; the filter finds them. */
+/** The maximum number of rows. Older runs can be found with the filter. */
 const shownMax = 500;
 const states = ['pass', 'fail', 'undecided', 'error', 'running', 'broken-off', 'damaged'] as const;
 
 export interface Filter {
-  /** Words that all occur in the run's row. */
+  /** Space-separated words, all of which must occur in a run's row. */
   readonly text: string;
   readonly state: string;
 }
@@ -23,7 +26,7 @@ export function runsPage(store: string, runs: readonly StoredRun[], filter: Filt
     `<header class="row"><h1>Runs in ${escaped(name)}</h1></header>`,
     '<main>',
     ...(runs.length === 0
-      ? [`<p>No run is here yet. This makes one: <code>${escaped(labCommand)} test</code></p>`]
+      ? [`<p>There are no runs yet. To start one, run: <code>${escaped(labCommand)} test</code></p>`]
       : [filterForm(filter, found.length, runs.length), ...table(store, found)]),
     '</main>',
   ]);
@@ -41,12 +44,12 @@ function isFound(store: string, run: StoredRun, { text, state }: Filter): boolea
 }
 
 function filterForm({ text, state }: Filter, found: number, all: number): string {
-  const option = (value: string, says = value) =>
-    `<option value="${value}"${value === state ? ' selected' : ''}>${says}</option>`;
+  const option = (value: string, label = value) =>
+    `<option value="${value}"${value === state ? ' selected' : ''}>${label}</option>`;
   return [
     '<form class="filter row" role="search">',
-    `<label>Find <input type="search" name="text" value="${escaped(text)}" placeholder="node, seed, property …"></label>`,
-    `<label>that are <select name="state">${option('', 'any')}${states.map((one) => option(one)).join('')}</select></label>`,
+    `<label>Search <input type="search" name="text" value="${escaped(text)}" placeholder="node, seed, property …"></label>`,
+    `<label>Outcome <select name="state">${option('', 'any')}${states.map((name) => option(name, stateNames[name])).join('')}</select></label>`,
     `<button>Filter</button> <span class="soft">${found} of ${all}</span>`,
     '</form>',
   ].join('');
@@ -56,11 +59,11 @@ function table(store: string, runs: readonly StoredRun[]): string[] {
   const hidden = runs.length - shownMax;
   return [
     '<form action="/compare">',
-    '<table class="runs"><thead><tr><th>Compare</th><th>Outcome</th><th>Run</th><th>Node</th><th>Size</th><th>Seed</th><th>Answers a second</th></tr></thead>',
+    '<table class="runs"><thead><tr><th>Compare</th><th>Outcome</th><th>Run</th><th>Node</th><th>Size</th><th>Seed</th><th>Throughput (ok/s)</th></tr></thead>',
     ...runs.slice(0, shownMax).map((run) => row(store, run)),
     '</table>',
-    ...(hidden > 0 ? [`<p class="soft">… and ${hidden} older ones. The filter finds them.</p>`] : []),
-    '<p class="act"><button>Compare the two chosen runs</button></p>',
+    ...(hidden > 0 ? [`<p class="soft">… and ${hidden} older runs. Use the filter to find them.</p>`] : []),
+    '<p class="act"><button>Compare the two selected runs</button></p>',
     '</form>',
   ];
 }

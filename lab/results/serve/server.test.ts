@@ -8,60 +8,60 @@ import { describeSkip } from '../../support/check-outcome.ts';
 import { escaped } from '../../support/escape.ts';
 import { judge } from '../../check/verdict.ts';
 import { smallRun } from '../report/testdata/small-run.ts';
-import type { ButtonAct } from './acts.ts';
+import type { ButtonAction } from './acts.ts';
 import { startServer, type PageServer } from './server.ts';
 import { requireStore, runOf } from './stored-runs.ts';
-import { keepJudgedRun, keepRun } from './testdata/small-store.ts';
+import { storeCheckedRun, storeRun } from './testdata/small-store.ts';
 
 let store: string;
 let server: PageServer;
-const acts: ButtonAct[] = [];
+const actions: ButtonAction[] = [];
 const refusal = 'n1 is not running';
 
 beforeAll(async () => {
   store = await mkdtemp(join(tmpdir(), 'raft-lab-store-'));
-  await keepJudgedRun(store, '1-calm', { stale: false });
-  await keepJudgedRun(store, '2-stale', { stale: true });
-  await keepJudgedRun(store, '3-damaged', { stale: false });
+  await storeCheckedRun(store, '1-calm', { stale: false });
+  await storeCheckedRun(store, '2-stale', { stale: true });
+  await storeCheckedRun(store, '3-damaged', { stale: false });
   await writeFile(join(store, '3-damaged/results.json'), '{"verdict": "pa');
-  await keepRun(store, '4-running', smallRun({ stale: false }));
+  await storeRun(store, '4-running', smallRun({ stale: false }));
   await mkdir(join(store, 'grades'));
   await symlink('2-stale', join(store, 'latest'));
   await writeFile(join(store, 'secret'), 'secret');
-  const act = (wanted: ButtonAct): Promise<void> => {
-    acts.push(wanted);
+  const action = (wanted: ButtonAction): Promise<void> => {
+    actions.push(wanted);
     return wanted.do === 'kill' ? Promise.reject(new Error(refusal)) : Promise.resolve();
   };
-  server = await startServer({ store, port: 0, driven: { run: '4-running', act } });
+  server = await startServer({ store, port: 0, driven: { run: '4-running', action } });
 });
 afterAll(async () => {
   await server[Symbol.asyncDispose]();
   await rm(store, { recursive: true });
 });
 
-interface Said {
+interface Reply {
   readonly status: number | undefined;
   readonly text: string;
 }
 
 /** Sends a raw request. `fetch` would normalize the path and does not allow setting the Host header. */
-function ask(path: string, headers: Record<string, string> = {}, body?: string): Promise<Said> {
+function send(path: string, headers: Record<string, string> = {}, body?: string): Promise<Reply> {
   const { hostname, port, host } = new URL(server.url);
   const method = body === undefined ? 'GET' : 'POST';
   return new Promise((resolve, reject) => {
-    const asked = request({ hostname, port, path, method, headers: { host, ...headers } }, (response) => {
+    const outgoing = request({ hostname, port, path, method, headers: { host, ...headers } }, (response) => {
       let text = '';
       response.on('data', (chunk) => (text += String(chunk)));
       response.on('end', () => resolve({ status: response.statusCode, text }));
     });
-    asked.on('error', reject);
-    asked.end(body);
+    outgoing.on('error', reject);
+    outgoing.end(body);
   });
 }
 
 describe('the runs', () => {
   test('are listed once each, newest first, with their outcomes', async () => {
-    const { text } = await ask('/');
+    const { text } = await send('/');
     const rows = [...text.matchAll(/<b class="badge ([\w-]+)".*?<a href="([^"]+)"/g)];
     expect(rows.map(([, state, link]) => `${link} ${state}`)).toEqual([
       '/runs/4-running/ running',
@@ -77,32 +77,32 @@ describe('the runs', () => {
     ['/?state=damaged', ['3-damaged']],
     ['/?text=nobody', []],
   ])('%s finds %j', async (path, names) => {
-    const { text } = await ask(path);
+    const { text } = await send(path);
     expect([...text.matchAll(/href="\/runs\/([^/]+)/g)].map(([, name]) => name)).toEqual(names);
   });
 
   test('are compared two at a time', async () => {
-    const { text } = await ask('/compare?run=1-calm&run=2-stale');
+    const { text } = await send('/compare?run=1-calm&run=2-stale');
     const [, differing = '', same = ''] = text.split('<table class="compared">');
     expect(differing).toContain('linearizable');
     expect(same).toContain('seed');
-    const one = await ask('/compare?run=1-calm');
+    const one = await send('/compare?run=1-calm');
     expect(one).toMatchObject({ status: 400, text: expect.stringMatching(/<p>[^<]*\b1\b/) as unknown });
   });
 
   test('expose their report and no other file', async () => {
-    expect((await ask('/runs/2-stale/report.html')).text).toContain('v200');
+    expect((await send('/runs/2-stale/report.html')).text).toContain('v200');
     await symlink('../secret', join(store, '4-running/report.html'));
     for (const path of [
       ...['/runs/4-running/report.html', '/runs/../secret', '/runs/%2e%2e/report.html'],
       ...['/runs/1-calm%2f..%2f2-stale/report.html', '/runs/latest/report.html', '/runs/1-calm/plan.json'],
     ]) {
-      const said = await ask(path);
-      expect([path, said.status]).toEqual([path, 404]);
-      expect(said.text).not.toContain('secret</');
+      const reply = await send(path);
+      expect([path, reply.status]).toEqual([path, 404]);
+      expect(reply.text).not.toContain('secret</');
     }
-    expect(await ask('/runs/5-none/')).toEqual({ status: 404, text: expect.stringContaining('5-none') });
-    expect(await ask('/runs/3-damaged/')).toEqual({
+    expect(await send('/runs/5-none/')).toEqual({ status: 404, text: expect.stringContaining('5-none') });
+    expect(await send('/runs/3-damaged/')).toEqual({
       status: 500,
       text: expect.stringContaining('results.json'),
     });
@@ -116,17 +116,17 @@ describe('an action request', () => {
 
   test('requires the token from the link', async () => {
     for (const authorization of ['', 'Bearer ', 'Bearer null', `Bearer ${server.token}x`]) {
-      const said = await ask(path, { ...json, authorization }, pause);
-      expect(said).toEqual({ status: 403, text: expect.stringContaining('token') as unknown });
+      const reply = await send(path, { ...json, authorization }, pause);
+      expect(reply).toEqual({ status: 403, text: expect.stringContaining('token') as unknown });
     }
-    expect(acts).toEqual([]);
+    expect(actions).toEqual([]);
     const authorization = `Bearer ${server.token}`;
-    expect(await ask(path, { ...json, authorization }, pause)).toEqual({ status: 204, text: '' });
-    expect(acts).toEqual([{ do: 'pause', node: 'n1' }]);
-    const refused = await ask(path, { ...json, authorization }, pause.replace('pause', 'kill'));
+    expect(await send(path, { ...json, authorization }, pause)).toEqual({ status: 204, text: '' });
+    expect(actions).toEqual([{ do: 'pause', node: 'n1' }]);
+    const refused = await send(path, { ...json, authorization }, pause.replace('pause', 'kill'));
     expect(refused).toEqual({ status: 409, text: refusal });
-    expect((await ask(path, { ...json, authorization }, '{"do":"explode"}')).status).toBe(400);
-    expect((await ask('/runs/1-calm/acts', { ...json, authorization }, pause)).status).toBe(400);
+    expect((await send(path, { ...json, authorization }, '{"do":"explode"}')).status).toBe(400);
+    expect((await send('/runs/1-calm/acts', { ...json, authorization }, pause)).status).toBe(400);
   });
 
   test.each([
@@ -134,9 +134,9 @@ describe('an action request', () => {
     ['a foreign Host header', { host: 'example.org' }],
   ])('is rejected with %s, even if the token is valid', async (_name, headers) => {
     const authorization = `Bearer ${server.token}`;
-    const said = await ask(path, { ...json, authorization, ...headers }, pause);
-    expect(said.status).toBe(403);
-    expect((await ask('/', headers)).status).toBe(403);
+    const reply = await send(path, { ...json, authorization, ...headers }, pause);
+    expect(reply.status).toBe(403);
+    expect((await send('/', headers)).status).toBe(403);
   });
 });
 
@@ -155,13 +155,13 @@ test('the list and the comparison show the skipped checks with their remedies', 
   const { skipped } = judge(smallRun({ stale: false }));
   expect(skipped.map(({ name }) => name)).toContain('compaction');
   for (const path of ['/', '/compare?run=1-calm&run=2-stale']) {
-    const { text } = await ask(path);
+    const { text } = await send(path);
     for (const skip of skipped) expect(text).toContain(escaped(describeSkip(skip)));
   }
 });
 
 test('a run with an unreadable results.json is damaged, not running', async () => {
-  await keepRun(store, '5-unreadable', smallRun({ stale: false }));
+  await storeRun(store, '5-unreadable', smallRun({ stale: false }));
   // Reading a directory as a file fails even for root.
   await mkdir(join(store, '5-unreadable/results.json'));
   expect((await runOf(store, '5-unreadable'))?.state.kind).toBe('damaged');

@@ -1,4 +1,4 @@
-/** The pages of a store, over HTTP on this machine alone. */
+/** The HTTP server for the pages of a store. It listens only on the loopback interface. */
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -10,22 +10,25 @@ const host = '127.0.0.1';
 
 export interface ServerSettings {
   readonly store: string;
-  /** 0 for any that is free. */
+  /** The port to listen on, or 0 for any free port. */
   readonly port: number;
-  /** A run of the store whose cluster is driven from its page. */
+  /** The run whose cluster can be controlled from its page, if any. */
   readonly driven?: DrivenRun;
 }
 
 export interface PageServer extends AsyncDisposable {
-  /** Ends with a slash. */
+  /** The base URL, with a trailing slash. */
   readonly url: string;
-  /** Needed to act on nodes. */
+  /** The bearer token that action requests must carry. */
   readonly token: string;
-  /** The time since a page was last open; `Infinity` if none ever was. */
+  /**
+   * Returns the time since the last request was closed: 0 while one is open, and `Infinity` if there was
+   * none.
+   */
   readonly quietMs: () => number;
 }
 
-/** @throws LabError `port` if the port is taken */
+/** @throws LabError `port` if the server cannot listen on the port */
 export async function startServer({ store, port, driven }: ServerSettings): Promise<PageServer> {
   const token = newToken();
   const app = pagesOf(store, token, driven);
@@ -42,7 +45,7 @@ export async function startServer({ store, port, driven }: ServerSettings): Prom
     server.listen(port, host);
     await once(server, 'listening');
   } catch (cause) {
-    const advice = 'Name another with --port, or --port 0 for any that is free.';
+    const advice = 'Choose another port with --port, or use --port 0 for any free port.';
     throw new LabError('port', `port ${port} cannot be used: ${messageOf(cause)}. ${advice}`, { cause });
   }
   return {

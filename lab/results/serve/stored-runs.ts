@@ -1,4 +1,4 @@
-/** The runs of a store, as their folders tell of them. */
+/** Lists the runs of a store, and derives the state of each run from the files in its folder. */
 import { lstat, readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
@@ -12,7 +12,7 @@ const answers = z.object({ ok: count, fail: count, info: count });
 const verdict = z.enum(['pass', 'fail', 'undecided', 'error']);
 const skip = z.object({ name: z.string(), reason: z.string(), remedy: z.string().default('') });
 
-/** The part of `results.json` (docs/results.md) that is shown of a run. */
+/** The fields of `results.json` (docs/results.md) that the pages display. */
 const resultsSchema = z.object({
   verdict,
   exitCode: z.literal([0, 1, 2, 3, 4]),
@@ -45,44 +45,47 @@ export function skipsOf({ skipped, notJudged }: ResultsExcerpt): ResultsExcerpt[
 export type RunState =
   | { readonly kind: 'judged'; readonly results: ResultsExcerpt }
   | { readonly kind: 'running' }
-  /** Nobody judged it, and nothing was added to its history for long. */
+  /** The run has no results, and its history has not changed for `silentMsMax`. */
   | { readonly kind: 'broken-off' }
   | { readonly kind: 'damaged'; readonly problem: string };
 
 export interface StoredRun {
-  /** The name of its folder. */
+  /** The name of the run's folder. */
   readonly id: string;
   readonly state: RunState;
 }
 
-/** A run writes several lines a second, but judging it may take a while. */
+/**
+ * A run appends to its history several times per second, but not while it is being checked, which can be
+ * slow.
+ */
 const silentMsMax = 60_000;
 
-/** @throws LabError `usage` if there is no store, with advice */
+/** @throws LabError `usage` if `store` is not a folder, or is the folder of a single run */
 export async function requireStore(store: string): Promise<void> {
   const found = await stat(store).catch(() => undefined);
   if (found?.isDirectory() !== true)
     throw usage(
-      `There is no store at ${store}. Name the folder that --out named, or make one: ${labCommand} test --out ${shellWord(store)}`,
+      `There is no store at ${store}. Pass the folder that you gave to --out, or create one with: ${labCommand} test --out ${shellWord(store)}`,
     );
   if (await isRun(store))
     throw usage(
-      `${store} is one run. Name the store around it: ${labCommand} serve ${shellWord(join(store, '..'))}`,
+      `${store} is a single run, not a store. Serve its parent folder instead: ${labCommand} serve ${shellWord(join(store, '..'))}`,
     );
 }
 
-/** The newest first: their names begin with the time. */
+/** Returns the runs, newest first. Folder names start with a timestamp, so sorting by name is enough. */
 export async function runsOf(store: string): Promise<readonly StoredRun[]> {
   const entries = await readdir(store, { withFileTypes: true });
-  // Links, as `latest` is one, name a run a second time.
+  // Skip symlinks such as `latest`, which would list a run twice.
   const names = entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
   const runs = await Promise.all(names.map((name) => runOf(store, name)));
   return runs.filter((run) => run !== undefined).toSorted((a, b) => (a.id < b.id ? 1 : -1));
 }
 
-/** Undefined if the store does not have the run. */
+/** Returns undefined if the store has no run with this id. */
 export async function runOf(store: string, id: string): Promise<StoredRun | undefined> {
-  // It comes from an address: only the name of a folder within the store leads to one.
+  // The id comes from a URL, so accept only a plain folder name to prevent path traversal.
   if (!/^[^./\\][^/\\]*$/.test(id)) return undefined;
   const folder = join(store, id);
   const found = await lstat(folder).catch(() => undefined);

@@ -12,16 +12,19 @@ import { runOf } from './stored-runs.ts';
 const drawEveryMs = 200;
 
 type Viewer = (changed: Parts) => void;
-/** The viewer gets all parts at first, and then the changed ones. Returns a function that ends this. */
+/**
+ * Subscribes a viewer, which first receives all parts and then only changed parts. Returns the unsubscribe
+ * function.
+ */
 export type Watch = (viewer: Viewer) => () => void;
 
-/** Follows a run while its page is open, and sends each viewer the changed parts. */
+/** Follows a run's history while at least one page is open, and sends the changed parts to each viewer. */
 export function watchRun(store: string, id: string, plan: Plan, isDriven: boolean): Watch {
   const run = new LiveRun(plan);
   const catchUp = followHistory(join(store, id, 'history.jsonl'), (event) => run.see(event));
   const viewers = new Set<Viewer>();
   let lastParts: Parts = {};
-  /** The second of the run at which the steady parts were drawn. */
+  /** The second of the run in which the once-per-second parts were last rendered. */
   let atSecond = -1;
   let isFollowing = false;
 
@@ -38,7 +41,7 @@ export function watchRun(store: string, id: string, plan: Plan, isDriven: boolea
     let isOver = false;
     while (viewers.size > 0 && !isOver) {
       try {
-        // Read before the history: so the last events are not missed.
+        // Read the run's state before its history, so that the last events of a finished run are not missed.
         const stored = await runOf(store, id);
         isOver = stored?.state.kind !== 'running';
         await catchUp();

@@ -1,4 +1,4 @@
-/** Changes between the answers: elections, and the faults of nodes and links. */
+/** The events that a story can include as context: elections, and node and network faults. */
 import type { Moment } from '../diagram/moment.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Traces } from '../../formats/history/trace.ts';
@@ -9,22 +9,26 @@ import * as wording from './step-words.ts';
 import type { StepMark, Printout } from './story.ts';
 import { cutsIn } from './watched-cluster.ts';
 
-export interface Happening {
+/** An event that can become a step of a story. */
+export interface StoryEvent {
   readonly atNs: number;
-  readonly words: (moment: Moment) => wording.StepWords;
+  readonly describe: (moment: Moment) => wording.StepText;
   readonly mark?: StepMark;
-  /** In the place of the lines that its node printed at this time. */
+  /** Replaces the output that the node printed at this time. */
   readonly printed?: Printout;
-  /** The lab waited for it in vain until the end. */
+  /** Whether this is the final step of a liveness failure, at which the lab stopped waiting for progress. */
   readonly isLast?: boolean;
 }
 
-export interface Election extends Happening {
+export interface Election extends StoryEvent {
   readonly node: NodeId;
   readonly term: number;
 }
 
-/** In the order of time. If no trace shows an election, the first status of its leader does. */
+/**
+ * Returns the elections in chronological order. If no trace shows an election, the leader's first status is
+ * used.
+ */
 export function electionsIn({ polls }: Facts, traces: Traces): readonly Election[] {
   const lines = [...traces].flatMap(([node, trace]) =>
     trace
@@ -43,14 +47,14 @@ export function electionsIn({ polls }: Facts, traces: Traces): readonly Election
       .filter((vote) => vote.line.raft === 'vote' && vote.line.vote === node && vote.timeNs <= atNs)
       .map((vote) => vote.node);
     const others = [...new Set(voters)].filter((voter) => voter !== node).toSorted();
-    const words = (moment: Moment) => wording.election(node, term, others, stillLeading(moment, term));
-    found.set(`${node} ${term}`, { node, term, atNs, words });
+    const describe = (moment: Moment) => wording.election(node, term, others, stillLeading(moment, term));
+    found.set(`${node} ${term}`, { node, term, atNs, describe });
   }
   for (const { node, status, answeredNs: atNs } of polls) {
     const { role, term } = status;
     if (role !== 'leader' || found.has(`${node} ${term}`)) continue;
-    const words = (moment: Moment) => wording.leadership(node, term, stillLeading(moment, term));
-    found.set(`${node} ${term}`, { node, term, atNs, words });
+    const describe = (moment: Moment) => wording.leadership(node, term, stillLeading(moment, term));
+    found.set(`${node} ${term}`, { node, term, atNs, describe });
   }
   return [...found.values()].toSorted((a, b) => a.atNs - b.atNs);
 }
@@ -61,25 +65,25 @@ function stillLeading({ nodes }: Moment, term: number): readonly NodeId[] {
     .map(({ id }) => id);
 }
 
-export interface Disruption extends Happening {
-  readonly change: wording.LifeChange | 'cut' | 'healed';
+export interface Disruption extends StoryEvent {
+  readonly change: wording.NodeStateChange | 'cut' | 'healed';
   readonly nodes: readonly NodeId[];
 }
 
-/** A change of several nodes within this time is one step. */
+/** Several nodes that change state in the same way within this time are merged into one step. */
 const togetherNs = 3e8;
 
-/** In the order of time. */
+/** Returns the partitions, kills, pauses and their recoveries in chronological order. */
 export function disruptionsIn({ periods, history }: Facts): readonly Disruption[] {
   const ended = new Set(history.flatMap((event) => (event.f === 'exit' ? [event.index] : [])));
   const found: Disruption[] = [];
-  const nodesChange = (change: wording.LifeChange, nodes: ReadonlySet<NodeId>, atNs: number): void => {
+  const nodesChange = (change: wording.NodeStateChange, nodes: ReadonlySet<NodeId>, atNs: number): void => {
     if (nodes.size === 0) return;
     const last = found.at(-1);
     const isSame = last?.change === change && atNs - last.atNs < togetherNs;
     const all = [...new Set([...(isSame ? last.nodes : []), ...nodes])].toSorted();
     if (isSame) found.pop();
-    found.push({ change, nodes: all, atNs, words: () => wording.nodeChange(change, all) });
+    found.push({ change, nodes: all, atNs, describe: () => wording.nodeChange(change, all) });
   };
   periods.forEach((now, at) => {
     const before = periods[at - 1];
@@ -91,10 +95,10 @@ export function disruptionsIn({ periods, history }: Facts): readonly Disruption[
     if (keyOf(cuts) !== keyOf(cutsBefore)) {
       const change = cuts.length > 0 ? 'cut' : 'healed';
       const nodes = [...new Set(cuts.flatMap(({ from, to }) => [from, to]))];
-      found.push({ change, nodes, atNs, words: () => wording.linkChange(groupsIn(now, cuts), cuts) });
+      found.push({ change, nodes, atNs, describe: () => wording.linkChange(groupsIn(now, cuts), cuts) });
     }
-    const isByItself = ended.has(before.endIndex);
-    nodesChange(isByItself ? 'ended' : 'killed', now.down.difference(before.down), atNs);
+    const isUnexpected = ended.has(before.endIndex);
+    nodesChange(isUnexpected ? 'ended' : 'killed', now.down.difference(before.down), atNs);
     nodesChange('started', before.down.difference(now.down).intersection(now.up), atNs);
     nodesChange('paused', now.paused.difference(before.paused), atNs);
     nodesChange('resumed', before.paused.difference(now.paused).intersection(now.up), atNs);
@@ -111,7 +115,7 @@ function keyOf(cuts: Cuts): string {
     .join();
 }
 
-/** Groups of running nodes that can talk with each other, the smallest group first. */
+/** Returns the groups of running nodes that can reach each other, smallest group first. */
 function groupsIn({ up }: Period, cuts: Cuts): readonly (readonly NodeId[])[] {
   const apart = (a: NodeId, b: NodeId): boolean =>
     cuts.some(({ from, to }) => (from === a && to === b) || (from === b && to === a));

@@ -3,25 +3,27 @@ import type { Passage } from '../diagram/moment.ts';
 import { readTrace } from '../../formats/history/trace.ts';
 import { smallRun } from '../report/testdata/small-run.ts';
 import { smallTraces } from '../report/testdata/small-traces.ts';
-import { passagesIn, stretchesBefore } from './message-arrows.ts';
+import { transmissionsIn, windowsBefore } from './message-arrows.ts';
 
-const passages = passagesIn(smallTraces)(0, Infinity);
+const passages = transmissionsIn(smallTraces)(0, Infinity);
 
 /** Formats an arrow as `n1 113 → n2 117`, with times in milliseconds. */
-function inWords({ from, sentNs, to, endNs = 0 }: Passage): string {
+function formatArrow({ from, sentNs, to, endNs = 0 }: Passage): string {
   return `${from} ${sentNs / 1e6} → ${to} ${endNs / 1e6}`;
 }
 
 test('a vote points to the leader of its term, and never backwards in time', () => {
   const votes = passages.filter(({ topic }) => topic === 'election');
   // The lab read n3's vote only after n1 had reported its election.
-  expect(votes.map(inWords)).toEqual(['n2 105 → n1 112', 'n3 114 → n1 114', 'n3 415 → n2 420']);
+  expect(votes.map(formatArrow)).toEqual(['n2 105 → n1 112', 'n3 114 → n1 114', 'n3 415 → n2 420']);
 });
 
 test('entries point to each follower, and acknowledgements point to the leader’s commit', () => {
   const others = passages.filter(({ topic }) => topic !== 'election');
   // The only number in a label is the last log index.
-  expect(others.map((passage) => `${passage.says.replaceAll(/\D/g, '')}: ${inWords(passage)}`)).toEqual([
+  expect(
+    others.map((transmission) => `${transmission.says.replaceAll(/\D/g, '')}: ${formatArrow(transmission)}`),
+  ).toEqual([
     '1: n1 113 → n2 117',
     '1: n2 117 → n1 121',
     '3: n1 201 → n2 205',
@@ -44,16 +46,16 @@ test('entries recovered from disk and heartbeat responses produce no arrows', ()
     ['n1', readTrace('{"raft":"leader","term":1}')],
     ['n2', readTrace(follower)],
   ]);
-  expect(passagesIn(traces)(0, Infinity).map(inWords)).toEqual(['n2 200 → n1 200']);
+  expect(transmissionsIn(traces)(0, Infinity).map(formatArrow)).toEqual(['n2 200 → n1 200']);
 });
 
 test('a time window ends at its step, and contains the roles of the nodes', () => {
   const run = smallRun({ stale: true });
-  expect(stretchesBefore([121e6], run)).toEqual([]);
-  const [stretch] = stretchesBefore([121e6], { ...run, traces: smallTraces });
-  expect(stretch).toMatchObject({ fromNs: 103e6, toNs: 123e6, nodes: ['n1', 'n2', 'n3'] });
-  expect(stretch?.passages).toHaveLength(4);
-  expect(stretch?.standings.filter(({ role }) => role === 'leader')).toMatchObject([
+  expect(windowsBefore([121e6], run)).toEqual([]);
+  const [timeWindow] = windowsBefore([121e6], { ...run, traces: smallTraces });
+  expect(timeWindow).toMatchObject({ fromNs: 103e6, toNs: 123e6, nodes: ['n1', 'n2', 'n3'] });
+  expect(timeWindow?.passages).toHaveLength(4);
+  expect(timeWindow?.standings.filter(({ role }) => role === 'leader')).toMatchObject([
     { node: 'n1', term: 1, fromNs: 112e6 },
   ]);
 });

@@ -1,57 +1,62 @@
-/** The mistake behind a failure, as far as it is known. */
+/** Identifies the node and the action that caused a failure, as far as the evidence shows them. */
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Operation } from '../../formats/history/operations.ts';
-import type { Cause } from '../../check/diagnosis/cause.ts';
+import type { Violation } from '../../check/invariants/violation.ts';
+import type { Judgement } from '../../check/verdict.ts';
 import { attemptsOf, nodeOf } from '../../check/describe-operation.ts';
 import type { Facts } from '../../check/facts/facts.ts';
-import type { Deed, PropertyResult } from '../../check/property.ts';
+import type { PropertyResult } from '../../check/property.ts';
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
 import { didWrong } from './deeds/deeds.ts';
 import type { Text } from './text.ts';
 
-export interface NodeMistake {
-  readonly rule: RaftRuleName;
-  readonly node: NodeId | undefined;
-  /** In one sentence; in English with its terms and entries, if they are known. */
-  readonly says: Text;
-  /** The act of the node, if its own lines or messages show it. */
-  readonly deed: Deed | undefined;
-  /** The answer that was the mistake. */
-  readonly operation: Operation | undefined;
-  readonly atNs: number | undefined;
-}
+type Diagnosis = NonNullable<Judgement['cause']>;
 
-export function mistakeIn(
-  cause: Cause | undefined,
+/**
+ * The diagnosed rule, with as much of its `Violation` as the evidence shows. `operation` is set if a response to a
+ * client violated the rule.
+ */
+export type LocatedViolation = Pick<Diagnosis, 'rule' | 'deed'> &
+  Partial<Pick<Violation, 'node' | 'atNs' | 'operation'>>;
+
+export function locateViolation(
+  cause: Diagnosis | undefined,
   core: readonly Operation[],
   facts: Facts,
   properties: readonly PropertyResult[],
-): NodeMistake | undefined {
+): LocatedViolation | undefined {
   if (cause === undefined) return undefined;
   const { rule, deed } = cause;
   const witness = deed === undefined ? witnessOf(rule, core, facts, properties) : undefined;
-  const operation = answerBehind(cause, core) ?? witness?.operation;
+  const operation = violatingOperation(cause, core) ?? witness?.operation;
   const node =
     deed?.node ?? witness?.node ?? (operation && rule !== 'retries-once' ? nodeOf(operation) : undefined);
+  const atNs = deed?.atNs ?? witness?.atNs;
   return {
     rule,
-    node,
-    says: { ...didWrong(rule, node), ...(deed && { en: deed.says }) },
-    deed,
-    operation,
-    atNs: deed?.atNs ?? witness?.atNs,
+    ...(deed && { deed }),
+    ...(operation && { operation }),
+    ...(node !== undefined && { node }),
+    ...(atNs !== undefined && { atNs }),
   };
 }
 
-/** Rules that are broken by an answer to a client. */
-function answerBehind({ rule, deed }: Cause, core: readonly Operation[]): Operation | undefined {
+/** Describes the violation in one sentence. The English text includes the terms and log indexes, if they are known. */
+export function explainViolation({ rule, node, deed }: LocatedViolation): Text {
+  return { ...didWrong(rule, node), ...(deed && { en: deed.says }) };
+}
+
+/** For a rule that is violated by a response to a client, returns the operation with that response. */
+function violatingOperation({ rule, deed }: Diagnosis, core: readonly Operation[]): Operation | undefined {
   switch (rule) {
     case 'reads-need-round':
     case 'reads-need-own-term':
     case 'reads-wait-for-applying':
       return core.findLast(
-        (one) =>
-          one.f === 'read' && one.outcome === 'ok' && (deed === undefined || nodeOf(one) === deed.node),
+        (candidate) =>
+          candidate.f === 'read' &&
+          candidate.outcome === 'ok' &&
+          (deed === undefined || nodeOf(candidate) === deed.node),
       );
     case 'answered-when-committed':
       return deed?.operation;
@@ -64,28 +69,31 @@ function answerBehind({ rule, deed }: Cause, core: readonly Operation[]): Operat
   }
 }
 
-/** Rules that a single status shows to be broken. If two nodes contradict each other, either may be wrong. */
-const seenOfOneNode: ReadonlySet<RaftRuleName> = new Set(['term-remembered', 'terms-grow']);
+/**
+ * The rules for which one node's statuses identify the faulty node. If two nodes contradict each other,
+ * either may be faulty.
+ */
+const singleNodeRules: ReadonlySet<RaftRuleName> = new Set(['term-remembered', 'terms-grow']);
 
-/** The evidence for the rule may show its node: by an answer to a client, or by a status. */
+/** Identifies the faulty node from a client response or a status in the evidence for the rule. */
 function witnessOf(
   rule: RaftRuleName,
   core: readonly Operation[],
   { history, operations }: Facts,
   properties: readonly PropertyResult[],
 ): { readonly node: NodeId; readonly atNs?: number; readonly operation?: Operation } | undefined {
-  const property = properties.find(({ evidence }) => evidence.some((one) => one.rule === rule));
-  const speaking = property?.evidence.filter((one) => one.rule === rule) ?? [];
+  const property = properties.find(({ evidence }) => evidence.some((item) => item.rule === rule));
+  const relevant = property?.evidence.filter((item) => item.rule === rule) ?? [];
   if (property?.name === 'quorum') {
-    const alone = speaking.flatMap(({ events }) =>
+    const involved = relevant.flatMap(({ events }) =>
       operations.filter(({ invoke }) => events.includes(invoke.index)),
     );
-    const operation = alone.find((one) => core.includes(one)) ?? alone[0];
+    const operation = involved.find((candidate) => core.includes(candidate)) ?? involved[0];
     return operation && { node: nodeOf(operation), operation };
   }
-  const [evidence] = speaking;
+  const [evidence] = relevant;
   const events = (evidence?.events ?? []).flatMap((line) => history[line] ?? []);
   const statuses = events.flatMap((event) => (event.f === 'status' ? [event] : []));
   const last = statuses.at(-1);
-  return last !== undefined && seenOfOneNode.has(rule) ? { node: last.node, atNs: last.time } : undefined;
+  return last !== undefined && singleNodeRules.has(rule) ? { node: last.node, atNs: last.time } : undefined;
 }

@@ -1,4 +1,6 @@
-/** Scenes of the playground (`docs/playground.md`) in which nodes keep a rule, by its name. */
+/**
+ * Maps a Raft rule to the playground scenario (`docs/playground.md`) that shows correct nodes following it.
+ */
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
 
 export const scenarioFor: Readonly<Partial<Record<RaftRuleName, string>>> = {

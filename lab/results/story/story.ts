@@ -1,48 +1,54 @@
-/** A failure, told in a few steps: plain data for the page, the terminal and the message of a failed test. */
+/**
+ * A story explains a failure in a few steps. It is plain data, rendered by the report, the terminal and the
+ * Jest matchers.
+ */
 import type { Moment } from '../diagram/moment.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
-import type { StepWords } from './step-words.ts';
+import type { StepText } from './step-words.ts';
 import type { Text } from './text.ts';
 import type { LogPart } from './watched-cluster.ts';
 
-/** The mistake itself, or its harm: a wrong answer, often by an innocent node. */
-export type StepMark = 'mistake' | 'harm';
+/**
+ * Marks the step that violates a rule, or the step that shows the symptom. The symptom is often an incorrect
+ * response from a correct node.
+ */
+export type StepMark = 'violation' | 'symptom';
 
-/** Marks a step also without colours. */
-export const markSigns: Readonly<Record<StepMark, string>> = { mistake: '✗', harm: '!' };
+/** The symbol for each mark, so that marks do not depend on colour. */
+export const markSigns: Readonly<Record<StepMark, string>> = { violation: '✗', symptom: '!' };
 
 export interface Printout {
   readonly node: NodeId;
   readonly lines: readonly string[];
 }
 
-export interface StoryStep extends StepWords {
+export interface StoryStep extends StepText {
   readonly atNs: number;
   readonly mark: StepMark | undefined;
-  /** The nodes at this time, as far as they are known. */
+  /** The state of the nodes at this step, as far as it is known. */
   readonly moment: Moment;
-  /** The part of the logs that is shown, the same for all nodes. */
+  /** The range of log indexes to show for all nodes. */
   readonly part: LogPart;
-  /** Lines that the node of this step printed about it, in its own words. */
+  /** The debug output of the step's node at this time. */
   readonly printed: Printout | undefined;
 }
 
 export interface Story {
   readonly headline: Text;
-  /** The rule that was broken, if it is known. */
+  /** The violated rule, if it was identified. */
   readonly rule: RaftRuleName | undefined;
   readonly steps: readonly StoryStep[];
-  /** The node that broke it, if it is known. */
+  /** The node that violated the rule, if it was identified. */
   readonly node: NodeId | undefined;
-  /** The node's mistake, in English with the terms and entries concerned. */
-  readonly did: Text | undefined;
-  /** The mistake as clients, or the lab, saw it. */
-  readonly seen: Text;
-  /** The way to keep the rule, with the rule's place in the paper. */
-  readonly does: Text | undefined;
-  /** The key of the evidence. */
+  /** What the node did to violate the rule. The English text includes the terms and log indexes. */
+  readonly faultyBehaviour: Text | undefined;
+  /** The symptom that the clients or the lab observed. */
+  readonly symptom: Text;
+  /** What a correct node does, with a citation of the paper. */
+  readonly correctBehaviour: Text | undefined;
+  /** The key that the evidence refers to. */
   readonly key: string | undefined;
-  /** The entries of the log that the mistake concerns, as far as they are known. */
+  /** The log indexes that are involved in the violation, if they are known. */
   readonly marked: readonly number[];
 }

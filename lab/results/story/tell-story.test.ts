@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { headline, standstill } from './step-words.ts';
+import { headline, stall } from './step-words.ts';
 import { stacksMark } from '../../formats/history/stacks.ts';
 import type { Evidence } from '../../check/property.ts';
 import { cutBetween, RunBuilder } from '../../check/testdata/run-builder.ts';
@@ -47,7 +47,7 @@ test('an isolated leader is still shown as leader, because it has not seen the n
 
 test('evidence without history lines still produces a step', () => {
   const story = buildStory(failedWith('membership', { summary: 'Two changes at once.', events: [] }));
-  expect(story?.steps.at(-1)).toMatchObject({ mark: 'harm', says: headline('membership', undefined) });
+  expect(story?.steps.at(-1)).toMatchObject({ mark: 'symptom', sentence: headline('membership', undefined) });
 });
 
 test('a step includes the output of its node', () => {
@@ -66,7 +66,7 @@ test('a stalled node gets a step with the source lines at which it is blocked', 
     'goroutine 7 gp=0x1 m=nil [chan send]:\nraft.apply()\n\t/home/user/raft/raft.go:147 +0x1\n';
   const log = `${stacksMark}\n${goroutine}`.replaceAll(/^/gm, '    1.100 s  ');
   const failed = failedWith('recovers', { summary: 'No write was accepted.', events: [] });
-  const properties = failed.properties.map((one) => ({ ...one, concern: 'liveness' as const }));
+  const properties = failed.properties.map((property) => ({ ...property, concern: 'liveness' as const }));
   const story = buildStory({
     ...failed,
     properties,
@@ -75,7 +75,7 @@ test('a stalled node gets a step with the source lines at which it is blocked', 
   const step = story?.steps.find(({ printed }) => printed !== undefined);
   expect(step).toMatchObject({
     atNs: 5e8,
-    says: standstill('n2').says,
+    sentence: stall('n2').sentence,
     printed: { node: 'n2', lines: ['1 goroutine [chan send] raft/raft.go:147'] },
   });
 });

@@ -1,4 +1,7 @@
-/** Chooses the steps of a failure: the evidence, the mistake, and the elections and faults between them. */
+/**
+ * Selects the steps of a failure story: the evidence, the violation, and the elections and faults that led to
+ * it.
+ */
 import { tracesIn } from '../../formats/history/message-traces.ts';
 import type { HistoryEvent, NodeId } from '../../formats/history/history.ts';
 import { valueToWrite, type Operation } from '../../formats/history/operations.ts';
@@ -10,54 +13,59 @@ import { stallsIn } from '../../check/standstills.ts';
 import { lastWord } from '../../check/invariants/places.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { didWrong, doneRight } from './deeds/deeds.ts';
-import { disruptionsIn, electionsIn, type Disruption, type Election, type Happening } from './happenings.ts';
-import { mistakeIn, type NodeMistake } from './mistake.ts';
+import { disruptionsIn, electionsIn, type Disruption, type Election, type StoryEvent } from './happenings.ts';
+import { explainViolation, locateViolation, type LocatedViolation } from './mistake.ts';
 import * as wording from './step-words.ts';
 import type { Printout, StoryStep, Story } from './story.ts';
 import { watchedCluster } from './watched-cluster.ts';
 
-/** More steps than these are no longer a story. */
+/** A story with more steps is too hard to follow. */
 const stepsMax = 8;
 const operationsMax = 4;
 const linesMax = 2;
 const stallsMax = 2;
-/** A node leads when it says so to the others, and both are heard at about the same time. */
+/** A violation of the election quorum is attributed to an election that was observed within this time. */
 const sameMomentNs = 5e7;
 
-/** Undefined of a run that did not fail. */
+/** Returns undefined if the run did not fail. */
 export function buildStory({ facts, verdict, properties, cause }: Judgement): Story | undefined {
   const failed = properties.find((property) => property.verdict === 'fail');
   if (verdict !== 'fail' || failed === undefined) return undefined;
-  const evidence = failed.evidence[0] ?? { summary: `${failed.name} does not hold.`, events: [] };
+  const evidence = failed.evidence[0] ?? { summary: `${failed.name} failed.`, events: [] };
   const traces = tracesIn(facts);
   const core = facts.operations.filter(({ invoke }) => evidence.events.includes(invoke.index));
-  const mistake = mistakeIn(cause, core, facts, properties);
+  const violation = locateViolation(cause, core, facts, properties);
   const key = core[0]?.key;
-  const happenings = chosen(essentials(failed, evidence, core, mistake, facts), mistake, facts, traces);
-  const marked = entriesOf(core, mistake, traces);
+  const events = withContext(
+    requiredEvents(failed, evidence, core, violation, facts),
+    violation,
+    facts,
+    traces,
+  );
+  const marked = entriesOf(core, violation, traces);
   const clusterAt = watchedCluster(facts, traces, key, marked);
   return {
-    headline: mistake ? didWrong(mistake.rule, mistake.node) : wording.headline(failed.name, key),
+    headline: violation ? didWrong(violation.rule, violation.node) : wording.headline(failed.name, key),
     rule: cause?.rule,
-    steps: happenings.map((happening): StoryStep => {
-      const { atNs, words, mark } = happening;
+    steps: events.map((event): StoryStep => {
+      const { atNs, describe, mark } = event;
       const { moment, part } = clusterAt(atNs);
-      const stepWords = words(moment);
-      const own = mark === 'mistake' ? mistake?.node : undefined;
-      const node = stepWords.node ?? ('node' in happening ? (happening as Election).node : own);
+      const stepText = describe(moment);
+      const own = mark === 'violation' ? violation?.node : undefined;
+      const node = stepText.node ?? ('node' in event ? (event as Election).node : own);
       return {
         atNs,
         mark,
         moment,
         part,
-        printed: happening.printed ?? printedBy(node, atNs, facts),
-        ...stepWords,
+        printed: event.printed ?? printedBy(node, atNs, facts),
+        ...stepText,
       };
     }),
-    node: mistake?.node,
-    did: mistake?.deed && mistake.says,
-    seen: wording.finding(failed.name, key, firstSentence(evidence.summary)),
-    does: cause && doneRight(cause.rule),
+    node: violation?.node,
+    faultyBehaviour: violation?.deed && explainViolation(violation),
+    symptom: wording.finding(failed.name, key, firstSentence(evidence.summary)),
+    correctBehaviour: cause && doneRight(cause.rule),
     key,
     marked,
   };
@@ -72,112 +80,135 @@ function firstSentence(text: string): string {
   return text.split(/(?<=[^.]\.) (?=\p{Lu})/u, 1)[0] ?? text;
 }
 
-/** The necessary steps: the answers that contradict each other, and the mistake if it is none of them. */
-function essentials(
+/**
+ * Returns the steps that a story must have: the conflicting responses, and the violation if it is not one of
+ * them.
+ */
+function requiredEvents(
   { name, concern }: PropertyResult,
   { events }: Evidence,
   core: readonly Operation[],
-  mistake: NodeMistake | undefined,
+  violation: LocatedViolation | undefined,
   facts: Facts,
-): readonly Happening[] {
+): readonly StoryEvent[] {
   const last = events.at(-1);
   const endNs = last === undefined ? facts.endNs : (facts.history[last]?.time ?? facts.endNs);
-  const own = ownHappenings(mistake);
+  const own = violationEvents(violation);
   if (concern === 'liveness')
     return [
       ...own,
       ...stallsIn(facts)
         .slice(0, stallsMax)
-        .map(({ node, fromNs, waits }): Happening => {
-          const says = wording.standstill(node);
-          return { atNs: fromNs, words: () => says, printed: { node, lines: waits } };
+        .map(({ node, fromNs, waits }): StoryEvent => {
+          const sentence = wording.stall(node);
+          return { atNs: fromNs, describe: () => sentence, printed: { node, lines: waits } };
         }),
       {
         atNs: endNs,
-        words: () => wording.absence(wording.headline(name, undefined)),
-        mark: 'harm',
+        describe: () => wording.noProgress(wording.headline(name, undefined)),
+        mark: 'symptom',
         isLast: true,
       },
     ];
-  const operations = fewest(core, mistake?.operation);
+  const operations = selectOperations(core, violation?.operation);
   const final = operations.toSorted((a, b) => momentOf(a) - momentOf(b)).at(-1);
-  const answers = operations.map((operation): Happening => ({
+  const responses = operations.map((operation): StoryEvent => ({
     atNs: momentOf(operation),
-    words: () => wording.answer(operation),
-    ...(operation === mistake?.operation ? { mark: 'mistake' } : operation === final && { mark: 'harm' }),
+    describe: () => wording.response(operation),
+    ...(operation === violation?.operation
+      ? { mark: 'violation' }
+      : operation === final && { mark: 'symptom' }),
   }));
-  const lines = core.length > 0 ? [] : events.flatMap((line) => happeningOf(facts.history[line], mistake));
-  const fromOutside = [...answers, ...lines.slice(-linesMax)];
+  const lines = core.length > 0 ? [] : events.flatMap((line) => eventsOf(facts.history[line], violation));
+  const fromOutside = [...responses, ...lines.slice(-linesMax)];
   const all = [...own, ...fromOutside];
-  // Evidence without an answer or a status has a step with the headline.
+  // If the evidence contains no response or status, the story gets one step that repeats the headline.
   return all.length > 0
     ? all
-    : [{ atNs: endNs, words: () => wording.symptom(wording.headline(name, undefined)), mark: 'harm' }];
+    : [{ atNs: endNs, describe: () => wording.symptom(wording.headline(name, undefined)), mark: 'symptom' }];
 }
 
-/** The mistake, unless it was an answer, and the vote that it contradicts. */
-function ownHappenings(mistake: NodeMistake | undefined): readonly Happening[] {
-  if (mistake?.atNs === undefined || mistake.operation !== undefined) return [];
-  const { atNs, says, deed } = mistake;
+/**
+ * Returns the step for a violation that is not a client response, preceded by the earlier vote that it
+ * contradicts, if any.
+ */
+function violationEvents(violation: LocatedViolation | undefined): readonly StoryEvent[] {
+  if (violation?.atNs === undefined || violation.operation !== undefined) return [];
+  const { atNs, deed } = violation;
+  const sentence = explainViolation(violation);
   const { line, vote } = deed ?? {};
-  const title = deed && line && wording.actTitle(deed.node, line);
-  // For a start, the sentence tells the state that the node found, which says more than the start itself.
-  const words = line?.raft === 'start' ? { title: title ?? says, says } : wording.breach(title, says);
-  const own: Happening = { atNs, words: () => words, mark: 'mistake' };
+  const title = deed && line && wording.traceEventTitle(deed.node, line);
+  // For a restart, describe the state that the node recovered, which is more informative than the restart
+  // itself.
+  const describe =
+    line?.raft === 'start' ? { title: title ?? sentence, sentence } : wording.violation(title, sentence);
+  const own: StoryEvent = { atNs, describe: () => describe, mark: 'violation' };
   return vote === undefined
     ? [own]
-    : [{ atNs: vote.atNs, words: () => wording.act(wording.actTitle(vote.node, vote.line)) }, own];
+    : [
+        {
+          atNs: vote.atNs,
+          describe: () => wording.nodeAction(wording.traceEventTitle(vote.node, vote.line)),
+        },
+        own,
+      ];
 }
 
-/** Evidence that is no client's. */
-function happeningOf(event: HistoryEvent | undefined, mistake: NodeMistake | undefined): Happening[] {
+/** Turns a status or exit event from the evidence into a step. */
+function eventsOf(event: HistoryEvent | undefined, violation: LocatedViolation | undefined): StoryEvent[] {
   if (event?.f !== 'status' && event?.f !== 'exit') return [];
-  // The simulator ends a node at its mistake.
-  if (event.node === mistake?.node && event.time === mistake.atNs) return [];
+  // The simulator stops a node when it violates an invariant. That exit is not a separate step.
+  if (event.node === violation?.node && event.time === violation.atNs) return [];
   const { node, time: atNs } = event;
-  const words =
+  const describe =
     event.f === 'exit' ? wording.nodeChange('ended', [node]) : wording.status(node, event.value.status);
-  return [{ atNs, words: () => words, mark: 'harm' }];
+  return [{ atNs, describe: () => describe, mark: 'symptom' }];
 }
 
-/** The time of the answer or, without one, of the request. */
+/** Returns an operation's completion time, or its invocation time if it never completed. */
 function momentOf({ startNs, endNs }: Operation): number {
   return endNs === Infinity ? startNs : endNs;
 }
 
-/** The last answer, the write that it shows, the last ones that it misses, and the mistake. */
-function fewest(core: readonly Operation[], wrong: Operation | undefined): readonly Operation[] {
-  const all = wrong === undefined || core.includes(wrong) ? core : [...core, wrong];
+/**
+ * Selects at most `operationsMax` operations: the last one, the one that violates the rule, the write whose
+ * value the last one read, and then the most recent others.
+ */
+function selectOperations(
+  core: readonly Operation[],
+  violating: Operation | undefined,
+): readonly Operation[] {
+  const all = violating === undefined || core.includes(violating) ? core : [...core, violating];
   if (all.length <= operationsMax) return all;
   const inOrder = all.toSorted((a, b) => momentOf(b) - momentOf(a));
   const [final] = inOrder;
   const value = final?.completion?.f === 'read' ? final.completion.value : undefined;
   const source = all.find((operation) => valueToWrite(operation) === value);
-  const wanted = [final, wrong, source, ...inOrder].filter((one) => one !== undefined);
+  const wanted = [final, violating, source, ...inOrder].filter((operation) => operation !== undefined);
   return [...new Set(wanted)].slice(0, operationsMax);
 }
 
-/** Adds, if there is room, the elections and the faults that ended the leadership before. */
-function chosen(
-  needed: readonly Happening[],
-  mistake: NodeMistake | undefined,
+/** Adds context steps up to `stepsMax`: the relevant elections, and the faults that caused them. */
+function withContext(
+  needed: readonly StoryEvent[],
+  violation: LocatedViolation | undefined,
   facts: Facts,
   traces: Traces,
-): readonly Happening[] {
+): readonly StoryEvent[] {
   const elections = electionsIn(facts, traces);
   const disruptions = disruptionsIn(facts);
   const isOwn = ({ node, term, atNs }: Election): boolean => {
-    if (node !== mistake?.node || mistake.operation !== undefined) return false;
-    const { line } = mistake.deed ?? {};
+    if (node !== violation?.node || violation.operation !== undefined) return false;
+    const { line } = violation.deed ?? {};
     if (line?.raft === 'leader') return term === line.term;
-    return mistake.rule === 'elected-by-quorum' && Math.abs(atNs - (mistake.atNs ?? 0)) < sameMomentNs;
+    return violation.rule === 'elected-by-quorum' && Math.abs(atNs - (violation.atNs ?? 0)) < sameMomentNs;
   };
   const own = elections.find(isOwn);
-  // A wrong election is one step, not two.
-  const happenings = own === undefined ? needed : needed.filter(({ atNs }) => atNs !== mistake?.atNs);
-  const isRestart = mistake?.deed?.line?.raft === 'start';
-  // For a restart it does not matter which node leads.
-  const led = happenings.filter(({ atNs }) => !isRestart || atNs !== mistake.atNs);
+  // If the election itself is the violation, merge the two into one step.
+  const events = own === undefined ? needed : needed.filter(({ atNs }) => atNs !== violation?.atNs);
+  const isRestart = violation?.deed?.line?.raft === 'start';
+  // The current leader is irrelevant to a violation at a restart.
+  const led = events.filter(({ atNs }) => !isRestart || atNs !== violation.atNs);
   const before = [...led, ...(own ? [own] : [])].toSorted((a, b) => b.atNs - a.atNs);
   const leaders = new Set<Election>();
   for (const { atNs } of before) {
@@ -191,19 +222,22 @@ function chosen(
     const reason = predecessor && reasonBetween(predecessor, election, disruptions);
     if (reason !== undefined) causes.add(reason);
   }
-  // If the cluster does nothing, the last repair is a step.
-  const healed = happenings.some(({ isLast }) => isLast) ? disruptions.findLast(isRepair) : undefined;
-  const fall = isRestart ? lastCrashOf(mistake.node, mistake.atNs, disruptions) : undefined;
-  const room = stepsMax - happenings.length - (own ? 1 : 0);
-  const context = [...new Set([fall, healed, ...leaders, ...causes])]
-    .filter((one) => one !== undefined)
+  // For a liveness failure, include the last recovery from a fault.
+  const healed = events.some(({ isLast }) => isLast) ? disruptions.findLast(isRepair) : undefined;
+  const crash = isRestart ? lastCrashOf(violation.node, violation.atNs, disruptions) : undefined;
+  const room = stepsMax - events.length - (own ? 1 : 0);
+  const context = [...new Set([crash, healed, ...leaders, ...causes])]
+    .filter((event) => event !== undefined)
     .slice(0, Math.max(0, room));
-  return [...happenings, ...(own ? [{ ...own, mark: 'mistake' as const }] : []), ...context].toSorted(
+  return [...events, ...(own ? [{ ...own, mark: 'violation' as const }] : []), ...context].toSorted(
     (a, b) => a.atNs - b.atNs,
   );
 }
 
-/** The last fault that struck the leader before the next election, or else the last fault of any node. */
+/**
+ * Returns the last fault between two elections that affected the old leader, or otherwise the last fault on
+ * any node.
+ */
 function reasonBetween(
   leader: Election,
   next: Election,
@@ -224,10 +258,10 @@ function lastCrashOf(
   disruptions: readonly Disruption[],
 ): Disruption | undefined {
   return disruptions.findLast(
-    (one) =>
-      one.atNs < atNs &&
-      (one.change === 'killed' || one.change === 'ended') &&
-      one.nodes.includes(node ?? ''),
+    (event) =>
+      event.atNs < atNs &&
+      (event.change === 'killed' || event.change === 'ended') &&
+      event.nodes.includes(node ?? ''),
   );
 }
 
@@ -235,19 +269,19 @@ function isRepair({ change }: Disruption): boolean {
   return change === 'healed' || change === 'started' || change === 'resumed';
 }
 
-/** The log entries of the writes in the evidence, and that of the mistake. */
+/** Returns the log indexes of the writes in the evidence and of the violation. */
 function entriesOf(
   core: readonly Operation[],
-  mistake: NodeMistake | undefined,
+  violation: LocatedViolation | undefined,
   traces: Traces,
 ): readonly number[] {
-  const wrong = mistake?.operation === undefined ? [] : [mistake.operation];
-  const values = new Set([...core, ...wrong].flatMap((operation) => valueToWrite(operation) ?? []));
+  const violating = violation?.operation === undefined ? [] : [violation.operation];
+  const values = new Set([...core, ...violating].flatMap((operation) => valueToWrite(operation) ?? []));
   const found = [...traces.values()].flatMap((trace) =>
     trace.flatMap(({ line }) =>
       line.raft === 'append' && values.has(lastWord(line.command)) ? [line.index] : [],
     ),
   );
-  const { line } = mistake?.deed ?? {};
+  const { line } = violation?.deed ?? {};
   return [...new Set([...found, ...(line !== undefined && 'index' in line ? [line.index] : [])])];
 }

@@ -1,4 +1,4 @@
-/** Text in both languages of the lab, side by side. */
+/** Bilingual text in English and Chinese. */
 import { seconds } from '../../check/words.ts';
 
 export interface Text {
@@ -10,7 +10,7 @@ export type Language = keyof Text;
 
 const lists = { en: new Intl.ListFormat('en-GB'), zh: new Intl.ListFormat('zh') };
 
-/** Names in a row: `n1, n2 and n3`. */
+/** Formats a list such as `n1, n2 and n3` in both languages. */
 export function names(items: readonly string[]): Text {
   return { en: lists.en.format(items), zh: lists.zh.format(items) };
 }

@@ -1,4 +1,7 @@
-/** The cluster from one moment to the next, by the traces or messages of the nodes and by their statuses. */
+/**
+ * Reconstructs the cluster state over time from the nodes' traces or captured messages, and from their
+ * statuses.
+ */
 import type { Moment, NodeMoment, NodeRole, NodeState } from '../diagram/moment.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Traces } from '../../formats/history/trace.ts';
@@ -7,19 +10,20 @@ import { cutsBy, type Period } from '../../check/facts/periods.ts';
 import type { Poll } from '../../check/facts/polls.ts';
 import { WatchedNode } from './watched-node.ts';
 
-/** A part of the logs, the same for all nodes. */
+/** The range of log indexes that is shown for all nodes. */
 export interface LogPart {
   readonly from: number;
   readonly count: number;
 }
 
 const entriesShown = 10;
-/** This number of entries is shown after the latest entry of the evidence. */
+/** How many entries to show after the last entry that appears in the evidence. */
 const entriesAfter = 2;
 
 /**
- * Returns the cluster at a time. Moments are asked for in the order of time.
- * @param marked the log entries of the evidence
+ * Returns a function that computes the cluster state at a given time. It must be called in chronological
+ * order.
+ * @param marked the log indexes that appear in the evidence
  */
 export function watchedCluster(
   facts: Facts,
@@ -39,17 +43,17 @@ export function watchedCluster(
   ): NodeMoment => {
     const { traced, value } = watched;
     const { node: id } = traced;
-    const life = lives.get(id)?.findLast(({ fromNs }) => fromNs <= atNs);
+    const incarnation = lives.get(id)?.findLast(({ fromNs }) => fromNs <= atNs);
     const latest = pollsByNode.get(id)?.findLast(({ answeredNs }) => answeredNs <= atNs);
-    const poll = latest !== undefined && latest.answeredNs >= (life?.fromNs ?? 0) ? latest : undefined;
+    const poll = latest !== undefined && latest.answeredNs >= (incarnation?.fromNs ?? 0) ? latest : undefined;
     const { status } = poll ?? {};
     const commitIndex = Math.max(traced.commit, status?.commitIndex ?? 0);
-    // Committed entries are in the log, also if no line has shown them yet.
+    // The log must contain all committed entries, even if the trace has not shown them yet.
     const lastIndex = Math.max(traced.log.lastIndex || (status?.lastLogIndex ?? 0), commitIndex);
     return {
       id,
       state: stateOf(id, period),
-      ...standing(watched, poll, latest),
+      ...roleAndTerm(watched, poll, latest),
       votedFor: traced.vote,
       leader: status?.leader ?? null,
       snapshotIndex: traced.log.base.index,
@@ -73,7 +77,9 @@ export function watchedCluster(
   };
 }
 
-/** Shows the latest entry of the evidence that a node has, or else the end of the longest log. */
+/**
+ * Selects the range around the last marked index that any node has, or otherwise the end of the longest log.
+ */
 function partOf(nodes: readonly WatchedNode[], marked: readonly number[]): LogPart {
   const longest = Math.max(0, ...nodes.map(({ traced }) => traced.log.lastIndex));
   const latest = Math.max(0, ...marked.filter((index) => index <= longest));
@@ -81,7 +87,7 @@ function partOf(nodes: readonly WatchedNode[], marked: readonly number[]): LogPa
   return { from: Math.max(1, to - entriesShown + 1), count: entriesShown };
 }
 
-/** A spare is drawn from its first start on. */
+/** A spare node is shown only after it has been started for the first time. */
 function isPresent(node: NodeId, period: Period | undefined, { plan }: Facts): boolean {
   return plan.voters.includes(node) || period?.up.has(node) === true || period?.down.has(node) === true;
 }
@@ -92,11 +98,11 @@ function stateOf(node: NodeId, period: Period | undefined): NodeState {
   return period?.up.has(node) === false ? 'starting' : 'up';
 }
 
-/** The role and term by the trace or by the status, whichever is later. */
-function standing(
+/** Returns the role and term from the trace or from the status, whichever is more recent. */
+function roleAndTerm(
   { traced, changedNs, isFollowing }: WatchedNode,
   poll: Poll | undefined,
-  /** Also from before a restart: until the node says something, it keeps its term in the picture. */
+  /** The latest status, even from before a restart. Its term is shown until the node reports a new one. */
   latest: Poll | undefined,
 ): { readonly role: NodeRole; readonly term: number } {
   const { term, vote, node } = traced;
@@ -112,8 +118,8 @@ function standing(
   return isNews ? { role: status.role, term: status.term } : { role: tracedRole, term };
 }
 
-/** The directions in which no message arrives. */
+/** Returns the directed links that are cut in this period. */
 export function cutsIn(period: Period | undefined): { readonly from: NodeId; readonly to: NodeId }[] {
-  const inForce = [...(period?.faults.values() ?? [])].filter(({ stage }) => stage === 'in-force');
-  return [...new Map(cutsBy(inForce).map((flow) => [`${flow.from} ${flow.to}`, flow])).values()];
+  const active = [...(period?.faults.values() ?? [])].filter(({ stage }) => stage === 'in-force');
+  return [...new Map(cutsBy(active).map((flow) => [`${flow.from} ${flow.to}`, flow])).values()];
 }

@@ -1,4 +1,4 @@
-/** One node at a moment, by its trace: its log with the commands in it, and the value of one key. */
+/** Replays one node's trace to reconstruct its log, including the commands, and the value of one key. */
 import type { NodeId } from '../../formats/history/history.ts';
 import type { TraceEvent } from '../../formats/history/trace.ts';
 import type { LoggedEntry } from '../diagram/moment.ts';
@@ -7,11 +7,11 @@ import type { VoterConfig } from '../../check/invariants/quorums.ts';
 
 export class WatchedNode {
   readonly traced: TracedNode;
-  /** The value of the shown key: `null` before the first write, undefined if it is not known. */
+  /** The value of the key: null before the first write, and undefined if it is unknown. */
   value: string | null | undefined;
-  /** The time of its latest line about a term, a vote or a leadership. */
+  /** The time of the node's latest `start`, `vote` or `leader` trace event. */
   changedNs = 0;
-  /** Whether it has acknowledged entries of a leader of its term. */
+  /** Whether the node has acknowledged entries from a leader in its current term. */
   isFollowing = false;
   readonly #trace: readonly TraceEvent[];
   readonly #key: string | undefined;
@@ -33,7 +33,7 @@ export class WatchedNode {
     }
   }
 
-  /** The entries that it has in this part of the log. */
+  /** Returns the node's entries in the given index range. */
   entries(from: number, count: number): LoggedEntry[] {
     const { log } = this.traced;
     return Array.from({ length: count }, (_, at) => from + at).flatMap((index) => {
@@ -75,7 +75,10 @@ export class WatchedNode {
   }
 }
 
-/** A command has the key in it and, after that, the value that it writes, or the two of a compare-and-set. */
+/**
+ * Returns the key's value after a command. In a command, the key is followed by one value for a write, or by
+ * two for a compare-and-set.
+ */
 function valueAfter(
   command: string,
   key: string | undefined,
@@ -84,9 +87,9 @@ function valueAfter(
   const words = command.split(' ');
   const at = key === undefined ? -1 : words.indexOf(key);
   if (at < 0) return before;
-  const [one, other, ...more] = words.slice(at + 1);
-  if (one === undefined || more.length > 0) return undefined;
-  if (other === undefined) return one;
+  const [first, second, ...more] = words.slice(at + 1);
+  if (first === undefined || more.length > 0) return undefined;
+  if (second === undefined) return first;
   if (before === undefined) return undefined;
-  return (before ?? 'null') === one ? other : before;
+  return (before ?? 'null') === first ? second : before;
 }

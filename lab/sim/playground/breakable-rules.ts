@@ -1,8 +1,11 @@
-/** The rules of the core that can be switched off while a cluster runs. */
+/** The Raft rules of the reference node that can be disabled while the cluster is running. */
 import { mutants, type NamedMutant } from '../../support/mutants.ts';
 import { wrongNodes } from '../wrong-nodes.ts';
 
-/** By theme. A wrong node that differs in other parts has to be one from its start. */
+/**
+ * Grouped by theme. Mutants that replace other parts of the node are excluded, because they can be chosen
+ * only at startup.
+ */
 export const breakableRules: readonly (readonly [theme: string, rules: readonly NamedMutant[]])[] = [
   ...Map.groupBy(
     mutants.filter(({ name }) => {

@@ -1,10 +1,13 @@
-/** The playground as one file that needs no network. */
+/** Bundles the playground into one HTML file that works offline. */
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { keyCss } from '../../results/diagram/key.ts';
 import { htmlPage, styleSheets } from '../../results/report/html-page.ts';
 
-/** @param docs the address of a page of the documentation, as seen from this one: a star stands for its path */
+/**
+ * @param docs the URL pattern of documentation pages relative to the playground, with `*` in place of the
+ * page's path
+ */
 export async function playgroundPage(docs = '*.md'): Promise<string> {
   const { outputFiles } = await build({
     entryPoints: [fileURLToPath(new URL('page/main.mjs', import.meta.url))],
@@ -22,7 +25,7 @@ export async function playgroundPage(docs = '*.md'): Promise<string> {
     logLevel: 'silent',
   });
   const css = styleSheets('results/report/page/panels.css', 'sim/playground/page/page.css') + keyCss;
-  // A script element ends at the first `</script`, also inside a string.
+  // Escape `</script`, which would close the script element even inside a string.
   const script = outputFiles.map(({ text }) => text.replaceAll('</script', '<\\/script')).join('');
   return htmlPage('Raft playground', css, [`<script type="module">${script}</script>`], 'scripts');
 }

@@ -1,12 +1,15 @@
-/** A run of the simulator with its clients and faults, by its seed and its wrong node. */
+/**
+ * A randomly generated simulator run, with clients and faults, which is identified by its seed and its
+ * mutant.
+ */
 import { mutantNamed } from '../../support/mutants.ts';
 import { Moments } from '../moments.ts';
 import { simDefaults } from '../sim-plan.ts';
 import { simulate, type SimOutcome } from '../sim-run.ts';
-import type { Lights } from './experiment.ts';
+import type { Alerts } from './experiment.ts';
 
-/** It is simulated up to the first broken law, and then looked at. */
-export async function drawnRun(seed: number, mutant?: string) {
+/** Simulates the run up to the first invariant violation, and returns it for read-only playback. */
+export async function generatedRun(seed: number, mutant?: string) {
   let moments = new Moments([]);
   const outcome = await simulate(
     { ...simDefaults, seed },
@@ -15,23 +18,25 @@ export async function drawnRun(seed: number, mutant?: string) {
       moments = new Moments(cluster.nodes);
       cluster.onEvent((event, atNs) => {
         moments.take(event, atNs);
-        // The rest is of no interest.
         if (event.kind === 'law-broken') stop();
       });
     },
   );
   const { history, digest, virtualSeconds } = outcome;
-  return { moments, history, digest, nowNs: virtualSeconds * 1e9, lights: lightsOf(outcome, moments) };
+  return { moments, history, digest, nowNs: virtualSeconds * 1e9, alerts: alertsOf(outcome, moments) };
 }
 
-/** A broken law ends the run; else the history tells, and its evidence says when. */
-function lightsOf({ finding, judgement, history }: SimOutcome, { marks }: Moments): Lights {
+/**
+ * Returns the alert for the run's failure, if it has one. The alert's time is that of the invariant violation
+ * or, if there is none, of the last event in the evidence.
+ */
+function alertsOf({ finding, judgement, history }: SimOutcome, { marks }: Moments): Alerts {
   if (finding === undefined) return { rule: undefined, client: undefined };
   const { evidence } = judgement.properties.find(({ name }) => name === finding.property) ?? {};
   const last = evidence?.[0]?.events.at(-1);
   const lastNs = last === undefined ? undefined : history[last]?.time;
-  const light = { atNs: lastNs ?? finding.atSeconds * 1e9, says: finding.message };
+  const alert = { atNs: lastNs ?? finding.atSeconds * 1e9, message: finding.message };
   return finding.property === 'linearizable'
-    ? { rule: undefined, client: light }
-    : { rule: { ...light, atNs: marks[0]?.atNs ?? light.atNs }, client: undefined };
+    ? { rule: undefined, client: alert }
+    : { rule: { ...alert, atNs: marks[0]?.atNs ?? alert.atNs }, client: undefined };
 }

@@ -1,4 +1,7 @@
-/** A simulated cluster that is driven by hand. The same setup and the same acts give the same run. */
+/**
+ * A simulated cluster that the user controls. The same setup and the same actions always produce the same
+ * run.
+ */
 import { registersMonitor } from '@raft-lab/workloads';
 import { LabError, messageOf } from '../../support/lab-error.ts';
 import type { LinkRule } from '../../cluster/network/links.ts';
@@ -20,25 +23,25 @@ import { nsPerMs } from '../world/virtual-time.ts';
 import { factsOf } from '../../check/facts/facts.ts';
 import { linearizable } from '../../check/properties/linearizable.ts';
 import { raftRules } from '../../check/invariants/catalogue.ts';
-import type { Act, Setup, TimedAct } from './acts.ts';
+import type { Action, Setup, TimedAction } from './acts.ts';
 
-/** The first time that a rule was broken, or a client misled. */
-export interface Light {
+/** The first violation of a Raft rule, or the first violation of linearizability. */
+export interface Alert {
   readonly atNs: number;
-  readonly says: string;
+  readonly message: string;
   readonly source?: string;
   /** The violated rule. Absent for a linearizability violation. */
   readonly ruleName?: string;
 }
 
-export interface Lights {
-  rule: Light | undefined;
-  client: Light | undefined;
+export interface Alerts {
+  rule: Alert | undefined;
+  client: Alert | undefined;
 }
 
 export const nodeNames: readonly NodeId[] = ['n1', 'n2', 'n3', 'n4', 'n5'];
 
-/** Slow enough for a message to be seen on its way. */
+/** The timing is slow enough for the user to see messages in flight. */
 const heartbeatMs = 100;
 const conditions: Conditions = {
   ...realConditions,
@@ -52,13 +55,13 @@ const slowed = { kind: 'latency', latencyMs: 150, jitterMs: 0 } as const;
 export class Experiment {
   readonly setup: Setup;
   readonly moments = new Moments(nodeNames);
-  readonly acts: TimedAct[] = [];
-  /** Names of the rules that are switched off. */
-  readonly broken = new Set<string>();
-  readonly lights: Lights = { rule: undefined, client: undefined };
+  readonly acts: TimedAction[] = [];
+  /** The names of the disabled rules. */
+  readonly disabledRules = new Set<string>();
+  readonly alerts: Alerts = { rule: undefined, client: undefined };
   nowNs = 0;
-  /** Acts still to come, in a copy of an earlier experiment. */
-  readonly #ahead: TimedAct[];
+  /** The scheduled actions that have not been performed yet, when an earlier experiment is replayed. */
+  readonly #scheduled: TimedAction[];
   /** The error of an action that `runTo` has not thrown yet. */
   #failure: Error | undefined;
   readonly #cluster: SimCluster;
@@ -69,9 +72,9 @@ export class Experiment {
   readonly #ended = new AbortController();
   readonly #rules: SimCluster['rules'];
 
-  constructor(setup: Setup, acts: readonly TimedAct[] = []) {
+  constructor(setup: Setup, acts: readonly TimedAction[] = []) {
     this.setup = setup;
-    this.#ahead = [...acts];
+    this.#scheduled = [...acts];
     const plan = planOf(setup);
     const { mutant, entriesMax = Infinity, flushMs = 2 } = setup;
     const { network, disk } = conditions;
@@ -91,19 +94,19 @@ export class Experiment {
       this.#digest.event(event, atNs);
       if (event.kind !== 'law-broken' || event.law === 'core') return;
       const { says, source } = raftRules[event.law];
-      this.lights.rule ??= { atNs, says: `${event.message} ${says}`, source, ruleName: event.law };
+      this.alerts.rule ??= { atNs, message: `${event.message} ${says}`, source, ruleName: event.law };
     });
     const recorder = new Recorder(() => this.#cluster.clock.nowNs(), {
       append: (line) => this.#digest.text(line),
       close: () => Promise.resolve(),
     });
-    this.#judge(recorder, plan);
+    this.#checkResponses(recorder, plan);
     const stopWith = (): void => undefined;
     const { signal } = this.#ended;
     this.#stage = new Stage({ plan, cluster: this.#cluster, recorder, signal, stopWith });
     this.#clients = new Clients(this.#stage);
     this.#operator = new Operator(this.#stage);
-    // Nodes that are no voters run, too, and wait to be added.
+    // Start the non-voters too, so that they can be added later.
     for (const node of nodeNames) void this.#stage.keeper.start(node);
     void this.#stage.observer.observe(signal);
     if (setup.rate > 0) void this.#clients.work(plan.workload, signal);
@@ -113,18 +116,21 @@ export class Experiment {
     return this.#stage.recorder.events;
   }
 
-  /** Equal for equal experiments. */
+  /** A hash of the run so far. Identical runs have the same digest. */
   get digest(): string {
     return this.#digest.hash;
   }
 
-  /** @throws Error once for an action that could not be carried out */
+  /**
+   * Advances virtual time, and performs the scheduled actions on the way.
+   * @throws Error if an action failed; each failure is thrown only once
+   */
   async runTo(untilNs: number): Promise<void> {
     const { clock } = this.#cluster;
-    for (let next = this.#ahead[0]; next !== undefined; next = this.#ahead[0]) {
+    for (let next = this.#scheduled[0]; next !== undefined; next = this.#scheduled[0]) {
       const atNs = inNs(next.atMs);
       if (atNs > untilNs) break;
-      this.#ahead.shift();
+      this.#scheduled.shift();
       await clock.runTo(atNs);
       this.nowNs = atNs;
       this.do(next.act);
@@ -136,19 +142,19 @@ export class Experiment {
     if (failure !== undefined) throw failure;
   }
 
-  /** Does it now. The consequences are seen when time goes on. */
-  do(act: Act): void {
+  /** Performs an action at the current virtual time. Its effects appear when time advances. */
+  do(act: Action): void {
     this.acts.push({ atMs: this.nowNs / nsPerMs, act });
-    this.#carryOut(act).catch((error: unknown) => {
-      // The links refuse to cut what is cut already, and to heal what is whole.
+    this.#perform(act).catch((error: unknown) => {
+      // Ignore the error for cutting a link that is already cut, or healing one that is not.
       const isRepeated = error instanceof LabError && error.code === 'links';
       if (!isRepeated && !this.#ended.signal.aborted)
         this.#failure ??= new Error(`the action "${act.do}" failed: ${messageOf(error)}`, { cause: error });
     });
   }
 
-  /** A copy that is the same up to a time, and open from there on. */
-  async again(untilNs: number): Promise<Experiment> {
+  /** Replays this experiment up to `untilNs` in a new copy, which can then diverge. */
+  async fork(untilNs: number): Promise<Experiment> {
     const earlier = this.acts.filter(({ atMs }) => inNs(atMs) <= untilNs);
     const copy = new Experiment(this.setup, earlier);
     await copy.runTo(untilNs);
@@ -160,14 +166,14 @@ export class Experiment {
     void this.#cluster[Symbol.asyncDispose]();
   }
 
-  async #carryOut(act: Act): Promise<void> {
+  async #perform(act: Action): Promise<void> {
     const { keeper } = this.#stage;
     const { links } = this.#cluster;
     switch (act.do) {
       case 'write':
-        return this.#ask(act.node, { f: 'write', key: act.key, value: act.value });
+        return this.#sendRequest(act.node, { f: 'write', key: act.key, value: act.value });
       case 'read':
-        return this.#ask(act.node, { f: 'read', key: act.key });
+        return this.#sendRequest(act.node, { f: 'read', key: act.key });
       case 'cut':
         return links.impose(linkName(act.link), rulesOn(act.link, blackHole, act.oneWay));
       case 'slow':
@@ -204,39 +210,41 @@ export class Experiment {
       }
       case 'break':
       case 'mend': {
-        if (act.do === 'break') this.broken.add(act.rule);
-        else this.broken.delete(act.rule);
-        const broken = [...this.broken].map((name) => wrongNodes.get(mutantNamed(name).name)?.rules);
-        Object.assign(this.#cluster.rules, this.#rules, ...broken);
+        if (act.do === 'break') this.disabledRules.add(act.rule);
+        else this.disabledRules.delete(act.rule);
+        const disabledRules = [...this.disabledRules].map(
+          (name) => wrongNodes.get(mutantNamed(name).name)?.rules,
+        );
+        Object.assign(this.#cluster.rules, this.#rules, ...disabledRules);
       }
     }
   }
 
-  async #ask(node: NodeId, request: Parameters<ReturnType<Clients['visitor']>>[0]): Promise<void> {
-    // A client waits for each answer before its next request, so each request has a client of its own.
+  async #sendRequest(node: NodeId, request: Parameters<ReturnType<Clients['visitor']>>[0]): Promise<void> {
+    // A client has at most one outstanding request, so every request gets a new client.
     await this.#clients.visitor()(request, node);
   }
 
-  /** Judges each answer as it comes, and explains the first that fits no order. */
-  #judge(recorder: Recorder, plan: Plan): void {
+  /** Checks linearizability after every response, and raises an alert for the first violation. */
+  #checkResponses(recorder: Recorder, plan: Plan): void {
     const monitor = registersMonitor();
     recorder.onEvent((event) => {
-      if (this.lights.client !== undefined || !isClientEvent(event) || monitor.see(event) === undefined)
+      if (this.alerts.client !== undefined || !isClientEvent(event) || monitor.see(event) === undefined)
         return;
       const { evidence } = linearizable(factsOf({ plan, history: recorder.events }));
-      this.lights.client = { atNs: event.time, says: evidence[0]?.summary ?? '' };
+      this.alerts.client = { atNs: event.time, message: evidence[0]?.summary ?? '' };
       this.moments.mark({ node: event.node, atNs: event.time, kind: 'client' });
     });
   }
 }
 
-/** Times are told in milliseconds, and may have parts of one. */
+/** Converts milliseconds, which may be fractional, to whole nanoseconds. */
 export function inNs(atMs: number): number {
   return Math.round(atMs * nsPerMs);
 }
 
 function planOf({ seed, rate, voters, snapshotEntries = 40, electionMs = [400, 800] }: Setup): Plan {
-  const drawn = drawPlan({
+  const plan = drawPlan({
     seed,
     nodes: nodeNames.length,
     durationMs: 1_000,
@@ -244,7 +252,7 @@ function planOf({ seed, rate, voters, snapshotEntries = 40, electionMs = [400, 8
     rate: Math.max(rate, 1),
     keys: 2,
   });
-  return { ...drawn, nodes: [...nodeNames], voters, heartbeatMs, electionMs, snapshotEntries };
+  return { ...plan, nodes: [...nodeNames], voters, heartbeatMs, electionMs, snapshotEntries };
 }
 
 function linkName(link: readonly string[]): string {

@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals';
-import { linkedIn, linkTo, type LinkTarget } from './link.ts';
+import { parseLink, linkTo, type LinkTarget } from './link.ts';
 import { defaultSetup } from './open-scenario.ts';
 
 test.each<LinkTarget>([
-  { scene: 'figure-8' },
-  { scene: 'figure-8', atMs: 1_200 },
+  { scenario: 'figure-8' },
+  { scenario: 'figure-8', atMs: 1_200 },
   { mutant: 'votes-twice', seed: 12 },
   {
     setup: { ...defaultSetup, rate: 10 },
@@ -17,16 +17,20 @@ test.each<LinkTarget>([
 ])('round-trips %j through a link', (linked) => {
   const link = linkTo(linked);
   expect(link).toMatch(/^#[\x21-\x7e]+$/);
-  expect(linkedIn(link)).toEqual(linked);
+  expect(parseLink(link)).toEqual(linked);
+});
+
+test('a link from an earlier release still opens its scenario', () => {
+  expect(parseLink('#scene=figure-8&at=5')).toEqual({ scenario: 'figure-8', atMs: 5 });
 });
 
 test.each([
   '',
   '#',
-  '#scene',
+  '#scenario',
   '#mutant=votes-twice',
   '#mutant=a&seed=-1',
   '#made=%7B',
   '#made=[]',
-  '#scene=a&at=soon',
-])('rejects the invalid link %s', (link) => expect(linkedIn(link)).toBeUndefined());
+  '#scenario=a&at=soon',
+])('rejects the invalid link %s', (link) => expect(parseLink(link)).toBeUndefined());

@@ -1,31 +1,37 @@
-/** An experiment as the part of a link after `#`. */
+/** Encodes what the playground shows as a URL fragment, and decodes it. */
 import * as z from 'zod';
 import { parseJson } from '../../support/parse-json.ts';
-import { setupSchema, timedActSchema } from './acts.ts';
+import { setupSchema, timedActionSchema } from './acts.ts';
 
 const linkedSchema = z.union([
-  z.strictObject({ scene: z.string().min(1), atMs: z.number().optional() }),
+  z.strictObject({ scenario: z.string().min(1), atMs: z.number().optional() }),
   z.strictObject({ mutant: z.string().optional(), seed: z.int().min(0) }),
-  z.strictObject({ setup: setupSchema, acts: z.array(timedActSchema).max(2_000), atMs: z.number().min(0) }),
+  z.strictObject({
+    setup: setupSchema,
+    acts: z.array(timedActionSchema).max(2_000),
+    atMs: z.number().min(0),
+  }),
 ]);
 export type LinkTarget = z.infer<typeof linkedSchema>;
 
-/** Short names for scenes and seeds, and JSON for other experiments. */
+/** Scenarios and seeds get short query-style fragments. A manual experiment is encoded as JSON. */
 export function linkTo(linked: LinkTarget): string {
-  if ('scene' in linked)
-    return `#scene=${linked.scene}${linked.atMs === undefined ? '' : `&at=${Math.round(linked.atMs)}`}`;
+  if ('scenario' in linked)
+    return `#scenario=${linked.scenario}${linked.atMs === undefined ? '' : `&at=${Math.round(linked.atMs)}`}`;
   if ('seed' in linked)
     return `#${linked.mutant === undefined ? '' : `mutant=${linked.mutant}&`}seed=${linked.seed}`;
   return `#made=${encodeURIComponent(JSON.stringify(linked))}`;
 }
 
-/** @returns undefined if it is no link of this page, or a damaged one */
-export function linkedIn(hash: string): LinkTarget | undefined {
-  const { made, scene, at, mutant, seed } = Object.fromEntries(new URLSearchParams(hash.replace(/^#/, '')));
+/** Returns undefined if the fragment is not a valid playground link. */
+export function parseLink(hash: string): LinkTarget | undefined {
+  const fields = Object.fromEntries(new URLSearchParams(hash.replace(/^#/, '')));
+  // Reports from earlier releases use the old name of the `scenario` parameter.
+  const { made, scenario = fields.scene, at, mutant, seed } = fields;
   if (made !== undefined) return linkedSchema.safeParse(parseJson(made)).data;
   return linkedSchema.safeParse(
-    scene === undefined
+    scenario === undefined
       ? { ...(mutant !== undefined && { mutant }), seed: Number(seed) }
-      : { scene, ...(at !== undefined && { atMs: Number(at) }) },
+      : { scenario, ...(at !== undefined && { atMs: Number(at) }) },
   ).data;
 }

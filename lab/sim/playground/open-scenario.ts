@@ -1,35 +1,38 @@
 import type { Setup } from './acts.ts';
 import { Experiment, nodeNames } from './experiment.ts';
-import { Hand, type PlaygroundScene, type SceneStep } from './scenario.ts';
+import { ScenarioDriver, type PlaygroundScenario, type ScenarioStep } from './scenario.ts';
 
 export const defaultSetup: Setup = { seed: 1, rate: 0, voters: [...nodeNames] };
 
-export interface PlayedScene {
+export interface ScenarioRun {
   readonly experiment: Experiment;
-  readonly steps: readonly SceneStep[];
+  readonly steps: readonly ScenarioStep[];
 }
 
-/** A scene may need a certain election; one of this number of seeds nearly always has it. */
+/**
+ * A scenario may depend on a particular election result. This many seeds nearly always include one that
+ * produces it.
+ */
 export const seedsMax = 12;
 
 /**
- * Plays a scene to its end, with the first seed that brings about its situation. Returns its events and the
- * sentences that belong to them.
- * @throws Error if no seed does
+ * Runs a scenario to its end, with the first seed that produces the intended situation. Returns the
+ * experiment and the narrated steps.
+ * @throws Error if no seed produces the situation
  */
-export async function openScene(scene: PlaygroundScene): Promise<PlayedScene> {
+export async function openScenario(scenario: PlaygroundScenario): Promise<ScenarioRun> {
   let why: unknown;
-  const { seed: first } = { ...defaultSetup, ...scene.setup };
+  const { seed: first } = { ...defaultSetup, ...scenario.setup };
   for (let seed = first; seed < first + seedsMax; seed += 1) {
-    const experiment = new Experiment({ ...defaultSetup, ...scene.setup, seed });
-    const hand = new Hand(experiment);
+    const experiment = new Experiment({ ...defaultSetup, ...scenario.setup, seed });
+    const driver = new ScenarioDriver(experiment);
     try {
-      await scene.play(hand);
-      if (scene.shows(experiment)) return { experiment, steps: hand.steps };
+      await scenario.script(driver);
+      if (scenario.isReproduced(experiment)) return { experiment, steps: driver.steps };
     } catch (error) {
       why = error;
     }
     experiment.end();
   }
-  throw new Error(`the scene ${scene.name} does not come about`, { cause: why });
+  throw new Error(`no seed produces the situation of the scenario ${scenario.name}`, { cause: why });
 }

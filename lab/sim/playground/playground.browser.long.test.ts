@@ -8,14 +8,14 @@ import type { Browser, Page } from 'playwright-core';
 import { expectGolden } from '../../support/testing/golden.ts';
 import { barriersOn, describeInBrowser, launchBrowser } from '../../results/report/testdata/browser.ts';
 import { playgroundPage } from './build-page.ts';
-import { openScene } from './open-scenario.ts';
-import { drawPictures } from './pictures.ts';
-import { scenes } from './scenarios/scenarios.ts';
+import { openScenario } from './open-scenario.ts';
+import { renderPictures } from './pictures.ts';
+import { scenarios } from './scenarios/scenarios.ts';
 
 const limitMs = 600_000;
 
 test('the pictures in the documentation are up to date', async () => {
-  for (const [name, svg] of await drawPictures()) {
+  for (const [name, svg] of await renderPictures()) {
     const file = new URL(`../../../docs/pictures/${name}`, import.meta.url);
     expectGolden(svg, file);
   }
@@ -26,7 +26,7 @@ describeInBrowser('the playground', () => {
   let browser: Browser;
   let page: Page;
   let url: string;
-  const complaints: string[] = [];
+  const consoleOutput: string[] = [];
   const requests: string[] = [];
 
   beforeAll(async () => {
@@ -37,8 +37,8 @@ describeInBrowser('the playground', () => {
     browser = await launchBrowser();
     page = await browser.newPage({ viewport: { width: 1_280, height: 900 } });
     page.setDefaultTimeout(limitMs / 2);
-    page.on('pageerror', (error) => complaints.push(error.message));
-    page.on('console', (message) => complaints.push(message.text()));
+    page.on('pageerror', (error) => consoleOutput.push(error.message));
+    page.on('console', (message) => consoleOutput.push(message.text()));
     page.on('request', (request) => requests.push(request.url()));
   }, limitMs);
 
@@ -59,7 +59,7 @@ describeInBrowser('the playground', () => {
   };
 
   /** Returns the leaders shown in the ring, formatted as `n3 leads term 2`. */
-  const drawnLeaders = async (): Promise<string[]> => {
+  const shownLeaders = async (): Promise<string[]> => {
     const texts = await page.locator('.ring .leader').allTextContents();
     return texts.map((text) => text.replace(/^(n\d)term (\d+).*$/, '$1 leads term $2'));
   };
@@ -72,30 +72,30 @@ describeInBrowser('the playground', () => {
   ])(
     'the scenario %s plays to its end, and the diagram agrees with the narration',
     async (name, rule) => {
-      const scene = scenes.find((one) => one.name === name);
-      if (scene === undefined) throw new RangeError(name);
-      const { experiment, steps } = await openScene(scene);
+      const scenario = scenarios.find((one) => one.name === name);
+      if (scenario === undefined) throw new RangeError(name);
+      const { experiment, steps } = await openScenario(scenario);
       experiment.end();
-      await open(`#scene=${name}`);
+      await open(`#scenario=${name}`);
       for (let presses = 0; presses < 5; presses += 1)
         await page.getByRole('button', { name: 'faster' }).click();
-      for (const [at, { says }] of steps.entries()) {
+      for (const [at, { sentence }] of steps.entries()) {
         await page.locator('.steps [aria-current=step]', { hasText: String(at + 1) }).waitFor();
         // Playback pauses automatically at each step.
         await page.getByRole('button', { name: 'play', exact: true }).waitFor();
-        expect(await page.locator('.says').innerText()).toBe(says.en);
-        expect(await drawnLeaders()).toEqual(expect.arrayContaining(says.en.match(claimed) ?? []));
+        expect(await page.locator('.sentence').innerText()).toBe(sentence.en);
+        expect(await shownLeaders()).toEqual(expect.arrayContaining(sentence.en.match(claimed) ?? []));
         if (at < steps.length - 1) await page.getByRole('button', { name: 'Continue' }).click();
       }
-      const lights = page.locator('.light');
-      expect(experiment.lights.rule?.ruleName).toBe(rule);
-      for (const [at, light] of [experiment.lights.rule, experiment.lights.client].entries()) {
-        expect(await lights.nth(at).getAttribute('class')).toContain(rule === undefined ? 'pass' : 'fail');
-        if (rule !== undefined) expect(await lights.nth(at).innerText()).toContain(light?.says);
+      const alerts = page.locator('.alert');
+      expect(experiment.alerts.rule?.ruleName).toBe(rule);
+      for (const [at, alert] of [experiment.alerts.rule, experiment.alerts.client].entries()) {
+        expect(await alerts.nth(at).getAttribute('class')).toContain(rule === undefined ? 'pass' : 'fail');
+        if (rule !== undefined) expect(await alerts.nth(at).innerText()).toContain(alert?.message);
       }
-      await page.getByRole('button', { name: /^Next scene/ }).click();
+      await page.getByRole('button', { name: /^Next scenario/ }).click();
       await page.locator('.steps [aria-current=step]', { hasText: '1' }).waitFor();
-      expect(await page.locator('.says').innerText()).not.toBe(steps.at(-1)?.says.en);
+      expect(await page.locator('.sentence').innerText()).not.toBe(steps.at(-1)?.sentence.en);
     },
     limitMs,
   );
@@ -104,10 +104,10 @@ describeInBrowser('the playground', () => {
     'pressing keys while a scenario is loading causes no error',
     async () => {
       await page.goto('about:blank');
-      await page.goto(`${url}#scene=figure-7`, { waitUntil: 'commit' });
+      await page.goto(`${url}#scenario=figure-7`, { waitUntil: 'commit' });
       for (const key of ['ArrowLeft', ' ', 'ArrowRight']) await page.keyboard.press(key);
       await page.locator('.ring svg').waitFor();
-      expect(complaints).toEqual([]);
+      expect(consoleOutput).toEqual([]);
     },
     limitMs,
   );
@@ -115,14 +115,14 @@ describeInBrowser('the playground', () => {
   test(
     'the link to a manual experiment reproduces the same run',
     async () => {
-      await open('#scene=a-write');
+      await open('#scenario=a-write');
       await pause();
       await page.locator('.nodes button', { hasText: 'n1' }).click();
       await page.getByRole('button', { name: 'write x' }).click();
-      await page.getByRole('button', { name: 'cut off', exact: true }).click();
+      await page.getByRole('button', { name: 'isolate', exact: true }).click();
       await page.locator('.ring .cut').first().waitFor();
       await pause();
-      await page.getByRole('button', { name: 'copy the link' }).click();
+      await page.getByRole('button', { name: 'copy link' }).click();
       await page.waitForURL(/#made=/);
       const digest = await page.locator('main').getAttribute('data-digest');
       const hash = await page.evaluate<string>('location.hash');
@@ -136,7 +136,7 @@ describeInBrowser('the playground', () => {
   test(
     'steps forwards and backwards with the keyboard',
     async () => {
-      await open('#scene=a-write');
+      await open('#scenario=a-write');
       await pause();
       await page.locator('main').click({ position: { x: 2, y: 2 } });
       const time = page.locator('output');
@@ -161,8 +161,8 @@ describeInBrowser('the playground', () => {
     'a mutant link opens just before the violation',
     async () => {
       await open('#mutant=is-disturbed&seed=1');
-      await page.locator('.light.fail').waitFor();
-      expect(await page.locator('.light').first().getAttribute('class')).toContain('fail');
+      await page.locator('.alert.fail').waitFor();
+      expect(await page.locator('.alert').first().getAttribute('class')).toContain('fail');
     },
     limitMs,
   );
@@ -170,7 +170,7 @@ describeInBrowser('the playground', () => {
   test(
     'runs one conformance test case and shows its messages',
     async () => {
-      await open('#scene=a-write');
+      await open('#scenario=a-write');
       await pause();
       await page.locator('.test-case summary').click();
       await page.locator('select[name=testCase]').selectOption('one-vote');
@@ -187,7 +187,7 @@ describeInBrowser('the playground', () => {
     async () => {
       await open('#made=%7B');
       expect(await page.locator('.notice').isVisible()).toBe(true);
-      expect(await page.locator('header select').first().inputValue()).toBe(scenes[0]?.name);
+      expect(await page.locator('header select').first().inputValue()).toBe(scenarios[0]?.name);
     },
     limitMs,
   );
@@ -200,7 +200,7 @@ describeInBrowser('the playground', () => {
     async (colorScheme, width, language) => {
       await page.emulateMedia({ colorScheme });
       await page.setViewportSize({ width, height: 800 });
-      await open('#scene=stale-read&at=1380');
+      await open('#scenario=stale-read&at=1380');
       await page.getByRole('combobox').last().waitFor();
       await page.locator('header select').last().selectOption(language);
       await pause();
@@ -215,6 +215,6 @@ describeInBrowser('the playground', () => {
 
   test('makes no network requests and logs no errors', () => {
     expect(requests.filter((one) => !one.startsWith('file:') && one !== 'about:blank')).toEqual([]);
-    expect(complaints).toEqual([]);
+    expect(consoleOutput).toEqual([]);
   });
 });

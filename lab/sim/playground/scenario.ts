@@ -1,30 +1,31 @@
-/** A prepared experiment: its setup, and the acts that bring about its situation. */
+/** A scenario is a scripted, narrated experiment that demonstrates one situation in Raft. */
 import type { Moment, NodeMoment } from '../../results/diagram/moment.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
 import type { Text } from '../../results/story/text.ts';
-import type { Act, Setup } from './acts.ts';
+import type { Action, Setup } from './acts.ts';
 import type { Experiment } from './experiment.ts';
 
-export interface PlaygroundScene {
-  /** In links. */
+export interface PlaygroundScenario {
+  /** The identifier used in links. */
   readonly name: string;
   readonly title: Text;
-  readonly question: Text;
-  readonly answer: Text;
-  /** The place in the literature that says more. */
+  /** A review exercise that is shown at the end. */
+  readonly exercise: Text;
+  readonly solution: Text;
+  /** The section of the Raft paper or thesis to read. */
   readonly section: string;
-  /** The lab of the course that it belongs to. */
+  /** The course lab that covers this topic. */
   readonly lab: keyof typeof labs;
-  /** Differences from the usual one. Its seed is tried first. */
+  /** Overrides of the default setup. Its seed is the first one to be tried. */
   readonly setup?: Partial<Setup>;
-  /** Goes on until there is something to see. */
-  readonly play: (hand: Hand) => Promise<void>;
-  /** Whether the situation has come about. */
-  readonly shows: (experiment: Experiment) => boolean;
+  /** The script, which performs the actions and narrates the steps. */
+  readonly script: (driver: ScenarioDriver) => Promise<void>;
+  /** Returns whether the run produced the intended situation. If not, the next seed is tried. */
+  readonly isReproduced: (experiment: Experiment) => boolean;
 }
 
-/** The labs of the course, by their number, and the names of their pages. */
+/** The page name of each course lab, by lab number. */
 export const labs = {
   1: '1-election',
   2: '2-replication',
@@ -34,19 +35,22 @@ export const labs = {
   6: '6-membership',
 } as const;
 
-/** A sentence, and the moment of the run that it belongs to. */
-export interface SceneStep {
+/** One sentence of narration, and the virtual time at which it is shown. */
+export interface ScenarioStep {
   readonly atNs: number;
-  readonly says: Text;
+  readonly sentence: Text;
 }
 
 const stepMs = 2;
-const patienceMs = 30_000;
+const timeoutMs = 30_000;
 
-/** Acts when the experiment has reached a state, so that a scene does not depend on single milliseconds. */
-export class Hand {
+/**
+ * The API for scenario scripts. Scripts wait for cluster states instead of fixed times, so they do not depend
+ * on exact timing.
+ */
+export class ScenarioDriver {
   readonly experiment: Experiment;
-  readonly steps: SceneStep[] = [];
+  readonly steps: ScenarioStep[] = [];
 
   constructor(experiment: Experiment) {
     this.experiment = experiment;
@@ -56,13 +60,16 @@ export class Hand {
     return this.experiment.moments.at(this.experiment.nowNs);
   }
 
-  do(...acts: readonly Act[]): void {
+  do(...acts: readonly Action[]): void {
     for (const act of acts) this.experiment.do(act);
   }
 
-  /** Tells the present moment, before anything else happens. */
-  async tell(en: string, zh: string): Promise<void> {
-    this.steps.push({ atNs: this.experiment.nowNs, says: { en, zh } });
+  /**
+   * Adds a narration step at the current time. Time then advances slightly, so that later actions come after
+   * the step.
+   */
+  async narrate(en: string, zh: string): Promise<void> {
+    this.steps.push({ atNs: this.experiment.nowNs, sentence: { en, zh } });
     await this.wait(stepMs);
   }
 
@@ -71,51 +78,54 @@ export class Hand {
   }
 
   /**
-   * Lets time go on until something holds.
-   * @throws Error if that does not happen within half a minute
+   * Advances time until the condition is true.
+   * @throws Error after 30 seconds of virtual time
    */
-  async until(holds: (moment: Moment) => boolean): Promise<void> {
-    const untilNs = this.experiment.nowNs + patienceMs * nsPerMs;
-    while (!holds(this.now)) {
-      if (this.experiment.nowNs > untilNs) throw new Error(`this never came true: ${String(holds)}`);
+  async until(condition: (moment: Moment) => boolean): Promise<void> {
+    const untilNs = this.experiment.nowNs + timeoutMs * nsPerMs;
+    while (!condition(this.now)) {
+      if (this.experiment.nowNs > untilNs) throw new Error(`timed out waiting for: ${String(condition)}`);
       await this.wait(stepMs);
     }
   }
 
-  /** The leader that most voters of its configuration follow, other than some. */
+  /**
+   * Waits for a leader that has committed an entry of its own term and is not one of `others`, and returns
+   * it.
+   */
   async leader(...others: readonly NodeId[]): Promise<NodeId> {
     await this.until((moment) => leaderIn(moment, others) !== undefined);
     return leaderIn(this.now, others) ?? '';
   }
 
-  /** Waits until one of the nodes is elected, though it may have committed nothing. */
+  /** Waits until one of the nodes is elected, even if it has not committed anything yet. */
   async winner(nodes: readonly NodeId[]): Promise<NodeId> {
     const leads = (node: NodeId): boolean => this.node(node).role === 'leader';
     await this.until(() => nodes.some(leads));
     return nodes.find(leads) ?? '';
   }
 
-  /** Waits until two nodes ask for votes in the same term. */
-  async rivals(): Promise<{ readonly nodes: readonly NodeId[]; readonly term: number }> {
+  /** Waits until at least two nodes are candidates in the same term. */
+  async splitVote(): Promise<{ readonly nodes: readonly NodeId[]; readonly term: number }> {
     const found = (): readonly NodeMoment[] => {
       const candidates = this.now.nodes.filter(({ role }) => role === 'candidate');
-      const rivals = candidates.map(({ term }) => candidates.filter((one) => one.term === term));
-      return rivals.find(({ length }) => length > 1) ?? [];
+      const splitVote = candidates.map(({ term }) => candidates.filter((node) => node.term === term));
+      return splitVote.find(({ length }) => length > 1) ?? [];
     };
     await this.until(() => found().length > 1);
     return { nodes: found().map(({ id }) => id), term: found()[0]?.term ?? 0 };
   }
 
-  /** Cuts a leader off, and has it append writes that nobody else gets. */
-  async writesAlone(node: NodeId, ...values: readonly string[]): Promise<void> {
+  /** Isolates a leader, and sends it writes that it cannot replicate. */
+  async isolateAndWrite(node: NodeId, ...values: readonly string[]): Promise<void> {
     this.do({ do: 'isolate', node });
     await this.wait(20);
     const last = this.node(node).lastIndex + values.length;
     for (const value of values) this.do({ do: 'write', node, key: 'x', value });
     await this.until(() => this.node(node).lastIndex >= last);
-    await this.tell(
-      `${node} led, and is cut off. It appends ${values.length} writes that nobody else has.`,
-      `${node} 原是领导者，现在被隔离。它追加了 ${values.length} 条别的节点都没有的写入。`,
+    await this.narrate(
+      `The leader ${node} is isolated. It appends ${values.length} writes that it cannot replicate.`,
+      `领导者 ${node} 被隔离。它追加了 ${values.length} 条无法复制的写入。`,
     );
   }
 
@@ -129,13 +139,13 @@ export class Hand {
     return this.node(id).term;
   }
 
-  /** The voters of a leader but itself, in the order of their names. */
+  /** Returns the voters in the leader's configuration, except the leader itself. */
   followers(leader: NodeId): readonly NodeId[] {
     return this.node(leader).voters.filter((node) => node !== leader);
   }
 }
 
-/** It leads, and has committed an entry of its own term. */
+/** Returns a running leader that has committed an entry of its own term and is not one of `others`. */
 function leaderIn({ nodes }: Moment, others: readonly NodeId[]): NodeId | undefined {
   return nodes.find(
     ({ id, role, state, term, commitIndex, entries }) =>

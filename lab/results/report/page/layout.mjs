@@ -1,4 +1,4 @@
-/** The place of each track of the timeline, from top to bottom. */
+/** The vertical position and height of each track of the timeline. */
 
 export const gutter = 92;
 export const nodeHeight = 22;

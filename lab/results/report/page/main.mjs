@@ -1,4 +1,6 @@
-/** Ties the timeline, its controls and the evidence together. */
+/**
+ * The entry point of the report's script. It connects the timeline, its controls and the evidence buttons.
+ */
 import { clusterTracks } from './cluster-tracks.mjs';
 import { indexOperations } from './index-operations.mjs';
 import { createLayout, gutter, nodeHeight } from './layout.mjs';
@@ -6,7 +8,7 @@ import { bandAt, showNodes } from './nodes.mjs';
 import { numberTracks } from './number-tracks.mjs';
 import { operationTracks } from './operation-tracks.mjs';
 import { createOverview } from './overview.mjs';
-import { createPen } from './pen.mjs';
+import { createPainter } from './pen.mjs';
 import { watchKeys, watchPointer } from './pointer-and-keys.mjs';
 import { watchStory } from './story.mjs';
 import { currentColours } from './theme.mjs';
@@ -24,14 +26,21 @@ const data = await unpackedData(find('run-data').textContent);
 const { operations } = data;
 const index = indexOperations(operations, data.lanes);
 const layout = createLayout(data);
-/** The emphasised evidence, key and fault, and the last place of the pointer. */
-const state = { lit: new Set(), lines: new Set(), key: undefined, fault: undefined, cursor: data.endUs };
-/** Evidence, or a chosen key, makes all other operations faint. */
+/** The highlighted operations, history lines, key and fault, and the time at the cursor. */
+const state = {
+  highlighted: new Set(),
+  lines: new Set(),
+  key: undefined,
+  fault: undefined,
+  cursor: data.endUs,
+};
+/** An operation is dimmed if evidence or a key is highlighted and the operation is not part of it. */
 const isFaint = (at) =>
-  !state.lit.has(at) && (state.key === undefined ? state.lit.size > 0 : operations.key[at] !== state.key);
+  !state.highlighted.has(at) &&
+  (state.key === undefined ? state.highlighted.size > 0 : operations.key[at] !== state.key);
 const view = createView(data.endUs, redraw);
-const pen = createPen(find('timeline'), layout, view);
-const parts = { pen, data, layout, index, view, state, isFaint };
+const painter = createPainter(find('timeline'), layout, view);
+const parts = { painter, data, layout, index, view, state, isFaint };
 const tracks = [...clusterTracks(parts), ...numberTracks(parts), ...operationTracks(parts)];
 const overview = createOverview({ ...parts, canvas: find('overview') });
 
@@ -40,7 +49,7 @@ function redraw() {
   frame ??= requestAnimationFrame(() => {
     frame = undefined;
     const colours = currentColours(data.hues);
-    pen.clear();
+    painter.clear();
     for (const track of tracks) track(colours);
     overview.draw(colours);
     const span = view.to - view.from;
@@ -49,46 +58,48 @@ function redraw() {
   });
 }
 
-/** The cursor lies above the canvas, so that it moves without a new drawing of all operations. */
+/** The cursor is an element on top of the canvas, so moving it does not repaint the operations. */
 function moveCursorTo(us) {
   state.cursor = us;
   const cursorUs = view.nearest(us);
   const top = find('timeline').offsetTop + layout.nodes.top - 4;
   find('cursor').style.cssText =
-    `left:${Math.round(pen.x(cursorUs))}px;top:${top}px;height:${layout.nodes.height + 4}px`;
+    `left:${Math.round(painter.x(cursorUs))}px;top:${top}px;height:${layout.nodes.height + 4}px`;
   find('nodes').querySelector('b').textContent = moment(cursorUs);
   showNodes(find('nodes').querySelector('table'), data, cursorUs);
 }
 
-/** A moment as exactly as the timeline shows it. */
-const moment = (us) => timeText(us, pen.usPerPixel() * 10);
-const kinds = ['ok', 'refused', 'unknown'];
+/** Formats a time with the precision of the current zoom level. */
+const moment = (us) => timeText(us, painter.usPerPixel() * 10);
+const kinds = ['ok', 'rejected', 'unknown'];
 
-/** Lines about the thing at this place of the canvas, or undefined. */
+/** Returns the tooltip lines for a canvas position, or undefined if nothing is there. */
 function describe(x, y) {
-  const us = pen.us(x);
+  const us = painter.us(x);
   if (x < gutter) return undefined;
   const within = (track) => y >= track.top && y < track.bottom;
   if (within(layout.lanes)) {
     const lane = Math.floor((y - layout.lanes.top) / layout.laneHeight);
-    const operation = index.nearest(lane, us, pen.usPerPixel() * 4);
+    const operation = index.nearest(lane, us, painter.usPerPixel() * 4);
     return operation === undefined ? undefined : describeOperation(operation);
   }
   if (within(layout.faults)) {
     const row = Math.floor((y - layout.faults.top) / 20);
-    const fault = data.faults.find(({ row: its, times }) => its === row && us >= times[0] && us <= times[3]);
+    const fault = data.faults.find(
+      ({ row: faultRow, times }) => faultRow === row && us >= times[0] && us <= times[3],
+    );
     return (
       fault && [
         fault.label,
         `step ${fault.step}`,
-        `in force ${moment(fault.times[1])} to ${moment(fault.times[2])}`,
+        `active from ${moment(fault.times[1])} to ${moment(fault.times[2])}`,
       ]
     );
   }
   if (within(layout.nodes)) {
     const node = Math.floor((y - layout.nodes.top) / nodeHeight);
     const band = bandAt(data.bands[node], us);
-    if (band === undefined) return [data.nodes[node], 'did not answer'];
+    if (band === undefined) return [data.nodes[node], 'no response'];
     const [role, term, from, to] = band;
     return [
       `${data.nodes[node]}: ${role}`,
@@ -110,18 +121,21 @@ function describeOperation(at) {
     operations.call[at],
     `process ${operations.process[at]} at ${data.nodes[operations.node[at]]}`,
     `${kinds[operations.outcome[at]]}${error === '' ? '' : `: ${error}`}`,
-    `at ${moment(from)}, for ${(operations.length[at] / 1e3).toFixed(1)} ms`,
+    `started at ${moment(from)}, took ${(operations.length[at] / 1e3).toFixed(1)} ms`,
     `history lines ${operations.line[at] + 1}${operations.endLine[at] < 0 ? '' : ` and ${operations.endLine[at] + 1}`}`,
   ];
 }
 
-/** Emphasises the lines of one piece of evidence, dims the rest, and shows the time in which they are. */
+/**
+ * Highlights the history lines of one piece of evidence, dims the other operations, and zooms to their time
+ * range.
+ */
 function showEvidence(lines) {
   state.lines = new Set(lines);
-  state.lit = new Set(index.withLines(state.lines));
+  state.highlighted = new Set(index.withLines(state.lines));
   const marks = data.marks.filter(([line]) => state.lines.has(line));
-  const lit = [...state.lit].flatMap((at) => [operations.from[at], operations.to[at]]);
-  const times = [...lit, ...marks.map(([, at]) => at)];
+  const highlighted = [...state.highlighted].flatMap((at) => [operations.from[at], operations.to[at]]);
+  const times = [...highlighted, ...marks.map(([, at]) => at)];
   if (times.length === 0) return;
   const [least, most] = [Math.min(...times), Math.max(...times)];
   const margin = Math.max(2_000, (most - least) * 0.12);
@@ -136,8 +150,8 @@ function chooseKey(value) {
   redraw();
 }
 
-const onPoint = (x) => moveCursorTo(pen.us(x));
-watchPointer({ canvas: find('timeline'), tip: find('tip'), pen, view, describe, onPoint });
+const onPoint = (x) => moveCursorTo(painter.us(x));
+watchPointer({ canvas: find('timeline'), tip: find('tip'), painter, view, describe, onPoint });
 const moveCursor = (byUs) => moveCursorTo(view.nearest(view.nearest(state.cursor) + byUs));
 const actions = watchKeys(find('timeline'), view, moveCursor);
 find('zoom-in').addEventListener('click', actions.in);
@@ -145,7 +159,7 @@ find('zoom-out').addEventListener('click', actions.out);
 find('zoom-all').addEventListener('click', actions.all);
 find('key').addEventListener('change', (event) => chooseKey(event.target.value));
 find('forget').addEventListener('click', () => {
-  state.lit = new Set();
+  state.highlighted = new Set();
   state.lines = new Set();
   state.fault = undefined;
   find('forget').hidden = true;
@@ -174,13 +188,13 @@ find('theme').addEventListener('click', () => {
 matchMedia('(prefers-color-scheme: dark)').addEventListener('change', redraw);
 
 const fit = () => {
-  pen.resize();
+  painter.resize();
   overview.resize();
   redraw();
 };
 addEventListener('resize', fit);
 fit();
 watchStory();
-// The timeline opens on the evidence of a failure.
+// For a failed run, the timeline initially shows the first piece of evidence.
 const evidence = document.querySelector('.property.fail [data-lines]');
 if (evidence !== null) showEvidence(JSON.parse(evidence.dataset.lines));

@@ -1,22 +1,22 @@
-/** Below the timeline: each node at the cursor, by its latest status. */
+/** The table below the timeline, which shows each node's latest status at the cursor. */
 
 const columns = ['node', 'state', 'term', 'leader', 'commit', 'applied', 'last', 'snapshot', 'voters'];
 
-/** The part of a node's lane at this moment; undefined if the node did not answer. */
+/** Returns a node's band at the given time, or undefined if the node was not responding. */
 export function bandAt(bands, us) {
   return bands.findLast(([, , from, to]) => us >= from && us <= to);
 }
 
-/** Its state alone if its latest status no longer holds. */
+/** Returns a node's state and latest status. The status is omitted if the node is down or not responding. */
 export function nodeAt(bands, statuses, us) {
-  const [state] = bandAt(bands, us) ?? ['no answer'];
-  if (state === 'down' || state === 'no answer') return { state };
+  const [state] = bandAt(bands, us) ?? ['no response'];
+  if (state === 'down' || state === 'no response') return { state };
   return { state, ...statuses.findLast((status) => status.us <= us) };
 }
 
 export function showNodes(table, { nodes, bands, statuses }, us) {
   const rows = nodes.map((node, at) => ({ node, ...nodeAt(bands[at], statuses[at], us) }));
-  // The voters are shown only if nodes disagree about them.
+  // The voters column is shown only if the nodes report different configurations.
   const isAgreed = new Set(rows.flatMap(({ voters }) => voters ?? [])).size < 2;
   const names = isAgreed ? columns.slice(0, -1) : columns;
   const addRow = (part, tag, texts) => {

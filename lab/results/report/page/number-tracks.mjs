@@ -1,26 +1,26 @@
-/** The middle tracks: how many answers came, and how long they took. */
+/** The middle tracks of the timeline: throughput and latency. */
 import { gutter } from './layout.mjs';
 import { createRaster, pixelColour } from './raster.mjs';
 
 const bucketPx = 4;
-/** Latencies from here to there have a place in the plot, in microseconds. */
+/** The range of the latency axis, in microseconds. */
 const latencyUs = [500, 5_000_000];
 const [leastLog, mostLog] = latencyUs.map(Math.log10);
 
-/** How high in the plot a latency is, on a logarithmic scale. */
+/** Maps a latency to a height between 0 and 1, on a logarithmic scale. */
 function latencyShare(us) {
   return Math.min(1, (Math.log10(Math.max(us, latencyUs[0])) - leastLog) / (mostLog - leastLog));
 }
 
-export function numberTracks({ pen, data, layout, index, view, isFaint }) {
-  const { context } = pen;
+export function numberTracks({ painter, data, layout, index, view, isFaint }) {
+  const { context } = painter;
   const { operations } = data;
   const shares = Float32Array.from(operations.length, latencyShare);
 
-  /** Answers, refusals and losses a second, by when they came. */
+  /** Draws stacked bars of the ok, rejected and unknown operations per second, by completion time. */
   function drawRate(colours) {
     const { top, height, bottom } = layout.rate;
-    const buckets = Math.max(1, Math.ceil(pen.plotWidth() / bucketPx));
+    const buckets = Math.max(1, Math.ceil(painter.plotWidth() / bucketPx));
     const counts = [0, 1, 2].map((outcome) => index.endsIn(outcome, view.from, view.to, buckets));
     const bucketUs = (view.to - view.from) / buckets;
     const totals = counts[0].map((ok, at) => ok + counts[1][at] + counts[2][at]);
@@ -40,7 +40,7 @@ export function numberTracks({ pen, data, layout, index, view, isFaint }) {
     context.textAlign = 'left';
   }
 
-  /** Each answer is a dot. */
+  /** Draws one dot per completed operation. */
   function drawLatency(colours) {
     const { top, bottom, height } = layout.latency;
     const y = (share) => bottom - share * height;
@@ -48,16 +48,16 @@ export function numberTracks({ pen, data, layout, index, view, isFaint }) {
     context.fillStyle = colours.soft;
     context.textAlign = 'right';
     for (const ms of [1, 10, 100, 1_000]) {
-      const place = Math.round(y(latencyShare(ms * 1_000))) + 0.5;
-      pen.line(gutter, place, pen.right, place);
-      context.fillText(ms < 1_000 ? `${ms} ms` : '1 s', gutter - 8, place);
+      const position = Math.round(y(latencyShare(ms * 1_000))) + 0.5;
+      painter.line(gutter, position, painter.right, position);
+      context.fillText(ms < 1_000 ? `${ms} ms` : '1 s', gutter - 8, position);
     }
     context.textAlign = 'left';
     const size = view.to - view.from < 2_000_000 ? 3 : 2;
     const alpha = view.to - view.from < 5_000_000 ? 0.9 : 0.45;
     const styles = colours.styles.map(pixelColour);
-    const dotUs = size * pen.usPerPixel();
-    const columns = Math.ceil(pen.plotWidth() / size) + 1;
+    const dotUs = size * painter.usPerPixel();
+    const columns = Math.ceil(painter.plotWidth() / size) + 1;
     const dots = createRaster(columns, Math.ceil(height / size) + 1);
     const { to, style } = operations;
     const { from: fromUs, to: toUs } = view;

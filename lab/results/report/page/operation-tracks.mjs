@@ -1,18 +1,18 @@
-/** The lower track: every operation in the lane of its client, and the marks of evidence. */
+/** The bottom track of the timeline: one lane of operations per client, and the evidence markers. */
 import { gutter } from './layout.mjs';
 import { createRaster, pixelColour } from './raster.mjs';
 
 const faintAlpha = 0.13;
 
-export function operationTracks({ pen, data, layout, index, view, state, isFaint }) {
-  const { context } = pen;
+export function operationTracks({ painter, data, layout, index, view, state, isFaint }) {
+  const { context } = painter;
   const { operations } = data;
 
   function drawLanes(colours) {
     const { laneHeight } = layout;
     const styles = colours.styles.map(pixelColour);
-    const pixelUs = pen.usPerPixel();
-    const narrow = createRaster(pen.plotWidth() + 1, Math.max(1, data.lanes));
+    const pixelUs = painter.usPerPixel();
+    const narrow = createRaster(painter.plotWidth() + 1, Math.max(1, data.lanes));
     const { from, to, length, outcome, style } = operations;
     const { from: fromUs, to: toUs } = view;
     for (let lane = 0; lane < data.lanes; lane += 1) {
@@ -21,11 +21,12 @@ export function operationTracks({ pen, data, layout, index, view, state, isFaint
       let paintedWeight = -1;
       for (const at of index.inLane(lane, fromUs, toUs)) {
         if (length[at] >= pixelUs) {
-          const [left, right] = pen.extent(from[at], to[at]);
+          const [left, right] = painter.extent(from[at], to[at]);
           drawOperation(colours, at, left, right, top, laneHeight);
           continue;
         }
-        // Zoomed out, many operations share a pixel. The most important one is drawn.
+        // When zoomed out, many operations share a pixel. Unknown outcomes take precedence over rejected, and
+        // rejected over ok.
         const pixel = Math.max(0, Math.floor((from[at] - fromUs) / pixelUs));
         const isDimmed = isFaint(at);
         const weight = isDimmed ? 0 : 1 + outcome[at];
@@ -36,12 +37,12 @@ export function operationTracks({ pen, data, layout, index, view, state, isFaint
       }
     }
     const { top } = layout.lanes;
-    const wide = pen.plotWidth() + 1;
+    const wide = painter.plotWidth() + 1;
     narrow.drawOn(context, { left: gutter, top, wide, tall: laneHeight - 2, step: laneHeight });
-    for (const at of state.lit) {
-      if (!pen.isInSight(operations.from[at], operations.to[at])) continue;
+    for (const at of state.highlighted) {
+      if (!painter.isVisible(operations.from[at], operations.to[at])) continue;
       const top = layout.lanes.top + operations.lane[at] * laneHeight;
-      const [left, right] = pen.extent(operations.from[at], operations.to[at]);
+      const [left, right] = painter.extent(operations.from[at], operations.to[at]);
       drawOperation(colours, at, left, right, top, laneHeight);
       context.strokeStyle = colours.mark;
       context.lineWidth = 2;
@@ -60,23 +61,23 @@ export function operationTracks({ pen, data, layout, index, view, state, isFaint
     else context.fillRect(left, top, wide, tall);
     if (right - left > 46 && tall > 9) {
       context.fillStyle = isRefused ? colours.text : colours.onBar;
-      pen.label(operations.call[at], left, right, top + tall / 2 + 0.5);
+      painter.label(operations.call[at], left, right, top + tall / 2 + 0.5);
     }
     context.globalAlpha = 1;
   }
 
-  /** Lines of the history that evidence names, other than operations. */
+  /** Marks the events in the highlighted evidence that are not client operations. */
   function drawMarks(colours) {
     context.strokeStyle = colours.mark;
     context.fillStyle = colours.mark;
     for (const [line, at] of data.marks) {
       if (!state.lines.has(line) || at < view.from || at > view.to) continue;
-      const place = pen.x(at);
-      pen.line(place, layout.ruler.bottom, place, layout.height);
+      const position = painter.x(at);
+      painter.line(position, layout.ruler.bottom, position, layout.height);
       context.beginPath();
-      context.moveTo(place - 5, layout.ruler.bottom - 8);
-      context.lineTo(place + 5, layout.ruler.bottom - 8);
-      context.lineTo(place, layout.ruler.bottom);
+      context.moveTo(position - 5, layout.ruler.bottom - 8);
+      context.lineTo(position + 5, layout.ruler.bottom - 8);
+      context.lineTo(position, layout.ruler.bottom);
       context.fill();
     }
   }

@@ -1,17 +1,20 @@
-/** The whole run in a narrow strip above the timeline: drag over it to choose a part of the run. */
+/**
+ * The overview strip above the timeline. It shows the whole run, and dragging over it selects the visible
+ * range.
+ */
 import { gutter } from './layout.mjs';
-import { createPen } from './pen.mjs';
+import { createPainter } from './pen.mjs';
 
 const height = 46;
 
 export function createOverview({ canvas, data, index, view, state }) {
   const { operations } = data;
-  const pen = createPen(canvas, { height }, { from: 0, to: view.whole });
-  const { context, x, plotWidth } = pen;
-  const us = (place) => Math.min(view.whole, Math.max(0, pen.us(place)));
+  const painter = createPainter(canvas, { height }, { from: 0, to: view.whole });
+  const { context, x, plotWidth } = painter;
+  const us = (position) => Math.min(view.whole, Math.max(0, painter.us(position)));
 
   function draw(colours) {
-    pen.clear();
+    painter.clear();
     context.fillStyle = colours.phase;
     context.fillRect(gutter, 0, plotWidth(), height);
     const buckets = Math.max(1, Math.floor(plotWidth() / 2));
@@ -26,7 +29,7 @@ export function createOverview({ canvas, data, index, view, state }) {
     for (const { times } of data.faults)
       context.fillRect(x(times[1]), 2, Math.max(2, x(times[2]) - x(times[1])), 5);
     context.fillStyle = colours.mark;
-    for (const at of state.lit) context.fillRect(x(operations.from[at]) - 1, 0, 3, height);
+    for (const at of state.highlighted) context.fillRect(x(operations.from[at]) - 1, 0, 3, height);
     context.fillStyle = colours.shade;
     context.fillRect(gutter, 0, x(view.from) - gutter, height);
     context.fillRect(x(view.to), 0, x(view.whole) - x(view.to), height);
@@ -47,12 +50,12 @@ export function createOverview({ canvas, data, index, view, state }) {
     const up = () => {
       canvas.removeEventListener('pointermove', move);
       canvas.removeEventListener('pointerup', up);
-      // A click moves the timeline there, without zooming.
+      // A click centres the timeline on that time without zooming.
       if (!moved) view.show(start - (view.to - view.from) / 2, start + (view.to - view.from) / 2);
     };
     canvas.addEventListener('pointermove', move);
     canvas.addEventListener('pointerup', up);
   });
 
-  return { resize: pen.resize, draw };
+  return { resize: painter.resize, draw };
 }

@@ -1,10 +1,12 @@
-/** The timeline's canvas: places on it, and the shapes that all tracks are made of. */
+/**
+ * Wraps the timeline's canvas: converts between times and pixels, and draws the shapes that all tracks use.
+ */
 import { gutter } from './layout.mjs';
 
 const font = '11px ui-sans-serif, system-ui, sans-serif';
 const rightMargin = 12;
 
-export function createPen(canvas, layout, view) {
+export function createPainter(canvas, layout, view) {
   const context = canvas.getContext('2d');
   let width = 0;
   const plotWidth = () => Math.max(1, width - gutter - rightMargin);
@@ -16,14 +18,14 @@ export function createPen(canvas, layout, view) {
     },
     plotWidth,
     x: (us) => gutter + ((us - view.from) / (view.to - view.from)) * plotWidth(),
-    us: (place) => view.from + ((place - gutter) / plotWidth()) * (view.to - view.from),
+    us: (position) => view.from + ((position - gutter) / plotWidth()) * (view.to - view.from),
     usPerPixel: () => (view.to - view.from) / plotWidth(),
-    isInSight: (from, to) => to >= view.from && from <= view.to,
-    /** Left and right of an interval, cut off at the edges of the plot. */
+    isVisible: (from, to) => to >= view.from && from <= view.to,
+    /** Returns the left and right pixel of a time interval, clipped to the plot area. */
     extent(from, to) {
       return [Math.max(gutter, this.x(from)), Math.min(this.right, this.x(to))];
     },
-    /** Text inside an interval, if there is room for it, else the shorter text, else none. */
+    /** Draws `text` if it fits between `left` and `right`, otherwise `shorter` if that fits. */
     label(text, left, right, y, shorter) {
       for (const candidate of [text, shorter])
         if (candidate !== undefined && context.measureText(candidate).width <= right - left - 7) {
@@ -42,7 +44,7 @@ export function createPen(canvas, layout, view) {
       context.roundRect(left, top, wide, tall, Math.min(radius, wide / 2));
       context.fill();
     },
-    /** Makes the canvas as wide as its parent, and as sharp as the screen. */
+    /** Resizes the canvas to its parent's width, at the device's pixel ratio. */
     resize() {
       const ratio = window.devicePixelRatio || 1;
       width = canvas.parentElement.clientWidth;

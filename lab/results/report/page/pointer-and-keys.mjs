@@ -1,9 +1,9 @@
-/** Moves the timeline by pointer and keyboard, and shows a box beside the pointer. */
+/** Pans and zooms the timeline with the pointer and the keyboard, and shows the tooltip. */
 
 const zoomStep = 0.6;
 
-/** Calls `onPoint` with the place of the pointer; `describe` returns lines about that place. */
-export function watchPointer({ canvas, tip, pen, view, describe, onPoint }) {
+/** Calls `onPoint` with the pointer's x position. `describe` returns the tooltip lines for a position. */
+export function watchPointer({ canvas, tip, painter, view, describe, onPoint }) {
   let drag;
   canvas.addEventListener('pointerdown', (event) => {
     drag = { at: event.clientX, moved: false };
@@ -16,7 +16,7 @@ export function watchPointer({ canvas, tip, pen, view, describe, onPoint }) {
       drag.moved ||= Math.abs(by) > 3;
       if (!drag.moved) return;
       drag.at = event.clientX;
-      view.pan(-by * pen.usPerPixel());
+      view.pan(-by * painter.usPerPixel());
       tip.hidden = true;
       return;
     }
@@ -24,32 +24,32 @@ export function watchPointer({ canvas, tip, pen, view, describe, onPoint }) {
     showTip(tip, describe(event.offsetX, event.offsetY), event);
   });
   canvas.addEventListener('pointerup', (event) => {
-    // A finger has no other way to point than to tap.
+    // Touch screens have no hover, so a tap moves the cursor.
     if (drag?.moved === false) onPoint(event.offsetX);
     drag = undefined;
   });
   canvas.addEventListener('pointercancel', () => (drag = undefined));
   canvas.addEventListener('pointerleave', () => (tip.hidden = true));
   canvas.addEventListener('dblclick', (event) =>
-    view.zoom(pen.us(event.offsetX), event.shiftKey ? 1 / zoomStep ** 3 : zoomStep ** 3),
+    view.zoom(painter.us(event.offsetX), event.shiftKey ? 1 / zoomStep ** 3 : zoomStep ** 3),
   );
   canvas.addEventListener(
     'wheel',
     (event) => {
-      // A bare wheel goes on scrolling the page, except sideways.
+      // Vertical scrolling without a modifier key is left to the page.
       if (event.ctrlKey || event.metaKey) {
         event.preventDefault();
-        view.zoom(pen.us(event.offsetX), Math.exp(Math.max(-80, Math.min(80, event.deltaY)) / 160));
+        view.zoom(painter.us(event.offsetX), Math.exp(Math.max(-80, Math.min(80, event.deltaY)) / 160));
       } else if (event.shiftKey || Math.abs(event.deltaX) > Math.abs(event.deltaY)) {
         event.preventDefault();
-        view.pan((event.shiftKey && event.deltaX === 0 ? event.deltaY : event.deltaX) * pen.usPerPixel());
+        view.pan((event.shiftKey && event.deltaX === 0 ? event.deltaY : event.deltaX) * painter.usPerPixel());
       }
     },
     { passive: false },
   );
 }
 
-/** Calls `moveCursor` with the distance in microseconds. */
+/** Handles the keyboard shortcuts. `moveCursor` receives a distance in microseconds. */
 export function watchKeys(canvas, view, moveCursor) {
   const middle = () => (view.from + view.to) / 2;
   const actions = {
@@ -72,7 +72,7 @@ export function watchKeys(canvas, view, moveCursor) {
   return { in: actions['+'], out: actions['-'], all: actions[0] };
 }
 
-/** A small box beside the pointer; its lines are text, never markup. */
+/** Shows the tooltip next to the pointer. The lines are inserted as text, never as HTML. */
 function showTip(tip, lines, { clientX: left, clientY: top }) {
   tip.hidden = lines === undefined;
   if (tip.hidden) return;

@@ -1,4 +1,4 @@
-/** A picture made pixel by pixel, for operations that are too many to be drawn one by one. */
+/** An offscreen pixel buffer, used when there are too many operations to draw each one with a canvas call. */
 
 export function createRaster(columns, rows) {
   const canvas = new OffscreenCanvas(columns, rows);
@@ -7,13 +7,16 @@ export function createRaster(columns, rows) {
   const pixels = new Uint32Array(image.data.buffer);
 
   return {
-    /** The last colour on a pixel is seen, and each makes it stronger. */
+    /** Sets a pixel's colour. Its opacity accumulates with every call. */
     put(column, row, colour, alpha) {
-      const place = row * columns + column;
-      const before = pixels[place] >>> 24;
-      pixels[place] = ((before + (255 - before) * alpha) << 24) | colour;
+      const position = row * columns + column;
+      const before = pixels[position] >>> 24;
+      pixels[position] = ((before + (255 - before) * alpha) << 24) | colour;
     },
-    /** Each of its rows as high and as far from the next one as wanted. */
+    /**
+     * Copies the buffer to `target`, with each row `tall` pixels high and `step` pixels below the previous
+     * one.
+     */
     drawOn(target, { left, top, wide, tall, step }) {
       context.putImageData(image, 0, 0);
       target.imageSmoothingEnabled = false;
@@ -23,7 +26,7 @@ export function createRaster(columns, rows) {
   };
 }
 
-/** `#rrggbb` as the bytes of a pixel, the last of them first. */
+/** Converts `#rrggbb` to a little-endian pixel value without alpha. */
 export function pixelColour(text) {
   const [red, green, blue] = [1, 3, 5].map((at) => Number.parseInt(text.slice(at, at + 2), 16));
   return (blue << 16) | (green << 8) | red;

@@ -1,6 +1,6 @@
 /**
- * The canvas takes its colours from the page's style sheet, so that light and dark are said in one place.
- * @param hues by term
+ * Reads the canvas colours from the page's CSS variables, so that the themes are defined in one place.
+ * @param hues the hue of each term
  */
 export function currentColours(hues) {
   const style = getComputedStyle(document.documentElement);

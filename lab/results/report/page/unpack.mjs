@@ -1,4 +1,4 @@
-/** Reads the data that `packed-data.ts` wrote into the page. */
+/** Decodes the timeline data that `packed-data.ts` embedded in the page. */
 
 export function unpackedData(text) {
   const characters = atob(text);
@@ -8,7 +8,7 @@ export function unpackedData(text) {
   return new Response(json).json().then((data) => ({ ...data, operations: unpackedOperations(data) }));
 }
 
-/** Adds the columns that follow from the packed ones. */
+/** Reverses the delta encoding and restores the omitted columns. */
 function unpackedOperations({ operations, kinds, keys, laneOf }) {
   const { from, length, line, endLine, process, f, key, outcome, call } = operations;
   for (let at = 1; at < from.length; at += 1) {
@@ -19,9 +19,9 @@ function unpackedOperations({ operations, kinds, keys, laneOf }) {
     ...operations,
     to: from.map((us, at) => us + length[at]),
     endLine: endLine.map((distance, at) => line[at] + distance),
-    lane: process.map((one) => laneOf[one]),
+    lane: process.map((id) => laneOf[id]),
     call: call.map((rest, at) => `${kinds[f[at]]} ${keys[key[at]]}${rest}`),
-    // The place of its colour among `colours.styles`: by kind if it was answered, else by outcome.
+    // An index into `colours.styles`. Ok operations are coloured by kind, and the others by outcome.
     style: f.map((kind, at) => (outcome[at] === 0 ? kind : 2 + outcome[at])),
   };
 }

@@ -1,4 +1,6 @@
-/** The part of the run that is in sight, in microseconds. Pure: `onChange` draws. */
+/**
+ * The visible time range of the timeline, in microseconds. This module does not draw; it calls `onChange`.
+ */
 
 const leastSpanUs = 200;
 
@@ -9,7 +11,7 @@ export function createView(endUs, onChange) {
     from: 0,
     to: whole,
     whole,
-    /** The moment itself if it is in sight, else the edge nearest to it. */
+    /** Clamps a time to the visible range. */
     nearest: (us) => Math.min(view.to, Math.max(view.from, us)),
     show(from, to) {
       const span = possibleSpan(to - from);
@@ -17,7 +19,7 @@ export function createView(endUs, onChange) {
       view.to = view.from + span;
       onChange();
     },
-    /** A factor below 1 zooms in. The moment `at` keeps its place on the screen. */
+    /** Zooms in if `factor` is below 1. The time `at` keeps its position on the screen. */
     zoom(at, factor) {
       const span = possibleSpan((view.to - view.from) * factor);
       const share = (at - view.from) / (view.to - view.from);
@@ -28,18 +30,18 @@ export function createView(endUs, onChange) {
   return view;
 }
 
-/** Round numbers for an axis: multiples of 1, 2 or 5 in some power of ten, about `count` of them. */
+/** Returns about `count` axis ticks. Their spacing is 1, 2 or 5 times a power of ten. */
 export function ticks(from, to, count) {
   const rough = Math.max(1, (to - from) / count);
   const power = 10 ** Math.floor(Math.log10(rough));
-  const step = [1, 2, 5, 10].map((factor) => factor * power).find((one) => one >= rough) ?? power * 10;
+  const step = [1, 2, 5, 10].map((factor) => factor * power).find((size) => size >= rough) ?? power * 10;
   const first = Math.ceil(from / step) * step;
   const found = [];
   for (let at = first; at <= to; at += step) found.push(at);
   return { step, at: found };
 }
 
-/** A moment in seconds, as exact as the step between ticks. */
+/** Formats a time in seconds, with enough digits to distinguish times that are `stepUs` apart. */
 export function timeText(us, stepUs) {
   const digits = Math.min(6, Math.max(0, Math.ceil(-Math.log10(stepUs / 1_000_000))));
   return `${(us / 1_000_000).toFixed(digits)} s`;

@@ -1,4 +1,4 @@
-/** A real browser for the tests of pages. Without one they are skipped, with a message. */
+/** Launches Chromium for the browser tests. If it is not installed, the tests are skipped with a message. */
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { describe, expect } from '@jest/globals';
@@ -21,7 +21,7 @@ const flags = [
 
 if (executablePath === undefined)
   process.stderr.write(
-    'SKIPPED: no page was opened in a browser, since there is no chromium (apt-get install chromium).\n',
+    'SKIPPED: the browser tests need Chromium (apt-get install chromium).\n',
   );
 
 export const describeInBrowser = executablePath === undefined ? describe.skip : describe;
@@ -30,7 +30,7 @@ export function launchBrowser(): Promise<Browser> {
   return chromium.launch({ executablePath: executablePath ?? '', args: flags });
 }
 
-/** The folder in which CI keeps pictures of the pages, for people to look at. */
+/** If set, screenshots of the tested pages are saved in this folder for manual review. */
 const pictures = process.env.RAFT_LAB_PICTURES;
 
 async function keepPicture(page: Page): Promise<void> {
@@ -39,7 +39,7 @@ async function keepPicture(page: Page): Promise<void> {
   await page.screenshot({ path: join(pictures, `${name}.png`), fullPage: true });
 }
 
-/** The barriers that axe-core finds on the open page: a line for each rule that it breaks. */
+/** Runs axe-core on the page, and returns one line per violated accessibility rule. */
 export async function barriersOn(page: Page): Promise<string[]> {
   await keepPicture(page);
   await page.evaluate(axe.source);

@@ -4,20 +4,23 @@ import { RunBuilder } from '../../../check/testdata/run-builder.ts';
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const clients = 40;
-/** A client's operation and the pause after it, on average. */
+/** The average time between two operations of one client. */
 const turnMs = 60;
-/** Each node in turn leads for so long. Then it is killed. */
-const reignMs = 10_000;
+/** How long each node is leader before it is killed. */
+const leaderTenureMs = 10_000;
 const downMs = 1_000;
 const pollEveryMs = 500;
 
-/** About this number of operations, 660 a second. Some are refused, and some stay unknown. */
+/**
+ * Builds a run with about this many operations, at 660 per second. Some are rejected, and some have an
+ * unknown outcome.
+ */
 export function largeRun(operations: number): Facts {
   const endMs = Math.round((operations * turnMs) / clients);
   const run = new RunBuilder({ nodes }).phase(0, 'start').allUp(1).phase(2, 'faults');
-  for (let ms = reignMs, life = 2; ms < endMs; ms += reignMs) {
+  for (let ms = leaderTenureMs, life = 2; ms < endMs; ms += leaderTenureMs) {
     const node = leaderAt(ms - 1);
-    run.step(ms, ms + downMs, `kill-${ms / reignMs}`, { kind: 'kill', target: 'leader' }, { nodes: [node] });
+    run.step(ms, ms + downMs, `kill-${ms / leaderTenureMs}`, { kind: 'kill', target: 'leader' }, { nodes: [node] });
     run.life(ms, node, 'down', life - 1).life(ms + downMs, node, 'up', life);
     if (node === nodes.at(-1)) life += 1;
   }
@@ -27,13 +30,13 @@ export function largeRun(operations: number): Facts {
 }
 
 function leaderAt(ms: number): string {
-  return nodes[Math.floor(ms / reignMs) % nodes.length] ?? '';
+  return nodes[Math.floor(ms / leaderTenureMs) % nodes.length] ?? '';
 }
 
 function addPolls(run: RunBuilder, ms: number): void {
   const leader = leaderAt(ms);
-  const term = 1 + Math.floor(ms / reignMs);
-  const killed = ms > reignMs && ms % reignMs <= downMs ? leaderAt(ms - reignMs) : undefined;
+  const term = 1 + Math.floor(ms / leaderTenureMs);
+  const killed = ms > leaderTenureMs && ms % leaderTenureMs <= downMs ? leaderAt(ms - leaderTenureMs) : undefined;
   nodes.forEach((node, at) => {
     if (node === killed) return;
     const commitIndex = Math.floor(ms / 3) - at;
@@ -51,7 +54,7 @@ function addPolls(run: RunBuilder, ms: number): void {
   });
 }
 
-/** A client whose answer was lost goes on under a new process number, as in the lab. */
+/** As in a real run, a client continues under a new process number after an unknown outcome. */
 function addOperations(run: RunBuilder, endMs: number): void {
   const random = seededRandom(7);
   const between = (fromMs: number, toMs: number): number => random.int(fromMs * 1_000, toMs * 1_000) / 1_000;
@@ -61,7 +64,7 @@ function addOperations(run: RunBuilder, endMs: number): void {
     let turn = 0;
     for (let from = between(2, turnMs); from < endMs; from += between(turnMs / 2, (turnMs * 3) / 2)) {
       turn += 1;
-      // Most answers take little time, and few take much.
+      // Most operations are fast, and a few are slow.
       const to = from + 25 ** between(0, 1);
       const key = `x${random.int(0, 7)}`;
       const call = { process, key, node: random.pick(nodes), from, to };

@@ -3,8 +3,8 @@ import { cutBetween, RunBuilder } from '../../../check/testdata/run-builder.ts';
 import type { RunInfo } from '../run-info.ts';
 
 /**
- * Two seconds of three nodes under a cut and a kill; with `stale`, one read returns a value that was
- * overwritten long before.
+ * Builds a two-second run of three nodes with one partition and one kill. If `stale` is set, one read returns
+ * a value that was overwritten long before.
  */
 export function smallRun({ stale }: { readonly stale: boolean }): Facts {
   const nodes = ['n1', 'n2', 'n3'];

@@ -1,8 +1,8 @@
 import { readTrace, type Traces } from '../../../formats/history/trace.ts';
 
 /**
- * Traces that the nodes of the small run could have printed. n1 leads term 1 until it is cut off with an entry
- * that nobody else has; n2 leads term 2; n1 comes back and replaces the entry.
+ * Node traces that match `smallRun`. n1 leads term 1 until it is isolated with an unreplicated entry. n2 then
+ * leads term 2, and n1 replaces that entry when it reconnects.
  */
 export const smallTraces: Traces = new Map(
   Object.entries({

@@ -1,17 +1,20 @@
-/** The program of a live page: it shows the server's drawings, and sends it the pressed buttons. */
+/**
+ * The script of the live page. It displays the HTML that the server streams, and posts the user's actions.
+ */
 const byId = (id) => document.getElementById(id);
 const token = new URLSearchParams(location.hash.slice(1)).get('token');
-/** Acts that were not answered yet. */
-const openActs = new Set();
+/** The actions that are waiting for a response, so that a double click sends only one request. */
+const pendingActions = new Set();
 
-const news = new EventSource('live');
-news.onopen = () => say('');
-news.onmessage = ({ data }) => {
+const updates = new EventSource('live');
+updates.onopen = () => showProblem('');
+updates.onmessage = ({ data }) => {
   for (const [id, html] of Object.entries(JSON.parse(data))) put(byId(id), html);
 };
-news.onerror = () => say('raft-lab does not answer any more. The report of the run is in its folder.');
+updates.onerror = () =>
+  showProblem('The connection to raft-lab was lost. The report is in the folder of the run.');
 
-/** The focus stays on the element with the same id, if there still is one. */
+/** Replaces an element's content, and restores the focus to the element with the same id. */
 function put(element, html) {
   if (element === null) return;
   const focused = element.contains(document.activeElement) ? document.activeElement.id : '';
@@ -19,7 +22,7 @@ function put(element, html) {
   if (focused !== '') byId(focused)?.focus();
 }
 
-function say(sentence) {
+function showProblem(sentence) {
   byId('problem').textContent = sentence;
 }
 
@@ -30,26 +33,26 @@ function choose(node) {
   byId('hint').hidden = true;
 }
 
-async function act(what) {
-  if (openActs.has(what)) return;
-  openActs.add(what);
+async function postAction(action) {
+  if (pendingActions.has(action)) return;
+  pendingActions.add(action);
   const headers = { 'content-type': 'application/json', authorization: `Bearer ${token}` };
   try {
-    const answer = await fetch('acts', { method: 'POST', headers, body: what });
-    say(answer.ok ? '' : await answer.text());
+    const response = await fetch('acts', { method: 'POST', headers, body: action });
+    showProblem(response.ok ? '' : await response.text());
   } catch {
-    say('raft-lab does not answer.');
+    showProblem('raft-lab is not responding.');
   }
-  openActs.delete(what);
+  pendingActions.delete(action);
 }
 
 addEventListener('click', ({ target }) => {
-  const what = target.closest('[data-act]')?.dataset.act;
-  if (what !== undefined) act(what);
+  const action = target.closest('[data-act]')?.dataset.act;
+  if (action !== undefined) postAction(action);
   const node = target.closest('.nodes [data-node]')?.dataset.node;
   if (node !== undefined) choose(node);
 });
-// The picture is drawn anew so often that a press may end on another one than it began on.
+// Use pointerdown instead of click, because the ring may be re-rendered between press and release.
 byId('ring').addEventListener('pointerdown', ({ target }) => {
   const node = target.closest('[data-node]')?.dataset.node;
   if (node !== undefined && byId('hint') !== null) choose(node);

@@ -1,4 +1,4 @@
-/** Runs as they lie in a store. */
+/** Writes runs into a store for tests. */
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { smallRun, smallRunInfo } from '../../report/testdata/small-run.ts';
@@ -6,8 +6,8 @@ import { writeReports } from '../../report/write-reports.ts';
 import type { Run } from '../../../check/facts/facts.ts';
 import { judge } from '../../../check/verdict.ts';
 
-/** Leaves it as a run that nobody has judged yet. */
-export async function keepRun(store: string, runId: string, { plan, history }: Run): Promise<string> {
+/** Writes only the plan and the history, like a run that has not been checked yet. */
+export async function storeRun(store: string, runId: string, { plan, history }: Run): Promise<string> {
   const directory = join(store, runId);
   await mkdir(directory, { recursive: true });
   await writeFile(join(directory, 'plan.json'), JSON.stringify(plan));
@@ -15,8 +15,8 @@ export async function keepRun(store: string, runId: string, { plan, history }: R
   return directory;
 }
 
-export async function keepJudgedRun(store: string, runId: string, how: { readonly stale: boolean }): Promise<void> {
+export async function storeCheckedRun(store: string, runId: string, how: { readonly stale: boolean }): Promise<void> {
   const run = smallRun(how);
-  const directory = await keepRun(store, runId, run);
+  const directory = await storeRun(store, runId, run);
   await writeReports(judge(run), { ...smallRunInfo, runId, directory });
 }

@@ -1,4 +1,7 @@
-/** Excerpts of recorded runs of real processes, with the lines that their story needs. */
+/**
+ * Loads excerpts of runs that were recorded with real processes. Each contains only the lines that its story
+ * needs.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { historyEventSchema } from '../../../formats/history/history.ts';

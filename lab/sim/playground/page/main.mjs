@@ -1,10 +1,10 @@
-/** Ties the player to the page. */
+/** The entry point of the playground. It connects the player to the page. */
 import { render } from 'lit-html';
 import { defaultSetup } from '../open-scenario.ts';
 import { mutantNamed } from '../../../support/mutants.ts';
 import { selectCases } from '../../../conformance/cases/all-cases.ts';
 import { runCasesInVirtualTime } from '../../rules.ts';
-import { linkedIn, linkTo } from '../link.ts';
+import { parseLink, linkTo } from '../link.ts';
 import { Player } from './player.mjs';
 import { view } from './view.mjs';
 
@@ -14,16 +14,16 @@ const state = {
   chosen: null,
   language: navigator.language.startsWith('zh') ? 'zh' : 'en',
   notice: undefined,
-  answer: undefined,
+  testResult: undefined,
 };
 
 const draw = () => {
   document.documentElement.lang = state.language;
-  render(view({ ...state, does }), document.body);
+  render(view({ ...state, handlers }), document.body);
 };
 
-/** Runs something that may take a while, and draws the page again. */
-const then =
+/** Wraps a possibly asynchronous event handler so that the page is re-rendered after it. */
+const withRender =
   (run) =>
   async (...given) => {
     state.notice = undefined;
@@ -32,33 +32,33 @@ const then =
   };
 
 const seedMax = 1_000_000;
-const does = {
-  act: then((...acts) => player.act(...acts)),
-  choose: then((node) => (state.chosen = state.chosen === node ? null : node)),
-  scene: then((name) => (name === '' ? begin() : open({ scene: name }))),
-  language: then((language) => (state.language = language)),
-  seek: then((atNs) => {
+const handlers = {
+  act: withRender((...acts) => player.act(...acts)),
+  choose: withRender((node) => (state.chosen = state.chosen === node ? null : node)),
+  scenario: withRender((name) => (name === '' ? begin() : open({ scenario: name }))),
+  language: withRender((language) => (state.language = language)),
+  seek: withRender((atNs) => {
     player.isPlaying = false;
     player.seek(atNs);
   }),
-  play: then(() => (player.isPlaying = !player.isPlaying)),
-  back: then(() => player.back()),
-  forward: then(() => player.forward()),
-  goOn: then(() => player.goOn()),
-  speed: then((factor) => (player.factor *= factor)),
-  restart: then(() => begin(Number(document.querySelector('#rate').value))),
-  press: then((event) => {
+  play: withRender(() => (player.isPlaying = !player.isPlaying)),
+  back: withRender(() => player.back()),
+  forward: withRender(() => player.forward()),
+  advance: withRender(() => player.advance()),
+  speed: withRender((factor) => (player.factor *= factor)),
+  restart: withRender(() => begin(Number(document.querySelector('#rate').value))),
+  press: withRender((event) => {
     const { node, link } = event.target.closest('[data-node],[data-link]')?.dataset ?? {};
     if (node !== undefined) state.chosen = node;
     if (link !== undefined) state.chosen = link.split(' ')[0];
   }),
-  ask: then(async (question, mutant) => {
-    if (question === '') return;
-    const wrong = mutant === '' ? {} : { mutant: mutantNamed(mutant) };
-    const [answer] = await runCasesInVirtualTime({ seed: 1, questions: selectCases(question), ...wrong });
-    state.answer = answer;
+  runTest: withRender(async (testCase, mutant) => {
+    if (testCase === '') return;
+    const faulty = mutant === '' ? {} : { mutant: mutantNamed(mutant) };
+    const [testResult] = await runCasesInVirtualTime({ seed: 1, cases: selectCases(testCase), ...faulty });
+    state.testResult = testResult;
   }),
-  link: then(async () => {
+  link: withRender(async () => {
     history.replaceState(null, '', linkTo(linked()));
     state.notice = await navigator.clipboard?.writeText(location.href).then(
       () => 'copied',
@@ -67,32 +67,34 @@ const does = {
   }),
 };
 
-/** The link to the present view. */
+/** Returns the link target for the current view. */
 function linked() {
-  const { experiment, scene, atNs } = player;
+  const { experiment, scenario, atNs } = player;
   const atMs = atNs / 1e6;
-  if (scene !== null) return { scene: scene.name, atMs };
-  return player.isDrawn ? linkedIn(location.hash) : { setup: experiment.setup, acts: experiment.acts, atMs };
+  if (scenario !== null) return { scenario: scenario.name, atMs };
+  return player.isGenerated
+    ? parseLink(location.hash)
+    : { setup: experiment.setup, acts: experiment.acts, atMs };
 }
 
 async function begin(rate = 0) {
   const seed = Math.floor(Math.random() * seedMax);
-  await player.openMade({ setup: { ...defaultSetup, seed, rate } });
+  await player.openExperiment({ setup: { ...defaultSetup, seed, rate } });
   player.isPlaying = true;
 }
 
 async function open(to) {
-  if ('seed' in to) await player.openDrawn(to.seed, to.mutant);
-  else if ('scene' in to) await player.openScene(to.scene, to.atMs);
-  else await player.openMade(to);
-  // A scene begins with a sentence to be read.
+  if ('seed' in to) await player.openGenerated(to.seed, to.mutant);
+  else if ('scenario' in to) await player.openScenario(to.scenario, to.atMs);
+  else await player.openExperiment(to);
+  // A scenario opens paused, so that the user can read its first sentence.
   player.isPlaying = 'seed' in to;
 }
 
 async function follow() {
-  const to = linkedIn(location.hash);
+  const to = parseLink(location.hash);
   if (to === undefined && location.hash.length > 1) state.notice = 'badLink';
-  await open(to ?? { scene: '' });
+  await open(to ?? { scenario: '' });
   draw();
 }
 
@@ -103,17 +105,17 @@ async function frame(nowMs) {
   try {
     if (await player.frame(tookMs)) draw();
   } finally {
-    // The error of an action goes to the browser's console, and the page keeps running.
+    // If an action fails, the error goes to the browser console and playback continues.
     requestAnimationFrame(frame);
   }
 }
 
-// Keys need an open experiment.
+// Open an experiment first, because the key handlers need one.
 await follow();
 addEventListener('hashchange', follow);
 addEventListener('keydown', (event) => {
   if (event.target.closest('input,select,button,summary')) return;
-  const run = { ' ': does.play, ArrowLeft: does.back, ArrowRight: does.forward }[event.key];
+  const run = { ' ': handlers.play, ArrowLeft: handlers.back, ArrowRight: handlers.forward }[event.key];
   if (run === undefined) return;
   event.preventDefault();
   run();

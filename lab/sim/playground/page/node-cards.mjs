@@ -1,13 +1,13 @@
-/** Each node's state in words, its log and its registers. */
+/** Renders each node's role, term, vote, log and registers. */
 import { html } from 'lit-html';
 import { unsafeHTML } from 'lit-html/directives/unsafe-html.js';
 import { termColour } from '../../../results/diagram/colours.ts';
 import { renderIndexes, renderLog } from '../../../results/diagram/log-strip.ts';
-import { standingWord } from '../../../results/diagram/moment.ts';
+import { describeRole } from '../../../results/diagram/moment.ts';
 
 const entriesShown = 18;
 
-export function nodeCards({ nodes, chosen, choose, say }) {
+export function nodeCards({ nodes, chosen, choose, translate }) {
   const last = Math.max(...nodes.map(({ lastIndex }) => lastIndex));
   const from = Math.max(1, last - entriesShown + 1);
   return html`<ul class="nodes">
@@ -21,10 +21,10 @@ export function nodeCards({ nodes, chosen, choose, say }) {
             class=${`${node.state} ${node.role}`}
             @click=${() => choose(node.id)}
           >
-            <b>${node.id}</b> <span>${standingWord(node)}</span>
+            <b>${node.id}</b> <span>${describeRole(node)}</span>
             <span class="soft"
-              >${say('term')}
-              ${node.term}${node.votedFor === null ? '' : `, ${say('votedFor')} ${node.votedFor}`}</span
+              >${translate('term')}
+              ${node.term}${node.votedFor === null ? '' : `, ${translate('votedFor')} ${node.votedFor}`}</span
             >
           </button>
           ${unsafeHTML(renderLog(node, from, entriesShown))}

@@ -1,2 +1,2 @@
-/** In the place of Node's module in a browser, which does not count the listeners of a signal. */
+/** A browser stub for `node:events`. Browsers do not limit the number of listeners on a signal. */
 export const setMaxListeners = () => undefined;

@@ -1,31 +1,40 @@
-/** The cursor and its speed, and the experiment that goes on ahead of it. */
-import { drawnRun } from '../drawn-run.ts';
+/**
+ * Controls playback: the cursor's position and speed. The experiment is simulated further whenever the cursor
+ * reaches its end.
+ */
+import { generatedRun } from '../drawn-run.ts';
 import { Experiment, inNs } from '../experiment.ts';
-import { defaultSetup, openScene } from '../open-scenario.ts';
-import { scenes } from '../scenarios/scenarios.ts';
+import { defaultSetup, openScenario } from '../open-scenario.ts';
+import { scenarios } from '../scenarios/scenarios.ts';
 
 const nsPerMs = 1e6;
-/** Virtual milliseconds a second: while something is under way, and else. */
+/**
+ * Playback speeds in virtual milliseconds per second: slow during elections and non-heartbeat messages, and
+ * quick otherwise.
+ */
 const slow = 30;
 const quick = 350;
-/** One frame never takes the cursor further, however long the page stood still. */
+/**
+ * Limits how much real time one frame can account for, so that the cursor does not jump after the page has
+ * stalled.
+ */
 const frameMsMax = 100;
-/** An experiment is bounded: its whole past is kept. */
+/** Limits the length of an experiment, because all its events are kept in memory. */
 const longestMs = 300_000;
-/** A run that broke a rule opens this long before the break. */
+/** A generated run with a violation opens this long before the violation. */
 const leadInMs = 120;
 
 export class Player {
   experiment = null;
-  scene = null;
-  /** The sentences of the scene, each with its moment. */
+  scenario = null;
+  /** The scenario's narration: one sentence per step, with its time. */
   steps = [];
   atNs = 0;
   isPlaying = false;
   factor = 1;
-  #turn = Promise.resolve();
+  #queue = Promise.resolve();
 
-  get isDrawn() {
+  get isGenerated() {
     return !(this.experiment instanceof Experiment);
   }
 
@@ -33,7 +42,7 @@ export class Player {
     return this.experiment.nowNs;
   }
 
-  /** The number of the sentence that belongs to the cursor. */
+  /** The index of the narration step at the cursor. */
   get stepAt() {
     return Math.max(
       0,
@@ -42,40 +51,40 @@ export class Player {
   }
 
   get isOver() {
-    return this.scene !== null && this.atNs >= this.steps.at(-1).atNs;
+    return this.scenario !== null && this.atNs >= this.steps.at(-1).atNs;
   }
 
   get moment() {
     return this.experiment.moments.at(this.atNs);
   }
 
-  async openScene(name, atMs) {
-    const scene = scenes.find((one) => one.name === name) ?? scenes[0];
-    const { experiment, steps } = await openScene(scene);
-    this.#take(experiment, scene, steps);
+  async openScenario(name, atMs) {
+    const scenario = scenarios.find((other) => other.name === name) ?? scenarios[0];
+    const { experiment, steps } = await openScenario(scenario);
+    this.#take(experiment, scenario, steps);
     this.seek(atMs === undefined ? steps[0].atNs : inNs(atMs));
   }
 
-  async openDrawn(seed, mutant) {
-    this.#take(await drawnRun(seed, mutant));
-    const { rule, client } = this.experiment.lights;
+  async openGenerated(seed, mutant) {
+    this.#take(await generatedRun(seed, mutant));
+    const { rule, client } = this.experiment.alerts;
     this.atNs = Math.max(0, (rule ?? client)?.atNs - leadInMs * nsPerMs || 0);
   }
 
-  async openMade({ setup = defaultSetup, acts = [], atMs = 0 } = {}) {
+  async openExperiment({ setup = defaultSetup, acts = [], atMs = 0 } = {}) {
     const made = new Experiment(setup, acts);
     await made.runTo(inNs(atMs));
     this.#take(made);
     this.atNs = inNs(atMs);
   }
 
-  /** Does something at the cursor. In the past, it begins another history there. */
+  /** Performs actions at the cursor. If the cursor is in the past, the experiment is forked there. */
   async act(...acts) {
-    if (this.isDrawn) return;
-    await this.#alone(async () => {
-      if (this.atNs < this.endNs) this.#take(await this.experiment.again(this.atNs));
+    if (this.isGenerated) return;
+    await this.#serialized(async () => {
+      if (this.atNs < this.endNs) this.#take(await this.experiment.fork(this.atNs));
       for (const act of acts) this.experiment.do(act);
-      this.scene = null;
+      this.scenario = null;
       this.steps = [];
       this.isPlaying = true;
     });
@@ -85,8 +94,8 @@ export class Player {
     this.atNs = Math.min(this.endNs, Math.max(0, atNs));
   }
 
-  /** Plays up to the next sentence; while it plays, goes there at once. */
-  goOn() {
+  /** Starts playing towards the next step, or jumps to that step if playback is already running. */
+  advance() {
     const next = this.steps[this.stepAt + 1];
     if (this.isPlaying && next !== undefined) this.seek(next.atNs);
     this.isPlaying = !this.isPlaying;
@@ -100,31 +109,31 @@ export class Player {
   async forward() {
     this.isPlaying = false;
     const aheadNs = this.atNs + 50 * nsPerMs;
-    if (this.experiment.moments.next(this.atNs) === undefined) await this.#goOnTo(aheadNs);
+    if (this.experiment.moments.next(this.atNs) === undefined) await this.#simulateTo(aheadNs);
     this.seek(this.experiment.moments.next(this.atNs) ?? aheadNs);
   }
 
-  /** Moves the cursor by the time since the last frame. Returns whether there is something new to draw. */
+  /** Advances the cursor by the time since the last frame. Returns whether the page must be re-rendered. */
   async frame(tookMs) {
     if (!this.isPlaying) return false;
     const pace = this.#isWorthSeeing() ? slow : quick;
     const toNs = this.atNs + inNs((Math.min(tookMs, frameMsMax) / 1_000) * pace * this.factor);
     const next = this.steps.find(({ atNs }) => atNs > this.atNs);
-    const stopNs = next?.atNs ?? (this.isDrawn ? this.endNs : Infinity);
+    const stopNs = next?.atNs ?? (this.isGenerated ? this.endNs : Infinity);
     if (toNs >= stopNs) {
       this.atNs = stopNs;
       this.isPlaying = false;
       return true;
     }
-    await this.#goOnTo(toNs);
+    await this.#simulateTo(toNs);
     this.atNs = Math.min(toNs, this.endNs);
     return true;
   }
 
-  async #goOnTo(untilNs) {
-    if (this.isDrawn || untilNs <= this.endNs) return;
+  async #simulateTo(untilNs) {
+    if (this.isGenerated || untilNs <= this.endNs) return;
     if (untilNs > longestMs * nsPerMs) this.isPlaying = false;
-    else await this.#alone(() => this.experiment.runTo(untilNs));
+    else await this.#serialized(() => this.experiment.runTo(untilNs));
   }
 
   #isWorthSeeing() {
@@ -135,17 +144,19 @@ export class Player {
     );
   }
 
-  #take(next, scene = null, steps = []) {
+  #take(next, scenario = null, steps = []) {
     this.experiment?.end?.();
     this.experiment = next;
-    this.scene = scene;
+    this.scenario = scenario;
     this.steps = steps;
   }
 
-  /** One thing after another: an act by hand waits until time stands still. */
-  #alone(work) {
-    const turn = this.#turn.then(work);
-    this.#turn = turn.catch(() => undefined);
-    return turn;
+  /**
+   * Serializes access to the experiment, so that a user action never runs while virtual time is advancing.
+   */
+  #serialized(work) {
+    const queue = this.#queue.then(work);
+    this.#queue = queue.catch(() => undefined);
+    return queue;
   }
 }

@@ -1,4 +1,4 @@
-/** One rule of Raft, asked of one node while the lab plays its peers. */
+/** The panel that runs one conformance test case against a single node with simulated peers. */
 import { html, nothing } from 'lit-html';
 import { unsafeHTML } from 'lit-html/directives/unsafe-html.js';
 import { mutants } from '../../../support/mutants.ts';
@@ -6,30 +6,30 @@ import { renderSequenceDiagram } from '../../../conformance/report/sequence-diag
 import { questions } from '../../../conformance/cases/all-cases.ts';
 import { renderConversation } from '../../../conformance/report/render-results.ts';
 
-export function rulePanel({ answer, say, ask }) {
-  const change = ({ currentTarget: { elements } }) => ask(elements.testCase.value, elements.mutant.value);
+export function rulePanel({ testResult, translate, runTest }) {
+  const change = ({ currentTarget: { elements } }) => runTest(elements.testCase.value, elements.mutant.value);
   return html`<details class="rules test-case">
-    <summary>${say('ask')}</summary>
-    <p class="soft">${say('askHint')}</p>
+    <summary>${translate('runTest')}</summary>
+    <p class="soft">${translate('runTestHint')}</p>
     <form lang="en" @change=${change}>
-      <select name="testCase" aria-label=${say('question')}>
+      <select name="testCase" aria-label=${translate('testCase')}>
         <option value=""></option>
         ${questions.map(({ name, source, says }) => html`<option value=${name}>${source}: ${says}</option>`)}
       </select>
-      <select name="mutant" aria-label=${say('node')}>
-        <option value="">${say('rightNode')}</option>
+      <select name="mutant" aria-label=${translate('node')}>
+        <option value="">${translate('correctNode')}</option>
         ${mutants.map(({ name, does }) => html`<option value=${name}>${does}</option>`)}
       </select>
     </form>
-    ${answer === undefined ? nothing : answerSection(answer, say)}
+    ${testResult === undefined ? nothing : resultSection(testResult, translate)}
   </details>`;
 }
 
-function answerSection({ outcome, expected, seen, conversation }, say) {
-  return html`<p role="status" class=${{ kept: 'pass', broken: 'fail' }[outcome] ?? ''}>
-      <b>${say(outcome)}</b>
-      ${outcome === 'broken' ? html`<span lang="en">${seen}; expected ${expected}</span>` : nothing}
+function resultSection({ outcome, expected, seen, transcript }, translate) {
+  return html`<p role="status" class=${{ passed: 'pass', failed: 'fail' }[outcome] ?? ''}>
+      <b>${translate(outcome)}</b>
+      ${outcome === 'failed' ? html`<span lang="en">${seen}; expected ${expected}</span>` : nothing}
     </p>
-    <div class="space-time" tabindex="0">${unsafeHTML(renderSequenceDiagram(conversation, outcome))}</div>
-    <pre lang="en">${renderConversation(conversation).join('\n')}</pre>`;
+    <div class="space-time" tabindex="0">${unsafeHTML(renderSequenceDiagram(transcript, outcome))}</div>
+    <pre lang="en">${renderConversation(transcript).join('\n')}</pre>`;
 }

@@ -1,4 +1,4 @@
-/** The page as a function of the player's state. */
+/** Renders the whole page from the player's state. */
 import { html, nothing } from 'lit-html';
 import { unsafeHTML } from 'lit-html/directives/unsafe-html.js';
 import { renderKey } from '../../../results/diagram/key.ts';
@@ -6,64 +6,65 @@ import { LatestRequests } from '../../../results/diagram/requests.ts';
 import { renderRing } from '../../../results/diagram/ring.ts';
 import { renderSpaceTime } from '../../../results/diagram/space-time.ts';
 import { breakableRules } from '../breakable-rules.ts';
-import { scenes } from '../scenarios/scenarios.ts';
+import { scenarios } from '../scenarios/scenarios.ts';
 import { narrator } from './narrator.mjs';
 import { nodeCards } from './node-cards.mjs';
 import { nodePanel } from './node-panel.mjs';
 import { rulePanel } from './rule-panel.mjs';
-import { languages, wordsOf } from './words.mjs';
+import { languages, translatorFor } from './words.mjs';
 
-/** The length of the diagram of space and time. */
-const stretchNs = 400e6;
+/** The time span of the space-time diagram. */
+const windowNs = 400e6;
 const rates = [0, 10, 50];
 
-export function view({ player, chosen, language, notice, answer, does }) {
-  const say = wordsOf(language);
-  const { experiment, atNs, scene } = player;
+export function view({ player, chosen, language, notice, testResult, handlers }) {
+  const translate = translatorFor(language);
+  const { experiment, atNs, scenario } = player;
   const { nodes } = player.moment;
-  const stretch = experiment.moments.between(Math.max(0, atNs - stretchNs), Math.max(atNs, stretchNs));
-  const shared = { player, chosen, say, nodes, act: does.act, choose: does.choose };
+  const timeWindow = experiment.moments.between(Math.max(0, atNs - windowNs), Math.max(atNs, windowNs));
+  const shared = { player, chosen, translate, nodes, act: handlers.act, choose: handlers.choose };
   return html`
     <header class="row">
-      <h1>${say('title')}</h1>
+      <h1>${translate('title')}</h1>
       <label
-        >${say('scenes')}
-        <select id="scene" @change=${(event) => does.scene(event.target.value)}>
-          <option value="" ?selected=${scene === null}>${say('own')}</option>
-          ${scenes.map(
+        >${translate('scenarios')}
+        <select id="scenario" @change=${(event) => handlers.scenario(event.target.value)}>
+          <option value="" ?selected=${scenario === null}>${translate('own')}</option>
+          ${scenarios.map(
             ({ name, title }) =>
-              html`<option value=${name} ?selected=${name === scene?.name}>${title[language]}</option>`,
+              html`<option value=${name} ?selected=${name === scenario?.name}>${title[language]}</option>`,
           )}
         </select></label
       >
-      <select aria-label="language / 语言" @change=${(event) => does.language(event.target.value)}>
+      <select aria-label="language / 语言" @change=${(event) => handlers.language(event.target.value)}>
         ${Object.entries(languages).map(
           ([name, label]) => html`<option value=${name} ?selected=${name === language}>${label}</option>`,
         )}
       </select>
-      <button @click=${does.link}>${say('link')}</button>
+      <button @click=${handlers.link}>${translate('link')}</button>
     </header>
     <main data-digest=${experiment.digest}>
-      ${notice === undefined ? nothing : html`<p class="notice" role="status">${say(notice)}</p>`}
-      ${narrator({ player, language, say, does })}
+      ${notice === undefined ? nothing : html`<p class="notice" role="status">${translate(notice)}</p>`}
+      ${narrator({ player, language, translate, handlers })}
       <div class="stage">
         <div>
-          <div class="ring" @pointerdown=${does.press}>${unsafeHTML(renderRing(player.moment))}</div>
-          ${controls(player, say, does)}
+          <div class="ring" @pointerdown=${handlers.press}>${unsafeHTML(renderRing(player.moment))}</div>
+          ${controls(player, translate, handlers)}
         </div>
         <div class="side">
-          ${nodeCards(shared)} ${nodePanel(shared)} ${lights(experiment.lights, atNs, say, does)}
-          <section aria-label=${say('key')}>${unsafeHTML(renderKey(language))}</section>
+          ${nodeCards(shared)} ${nodePanel(shared)} ${alerts(experiment.alerts, atNs, translate, handlers)}
+          <section aria-label=${translate('key')}>${unsafeHTML(renderKey(language))}</section>
           <section class="panel">
-            <h2>${say('asked')}</h2>
+            <h2>${translate('requests')}</h2>
             <table>
               ${unsafeHTML(requestsAt(player).rows(language))}
             </table>
           </section>
         </div>
       </div>
-      <div class="space-time" tabindex="0">${unsafeHTML(renderSpaceTime(stretch, atNs))}</div>
-      ${player.isDrawn ? nothing : rules(experiment, say, does)} ${rulePanel({ answer, say, ask: does.ask })}
+      <div class="space-time" tabindex="0">${unsafeHTML(renderSpaceTime(timeWindow, atNs))}</div>
+      ${player.isGenerated ? nothing : rules(experiment, translate, handlers)}
+      ${rulePanel({ testResult, translate, runTest: handlers.runTest })}
     </main>
   `;
 }
@@ -77,82 +78,83 @@ function requestsAt({ experiment, atNs }) {
   return requests;
 }
 
-function lights({ rule, client }, atNs, say, does) {
-  const light = (found, broken, holds) => {
+function alerts({ rule, client }, atNs, translate, handlers) {
+  const alert = (found, broken, holds) => {
     const isOn = found !== undefined && found.atNs <= atNs;
-    return html`<div class=${`light ${isOn ? 'fail' : 'pass'}`} role="status">
-      <b>${say(isOn ? broken : holds)}</b>
+    return html`<div class=${`alert ${isOn ? 'fail' : 'pass'}`} role="status">
+      <b>${translate(isOn ? broken : holds)}</b>
       ${
         isOn
           ? html`<p lang="en">
-                ${found.says} ${found.source === undefined ? nothing : html`<cite>${found.source}</cite>`}
+                ${found.message} ${found.source === undefined ? nothing : html`<cite>${found.source}</cite>`}
               </p>
-              <button @click=${() => does.seek(found.atNs)}>${say('show')}</button>`
+              <button @click=${() => handlers.seek(found.atNs)}>${translate('show')}</button>`
           : nothing
       }
     </div>`;
   };
   return html`<div class="row buttons">
-    ${light(rule, 'rule', 'ruleHolds')} ${light(client, 'client', 'clientHolds')}
+    ${alert(rule, 'rule', 'ruleHolds')} ${alert(client, 'client', 'clientHolds')}
   </div>`;
 }
 
-function controls(player, say, does) {
-  const { atNs, endNs, isPlaying, isDrawn } = player;
-  const remark = isDrawn ? 'follows' : atNs < endNs && !isPlaying ? 'past' : undefined;
+function controls(player, translate, handlers) {
+  const { atNs, endNs, isPlaying, isGenerated } = player;
+  const remark = isGenerated ? 'follows' : atNs < endNs && !isPlaying ? 'past' : undefined;
   const key = (label, sign, run) =>
     html`<button title=${label} aria-label=${label} @click=${run}>${sign}</button>`;
   return html`<div class="controls row buttons">
-    ${key(say('back'), '◀|', does.back)}
-    ${key(say(isPlaying ? 'pause' : 'play'), isPlaying ? '❚❚' : '▶', does.play)}
-    ${key(say('forward'), '|▶', does.forward)} ${key(say('slower'), '−', () => does.speed(1 / 2))}
-    ${key(say('faster'), '+', () => does.speed(2))}
+    ${key(translate('back'), '◀|', handlers.back)}
+    ${key(translate(isPlaying ? 'pause' : 'play'), isPlaying ? '❚❚' : '▶', handlers.play)}
+    ${key(translate('forward'), '|▶', handlers.forward)}
+    ${key(translate('slower'), '−', () => handlers.speed(1 / 2))}
+    ${key(translate('faster'), '+', () => handlers.speed(2))}
     <input
       type="range"
-      aria-label=${say('time')}
+      aria-label=${translate('time')}
       min="0"
       max=${Math.round(endNs / 1e6)}
       .value=${String(Math.round(atNs / 1e6))}
-      @input=${(event) => does.seek(Number(event.target.value) * 1e6)}
+      @input=${(event) => handlers.seek(Number(event.target.value) * 1e6)}
     />
     <output>${(atNs / 1e9).toFixed(3)} s</output>
-    ${remark && html`<p class="soft">${say(remark)}</p>`}
+    ${remark && html`<p class="soft">${translate(remark)}</p>`}
   </div>`;
 }
 
-function rules(experiment, say, does) {
+function rules(experiment, translate, handlers) {
   const { rate } = experiment.setup;
   return html`<details class="rules">
-      <summary>${say('rules')}</summary>
-      <p class="soft">${say('rulesHint')}</p>
+      <summary>${translate('rules')}</summary>
+      <p class="soft">${translate('rulesHint')}</p>
       <div lang="en">
         ${breakableRules.map(
           ([theme, rules]) =>
             html`<fieldset>
-              <legend class="soft">${say(theme)}</legend>
-              ${rules.map((rule) => ruleBox(rule, experiment, does))}
+              <legend class="soft">${translate(theme)}</legend>
+              ${rules.map((rule) => ruleBox(rule, experiment, handlers))}
             </fieldset>`,
         )}
       </div>
     </details>
-    <div class="anew row">
+    <div class="restart row">
       <label
-        >${say('clients')}
+        >${translate('clients')}
         <select id="rate">
-          ${rates.map((one) => html`<option ?selected=${one === rate}>${one}</option>`)}
+          ${rates.map((value) => html`<option ?selected=${value === rate}>${value}</option>`)}
         </select></label
       >
-      <button @click=${does.restart}>${say('restart')}</button>
+      <button @click=${handlers.restart}>${translate('restart')}</button>
     </div>`;
 }
 
-function ruleBox({ name, does: wrong, source }, experiment, does) {
+function ruleBox({ name, does: bug, source }, experiment, handlers) {
   return html`<label
     ><input
       type="checkbox"
-      .checked=${experiment.broken.has(name)}
-      @change=${(event) => does.act({ do: event.target.checked ? 'break' : 'mend', rule: name })}
+      .checked=${experiment.disabledRules.has(name)}
+      @change=${(event) => handlers.act({ do: event.target.checked ? 'break' : 'mend', rule: name })}
     />
-    ${wrong} <cite>${source}</cite></label
+    ${bug} <cite>${source}</cite></label
   >`;
 }

@@ -1,204 +1,218 @@
-/** Scenes of nodes that come and go. */
+/** Scenarios about membership changes. */
 import type { Moment } from '../../../results/diagram/moment.ts';
 import { names } from '../../../results/story/text.ts';
-import type { PlaygroundScene } from '../scenario.ts';
+import type { PlaygroundScenario } from '../scenario.ts';
 
-export const membership: readonly PlaygroundScene[] = [
+export const membership: readonly PlaygroundScenario[] = [
   {
     name: 'joiner-by-snapshot',
     title: { en: 'A new node gets a snapshot', zh: '新节点收到快照' },
-    question: { en: 'Why does it not vote from the first moment on?', zh: '为什么它不能一加入就投票？' },
-    answer: {
-      en: 'A voter without a log counts for the majority and helps nobody to reach it: writes would stand still.',
+    exercise: {
+      en: 'Why does a new node not become a voter immediately?',
+      zh: '为什么新节点不能一加入就成为投票节点？',
+    },
+    solution: {
+      en: 'A voter with an empty log can increase the quorum size, but cannot acknowledge new entries until it has caught up, so writes could stall.',
       zh: '没有日志的投票节点要计入多数，却帮不上忙：写入会停顿。',
     },
     section: 'thesis §4.2.1',
     lab: 5,
     setup: { voters: ['n1', 'n2', 'n3'], rate: 60, snapshotEntries: 20 },
-    play: async (hand) => {
-      await hand.leader();
-      await hand.wait(1_500);
-      const node = await hand.leader();
-      await hand.tell(
-        `${node} leads term ${hand.term(node)}. The voters have put the beginning of their logs into snapshots: the bars.`,
-        `${node} 是任期 ${hand.term(node)} 的领导者。投票节点已把日志的开头放进快照，就是那些长条。`,
+    script: async (driver) => {
+      await driver.leader();
+      await driver.wait(1_500);
+      const node = await driver.leader();
+      await driver.narrate(
+        `${node} leads term ${driver.term(node)}. The voters have compacted the start of their logs into snapshots, shown as bars.`,
+        `${node} 是任期 ${driver.term(node)} 的领导者。投票节点已把日志的开头放进快照，就是那些长条。`,
       );
-      hand.do({ do: 'voters', nodes: ['n1', 'n2', 'n3', 'n4'] });
-      await hand.until(() => hand.node('n4').snapshotIndex > 0);
-      const { snapshotIndex } = hand.node('n4');
-      await hand.tell(
-        `n4 is to join. The first entries exist no more, so it got a snapshot of everything up to entry ${snapshotIndex}.`,
+      driver.do({ do: 'voters', nodes: ['n1', 'n2', 'n3', 'n4'] });
+      await driver.until(() => driver.node('n4').snapshotIndex > 0);
+      const { snapshotIndex } = driver.node('n4');
+      await driver.narrate(
+        `n4 is being added. The first entries have been compacted, so it receives a snapshot up to index ${snapshotIndex}.`,
         `n4 要加入。最初的日志已不存在，所以它先收到了快照：直到日志 ${snapshotIndex} 的全部内容。`,
       );
-      await hand.until(() => hand.node('n4').voters.includes('n4') && hand.node('n4').role === 'follower');
-      await hand.wait(150);
-      await hand.tell(
-        'n4 has the entries after the snapshot, too. It has caught up, and is a voter now.',
+      await driver.until(
+        () => driver.node('n4').voters.includes('n4') && driver.node('n4').role === 'follower',
+      );
+      await driver.wait(150);
+      await driver.narrate(
+        'n4 has also received the entries after the snapshot. It has caught up and is now a voter.',
         'n4 也有了快照之后的日志。它追上了，现在是投票节点。',
       );
     },
-    shows: ({ moments, nowNs }) => (moments.at(nowNs).nodes[3]?.snapshotIndex ?? 0) > 0,
+    isReproduced: ({ moments, nowNs }) => (moments.at(nowNs).nodes[3]?.snapshotIndex ?? 0) > 0,
   },
   {
     name: 'joint-consensus',
-    title: { en: 'Two configurations at once', zh: '联合共识' },
-    question: { en: 'Why not switch from one to the other in one step?', zh: '为什么不一步切换过去？' },
-    answer: {
-      en: 'Nodes switch at different times, and two majorities without a common node could decide differently.',
+    title: { en: 'Joint consensus', zh: '联合共识' },
+    exercise: {
+      en: 'Why not switch directly from the old configuration to the new one?',
+      zh: '为什么不直接从旧配置切换到新配置？',
+    },
+    solution: {
+      en: 'Nodes switch at different times, so two disjoint majorities could make conflicting decisions.',
       zh: '各节点切换的时刻不同，两个没有公共节点的多数派可能作出不同的决定。',
     },
     section: 'Raft §6',
     lab: 6,
     setup: { voters: ['n1', 'n2', 'n3'], rate: 10 },
-    play: async (hand) => {
-      const node = await hand.leader();
-      const before = hand.node(node).voters;
+    script: async (driver) => {
+      const node = await driver.leader();
+      const before = driver.node(node).voters;
       const after = ['n3', 'n4', 'n5'];
-      await hand.wait(200);
-      await hand.tell(
-        `${node} leads term ${hand.term(node)}, and ${names(before).en} vote. Two of them are to be replaced: ${names(after).en} shall vote.`,
-        `${node} 是任期 ${hand.term(node)} 的领导者，${names(before).zh} 是投票节点。其中两个要更换：以后由 ${names(after).zh} 投票。`,
+      await driver.wait(200);
+      await driver.narrate(
+        `${node} leads term ${driver.term(node)}, and the voters are ${names(before).en}. Two of them will be replaced, so that the new voters are ${names(after).en}.`,
+        `${node} 是任期 ${driver.term(node)} 的领导者，${names(before).zh} 是投票节点。其中两个要更换：以后由 ${names(after).zh} 投票。`,
       );
-      hand.do({ do: 'voters', nodes: after });
-      await hand.until(() => hand.node(node).outgoing.length > 0);
-      await hand.tell(
-        `${node} leads. Two configurations are in force: each decision needs a majority of ${names(before).en}, and one of ${names(after).en}.`,
+      driver.do({ do: 'voters', nodes: after });
+      await driver.until(() => driver.node(node).outgoing.length > 0);
+      await driver.narrate(
+        `The leader ${node} enters the joint configuration. Every decision now needs a majority of ${names(before).en} and a majority of ${names(after).en}.`,
         `${node} 是领导者。两个配置同时生效：每个决定都需要 ${names(before).zh} 的多数，以及 ${names(after).zh} 的多数。`,
       );
-      await hand.until(({ nodes }) =>
+      await driver.until(({ nodes }) =>
         nodes.some(
           ({ role, voters, outgoing }) => role === 'leader' && outgoing.length === 0 && voters.includes('n5'),
         ),
       );
-      await hand.leader();
-      await hand.wait(200);
-      await hand.tell(
-        `The change is committed by both majorities. From now on ${names(after).en} decide alone.`,
+      await driver.leader();
+      await driver.wait(200);
+      await driver.narrate(
+        `Both majorities have committed the change. From now on, only ${names(after).en} are voters.`,
         `两个多数派都提交了这次变更。从现在起只由 ${names(after).zh} 作决定。`,
       );
     },
-    shows: ({ lights }) => lights.rule === undefined && lights.client === undefined,
+    isReproduced: ({ alerts }) => alerts.rule === undefined && alerts.client === undefined,
   },
   {
     name: 'swap-at-once',
     title: { en: 'Two voters replaced in one step', zh: '一步更换两个投票节点' },
-    question: { en: 'How many voters may be changed in one step?', zh: '一步最多可以更换几个投票节点？' },
-    answer: {
-      en: 'One: then any two majorities, old and new, share a node.',
+    exercise: {
+      en: 'How many voters may be added or removed in one step?',
+      zh: '一步最多可以更换几个投票节点？',
+    },
+    solution: {
+      en: 'One. Then every majority of the old voters overlaps with every majority of the new voters.',
       zh: '一个：这样新旧任意两个多数派总有公共节点。',
     },
     section: 'thesis §4.1',
     lab: 6,
     setup: { voters: ['n1', 'n2', 'n3'], mutant: 'swaps-voters-at-once' },
-    play: async (hand) => {
-      const leader = await hand.leader();
-      hand.do({ do: 'write', node: leader, key: 'x', value: 'before' });
-      await hand.wait(200);
-      const old = hand.followers(leader);
+    script: async (driver) => {
+      const leader = await driver.leader();
+      driver.do({ do: 'write', node: leader, key: 'x', value: 'before' });
+      await driver.wait(200);
+      const old = driver.followers(leader);
       const side = [leader, 'n4', 'n5'];
-      hand.do({ do: 'voters', nodes: side });
-      await hand.until(() => hand.node(leader).voters.includes('n5'));
-      for (const from of old) for (const to of side) hand.do({ do: 'cut', link: [from, to] });
-      await hand.tell(
-        `${leader} puts the voters ${names(side).en} in force in one step. ${names(old).en} do not know yet that this is committed, and are cut off from them.`,
+      driver.do({ do: 'voters', nodes: side });
+      await driver.until(() => driver.node(leader).voters.includes('n5'));
+      for (const from of old) for (const to of side) driver.do({ do: 'cut', link: [from, to] });
+      await driver.narrate(
+        `${leader} switches to the voters ${names(side).en} in one step. ${names(old).en} are partitioned from them before learning that the change is committed.`,
         `${leader} 一步就让投票节点 ${names(side).zh} 生效。${names(old).zh} 还不知道它已提交，就与它们断开了。`,
       );
-      const other = await hand.winner(old);
-      await hand.tell(
-        `${other} leads term ${hand.term(other)}: for ${names(old).en} the old configuration holds, and they are two of its three voters.`,
-        `${other} 是任期 ${hand.term(other)} 的领导者：对 ${names(old).zh} 来说旧配置仍然有效，而它们是其中三个投票节点里的两个。`,
+      const other = await driver.winner(old);
+      await driver.narrate(
+        `${other} leads term ${driver.term(other)}, because ${names(old).en} still use the old configuration, in which they are two of three voters.`,
+        `${other} 是任期 ${driver.term(other)} 的领导者：对 ${names(old).zh} 来说旧配置仍然有效，而它们是其中三个投票节点里的两个。`,
       );
-      hand.do({ do: 'write', node: leader, key: 'x', value: 'one side' });
-      await hand.wait(300);
-      await hand.tell(
-        `Each side has committed an entry ${hand.node(leader).commitIndex} of its own: no node belongs to both majorities.`,
-        `两边各自提交了自己的日志 ${hand.node(leader).commitIndex}：没有节点同时属于两个多数派。`,
+      driver.do({ do: 'write', node: leader, key: 'x', value: 'one side' });
+      await driver.wait(300);
+      await driver.narrate(
+        `The two sides have committed different entries at index ${driver.node(leader).commitIndex}, because their majorities do not overlap.`,
+        `两边各自提交了自己的日志 ${driver.node(leader).commitIndex}：没有节点同时属于两个多数派。`,
       );
     },
-    shows: ({ lights }) => lights.rule !== undefined,
+    isReproduced: ({ alerts }) => alerts.rule !== undefined,
   },
   {
     name: 'bug-of-2015',
     title: { en: 'The single-server bug of 2015', zh: '2015 年的单节点变更漏洞' },
-    question: {
-      en: 'What does the entry of its own term have to do with it?',
-      zh: '这和自己任期的那条日志有什么关系？',
+    exercise: {
+      en: 'Why must a leader commit an entry of its own term before it changes the configuration?',
+      zh: '为什么领导者必须先提交一条自己任期的日志，才能变更配置？',
     },
-    answer: {
-      en: 'Once it is committed by the old majority, the unfinished change of the leader before can no longer win.',
+    solution: {
+      en: 'Once a majority of the old configuration has committed that entry, the previous leader’s unfinished change can never be committed.',
       zh: '它一旦由旧的多数派提交，前任领导者未完成的变更就再也不可能胜出了。',
     },
     section: 'raft-dev, 2015',
     lab: 6,
     setup: { voters: ['n1', 'n2', 'n3', 'n4'] },
-    play: async (hand) => {
-      hand.do({ do: 'break', rule: 'changes-too-early' });
-      const first = await hand.leader();
-      const others = hand.followers(first);
-      await hand.wait(200);
-      hand.do({ do: 'voters', nodes: ['n1', 'n2', 'n3', 'n4', 'n5'] });
-      const hasAdded = (): boolean => hand.node(first).entries.some(({ says }) => says.includes('n5'));
-      await hand.until(hasAdded);
-      hand.do({ do: 'isolate', node: first });
-      await hand.tell(
-        `${first} leads, and appends a configuration with n5. It is cut off before that is committed.`,
+    script: async (driver) => {
+      driver.do({ do: 'break', rule: 'changes-too-early' });
+      const first = await driver.leader();
+      const others = driver.followers(first);
+      await driver.wait(200);
+      driver.do({ do: 'voters', nodes: ['n1', 'n2', 'n3', 'n4', 'n5'] });
+      const hasAdded = (): boolean => driver.node(first).entries.some(({ says }) => says.includes('n5'));
+      await driver.until(hasAdded);
+      driver.do({ do: 'isolate', node: first });
+      await driver.narrate(
+        `The leader ${first} appends a configuration that adds n5, and is isolated before the entry is committed.`,
         `${first} 是领导者，追加了一个包含 n5 的配置。在提交之前它就被隔离了。`,
       );
-      const next = await hand.winner(others);
-      // Without a majority it can commit nothing yet.
-      const [friend = ''] = others.filter((node) => node !== next);
-      hand.do({ do: 'isolate', node: friend }, { do: 'voters', nodes: others.toSorted() });
-      await hand.until(() => hand.experiment.lights.rule !== undefined);
-      await hand.tell(
-        `${next} leads term ${hand.term(next)}, and begins another change before it has committed anything of its own term.`,
-        `${next} 是任期 ${hand.term(next)} 的领导者，在提交自己任期的任何日志之前就开始了另一次变更。`,
+      const next = await driver.winner(others);
+      // Isolating one more node leaves the new leader without a majority, so it cannot commit yet.
+      const [follower = ''] = others.filter((node) => node !== next);
+      driver.do({ do: 'isolate', node: follower }, { do: 'voters', nodes: others.toSorted() });
+      await driver.until(() => driver.experiment.alerts.rule !== undefined);
+      await driver.narrate(
+        `${next} leads term ${driver.term(next)}, and starts another membership change before it has committed an entry of its own term.`,
+        `${next} 是任期 ${driver.term(next)} 的领导者，在提交自己任期的任何日志之前就开始了另一次变更。`,
       );
-      hand.do({ do: 'rejoin', node: friend });
-      await hand.wait(400);
-      await hand.tell(
-        'Two changes were under way at once. These nodes use a configuration once it is committed, and nothing worse follows. In the paper it counts from being appended on: then two majorities may share no node.',
+      driver.do({ do: 'rejoin', node: follower });
+      await driver.wait(400);
+      await driver.narrate(
+        'Two changes were in progress at once. These nodes apply a configuration only when it is committed, so no data is lost. In the paper, a configuration applies as soon as it is appended, and then two majorities can be disjoint.',
         '两次变更同时进行。这里的节点在配置提交后才启用它，所以没有更坏的后果。论文中配置追加后立即生效：那样两个多数派可能没有公共节点。',
       );
     },
-    shows: ({ lights }) => lights.rule !== undefined,
+    isReproduced: ({ alerts }) => alerts.rule !== undefined,
   },
   {
     name: 'removed-comes-back',
     title: { en: 'A removed node comes back', zh: '被移除的节点回来了' },
-    question: { en: 'What would happen if they took part?', zh: '如果它们理会，会怎样？' },
-    answer: {
-      en: 'Each attempt would raise the term and depose a leader that serves well.',
+    exercise: {
+      en: 'What would happen if the other nodes accepted its vote requests?',
+      zh: '如果其他节点接受它的投票请求，会怎样？',
+    },
+    solution: {
+      en: 'Each election attempt would increase the term and depose a healthy leader.',
       zh: '每次尝试都会抬高任期，把正常工作的领导者赶下台。',
     },
     section: 'Raft §6',
     lab: 6,
-    play: async (hand) => {
-      const leader = await hand.leader();
-      const [removed = '', ...others] = hand.followers(leader);
-      hand.do({ do: 'isolate', node: removed });
-      hand.do({ do: 'voters', nodes: [leader, ...others] });
-      await hand.until(() => !hand.node(leader).voters.includes(removed));
-      await hand.wait(600);
-      await hand.tell(
-        `${removed} was removed while it was cut off, and does not know it. ${leader} leads term ${hand.term(leader)} without it.`,
-        `${removed} 在被隔离期间遭到移除，自己并不知情。${leader} 在没有它的情况下领导任期 ${hand.term(leader)}。`,
+    script: async (driver) => {
+      const leader = await driver.leader();
+      const [removed = '', ...others] = driver.followers(leader);
+      driver.do({ do: 'isolate', node: removed });
+      driver.do({ do: 'voters', nodes: [leader, ...others] });
+      await driver.until(() => !driver.node(leader).voters.includes(removed));
+      await driver.wait(600);
+      await driver.narrate(
+        `${removed} was removed while it was isolated, and has not learned of its removal. ${leader} leads term ${driver.term(leader)} without it.`,
+        `${removed} 在被隔离期间遭到移除，自己并不知情。${leader} 在没有它的情况下领导任期 ${driver.term(leader)}。`,
       );
-      hand.do({ do: 'rejoin', node: removed });
-      const asks = ({ passages }: Moment): boolean =>
+      driver.do({ do: 'rejoin', node: removed });
+      const requestsVotes = ({ passages }: Moment): boolean =>
         passages.some(({ from, topic }) => from === removed && topic === 'election');
-      await hand.until(asks);
-      await hand.tell(
-        `${removed} is connected again. It hears no heartbeats, and asks whether it could win an election.`,
-        `${removed} 重新连上。它收不到心跳，于是询问自己能否赢得选举。`,
+      await driver.until(requestsVotes);
+      await driver.narrate(
+        `${removed} is reconnected. It receives no heartbeats, so it starts a pre-vote.`,
+        `${removed} 重新连上。它收不到心跳，于是发起预投票。`,
       );
-      await hand.wait(1_000);
-      await hand.tell(
-        `The others hear their leader, and do not take part. ${leader} still leads term ${hand.term(leader)}.`,
-        `其他节点听得到领导者，不予理会。${leader} 仍是任期 ${hand.term(leader)} 的领导者。`,
+      await driver.wait(1_000);
+      await driver.narrate(
+        `The other nodes still receive heartbeats, so they do not support it. ${leader} still leads term ${driver.term(leader)}.`,
+        `其他节点仍能收到领导者的心跳，不予理会。${leader} 仍是任期 ${driver.term(leader)} 的领导者。`,
       );
     },
-    shows: ({ lights, moments, nowNs }) =>
-      lights.rule === undefined &&
+    isReproduced: ({ alerts, moments, nowNs }) =>
+      alerts.rule === undefined &&
       moments.at(nowNs).nodes.some(({ role, term }) => role === 'leader' && term === 1),
   },
 ];

@@ -3,22 +3,22 @@ import { existsSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { scenarioFor } from '../../../results/story/playground-scenarios.ts';
 import { Experiment } from '../experiment.ts';
-import { openScene, seedsMax, type PlayedScene } from '../open-scenario.ts';
+import { openScenario, seedsMax, type ScenarioRun } from '../open-scenario.ts';
 import { labs } from '../scenario.ts';
-import { scenes } from './scenarios.ts';
+import { scenarios } from './scenarios.ts';
 
 test('there are at least twenty scenarios, with unique names and texts in both languages', () => {
-  expect(scenes.length).toBeGreaterThanOrEqual(20);
-  expect(new Set(scenes.map(({ name }) => name)).size).toBe(scenes.length);
-  for (const { title, question, answer } of scenes)
-    for (const { en, zh } of [title, question, answer]) {
+  expect(scenarios.length).toBeGreaterThanOrEqual(20);
+  expect(new Set(scenarios.map(({ name }) => name)).size).toBe(scenarios.length);
+  for (const { title, exercise, solution } of scenarios)
+    for (const { en, zh } of [title, exercise, solution]) {
       expect(en).toMatch(/^[A-Z“].*[^ ]$/);
       expect(zh).toMatch(/\p{Script=Han}/u);
     }
 });
 
 test('every scenario that a failure report links to exists', () => {
-  const names = scenes.map(({ name }) => name);
+  const names = scenarios.map(({ name }) => name);
   expect(names).toEqual(expect.arrayContaining(Object.values(scenarioFor)));
 });
 
@@ -28,18 +28,18 @@ test('every course lab that a scenario links to exists in both languages', () =>
       expect(existsSync(new URL(`../../../../docs/${folder}course/${lab}.md`, import.meta.url))).toBe(true);
 });
 
-test.each(scenes)('$name', async (scene) => {
-  const played = await openScene(scene);
-  tellsTheTruth(played);
-  const { experiment } = played;
+test.each(scenarios)('$name', async (scenario) => {
+  const run = await openScenario(scenario);
+  expectAccurateNarration(run);
+  const { experiment } = run;
   // The timed actions alone must reproduce the run.
   const { nowNs, acts, digest, setup } = experiment;
   expect(setup.seed).toBeLessThan(seedsMax / 2);
-  const again = new Experiment(setup, acts);
-  await again.runTo(nowNs);
-  expect(again.digest).toBe(digest);
-  expect(scene.shows(again)).toBe(true);
-  again.end();
+  const replayed = new Experiment(setup, acts);
+  await replayed.runTo(nowNs);
+  expect(replayed.digest).toBe(digest);
+  expect(scenario.isReproduced(replayed)).toBe(true);
+  replayed.end();
   experiment.end();
 });
 
@@ -47,18 +47,18 @@ test.each(scenes)('$name', async (scene) => {
  * Checks that the steps have distinct times, and that every node narrated as leader is the leader at that
  * time.
  */
-function tellsTheTruth({ experiment, steps }: PlayedScene): void {
+function expectAccurateNarration({ experiment, steps }: ScenarioRun): void {
   const times = steps.map(({ atNs }) => atNs);
   expect(times.length).toBeGreaterThanOrEqual(3);
   expect(times).toEqual([...new Set(times)].toSorted((one, other) => one - other));
-  for (const { atNs, says } of steps) {
+  for (const { atNs, sentence } of steps) {
     const { nodes } = experiment.moments.at(atNs);
     for (const { id, role, votes = [], voters } of nodes)
       if (role === 'leader' && votes.length > 0)
         expect({ id, hasMajority: votes.length > voters.length / 2 }).toEqual({ id, hasMajority: true });
-    for (const [, node = '', term] of says.en.matchAll(/(n\d) leads term (\d+)/g))
-      expect({ says: says.en, ...pick(nodes.find(({ id }) => id === node)) }).toEqual({
-        says: says.en,
+    for (const [, node = '', term] of sentence.en.matchAll(/(n\d) leads term (\d+)/g))
+      expect({ sentence: sentence.en, ...pick(nodes.find(({ id }) => id === node)) }).toEqual({
+        sentence: sentence.en,
         role: 'leader',
         term: Number(term),
       });
