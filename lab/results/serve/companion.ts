@@ -6,7 +6,7 @@ import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { messageOf } from '../../support/lab-error.ts';
 import { moduleBeside } from '../../support/module-beside.ts';
-import type { ButtonAction } from './acts.ts';
+import type { ButtonAction } from './actions.ts';
 
 /** Generous, because starting a process can be slow on an overloaded machine. */
 const startTimeoutMs = 30_000;

@@ -1,7 +1,7 @@
 import type { ManualDriver } from '../../run/hand-conductor.ts';
 import { RunOver } from '../../run/run-over.ts';
 import { usage } from '../../support/lab-error.ts';
-import { faultInjectedBy, isRemovedBy, isMomentary, type ButtonAction } from './acts.ts';
+import { faultInjectedBy, isRemovedBy, isMomentary, type ButtonAction } from './actions.ts';
 
 /**
  * Performs a button's action on the cluster, and resolves once it has taken effect.

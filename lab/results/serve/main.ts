@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs';
 import { setPriority } from 'node:os';
 import { join } from 'node:path';
-import type { ButtonAction } from './acts.ts';
+import type { ButtonAction } from './actions.ts';
 import type { ServerMessage, ActionReply, ServerTask } from './companion.ts';
 import { startServer } from './server.ts';
 

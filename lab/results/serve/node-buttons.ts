@@ -2,7 +2,7 @@
 import type { NodeMoment } from '../diagram/moment.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { escaped } from '../../support/escape.ts';
-import { isRemovedBy, type ButtonAction } from './acts.ts';
+import { isRemovedBy, type ButtonAction } from './actions.ts';
 import type { LiveRun } from './live-run.ts';
 
 const labels: Readonly<Record<ButtonAction['do'], string>> = {

@@ -5,7 +5,7 @@ import express, { type ErrorRequestHandler, type Express, type Response } from '
 import { messageOf } from '../../support/lab-error.ts';
 import { readStoredPlan } from '../../formats/plan/read-plan-file.ts';
 import { readNodeRecord, testedNode } from '../run-store/node-record.ts';
-import { actionSchema, type ButtonAction } from './acts.ts';
+import { actionSchema, type ButtonAction } from './actions.ts';
 import { comparePage, type JudgedRun } from './compare-page.ts';
 import { onlyLocalNames, onlyWith } from './guard.ts';
 import { livePage } from './live-page.ts';

@@ -8,7 +8,7 @@ import { describeSkip } from '../../support/check-outcome.ts';
 import { escaped } from '../../support/escape.ts';
 import { judge } from '../../check/verdict.ts';
 import { smallRun } from '../report/testdata/small-run.ts';
-import type { ButtonAction } from './acts.ts';
+import type { ButtonAction } from './actions.ts';
 import { startServer, type PageServer } from './server.ts';
 import { requireStore, runOf } from './stored-runs.ts';
 import { storeCheckedRun, storeRun } from './testdata/small-store.ts';

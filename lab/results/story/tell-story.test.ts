@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { headline, stall } from './step-words.ts';
+import { headline, stall } from './step-text.ts';
 import { stacksMark } from '../../formats/history/stacks.ts';
 import type { Evidence } from '../../check/property.ts';
 import { cutBetween, RunBuilder } from '../../check/testdata/run-builder.ts';

@@ -1,7 +1,7 @@
 /** Encodes what the playground shows as a URL fragment, and decodes it. */
 import * as z from 'zod';
 import { parseJson } from '../../support/parse-json.ts';
-import { setupSchema, timedActionSchema } from './acts.ts';
+import { setupSchema, timedActionSchema } from './actions.ts';
 
 const linkedSchema = z.union([
   z.strictObject({ scenario: z.string().min(1), atMs: z.number().optional() }),

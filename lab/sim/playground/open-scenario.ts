@@ -1,4 +1,4 @@
-import type { Setup } from './acts.ts';
+import type { Setup } from './actions.ts';
 import { Experiment, nodeNames } from './experiment.ts';
 import { ScenarioDriver, type PlaygroundScenario, type ScenarioStep } from './scenario.ts';
 

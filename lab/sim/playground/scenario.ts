@@ -3,7 +3,7 @@ import type { Moment, NodeMoment } from '../../results/diagram/moment.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
 import type { Text } from '../../results/story/text.ts';
-import type { Action, Setup } from './acts.ts';
+import type { Action, Setup } from './actions.ts';
 import type { Experiment } from './experiment.ts';
 
 export interface PlaygroundScenario {

@@ -8,7 +8,7 @@ import { bandAt, showNodes } from './nodes.mjs';
 import { numberTracks } from './number-tracks.mjs';
 import { operationTracks } from './operation-tracks.mjs';
 import { createOverview } from './overview.mjs';
-import { createPainter } from './pen.mjs';
+import { createPainter } from './painter.mjs';
 import { watchKeys, watchPointer } from './pointer-and-keys.mjs';
 import { watchStory } from './story.mjs';
 import { currentColours } from './theme.mjs';

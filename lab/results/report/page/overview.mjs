@@ -3,7 +3,7 @@
  * range.
  */
 import { gutter } from './layout.mjs';
-import { createPainter } from './pen.mjs';
+import { createPainter } from './painter.mjs';
 
 const height = 46;
 

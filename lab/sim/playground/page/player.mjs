@@ -2,7 +2,7 @@
  * Controls playback: the cursor's position and speed. The experiment is simulated further whenever the cursor
  * reaches its end.
  */
-import { generatedRun } from '../drawn-run.ts';
+import { generatedRun } from '../generated-run.ts';
 import { Experiment, inNs } from '../experiment.ts';
 import { defaultSetup, openScenario } from '../open-scenario.ts';
 import { scenarios } from '../scenarios/scenarios.ts';

@@ -11,7 +11,7 @@ import { narrator } from './narrator.mjs';
 import { nodeCards } from './node-cards.mjs';
 import { nodePanel } from './node-panel.mjs';
 import { rulePanel } from './rule-panel.mjs';
-import { languages, translatorFor } from './words.mjs';
+import { languages, translatorFor } from './texts.mjs';
 
 /** The time span of the space-time diagram. */
 const windowNs = 400e6;

@@ -4,7 +4,7 @@ import { elections } from './elections.ts';
 import { membership } from './membership.ts';
 import { reads } from './reads.ts';
 import { replication } from './replication.ts';
-import { wrongVotes } from './wrong-votes.ts';
+import { wrongVotes } from './faulty-votes.ts';
 
 export const scenarios: readonly PlaygroundScenario[] = [
   ...elections,

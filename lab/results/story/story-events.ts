@@ -5,7 +5,7 @@ import type { Traces } from '../../formats/history/trace.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import type { Period } from '../../check/facts/periods.ts';
 import { groups } from '../../check/facts/majorities.ts';
-import * as wording from './step-words.ts';
+import * as wording from './step-text.ts';
 import type { StepMark, Printout } from './story.ts';
 import { cutsIn } from './watched-cluster.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { faultSchema } from '../../formats/plan/plan.ts';
-import { actionSchema, faultInjectedBy, isRemovedBy, type ButtonAction } from './acts.ts';
+import { actionSchema, faultInjectedBy, isRemovedBy, type ButtonAction } from './actions.ts';
 
 /** Each action that injects a lasting fault, paired with the action that removes the fault. */
 const pairs: readonly (readonly [ButtonAction['do'], ButtonAction['do']])[] = [
