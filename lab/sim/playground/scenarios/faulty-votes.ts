@@ -3,7 +3,7 @@ import { names } from '../../../results/story/text.ts';
 import type { PlaygroundScenario } from '../scenario.ts';
 import { narrateLostWrite } from './sentences.ts';
 
-export const wrongVotes: readonly PlaygroundScenario[] = [
+export const faultyVotes: readonly PlaygroundScenario[] = [
   {
     name: 'two-votes',
     title: { en: 'A node that votes twice', zh: '投了两次票的节点' },

@@ -4,11 +4,11 @@ import { elections } from './elections.ts';
 import { membership } from './membership.ts';
 import { reads } from './reads.ts';
 import { replication } from './replication.ts';
-import { wrongVotes } from './faulty-votes.ts';
+import { faultyVotes } from './faulty-votes.ts';
 
 export const scenarios: readonly PlaygroundScenario[] = [
   ...elections,
-  ...wrongVotes,
+  ...faultyVotes,
   ...replication,
   ...reads,
   ...membership,
