@@ -43,13 +43,13 @@ async function itemOf(name: string): Promise<string> {
       replay: `./raft-lab test --mutant ${name} --seed ${seed} --rate ${simDefaults.rate}`,
     };
     const story = buildStory(judgement);
-    if (story?.does === undefined) continue;
+    if (story?.correctBehaviour === undefined) continue;
     await write(
       `files/docs/reports/${name}.html`,
       renderHtml(judgement, renderResults(judgement, info), info),
     );
     const link = `[A node that ${mutant.does}](reports/${name}.html){target="_self"}`;
-    return [`- ${link} (${mutant.source})`, story.headline.en, story.does.en].join('\\\n  ');
+    return [`- ${link} (${mutant.source})`, story.headline.en, story.correctBehaviour.en].join('\\\n  ');
   }
   throw new Error(`no run with ${name} failed and named a rule, in ${seedsMax}`);
 }

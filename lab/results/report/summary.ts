@@ -34,7 +34,7 @@ const smallStepIndent = 7;
 const badges: Readonly<Record<Judgement['verdict'], { readonly word: string; readonly style: Style }>> = {
   pass: { word: ' PASS ', style: ['bgGreen', 'black', 'bold'] },
   fail: { word: ' FAIL ', style: ['bgRed', 'white', 'bold'] },
-  inconclusive: { word: ' UNDECIDED ', style: ['bgYellow', 'black', 'bold'] },
+  undecided: { word: ' UNDECIDED ', style: ['bgYellow', 'black', 'bold'] },
   error: { word: ' ERROR ', style: ['bgMagenta', 'white', 'bold'] },
 };
 

@@ -50,7 +50,7 @@ export async function startCompanion(
     const [message] = (await Promise.race([once(child, 'message', { signal: limit }), ended])) as [
       ServerMessage,
     ];
-    if (!('the server process did not send its link' in message)) throw new Error('it was not ready');
+    if (!('link' in message)) throw new Error('the server process did not send its link');
     child.unref();
     child.channel?.unref();
     if (drive !== undefined)

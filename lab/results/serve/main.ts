@@ -28,7 +28,7 @@ async function show({ store, run, isDriven }: ServerTask): Promise<void> {
   const server = await startServer({
     store,
     port: 0,
-    ...(isDriven ? { driven: { run, action: requestAction } } : {}),
+    ...(isDriven ? { driven: { run, perform: requestAction } } : {}),
   });
   process.on('message', (reply: ActionReply) => waiting.get(reply.number)?.(reply));
   process.once('disconnect', () => {

@@ -11,7 +11,7 @@ const labels: Readonly<Record<ButtonAction['do'], string>> = {
   lead: 'make leader',
   snapshot: 'take a snapshot',
   kill: 'kill',
-  'cut power': 'cut the power',
+  'cut-power': 'cut power',
   start: 'start',
   pause: 'pause',
   resume: 'resume',

@@ -18,7 +18,7 @@ import { watchRun, type Watch } from './watch.ts';
 export interface DrivenRun {
   readonly run: string;
   /** Performs an action. Rejects with a message to show to the user. */
-  readonly action: (action: ButtonAction) => Promise<void>;
+  readonly perform: (action: ButtonAction) => Promise<void>;
 }
 
 export function pagesOf(store: string, token: string, driven: DrivenRun | undefined): Express {
@@ -101,7 +101,7 @@ export function pagesOf(store: string, token: string, driven: DrivenRun | undefi
       return;
     }
     try {
-      await driven.action(action.data);
+      await driven.perform(action.data);
       response.status(204).end();
     } catch (error) {
       response.status(409).type('text').send(messageOf(error));

@@ -28,11 +28,11 @@ beforeAll(async () => {
   await mkdir(join(store, 'grades'));
   await symlink('2-stale', join(store, 'latest'));
   await writeFile(join(store, 'secret'), 'secret');
-  const action = (wanted: ButtonAction): Promise<void> => {
+  const perform = (wanted: ButtonAction): Promise<void> => {
     actions.push(wanted);
     return wanted.do === 'kill' ? Promise.reject(new Error(refusal)) : Promise.resolve();
   };
-  server = await startServer({ store, port: 0, driven: { run: '4-running', action } });
+  server = await startServer({ store, port: 0, driven: { run: '4-running', perform } });
 });
 afterAll(async () => {
   await server[Symbol.asyncDispose]();

@@ -8,7 +8,7 @@ import { shellWord } from '../../support/shell-word.ts';
 import { ifPresent } from '../run-store/if-present.ts';
 
 const count = z.int().min(0);
-const answers = z.object({ ok: count, fail: count, info: count });
+const operationCounts = z.object({ ok: count, fail: count, info: count });
 const verdict = z.enum(['pass', 'fail', 'undecided', 'error']);
 const skip = z.object({ name: z.string(), reason: z.string(), remedy: z.string().default('') });
 
@@ -20,7 +20,7 @@ const resultsSchema = z.object({
   cluster: z.string(),
   nodes: z.int(),
   node: z.string(),
-  operations: answers,
+  operations: operationCounts,
   properties: z.array(
     z.object({
       name: z.string(),

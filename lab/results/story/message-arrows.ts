@@ -104,7 +104,7 @@ function followerEventsIn(
 function arrowOf(
   { node, peer, term, line, timeNs }: FollowerEvent,
   lineGroups: ReadonlyMap<string, readonly TraceEvent[]>,
-): Omit<Passage, 'id' | 'fate'> {
+): Pick<Passage, 'from' | 'to' | 'topic' | 'says' | 'sentNs' | 'endNs'> {
   const index = 'index' in line ? line.index : 0;
   const timeOf = (raft: TraceEvent['line']['raft']): number | undefined =>
     lineGroups

@@ -13,7 +13,13 @@ import { stallsIn } from '../../check/standstills.ts';
 import { lastWord } from '../../check/invariants/places.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { didWrong, doneRight } from './deeds/deeds.ts';
-import { disruptionsIn, electionsIn, type Disruption, type Election, type StoryEvent } from './story-events.ts';
+import {
+  disruptionsIn,
+  electionsIn,
+  type Disruption,
+  type Election,
+  type StoryEvent,
+} from './story-events.ts';
 import { explainViolation, locateViolation, type LocatedViolation } from './locate-violation.ts';
 import * as wording from './step-text.ts';
 import type { Printout, StoryStep, Story } from './story.ts';
