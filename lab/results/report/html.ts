@@ -110,7 +110,7 @@ const timelineSection = [
   '<select id="key" aria-label="highlight one key"><option value="">all keys</option></select>',
   '<button id="forget" hidden>clear highlight</button>',
   '<span id="span" class="mono"></span>',
-  '<span class="hint small">drag to pan · Ctrl + wheel or double-click to zoom · drag over the overview to select · keys: + − 0 ← →, Shift + ← → for the cursor</span>',
+  '<span class="hint small">drag to pan · Ctrl + wheel to zoom · drag the overview to select · keys: + − 0 ← →, Shift + ← →</span>',
   '</div>',
   '<div class="stage"><canvas id="overview" aria-label="overview of the run"></canvas><canvas id="timeline" tabindex="0" aria-label="timeline of the run"></canvas>',
   '<div id="cursor"></div>',

@@ -214,7 +214,9 @@ describeInBrowser('the playground', () => {
   );
 
   test('makes no network requests and logs no errors', () => {
-    expect(requests.filter((one) => !one.startsWith('file:') && one !== 'about:blank')).toEqual([]);
+    expect(requests.filter((address) => !address.startsWith('file:') && address !== 'about:blank')).toEqual(
+      [],
+    );
     expect(consoleOutput).toEqual([]);
   });
 });

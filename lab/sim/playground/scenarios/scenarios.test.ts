@@ -50,7 +50,7 @@ test.each(scenarios)('$name', async (scenario) => {
 function expectAccurateNarration({ experiment, steps }: ScenarioRun): void {
   const times = steps.map(({ atNs }) => atNs);
   expect(times.length).toBeGreaterThanOrEqual(3);
-  expect(times).toEqual([...new Set(times)].toSorted((one, other) => one - other));
+  expect(times).toEqual([...new Set(times)].toSorted((a, b) => a - b));
   for (const { atNs, sentence } of steps) {
     const { nodes } = experiment.moments.at(atNs);
     for (const { id, role, votes = [], voters } of nodes)
