@@ -14,7 +14,7 @@ interface Request {
 const words = {
   none: { en: 'No requests yet.', zh: '还没有请求。' },
   waits: { en: 'pending', zh: '等待中' },
-  fail: { en: 'rejected', zh: '被拒绝' },
+  fail: { en: 'refused', zh: '被拒绝' },
   info: { en: 'unknown', zh: '未知' },
   nothing: { en: 'not set', zh: '空' },
 } as const;

@@ -37,15 +37,15 @@ function positionOf(at: number, count: number): Point {
 }
 
 function linksOf({ nodes, cuts }: Moment, positions: ReadonlyMap<string, Point>): string[] {
-  return nodes.flatMap(({ id: one }, at) =>
-    nodes.slice(at + 1).map(({ id: other }) => {
+  return nodes.flatMap(({ id: first }, at) =>
+    nodes.slice(at + 1).map(({ id: second }) => {
       const isCut = cuts.some(
-        ({ from, to }) => (from === one && to === other) || (from === other && to === one),
+        ({ from, to }) => (from === first && to === second) || (from === second && to === first),
       );
-      const from = positions.get(one) ?? centre;
-      const to = positions.get(other) ?? centre;
+      const from = positions.get(first) ?? centre;
+      const to = positions.get(second) ?? centre;
       const ends = `x1="${round(from.x)}" y1="${round(from.y)}" x2="${round(to.x)}" y2="${round(to.y)}"`;
-      const name = escaped(`${one} ${other}`);
+      const name = escaped(`${first} ${second}`);
       return `<g class="link-hold" data-link="${name}"><line class="grip" ${ends}/><line class="link${isCut ? ' cut' : ''}" ${ends}/></g>`;
     }),
   );

@@ -78,7 +78,7 @@ function runFacts(
     ...(proxy === null ? [] : [['proxy', describeProxy(proxy)] satisfies [string, string]]),
     ['node', node],
     ['seed', String(seed)],
-    ['operations', `${operations.ok} ok, ${operations.fail} rejected, ${operations.info} unknown`],
+    ['operations', `${operations.ok} ok, ${operations.fail} refused, ${operations.info} unknown`],
     ['throughput', `${okPerSecond} ok/s`],
     ['duration', `${(durationsMs.run / 1_000).toFixed(1)} s, checked in ${durationsMs.check} ms`],
   ];
@@ -92,7 +92,7 @@ const swatches: readonly (readonly [name: string, colour: string])[] = [
   ['read', 'read'],
   ['write', 'write'],
   ['compare-and-set', 'cas'],
-  ['rejected', 'fail'],
+  ['refused', 'fail'],
   ['unknown', 'info'],
   ['fault', 'fault'],
   ['candidate', 'candidate'],

@@ -186,7 +186,7 @@ function detailLines(details: readonly string[], columns: number): string[] {
 }
 
 function operationsLine({ operations: { ok, fail, info }, okPerSecond }: Results): string {
-  return `${ok} ok (${okPerSecond}/s), ${fail} rejected, ${info} unknown`;
+  return `${ok} ok (${okPerSecond}/s), ${fail} refused, ${info} unknown`;
 }
 
 function latencyLine({ latencyMs }: Results): string {

@@ -55,7 +55,7 @@ function rowsOf(first: ResultsExcerpt, second: ResultsExcerpt): Row[] {
     row('duration', ({ durationsMs }) => `${Math.round(durationsMs.run / 1_000)} s`),
     ...faults.map((name) => row(`planned faults: ${name}`, ({ plan }) => plan.faults[name] ?? 0)),
     row('ok requests per second', ({ okPerSecond }) => okPerSecond),
-    row('ok, rejected, unknown', ({ operations: { ok, fail, info } }) => `${ok}, ${fail}, ${info}`),
+    row('ok, refused, unknown', ({ operations: { ok, fail, info } }) => `${ok}, ${fail}, ${info}`),
     ...kinds.map((name) => row(`${name}, median / 99 %`, ({ latencyMs }) => formatLatency(latencyMs[name]))),
   ];
 }

@@ -56,7 +56,7 @@ function numbers({ progress, nowNs }: LiveRun): string {
   return [
     row('phase', `${phaseWords[phase]}, at ${Math.floor(nowNs / 1e9)} s`),
     row('clients', `${progress.okPerSecond(nowNs)} ok/s`),
-    row('', `${counts.ok} ok, ${counts.fail} rejected, ${counts.info} unknown`),
+    row('', `${counts.ok} ok, ${counts.fail} refused, ${counts.info} unknown`),
     leader === undefined
       ? row('leader', 'none', 'word undecided')
       : row('leader', `${leader} in term ${term}`),

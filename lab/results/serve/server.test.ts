@@ -86,8 +86,8 @@ describe('the runs', () => {
     const [, differing = '', same = ''] = text.split('<table class="compared">');
     expect(differing).toContain('linearizable');
     expect(same).toContain('seed');
-    const one = await send('/compare?run=1-calm');
-    expect(one).toMatchObject({ status: 400, text: expect.stringMatching(/<p>[^<]*\b1\b/) as unknown });
+    const single = await send('/compare?run=1-calm');
+    expect(single).toMatchObject({ status: 400, text: expect.stringMatching(/<p>[^<]*\b1\b/) as unknown });
   });
 
   test('expose their report and no other file', async () => {

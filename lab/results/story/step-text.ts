@@ -86,13 +86,13 @@ export function linkChange(
     );
   const title = ['Network partition', '网络分区'] as const;
   if (first !== undefined && rest.length > 0) {
-    const [one, others] = [names(first), names(rest.flat())];
+    const [side, others] = [names(first), names(rest.flat())];
     const each = rest.length > 1 ? ' Those nodes are also partitioned among themselves.' : '';
     return bilingualStep(
       title[0],
-      `${one.en} ${first.length === 1 ? 'is' : 'are'} partitioned from ${others.en}.${each}`,
+      `${side.en} ${first.length === 1 ? 'is' : 'are'} partitioned from ${others.en}.${each}`,
       title[1],
-      `${one.zh} 与 ${others.zh} 之间不再相通。`,
+      `${side.zh} 与 ${others.zh} 之间不再相通。`,
     );
   }
   const [way] = cuts;

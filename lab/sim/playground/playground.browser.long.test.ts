@@ -72,7 +72,7 @@ describeInBrowser('the playground', () => {
   ])(
     'the scenario %s plays to its end, and the diagram agrees with the narration',
     async (name, rule) => {
-      const scenario = scenarios.find((one) => one.name === name);
+      const scenario = scenarios.find((candidate) => candidate.name === name);
       if (scenario === undefined) throw new RangeError(name);
       const { experiment, steps } = await openScenario(scenario);
       experiment.end();

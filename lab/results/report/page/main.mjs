@@ -71,7 +71,7 @@ function moveCursorTo(us) {
 
 /** Formats a time with the precision of the current zoom level. */
 const moment = (us) => timeText(us, painter.usPerPixel() * 10);
-const kinds = ['ok', 'rejected', 'unknown'];
+const kinds = ['ok', 'refused', 'unknown'];
 
 /** Returns the tooltip lines for a canvas position, or undefined if nothing is there. */
 function describe(x, y) {

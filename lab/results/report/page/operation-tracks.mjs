@@ -25,8 +25,8 @@ export function operationTracks({ painter, data, layout, index, view, state, isF
           drawOperation(colours, at, left, right, top, laneHeight);
           continue;
         }
-        // When zoomed out, many operations share a pixel. Unknown outcomes take precedence over rejected, and
-        // rejected over ok.
+        // When zoomed out, many operations share a pixel. Unknown outcomes take precedence over refused, and
+        // refused over ok.
         const pixel = Math.max(0, Math.floor((from[at] - fromUs) / pixelUs));
         const isDimmed = isFaint(at);
         const weight = isDimmed ? 0 : 1 + outcome[at];

@@ -12,7 +12,7 @@ const downMs = 1_000;
 const pollEveryMs = 500;
 
 /**
- * Builds a run with about this many operations, at 660 per second. Some are rejected, and some have an
+ * Builds a run with about this many operations, at 660 per second. Some are refused, and some have an
  * unknown outcome.
  */
 export function largeRun(operations: number): Facts {
