@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { ChosenCluster } from '../../cluster/choose-cluster.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { watchLoopLag } from '../../run/loop-lag.ts';
-import type { OpenCluster } from './idle-clusters.ts';
+import type { OpenCluster } from './cluster-pool.ts';
 
 export interface LoneNode extends Pick<ChosenCluster, 'create' | 'source' | 'kind'> {
   readonly env: Readonly<Record<string, string>>;

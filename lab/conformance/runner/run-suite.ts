@@ -6,7 +6,7 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import type { Feature } from '../../formats/history/features.ts';
 import { askUntilSure, holdAgainstNode, labKeepsUp, skippedCase, type CaseReport } from './run-case.ts';
 import type { Commands } from '../harness/commands.ts';
-import { IdleClusters, type OpenCluster } from './idle-clusters.ts';
+import { IdleClusters, type OpenCluster } from './cluster-pool.ts';
 import { inSpiteOfLoad, learnFrom, NodeNotTestable } from './learn-from.ts';
 import { learnCommands } from '../harness/learn.ts';
 import { withoutFeatures } from '../harness/outcome.ts';

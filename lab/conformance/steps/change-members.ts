@@ -9,7 +9,7 @@ import { judgeNewVoters } from '../../check/invariants/judge-changes.ts';
 import { toldOf, type VoterConfig } from '../../check/invariants/quorums.ts';
 import { changesTo, votingIn, type MemberLists } from './configurations.ts';
 import { ProvedMistake } from './proved-mistake.ts';
-import type { RightPeers } from './right-peers.ts';
+import type { RightPeers } from './correct-peers.ts';
 import type { Receivers } from './steps.ts';
 
 /** A right node applies at once what is committed, if the machine has time for it. */

@@ -4,8 +4,8 @@ import { ifSilent } from '../harness/outcome.ts';
 import { valueIn } from '../harness/client.ts';
 import { realNode } from '../harness/settings.ts';
 import type { Outcome } from '../../run/client/outcome.ts';
-import type { ClientAnswers } from './client-answers.ts';
-import type { RightPeers } from './right-peers.ts';
+import type { ClientAnswers } from './client-history.ts';
+import type { RightPeers } from './correct-peers.ts';
 import type { StepOf } from './steps.ts';
 
 /** A write of a client, which may be sent several times as one request. */

@@ -17,7 +17,7 @@ import type { Harness } from '../harness/harness.ts';
 import { isQuorum, type VoterConfig } from '../../check/invariants/quorums.ts';
 import { isUpToDate } from '../../check/invariants/term-log.ts';
 import { isVoterIn, votingIn } from './configurations.ts';
-import type { RightPeers } from './right-peers.ts';
+import type { RightPeers } from './correct-peers.ts';
 import type { StepOf } from './steps.ts';
 
 /** A right node leads within this time if the machine has time for it. */

@@ -4,7 +4,7 @@
  */
 import { withoutDiskFaults, type Skip } from '../../support/check-outcome.ts';
 import { LabError } from '../../support/lab-error.ts';
-import { IdleClusters } from '../../conformance/runner/idle-clusters.ts';
+import { IdleClusters } from '../../conformance/runner/cluster-pool.ts';
 import { LoneNodes, type LoneNode } from '../../conformance/runner/lone-nodes.ts';
 import { usualSettings } from '../../conformance/harness/settings.ts';
 import { gradedNode } from './node-under-test.ts';

@@ -8,7 +8,7 @@ import type { Lesson } from './lesson.ts';
 import { NodeClients } from './node-clients.ts';
 import { NodeElections } from './node-elections.ts';
 import { ProvedMistake } from './proved-mistake.ts';
-import { RightPeers } from './right-peers.ts';
+import { RightPeers } from './correct-peers.ts';
 import type { Step, StepOf } from './steps.ts';
 
 const keys = ['x', 'y'] as const;

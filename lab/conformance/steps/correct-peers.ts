@@ -11,11 +11,11 @@ import type { Harness } from '../harness/harness.ts';
 import { HeardCommits } from '../../check/invariants/heard-commits.ts';
 import { isQuorum, type VoterConfig } from '../../check/invariants/quorums.ts';
 import { isUpToDate } from '../../check/invariants/term-log.ts';
-import { ClientAnswers } from './client-answers.ts';
+import { ClientAnswers } from './client-history.ts';
 import { isVoterIn, votingIn } from './configurations.ts';
 import type { Lesson } from './lesson.ts';
 import { ProvedMistake } from './proved-mistake.ts';
-import { RightLeader } from './right-leader.ts';
+import { RightLeader } from './replicator.ts';
 import { StalledDisk } from './stalled-disk.ts';
 import type { Receivers, StepOf } from './steps.ts';
 

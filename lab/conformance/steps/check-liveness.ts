@@ -12,8 +12,8 @@ import { membershipIn } from '../../run/client/cluster-client.ts';
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
 import { isUpToDate } from '../../check/invariants/term-log.ts';
 import { changeByPeer, mustGoBy, mustLeaveJoint } from './change-members.ts';
-import type { Player } from './player.ts';
-import type { RightPeers } from './right-peers.ts';
+import type { Player } from './step-executor.ts';
+import type { RightPeers } from './correct-peers.ts';
 
 const keys = ['x', 'y'] as const;
 const askingMax = 2;
