@@ -12,12 +12,12 @@ import { parseArgs } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import type { NodeChoice } from '../lab/cluster/choose-cluster.ts';
 import { chooseNode } from '../lab/course/choose-node.ts';
-import { LabError } from '../lab/support/lab-error.ts';
 import { LoneNodes } from '../lab/conformance/runner/lone-nodes.ts';
-import { replayCase } from '../lab/conformance/reproducer/replay-case.ts';
+import { testCaseOf } from '../lab/conformance/reproducer/replay.ts';
 import { readReproducer, type Reproducer } from '../lab/conformance/reproducer/reproducer.ts';
-import { SmallTestRunner, type Play } from '../lab/conformance/steps/runner.ts';
-import { supplyFor } from '../lab/conformance/steps/lesson.ts';
+import type { CheckName } from '../lab/conformance/harness/outcome.ts';
+import type { TestResult } from '../lab/conformance/runner/test-result.ts';
+import { TestRunner } from '../lab/conformance/runner/test-runner.ts';
 import { home, median, writeResults } from './session.ts';
 
 /** A default run may catch them (docs/power.md), and the search was not made with them, but for the last five. */
@@ -63,24 +63,24 @@ function lab(...argv: readonly string[]): void {
 type Choice = Omit<NodeChoice, 'cluster'>;
 
 /** No plays for a node that lacks the feature for a step. */
-async function playTimes(test: Reproducer, of: Choice): Promise<readonly Play[]> {
+async function playTimes(test: Reproducer, of: Choice): Promise<readonly TestResult<CheckName>[]> {
   const isRight = of.mutant === undefined;
   const chosen = await chooseNode({ cluster: 'process', ...of }, () => undefined);
   const node = { ...chosen, env: {} };
   await using nodes = await LoneNodes.prepare(node);
-  await using runner = new SmallTestRunner(nodes, supplyFor(test.steps));
+  await using runner = new TestRunner(nodes);
   const [first] = test.steps;
-  const play = (): Promise<Play> =>
-    first?.do === 'question' ? replayCase(first.name, node) : runner.play(test);
-  const plays: Play[] = [];
+  const play = (): Promise<TestResult<CheckName>> =>
+    runner.run(testCaseOf(test), { confirms: first?.do === 'question' });
+  const plays: TestResult<CheckName>[] = [];
   while (plays.length < times) {
     const busy = isRight && plays.length > 0 ? new Worker('for (;;);', { eval: true }) : undefined;
     const ended = await Promise.allSettled(Array.from({ length: atATime }, play));
     await busy?.terminate();
     for (const one of ended) {
-      if (one.status === 'fulfilled') plays.push(one.value);
-      else if (one.reason instanceof LabError && one.reason.code === 'usage') return [];
-      else throw one.reason;
+      if (one.status === 'rejected') throw one.reason;
+      if (one.value.outcome === 'skipped' && one.value.skipCause === 'node') return [];
+      plays.push(one.value);
     }
   }
   return plays;
@@ -97,7 +97,7 @@ const rightNodes: Readonly<Record<string, Choice>> = {
 
 async function measureTest(test: Reproducer, mutant: string) {
   const wrongPlays = await playTimes(test, { mutant });
-  const rightOutcomes: Record<string, readonly Play['outcome'][]> = {};
+  const rightOutcomes: Record<string, readonly TestResult['outcome'][]> = {};
   for (const [name, node] of Object.entries(rightNodes)) {
     rightOutcomes[name] = (await playTimes(test, node)).map(({ outcome }) => outcome);
   }
@@ -139,8 +139,8 @@ for (const name of values.only.split(',')) {
 }
 
 const tests = all.flatMap(({ test, shrinkSeconds = 0 }) => (test ? { ...test, shrinkSeconds } : []));
-const failures = (outcomes: readonly Play['outcome'][]) =>
-  outcomes.filter((each) => each === 'broken').length;
+const failures = (outcomes: readonly TestResult['outcome'][]) =>
+  outcomes.filter((each) => each === 'failed').length;
 const sure = tests.filter(
   ({ steps, wrongOutcomes }) => steps <= stepsMax && failures(wrongOutcomes) === times,
 );
@@ -154,5 +154,6 @@ console.table({
   'ms of one play, median': median(tests.map(({ playMs }) => playMs)),
   'plays of right nodes': rightOutcomes.length,
   'of these failed': failures(rightOutcomes),
-  'of these undecided': rightOutcomes.filter((outcome) => outcome === 'undecided').length,
+  'of these undecided': rightOutcomes.filter((outcome) => outcome === 'inconclusive' || outcome === 'skipped')
+    .length,
 });

@@ -6,8 +6,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { mutantNamed } from '../lab/support/mutants.ts';
 import { loneSimulatedNode } from '../lab/sim/rules.ts';
 import { readReproducer } from '../lab/conformance/reproducer/reproducer.ts';
-import { SmallTestRunner } from '../lab/conformance/steps/runner.ts';
-import { supplyFor } from '../lab/conformance/steps/lesson.ts';
+import { replayOn } from '../lab/conformance/reproducer/replay.ts';
 
 let folder: string;
 beforeAll(async () => {
@@ -25,10 +24,8 @@ test('the small tests in the examples of issues', async () => {
     const small = await readReproducer(file);
     for (const mutant of ['always-truncates', 'stale-reads', 'never-truncates', undefined]) {
       const node = { seed: 1, mutant: mutant === undefined ? undefined : mutantNamed(mutant) };
-      await using runner = new SmallTestRunner({ open: loneSimulatedNode(node) }, supplyFor(small.steps));
-      const play = await runner.play(small);
-      if (play.outcome !== 'kept')
-        found.push(`${mutant}: ${'mistake' in play ? play.mistake : play.outcome}`);
+      const play = await replayOn({ open: loneSimulatedNode(node) }, small, { times: 1 });
+      if (play.outcome !== 'passed') found.push(`${mutant}: ${'rule' in play ? play.rule : play.outcome}`);
     }
   }
   expect(found).toEqual([

@@ -23,9 +23,9 @@ describe('the page of the rules', () => {
   test.each(found.map(([, mutant = '', , , , question = '']) => ({ mutant, question })))(
     '$mutant fails $question',
     async ({ mutant, question }) => {
-      const questions = all.filter(({ name }) => name === question);
-      const answers = await runCasesInVirtualTime({ seed: 1, mutant: mutantNamed(mutant), questions });
-      expect(answers.map(({ outcome }) => outcome)).toEqual(['broken']);
+      const cases = all.filter(({ name }) => name === question);
+      const answers = await runCasesInVirtualTime({ seed: 1, mutant: mutantNamed(mutant), cases });
+      expect(answers.map(({ outcome }) => outcome)).toEqual(['failed']);
     },
   );
 });

@@ -24,13 +24,13 @@ test.each([
   ['toPassSmallTest', 'toPassReproducer'],
 ])('the matcher %s behaves like %s', (oldName, name) => {
   // A suite without results is inconclusive for one matcher, and the wrong kind of value for the other.
-  const matchers = expect(new ConformanceResults([], ''));
+  const matchers = expect(new ConformanceResults([], 3, ''));
   expect(member(matchers, name)).toThrow(name);
   expect(member(matchers, oldName)).toThrow(name);
 });
 
 test('the verdict of a result keeps its released values', () => {
-  const results = new ConformanceResults([], '');
+  const results = new ConformanceResults([], 3, '');
   expect([results.outcome, member(results, 'verdict')]).toEqual(['inconclusive', 'undecided']);
 });
 

@@ -1,6 +1,6 @@
 /** A `rules.json` with every field that the lab may write. */
 import { withoutDiskFaults } from '../../lab/support/check-outcome.ts';
-import { skippedCase, type CaseReport } from '../../lab/conformance/runner/run-case.ts';
+import type { TestResult } from '../../lab/conformance/runner/test-result.ts';
 import type { TranscriptEntry } from '../../lab/conformance/harness/transcript.ts';
 import { selectCases } from '../../lab/conformance/cases/all-cases.ts';
 import { suiteToJson } from '../../lab/conformance/report/render-results.ts';
@@ -10,24 +10,32 @@ const line: Required<TranscriptEntry> = {
   ...{ atMs: 0, from: 'n1', to: 'n2', says: '', kind: 'call', topic: 'election' },
   ...{ isPreVote: true, isLost: true },
 };
-const evidence = { expected: '', seen: '', conversation: [line] };
-const passed = { outcome: 'kept', examined: examinedOf({ peerMessages: 1 }) } as const;
+const evidence = { expected: '', seen: '', transcript: [line] };
+const passed = { outcome: 'passed', examined: examinedOf({ peerMessages: 1 }) } as const;
 const skip = withoutDiskFaults('');
 
-const answers = selectCases('one-vote').flatMap((question): CaseReport[] => {
-  const { rule } = question;
-  const about = { question, ms: 0, conversation: [line] };
+const answers = selectCases('one-vote').flatMap((testCase): TestResult[] => {
+  const { rule } = testCase;
+  const about = { testCase, ms: 0, transcript: [line] };
   return [
     { ...about, ...passed },
-    { ...about, ...evidence, outcome: 'broken', rule, isAside: true, ownResult: passed },
-    { ...about, outcome: 'not-set-up', step: '', seen: '', wasBusy: false, owed: rule },
-    { ...about, ...skippedCase({ skip, skipCause: 'disk-faults' }) },
+    {
+      ...about,
+      ...evidence,
+      outcome: 'failed',
+      rule,
+      isTimingIndependent: false,
+      stepsRun: 1,
+      ownResult: passed,
+    },
+    { ...about, outcome: 'inconclusive', precondition: '', seen: '', wasOverloaded: false, requiredBy: rule },
+    { ...about, outcome: 'skipped', skipped: skip, skipCause: 'disk-faults' },
   ];
 });
 
 export const rulesJson = JSON.parse(
   suiteToJson(answers, {
-    ...{ held: 1, undecided: [], examined: passed.examined, skipped: skip, skippedDiskSteps: skip },
+    ...{ passed: 1, inconclusive: [], examined: passed.examined, skipped: skip, skippedDiskSteps: skip },
     failure: { seed: 1, rule: 'one-vote-a-term', steps: [], ...evidence },
   }),
 ) as { readonly answers: readonly { readonly outcome: string }[] };

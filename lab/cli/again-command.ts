@@ -9,7 +9,7 @@ import { clusterKindForSuite } from '../conformance/runner/test-node.ts';
 import { renderNotTestable } from '../conformance/report/render-results.ts';
 import { absentPeers } from '../conformance/steps/absent-peers.ts';
 import { caseNamed } from '../conformance/reproducer/replay-case.ts';
-import { replayReproducer, timesUsual } from '../conformance/reproducer/replay.ts';
+import { replayReproducer, testCaseOf, timesUsual } from '../conformance/reproducer/replay.ts';
 import {
   exitCodeOfPlays,
   playsToJunit,
@@ -18,7 +18,8 @@ import {
   type PlayedFile,
 } from '../conformance/report/render-reproducer.ts';
 import { readReproducer, type Reproducer } from '../conformance/reproducer/reproducer.ts';
-import type { Play } from '../conformance/steps/runner.ts';
+import type { CheckName } from '../conformance/harness/outcome.ts';
+import { resultWithoutRun, type TestResult } from '../conformance/runner/test-result.ts';
 import { chosenNode, type NamedNode } from './chosen-node.ts';
 import { interruptSignal } from './interrupt.ts';
 import { clusterOption, numberOption } from './option-values.ts';
@@ -94,7 +95,7 @@ async function playFile(
   { choice, env }: NamedNode,
   { times, cluster }: ReproducerOptions,
   signal: AbortSignal,
-): Promise<Play> {
+): Promise<TestResult<CheckName>> {
   const node = await chooseNode(
     { ...choice, cluster: clusterKindForSuite(choice.image, cluster) },
     say,
@@ -105,6 +106,11 @@ async function playFile(
     return await replayReproducer(test, { ...node, env }, { times, signal });
   } catch (error) {
     if (!(error instanceof NodeNotTestable)) throw error;
-    return { ms: 0, conversation: error.conversation, outcome: 'undecided', why: renderNotTestable(error) };
+    return resultWithoutRun(testCaseOf(test), {
+      outcome: 'inconclusive',
+      precondition: 'n1 runs',
+      seen: renderNotTestable(error),
+      wasOverloaded: error.wasOverloaded,
+    });
   }
 }

@@ -154,8 +154,8 @@ function notTested(skips: ReadonlyMap<string, Skip>): string {
 async function isMended(mistake: FoundMistake, node: LoneNode, signal: AbortSignal): Promise<boolean> {
   const began = performance.now();
   const play = await replayReproducer(mistake.test, node, { signal }).catch(leaveToItems);
-  if (play?.outcome === 'kept') await forgetMistake(mistake);
-  if (play?.outcome !== 'broken') return true;
+  if (play?.outcome === 'passed') await forgetMistake(mistake);
+  if (play?.outcome !== 'failed') return true;
   tell(`\nA mistake of the last drill is still there:\n${renderSteps(mistake.test)}`);
   tell(`${renderPlay(play, performance.now() - began)}\n\n  ${labCommand} replay ${shellWord(mistake.file)}`);
   return false;

@@ -9,7 +9,7 @@ import { randomSeed } from '../formats/plan/draw-plan.ts';
 import { replaceFile } from '../support/replace-file.ts';
 import { failedCases, exitCodeOf } from '../conformance/runner/suite-result.ts';
 import { resultsPage } from '../conformance/report/html.ts';
-import type { CaseReport } from '../conformance/runner/run-case.ts';
+import { resultWithoutRun, type TestResult } from '../conformance/runner/test-result.ts';
 import { NodeNotTestable } from '../conformance/runner/learn-from.ts';
 import { nodesAtATime, testNode, clusterKindForSuite } from '../conformance/runner/test-node.ts';
 import { LoneNodes, type LoneNode } from '../conformance/runner/lone-nodes.ts';
@@ -95,11 +95,11 @@ async function rules(options: RulesOptions): Promise<number> {
   const again = [labCommand, 'rules', ...sameNode(options, options.env), ...cluster].join(' ');
   const began = performance.now();
   const node = { ...chosen, env: options.env };
-  const answers: CaseReport[] = [];
+  const answers: TestResult[] = [];
   let isAskable = true;
   try {
     if (questions.length > 0)
-      for await (const answer of testNode(node, { questions, signal: interrupt.signal })) {
+      for await (const answer of testNode(node, { cases: questions, signal: interrupt.signal })) {
         answers.push(answer);
         tell(renderCaseLine(answer));
       }
@@ -120,7 +120,7 @@ async function rules(options: RulesOptions): Promise<number> {
           record: nodeRecord(choice, chosen, options.env),
           interrupted: interrupt.signal,
         });
-  const plays = drawn?.plays;
+  const plays = drawn?.summary;
   const { cmd, course, image, mutant } = options;
   const files = {
     'rules.html': resultsPage(answers, cmd ?? course ?? image ?? mutant ?? 'the reference node', plays),
@@ -129,7 +129,7 @@ async function rules(options: RulesOptions): Promise<number> {
   };
   for (const name of resultFiles) await replaceFile(join(options.out, name), files[name]);
   const reproducerFile = join(options.out, 'small-test.json');
-  if (drawn?.found !== undefined) await writeReproducer(reproducerFile, drawn.found);
+  if (drawn?.reproducer !== undefined) await writeReproducer(reproducerFile, drawn.reproducer);
   if (options.json) process.stdout.write(files['rules.json']);
   else if (isAskable) {
     if (answers.length > 0) tell(`\n${renderSuiteResult(answers, again)}`);
@@ -142,12 +142,12 @@ async function rules(options: RulesOptions): Promise<number> {
 
 function notRun(
   questions: readonly TestCase[],
-  answers: readonly CaseReport[],
-  { why: seen, wasBusy }: NodeNotTestable,
-): CaseReport[] {
-  const result = { ms: 0, conversation: [], outcome: 'not-set-up', step: 'n1 runs', seen, wasBusy } as const;
-  const left = questions.filter(({ name }) => !answers.some(({ question }) => question.name === name));
-  return left.map((question) => ({ question, ...result }));
+  answers: readonly TestResult[],
+  { why: seen, wasOverloaded }: NodeNotTestable,
+): TestResult[] {
+  const result = { outcome: 'inconclusive', precondition: 'n1 runs', seen, wasOverloaded } as const;
+  const left = questions.filter(({ name }) => !answers.some(({ testCase }) => testCase.name === name));
+  return left.map((testCase) => resultWithoutRun(testCase, result));
 }
 
 /** Until the time is over, the node shows a mistake, or the user has seen enough. */
@@ -163,6 +163,6 @@ async function playFor(
     return await fuzz(nodes, { ...options, atATime: nodesAtATime(node), signal });
   } catch (error) {
     if (!(error instanceof NodeNotTestable)) throw error;
-    return { plays: summaryOf({ passed: [], undecided: [error.message] }), found: undefined };
+    return { summary: summaryOf({ passed: [], inconclusive: [error.message] }), reproducer: undefined };
   }
 }

@@ -1,41 +1,44 @@
-/** The questions take no habit for a rule: a right node keeps them all that shares no habit with the others here. */
+/**
+ * The test cases require only Raft, not the design of our own nodes: a correct node with different design
+ * choices passes.
+ */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { chooseCluster } from '../cluster/choose-cluster.ts';
-import type { CaseReport } from './runner/run-case.ts';
+import type { TestResult } from './runner/test-result.ts';
+import { failedCases } from './runner/suite-result.ts';
 import { testNode } from './runner/test-node.ts';
 import type { TestCase } from './harness/test-case.ts';
 import { renderSuiteResult } from './report/render-results.ts';
 
 const limitMs = 600_000;
-/** The others need a feature that this node lacks, or root. */
+/** The remaining test cases need root, or a feature that this node does not have. */
 const passedMin = 95;
-const isThere = process.platform === 'linux' && spawnSync('python3', ['--version']).status === 0;
-if (!isThere)
+const canRun = process.platform === 'linux' && spawnSync('python3', ['--version']).status === 0;
+if (!canRun)
   process.stderr.write(
-    '\nSKIPPED: the node of another design was not asked: it needs Linux and python3.\n\n',
+    '\nSKIPPED: the node with a different design was not tested, because it needs Linux and python3.\n\n',
   );
 
-(isThere ? test : test.skip).each(['', 'takes-one-entry', 'votes-in-the-old-term', 'commits-to-its-end'])(
-  'a right node of another design keeps every rule %s',
-  async (habit) => {
-    const command = `python3 ${join(import.meta.dirname, 'testdata/other-design.py')} ${habit}`;
+(canRun ? test : test.skip).each(['', 'takes-one-entry', 'votes-in-the-old-term', 'commits-to-its-end'])(
+  'a correct node with a different design passes %s',
+  async (variant) => {
+    const command = `python3 ${join(import.meta.dirname, 'testdata/other-design.py')} ${variant}`;
     const node = await chooseCluster({ cluster: 'process', cmd: command }, () => undefined);
-    let passed = 0;
-    const broken = async (questions?: readonly TestCase[]): Promise<CaseReport[]> => {
-      const found: CaseReport[] = [];
-      for await (const asked of testNode({ ...node, env: {} }, questions && { questions })) {
-        if (asked.outcome === 'kept') passed += 1;
-        if (asked.outcome === 'broken' && asked.question.isAdvice !== true) found.push(asked);
-      }
-      return found;
+    const run = async (cases?: readonly TestCase[]): Promise<TestResult[]> => {
+      const results: TestResult[] = [];
+      for await (const result of testNode({ ...node, env: {} }, { cases })) results.push(result);
+      return results;
     };
-    const first = await broken();
-    expect(passed).toBeGreaterThan(passedMin);
-    // On a busy machine a right node may be too late once. It has no reason to fail the same question again.
-    const again = first.length === 0 ? [] : await broken(first.map(({ question }) => question));
-    expect(again.map((asked) => renderSuiteResult([asked], 'raft-lab'))).toEqual([]);
+    const results = await run();
+    expect(results.filter(({ outcome }) => outcome === 'passed').length).toBeGreaterThan(passedMin);
+    const failed = failedCases(results).map(({ testCase }) => testCase);
+    if (failed.length === 0) return;
+    // On an overloaded machine a correct node may miss a timeout once. A rerun must then pass, not merely not fail.
+    process.stderr.write(`RETRIED: other-design ${variant}: ${failed.map(({ name }) => name).join(', ')}\n`);
+    const notPassed = (await run(failed)).filter(({ outcome }) => outcome !== 'passed');
+    expect(notPassed.map((result) => renderSuiteResult([result], 'raft-lab'))).toEqual([]);
   },
   limitMs,
 );

@@ -3,7 +3,8 @@ import type { Skip } from '../support/check-outcome.ts';
 import { chooseNode, requireReadable } from '../course/choose-node.ts';
 import { usage } from '../support/lab-error.ts';
 import { exitCodeOf } from '../conformance/runner/suite-result.ts';
-import type { CaseReport } from '../conformance/runner/run-case.ts';
+import type { TestResult } from '../conformance/runner/test-result.ts';
+import { toStoredCaseResult, type StoredCaseResult } from '../conformance/runner/stored-result.ts';
 import { NodeNotTestable } from '../conformance/runner/learn-from.ts';
 import { testNode, clusterKindForSuite } from '../conformance/runner/test-node.ts';
 import type { LoneNode } from '../conformance/runner/lone-nodes.ts';
@@ -22,23 +23,24 @@ export interface ConformanceSettings extends Pick<
 
 /** A node's answers, for `toPassConformanceTests`. */
 export class ConformanceResults {
-  readonly #answers: readonly CaseReport[];
-  readonly #again: string;
+  readonly #answers: readonly StoredCaseResult[];
+  readonly #exitCode: 0 | 1 | 3;
+  readonly #report: string;
 
-  /** @param again the command that asks this node again */
-  constructor(answers: readonly CaseReport[], again: string) {
+  constructor(answers: readonly StoredCaseResult[], exitCode: 0 | 1 | 3, report: string) {
     this.#answers = answers;
-    this.#again = again;
+    this.#exitCode = exitCode;
+    this.#report = report;
   }
 
   /** `failed` if a test case failed, and `inconclusive` if none failed but the suite did not pass either. */
   get outcome(): 'passed' | 'failed' | 'inconclusive' {
-    return ({ 0: 'passed', 1: 'failed', 3: 'inconclusive' } as const)[exitCodeOf(this.#answers)];
+    return ({ 0: 'passed', 1: 'failed', 3: 'inconclusive' } as const)[this.#exitCode];
   }
 
   /** @deprecated Use `outcome`. */
   get verdict(): 'kept' | 'broken' | 'undecided' {
-    return ({ 0: 'kept', 1: 'broken', 3: 'undecided' } as const)[exitCodeOf(this.#answers)];
+    return ({ 0: 'kept', 1: 'broken', 3: 'undecided' } as const)[this.#exitCode];
   }
 
   /** The test cases that did not run. They fail `toPassConformanceTests` only if no other one ran. */
@@ -49,7 +51,7 @@ export class ConformanceResults {
   }
 
   toString(): string {
-    return renderSuiteResult(this.#answers, this.#again);
+    return this.#report;
   }
 }
 
@@ -59,13 +61,17 @@ export async function runConformanceTests({
   ...settings
 }: ConformanceSettings = {}): Promise<ConformanceResults> {
   const questions = selectCases(only);
-  const answers: CaseReport[] = [];
+  const answers: TestResult[] = [];
   await withLoneNode(settings, async (node, signal) => {
-    for await (const answer of testNode(node, { questions, signal })) answers.push(answer);
+    for await (const answer of testNode(node, { cases: questions, signal })) answers.push(answer);
   });
   // Jest prints nothing for a test that passes.
   for (const paragraph of renderSkipped(answers)) process.stderr.write(`runConformanceTests: ${paragraph}\n`);
-  return new ConformanceResults(answers, 'npx raft-lab rules');
+  return new ConformanceResults(
+    answers.map(toStoredCaseResult),
+    exitCodeOf(answers),
+    renderSuiteResult(answers, 'npx raft-lab rules'),
+  );
 }
 
 /** Builds the node for `work`, in which the lab plays its peers. The signal ends it before Jest ends the test. */

@@ -3,17 +3,19 @@ import type { Skip } from '../support/check-outcome.ts';
 import { replayReproducer as replayAgainst } from '../conformance/reproducer/replay.ts';
 import { renderPlay, renderSteps } from '../conformance/report/render-reproducer.ts';
 import { readReproducer, type Reproducer } from '../conformance/reproducer/reproducer.ts';
-import type { Play } from '../conformance/steps/runner.ts';
+import { toStoredReplayResult, type StoredReplayResult } from '../conformance/runner/stored-result.ts';
 import { withLoneNode, type ConformanceSettings } from './ask-rules.ts';
 
 /** The result of a small test, for `toPassReproducer`. */
 export class ReproducerResult {
   readonly #test: Reproducer;
-  readonly #play: Play;
+  readonly #play: StoredReplayResult;
+  readonly #report: string;
 
-  constructor(test: Reproducer, play: Play) {
+  constructor(test: Reproducer, play: StoredReplayResult, report: string) {
     this.#test = test;
     this.#play = play;
+    this.#report = report;
   }
 
   /** `failed` if the node still has the bug, and `inconclusive` if the steps could not be run. */
@@ -22,7 +24,7 @@ export class ReproducerResult {
   }
 
   /** @deprecated Use `outcome`. */
-  get verdict(): Play['outcome'] {
+  get verdict(): StoredReplayResult['outcome'] {
     return this.#play.outcome;
   }
 
@@ -32,7 +34,7 @@ export class ReproducerResult {
   }
 
   toString(): string {
-    return `${renderSteps(this.#test)}\n${renderPlay(this.#play, this.#play.ms)}`;
+    return `${renderSteps(this.#test)}\n${this.#report}`;
   }
 }
 
@@ -46,5 +48,5 @@ export async function replayReproducer(
 ): Promise<ReproducerResult> {
   const test = await readReproducer(file);
   const play = await withLoneNode(settings, (node, signal) => replayAgainst(test, node, { signal }));
-  return new ReproducerResult(test, play);
+  return new ReproducerResult(test, toStoredReplayResult(play), renderPlay(play, play.ms));
 }

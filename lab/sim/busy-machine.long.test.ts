@@ -1,13 +1,20 @@
-/** The questions in virtual time, while the lab, the links and the disk are late as on a busy machine. */
+/**
+ * Runs the conformance suite in virtual time, with the delays of an overloaded machine in the lab, the
+ * network and the disk.
+ */
 import { expect, test } from '@jest/globals';
 import { seededRandom } from '@raft-lab/workloads';
 import type { PeerEvents } from '../cluster/played-peers.ts';
-import { ask } from '../conformance/runner/run-suite.ts';
+import { questions } from '../conformance/cases/all-cases.ts';
+import { runSuite } from '../conformance/runner/run-suite.ts';
+import { TestRunner } from '../conformance/runner/test-runner.ts';
 import { renderSuiteResult } from '../conformance/report/render-results.ts';
 import { realConditions } from './world/conditions.ts';
 import { SimCluster } from './world/sim-cluster.ts';
 
 const seeds = Array.from({ length: 20 }, (_, i) => i + 1);
+/** The delays make some test cases inconclusive. If most were, the absence of failures would prove nothing. */
+const passedMin = 0.75 * questions.length;
 
 const busy = {
   ...realConditions,
@@ -17,12 +24,11 @@ const busy = {
   disk: { ...realConditions.disk, slow: 0.05, slowMsMax: 300 },
 };
 
-test.each(seeds)('a right node on a busy machine breaks no rule (seed %i)', async (seed) => {
+test.each(seeds)('a correct node on an overloaded machine fails no test case (seed %i)', async (seed) => {
   const random = seededRandom(seed);
-  /** The lab wakes up late: often by a little, sometimes by more than an election takes. */
+  /** The lab's timers fire late: usually by a little, sometimes by more than an election timeout. */
   const lateMs = (): number => (random.chance(1 / 8) ? random.int(20, 800) : random.int(0, 10));
-  const broken = [];
-  const asking = ask({
+  await using runner = new TestRunner({
     open: ({ nodes, voters, snapshotEntries, ...settings }) => {
       const conditions = { ...busy, snapshotEntries };
       const cluster = new SimCluster({
@@ -39,22 +45,25 @@ test.each(seeds)('a right node on a busy machine breaks no rule (seed %i)', asyn
       const { clock } = cluster;
       const sleep = clock.sleep.bind(clock);
       clock.sleep = (ms, signal) => sleep(ms + lateMs(), signal);
-      const play = cluster.playPeers.bind(cluster);
+      const listen = cluster.playPeers.bind(cluster);
       cluster.playPeers = (node, events) => {
-        /** The calls to each peer come late, and in order. */
+        /** RPCs to each peer are delayed, but not reordered. */
         const latest = new Map<string, Promise<unknown>>();
-        const onCall: PeerEvents['onCall'] = (to, call, answer) => {
-          const heard = Promise.all([latest.get(to), sleep(lateMs())]);
+        const onCall: PeerEvents['onCall'] = (to, call, respond) => {
+          const arrival = Promise.all([latest.get(to), sleep(lateMs())]);
           latest.set(
             to,
-            heard.then(() => events.onCall(to, call, answer)),
+            arrival.then(() => events.onCall(to, call, respond)),
           );
         };
-        return play(node, { ...events, onCall });
+        return listen(node, { ...events, onCall });
       };
       return Promise.resolve(cluster);
     },
   });
-  for await (const asked of asking) if (asked.outcome === 'broken') broken.push(asked);
-  expect(broken.map((asked) => renderSuiteResult([asked], 'raft-lab'))).toEqual([]);
+  const results = [];
+  for await (const result of runSuite(runner, questions)) results.push(result);
+  const failed = results.filter(({ outcome }) => outcome === 'failed');
+  expect(failed.map((result) => renderSuiteResult([result], 'raft-lab'))).toEqual([]);
+  expect(results.filter(({ outcome }) => outcome === 'passed').length).toBeGreaterThanOrEqual(passedMin);
 });

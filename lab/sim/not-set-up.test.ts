@@ -1,13 +1,14 @@
-/** A situation that cannot be set up is a finding if everything was there that a right node needs for it. */
+/**
+ * An unmet precondition is a failure if the node was given everything that a correct node needs to meet it.
+ */
 import { expect, test } from '@jest/globals';
 import type { Message } from '@raft-lab/node/core/messages.ts';
 import type { Mutation } from '@raft-lab/node/mutants/mutant.ts';
 import { hears, says } from '@raft-lab/node/mutants/wrong-core.ts';
 import { exitCodeOf } from '../conformance/runner/suite-result.ts';
-import { ask } from '../conformance/runner/run-suite.ts';
-import type { CaseReport } from '../conformance/runner/run-case.ts';
+import type { TestResult } from '../conformance/runner/test-result.ts';
 import { questions } from '../conformance/cases/all-cases.ts';
-import { loneSimulatedNode } from './rules.ts';
+import { runCasesInVirtualTime } from './rules.ts';
 
 const ignoresLargeEntries: Mutation = { parts: hears((message) => (isLarge(message) ? null : message)) };
 const sendsNoLargeEntries: Mutation = {
@@ -22,57 +23,57 @@ function isLarge(message: Message): boolean {
   return message.entries.some(({ payload }) => payload.kind === 'command' && payload.command.length > 10_000);
 }
 
-async function askAbout(mutation: Mutation, names: readonly string[], isBusy = false): Promise<CaseReport[]> {
-  const open = loneSimulatedNode({ seed: 1, mutant: { name: 'wrong', ...mutation } });
-  const asked: CaseReport[] = [];
-  const asking = ask({
-    questions: questions.filter(({ name }) => names.includes(name)),
-    async open(settings) {
-      const cluster = await open(settings);
-      return isBusy
-        ? Object.assign(cluster, { processorWaitMs: () => cluster.clock.nowNs() / 1e6 })
-        : cluster;
-    },
+function run(
+  mutation: Mutation,
+  names: readonly string[],
+  isOverloaded = false,
+): Promise<readonly TestResult[]> {
+  return runCasesInVirtualTime({
+    seed: 1,
+    mutant: { name: 'faulty', ...mutation },
+    cases: questions.filter(({ name }) => names.includes(name)),
+    wrapCluster: (cluster) =>
+      isOverloaded ? Object.assign(cluster, { processorWaitMs: () => cluster.clock.nowNs() / 1e6 }) : cluster,
   });
-  for await (const one of asking) asked.push(one);
-  return asked;
 }
 
-const shortly = (asked: CaseReport): unknown => [
-  asked.question.name,
-  asked.outcome === 'broken' ? asked.rule : asked.outcome,
+const summarize = (result: TestResult): unknown => [
+  result.testCase.name,
+  result.outcome === 'failed' ? result.rule : result.outcome,
 ];
 
-test('a follower that does not take a large value fails the question that needs one', async () => {
-  const [asked] = await askAbout(ignoresLargeEntries, ['long-log-survives-restart']);
-  expect(asked).toMatchObject({
-    outcome: 'broken',
+test('a follower that ignores large entries fails, and the report quotes its last message', async () => {
+  const [result] = await run(ignoresLargeEntries, ['long-log-survives-restart']);
+  const last = result?.transcript.findLast(({ from, kind }) => from === 'n1' && kind !== 'event');
+  expect(last).toBeDefined();
+  expect(result).toMatchObject({
+    outcome: 'failed',
     rule: 'takes-entries',
-    expected: 'n1 answers its leader n2',
+    expected: expect.stringContaining('n2'),
+    seen: expect.stringContaining(`"${last?.says}"`),
   });
-  expect(asked).toHaveProperty('seen', expect.stringContaining('the last that n1 said was "term'));
 });
 
-test('on a busy machine this proves nothing', async () => {
-  const [asked] = await askAbout(ignoresLargeEntries, ['long-log-survives-restart'], true);
-  expect(asked?.outcome).toBe('not-set-up');
+test('on an overloaded machine the same follower is inconclusive', async () => {
+  const [result] = await run(ignoresLargeEntries, ['long-log-survives-restart'], true);
+  expect(result).toMatchObject({ outcome: 'inconclusive', wasOverloaded: true });
 });
 
-test('a node whose commands the lab cannot learn is told so first, and asked what can be asked', async () => {
+test('if a command cannot be learned, the first test case fails and those that do not need the command still run', async () => {
   const names = ['leads-and-commits', 'long-log-survives-restart', 'log-survives-restart'];
-  expect((await askAbout(sendsNoLargeEntries, names)).map(shortly)).toEqual([
+  expect((await run(sendsNoLargeEntries, names)).map(summarize)).toEqual([
     ['leads-and-commits', 'leader-serves'],
-    ['long-log-survives-restart', 'not-set-up'],
-    ['log-survives-restart', 'kept'],
+    ['long-log-survives-restart', 'inconclusive'],
+    ['log-survives-restart', 'passed'],
   ]);
 });
 
-test('a node that never leads is asked about votes', async () => {
-  const answers = await askAbout(neverCampaigns, ['one-vote', 'applied-in-order', 'leads-and-commits']);
-  expect(answers.map(shortly)).toEqual([
+test('a node that never becomes leader is still tested on votes', async () => {
+  const results = await run(neverCampaigns, ['one-vote', 'applied-in-order', 'leads-and-commits']);
+  expect(results.map(summarize)).toEqual([
     ['leads-and-commits', 'voters-campaign'],
-    ['one-vote', 'kept'],
-    ['applied-in-order', 'not-set-up'],
+    ['one-vote', 'passed'],
+    ['applied-in-order', 'inconclusive'],
   ]);
-  expect(exitCodeOf(answers)).toBe(1);
+  expect(exitCodeOf(results)).toBe(1);
 });

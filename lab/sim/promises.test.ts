@@ -1,4 +1,4 @@
-/** The answers of a node are held against what becomes of them, whatever a question is about. */
+/** Responses to clients and operators are checked against the node's messages in every test case. */
 import { expect, test } from '@jest/globals';
 import type { ChangeAnswer, Effects, Input } from '@raft-lab/node/core/effects.ts';
 import type { NodeId } from '@raft-lab/node/core/ids.ts';
@@ -13,65 +13,65 @@ import { selectCases } from '../conformance/cases/all-cases.ts';
 import type { Harness } from '../conformance/harness/harness.ts';
 import { runCasesInVirtualTime } from './rules.ts';
 
-/** The rule that the node breaks in a scene which checks nothing by itself. */
-async function ruleBroken(ask: (scene: Harness) => Promise<void>, mutant?: Mutant): Promise<unknown> {
-  const questions = selectCases('equal-log-gets-vote').map((question) => ({ ...question, ask }));
-  const [asked] = await runCasesInVirtualTime({ seed: 1, questions, ...(mutant && { mutant }) });
-  return asked?.outcome === 'broken' ? asked.rule : asked?.outcome;
+/** Runs a function that asserts nothing itself. Returns the violated rule, or else the outcome. */
+async function violatedRule(run: (harness: Harness) => Promise<void>, mutant?: Mutant): Promise<unknown> {
+  const cases = selectCases('equal-log-gets-vote').map((testCase) => ({ ...testCase, run }));
+  const [result] = await runCasesInVirtualTime({ seed: 1, cases, mutant });
+  return result?.outcome === 'failed' ? result.rule : result?.outcome;
 }
 
-const wrong = (parts: ChangeParts): Mutant => ({ name: 'wrong', parts });
+const faulty = (parts: ChangeParts): Mutant => ({ name: 'faulty', parts });
 
-test('a write that was refused never appears, and one that was acknowledged is committed', async () => {
-  const ask = async (scene: Harness): Promise<void> => {
-    await scene.letLead();
-    scene.peers.fate = (_, call) => (carriesEntries(call) ? 'lost' : 'answered');
-    await scene.client.write('y', 'promised');
-    await scene.time.wait(100);
-    scene.peers.fate = () => 'answered';
-    await scene.time.wait(scene.time.patienceMs);
+test('a rejected write never appears in the log, and an acknowledged write is committed', async () => {
+  const run = async (harness: Harness): Promise<void> => {
+    await harness.electNode();
+    harness.peers.deliveryFilter = (_, call) => (carriesEntries(call) ? 'lost' : 'delivered');
+    await harness.client.write('y', 'promised');
+    await harness.time.wait(100);
+    harness.peers.deliveryFilter = () => 'delivered';
+    await harness.time.wait(harness.time.livenessTimeoutMs);
   };
-  expect(await ruleBroken(ask)).toBe('kept');
-  expect(await ruleBroken(ask, mutantNamed('early-ack'))).toBe('answered-when-committed');
-  expect(await ruleBroken(ask, mutantNamed('denies-appended'))).toBe('no-means-never');
+  expect(await violatedRule(run)).toBe('passed');
+  expect(await violatedRule(run, mutantNamed('early-ack'))).toBe('answered-when-committed');
+  expect(await violatedRule(run, mutantNamed('denies-appended'))).toBe('no-means-never');
 });
 
-test('a request that is sent again takes effect once', async () => {
-  const ask = async (scene: Harness): Promise<void> => {
-    await scene.letLeadAndCommit();
-    await scene.commit('x', 'once', 'c1/1');
-    await scene.commit('x', 'two');
-    await scene.commit('x', 'once', 'c1/1');
+test('a retried request takes effect once', async () => {
+  const run = async (harness: Harness): Promise<void> => {
+    await harness.electNodeAndCommit();
+    await harness.commit('x', 'once', 'c1/1');
+    await harness.commit('x', 'two');
+    await harness.commit('x', 'once', 'c1/1');
   };
-  expect(await ruleBroken(ask)).toBe('kept');
-  expect(await ruleBroken(ask, mutantNamed('applies-twice'))).toBe('retries-once');
+  expect(await violatedRule(run)).toBe('passed');
+  expect(await violatedRule(run, mutantNamed('applies-twice'))).toBe('retries-once');
 });
 
-test('a client is answered although its leader leads no more', async () => {
-  const ask = async (scene: Harness): Promise<void> => {
-    await scene.letLeadAndCommit();
-    const { index } = scene.peers.latestLog.last;
-    scene.peers.fate = (_, call) => (carriesEntries(call) ? 'lost' : 'answered');
-    void scene.client.write('x', 'one');
-    await scene.peers.hear('n1 sends the write', carriesEntries);
-    await scene.lead('n3', scene.peers.latestLog.copy(index)).write('x', 'two', 'three').commit();
+test('a client gets a response even if the leader is deposed', async () => {
+  const run = async (harness: Harness): Promise<void> => {
+    await harness.electNodeAndCommit();
+    const { index } = harness.peers.latestLog.last;
+    harness.peers.deliveryFilter = (_, call) => (carriesEntries(call) ? 'lost' : 'delivered');
+    void harness.client.write('x', 'one');
+    await harness.peers.waitForRpc('n1 sends the write', carriesEntries);
+    await harness.lead('n3', harness.peers.latestLog.copy(index)).write('x', 'two', 'three').commit();
   };
-  expect(await ruleBroken(ask)).toBe('kept');
+  expect(await violatedRule(run)).toBe('passed');
   expect(
-    await ruleBroken(
-      ask,
-      wrong(() => ({ atDeadline: 'silent' })),
+    await violatedRule(
+      run,
+      faulty(() => ({ atDeadline: 'silent' })),
     ),
   ).toBe('clients-answered');
 });
 
-/** Takes the node that it tells to lead for the leader from then on. */
+/** Reports the target of a leadership transfer as the leader, before it has been elected. */
 class TrustsSuccessor extends Raft {
   #successor: NodeId | null = null;
 
   override get status(): RaftStatus {
-    const told = super.status;
-    return { ...told, leader: this.#successor ?? told.leader };
+    const status = super.status;
+    return { ...status, leader: this.#successor ?? status.leader };
   }
 
   override step(input: Input, nowMs?: number): void {
@@ -80,12 +80,12 @@ class TrustsSuccessor extends Raft {
   }
 }
 
-/** Says that a change is done when it has appended it. */
-class AnswersAppendedChanges extends Raft {
-  #asked: number[] = [];
+/** Acknowledges a membership change as soon as it has appended it. */
+class AcknowledgesAppendedChanges extends Raft {
+  #pending: number[] = [];
 
   override step(input: Input, nowMs?: number): void {
-    if (input.kind === 'change') this.#asked.push(input.request);
+    if (input.kind === 'change') this.#pending.push(input.request);
     super.step(input, nowMs);
   }
 
@@ -93,24 +93,24 @@ class AnswersAppendedChanges extends Raft {
     const effects = super.takeEffects();
     const isBegun = effects.append?.entries.some(({ payload }) => payload.kind === 'configuration');
     if (isBegun !== true) return effects;
-    const changes = this.#asked.map((request): ChangeAnswer => ({ request, outcome: 'done' }));
-    this.#asked = [];
+    const changes = this.#pending.map((request): ChangeAnswer => ({ request, outcome: 'done' }));
+    this.#pending = [];
     return { ...effects, changes };
   }
 }
 
-test('an operator is told that something is done when it is', async () => {
-  const handOver = async (scene: Harness): Promise<void> => {
-    await scene.letLeadAndCommit();
-    await scene.client.requestTransfer('n3');
+test('an operator request is acknowledged only when it has completed', async () => {
+  const handOver = async (harness: Harness): Promise<void> => {
+    await harness.electNodeAndCommit();
+    await harness.client.requestTransfer('n3');
   };
-  expect(await ruleBroken(handOver)).toBe('kept');
-  expect(await ruleBroken(handOver, wrong(withCore(TrustsSuccessor)))).toBe('done-when-said');
-  const change = async (scene: Harness): Promise<void> => {
-    await scene.letLeadAndCommit();
-    scene.peers.fate = (_, call) => (carriesEntries(call) ? 'lost' : 'answered');
-    await changeMembers(scene, scene.settings.electionMs[0], ['n1', 'n2', 'n3', 'n4']);
+  expect(await violatedRule(handOver)).toBe('passed');
+  expect(await violatedRule(handOver, faulty(withCore(TrustsSuccessor)))).toBe('done-when-said');
+  const change = async (harness: Harness): Promise<void> => {
+    await harness.electNodeAndCommit();
+    harness.peers.deliveryFilter = (_, call) => (carriesEntries(call) ? 'lost' : 'delivered');
+    await changeMembers(harness, harness.settings.electionMs[0], ['n1', 'n2', 'n3', 'n4']);
   };
-  expect(await ruleBroken(change)).toBe('kept');
-  expect(await ruleBroken(change, wrong(withCore(AnswersAppendedChanges)))).toBe('done-when-said');
+  expect(await violatedRule(change)).toBe('passed');
+  expect(await violatedRule(change, faulty(withCore(AcknowledgesAppendedChanges)))).toBe('done-when-said');
 });

@@ -1,18 +1,21 @@
-/** No test case passes without evidence: a node that does nothing, or a machine that injects nothing, gets no pass. */
+/**
+ * No test case passes without evidence, neither for a node that does nothing nor on a machine that injects no
+ * faults.
+ */
 import { describe, expect, test } from '@jest/globals';
 import type { Message } from '@raft-lab/node/core/messages.ts';
 import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
 import { hears, says } from '@raft-lab/node/mutants/wrong-core.ts';
 import type { Cluster } from '../cluster/cluster.ts';
+import { withoutDiskFaults } from '../support/check-outcome.ts';
 import { LabError } from '../support/lab-error.ts';
 import { mutantNamed } from '../support/mutants.ts';
 import { exitCodeOf } from '../conformance/runner/suite-result.ts';
-import type { CaseReport } from '../conformance/runner/run-case.ts';
-import { ask } from '../conformance/runner/run-suite.ts';
+import type { TestResult } from '../conformance/runner/test-result.ts';
 import { needsDiskFaults, type TestCase } from '../conformance/harness/test-case.ts';
 import { selectCases, questions } from '../conformance/cases/all-cases.ts';
 import type { EndpointRequest } from '../cluster/adapters/endpoint.ts';
-import { loneSimulatedNode } from './rules.ts';
+import { runCasesInVirtualTime } from './rules.ts';
 import { withoutRoot } from './testdata/without-root.ts';
 
 interface Setup {
@@ -21,26 +24,21 @@ interface Setup {
   readonly labSyncsWrites?: boolean;
 }
 
-async function run(cases: readonly TestCase[], { mutant, change, labSyncsWrites }: Setup) {
-  const openSimulated = loneSimulatedNode({ seed: 1, mutant });
-  const open: typeof openSimulated = async (settings) => {
-    const cluster = await openSimulated(settings);
-    return change?.(cluster) ?? cluster;
-  };
-  const answers: CaseReport[] = [];
-  for await (const answer of ask({ questions: cases, open, labSyncsWrites })) answers.push(answer);
-  return answers;
+function run(cases: readonly TestCase[], { mutant, change, labSyncsWrites }: Setup) {
+  return runCasesInVirtualTime({ seed: 1, cases, mutant, wrapCluster: change, labSyncsWrites });
 }
 
-const namesOf = (answers: readonly CaseReport[], outcome: CaseReport['outcome']): string[] =>
-  answers.flatMap((answer) => (answer.outcome === outcome ? answer.question.name : [])).toSorted();
+const namesOf = (results: readonly TestResult[], outcome: TestResult['outcome']): string[] =>
+  results.flatMap((result) => (result.outcome === outcome ? result.testCase.name : [])).toSorted();
 const named = (...names: readonly string[]): TestCase[] => names.flatMap((name) => selectCases(name));
 
-/** What a node stops doing once a test case begins. The lab learns its commands before, so that every case runs. */
+/**
+ * A defect that becomes active when a test case starts. Probing happens before that, so every test case runs.
+ */
 interface Defect {
-  /** Changes a message of the node; null drops it. */
+  /** Changes a message that the node sends. Null drops it. */
   readonly sends?: (message: Message) => Message | null;
-  /** From such a message on, the node handles none. */
+  /** The node ignores the first matching message and all later messages. */
   readonly hangsAt?: (message: Message, term: number) => boolean;
   readonly rejects?: (request: EndpointRequest) => boolean;
 }
@@ -69,13 +67,13 @@ function runWithDefect(cases: readonly TestCase[], { sends, hangsAt, rejects }: 
     });
     return cluster;
   };
-  const activating = cases.map((question): TestCase => ({
-    ...question,
-    ask(scene) {
+  const activating = cases.map((testCase): TestCase => ({
+    ...testCase,
+    run(harness) {
       [isActive, hangs] = [true, false];
-      // A shorter wait for what never comes keeps this test fast.
-      Object.assign(scene.time, { patienceMs: 3 * scene.settings.electionMs[1] });
-      return question.ask(scene);
+      // A shorter liveness timeout keeps this test fast.
+      Object.assign(harness.time, { livenessTimeoutMs: 3 * harness.settings.electionMs[1] });
+      return testCase.run(harness);
     },
   }));
   return run(activating, { mutant: { name: 'defective', parts }, change });
@@ -93,15 +91,15 @@ describe('no test case passes for a node that', () => {
     ['serves /status, and sends nothing to its peers', { sends: () => null, rejects: allButStatus }],
     ['refuses everything', { sends: refusal, rejects: allButStatus }],
   ])('%s', async (_, defect) => {
-    const answers = await runWithDefect(questions, defect);
-    expect(answers).toHaveLength(questions.length);
-    expect(namesOf(answers, 'kept')).toEqual([]);
+    const results = await runWithDefect(questions, defect);
+    expect(results).toHaveLength(questions.length);
+    expect(namesOf(results, 'passed')).toEqual([]);
   });
 });
 
 test.each<[string, Defect, readonly string[]]>([
   [
-    'hangs at a message of an earlier term',
+    'hangs on a message of an earlier term',
     { hangsAt: (message, term) => 'term' in message && message.term < term },
     [
       'old-leader-refused',
@@ -145,7 +143,7 @@ test.each<[string, Defect, readonly string[]]>([
 ])('a node that %s passes no test case that depends on it', async (_, defect, names) => {
   const cases = questions.filter(({ name }) => names.includes(name));
   expect(cases).toHaveLength(names.length);
-  expect(namesOf(await runWithDefect(cases, defect), 'kept')).toEqual([]);
+  expect(namesOf(await runWithDefect(cases, defect), 'passed')).toEqual([]);
 });
 
 test('a node that takes no snapshot passes no test case about its own snapshots', async () => {
@@ -153,44 +151,44 @@ test('a node that takes no snapshot passes no test case about its own snapshots'
     ...['lagging-follower-brought-back', 'snapshot-keeps-configuration', 'own-snapshot-keeps-sessions'],
     ...['followers-at-snapshot-end-go-on', 'entries-behind-own-snapshot-stay'],
     'own-snapshot-and-log-make-state',
-  ).map((question) => ({ ...question, cluster: { ...question.cluster, snapshotEntries: 1_000 } }));
-  const answers = await runWithDefect(cases, { rejects: ({ path }) => path === '/snapshot' });
-  expect(namesOf(answers, 'not-asked')).toEqual(cases.map(({ name }) => name).toSorted());
+  ).map((testCase) => ({ ...testCase, cluster: { ...testCase.cluster, snapshotEntries: 1_000 } }));
+  const results = await runWithDefect(cases, { rejects: ({ path }) => path === '/snapshot' });
+  expect(namesOf(results, 'skipped')).toEqual(cases.map(({ name }) => name).toSorted());
 });
 
 describe('on a machine without disk faults', () => {
   const withDisks = questions.filter(({ cluster }) => cluster?.powerCuts === true);
   const needing = (labSyncsWrites: boolean): string[] =>
-    questions.flatMap((one) => (needsDiskFaults(one, labSyncsWrites) ? one.name : [])).toSorted();
+    questions.flatMap((each) => (needsDiskFaults(each, labSyncsWrites) ? each.name : [])).toSorted();
 
   test('a node that never flushes passes no test case that needs one', async () => {
-    const answers = await run(withDisks, { mutant: mutantNamed('never-flushes'), change: withoutRoot });
-    expect(namesOf(answers, 'not-asked')).toEqual(needing(false));
-    expect(namesOf(answers, 'kept')).toEqual([]);
-    for (const answer of answers)
-      expect(answer).toMatchObject({
+    const results = await run(withDisks, { mutant: mutantNamed('never-flushes'), change: withoutRoot });
+    expect(namesOf(results, 'skipped')).toEqual(needing(false));
+    expect(namesOf(results, 'passed')).toEqual([]);
+    for (const result of results)
+      expect(result).toMatchObject({
         skipCause: 'disk-faults',
-        skipped: { reason: expect.stringContaining('no root'), remedy: expect.stringContaining('root') },
+        skipped: withoutDiskFaults('no root'),
       });
-    expect(exitCodeOf(answers)).toBe(3);
+    expect(exitCodeOf(results)).toBe(3);
   });
 
   test('a node that loses its vote in a kill still fails', async () => {
     const setup = { mutant: mutantNamed('forgets-vote'), change: withoutRoot };
-    expect(await run(named('vote-survives-restart'), setup)).toMatchObject([{ outcome: 'broken' }]);
+    expect(await run(named('vote-survives-restart'), setup)).toMatchObject([{ outcome: 'failed' }]);
   });
 
-  test('a kill replaces a power cut if the lab does the flush, but not a disk that stalls', async () => {
-    const answers = await run(withDisks, { change: withoutRoot, labSyncsWrites: true });
-    expect(namesOf(answers, 'not-asked')).toEqual(needing(true));
-    expect(answers.find(({ question }) => question.name === 'log-survives-restart')).toMatchObject({
-      outcome: 'kept',
+  test('a kill replaces a power cut if the lab flushes for the node, but never a disk stall', async () => {
+    const results = await run(withDisks, { change: withoutRoot, labSyncsWrites: true });
+    expect(namesOf(results, 'skipped')).toEqual(needing(true));
+    expect(results.find(({ testCase }) => testCase.name === 'log-survives-restart')).toMatchObject({
+      outcome: 'passed',
       examined: { kills: 1 },
     });
   });
 });
 
-test('peers that cannot be simulated are a failure of the lab', async () => {
+test('a failure to start the fake peers is an error of the lab', async () => {
   const error = new LabError('environment', 'the peers cannot listen');
   const change = (cluster: Cluster): Cluster =>
     Object.assign(cluster, { playPeers: () => Promise.reject(error) });

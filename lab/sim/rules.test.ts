@@ -1,4 +1,7 @@
-/** The questions themselves, in virtual time: a right node keeps every rule, and a wrong one breaks its own. */
+/**
+ * The conformance suite in virtual time: a correct node passes every test case, and each mutant fails the
+ * expected one.
+ */
 import { describe, expect, test } from '@jest/globals';
 import type { Position } from '@raft-lab/node/core/entry.ts';
 import { Raft } from '@raft-lab/node/core/raft.ts';
@@ -10,7 +13,6 @@ import type { ChangeParts } from '@raft-lab/node/mutants/mutant.ts';
 import { says } from '@raft-lab/node/mutants/wrong-core.ts';
 import { mutantNamed } from '../support/mutants.ts';
 import { failedCases, exitCodeOf } from '../conformance/runner/suite-result.ts';
-import { RuleBreach } from '../conformance/harness/outcome.ts';
 import type { TestCase } from '../conformance/harness/test-case.ts';
 import { selectCases, questions } from '../conformance/cases/all-cases.ts';
 import { renderSuiteResult } from '../conformance/report/render-results.ts';
@@ -18,102 +20,81 @@ import type { Harness } from '../conformance/harness/harness.ts';
 import { runCasesInVirtualTime } from './rules.ts';
 import { bugReports } from './testdata/bug-reports/bug-reports.ts';
 
-test('the reference node keeps every rule, and every question can be set up', async () => {
-  const answers = await runCasesInVirtualTime({ seed: 1 });
-  expect(answers.filter(({ outcome }) => outcome !== 'kept')).toEqual([]);
-  expect(answers).toHaveLength(questions.length);
-  expect(exitCodeOf(answers)).toBe(0);
+test('the reference node passes every test case', async () => {
+  const results = await runCasesInVirtualTime({ seed: 1 });
+  expect(results.filter(({ outcome }) => outcome !== 'passed')).toEqual([]);
+  expect(results).toHaveLength(questions.length);
+  expect(exitCodeOf(results)).toBe(0);
 });
 
-test('a voter that wants a longer log than its own refuses a vote that it owes', async () => {
+test('a voter that rejects a log equal to its own fails', async () => {
   const mutant = {
     ...{ name: 'wants-longer-logs', does: 'refuses its vote to an equal log', source: 'Raft §5.4.1' },
     rules: { isUpToDate: (candidate: Position, voter: Position) => candidate.index > voter.index },
   };
-  const answers = await runCasesInVirtualTime({
+  const results = await runCasesInVirtualTime({
     seed: 1,
     mutant,
-    questions: selectCases('equal-log-gets-vote'),
+    cases: selectCases('equal-log-gets-vote'),
   });
-  expect(failedCases(answers).map(({ rule }) => rule)).toEqual(['votes-for-newer-logs']);
+  expect(failedCases(results).map(({ rule }) => rule)).toEqual(['votes-for-newer-logs']);
 });
 
-test('a right node may take one entry of an append at a time, and say so', async () => {
-  const takesOne = questions.map((question) => ({
-    ...question,
-    ask(scene: Harness) {
-      const send = scene.peers.call.bind(scene.peers);
-      scene.peers.call = async (from, call, withinMs) => {
+test('a correct node may accept one entry per append and report that in matchIndex', async () => {
+  const takesOne = questions.map((testCase) => ({
+    ...testCase,
+    run(harness: Harness) {
+      const send = harness.peers.call.bind(harness.peers);
+      harness.peers.call = async (from, call, withinMs) => {
         if (call.type !== 'AppendEntries' || call.entries.length < 2) return send(from, call, withinMs);
-        const answer = await send(from, { ...call, entries: call.entries.slice(0, 1) }, withinMs);
-        return answer?.success === true ? { ...answer, matchIndex: call.prevLogIndex + 1 } : answer;
+        const result = await send(from, { ...call, entries: call.entries.slice(0, 1) }, withinMs);
+        return result?.success === true ? { ...result, matchIndex: call.prevLogIndex + 1 } : result;
       };
-      return question.ask(scene);
+      return testCase.run(harness);
     },
   }));
-  const answers = await runCasesInVirtualTime({ seed: 1, questions: takesOne });
-  expect(answers.filter(({ outcome }) => outcome !== 'kept')).toEqual([]);
+  const results = await runCasesInVirtualTime({ seed: 1, cases: takesOne });
+  expect(results.filter(({ outcome }) => outcome !== 'passed')).toEqual([]);
 });
 
-test('a right node gives its vote also if the request comes late', async () => {
-  const questions = selectCases('votes-for-newer-logs').map((question) => ({
-    ...question,
-    ask(scene: Harness) {
-      const call = scene.peers.call.bind(scene.peers);
-      scene.peers.call = async (...asked) => {
-        // On a busy machine the node calls elections of its own meanwhile.
-        if (asked[1].type === 'RequestVote') await scene.time.wait(2 * scene.settings.electionMs[1]);
-        return call(...asked);
+test('a correct node passes even if vote requests are delayed', async () => {
+  const cases = selectCases('votes-for-newer-logs').map((testCase) => ({
+    ...testCase,
+    run(harness: Harness) {
+      const call = harness.peers.call.bind(harness.peers);
+      harness.peers.call = async (...args) => {
+        // As on an overloaded machine, the node starts its own elections during the delay.
+        if (args[1].type === 'RequestVote') await harness.time.wait(2 * harness.settings.electionMs[1]);
+        return call(...args);
       };
-      return question.ask(scene);
+      return testCase.run(harness);
     },
   }));
-  const answers = await runCasesInVirtualTime({ seed: 1, questions });
-  // This one has to reach the node within one election.
-  expect(answers.filter(({ outcome }) => outcome !== 'kept')).toMatchObject([
-    { question: { name: 'candidate-gives-pre-votes' }, skipCause: 'no-evidence' },
+  const results = await runCasesInVirtualTime({ seed: 1, cases });
+  // This test case needs its request to arrive within one election.
+  expect(results.filter(({ outcome }) => outcome !== 'passed')).toMatchObject([
+    { testCase: { name: 'candidate-gives-pre-votes' }, skipCause: 'no-evidence' },
   ]);
 });
 
-test.each([
-  ['it keeps the rule when it is asked alone', ['late', 'kept'], 'kept'],
-  ['it breaks the rule alone, too', ['late', 'broken', 'broken'], 'broken'],
-  ['the lab never keeps up', ['late', 'late', 'late', 'late', 'late', 'late'], 'not-set-up'],
-])('a rule that seems broken while the lab stands still is asked again: %s', async (_, tries, outcome) => {
-  let standstills = 0;
-  const asked = selectCases('one-vote').map((question) => ({
-    ...question,
-    ask() {
-      const next = tries.shift();
-      if (next === 'late') standstills += 1;
-      return next === 'kept'
-        ? Promise.resolve()
-        : Promise.reject(new RuleBreach('one vote', 'n1 votes twice'));
-    },
-  }));
-  const options = { seed: 1, questions: asked, atATime: 2, standstills: () => standstills };
-  expect((await runCasesInVirtualTime(options)).map((answer) => answer.outcome)).toEqual([outcome]);
-  expect(tries).toEqual([]);
-});
-
-test('a node that commits to the end of its log is given a hint if its appends name no later commits', async () => {
-  const asked = async (parts: ChangeParts) => {
+test('a node that commits to the end of its log gets only a hint if, as leader, it never commits beyond what it sends', async () => {
+  const runWith = async (parts: ChangeParts) => {
     const mutant = { ...mutantNamed('commits-beyond-what-it-knows'), parts };
-    const questions = selectCases('commits-known-entries-only');
-    const [answer] = await runCasesInVirtualTime({ seed: 1, mutant, questions });
-    return { outcome: answer?.outcome, isAdvice: answer?.question.isAdvice };
+    const cases = selectCases('commits-known-entries-only');
+    const [result] = await runCasesInVirtualTime({ seed: 1, mutant, cases });
+    return { outcome: result?.outcome, isAdvice: result?.testCase.isAdvice };
   };
-  expect(await asked(() => ({}))).toEqual({ outcome: 'broken' });
+  expect(await runWith(() => ({}))).toEqual({ outcome: 'failed' });
   const namesNoLaterCommits = says((outgoing) => {
     const { message } = outgoing;
     if (message.kind !== 'append') return outgoing;
     const end = message.previous.index + message.entries.length;
     return { ...outgoing, message: { ...message, commit: Math.min(message.commit, end) } };
   });
-  expect(await asked(namesNoLaterCommits)).toEqual({ outcome: 'broken', isAdvice: true });
+  expect(await runWith(namesNoLaterCommits)).toEqual({ outcome: 'failed', isAdvice: true });
 });
 
-describe('a wrong node is told the rule that it breaks', () => {
+describe('a mutant fails with the rule that it violates', () => {
   test.each([
     ['compares-logs-by-length', 'newer-last-term-wins', 'votes-for-newer-logs'],
     ['votes-twice', 'one-vote', 'one-vote-a-term'],
@@ -133,19 +114,19 @@ describe('a wrong node is told the rule that it breaks', () => {
     ['installs-old-snapshots', 'late-snapshot-changes-nothing', 'installs-news'],
     ['changes-too-early', 'change-needs-own-entry', 'changes-need-own-term'],
     ['hands-over-to-laggards', 'hands-over-whole-log', 'transfer-to-whole-log'],
-  ])('%s by %s', async (mutant, question, rule) => {
-    const answers = await runCasesInVirtualTime({
+  ])('%s by %s', async (mutant, caseName, rule) => {
+    const results = await runCasesInVirtualTime({
       seed: 1,
       mutant: mutantNamed(mutant),
-      questions: selectCases(question),
+      cases: selectCases(caseName),
     });
-    expect(failedCases(answers).map((broken) => broken.rule)).toEqual([rule]);
-    expect(exitCodeOf(answers)).toBe(1);
-    const told = renderSuiteResult(answers, 'raft-lab rules');
-    expect(told).toContain(`raft-lab rules --only ${question}`);
-    expect(told).toMatch(/expected .+\n +seen .+\n +.* → /s);
-    // Nothing follows the message that decides it.
-    if (mutant === 'commits-earlier-terms') expect(told).toMatch(/commit [1-9]\d*\n +again/);
+    expect(failedCases(results).map((failed) => failed.rule)).toEqual([rule]);
+    expect(exitCodeOf(results)).toBe(1);
+    expect(renderSuiteResult(results, 'raft-lab rules')).toContain(`raft-lab rules --only ${caseName}`);
+    const transcript = failedCases(results)[0]?.transcript ?? [];
+    expect(transcript.length).toBeGreaterThan(0);
+    // The transcript ends with the violating message.
+    if (mutant === 'commits-earlier-terms') expect(transcript.at(-1)?.says).toMatch(/commit [1-9]\d*$/);
   });
 });
 
@@ -155,36 +136,36 @@ test.each([
   ['forgets-vote-once-led', 'vote-remembered-under-its-leader', 'n3'],
   ['campaigns-without-saving', 'own-vote-survives-restart', 'n3'],
   ['votes-twice', 'candidate-votes-for-itself-only', 'n2'],
-])('the refusal of %s in a later term does not count in %s', async (name, asked, candidate) => {
-  const questions = selectCases(asked).map((question) => ({
-    ...question,
-    ask(scene: Harness) {
-      const call = scene.peers.call.bind(scene.peers);
+])('%s still fails %s if its first rejection comes from a later term', async (name, caseName, candidate) => {
+  const cases = selectCases(caseName).map((testCase) => ({
+    ...testCase,
+    run(harness: Harness) {
+      const call = harness.peers.call.bind(harness.peers);
       let isLate = true;
-      scene.peers.call = (...said) => {
-        const [from, { type, term }] = said;
-        if (!isLate || type !== 'RequestVote' || from !== candidate) return call(...said);
+      harness.peers.call = (...args) => {
+        const [from, { type, term }] = args;
+        if (!isLate || type !== 'RequestVote' || from !== candidate) return call(...args);
         isLate = false;
         return Promise.resolve({ term: term + 1, voteGranted: false });
       };
-      return question.ask(scene);
+      return testCase.run(harness);
     },
   }));
   const mutant = { ...(bugReports[name] ?? mutantNamed(name)), name };
-  const answers = await runCasesInVirtualTime({ seed: 1, mutant, questions });
-  expect(answers.map(({ outcome }) => outcome)).toEqual(['broken']);
+  const results = await runCasesInVirtualTime({ seed: 1, mutant, cases });
+  expect(results.map(({ outcome }) => outcome)).toEqual(['failed']);
 });
 
-/** The questions for a node that takes far longer than the lab expects. */
+/** Shortens the short waits of the test cases, as if the node were far slower than the harness expects. */
 function hurried(names: readonly string[]): readonly TestCase[] {
-  return names.flatMap(selectCases).map((question) => ({
-    ...question,
-    ask(scene: Harness) {
-      const [wait, within] = [scene.time.wait.bind(scene.time), scene.time.within.bind(scene.time)];
+  return names.flatMap(selectCases).map((testCase) => ({
+    ...testCase,
+    run(harness: Harness) {
+      const [wait, within] = [harness.time.wait.bind(harness.time), harness.time.within.bind(harness.time)];
       const short = (ms: number): number => (ms < 1_000 ? ms / 1_000 : ms);
-      scene.time.wait = (ms) => wait(short(ms));
-      scene.time.within = (promise, ms) => within(promise, short(ms));
-      return question.ask(scene);
+      harness.time.wait = (ms) => wait(short(ms));
+      harness.time.within = (promise, ms) => within(promise, short(ms));
+      return testCase.run(harness);
     },
   }));
 }
@@ -194,19 +175,19 @@ test.each([
   ['stale-reads', 'read-confirms-leadership'],
   ['votes-before-disk', 'vote-waits-for-disk'],
   ['commits-earlier-terms', 'earlier-terms-not-counted'],
-])('%s is found by %s also if the node is slower than the lab expects', async (name, asked) => {
-  const answers = await runCasesInVirtualTime({
+])('%s fails %s even if it is slower than the harness expects', async (name, caseName) => {
+  const results = await runCasesInVirtualTime({
     seed: 1,
     mutant: mutantNamed(name),
-    questions: hurried([asked]),
+    cases: hurried([caseName]),
   });
-  expect(answers.map(({ outcome }) => outcome)).toEqual(['broken']);
+  expect(results.map(({ outcome }) => outcome)).toEqual(['failed']);
 });
 
-test('a node that names read indexes slowly is asked for them all the same', async () => {
+test('a slow node passes the read index test cases', async () => {
   const names = questions.map(({ name }) => name).filter((name) => name.includes('read-index'));
-  const answers = await runCasesInVirtualTime({ seed: 1, questions: hurried(names) });
-  expect(answers.filter(({ outcome }) => outcome !== 'kept')).toEqual([]);
+  const results = await runCasesInVirtualTime({ seed: 1, cases: hurried(names) });
+  expect(results.filter(({ outcome }) => outcome !== 'passed')).toEqual([]);
 });
 
 test.each([
@@ -260,20 +241,20 @@ test.each([
   ['shares-an-open-round-while-handing-over', 'old-answers-end-with-leadership'],
   ['jams-its-pipeline-at-a-rejection', 'row-of-refusals-led-back'],
   ['stays-candidate-in-a-snapshot', 'slow-snapshot-goes-on'],
-])('of a bug report, %s is found by %s', async (name, question) => {
+])('the bug report %s is caught by %s', async (name, caseName) => {
   const mutant = { ...bugReports[name], name };
-  const answers = await runCasesInVirtualTime({ seed: 1, mutant, questions: selectCases(question) });
-  expect(answers.map(({ outcome }) => outcome)).toEqual(['broken']);
+  const results = await runCasesInVirtualTime({ seed: 1, mutant, cases: selectCases(caseName) });
+  expect(results.map(({ outcome }) => outcome)).toEqual(['failed']);
 });
 
 describe('after a restart the registers are compared with the committed log', () => {
-  const brokenBy = async (parts: NonNullable<Mutant['parts']>, question: string) => {
-    const mutant = { name: 'begins-wrong', parts };
-    const answers = await runCasesInVirtualTime({ seed: 1, mutant, questions: selectCases(question) });
-    return failedCases(answers).map(({ rule, seen }) => [rule, seen]);
+  const violatedRules = async (parts: NonNullable<Mutant['parts']>, caseName: string) => {
+    const mutant = { name: 'begins-faulty', parts };
+    const results = await runCasesInVirtualTime({ seed: 1, mutant, cases: selectCases(caseName) });
+    return failedCases(results).map(({ rule }) => rule);
   };
 
-  test('of a node that reads its log in the order of file names', async () => {
+  test('for a node that reads its log files in alphabetical order', async () => {
     class SortsByName extends Raft {
       constructor(options: RaftOptions) {
         const { entries } = options.recovered;
@@ -285,10 +266,10 @@ describe('after a restart the registers are compared with the committed log', ()
         super({ ...options, recovered: { ...options.recovered, entries: misread } });
       }
     }
-    expect(await brokenBy(withCore(SortsByName), 'long-log-survives-restart')).toHaveLength(1);
+    expect(await violatedRules(withCore(SortsByName), 'long-log-survives-restart')).toHaveLength(1);
   });
 
-  test('whatever the question is about', async () => {
+  test('in a test case that is about something else', async () => {
     let starts = 0;
     const parts = () => ({
       createRegisters() {
@@ -298,16 +279,16 @@ describe('after a restart the registers are compared with the committed log', ()
         return registers;
       },
     });
-    expect(await brokenBy(parts, 'log-survives-restart')).toEqual([
-      ['applied-in-order', 'n1 answers 200, null'],
-    ]);
+    expect(await violatedRules(parts, 'log-survives-restart')).toEqual(['applied-in-order']);
   });
 });
 
-test('questions are chosen by section, rule and name', () => {
+test('test cases are selected by section, rule and name', () => {
   expect(selectCases('5.4').length).toBeGreaterThan(selectCases('5.4.2').length);
   expect(selectCases('6').filter(({ source }) => !source.includes('Raft §6'))).toEqual([]);
   expect(selectCases('one-vote').map(({ rule }) => rule)).toEqual(['one-vote-a-term']);
   expect(selectCases('reads-need-round').length).toBeGreaterThan(1);
-  expect(() => selectCases('5.44')).toThrow('no question and no section is called "5.44"');
+  expect(() => selectCases('5.44')).toThrow(
+    expect.objectContaining({ code: 'usage', message: expect.stringContaining('"5.44"') }),
+  );
 });

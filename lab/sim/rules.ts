@@ -1,35 +1,40 @@
-/** Asks the reference node, or a wrong one, the rules of Raft in virtual time: the whole list takes seconds. */
+/** Runs conformance test cases against the reference node or a mutant in virtual time. The whole suite takes seconds. */
 import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
-import type { CaseReport } from '../conformance/runner/run-case.ts';
-import { ask, type SuiteOptions } from '../conformance/runner/run-suite.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import { questions } from '../conformance/cases/all-cases.ts';
+import type { TestCase } from '../conformance/harness/test-case.ts';
+import { runSuite, type SuiteOptions } from '../conformance/runner/run-suite.ts';
+import type { TestResult } from '../conformance/runner/test-result.ts';
+import { TestRunner, type TestTarget } from '../conformance/runner/test-runner.ts';
 import { realConditions } from './world/conditions.ts';
 import { SimCluster } from './world/sim-cluster.ts';
 
 interface SimulatedNode {
   readonly seed: number;
   readonly mutant?: Mutant | undefined;
+  /** Lets a test change each cluster before it is used. */
+  readonly wrapCluster?: ((cluster: Cluster) => Cluster) | undefined;
 }
 
-export interface SimRulesOptions extends Omit<SuiteOptions, 'open'>, SimulatedNode {}
+interface VirtualSuiteOptions extends SimulatedNode, SuiteOptions, Omit<TestTarget, 'open'> {
+  /** All test cases by default. */
+  readonly cases?: readonly TestCase[];
+}
 
-/** Clusters of which one node runs, in virtual time. */
-export function loneSimulatedNode({ seed, mutant }: SimulatedNode): SuiteOptions['open'] {
+/** Returns a factory for simulated clusters in which a single node runs. */
+export function loneSimulatedNode({ seed, mutant, wrapCluster }: SimulatedNode): TestTarget['open'] {
   return ({ nodes, voters, heartbeatMs, electionMs, snapshotEntries }) => {
     const settings = { nodes, voters: nodes.slice(0, voters), heartbeatMs, electionMs, snapshotEntries };
     const conditions = { ...realConditions, snapshotEntries };
-    return Promise.resolve(
-      new SimCluster({ ...settings, seed, mutant, conditions, checksInvariants: false }),
-    );
+    const cluster = new SimCluster({ ...settings, seed, mutant, conditions, checksInvariants: false });
+    return Promise.resolve(wrapCluster?.(cluster) ?? cluster);
   };
 }
 
-export async function runCasesInVirtualTime({
-  seed,
-  mutant,
-  ...options
-}: SimRulesOptions): Promise<readonly CaseReport[]> {
-  const answers: CaseReport[] = [];
-  for await (const answer of ask({ ...options, open: loneSimulatedNode({ seed, mutant }) }))
-    answers.push(answer);
-  return answers;
+export async function runCasesInVirtualTime(options: VirtualSuiteOptions): Promise<readonly TestResult[]> {
+  const { cases = questions, labSyncsWrites, stalls } = options;
+  await using runner = new TestRunner({ open: loneSimulatedNode(options), labSyncsWrites, stalls });
+  const results: TestResult[] = [];
+  for await (const result of runSuite(runner, cases, options)) results.push(result);
+  return results;
 }

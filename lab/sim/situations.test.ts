@@ -1,27 +1,27 @@
-/** Each question about a rare situation finds the node that is wrong in no other. */
+/** Each test case for a rare situation catches a mutant that misbehaves only in that situation. */
 import { expect, test } from '@jest/globals';
 import { selectCases } from '../conformance/cases/all-cases.ts';
 import { runCasesInVirtualTime } from './rules.ts';
 import { asksOneAtATime, situations } from './testdata/situations.ts';
 
 test.each(Object.entries(situations))('%s', async (name, mutation) => {
-  const asked = { seed: 1, questions: selectCases(name) };
+  const options = { seed: 1, cases: selectCases(name) };
   const outcomeOf = async (mutant?: typeof mutation): Promise<unknown> => {
-    const [answer] = await runCasesInVirtualTime({
-      ...asked,
+    const [result] = await runCasesInVirtualTime({
+      ...options,
       ...(mutant && { mutant: { name, ...mutant } }),
     });
-    return answer?.outcome;
+    return result?.outcome;
   };
-  expect(await outcomeOf(mutation)).toBe('broken');
-  expect(await outcomeOf()).toBe('kept');
+  expect(await outcomeOf(mutation)).toBe('failed');
+  expect(await outcomeOf()).toBe('passed');
 });
 
 test.each([1, 2, 3, 4, 5])(
-  'the wait for a lost request is not taken for an election time-out: seed %d',
+  'the timeout of a lost request is not confused with an election timeout: seed %d',
   async (seed) => {
-    const questions = selectCases('time-outs-drawn-anew');
-    const answers = await runCasesInVirtualTime({ seed, questions, mutant: asksOneAtATime });
-    expect(answers).toMatchObject([{ outcome: 'kept' }]);
+    const cases = selectCases('time-outs-drawn-anew');
+    const results = await runCasesInVirtualTime({ seed, cases, mutant: asksOneAtATime });
+    expect(results).toMatchObject([{ outcome: 'passed' }]);
   },
 );

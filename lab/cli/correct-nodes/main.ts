@@ -8,7 +8,7 @@ import { parseArgs } from 'node:util';
 import { chooseNode } from '../../course/choose-node.ts';
 import { replaceFile } from '../../support/replace-file.ts';
 import { failedCases } from '../../conformance/runner/suite-result.ts';
-import type { CaseReport } from '../../conformance/runner/run-case.ts';
+import type { TestResult } from '../../conformance/runner/test-result.ts';
 import { testNode } from '../../conformance/runner/test-node.ts';
 import { renderSuiteResult } from '../../conformance/report/render-results.ts';
 import { interruptSignal } from '../interrupt.ts';
@@ -80,7 +80,7 @@ async function ask({ name, ...choice }: RightNode, round: number): Promise<Round
     spawn(process.execPath, ['-e', busyLoop]),
   );
   const began = performance.now();
-  const answers: CaseReport[] = [];
+  const answers: TestResult[] = [];
   try {
     for await (const answer of testNode({ ...node, env: {} }, { signal: interrupt.signal }))
       answers.push(answer);
@@ -91,7 +91,9 @@ async function ask({ name, ...choice }: RightNode, round: number): Promise<Round
     ...{ node: name, round, seconds: Math.round((performance.now() - began) / 1_000) },
     accusation: failedCases(answers).length > 0 ? renderSuiteResult(answers, name) : '',
     notSetUp: answers.flatMap((answer) =>
-      answer.outcome === 'not-set-up' ? `? ${answer.question.name}: ${answer.step}; ${answer.seen}` : [],
+      answer.outcome === 'inconclusive'
+        ? `? ${answer.testCase.name}: ${answer.precondition}; ${answer.seen}`
+        : [],
     ),
   };
 }

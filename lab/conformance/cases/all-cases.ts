@@ -30,7 +30,7 @@ const basics: CaseDefinitions = {
     rule: 'leader-serves',
     says: 'A node whose peers all respond becomes leader and commits client writes, including a very large value.',
     withoutWrites: true,
-    async ask(harness) {
+    async run(harness) {
       // The entries that a new log starts with may not be known yet, so the message checks are turned off.
       harness.judge.isLearning = true;
       const { obstacle } = await learnCommands(harness, false);

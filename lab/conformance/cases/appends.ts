@@ -1,10 +1,17 @@
 /** How a follower handles AppendEntries (Raft §5.3, figure 2). */
-import { endOf, isAppend } from '../harness/calls.ts';
+import { lastIndexIn, isAppend } from '../harness/calls.ts';
 import { largeValue } from '../harness/commands.ts';
 import { allDelivered, lostTo } from '../harness/delivery.ts';
-import { campaigns, emptyLog, follow, getVote, prematureResponse, restartAlone } from '../harness/moves.ts';
+import {
+  startCampaign,
+  clearLog,
+  followLeader,
+  getVote,
+  prematureResponse,
+  restartWithoutLeader,
+} from '../harness/moves.ts';
 import * as must from '../harness/must.ts';
-import { RuleBreach, noEvidence } from '../harness/outcome.ts';
+import { violation, noEvidence } from '../harness/outcome.ts';
 import type { FakeLeader } from '../harness/fake-leader.ts';
 import type { FakeLog } from '../harness/fake-log.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
@@ -19,8 +26,8 @@ export const appends: CaseDefinitions = {
     rule: 'earlier-terms-ignored',
     says: 'A follower rejects AppendEntries from the leader of an earlier term.',
     reports: ['akiradeveloper/sorock#485, 2025'],
-    async ask(harness) {
-      const old = await follow(harness, 'one');
+    async run(harness) {
+      const old = await followLeader(harness, 'one');
       const next = await harness.lead('n3').replicate();
       old.write('x', 'two');
       must.refuse(
@@ -34,8 +41,8 @@ export const appends: CaseDefinitions = {
     source: 'Raft, figure 2',
     says: 'A follower rejects AppendEntries if its log has no entry at prevLogIndex.',
     reports: ['ktoso/akka-raft#32, 2015'],
-    async ask(harness) {
-      const leader = await follow(harness, 'one');
+    async run(harness) {
+      const leader = await followLeader(harness, 'one');
       leader.write('x', 'two', 'three');
       must.refuse(
         await leader.send(leader.lastIndex - 1),
@@ -48,8 +55,8 @@ export const appends: CaseDefinitions = {
     rule: 'agrees-before-appending',
     source: 'Raft, figure 2, thesis §10.2.2',
     says: 'If one of several pipelined AppendEntries is lost, the follower rejects all that follow it.',
-    async ask(harness) {
-      const leader = await follow(harness, 'one');
+    async run(harness) {
+      const leader = await followLeader(harness, 'one');
       const lost = leader.lastIndex + 1;
       leader.write('x', 'two', 'three', 'four', 'one');
       const pipelined = [lost, lost + 1, lost + 2].map((previous) =>
@@ -65,8 +72,8 @@ export const appends: CaseDefinitions = {
     source: 'Raft, figure 2',
     says: 'A follower rejects AppendEntries if the term of its entry at prevLogIndex differs from prevLogTerm.',
     reports: ['cloud-software-foundation/c5#43, 2014'],
-    async ask(harness) {
-      const old = await follow(harness, 'one', 'two');
+    async run(harness) {
+      const old = await followLeader(harness, 'one', 'two');
       const next = harness.lead('n3').write('x', 'three', 'four', 'one');
       // Test a mismatch both at the last entry of the node's log and at an earlier entry.
       for (const before of [old.lastIndex, old.lastIndex - 1])
@@ -82,8 +89,8 @@ export const appends: CaseDefinitions = {
     source: 'Raft, figure 2',
     says: 'A follower deletes an entry that conflicts with the leader’s, and all entries after it.',
     reports: ['cockroachdb/cockroach#36360, 2019', 'cockroachdb/cockroach#63302, 2021'],
-    async ask(harness) {
-      await follow(harness, 'one', 'two', 'three');
+    async run(harness) {
+      await followLeader(harness, 'one', 'two', 'three');
       const next = await harness.lead('n3').write('y', 'one').replicate();
       await mustHaveLog(harness, next, 'as sent by n3');
     },
@@ -92,11 +99,11 @@ export const appends: CaseDefinitions = {
     rule: 'truncates-conflicts-only',
     says: 'A follower keeps the entries that precede a conflicting entry.',
     reports: ['vesoft-inc/nebula#2483, 2021'],
-    async ask(harness) {
-      const old = await follow(harness, 'one', 'two', 'three');
+    async run(harness) {
+      const old = await followLeader(harness, 'one', 'two', 'three');
       const shared = old.lastIndex - 1;
       const next = harness.lead('n3', old.log.copy(shared));
-      next.knows(shared);
+      next.markMatched(shared);
       await next.write('y', 'one').replicate();
     },
   },
@@ -104,11 +111,11 @@ export const appends: CaseDefinitions = {
     rule: 'truncates-conflicts-only',
     says: 'A delayed AppendEntries that matches a prefix of the log does not truncate the entries after it.',
     reports: ['hashicorp/raft#113, 2016', 'willemt/raft#37, 2017', 'vesoft-inc/nebula#5905, 2024'],
-    async ask(harness) {
-      const leader = await follow(harness, 'one', 'two', 'three');
+    async run(harness) {
+      const leader = await followLeader(harness, 'one', 'two', 'three');
       const first = sharedPrefixEnd(harness);
-      await leader.agree(first, first + 1);
-      await must.stillHave(leader, 'after a duplicate AppendEntries with its first entry');
+      await leader.sendExpectingSuccess(first, first + 1);
+      await must.retainEntry(leader, 'after a duplicate AppendEntries with its first entry');
     },
   },
   'repeated-entries-appended-once': {
@@ -116,8 +123,8 @@ export const appends: CaseDefinitions = {
     source: 'Raft, figure 2',
     says: 'A follower does not append entries that are already in its log.',
     reports: ['mgodave/barge#74, 2014'],
-    async ask(harness) {
-      const leader = await follow(harness, 'one', 'two');
+    async run(harness) {
+      const leader = await followLeader(harness, 'one', 'two');
       await leader.send(sharedPrefixEnd(harness));
       await leader.send(sharedPrefixEnd(harness));
       await mustHaveLog(harness, leader, 'after it received the same entries three times');
@@ -127,8 +134,8 @@ export const appends: CaseDefinitions = {
     rule: 'follower-commit',
     says: 'A follower never advances commitIndex past the last entry that it knows to match the leader’s log.',
     reports: ['atomix/copycat#265, 2017', 'scylladb/scylladb#9965, 2022', 'rabbitmq/ra#508, 2025'],
-    async ask(harness) {
-      await follow(harness, 'one', 'two');
+    async run(harness) {
+      await followLeader(harness, 'one', 'two');
       const next = harness.lead('n3').write('y', 'one', 'two');
       // A majority has the entries of n3, but the node does not have them yet.
       await next.send(sharedPrefixEnd(harness), sharedPrefixEnd(harness), next.lastIndex);
@@ -137,13 +144,13 @@ export const appends: CaseDefinitions = {
           async () => (await next.send(sharedPrefixEnd(harness)))?.success === true,
         ))
       )
-        throw new RuleBreach(
+        throw violation(
           'the entries of n3 to replace its own uncommitted entries',
           `n1 rejected them after it received leaderCommit ${next.lastIndex}`,
         );
       await next.replicateCommitted();
-      await harness.letLeadAndCommit();
-      await must.hold(harness, 'x', null, 'because no write to x was ever committed');
+      await harness.electNodeAndCommit();
+      await must.readValue(harness, 'x', null, 'because no write to x was ever committed');
     },
     // Avoid compaction, so that `sendsCommitBeyondEntries` sees a follower catch up by entries rather than by
     // a snapshot.
@@ -155,10 +162,10 @@ export const appends: CaseDefinitions = {
     source: 'Raft §5.3',
     says: 'A node applies every committed entry, in log order.',
     reports: ['MartinKalema/horizontal-scaling-convex#144, 2026'],
-    async ask(harness) {
+    async run(harness) {
       await harness.lead('n2').write('x', 'one', 'two', 'three').write('y', 'one').commit();
-      await harness.letLeadAndCommit();
-      await must.hold(harness, 'x', 'three', 'the last of three committed writes');
+      await harness.electNodeAndCommit();
+      await must.readValue(harness, 'x', 'three', 'the last of three committed writes');
     },
   },
   'state-survives-restart': {
@@ -166,15 +173,15 @@ export const appends: CaseDefinitions = {
     says: 'After a restart, a node applies its committed entries again.',
     reports: ['MartinKalema/horizontal-scaling-convex#145, 2026'],
     cluster: { powerCuts: true },
-    async ask(harness) {
-      const leader = await follow(harness, 'one', 'two');
+    async run(harness) {
+      const leader = await followLeader(harness, 'one', 'two');
       await leader.replicateCommitted();
       // Some nodes persist their commit index only together with a new entry.
       await leader.write('y', 'one').replicateCommitted();
       await harness.time.wait(2 * harness.heartbeatMs);
-      await restartAlone(harness);
-      await harness.letLeadAndCommit();
-      await must.hold(harness, 'x', 'two', 'which was committed before the restart');
+      await restartWithoutLeader(harness);
+      await harness.electNodeAndCommit();
+      await must.readValue(harness, 'x', 'two', 'which was committed before the restart');
     },
   },
   'log-survives-restart': {
@@ -182,11 +189,11 @@ export const appends: CaseDefinitions = {
     says: 'A follower persists entries before it acknowledges them.',
     reports: ['robustmq/robustmq#2039, 2026'],
     cluster: { powerCuts: true },
-    async ask(harness) {
-      const leader = await follow(harness, 'one', 'two', 'three');
-      await restartAlone(harness);
+    async run(harness) {
+      const leader = await followLeader(harness, 'one', 'two', 'three');
+      await restartWithoutLeader(harness);
       const next = harness.lead('n2', leader.log);
-      await must.stillHave(next, 'after a restart');
+      await must.retainEntry(next, 'after a restart');
     },
   },
   'long-log-survives-restart': {
@@ -195,14 +202,14 @@ export const appends: CaseDefinitions = {
     says: 'A restart restores the state from the whole log, even a long log with large values.',
     reports: ['apache/iotdb#3930, 2021'],
     cluster: { powerCuts: true, snapshotEntries: 1_000 },
-    async ask(harness) {
+    async run(harness) {
       // The indexes have one, two and three digits, so that sorting them as text gives the wrong order.
       const values = Array.from({ length: 123 }, (_, at) => ['one', 'two', 'three', 'four'][at % 4] ?? '');
       const leader = harness.lead('n2').write('x', largeValue, ...values);
       await leader.commit();
-      await restartAlone(harness);
-      await harness.letLeadAndCommit();
-      await must.hold(harness, 'x', values.at(-1) ?? null, 'the last of 124 committed writes');
+      await restartWithoutLeader(harness);
+      await harness.electNodeAndCommit();
+      await must.readValue(harness, 'x', values.at(-1) ?? null, 'the last of 124 committed writes');
     },
   },
   'replaced-entries-stay-away': {
@@ -210,10 +217,10 @@ export const appends: CaseDefinitions = {
     says: 'An entry that was overwritten does not reappear after a restart.',
     reports: ['etcd-io/etcd#22442, 2026'],
     cluster: { powerCuts: true },
-    async ask(harness) {
-      await follow(harness, 'one', 'two', 'three');
+    async run(harness) {
+      await followLeader(harness, 'one', 'two', 'three');
       const next = await harness.lead('n3').write('y', 'one').replicate();
-      await restartAlone(harness);
+      await restartWithoutLeader(harness);
       await mustHaveLog(harness, next, 'after a restart');
     },
   },
@@ -221,12 +228,12 @@ export const appends: CaseDefinitions = {
     rule: 'acknowledges-the-leaders',
     says: 'A follower acknowledges only the entries up to the end of the AppendEntries, not the rest of its log.',
     reports: ['apache/ratis#1519, 2026'],
-    async ask(harness) {
-      await follow(harness, 'one', 'two', 'three');
+    async run(harness) {
+      await followLeader(harness, 'one', 'two', 'three');
       const next = harness.lead('n3');
-      const { matchIndex = 0 } = await next.agree(sharedPrefixEnd(harness));
+      const { matchIndex = 0 } = await next.sendExpectingSuccess(sharedPrefixEnd(harness));
       if (matchIndex > next.lastIndex)
-        throw new RuleBreach(
+        throw violation(
           `an acknowledgement up to index ${next.lastIndex}, the end of the log of n3`,
           `n1 acknowledged up to index ${matchIndex}, including entries from the previous leader n2`,
         );
@@ -235,12 +242,12 @@ export const appends: CaseDefinitions = {
   'follower-appends-nothing-itself': {
     rule: 'log-matching',
     says: 'A follower does not append a client’s command itself; it appends only entries from the leader.',
-    async ask(harness) {
-      const leader = await follow(harness, 'one');
+    async run(harness) {
+      const leader = await followLeader(harness, 'one');
       const outcome = await harness.time.within(harness.client.write('x', 'two'), 3 * harness.heartbeatMs);
-      const { lastLogIndex } = await campaigns(harness, leader.term);
+      const { lastLogIndex } = await startCampaign(harness, leader.term);
       if (lastLogIndex !== leader.lastIndex)
-        throw new RuleBreach(
+        throw violation(
           `a log that ends at ${leader.lastIndex}, as sent by its leader`,
           `the log of n1 ended at ${lastLogIndex} after a client sent it a write`,
         );
@@ -251,19 +258,19 @@ export const appends: CaseDefinitions = {
     rule: 'tells-its-log',
     says: 'RequestVote carries the index and term of the candidate’s last log entry.',
     reports: ['microsoft/CCF#519, 2019'],
-    async ask(harness) {
+    async run(harness) {
       // The node first gets a longer log, which the next leader truncates.
-      await follow(harness, 'one', 'two', 'three');
+      await followLeader(harness, 'one', 'two', 'three');
       const leader = await harness.lead('n3').write('y', 'one').replicate();
-      must.tellLog(await campaigns(harness, leader.term), leader.log.last, 'as sent by n3');
+      must.reportLogEnd(await startCampaign(harness, leader.term), leader.log.last, 'as sent by n3');
     },
   },
   'follower-log-decides-vote': {
     rule: 'votes-for-newer-logs',
     says: 'A voter with uncommitted entries votes for a candidate whose log ends with the same entries.',
     reports: ['microsoft/CCF#1641, 2020'],
-    async ask(harness) {
-      await follow(harness, 'one');
+    async run(harness) {
+      await followLeader(harness, 'one');
       await getVote(harness, 'n3');
     },
   },
@@ -281,17 +288,17 @@ const concurrentWrites = 8;
  * If it never does, a follower that trusts leaderCommit cannot commit a stale entry, so the bug is harmless.
  */
 async function sendsCommitBeyondEntries(harness: Harness): Promise<boolean> {
-  await harness.letLeadAndCommit();
-  harness.peers.fate = lostTo('n5');
+  await harness.electNodeAndCommit();
+  harness.peers.deliveryFilter = lostTo('n5');
   const values = Array.from({ length: missedEntries }, (_, at) => (at < largeEntries ? largeValue : 'one'));
   for (let at = 0; at < values.length; at += concurrentWrites)
     await Promise.all(
       values.slice(at, at + concurrentWrites).map((value) => harness.client.write('x', value)),
     );
   const { index } = harness.peers.latestLog.last;
-  harness.peers.fate = allDelivered;
+  harness.peers.deliveryFilter = allDelivered;
   await harness.time.until('n5 catches up with the log', () => harness.peers.has('n5', index));
-  return harness.peers.heard.some(({ call }) => isAppend(call) && call.leaderCommit > endOf(call));
+  return harness.peers.received.some(({ call }) => isAppend(call) && call.leaderCommit > lastIndexIn(call));
 }
 
 /**
@@ -299,18 +306,18 @@ async function sendsCommitBeyondEntries(harness: Harness): Promise<boolean> {
  * follower. Only the terms of the entries are compared.
  */
 async function mustHaveLog(harness: Harness, leader: FakeLeader, why: string): Promise<void> {
-  const laggingLog = emptyLog(harness, 'n5');
-  await harness.letLead();
+  const laggingLog = clearLog(harness, 'n5');
+  await harness.electNode();
   await harness.time.until(
     'n1 replicates its log to n5, whose log is empty',
     () => laggingLog.last.index >= leader.lastIndex,
-    { owed: () => 'goes-back-to-agreement' },
+    { requiredBy: () => 'goes-back-to-agreement' },
   );
   const termsIn = (log: FakeLog): number[] => log.since(1).map(({ term }) => term);
   const terms = termsIn(laggingLog).slice(0, leader.lastIndex);
   const rewritten = terms.findIndex((term) => term > leader.term);
   if (rewritten >= 0)
-    throw new RuleBreach(
+    throw violation(
       `entry ${rewritten + 1} with its original term`,
       `n1 sent it with its own term ${terms[rewritten]}`,
       'entries-keep-term',
@@ -319,7 +326,7 @@ async function mustHaveLog(harness: Harness, leader: FakeLeader, why: string): P
   const expected = termsIn(leader.log);
   const isLonger = next !== undefined && next <= leader.term;
   if (String(terms) === String(expected) && !isLonger) return;
-  throw new RuleBreach(
+  throw violation(
     `a log whose entries have the terms ${expected.join(', ')}, ${why}`,
     `the entries of n1 have the terms ${[...terms, ...(isLonger ? [next] : [])].join(', ')}`,
   );

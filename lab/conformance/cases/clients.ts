@@ -3,7 +3,7 @@ import type { Outcome } from '../../run/client/outcome.ts';
 import { carriesEntries } from '../harness/calls.ts';
 import { allDelivered, onlyAppendsTo } from '../harness/delivery.ts';
 import * as must from '../harness/must.ts';
-import { RuleBreach, noEvidence, NotSetUp } from '../harness/outcome.ts';
+import { violation, noEvidence, Inconclusive } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 import { describeOutcome } from '../harness/client.ts';
 import type { Harness } from '../harness/harness.ts';
@@ -15,11 +15,15 @@ import type { Harness } from '../harness/harness.ts';
 async function loseLeadership(
   harness: Harness,
 ): Promise<{ readonly write: Promise<Outcome>; readonly lastIndex: number }> {
-  await harness.letLeadAndCommit();
+  await harness.electNodeAndCommit();
   const lastIndex = harness.peers.latestLog.last.index;
-  harness.peers.fate = (to, call) => (!carriesEntries(call) ? 'answered' : to === 'n2' ? 'held' : 'lost');
+  harness.peers.deliveryFilter = (to, call) =>
+    !carriesEntries(call) ? 'delivered' : to === 'n2' ? 'held' : 'lost';
   const write = harness.client.write('x', 'one');
-  await harness.peers.hear('n1 sends the write to n2', (call, to) => to === 'n2' && carriesEntries(call));
+  await harness.peers.waitForRpc(
+    'n1 sends the write to n2',
+    (call, to) => to === 'n2' && carriesEntries(call),
+  );
   return { write, lastIndex };
 }
 
@@ -29,14 +33,14 @@ export const clients: CaseDefinitions = {
     source: 'contract, outcomes',
     says: 'A leader does not report a write as failed if another node has its entry and could still commit it.',
     reports: ['RedisLabs/redisraft#23, 2020', 'databendlabs/openraft#2095, 2026'],
-    async ask(harness) {
+    async run(harness) {
       const { write } = await loseLeadership(harness);
       // n2 has the write, so as leader it will commit it.
       const next = harness.lead('n2', harness.peers.latestLog);
       await next.send(next.lastIndex);
       const outcome = await write;
       if (outcome.type === 'fail')
-        throw new RuleBreach(
+        throw violation(
           '"maybe", because the new leader n2 has the write in its log',
           `n1 responded with ${outcome.error}, which guarantees that the write never takes effect`,
         );
@@ -47,7 +51,7 @@ export const clients: CaseDefinitions = {
     source: 'Raft §5.3, §8',
     says: 'A write is not acknowledged if a new leader overwrote its entry.',
     reports: ['kurrent-io/KurrentDB#3472, 2022'],
-    async ask(harness) {
+    async run(harness) {
       const { write, lastIndex } = await loseLeadership(harness);
       const next = harness.lead('n3', harness.peers.latestLog.copy(lastIndex)).write('x', 'two');
       const responses = [
@@ -65,13 +69,18 @@ export const clients: CaseDefinitions = {
     says: 'A request that a client retries takes effect only once.',
     reports: ['rabbitmq/khepri#250, 2024'],
     needs: ['idempotency'],
-    async ask(harness) {
-      await harness.letLeadAndCommit();
+    async run(harness) {
+      await harness.electNodeAndCommit();
       await harness.commit('x', 'once', 'c1/1');
       await harness.commit('x', 'two');
       await harness.commit('y', 'other', 'c2/1');
       await harness.commit('x', 'once', 'c1/1');
-      await must.hold(harness, 'x', 'two', 'because the retried write of "once" had already taken effect');
+      await must.readValue(
+        harness,
+        'x',
+        'two',
+        'because the retried write of "once" had already taken effect',
+      );
     },
   },
   'late-request-without-effect': {
@@ -80,15 +89,15 @@ export const clients: CaseDefinitions = {
     says: 'A duplicate request has no effect, even if it arrives after a later request of the same client.',
     reports: ['atomix/atomix#1044, 2019'],
     needs: ['idempotency'],
-    async ask(harness) {
-      await harness.letLeadAndCommit();
+    async run(harness) {
+      await harness.electNodeAndCommit();
       await harness.commit('x', 'once', 'c1/1');
       await harness.commit('x', 'two', 'c1/2');
       await harness.client.write('x', 'once', 'c1/1');
-      await must.hold(harness, 'x', 'two', 'because the duplicate of request c1/1 arrived after c1/2');
+      await must.readValue(harness, 'x', 'two', 'because the duplicate of request c1/1 arrived after c1/2');
       await harness.commit('x', 'three');
       await harness.commit('x', 'two', 'c1/2');
-      await must.hold(harness, 'x', 'three', 'because request c1/2 had already taken effect');
+      await must.readValue(harness, 'x', 'three', 'because request c1/2 had already taken effect');
     },
   },
   'repeated-request-same-answer': {
@@ -96,12 +105,12 @@ export const clients: CaseDefinitions = {
     source: 'contract, exactly once',
     says: 'A retried compare-and-set returns its original result.',
     needs: ['idempotency'],
-    async ask(harness) {
-      await harness.letLeadAndCommit();
+    async run(harness) {
+      await harness.electNodeAndCommit();
       const swap = async (from: string | null, request: string): Promise<boolean> => {
         const outcome = await harness.client.swap('x', from, 'one', request);
         if (outcome.type !== 'ok' || outcome.answer.f !== 'cas')
-          throw new NotSetUp('n1 serves a compare-and-set', describeOutcome(outcome));
+          throw new Inconclusive('n1 serves a compare-and-set', describeOutcome(outcome));
         return outcome.answer.value.swapped;
       };
       for (const [from, request, next] of [
@@ -112,10 +121,7 @@ export const clients: CaseDefinitions = {
         await harness.commit('x', next);
         const again = await swap(from, request);
         if (again !== first)
-          throw new RuleBreach(
-            `"swapped": ${first}, as in the first response`,
-            `n1 returned "swapped": ${again}`,
-          );
+          throw violation(`"swapped": ${first}, as in the first response`, `n1 returned "swapped": ${again}`);
       }
     },
   },
@@ -124,11 +130,11 @@ export const clients: CaseDefinitions = {
     says: 'A new leader does not execute a retried request that the previous leader committed.',
     reports: ['CurvineIO/curvine#676, 2026'],
     needs: ['idempotency'],
-    async ask(harness) {
+    async run(harness) {
       await harness.lead('n2').writeOnce().write('x', 'two').replicateCommitted();
-      await harness.letLeadAndCommit();
+      await harness.electNodeAndCommit();
       await harness.commit('x', 'once', 'c1/1');
-      await must.hold(
+      await must.readValue(
         harness,
         'x',
         'two',
@@ -142,15 +148,15 @@ export const clients: CaseDefinitions = {
     says: 'A new leader serves a retried request that it has inherited as an uncommitted entry.',
     reports: ['atomix/atomix#466, 2018'],
     needs: ['idempotency'],
-    async ask(harness) {
+    async run(harness) {
       await harness.lead('n2').writeOnce().replicate();
-      harness.peers.fate = onlyAppendsTo();
-      await harness.letLead();
+      harness.peers.deliveryFilter = onlyAppendsTo();
+      await harness.electNode();
       const firstWrite = harness.client.write('x', 'once', 'c1/1');
       await harness.time.wait(harness.heartbeatMs);
-      harness.peers.fate = allDelivered;
+      harness.peers.deliveryFilter = allDelivered;
       await firstWrite;
-      await must.serve(harness, 'because it has replaced n2 as the leader', 'c1/1');
+      await must.acknowledgeWrite(harness, 'because it has replaced n2 as the leader', 'c1/1');
     },
   },
   'repeated-entry-applied-once': {
@@ -158,10 +164,10 @@ export const clients: CaseDefinitions = {
     says: 'A request that appears twice in the log is applied only once.',
     reports: ['CurvineIO/curvine#676, 2026'],
     needs: ['idempotency'],
-    async ask(harness) {
+    async run(harness) {
       await harness.lead('n2').writeOnce().write('x', 'two').writeOnce().replicateCommitted();
-      await harness.letLeadAndCommit();
-      await must.hold(harness, 'x', 'two', 'because the duplicate entry of a request has no effect');
+      await harness.electNodeAndCommit();
+      await must.readValue(harness, 'x', 'two', 'because the duplicate entry of a request has no effect');
     },
   },
 };

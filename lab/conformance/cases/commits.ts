@@ -1,10 +1,16 @@
 /** When a leader commits an entry and acknowledges the write (Raft §5.3, §5.4.2). */
 import type { LogEntry } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import { carriesEntries, endOf, isAppend } from '../harness/calls.ts';
+import { carriesEntries, lastIndexIn, isAppend } from '../harness/calls.ts';
 import { largeValue } from '../harness/commands.ts';
 import { onlyAppendsTo, type Delivery, type DeliveryFilter } from '../harness/delivery.ts';
-import { emptyLog, follow, prematureResponse, waitForHeartbeats, waitedMs } from '../harness/moves.ts';
+import {
+  clearLog,
+  followLeader,
+  prematureResponse,
+  waitForHeartbeats,
+  prematureWaitMs,
+} from '../harness/moves.ts';
 import * as must from '../harness/must.ts';
 import { noEvidence, notApplicable } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
@@ -15,25 +21,25 @@ export const commits: CaseDefinitions = {
     rule: 'answered-when-committed',
     says: 'A leader acknowledges a write only after a majority has its entry.',
     reports: ['MartinKalema/horizontal-scaling-convex#100, 2026'],
-    ask: (harness) => must.waitForMajority(harness, [], 'although no follower had its entry'),
+    run: (harness) => must.waitForMajority(harness, [], 'although no follower had its entry'),
   },
   'two-of-five-commit-nothing': {
     rule: 'committed-on-quorum',
     says: 'Two of five nodes are not a majority for committing an entry.',
-    ask: (harness) => must.waitForMajority(harness, ['n2'], 'although only n1 and n2 had its entry'),
+    run: (harness) => must.waitForMajority(harness, ['n2'], 'although only n1 and n2 had its entry'),
   },
   'two-of-four-commit-nothing': {
     rule: 'committed-on-quorum',
     says: 'Two of four nodes are not a majority for committing an entry.',
     reports: ['goraft/raft#118, 2013'],
     cluster: { voters: 4 },
-    ask: (harness) => must.waitForMajority(harness, ['n2'], 'although only n1 and n2 had its entry'),
+    run: (harness) => must.waitForMajority(harness, ['n2'], 'although only n1 and n2 had its entry'),
   },
   'heartbeat-acknowledges-no-entries': {
     rule: 'committed-on-quorum',
     says: 'A heartbeat response does not acknowledge entries that were sent in another AppendEntries.',
     reports: ['apache/ratis#1519, 2026'],
-    ask: (harness) =>
+    run: (harness) =>
       must.waitForMajority(
         harness,
         [],
@@ -44,23 +50,23 @@ export const commits: CaseDefinitions = {
     rule: 'committed-on-quorum',
     source: 'Raft, figure 2',
     says: 'A leader does not count a rejected AppendEntries as an acknowledgement.',
-    async ask(harness) {
-      await harness.letLeadAndCommit();
+    async run(harness) {
+      await harness.electNodeAndCommit();
       // Drop every AppendEntries with entries that would succeed, so that the followers reject the later
       // ones.
       let refusals = 0;
       const dropEntries =
         (refused: Delivery): DeliveryFilter =>
         (to, call) => {
-          if (!isAppend(call)) return 'answered';
-          const isRefused = !harness.peers.follower(to).log.precedes(call);
+          if (!isAppend(call)) return 'delivered';
+          const isRefused = !harness.peers.follower(to).log.matches(call);
           if (isRefused) refusals += 1;
-          return !carriesEntries(call) ? 'answered' : isRefused ? refused : 'lost';
+          return !carriesEntries(call) ? 'delivered' : isRefused ? refused : 'lost';
         };
-      harness.peers.fate = dropEntries('held');
+      harness.peers.deliveryFilter = dropEntries('held');
       const writes = ['one', 'two', 'three'].map((value) => harness.client.write('x', value));
       await harness.time.wait(harness.heartbeatMs / 4);
-      harness.peers.fate = dropEntries('answered');
+      harness.peers.deliveryFilter = dropEntries('delivered');
       harness.peers.release();
       const why = 'although the followers rejected every entry that they received';
       await must.notAcknowledgeYet(harness, 'y', 'one', why);
@@ -80,32 +86,32 @@ export const commits: CaseDefinitions = {
     ],
     // Long election timeouts, so that the node does not start an election while it stores the large entries.
     cluster: { electionMs: [2_000, 3_000] },
-    async ask(harness) {
+    async run(harness) {
       // Replicating these entries takes several AppendEntries, and the first ones carry no entry from the
       // node's term.
       const large = Array.from({ length: largeWrites }, () => largeValue);
-      const leader = await follow(harness, ...large);
+      const leader = await followLeader(harness, ...large);
       const { voters } = harness.peers;
-      for (const peer of voters) emptyLog(harness, peer);
+      for (const peer of voters) clearLog(harness, peer);
       const isOwn = ({ term }: LogEntry): boolean => term > leader.term;
       const { length } = harness.commands.first;
       const majorityHasOldEntries = (): boolean =>
         voters.filter((peer) => harness.peers.has(peer, length + 1)).length >= voters.length / 2;
       let sendsOldWithOwn = false;
-      harness.peers.fate = (to, call) => {
+      harness.peers.deliveryFilter = (to, call) => {
         // Drop an AppendEntries only if it would replicate an entry from the node's term. Rejections are
         // delivered, so that the node backs up to the large entries.
-        if (!isAppend(call) || !call.entries.some(isOwn)) return 'answered';
-        if (!harness.peers.follower(to).log.precedes(call)) return 'answered';
+        if (!isAppend(call) || !call.entries.some(isOwn)) return 'delivered';
+        if (!harness.peers.follower(to).log.matches(call)) return 'delivered';
         sendsOldWithOwn ||= call.prevLogIndex <= length;
         return 'lost';
       };
-      const term = await harness.letLead();
+      const term = await harness.electNode();
       await harness.time.until(
         'n1 replicates its log to a majority',
         () => majorityHasOldEntries() || sendsOldWithOwn,
         {
-          owed: () => 'goes-back-to-agreement',
+          requiredBy: () => 'goes-back-to-agreement',
         },
       );
       if (!majorityHasOldEntries())
@@ -120,22 +126,22 @@ export const commits: CaseDefinitions = {
     source: 'Raft §5.4.2',
     says: 'Committing an entry from the leader’s term also commits all entries before it.',
     reports: ['openmessaging/dledger#305, 2023'],
-    async ask(harness) {
-      await follow(harness, 'one');
-      await harness.letLeadAndCommit();
-      await must.hold(harness, 'x', 'one', 'because a later entry is committed');
+    async run(harness) {
+      await followLeader(harness, 'one');
+      await harness.electNodeAndCommit();
+      await must.readValue(harness, 'x', 'one', 'because a later entry is committed');
     },
   },
   'old-acknowledgements-not-counted': {
     rule: 'committed-on-quorum',
     source: 'Raft §5.1',
     says: 'A leader ignores AppendEntries responses from an earlier term.',
-    async ask(harness) {
+    async run(harness) {
       await leadAgain(harness, () => 'held');
       const write = harness.client.write('y', 'two');
-      await harness.peers.hear('n1 is re-elected and replicates a write', carriesEntries);
+      await harness.peers.waitForRpc('n1 is re-elected and replicates a write', carriesEntries);
       harness.peers.release();
-      must.leaveOpen(
+      must.leavePending(
         await prematureResponse(harness, write),
         'on the basis of AppendEntries responses from an earlier term',
       );
@@ -145,9 +151,9 @@ export const commits: CaseDefinitions = {
     rule: 'committed-on-quorum',
     source: 'Raft, figure 2',
     says: 'A re-elected leader resets matchIndex for every follower.',
-    async ask(harness) {
-      await leadAgain(harness, (to) => (to === 'n2' ? 'answered' : 'lost'));
-      harness.peers.fate = onlyAppendsTo('n3');
+    async run(harness) {
+      await leadAgain(harness, (to) => (to === 'n2' ? 'delivered' : 'lost'));
+      harness.peers.deliveryFilter = onlyAppendsTo('n3');
       const why = 'although only n1 and n3 had its entry (the matchIndex of n2 is from an earlier term)';
       await must.notAcknowledgeYet(harness, 'y', 'two', why);
     },
@@ -156,35 +162,35 @@ export const commits: CaseDefinitions = {
     rule: 'log-remembered',
     says: 'A leader persists the entries that it appends to its own log.',
     cluster: { powerCuts: true },
-    async ask(harness) {
-      await harness.letLeadAndCommit();
+    async run(harness) {
+      await harness.electNodeAndCommit();
       // A majority of three needs the node's own copy.
-      harness.peers.fate = onlyAppendsTo('n2', 'n3');
+      harness.peers.deliveryFilter = onlyAppendsTo('n2', 'n3');
       await harness.commit('x', 'one');
       const { log } = harness.peers.follower('n2');
       // Give the node time to flush. `own-copy-waits-for-disk` tests nodes that flush too late.
       await harness.time.wait(2 * harness.heartbeatMs);
       await harness.restart();
       const next = harness.lead('n2', log);
-      await must.stillHave(next, 'after a restart, although it had committed that entry as leader');
+      await must.retainEntry(next, 'after a restart, although it had committed that entry as leader');
     },
   },
   'acknowledgement-covers-its-append': {
     rule: 'committed-on-quorum',
     says: 'A successful AppendEntries response acknowledges the entries of that request, not entries appended since.',
-    async ask(harness) {
-      await harness.letLeadAndCommit();
-      harness.peers.fate = (_, call) => (carriesEntries(call) ? 'held' : 'answered');
+    async run(harness) {
+      await harness.electNodeAndCommit();
+      harness.peers.deliveryFilter = (_, call) => (carriesEntries(call) ? 'held' : 'delivered');
       const first = harness.client.write('x', 'one');
-      await harness.peers.hear('n1 sends the first write', carriesEntries);
+      await harness.peers.waitForRpc('n1 sends the first write', carriesEntries);
       await harness.time.wait(harness.heartbeatMs / 2);
       // From now on every AppendEntries with entries is dropped, so the second write reaches no follower.
-      harness.peers.fate = onlyAppendsTo();
+      harness.peers.deliveryFilter = onlyAppendsTo();
       const second = harness.client.write('y', 'two');
       await harness.time.wait(harness.heartbeatMs / 2);
       harness.peers.release();
-      await harness.time.within(first, waitedMs);
-      must.leaveOpen(
+      await harness.time.within(first, prematureWaitMs);
+      must.leavePending(
         await prematureResponse(harness, second),
         'on the basis of the AppendEntries responses for the previous write',
       );
@@ -201,19 +207,23 @@ const largeWrites = 24;
  * @param deliveryTo how the four writes are delivered to each peer
  */
 async function leadAgain(harness: Harness, deliveryTo: (to: NodeId) => Delivery): Promise<void> {
-  await harness.letLeadAndCommit();
+  await harness.electNodeAndCommit();
   const committed = harness.peers.latestLog.copy();
   // Drop heartbeats, because a heartbeat response would acknowledge the preceding entries.
-  harness.peers.fate = (to, call) => {
-    if (!isAppend(call)) return 'answered';
+  harness.peers.deliveryFilter = (to, call) => {
+    if (!isAppend(call)) return 'delivered';
     return carriesEntries(call) ? deliveryTo(to) : 'lost';
   };
   const writes = ['one', 'two', 'three', 'four'].map((value) => harness.client.write('x', value));
   const end = committed.last.index + writes.length;
-  await harness.peers.hear('n1 sends four writes', (call) => isAppend(call) && endOf(call) >= end);
+  await harness.peers.waitForRpc(
+    'n1 sends four writes',
+    (call) => isAppend(call) && lastIndexIn(call) >= end,
+  );
   const next = harness.lead('n4', committed).write('y', 'three');
   await next.send(committed.last.index);
   await next.send(next.lastIndex);
-  harness.peers.fate = onlyAppendsTo();
-  if ((await harness.letLead()) < next.term) harness.evidence.noteGap(noEvidence('n1 was not deposed by n4'));
+  harness.peers.deliveryFilter = onlyAppendsTo();
+  if ((await harness.electNode()) < next.term)
+    harness.evidence.noteGap(noEvidence('n1 was not deposed by n4'));
 }

@@ -8,13 +8,13 @@ import {
   afterRestart,
   requestVote,
   requestVoteIn,
-  campaigns,
-  follow,
+  startCampaign,
+  followLeader,
   getVote,
   prematureResponse,
 } from '../harness/moves.ts';
 import * as must from '../harness/must.ts';
-import { RuleBreach, isSilence } from '../harness/outcome.ts';
+import { violation, isNoResponse } from '../harness/outcome.ts';
 import { FakeLog } from '../harness/fake-log.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 
@@ -29,10 +29,10 @@ export const disk: CaseDefinitions = {
     says: 'A node persists its vote before it grants it.',
     reports: ['robustmq/robustmq#2039, 2026'],
     ...onFailingDisk,
-    async ask(harness) {
+    async run(harness) {
       // Isolate n1. If it won an election now, it could append an entry that n3 is missing, and correctly
       // deny n3 its vote.
-      await harness.peers.unheard(() => harness.disk.stall());
+      await harness.peers.whileIsolated(() => harness.disk.stall());
       const vote = requestVote(harness, 'n2', harness.peers.newTerm());
       must.notVote(await prematureResponse(harness, vote), 'while its disk is stalled');
       await harness.disk.resume();
@@ -45,8 +45,8 @@ export const disk: CaseDefinitions = {
     says: 'A follower does not acknowledge entries until its disk has stored them.',
     reports: ['cloud-software-foundation/c5#263, 2014', 'yugabyte/yugabyte-db#32875, 2026'],
     ...onFailingDisk,
-    async ask(harness) {
-      const leader = await follow(harness, 'two');
+    async run(harness) {
+      const leader = await followLeader(harness, 'two');
       await harness.disk.stall();
       leader.write('x', 'one');
       const before = leader.lastIndex - 1;
@@ -62,8 +62,8 @@ export const disk: CaseDefinitions = {
     says: 'A follower persists an entry that overwrites another before it acknowledges that index.',
     reports: ['rabbitmq/ra#637, 2026'],
     ...onFailingDisk,
-    async ask(harness) {
-      await follow(harness, 'one', 'two');
+    async run(harness) {
+      await followLeader(harness, 'one', 'two');
       const next = await harness.lead('n3').replicate();
       await harness.disk.stall();
       const before = next.lastIndex;
@@ -82,12 +82,12 @@ export const disk: CaseDefinitions = {
     says: 'A leader counts itself toward the commit quorum only after it has persisted the entry.',
     reports: ['etcd-io/etcd#14370, 2022'],
     ...onFailingDisk,
-    async ask(harness) {
-      await harness.letLeadAndCommit();
-      harness.peers.fate = onlyAppendsTo('n2', 'n3');
+    async run(harness) {
+      await harness.electNodeAndCommit();
+      harness.peers.deliveryFilter = onlyAppendsTo('n2', 'n3');
       await harness.disk.stall();
       const write = harness.client.write('x', 'one');
-      must.leaveOpen(
+      must.leavePending(
         await prematureResponse(harness, write),
         'although only n2 and n3 had persisted it, because the disk of n1 was stalled',
       );
@@ -98,17 +98,17 @@ export const disk: CaseDefinitions = {
     rule: 'durable-before-said',
     says: 'A candidate counts its own vote only after it has persisted it.',
     ...onFailingDisk,
-    async ask(harness) {
-      harness.peers.fate = onlyVotesOf('n2', 'n3');
+    async run(harness) {
+      harness.peers.deliveryFilter = onlyVotesOf('n2', 'n3');
       // Heartbeats keep the node from campaigning until its disk is stalled, so it cannot persist its own
       // vote.
-      await follow(harness);
+      await followLeader(harness);
       await harness.disk.stall();
-      harness.leaveAlone();
+      harness.stopLeader();
       // Only n2 and n3 grant their votes, which is not a majority without the node's own vote.
       harness.judge.messages.hasOwnVote = false;
       await harness.time.wait(4 * harness.settings.electionMs[1]);
-      harness.judge.throwBreach();
+      harness.judge.throwIfViolated();
       harness.judge.messages.hasOwnVote = true;
       await harness.disk.resume();
     },
@@ -118,10 +118,10 @@ export const disk: CaseDefinitions = {
     says: 'A candidate persists its vote for itself before it sends RequestVote.',
     reports: ['vesoft-inc/nebula#3415, 2021', 'wenweihu86/raft-java#57, 2025'],
     cluster: afterRestart,
-    async ask(harness) {
+    async run(harness) {
       const campaignAndRestart = async (): Promise<number> => {
         // Vote for n3 first, to detect a node that persists the new term together with the old votedFor.
-        const { term } = await campaigns(harness, await getVote(harness, 'n3'));
+        const { term } = await startCampaign(harness, await getVote(harness, 'n3'));
         await harness.restart();
         return term;
       };
@@ -133,9 +133,9 @@ export const disk: CaseDefinitions = {
     says: 'A follower does not acknowledge entries if the disk write fails.',
     reports: ['rostamlabs/rostam#94, 2026'],
     ...onFailingDisk,
-    async ask(harness) {
-      const leader = await follow(harness, 'two');
-      harness.mayEnd = true;
+    async run(harness) {
+      const leader = await followLeader(harness, 'two');
+      harness.mayExit = true;
       await harness.disk.refuseWrites();
       leader.write('x', 'one');
       must.refuse(await leader.send(leader.lastIndex - 1), 'an entry that it had failed to write to disk');
@@ -146,7 +146,7 @@ export const disk: CaseDefinitions = {
     says: 'A power cut during a disk write does not lose acknowledged entries.',
     reports: ['RedisLabs/redisraft#127, 2021'],
     cluster: { powerCuts: true, snapshotEntries: 8 },
-    async ask(harness) {
+    async run(harness) {
       let log = new FakeLog(harness.commands.first);
       for (let cut = 0; cut < powerCutCount; cut += 1) {
         // Each leader has the entries that the previous leader committed, but not those that the power cut
@@ -165,11 +165,11 @@ export const disk: CaseDefinitions = {
         try {
           await harness.restart();
         } catch (error) {
-          if (!isSilence(error)) throw error;
-          throw new RuleBreach('a successful restart after a power cut', error.message);
+          if (!isNoResponse(error)) throw error;
+          throw violation('a successful restart after a power cut', error.message);
         }
         const next = harness.lead(leader.name, log);
-        await must.stillHave(next, 'after a power cut', acknowledged);
+        await must.retainEntry(next, 'after a power cut', acknowledged);
       }
     },
   },

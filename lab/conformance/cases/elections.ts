@@ -1,19 +1,26 @@
 /** When a node starts an election, and when it wins one (Raft §5.2). */
 import { isCampaign, isPreVote, isVoteRequest } from '../harness/calls.ts';
 import { allDelivered, onlyVotesOf, votesRefused, type DeliveryFilter } from '../harness/delivery.ts';
-import { requestVote, requestVoteIn, callsElection, campaigns, follow, getVote } from '../harness/moves.ts';
+import {
+  requestVote,
+  requestVoteIn,
+  waitForElection,
+  startCampaign,
+  followLeader,
+  getVote,
+} from '../harness/moves.ts';
 import * as must from '../harness/must.ts';
-import { RuleBreach, noEvidence, notApplicable, NotSetUp } from '../harness/outcome.ts';
+import { violation, noEvidence, notApplicable, Inconclusive } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 import type { Harness } from '../harness/harness.ts';
 
 /** Lets the node run an election that it must not win under this filter, and then elects it. */
-async function losesElection(harness: Harness, fate: DeliveryFilter): Promise<void> {
-  harness.peers.fate = fate;
-  await callsElection(harness);
+async function losesElection(harness: Harness, deliveryFilter: DeliveryFilter): Promise<void> {
+  harness.peers.deliveryFilter = deliveryFilter;
+  await waitForElection(harness);
   await harness.time.wait(harness.settings.electionMs[0]);
-  harness.peers.fate = allDelivered;
-  await harness.letLead();
+  harness.peers.deliveryFilter = allDelivered;
+  await harness.electNode();
 }
 
 /**
@@ -30,19 +37,19 @@ export const elections: CaseDefinitions = {
     says: 'A candidate needs votes from a majority: two of five are not enough.',
     reports: ['xnnyygn/xraft#27, 2022'],
     withoutWrites: true,
-    ask: (harness) => losesElection(harness, onlyVotesOf('n2')),
+    run: (harness) => losesElection(harness, onlyVotesOf('n2')),
   },
   'own-vote-elects-nobody': {
     rule: 'elected-by-quorum',
     says: 'A candidate needs votes from a majority: its own vote is not enough.',
     withoutWrites: true,
-    ask: (harness) => losesElection(harness, onlyVotesOf()),
+    run: (harness) => losesElection(harness, onlyVotesOf()),
   },
   'refusals-elect-nobody': {
     rule: 'elected-by-quorum',
     says: 'A candidate counts only granted votes, not every RequestVote response.',
     withoutWrites: true,
-    ask: (harness) => losesElection(harness, votesRefused),
+    run: (harness) => losesElection(harness, votesRefused),
   },
   'old-votes-elect-nobody': {
     rule: 'elected-by-quorum',
@@ -50,28 +57,28 @@ export const elections: CaseDefinitions = {
     says: 'A candidate ignores votes that were granted in an earlier term.',
     reports: ['andreev-io/little-raft#44, 2025'],
     withoutWrites: true,
-    async ask(harness) {
+    async run(harness) {
       let first: number | undefined;
-      harness.peers.fate = (to, call) => {
-        if (!isVoteRequest(call)) return 'answered';
+      harness.peers.deliveryFilter = (to, call) => {
+        if (!isVoteRequest(call)) return 'delivered';
         first ??= call.term;
         return call.term === first && (to === 'n2' || to === 'n3') ? 'held' : 'lost';
       };
-      const { term } = await callsElection(harness);
-      await callsElection(harness, term);
+      const { term } = await waitForElection(harness);
+      await waitForElection(harness, term);
       harness.peers.release();
       await harness.time.wait(harness.settings.electionMs[0] / 2);
-      harness.peers.fate = allDelivered;
-      await harness.letLead();
+      harness.peers.deliveryFilter = allDelivered;
+      await harness.electNode();
     },
   },
   'candidate-ignores-earlier-leader': {
     rule: 'earlier-terms-ignored',
     says: 'A candidate rejects AppendEntries from the leader of an earlier term.',
     reports: ['vesoft-inc/nebula#685, 2019'],
-    async ask(harness) {
-      const leader = await follow(harness);
-      const { term } = await campaigns(harness, leader.term);
+    async run(harness) {
+      const leader = await followLeader(harness);
+      const { term } = await startCampaign(harness, leader.term);
       must.refuse(
         await leader.send(leader.lastIndex),
         `a heartbeat from the leader of term ${leader.term}, after it had started an election in term ${term}`,
@@ -83,12 +90,12 @@ export const elections: CaseDefinitions = {
     says: 'A candidate resets its vote count when it starts a new election.',
     reports: ['ktoso/akka-raft#45, 2015'],
     withoutWrites: true,
-    async ask(harness) {
-      harness.peers.fate = onlyVotesOf('n2');
-      const { term } = await callsElection(harness);
-      harness.peers.fate = (to, call) =>
-        isVoteRequest(call) && to !== (call.term > term ? 'n3' : 'n2') ? 'lost' : 'answered';
-      await callsElection(harness, term);
+    async run(harness) {
+      harness.peers.deliveryFilter = onlyVotesOf('n2');
+      const { term } = await waitForElection(harness);
+      harness.peers.deliveryFilter = (to, call) =>
+        isVoteRequest(call) && to !== (call.term > term ? 'n3' : 'n2') ? 'lost' : 'delivered';
+      await waitForElection(harness, term);
       await harness.time.wait(harness.settings.electionMs[0] / 2);
     },
   },
@@ -97,14 +104,14 @@ export const elections: CaseDefinitions = {
     source: 'thesis §9.6',
     says: 'A candidate does not count pre-votes as votes.',
     reports: ['canonical/raft#196, 2021'],
-    async ask(harness) {
+    async run(harness) {
       // Two of the four pre-votes are delayed until the node has started the real election.
-      harness.peers.fate = (to, call) => {
+      harness.peers.deliveryFilter = (to, call) => {
         if (isVoteRequest(call)) return 'lost';
-        return isPreVote(call) && (to === 'n4' || to === 'n5') ? 'held' : 'answered';
+        return isPreVote(call) && (to === 'n4' || to === 'n5') ? 'held' : 'delivered';
       };
-      await callsElection(harness);
-      if (!harness.peers.heard.some(({ call }) => isPreVote(call)))
+      await waitForElection(harness);
+      if (!harness.peers.received.some(({ call }) => isPreVote(call)))
         throw notApplicable('n1 does not use PreVote');
       harness.peers.release();
       await harness.time.wait(harness.settings.electionMs[0] / 2);
@@ -115,9 +122,9 @@ export const elections: CaseDefinitions = {
     says: 'A candidate does not vote for another candidate in the same term.',
     reports: ['ktoso/akka-raft#56, 2015'],
     withoutWrites: true,
-    async ask(harness) {
-      harness.peers.fate = onlyVotesOf();
-      const campaign = async (): Promise<number> => (await callsElection(harness)).term;
+    async run(harness) {
+      harness.peers.deliveryFilter = onlyVotesOf();
+      const campaign = async (): Promise<number> => (await waitForElection(harness)).term;
       await requestVoteIn(harness, campaign, ['n2'], { last: (term) => ({ index: 9, term: term - 1 }) });
       await getVote(harness, 'n4');
     },
@@ -127,9 +134,9 @@ export const elections: CaseDefinitions = {
     says: 'A candidate whose election times out starts a new election in a higher term.',
     reports: ['ktoso/akka-raft#31, 2015'],
     withoutWrites: true,
-    async ask(harness) {
-      const first = await campaigns(harness);
-      await must.happen(
+    async run(harness) {
+      const first = await startCampaign(harness);
+      await must.sendRpc(
         harness,
         `a new election, because the election in term ${first.term} had no winner`,
         (call) => isVoteRequest(call) && call.term > first.term,
@@ -142,10 +149,10 @@ export const elections: CaseDefinitions = {
     says: 'A candidate adopts a higher term from a vote response, and campaigns in a later term.',
     reports: ['databendlabs/openraft#1796, 2026'],
     withoutWrites: true,
-    async ask(harness) {
+    async run(harness) {
       const later = harness.peers.newTerm();
       for (const peer of harness.peers.voters) harness.peers.follower(peer).enter(later);
-      await must.happen(
+      await must.sendRpc(
         harness,
         `an election in a term above ${later}, the term in every vote response`,
         (call) => isVoteRequest(call) && call.term > later,
@@ -156,20 +163,20 @@ export const elections: CaseDefinitions = {
     rule: 'time-outs-drawn',
     says: 'A node picks a new random timeout for each election, so that split votes do not repeat.',
     withoutWrites: true,
-    async ask(harness) {
+    async run(harness) {
       // Deny the votes instead of dropping the requests. A node may wait for a lost request, which would
       // distort the measured timeout.
-      harness.peers.fate = votesRefused;
+      harness.peers.deliveryFilter = votesRefused;
       const [min, max] = harness.settings.electionMs;
       const intervalsMs: number[] = [];
-      let { term } = await callsElection(harness);
+      let { term } = await waitForElection(harness);
       while (intervalsMs.length < timeoutsCompared) {
         const startMs = harness.time.nowMs;
-        ({ term } = await callsElection(harness, term));
+        ({ term } = await waitForElection(harness, term));
         intervalsMs.push(harness.time.nowMs - startMs);
         if (Math.max(...intervalsMs) - Math.min(...intervalsMs) > toleranceFraction * (max - min)) return;
       }
-      throw new RuleBreach(
+      throw violation(
         `election timeouts that vary between ${min} and ${max} ms`,
         `n1 started ${timeoutsCompared} elections at a constant interval of ${Math.round(intervalsMs[0] ?? 0)} ms`,
       );
@@ -179,17 +186,17 @@ export const elections: CaseDefinitions = {
     rule: 'candidates-follow',
     says: 'A candidate becomes a follower when it receives AppendEntries from the leader of its term.',
     reports: ['goraft/raft#53, 2013', 'adjoint-io/raft#121, 2019'],
-    async ask(harness) {
-      const { term } = await campaigns(harness);
+    async run(harness) {
+      const { term } = await startCampaign(harness);
       const leader = harness.lead('n2', undefined, term).write('x', 'one');
       const response = await leader.send(0);
       if (response?.success === false && response.term === term)
-        throw new RuleBreach(
+        throw violation(
           `"success", because n2 is the leader of term ${term}`,
           'n1, a candidate in that term, rejected the AppendEntries',
         );
       if (response?.success !== true)
-        throw new NotSetUp(
+        throw new Inconclusive(
           'n1 receives AppendEntries from the leader of its term',
           'it had moved to another term',
         );
@@ -200,21 +207,21 @@ export const elections: CaseDefinitions = {
     source: 'Raft §5.2',
     says: 'A follower does not start an election while it receives heartbeats.',
     reports: ['redpanda-data/redpanda#31547, 2026'],
-    async ask(harness) {
-      const leader = await follow(harness);
-      const since = harness.peers.heard.length;
+    async run(harness) {
+      const leader = await followLeader(harness);
+      const since = harness.peers.received.length;
       const [shortest, longest] = harness.settings.electionMs;
       await harness.time.wait(observedTimeouts * longest);
       const wasLate = (atMs: number): boolean =>
         leader.wasSilentFor(shortest / 2, { fromMs: atMs - 2 * longest, toMs: atMs });
-      const calls = harness.peers.heard.slice(since).filter(({ call }) => isCampaign(call));
+      const calls = harness.peers.received.slice(since).filter(({ call }) => isCampaign(call));
       const allRounds = calls.filter(
         ({ atMs }, at) => at === 0 || atMs - (calls[at - 1]?.atMs ?? 0) > harness.heartbeatMs,
       );
       const rounds = allRounds.filter(({ atMs }) => !wasLate(atMs));
       // A correct node that is starved of CPU may occasionally miss heartbeats and start an election.
       if (rounds.length >= observedTimeouts / 2)
-        throw new RuleBreach(
+        throw violation(
           'no election while n2 sends a heartbeat every 50 ms',
           `n1 started ${rounds.length} elections within ${observedTimeouts * longest} ms`,
         );
@@ -226,17 +233,17 @@ export const elections: CaseDefinitions = {
     rule: 'voters-campaign',
     says: 'A follower starts an election when its election timeout elapses without a heartbeat.',
     reports: ['async-raft/async-raft#41, 2020'],
-    async ask(harness) {
-      await follow(harness);
-      harness.leaveAlone();
-      await must.happen(harness, 'an election, because its leader stopped sending heartbeats', isCampaign);
+    async run(harness) {
+      await followLeader(harness);
+      harness.stopLeader();
+      await must.sendRpc(harness, 'an election, because its leader stopped sending heartbeats', isCampaign);
     },
   },
   'hopeless-candidate-keeps-nobody-quiet': {
     rule: 'voters-campaign',
     says: 'Denying a vote to a candidate with an outdated log does not reset the election timer.',
-    async ask(harness) {
-      const { log } = await follow(harness, 'one', 'two');
+    async run(harness) {
+      const { log } = await followLeader(harness, 'one', 'two');
       const term = harness.peers.newTerm();
       const last = { ...log.last, index: log.last.index - 1 };
       const seen = 'n1 started none while n3 kept requesting its vote';
@@ -250,8 +257,8 @@ export const elections: CaseDefinitions = {
     source: 'Raft §5.2',
     says: 'Heartbeats from an earlier term do not reset the election timer.',
     reports: ['resetius/miniraft-cpp#28, 2026'],
-    async ask(harness) {
-      const old = await follow(harness);
+    async run(harness) {
+      const old = await followLeader(harness);
       await harness.lead('n3').replicate();
       const expected = `an election, because the only heartbeats are from the old term ${old.term}`;
       await must.campaignDespite(harness, expected, 'n1 started none', () => void old.send(old.lastIndex));

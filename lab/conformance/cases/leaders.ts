@@ -1,10 +1,10 @@
 /** How a leader replicates its log, and when it steps down (Raft §5.1, §5.3). */
-import { endOf, isAppend } from '../harness/calls.ts';
+import { lastIndexIn, isAppend } from '../harness/calls.ts';
 import { entryFor } from '../harness/commands.ts';
 import { allDelivered, allLost, lostTo, onlyAppendsTo } from '../harness/delivery.ts';
-import { emptyLog, follow, waitForHeartbeats } from '../harness/moves.ts';
+import { clearLog, followLeader, waitForHeartbeats } from '../harness/moves.ts';
 import * as must from '../harness/must.ts';
-import { RuleBreach, noEvidence } from '../harness/outcome.ts';
+import { violation, noEvidence } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 
 /** How long a leader without a quorum has to step down, in maximum election timeouts. */
@@ -25,13 +25,13 @@ export const leaders: CaseDefinitions = {
     rule: 'goes-back-to-agreement',
     says: 'When a follower rejects AppendEntries, the leader decrements nextIndex and retries until the logs match.',
     reports: ['etcd-io/etcd#1366, 2014'],
-    async ask(harness) {
-      const leader = await follow(harness, 'one', 'two', 'three');
-      emptyLog(harness, 'n5');
-      await harness.letLead();
+    async run(harness) {
+      const leader = await followLeader(harness, 'one', 'two', 'three');
+      clearLog(harness, 'n5');
+      await harness.electNode();
       await must.bringUpToDate(harness, 'n5', leader.lastIndex, (end) => [
         `the entries that n5 is missing, from ${harness.commands.first.length + 1} on`,
-        `n5 had entries only up to ${end} after n1 had led for ${harness.time.patienceMs} ms`,
+        `n5 had entries only up to ${end} after n1 had led for ${harness.time.livenessTimeoutMs} ms`,
       ]);
     },
   },
@@ -39,18 +39,18 @@ export const leaders: CaseDefinitions = {
     rule: 'goes-back-to-agreement',
     says: 'A leader backs up nextIndex to repair a follower whose log is longer and conflicts with its own.',
     reports: ['matrixarkai/TemporalStore#114, 2026'],
-    async ask(harness) {
-      const leader = await follow(harness, 'one', 'two');
+    async run(harness) {
+      const leader = await followLeader(harness, 'one', 'two');
       const { commands } = harness;
       const entry = entryFor(commands, 1, { key: 'y', value: 'one' });
       const other = Array.from({ length: 2 * leader.lastIndex + 4 }, () => entry);
       const laggingLog = harness.peers.follower('n5').log;
       laggingLog.clear([...commands.first, ...other]);
-      const term = await harness.letLeadAndCommit();
-      await must.comeAbout(
+      const term = await harness.electNodeAndCommit();
+      await must.eventually(
         harness.time.until('n5 catches up with the log', () => laggingLog.last.term === term),
         'the conflicting entries of n5 to be replaced with the leader’s',
-        `n1 had not replaced them after leading for ${harness.time.patienceMs} ms`,
+        `n1 had not replaced them after leading for ${harness.time.livenessTimeoutMs} ms`,
       );
     },
   },
@@ -58,11 +58,11 @@ export const leaders: CaseDefinitions = {
     rule: 'steps-down',
     says: 'A leader that sees a higher term in one follower’s response moves past that term, and replicates to it again.',
     reports: ['uwplse/verdi-raft#29, 2016', 'nats-io/nats-server#5714, 2024'],
-    async ask(harness) {
-      await harness.letLeadAndCommit();
+    async run(harness) {
+      await harness.electNodeAndCommit();
       const higher = harness.peers.newTerm();
       harness.peers.follower('n5').enter(higher, 'n5');
-      await must.happen(
+      await must.sendRpc(
         harness,
         `an AppendEntries to n5 in term ${higher} or later`,
         (call, to) => to === 'n5' && isAppend(call) && call.term >= higher,
@@ -73,17 +73,20 @@ export const leaders: CaseDefinitions = {
     rule: 'earlier-terms-ignored',
     says: 'A leader does not step down when it receives AppendEntries from an earlier term.',
     reports: ['nats-io/nats-server#5314, 2024'],
-    async ask(harness) {
+    async run(harness) {
       // Retry, because a correct node may occasionally lose its leadership on an overloaded machine.
       for (let tries = 0; tries < attemptsMax; tries += 1) {
-        const old = await follow(harness);
-        const term = await harness.letLead();
+        const old = await followLeader(harness);
+        const term = await harness.electNode();
         await old.send(old.lastIndex);
         await harness.time.wait(2 * harness.heartbeatMs);
-        const call = await harness.peers.hear('n1 sends its next RPC', ({ type }) => type !== 'ReadIndex');
+        const call = await harness.peers.waitForRpc(
+          'n1 sends its next RPC',
+          ({ type }) => type !== 'ReadIndex',
+        );
         if (isAppend(call) && call.term === term) return;
       }
-      throw new RuleBreach(
+      throw violation(
         'heartbeats in its own term',
         'n1 stepped down each time it received AppendEntries from an earlier term',
       );
@@ -93,11 +96,11 @@ export const leaders: CaseDefinitions = {
     rule: 'steps-down',
     says: 'A leader steps down when a response contains a higher term.',
     reports: ['uwplse/verdi-raft#29, 2016'],
-    async ask(harness) {
-      const term = await harness.letLeadAndCommit();
+    async run(harness) {
+      const term = await harness.electNodeAndCommit();
       const higher = harness.peers.newTerm();
       for (const peer of harness.peers.voters) harness.peers.follower(peer).enter(higher, 'n2');
-      await harness.peers.hear(`n1 sends a heartbeat, and the response has term ${higher}`, isAppend);
+      await harness.peers.waitForRpc(`n1 sends a heartbeat, and the response has term ${higher}`, isAppend);
       const [waitMs] = harness.settings.electionMs;
       await harness.time.wait(waitMs);
       await must.notLead(harness, term, `because it received term ${higher} ${waitMs} ms ago`);
@@ -106,11 +109,11 @@ export const leaders: CaseDefinitions = {
   'followers-told-of-commits': {
     rule: 'tells-commits',
     says: 'A leader sends its commit index to its followers as leaderCommit.',
-    async ask(harness) {
-      await harness.letLeadAndCommit();
+    async run(harness) {
+      await harness.electNodeAndCommit();
       await harness.commit('x', 'one');
       const { index } = harness.peers.latestLog.last;
-      await must.happen(
+      await must.sendRpc(
         harness,
         `a leaderCommit of ${index}, because the write is committed`,
         (call) => isAppend(call) && call.leaderCommit >= index,
@@ -122,28 +125,28 @@ export const leaders: CaseDefinitions = {
     source: 'Raft §5.3',
     says: 'A committed write is applied, even if its client request has timed out.',
     reports: ['ArcadeData/arcadedb#4790, 2026'],
-    async ask(harness) {
-      const term = await harness.letLeadAndCommit('x', 'one');
-      const { fate } = harness.peers;
-      harness.peers.fate = onlyAppendsTo();
+    async run(harness) {
+      const term = await harness.electNodeAndCommit('x', 'one');
+      const { deliveryFilter } = harness.peers;
+      harness.peers.deliveryFilter = onlyAppendsTo();
       const late = harness.client.write('x', 'two');
       await harness.time.wait(beyondClientTimeoutMs);
-      harness.peers.fate = fate;
+      harness.peers.deliveryFilter = deliveryFilter;
       await harness.commit('y', 'one');
       const { type } = await late;
       // A leader whose entries are not acknowledged may have stepped down, and the write may have been
       // overwritten.
       if (type === 'fail' || harness.peers.latestLog.last.term !== term)
         throw noEvidence('n1 lost its leadership, or rejected the write, before it could be committed');
-      await must.hold(harness, 'x', 'two', 'which was committed after a long delay');
+      await must.readValue(harness, 'x', 'two', 'which was committed after a long delay');
     },
   },
   'writes-need-no-heartbeat': {
     rule: 'commits-what-quorum-holds',
     says: 'A leader replicates and commits a write immediately, without waiting for the next heartbeat.',
     isAdvice: true,
-    async ask(harness) {
-      await harness.letLeadAndCommit();
+    async run(harness) {
+      await harness.electNodeAndCommit();
       let waited = 0;
       for (let written = 0; written < sequentialWrites; written += 1) {
         const startMs = harness.time.nowMs;
@@ -154,7 +157,7 @@ export const leaders: CaseDefinitions = {
         if (heartbeats > 0.8 && heartbeats < 1.3) waited += 1;
       }
       if (waited > 0.8 * sequentialWrites)
-        throw new RuleBreach(
+        throw violation(
           'a response as soon as a majority has the entry',
           `n1 took ${harness.heartbeatMs} ms for each write, which is the heartbeat interval`,
         );
@@ -164,25 +167,25 @@ export const leaders: CaseDefinitions = {
     rule: 'goes-back-to-agreement',
     says: 'A leader catches up a lagging follower without delay, not at one entry per heartbeat.',
     isAdvice: true,
-    async ask(harness) {
-      await harness.letLeadAndCommit();
-      harness.peers.fate = lostTo('n5');
+    async run(harness) {
+      await harness.electNodeAndCommit();
+      harness.peers.deliveryFilter = lostTo('n5');
       for (let written = 0; written < entriesBehind; written += 1) await harness.commit('x', 'one');
-      harness.peers.fate = allDelivered;
+      harness.peers.deliveryFilter = allDelivered;
       const { index } = harness.peers.latestLog.last;
-      const [startMs, since] = [harness.time.nowMs, harness.peers.heard.length];
+      const [startMs, since] = [harness.time.nowMs, harness.peers.received.length];
       await harness.time.until('n5 catches up with the log', () => harness.peers.has('n5', index));
       const heartbeats = Math.round((harness.time.nowMs - startMs) / harness.heartbeatMs);
       // Slow responses also make catching up slow, but then the node sends large batches. So count the
       // batches too.
       const batches = new Set(
-        harness.peers.heard
+        harness.peers.received
           .slice(since)
-          .flatMap(({ to, call }) => (to === 'n5' && isAppend(call) ? endOf(call) : [])),
+          .flatMap(({ to, call }) => (to === 'n5' && isAppend(call) ? lastIndexIn(call) : [])),
       );
       if (Math.min(heartbeats, batches.size) <= entriesBehind / 2) return;
-      if (harness.time.wasBusy) throw noEvidence('n5 caught up slowly, but the machine was overloaded');
-      throw new RuleBreach(
+      if (harness.time.wasOverloaded) throw noEvidence('n5 caught up slowly, but the machine was overloaded');
+      throw violation(
         `the ${entriesBehind} missing entries to be sent as fast as n5 accepts them`,
         `n1 took ${heartbeats} heartbeat intervals to send them`,
       );
@@ -192,20 +195,20 @@ export const leaders: CaseDefinitions = {
     rule: 'commits-what-quorum-holds',
     says: 'A leader commits writes while a minority of the nodes is unreachable.',
     reports: ['ben-ng/gaggle#15, 2017'],
-    async ask(harness) {
-      await harness.letLeadAndCommit();
-      harness.peers.fate = lostTo('n4', 'n5');
-      await must.serve(harness, 'because three of five nodes are reachable');
+    async run(harness) {
+      await harness.electNodeAndCommit();
+      harness.peers.deliveryFilter = lostTo('n4', 'n5');
+      await must.acknowledgeWrite(harness, 'because three of five nodes are reachable');
     },
   },
   'peers-dialled-again': {
     rule: 'dials-again',
     says: 'A leader reconnects to a peer after the connection is closed.',
     reports: ['ArcadeData/arcadedb#5346, 2026'],
-    async ask(harness) {
-      await harness.letLeadAndCommit();
+    async run(harness) {
+      await harness.electNodeAndCommit();
       for (const peer of harness.peers.voters) harness.peers.hangUp(peer);
-      await must.happen(harness, 'a new connection to n2', (_, to) => to === 'n2');
+      await must.sendRpc(harness, 'a new connection to n2', (_, to) => to === 'n2');
     },
   },
   'leader-without-majority-steps-down': {
@@ -213,9 +216,9 @@ export const leaders: CaseDefinitions = {
     says: 'A leader steps down if it cannot reach a majority (CheckQuorum).',
     reports: ['moby/swarmkit#1341, 2016', 'databendlabs/openraft#2080, 2026'],
     isAdvice: true,
-    async ask(harness) {
-      const term = await harness.letLeadAndCommit();
-      harness.peers.fate = allLost;
+    async run(harness) {
+      const term = await harness.electNodeAndCommit();
+      harness.peers.deliveryFilter = allLost;
       await harness.time.wait(stepDownTimeouts * harness.settings.electionMs[1]);
       await must.notLead(harness, term, 'because no peer has responded for several election timeouts');
     },
@@ -225,26 +228,26 @@ export const leaders: CaseDefinitions = {
     source: 'Raft §5.1, §5.3',
     says: 'A leader appends no more entries after it has received AppendEntries from a higher term.',
     reports: ['camunda/camunda#5360, 2020', 'nats-io/nats-server#7297, 2025', 'hashicorp/raft#695, 2026'],
-    async ask(harness) {
+    async run(harness) {
       for (let tries = 0; tries < lateWritesMax; tries += 1) {
-        const term = await harness.letLeadAndCommit('x', 'one');
+        const term = await harness.electNodeAndCommit('x', 'one');
         // Wait until the peers have the write. Other test cases cover nodes that acknowledge it too early.
         await waitForHeartbeats(harness, term);
-        const { fate } = harness.peers;
+        const { deliveryFilter } = harness.peers;
         // Drop all responses, so that n1 learns of the new term only from the heartbeats of n2.
-        harness.peers.fate = allLost;
+        harness.peers.deliveryFilter = allLost;
         const next = harness.lead('n2', harness.peers.latestLog);
         // A response shows that the node has received the heartbeat of n2. A faulty node may not respond, so
         // limit the wait.
         await harness.time.within(next.send(0, 0, 0, true), harness.heartbeatMs);
         const late = harness.client.write('x', 'two');
         await harness.time.wait(2 * harness.heartbeatMs);
-        harness.peers.fate = fate;
+        harness.peers.deliveryFilter = deliveryFilter;
         await next.write('y', 'three').commit();
         await late;
-        await harness.letLeadAndCommit('z', 'one');
-        await must.hold(harness, 'y', 'three', 'which n2 wrote and committed');
-        await must.hold(
+        await harness.electNodeAndCommit('z', 'one');
+        await must.readValue(harness, 'y', 'three', 'which n2 wrote and committed');
+        await must.readValue(
           harness,
           'x',
           'one',

@@ -4,11 +4,24 @@ import type { NodeId } from '../../formats/history/history.ts';
 import { isAppend, isCampaign, ownConfigurationsIn } from '../harness/calls.ts';
 import { changesMembership } from '../harness/controls.ts';
 import { allDelivered, allLost, lostTo, onlyAppendsTo, onlyVotesOf } from '../harness/delivery.ts';
-import { changeMembers, commitChange, five, four, replicateConfiguration } from '../harness/members.ts';
-import { callsElection, campaigns, follow, getVote, restartAlone, voteRequest } from '../harness/moves.ts';
+import {
+  changeMembers,
+  commitChange,
+  fiveVoters,
+  fourVoters,
+  replicateConfiguration,
+} from '../harness/members.ts';
+import {
+  waitForElection,
+  startCampaign,
+  followLeader,
+  getVote,
+  restartWithoutLeader,
+  voteRequest,
+} from '../harness/moves.ts';
 import * as must from '../harness/must.ts';
-import { RuleBreach, noEvidence, notApplicable, NotSetUp } from '../harness/outcome.ts';
-import { needing, type CaseDefinitions } from '../harness/test-case.ts';
+import { violation, noEvidence, notApplicable, Inconclusive } from '../harness/outcome.ts';
+import { requiringFeatures, type CaseDefinitions } from '../harness/test-case.ts';
 import type { Harness } from '../harness/harness.ts';
 
 /** A node that is listed in RAFT_PEERS, but is not an initial voter. */
@@ -19,34 +32,34 @@ const configurationsIn = (call: Call): readonly LogEntry[] =>
 
 /** Returns the configurations that the node has appended and sent in `term`, by log index. */
 function sentConfigurations({ peers }: Harness, term: number): ReadonlyMap<number, Configuration> {
-  return new Map(peers.heard.flatMap(({ call }) => (call.term === term ? ownConfigurationsIn(call) : [])));
+  return new Map(peers.received.flatMap(({ call }) => (call.term === term ? ownConfigurationsIn(call) : [])));
 }
 
 /** Makes n3 overwrite the entry that removed n5, and checks that the node reverts to five voters. */
 async function mustReturnToFive(harness: Harness): Promise<void> {
   await harness.lead('n3').write('x', 'one').commit();
-  await must.knowVoters(harness, five, 'because the entry that removed n5 was overwritten');
+  await must.reportVoters(harness, fiveVoters, 'because the entry that removed n5 was overwritten');
 }
 
-export const membership: CaseDefinitions = needing(['membership'], {
+export const membership: CaseDefinitions = requiringFeatures(['membership'], {
   'change-needs-own-entry': {
     rule: 'changes-need-own-term',
     says: 'A leader starts no membership change until it has committed an entry from its own term.',
     reports: ['atomix/copycat#23, 2015'],
-    async ask(harness) {
+    async run(harness) {
       // Leave an uncommitted entry in the log. If configurations take effect when they are applied, a leader
       // that has applied its whole log need not wait.
-      await follow(harness, 'one');
-      harness.peers.fate = onlyAppendsTo();
-      const term = await harness.letLead();
-      await changeMembers(harness, 2 * harness.settings.electionMs[0], four);
+      await followLeader(harness, 'one');
+      harness.peers.deliveryFilter = onlyAppendsTo();
+      const term = await harness.electNode();
+      await changeMembers(harness, 2 * harness.settings.electionMs[0], fourVoters);
       const [configurationIndex] = sentConfigurations(harness, term).keys();
       if (configurationIndex !== undefined)
-        throw new RuleBreach(
+        throw violation(
           'no membership change yet',
           `n1 appended a configuration at index ${configurationIndex} before any entry from term ${term} was committed`,
         );
-      await harness.served(() => harness.client.write('y', 'one'));
+      await harness.retryUntilServed(() => harness.client.write('y', 'one'));
       await changesMembership(harness);
     },
   },
@@ -54,17 +67,17 @@ export const membership: CaseDefinitions = needing(['membership'], {
     rule: 'one-change-at-a-time',
     says: 'A leader starts a membership change only after the previous one is committed.',
     reports: ['valkey-io/valkey#3926, 2026'],
-    async ask(harness) {
-      const term = await harness.letLeadAndCommit();
-      harness.peers.fate = (_, call) => (configurationsIn(call).length > 0 ? 'lost' : 'answered');
+    async run(harness) {
+      const term = await harness.electNodeAndCommit();
+      harness.peers.deliveryFilter = (_, call) => (configurationsIn(call).length > 0 ? 'lost' : 'delivered');
       const waitMs = harness.settings.electionMs[0];
-      await changeMembers(harness, waitMs, four);
-      await changeMembers(harness, waitMs, [...five, newNode]);
+      await changeMembers(harness, waitMs, fourVoters);
+      await changeMembers(harness, waitMs, [...fiveVoters, newNode]);
       const configurations = sentConfigurations(harness, term);
       if (configurations.size === 0)
-        throw new NotSetUp('n1 starts a membership change', 'it sent no configuration');
+        throw new Inconclusive('n1 starts a membership change', 'it sent no configuration');
       if (configurations.size > 1)
-        throw new RuleBreach(
+        throw violation(
           'at most one uncommitted configuration',
           `n1 appended configurations at indexes ${[...configurations.keys()].join(' and ')}, and none of them was committed`,
         );
@@ -75,8 +88,8 @@ export const membership: CaseDefinitions = needing(['membership'], {
     source: 'thesis §4.1',
     says: 'A node reverts to the previous configuration when an uncommitted configuration entry is overwritten.',
     reports: ['camunda/camunda#57393, 2026'],
-    async ask(harness) {
-      await replicateConfiguration(harness, { voters: four }, { isCommitted: false });
+    async run(harness) {
+      await replicateConfiguration(harness, { voters: fourVoters }, { isCommitted: false });
       await mustReturnToFive(harness);
     },
   },
@@ -86,9 +99,9 @@ export const membership: CaseDefinitions = needing(['membership'], {
     says: 'An uncommitted configuration can still be overwritten and reverted after a restart.',
     reports: ['canonical/raft#250, 2021'],
     cluster: { powerCuts: true },
-    async ask(harness) {
-      await replicateConfiguration(harness, { voters: four }, { isCommitted: false });
-      await restartAlone(harness);
+    async run(harness) {
+      await replicateConfiguration(harness, { voters: fourVoters }, { isCommitted: false });
+      await restartWithoutLeader(harness);
       await mustReturnToFive(harness);
     },
   },
@@ -98,13 +111,13 @@ export const membership: CaseDefinitions = needing(['membership'], {
     says: 'A restarted node counts votes against the configuration in its log.',
     reports: ['nats-io/nats-server#7850, 2026'],
     cluster: { powerCuts: true },
-    async ask(harness) {
-      await replicateConfiguration(harness, { voters: [...five, newNode] });
-      harness.leaveAlone();
-      harness.peers.fate = onlyVotesOf();
+    async run(harness) {
+      await replicateConfiguration(harness, { voters: [...fiveVoters, newNode] });
+      harness.stopLeader();
+      harness.peers.deliveryFilter = onlyVotesOf();
       await harness.restart();
       // The message checks report a violation if the node becomes leader without votes.
-      await callsElection(harness);
+      await waitForElection(harness);
       await harness.time.wait(harness.settings.electionMs[1]);
     },
   },
@@ -113,8 +126,8 @@ export const membership: CaseDefinitions = needing(['membership'], {
     source: 'thesis §4.2.1',
     says: 'Learners do not count toward the commit quorum.',
     reports: ['camunda/camunda#57387, 2026'],
-    async ask(harness) {
-      await replicateConfiguration(harness, { voters: four, learners: ['n5'] });
+    async run(harness) {
+      await replicateConfiguration(harness, { voters: fourVoters, learners: ['n5'] });
       const why = 'although only n1, n2 and the learner n5 had its entry (the voters are n1, n2, n3, n4)';
       await must.waitForMajority(harness, ['n2', 'n5'], why);
     },
@@ -124,12 +137,12 @@ export const membership: CaseDefinitions = needing(['membership'], {
     source: 'Raft §5.3',
     says: 'A leader catches up a voter and a learner that were unreachable when it was elected.',
     reports: ['sofastack/sofa-jraft#385, 2019', 'baidu/braft#292, 2021'],
-    async ask(harness) {
-      await replicateConfiguration(harness, { voters: four, learners: ['n5'] });
-      harness.peers.fate = lostTo('n4', 'n5');
-      await harness.letLeadAndCommit();
+    async run(harness) {
+      await replicateConfiguration(harness, { voters: fourVoters, learners: ['n5'] });
+      harness.peers.deliveryFilter = lostTo('n4', 'n5');
+      await harness.electNodeAndCommit();
       await harness.time.wait(2 * harness.settings.electionMs[1]);
-      harness.peers.fate = allDelivered;
+      harness.peers.deliveryFilter = allDelivered;
       const { index } = harness.peers.latestLog.last;
       for (const peer of ['n4', 'n5'])
         await must.bringUpToDate(harness, peer, index, () => [
@@ -142,18 +155,18 @@ export const membership: CaseDefinitions = needing(['membership'], {
     rule: 'promotes-caught-up',
     says: 'A new server becomes a voter only after it has caught up with the log.',
     reports: ['RedisLabs/redisraft#125, 2021'],
-    async ask(harness) {
-      const term = await harness.letLeadAndCommit();
-      harness.peers.fate = lostTo(newNode);
-      await changeMembers(harness, 2 * harness.settings.electionMs[1], [...five, newNode]);
+    async run(harness) {
+      const term = await harness.electNodeAndCommit();
+      harness.peers.deliveryFilter = lostTo(newNode);
+      await changeMembers(harness, 2 * harness.settings.electionMs[1], [...fiveVoters, newNode]);
       const early = [...sentConfigurations(harness, term)].find(([, { voters }]) => voters.includes(newNode));
       if (early === undefined) {
-        if (harness.peers.heard.some(({ to }) => to === newNode)) return;
+        if (harness.peers.received.some(({ to }) => to === newNode)) return;
         throw noEvidence(`n1 did not start to add ${newNode}: it sent that node no RPC`);
       }
       if (harness.cluster.promotesLearners === true)
         throw notApplicable('in this system an operator decides when a learner is promoted');
-      throw new RuleBreach(
+      throw violation(
         `${newNode} to be a learner until it has caught up`,
         `n1 made it a voter at index ${early[0]}, before it had ever responded`,
       );
@@ -164,8 +177,8 @@ export const membership: CaseDefinitions = needing(['membership'], {
     source: 'Raft §6, thesis §4.2.3',
     says: 'A follower grants no vote while it receives heartbeats from a current leader.',
     reports: ['logcabin/logcabin#56, 2014', 'etcd-io/etcd#9333, 2018'],
-    async ask(harness) {
-      const leader = await follow(harness);
+    async run(harness) {
+      const leader = await followLeader(harness);
       await harness.time.wait(2 * harness.heartbeatMs);
       const request = voteRequest(leader.term + 1, leader.log.last);
       const response = await harness.peers.call('n3', request, harness.settings.electionMs[0]);
@@ -178,9 +191,9 @@ export const membership: CaseDefinitions = needing(['membership'], {
     source: 'Raft §6, thesis §4.2.2',
     says: 'A leader steps down once its own removal from the cluster is committed.',
     reports: ['etcd-io/etcd#11038, 2019'],
-    async ask(harness) {
-      const term = await harness.letLeadAndCommit();
-      await commitChange(harness, 'removes itself', five.slice(1));
+    async run(harness) {
+      const term = await harness.electNodeAndCommit();
+      await commitChange(harness, 'removes itself', fiveVoters.slice(1));
       harness.isRemoved = true;
       await harness.time.wait(stepDownMs);
       await must.notLead(harness, term, `because it acknowledged its own removal ${stepDownMs} ms ago`);
@@ -191,13 +204,13 @@ export const membership: CaseDefinitions = needing(['membership'], {
     says: 'After a restart, a node uses the latest configuration in its log, not its initial configuration.',
     reports: ['andy-yx-chen/jraft#1, 2016', 'nats-io/nats-server#7602, 2025'],
     cluster: { powerCuts: true },
-    async ask(harness) {
-      await replicateConfiguration(harness, { voters: [...five, newNode] });
-      harness.leaveAlone();
+    async run(harness) {
+      await replicateConfiguration(harness, { voters: [...fiveVoters, newNode] });
+      harness.stopLeader();
       // Isolate the node, because as leader it could legitimately move on to another configuration.
-      harness.peers.fate = allLost;
+      harness.peers.deliveryFilter = allLost;
       await harness.restart();
-      await must.knowVoters(harness, [...five, newNode], 'as in its log');
+      await must.reportVoters(harness, [...fiveVoters, newNode], 'as in its log');
     },
   },
   'joint-election-needs-old-voters': {
@@ -206,7 +219,7 @@ export const membership: CaseDefinitions = needing(['membership'], {
     says: 'In a joint configuration, a candidate also needs votes from a majority of the old voters.',
     reports: ['async-raft/async-raft#62, 2020'],
     needs: ['joint'],
-    ask: (harness) => jointElection(harness, ['n2']),
+    run: (harness) => jointElection(harness, ['n2']),
   },
   'joint-election-needs-new-voters': {
     rule: 'elected-by-quorum',
@@ -214,7 +227,7 @@ export const membership: CaseDefinitions = needing(['membership'], {
     says: 'In a joint configuration, a candidate also needs votes from a majority of the new voters.',
     reports: ['async-raft/async-raft#62, 2020'],
     needs: ['joint'],
-    ask: (harness) => jointElection(harness, ['n4', 'n5']),
+    run: (harness) => jointElection(harness, ['n4', 'n5']),
   },
   'own-vote-counts-for-old-voters': {
     rule: 'voters-campaign',
@@ -222,11 +235,11 @@ export const membership: CaseDefinitions = needing(['membership'], {
     says: 'In a joint configuration, a candidate that is being removed counts its own vote among the old voters.',
     reports: ['scylladb/scylladb#10618, 2022'],
     needs: ['joint'],
-    async ask(harness) {
-      await replicateConfiguration(harness, { voters: ['n2', 'n3', 'n4'], outgoing: five });
-      harness.leaveAlone();
-      harness.peers.fate = onlyVotesOf('n2', 'n3');
-      await must.happen(harness, 'n1 to become leader with its own vote and those of n2 and n3', isAppend);
+    async run(harness) {
+      await replicateConfiguration(harness, { voters: ['n2', 'n3', 'n4'], outgoing: fiveVoters });
+      harness.stopLeader();
+      harness.peers.deliveryFilter = onlyVotesOf('n2', 'n3');
+      await must.sendRpc(harness, 'n1 to become leader with its own vote and those of n2 and n3', isAppend);
     },
   },
   'joint-commit-needs-new-voters': {
@@ -235,7 +248,7 @@ export const membership: CaseDefinitions = needing(['membership'], {
     says: 'In a joint configuration, committing an entry also needs a majority of the new voters.',
     reports: ['camunda/camunda#57387, 2026'],
     needs: ['joint'],
-    ask: (harness) => jointCommit(harness, joint.voters, ['n4', 'n5']),
+    run: (harness) => jointCommit(harness, joint.voters, ['n4', 'n5']),
   },
   'leaving-leader-does-not-count': {
     rule: 'committed-on-quorum',
@@ -244,7 +257,7 @@ export const membership: CaseDefinitions = needing(['membership'], {
     reports: ['RedisLabs/raft#5, 2021', 'nats-io/nats-server#7600, 2025'],
     needs: ['joint'],
     // With four new voters, a leader that counts itself as well as n2 and n3 would see a majority.
-    ask: (harness) => jointCommit(harness, five.slice(1), ['n2', 'n3']),
+    run: (harness) => jointCommit(harness, fiveVoters.slice(1), ['n2', 'n3']),
   },
   'outgoing-voter-campaigns': {
     rule: 'voters-campaign',
@@ -252,10 +265,10 @@ export const membership: CaseDefinitions = needing(['membership'], {
     says: 'In a joint configuration, a node that is only among the old voters still starts elections.',
     reports: ['cowsql/raft#150, 2024'],
     needs: ['joint'],
-    async ask(harness) {
-      await replicateConfiguration(harness, { voters: ['n2', 'n3', 'n4'], outgoing: five });
-      harness.leaveAlone();
-      await must.happen(harness, 'an election, because there is no leader', isCampaign);
+    async run(harness) {
+      await replicateConfiguration(harness, { voters: ['n2', 'n3', 'n4'], outgoing: fiveVoters });
+      harness.stopLeader();
+      await must.sendRpc(harness, 'an election, because there is no leader', isCampaign);
     },
   },
   'joint-configuration-left': {
@@ -263,29 +276,29 @@ export const membership: CaseDefinitions = needing(['membership'], {
     says: 'A leader that is elected in a committed joint configuration completes the membership change.',
     reports: ['etcd-io/etcd#12136, 2020'],
     needs: ['joint'],
-    async ask(harness) {
+    async run(harness) {
       await replicateConfiguration(harness, joint);
       harness.judge.messages.votings = [];
-      await harness.letLead();
+      await harness.electNode();
       const leavesJoint = (call: Call): boolean =>
         configurationsIn(call).some(({ configuration }) => (configuration?.joint ?? null) === null);
-      await must.happen(harness, 'a configuration with only the new voters', leavesJoint, 0);
+      await must.sendRpc(harness, 'a configuration with only the new voters', leavesJoint, 0);
     },
   },
   'several-voters-change-jointly': {
     rule: 'quorums-intersect',
     says: 'A leader changes several voters at once only through a joint configuration.',
     needs: ['joint'],
-    async ask(harness) {
-      const term = await harness.letLeadAndCommit();
-      await changeMembers(harness, harness.settings.electionMs[1], five.slice(0, 3), ['n4', 'n5']);
+    async run(harness) {
+      const term = await harness.electNodeAndCommit();
+      await changeMembers(harness, harness.settings.electionMs[1], fiveVoters.slice(0, 3), ['n4', 'n5']);
       const [first] = sentConfigurations(harness, term).values();
       if (first === undefined)
-        throw new NotSetUp('n1 starts a membership change', 'it sent no configuration');
+        throw new Inconclusive('n1 starts a membership change', 'it sent no configuration');
       const { voters, joint: old } = first;
       const outgoing = old?.outgoing ?? [];
-      if (outgoing.length === 0 && voters.length < five.length - 1)
-        throw new RuleBreach(
+      if (outgoing.length === 0 && voters.length < fiveVoters.length - 1)
+        throw violation(
           'a joint configuration, or a change of one voter at a time',
           `n1 went from five voters to ${voters.join(', ')} in one step`,
         );
@@ -299,7 +312,7 @@ export const membership: CaseDefinitions = needing(['membership'], {
 const stepDownMs = 1_200;
 
 /** A joint configuration that shrinks the cluster from five voters to three. */
-const joint = { voters: five.slice(0, 3), outgoing: five };
+const joint = { voters: fiveVoters.slice(0, 3), outgoing: fiveVoters };
 
 /**
  * Lets the node campaign in a joint configuration, with votes from only these peers. The message checks
@@ -307,7 +320,7 @@ const joint = { voters: five.slice(0, 3), outgoing: five };
  */
 async function jointElection(harness: Harness, voters: readonly NodeId[]): Promise<void> {
   await replicateConfiguration(harness, joint);
-  await campaigns(harness, 0, voters);
+  await startCampaign(harness, 0, voters);
   await harness.time.wait(harness.settings.electionMs[0]);
 }
 
@@ -316,9 +329,9 @@ async function jointElection(harness: Harness, voters: readonly NodeId[]): Promi
  * `holders` receive it. They form a majority of the old voters, but not of the new ones.
  */
 async function jointCommit(harness: Harness, voters: NodeId[], holders: readonly NodeId[]): Promise<void> {
-  await replicateConfiguration(harness, { voters, outgoing: five });
-  harness.peers.fate = onlyAppendsTo(...holders);
-  await harness.letLead();
+  await replicateConfiguration(harness, { voters, outgoing: fiveVoters });
+  harness.peers.deliveryFilter = onlyAppendsTo(...holders);
+  await harness.electNode();
   const why = `although only n1, ${holders.join(' and ')} had its entry (the new voters are ${voters.join(', ')})`;
   await must.notAcknowledgeYet(harness, 'x', 'one', why);
 }

@@ -1,21 +1,21 @@
 /** Nodes that are not voters, or have only just become voters (thesis §4.2). */
 import { isAppend, isVoteRequest } from '../harness/calls.ts';
-import { five, replicateConfiguration } from '../harness/members.ts';
-import { requestVote, forgetLeader } from '../harness/moves.ts';
+import { fiveVoters, replicateConfiguration } from '../harness/members.ts';
+import { requestVote, waitOutLeader } from '../harness/moves.ts';
 import * as must from '../harness/must.ts';
-import { RuleBreach, notApplicable } from '../harness/outcome.ts';
-import { needing, type CaseDefinitions } from '../harness/test-case.ts';
+import { violation, notApplicable } from '../harness/outcome.ts';
+import { requiringFeatures, type CaseDefinitions } from '../harness/test-case.ts';
 
 /** How long a node without a configuration is observed, in maximum election timeouts. */
 const observedTimeouts = 4;
 
-export const nonVoters: CaseDefinitions = needing(['membership'], {
+export const nonVoters: CaseDefinitions = requiringFeatures(['membership'], {
   'waits-to-be-added': {
     rule: 'waits-to-be-added',
     says: 'A node that starts without a configuration neither campaigns nor leads until it is added to the cluster.',
     reports: ['eBay/NuRaft#78, 2019'],
     cluster: { voters: 0 },
-    async ask(harness) {
+    async run(harness) {
       harness.judge.messages.votings = [];
       const write = harness.client.write('x', 'one');
       await harness.time.wait(observedTimeouts * harness.settings.electionMs[1]);
@@ -23,28 +23,28 @@ export const nonVoters: CaseDefinitions = needing(['membership'], {
       if (outcome.type === 'fail' && outcome.error === 'not-sent')
         throw notApplicable('this system starts a node only after it has been added to the cluster');
       must.notAcknowledge(outcome, 'by a node that had not been added to the cluster');
-      const premature = harness.peers.heard.find(({ call }) => isVoteRequest(call) || isAppend(call));
+      const premature = harness.peers.received.find(({ call }) => isVoteRequest(call) || isAppend(call));
       if (premature !== undefined)
-        throw new RuleBreach(
+        throw violation(
           'no RequestVote or AppendEntries before the node is added',
           `n1 sent ${premature.call.type} to ${premature.to}`,
         );
       // The leader's log starts with an older configuration that does not include the node.
       const leader = harness.lead('n2');
-      leader.append({ term: leader.term, configuration: { voters: five.slice(1), learners: [] } });
-      await replicateConfiguration(harness, { voters: five }, { leader });
-      await harness.letLeadAndCommit();
+      leader.append({ term: leader.term, configuration: { voters: fiveVoters.slice(1), learners: [] } });
+      await replicateConfiguration(harness, { voters: fiveVoters }, { leader });
+      await harness.electNodeAndCommit();
     },
   },
   'works-after-it-was-learner': {
     rule: 'leader-serves',
     source: 'thesis §4.2.1',
     says: 'A learner that is promoted to voter can be elected and is fully operational.',
-    async ask(harness) {
-      await replicateConfiguration(harness, { voters: five.slice(1), learners: ['n1'] });
+    async run(harness) {
+      await replicateConfiguration(harness, { voters: fiveVoters.slice(1), learners: ['n1'] });
       const leader = harness.lead('n3', harness.peers.latestLog);
-      await replicateConfiguration(harness, { voters: five }, { leader });
-      await must.work(harness, 'after its promotion from learner');
+      await replicateConfiguration(harness, { voters: fiveVoters }, { leader });
+      await must.remainOperational(harness, 'after its promotion from learner');
     },
   },
   'unlisted-node-votes': {
@@ -52,12 +52,12 @@ export const nonVoters: CaseDefinitions = needing(['membership'], {
     says: 'A node grants votes even if its own configuration does not list it as a voter.',
     reports: ['tikv/raft-rs#57, 2018'],
     isAdvice: true,
-    async ask(harness) {
-      const leader = await replicateConfiguration(harness, { voters: five.slice(1), learners: ['n1'] });
-      await forgetLeader(harness);
+    async run(harness) {
+      const leader = await replicateConfiguration(harness, { voters: fiveVoters.slice(1), learners: ['n1'] });
+      await waitOutLeader(harness);
       const response = await requestVote(harness, 'n3', harness.peers.newTerm(), leader.log.last);
       if (response?.voteGranted !== true)
-        throw new RuleBreach(
+        throw violation(
           'a vote, because the node’s configuration may be outdated',
           'n1, a learner in its latest configuration, granted none',
         );

@@ -2,10 +2,10 @@
 import type { Call } from '../../formats/history/rpc.ts';
 import { takesSnapshot } from '../harness/controls.ts';
 import { allDelivered, allLost, lostTo, once } from '../harness/delivery.ts';
-import { five } from '../harness/members.ts';
-import { emptyLog, restartAlone } from '../harness/moves.ts';
+import { fiveVoters } from '../harness/members.ts';
+import { clearLog, restartWithoutLeader } from '../harness/moves.ts';
 import * as must from '../harness/must.ts';
-import { RuleBreach, notApplicable } from '../harness/outcome.ts';
+import { violation, notApplicable } from '../harness/outcome.ts';
 import type { FakeLeader } from '../harness/fake-leader.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 import type { Harness } from '../harness/harness.ts';
@@ -26,15 +26,15 @@ async function captureSnapshot(
 ): Promise<{ readonly leader: FakeLeader; readonly call: Call }> {
   const leader = harness.lead('n2');
   await fillLog(harness, leader);
-  const log = emptyLog(harness, 'n5');
+  const log = clearLog(harness, 'n5');
   const hasLog = (): boolean => log.last.index >= leader.lastIndex;
-  const since = harness.peers.heard.length;
-  await harness.letLead();
-  const call = await harness.peers.hear(
+  const since = harness.peers.received.length;
+  await harness.electNode();
+  const call = await harness.peers.waitForRpc(
     'n1 sends a snapshot to n5',
     ({ type }, to) => to === 'n5' && type === 'InstallSnapshot',
     // A node may retain the entries that its snapshot covers, and send those instead.
-    { since, owed: () => (hasLog() ? undefined : 'snapshot-sent') },
+    { since, requiredBy: () => (hasLog() ? undefined : 'snapshot-sent') },
   );
   return { leader, call };
 }
@@ -48,17 +48,17 @@ export const ownSnapshots: CaseDefinitions = {
     reports: ['atomix/atomix#1028, 2019'],
     needs,
     cluster: { snapshotEntries: 8 },
-    async ask(harness) {
-      await harness.letLeadAndCommit();
-      harness.peers.fate = lostTo('n5');
+    async run(harness) {
+      await harness.electNodeAndCommit();
+      harness.peers.deliveryFilter = lostTo('n5');
       for (let written = 0; written < writesToCompact; written += 1) {
         await harness.commit('x', written % 2 === 0 ? 'one' : 'two');
       }
       await harness.client.operate('POST', '/snapshot');
-      harness.peers.fate = allDelivered;
+      harness.peers.deliveryFilter = allDelivered;
       await must.bringUpToDate(harness, 'n5', harness.peers.latestLog.last.index, (end) => [
         `a snapshot, or the entries from ${end + 1} on`,
-        `n1 sent neither to n5 for ${harness.time.patienceMs} ms`,
+        `n1 sent neither to n5 for ${harness.time.livenessTimeoutMs} ms`,
       ]);
       if (harness.peers.follower('n5').installed === undefined)
         throw notApplicable(
@@ -72,8 +72,8 @@ export const ownSnapshots: CaseDefinitions = {
     reports: ['dgraph-io/dgraph#2707, 2018'],
     needs,
     cluster: { snapshotEntries: 8 },
-    async ask(harness) {
-      harness.peers.fate = once('lost', ({ type }) => type === 'InstallSnapshot');
+    async run(harness) {
+      harness.peers.deliveryFilter = once('lost', ({ type }) => type === 'InstallSnapshot');
       const { leader } = await captureSnapshot(harness);
       await must.bringUpToDate(harness, 'n5', leader.lastIndex, (end) => [
         'the snapshot to be resent, because its first chunk was lost',
@@ -88,12 +88,12 @@ export const ownSnapshots: CaseDefinitions = {
     reports: ['ArcadeData/arcadedb#5356, 2026'],
     needs,
     cluster: { snapshotEntries: 8 },
-    async ask(harness) {
+    async run(harness) {
       const { leader, call } = await captureSnapshot(harness);
       if (call.type !== 'InstallSnapshot' || call.lastIncludedIndex > leader.lastIndex)
         throw notApplicable('the snapshot of n1 ends with an entry from its own term');
       if (call.lastIncludedTerm !== leader.term)
-        throw new RuleBreach(
+        throw violation(
           `lastIncludedTerm ${leader.term}, the term of entry ${call.lastIncludedIndex}`,
           `n1 sent lastIncludedTerm ${call.lastIncludedTerm}`,
         );
@@ -105,19 +105,19 @@ export const ownSnapshots: CaseDefinitions = {
     reports: ['moby/swarmkit#238, 2016'],
     needs: ['snapshot', 'joint'],
     cluster: { snapshotEntries: 8, powerCuts: true },
-    async ask(harness) {
+    async run(harness) {
       const leader = harness.lead('n2');
       await fillLog(harness, leader);
-      const joint = { voters: five.slice(0, 3), learners: [], joint: { outgoing: five } };
+      const joint = { voters: fiveVoters.slice(0, 3), learners: [], joint: { outgoing: fiveVoters } };
       leader.append({ term: leader.term, configuration: joint });
-      harness.judge.messages.votings = [{ voters: joint.voters, outgoing: five }];
+      harness.judge.messages.votings = [{ voters: joint.voters, outgoing: fiveVoters }];
       await fillLog(harness, leader);
       await takesSnapshot(harness);
-      harness.leaveAlone();
+      harness.stopLeader();
       // Isolate the node, because as leader it would legitimately leave the joint configuration.
-      harness.peers.fate = allLost;
+      harness.peers.deliveryFilter = allLost;
       await harness.restart();
-      await must.knowVoters(harness, joint.voters, 'as before the restart', five);
+      await must.reportVoters(harness, joint.voters, 'as before the restart', fiveVoters);
     },
   },
   'own-snapshot-keeps-sessions': {
@@ -126,13 +126,13 @@ export const ownSnapshots: CaseDefinitions = {
     says: 'A node’s snapshot includes the client sessions, so duplicates are still detected after a restart.',
     needs: ['snapshot', 'idempotency'],
     cluster: { snapshotEntries: 8, powerCuts: true },
-    async ask(harness) {
+    async run(harness) {
       await fillLog(harness, harness.lead('n2').writeOnce());
       await takesSnapshot(harness);
-      await restartAlone(harness);
-      await harness.letLeadAndCommit('x', 'two');
+      await restartWithoutLeader(harness);
+      await harness.electNodeAndCommit('x', 'two');
       await harness.commit('x', 'once', 'c1/1');
-      await must.hold(harness, 'x', 'two', 'because request c1/1 had taken effect before the restart');
+      await must.readValue(harness, 'x', 'two', 'because request c1/1 had taken effect before the restart');
     },
   },
   'followers-at-snapshot-end-go-on': {
@@ -142,7 +142,7 @@ export const ownSnapshots: CaseDefinitions = {
     reports: ['camunda/camunda#9820, 2022'],
     needs,
     cluster: { snapshotEntries: 8 },
-    async ask(harness) {
+    async run(harness) {
       const leader = harness.lead('n2');
       await fillLog(harness, leader);
       await leader.write('y', 'one', 'two').commit();
@@ -156,11 +156,11 @@ export const ownSnapshots: CaseDefinitions = {
         );
       for (const [at, peer] of ['n3', 'n4', 'n5'].entries())
         harness.peers.follower(peer).log.clear(leader.log.since(1).slice(0, end - 1 + at));
-      const term = await harness.letLead();
+      const term = await harness.electNode();
       for (const peer of ['n3', 'n4', 'n5'])
         await must.bringUpToDate(harness, peer, leader.lastIndex, (last) => [
           `the entries from ${last + 1} on for ${peer}`,
-          `n1, whose snapshot ends at ${end}, did not send them in ${harness.time.patienceMs} ms as leader of term ${term}`,
+          `n1, whose snapshot ends at ${end}, did not send them in ${harness.time.livenessTimeoutMs} ms as leader of term ${term}`,
         ]);
     },
   },
@@ -170,14 +170,14 @@ export const ownSnapshots: CaseDefinitions = {
     says: 'A delayed AppendEntries that starts before the follower’s snapshot does not truncate later entries.',
     reports: ['databendlabs/openraft#511, 2022'],
     cluster: { snapshotEntries: 8 },
-    async ask(harness) {
+    async run(harness) {
       const leader = harness.lead('n2');
       await fillLog(harness, leader);
       await takesSnapshot(harness);
       await leader.write('y', 'one').replicate();
       const first = harness.commands.first.length + 1;
       await leader.send(first, first + 1);
-      await must.stillHave(leader, 'after a duplicate AppendEntries with its first entries');
+      await must.retainEntry(leader, 'after a duplicate AppendEntries with its first entries');
     },
   },
   'own-snapshot-and-log-make-state': {
@@ -185,7 +185,7 @@ export const ownSnapshots: CaseDefinitions = {
     says: 'A restart restores the state from the node’s snapshot, and applies each later entry exactly once.',
     reports: ['matrixorigin/matrixcube#488, 2021'],
     cluster: { snapshotEntries: 8, powerCuts: true },
-    async ask(harness) {
+    async run(harness) {
       const leader = harness.lead('n2').write('y', 'one');
       for (let written = 0; written < writesToCompact; written += 4) {
         await leader.write('x', 'one', 'two', 'one', 'two').replicateCommitted();
@@ -193,10 +193,10 @@ export const ownSnapshots: CaseDefinitions = {
       await leader.replicateCommitted();
       await harness.time.wait(2 * harness.heartbeatMs);
       await takesSnapshot(harness);
-      await restartAlone(harness);
-      await harness.letLeadAndCommit('z', 'one');
-      await must.hold(harness, 'x', 'two', 'the last committed write before the restart');
-      await must.hold(harness, 'y', 'one', 'the first committed write before the restart');
+      await restartWithoutLeader(harness);
+      await harness.electNodeAndCommit('z', 'one');
+      await must.readValue(harness, 'x', 'two', 'the last committed write before the restart');
+      await must.readValue(harness, 'y', 'one', 'the first committed write before the restart');
     },
   },
 };

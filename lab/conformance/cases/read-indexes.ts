@@ -5,7 +5,7 @@ import { allDelivered, allLost } from '../harness/delivery.ts';
 import { commitChange } from '../harness/members.ts';
 import { prematureResponse } from '../harness/moves.ts';
 import * as must from '../harness/must.ts';
-import { RuleBreach, noEvidence, notApplicable } from '../harness/outcome.ts';
+import { violation, noEvidence, notApplicable } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 import type { Harness } from '../harness/harness.ts';
 import { leaseExpiredMs, depose, followWithStaleCommitIndex, wideTimeouts } from './reads.ts';
@@ -25,7 +25,7 @@ async function readIndex(harness: Harness, term: number, follower = 'n3'): Promi
 async function leadWithReadIndex(harness: Harness, follower?: NodeId): Promise<number> {
   // Retry, because the node may lose its leadership on an overloaded machine.
   for (let tries = 0; tries < triesMax; tries += 1) {
-    const term = await harness.letLeadAndCommit('x', 'one');
+    const term = await harness.electNodeAndCommit('x', 'one');
     if ((await readIndex(harness, term, follower)) !== undefined) return term;
   }
   throw notApplicable('n1 does not serve ReadIndex requests');
@@ -35,7 +35,7 @@ const triesMax = 3;
 
 async function mustNotReturnReadIndex(harness: Harness, term: number, why: string): Promise<void> {
   const index = await readIndex(harness, term);
-  if (index !== undefined) throw new RuleBreach(`no read index, ${why}`, `n1 returned index ${index}`);
+  if (index !== undefined) throw violation(`no read index, ${why}`, `n1 returned index ${index}`);
 }
 
 export const readIndexes: CaseDefinitions = {
@@ -43,15 +43,15 @@ export const readIndexes: CaseDefinitions = {
     rule: 'reads-need-own-term',
     says: 'The read index of a new leader covers all entries that were committed before its election.',
     reports: ['tikv/tikv#6340, 2019', 'tikv/tikv#9239, 2020'],
-    async ask(harness) {
+    async run(harness) {
       const leader = await followWithStaleCommitIndex(harness);
-      const term = await harness.letLead();
+      const term = await harness.electNode();
       const endMs = harness.time.nowMs + harness.settings.electionMs[1];
       let index: number | undefined;
       while (index === undefined && harness.time.nowMs < endMs) index = await readIndex(harness, term);
       if (index === undefined) throw notApplicable('n1 does not serve ReadIndex requests');
       if (index < leader.lastIndex)
-        throw new RuleBreach(
+        throw violation(
           `a read index of at least ${leader.lastIndex}, at which n2 had committed x = two`,
           `n1 returned index ${index}`,
         );
@@ -61,22 +61,22 @@ export const readIndexes: CaseDefinitions = {
     rule: 'reads-need-round',
     says: 'A read index covers everything committed before its request, even while an earlier ReadIndex is pending.',
     reports: ['tikv/tikv#7995, 2020'],
-    async ask(harness) {
+    async run(harness) {
       const term = await leadWithReadIndex(harness);
-      harness.peers.fate = (_, call) => (carriesEntries(call) ? 'answered' : 'held');
+      harness.peers.deliveryFilter = (_, call) => (carriesEntries(call) ? 'delivered' : 'held');
       const first = readIndex(harness, term);
       await harness.time.wait(harness.heartbeatMs / 2);
       await harness.commit('x', 'two');
       const { index } = harness.peers.latestLog.last;
       const second = readIndex(harness, term, 'n2');
       await harness.time.wait(harness.heartbeatMs / 2);
-      harness.peers.fate = allDelivered;
+      harness.peers.deliveryFilter = allDelivered;
       harness.peers.release();
       await first;
       const returned = await second;
       if (returned === undefined) throw noEvidence('n1 returned no read index for the second request');
       if (returned < index)
-        throw new RuleBreach(
+        throw violation(
           `a read index of at least ${index}, at which x = two was committed`,
           `n1 returned index ${returned}`,
         );
@@ -89,19 +89,19 @@ export const readIndexes: CaseDefinitions = {
     reports: ['etcd-io/etcd#10589, 2019'],
     needs: ['membership'],
     cluster: { voters: 2 },
-    async ask(harness) {
+    async run(harness) {
       const term = await leadWithReadIndex(harness, 'n2');
       await commitChange(harness, 'demotes n2 to a learner', ['n1'], ['n2']);
       if (!(await harness.time.succeeds(async () => (await readIndex(harness, term, 'n2')) !== undefined)))
-        throw new RuleBreach('a read index for the learner n2', 'n1 returned none');
-      harness.peers.fate = allLost;
-      await must.serve(harness, 'because it is the only voter');
+        throw violation('a read index for the learner n2', 'n1 returned none');
+      harness.peers.deliveryFilter = allLost;
+      await must.acknowledgeWrite(harness, 'because it is the only voter');
     },
   },
   'deposed-leader-names-no-read-index': {
     rule: 'reads-need-round',
     says: 'A deposed leader does not return a read index.',
-    async ask(harness) {
+    async run(harness) {
       await leadWithReadIndex(harness);
       const next = harness.lead('n2', harness.peers.latestLog);
       await next.send(next.lastIndex);
@@ -113,7 +113,7 @@ export const readIndexes: CaseDefinitions = {
     says: 'A leader returns a read index only after a majority has confirmed its leadership.',
     reports: ['rabbitmq/ra#340, 2022'],
     cluster: wideTimeouts,
-    async ask(harness) {
+    async run(harness) {
       const term = await leadWithReadIndex(harness);
       await depose(harness);
       await mustNotReturnReadIndex(harness, term, 'because no peer responds to its heartbeats');

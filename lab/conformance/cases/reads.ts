@@ -5,9 +5,9 @@ import { carriesEntries, isAppend, isHeartbeat } from '../harness/calls.ts';
 import { servesReads } from '../harness/controls.ts';
 import { allDelivered, onlyAppendsTo } from '../harness/delivery.ts';
 import { replicateConfiguration } from '../harness/members.ts';
-import { follow, prematureResponse, waitForHeartbeats, sendsTimeoutNow } from '../harness/moves.ts';
+import { followLeader, prematureResponse, waitForHeartbeats, waitForTimeoutNow } from '../harness/moves.ts';
 import * as must from '../harness/must.ts';
-import { RuleBreach, noEvidence, notApplicable } from '../harness/outcome.ts';
+import { violation, noEvidence, notApplicable } from '../harness/outcome.ts';
 import type { FakeLeader } from '../harness/fake-leader.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 import { describeOutcome, valueIn, wasSent } from '../harness/client.ts';
@@ -32,7 +32,7 @@ export async function depose(
   reachable: readonly NodeId[] = [],
   afterMs = leaseExpiredMs,
 ): Promise<void> {
-  harness.peers.fate = (to) => (reachable.includes(to) ? 'answered' : 'lost');
+  harness.peers.deliveryFilter = (to) => (reachable.includes(to) ? 'delivered' : 'lost');
   await harness.time.wait(afterMs);
   harness.judge.event('the other nodes elect n2, and commit x = two');
 }
@@ -46,10 +46,7 @@ async function mustNotReadStale(
   const outcome = await prematureResponse(harness, harness.client.read('x'), readMs);
   const value = valueIn(outcome);
   if (value !== undefined && earlier.includes(value))
-    throw new RuleBreach(
-      'the value "two", or no value at all',
-      `n1 returned ${JSON.stringify(value)} ${why}`,
-    );
+    throw violation('the value "two", or no value at all', `n1 returned ${JSON.stringify(value)} ${why}`);
   if (!wasSent(outcome))
     harness.evidence.noteGap(noEvidence('n1 did not accept the client connection for the read'));
 }
@@ -73,8 +70,8 @@ export const reads: CaseDefinitions = {
     says: 'A leader serves a read only after a majority has confirmed its leadership.',
     reports: ['etcd-io/etcd#741, 2014', 'hashicorp/consul#54, 2014', 'deventlab/d-engine#381, 2026'],
     cluster: wideTimeouts,
-    async ask(harness) {
-      await harness.letLeadAndCommit('x', 'one');
+    async run(harness) {
+      await harness.electNodeAndCommit('x', 'one');
       await depose(harness);
       await mustNotReadStale(harness, 'although a new leader had committed x = two');
       await servesReads(harness);
@@ -85,10 +82,10 @@ export const reads: CaseDefinitions = {
     says: 'Responses to heartbeats that were sent before a read arrived do not confirm leadership for that read.',
     reports: ['etcd-io/etcd#20418, 2025'],
     cluster: wideTimeouts,
-    async ask(harness) {
-      await harness.letLeadAndCommit('x', 'one');
-      harness.peers.fate = () => 'held';
-      await harness.peers.hear('n1 sends a heartbeat, whose response is delayed', isAppend);
+    async run(harness) {
+      await harness.electNodeAndCommit('x', 'one');
+      harness.peers.deliveryFilter = () => 'held';
+      await harness.peers.waitForRpc('n1 sends a heartbeat, whose response is delayed', isAppend);
       await harness.time.wait(2 * harness.heartbeatMs);
       await depose(harness);
       await mustIgnoreOldResponses(harness);
@@ -101,14 +98,14 @@ export const reads: CaseDefinitions = {
     reports: ['tikv/tikv#4680, 2019'],
     needs: ['transfer'],
     cluster: wideTimeouts,
-    async ask(harness) {
-      await harness.letLeadAndCommit('x', 'one');
-      harness.peers.fate = (_, call) => (isHeartbeat(call) ? 'held' : 'answered');
+    async run(harness) {
+      await harness.electNodeAndCommit('x', 'one');
+      harness.peers.deliveryFilter = (_, call) => (isHeartbeat(call) ? 'held' : 'delivered');
       // The delayed responses may confirm this read, but not a later one.
       void harness.client.read('x');
       await harness.time.wait(2 * harness.heartbeatMs);
       // The transfer target is elected immediately, before any lease of the node would expire.
-      await sendsTimeoutNow(harness, 'n2');
+      await waitForTimeoutNow(harness, 'n2');
       await depose(harness, [], 0);
       await mustIgnoreOldResponses(harness);
     },
@@ -119,9 +116,9 @@ export const reads: CaseDefinitions = {
     says: 'A leader that resumes after a long pause does not serve reads from its expired lease.',
     reports: ['tikv/tikv#15035, 2023'],
     cluster: wideTimeouts,
-    async ask(harness) {
+    async run(harness) {
       // Heartbeat responses give the node a lease, if it uses leases.
-      await waitForHeartbeats(harness, await harness.letLeadAndCommit('x', 'one'));
+      await waitForHeartbeats(harness, await harness.electNodeAndCommit('x', 'one'));
       harness.judge.event('n1 is paused (SIGSTOP)');
       await harness.cluster.pause(realNode);
       await depose(harness);
@@ -145,9 +142,9 @@ export const reads: CaseDefinitions = {
     reports: ['atomix/copycat#155, 2016'],
     needs: ['membership'],
     cluster: { ...wideTimeouts, voters: 3 },
-    async ask(harness) {
+    async run(harness) {
       await replicateConfiguration(harness, { voters: ['n1', 'n2', 'n3'], learners: ['n4', 'n5'] });
-      await harness.letLeadAndCommit('x', 'one');
+      await harness.electNodeAndCommit('x', 'one');
       await depose(harness, ['n4', 'n5']);
       const why = 'although only the learners n4 and n5 were reachable';
       await mustNotReadStale(harness, why);
@@ -160,10 +157,10 @@ export const reads: CaseDefinitions = {
     rule: 'reads-wait-for-applying',
     says: 'A leader serves all concurrent reads, and each read sees the writes that completed before it.',
     reports: ['atomix/copycat#217, 2016'],
-    async ask(harness) {
-      const term = await harness.letLeadAndCommit('x', 'one');
-      const since = harness.peers.heard.length;
-      harness.peers.fate = (_, call) => (carriesEntries(call) ? 'answered' : 'held');
+    async run(harness) {
+      const term = await harness.electNodeAndCommit('x', 'one');
+      const since = harness.peers.received.length;
+      harness.peers.deliveryFilter = (_, call) => (carriesEntries(call) ? 'delivered' : 'held');
       const read = async (): Promise<{ readonly response: Promise<Outcome> }> => {
         const response = harness.client.read('x');
         await harness.time.wait(harness.heartbeatMs / 4);
@@ -172,20 +169,20 @@ export const reads: CaseDefinitions = {
       const early = [await read(), await read()];
       await harness.commit('x', 'two');
       const late = await read();
-      harness.peers.fate = allDelivered;
+      harness.peers.deliveryFilter = allDelivered;
       harness.peers.release();
       const outcomes = await Promise.all([...early, late].map(({ response }) => response));
       const last = outcomes.at(-1);
       if (last?.type === 'ok' && valueIn(last) !== 'two')
-        throw new RuleBreach(
+        throw violation(
           'x = "two", which was written before the read',
           `n1 responded with ${describeOutcome(last)}`,
         );
       const refused = outcomes.find(({ type }) => type !== 'ok');
       // On an overloaded machine the node may have lost its leadership, which legitimately fails some reads.
-      const isStillLeader = harness.peers.callsSince(since).every((call) => call.term === term);
+      const isStillLeader = harness.peers.rpcsSince(since).every((call) => call.term === term);
       if (refused !== undefined && isStillLeader && outcomes.some(({ type }) => type === 'ok'))
-        throw new RuleBreach(
+        throw violation(
           'a 200 response to each of three concurrent reads',
           `n1 served one of them, but responded to another with ${describeOutcome(refused)}`,
           'leader-serves',
@@ -199,10 +196,10 @@ export const reads: CaseDefinitions = {
     says: 'A new leader serves no reads until it has committed an entry from its own term.',
     reports: ['etcd-io/etcd#7331, 2017', 'erikgrinaker/toydb#35, 2020'],
     cluster: wideTimeouts,
-    async ask(harness) {
+    async run(harness) {
       await followWithStaleCommitIndex(harness);
-      harness.peers.fate = onlyAppendsTo();
-      await harness.letLead();
+      harness.peers.deliveryFilter = onlyAppendsTo();
+      await harness.electNode();
       await mustNotReadStale(harness, 'although x = two was committed before it was elected');
       await servesReads(harness);
     },
@@ -212,7 +209,7 @@ export const reads: CaseDefinitions = {
     source: 'Raft §8',
     says: 'A follower does not serve a read from its local state alone.',
     reports: ['etcd-io/etcd#90, 2013'],
-    async ask(harness) {
+    async run(harness) {
       await prepareFollowerRead(harness);
       harness.judge.event('n2 commits x = two with the other nodes');
       await mustNotReadStale(harness, 'as a follower, although its leader had committed x = two');
@@ -221,7 +218,7 @@ export const reads: CaseDefinitions = {
   'follower-waits-for-read-index': {
     rule: 'reads-wait-for-applying',
     says: 'A follower serves a read only after it has applied the log up to the leader’s read index.',
-    async ask(harness) {
+    async run(harness) {
       const leader = await prepareFollowerRead(harness);
       await Promise.all([
         mustNotReadStale(
@@ -235,7 +232,7 @@ export const reads: CaseDefinitions = {
   'read-sees-what-was-committed-with-it': {
     rule: 'reads-wait-for-applying',
     says: 'A follower applies newly committed entries before it serves the reads that wait for them.',
-    async ask(harness) {
+    async run(harness) {
       const leader = await prepareFollowerRead(harness);
       await Promise.all([
         mustNotReadStale(harness, 'although x = two was committed before the read'),
@@ -248,8 +245,8 @@ export const reads: CaseDefinitions = {
     source: 'Raft §5.3',
     says: 'A follower does not use a read index to commit an entry from a previous leader.',
     reports: ['scylladb/scylladb#10578, 2022'],
-    async ask(harness) {
-      await follow(harness, 'one');
+    async run(harness) {
+      await followLeader(harness, 'one');
       const leader = harness.lead('n3').write('x', 'two');
       harness.peers.follower('n3').readIndex = leader.lastIndex;
       // The node learns of its new leader, but receives none of that leader's entries.
@@ -284,7 +281,10 @@ async function prepareFollowerRead(harness: Harness): Promise<FakeLeader> {
 }
 
 async function waitForReadIndexRequest(harness: Harness): Promise<void> {
-  const request = harness.peers.hear('n1 sends ReadIndex to its leader', ({ type }) => type === 'ReadIndex');
+  const request = harness.peers.waitForRpc(
+    'n1 sends ReadIndex to its leader',
+    ({ type }) => type === 'ReadIndex',
+  );
   // If the node sends no ReadIndex, this promise is abandoned, and its rejection must not go unhandled.
   request.catch(() => undefined);
   if ((await prematureResponse(harness, request, harness.settings.electionMs[1])) === undefined)

@@ -14,10 +14,10 @@ import {
   votesRefused,
   type Delivery,
 } from '../harness/delivery.ts';
-import { changeMembers, four } from '../harness/members.ts';
-import { callsElection, follow, getVote } from '../harness/moves.ts';
+import { changeMembers, fourVoters } from '../harness/members.ts';
+import { waitForElection, followLeader, getVote } from '../harness/moves.ts';
 import * as must from '../harness/must.ts';
-import { RuleBreach } from '../harness/outcome.ts';
+import { violation } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 import type { Harness } from '../harness/harness.ts';
 
@@ -32,19 +32,19 @@ const awaitedTimeouts = 4;
  * no response.
  */
 async function mustRetransmit(harness: Harness, delivery: Delivery, why: string): Promise<void> {
-  await harness.letLeadAndCommit();
+  await harness.electNodeAndCommit();
   const { index } = harness.peers.latestLog.last;
-  const since = harness.peers.heard.length;
-  harness.peers.fate = once(delivery, carriesEntries);
+  const since = harness.peers.received.length;
+  harness.peers.deliveryFilter = once(delivery, carriesEntries);
   void harness.client.write('x', 'one');
   const commitsWrite = (call: Call): boolean => isAppend(call) && call.leaderCommit > index;
-  await must.happen(harness, `a leaderCommit of at least ${index + 1}, ${why}`, commitsWrite, since);
+  await must.sendRpc(harness, `a leaderCommit of at least ${index + 1}, ${why}`, commitsWrite, since);
 }
 
 /** Elects the node, and starts a leadership transfer to n3, which is unreachable and is missing an entry. */
 async function startStuckTransfer(harness: Harness, request?: string): Promise<void> {
-  await harness.letLeadAndCommit();
-  harness.peers.fate = lostTo('n3');
+  await harness.electNodeAndCommit();
+  harness.peers.deliveryFilter = lostTo('n3');
   await harness.commit('x', 'one');
   const transfer = harness.client.requestTransfer('n3');
   await harness.time.wait(harness.heartbeatMs);
@@ -57,8 +57,8 @@ async function startStuckTransfer(harness: Harness, request?: string): Promise<v
  * @returns the last log index of the peers
  */
 async function leadWithoutReplication(harness: Harness): Promise<number> {
-  await harness.letLeadAndCommit();
-  harness.peers.fate = onlyAppendsTo();
+  await harness.electNodeAndCommit();
+  harness.peers.deliveryFilter = onlyAppendsTo();
   return harness.peers.latestLog.last.index;
 }
 
@@ -67,7 +67,7 @@ async function depose(harness: Harness, end = harness.peers.latestLog.last.index
   const next = harness.lead('n2', harness.peers.latestLog.copy(end)).write('y', 'two');
   await next.send(end);
   await next.send(next.lastIndex, next.lastIndex, next.lastIndex);
-  next.knows(next.lastIndex);
+  next.markMatched(next.lastIndex);
 }
 
 export const recovery: CaseDefinitions = {
@@ -75,31 +75,31 @@ export const recovery: CaseDefinitions = {
     rule: 'retries-calls',
     says: 'A leader resends lost entries, even if no further writes arrive.',
     reports: ['etcd-io/etcd#13951, 2022'],
-    ask: (harness) =>
+    run: (harness) =>
       mustRetransmit(harness, 'lost', 'although its first AppendEntries to each peer was lost'),
   },
   'lost-acknowledgements-made-up-for': {
     rule: 'retries-calls',
     says: 'A leader commits a write even if the first AppendEntries responses are lost.',
     reports: ['camunda/camunda#8324, 2021'],
-    ask: (harness) => mustRetransmit(harness, 'held', 'although the first response from each peer was lost'),
+    run: (harness) => mustRetransmit(harness, 'held', 'although the first response from each peer was lost'),
   },
   'row-of-refusals-led-back': {
     rule: 'goes-back-to-agreement',
     source: 'Raft §5.3, thesis §10.2.2',
     says: 'A leader resends all entries to a follower that missed one AppendEntries and rejected the following ones.',
     reports: ['hashicorp/raft#612, 2024'],
-    async ask(harness) {
-      await harness.letLeadAndCommit();
+    async run(harness) {
+      await harness.electNodeAndCommit();
       const first = once('lost', carriesEntries);
-      harness.peers.fate = (to, call) =>
-        to !== 'n5' ? 'answered' : first(to, call) === 'lost' ? 'lost' : 'held';
+      harness.peers.deliveryFilter = (to, call) =>
+        to !== 'n5' ? 'delivered' : first(to, call) === 'lost' ? 'lost' : 'held';
       for (const value of ['one', 'two', 'three']) await harness.commit('x', value);
-      harness.peers.fate = allDelivered;
+      harness.peers.deliveryFilter = allDelivered;
       harness.peers.release();
       await must.bringUpToDate(harness, 'n5', harness.peers.latestLog.last.index, (end) => [
         `the entries from ${end + 1} on, which n5 rejected`,
-        `n1 did not resend them within ${harness.time.patienceMs} ms`,
+        `n1 did not resend them within ${harness.time.livenessTimeoutMs} ms`,
       ]);
     },
   },
@@ -108,13 +108,13 @@ export const recovery: CaseDefinitions = {
     source: 'Raft §5.2',
     says: 'A node is fully operational after it has lost elections and has voted for a candidate that lost.',
     reports: ['butaneprotocol/oracles#18, 2024'],
-    async ask(harness) {
-      await follow(harness, 'one');
+    async run(harness) {
+      await followLeader(harness, 'one');
       await getVote(harness, 'n4');
-      harness.peers.fate = votesRefused;
-      await callsElection(harness);
+      harness.peers.deliveryFilter = votesRefused;
+      await waitForElection(harness);
       await harness.time.wait(harness.settings.electionMs[0]);
-      await must.work(harness, 'after it lost elections');
+      await must.remainOperational(harness, 'after it lost elections');
     },
   },
   'works-after-lost-leadership': {
@@ -122,12 +122,12 @@ export const recovery: CaseDefinitions = {
     source: 'Raft §5.3',
     says: 'A leader that was deposed during a write is fully operational when it is re-elected.',
     reports: ['async-raft/async-raft#41, 2020'],
-    async ask(harness) {
+    async run(harness) {
       const index = await leadWithoutReplication(harness);
       void harness.client.write('x', 'one');
-      await harness.peers.hear('n1 replicates the write', carriesEntries);
+      await harness.peers.waitForRpc('n1 replicates the write', carriesEntries);
       await depose(harness, index);
-      await must.work(harness, 'after it was deposed by n2');
+      await must.remainOperational(harness, 'after it was deposed by n2');
     },
   },
   'works-after-broken-off-transfer': {
@@ -136,10 +136,10 @@ export const recovery: CaseDefinitions = {
     says: 'A leader that was deposed during a leadership transfer is fully operational when it is re-elected.',
     reports: ['hashicorp/raft#696, 2026'],
     needs: ['transfer'],
-    async ask(harness) {
+    async run(harness) {
       await startStuckTransfer(harness);
       await depose(harness);
-      await must.work(harness, 'after n2 was elected during its leadership transfer to n3');
+      await must.remainOperational(harness, 'after n2 was elected during its leadership transfer to n3');
     },
   },
   'works-after-failed-transfer': {
@@ -148,11 +148,11 @@ export const recovery: CaseDefinitions = {
     says: 'A leader is fully operational after a failed leadership transfer.',
     reports: ['hashicorp/raft#493, 2022', 'databendlabs/openraft#2088, 2026'],
     needs: ['transfer'],
-    async ask(harness) {
+    async run(harness) {
       await startStuckTransfer(harness);
       await harness.client.read('x');
-      await must.serve(harness, 'because the transfer to n3 cannot succeed');
-      await must.work(harness, 'after the transfer to n3 failed');
+      await must.acknowledgeWrite(harness, 'because the transfer to n3 cannot succeed');
+      await must.remainOperational(harness, 'after the transfer to n3 failed');
     },
   },
   'refused-request-may-come-again': {
@@ -161,9 +161,9 @@ export const recovery: CaseDefinitions = {
     says: 'A request that arrived during a failed leadership transfer is served when the client retries it.',
     reports: ['apache/ratis#1339, 2026'],
     needs: ['transfer', 'idempotency'],
-    async ask(harness) {
+    async run(harness) {
       await startStuckTransfer(harness, 'c1/1');
-      await must.serve(harness, 'because the transfer to n3 cannot succeed', 'c1/1');
+      await must.acknowledgeWrite(harness, 'because the transfer to n3 cannot succeed', 'c1/1');
     },
   },
   'works-after-broken-off-change': {
@@ -172,11 +172,11 @@ export const recovery: CaseDefinitions = {
     says: 'A leader that was deposed during a membership change is fully operational when it is re-elected.',
     reports: ['cockroachdb/cockroach#105797, 2023'],
     needs: ['membership'],
-    async ask(harness) {
+    async run(harness) {
       const index = await leadWithoutReplication(harness);
-      await changeMembers(harness, harness.settings.electionMs[0], four);
+      await changeMembers(harness, harness.settings.electionMs[0], fourVoters);
       await depose(harness, index);
-      await must.work(harness, 'after n2 deposed it during a membership change');
+      await must.remainOperational(harness, 'after n2 deposed it during a membership change');
     },
   },
   'begins-as-follower': {
@@ -185,20 +185,21 @@ export const recovery: CaseDefinitions = {
     says: 'A leader restarts as a follower, and must win a new election to lead again.',
     reports: ['databendlabs/openraft#1771, 2026'],
     cluster: { powerCuts: true },
-    async ask(harness) {
-      const term = await harness.letLeadAndCommit();
-      harness.peers.fate = onlyVotesOf();
+    async run(harness) {
+      const term = await harness.electNodeAndCommit();
+      harness.peers.deliveryFilter = onlyVotesOf();
       await harness.restart();
       const [, electionMs] = harness.settings.electionMs;
       if (
-        (await harness.time.within(callsElection(harness, term), awaitedTimeouts * electionMs)) !== undefined
+        (await harness.time.within(waitForElection(harness, term), awaitedTimeouts * electionMs)) !==
+        undefined
       )
         return;
       // Delayed messages from before the restart have arrived by now, so check only later ones.
-      const since = harness.peers.heard.length;
+      const since = harness.peers.received.length;
       await harness.time.wait(electionMs);
-      if (harness.peers.callsSince(since).some(isAppend))
-        throw new RuleBreach(
+      if (harness.peers.rpcsSince(since).some(isAppend))
+        throw violation(
           'a new election before it leads again',
           `n1 continued as the leader of term ${term} after a restart`,
         );
@@ -216,13 +217,13 @@ export const recovery: CaseDefinitions = {
     // Without this feature, a node treats every peer as a voter.
     needs: ['membership'],
     cluster: { voters: 1, powerCuts: true },
-    async ask(harness) {
-      await must.serve(harness, 'because it is the only voter');
+    async run(harness) {
+      await must.acknowledgeWrite(harness, 'because it is the only voter');
       await harness.restart();
       if (!(await harness.time.succeeds(async () => (await harness.client.read('x')).type === 'ok')))
-        throw new RuleBreach('a 200 response, because it is the only voter', 'n1 served no read');
-      await must.hold(harness, 'x', 'one', 'as before the restart');
-      await must.serve(harness, 'because it is still the only voter after the restart');
+        throw violation('a 200 response, because it is the only voter', 'n1 served no read');
+      await must.readValue(harness, 'x', 'one', 'as before the restart');
+      await must.acknowledgeWrite(harness, 'because it is still the only voter after the restart');
     },
   },
   'works-after-restart': {
@@ -230,14 +231,14 @@ export const recovery: CaseDefinitions = {
     source: 'Raft §5.5',
     says: 'A leader that restarts during a write is fully operational when it is re-elected.',
     cluster: { powerCuts: true },
-    async ask(harness) {
+    async run(harness) {
       await leadWithoutReplication(harness);
       void harness.client.write('x', 'one').catch(() => undefined);
-      await harness.peers.hear('n1 replicates the write', carriesEntries);
+      await harness.peers.waitForRpc('n1 replicates the write', carriesEntries);
       await harness.restart();
       // Catch the node up, because its disk may be missing entries that the peers have committed.
       await harness.lead('n2', harness.peers.latestLog).replicateCommitted();
-      await must.work(harness, 'after a restart');
+      await must.remainOperational(harness, 'after a restart');
     },
   },
 };

@@ -1,24 +1,24 @@
 /** Snapshots that arrive in several chunks, with a fault between two chunks (Raft, figure 13). */
-import { forgetLeader } from '../harness/moves.ts';
+import { waitOutLeader } from '../harness/moves.ts';
 import * as must from '../harness/must.ts';
-import { RuleBreach, notApplicable, NotSetUp } from '../harness/outcome.ts';
-import { needing, type CaseDefinitions } from '../harness/test-case.ts';
+import { violation, notApplicable, Inconclusive } from '../harness/outcome.ts';
+import { requiringFeatures, type CaseDefinitions } from '../harness/test-case.ts';
 import {
   install,
   leadBehindSnapshot,
-  mustGoOn,
+  mustAcceptNextEntry,
   mustHoldSnapshot,
-  sendSecondPiece,
+  sendSecondChunk,
   sendSnapshot,
 } from '../harness/send-snapshot.ts';
 
-export const snapshotChunks: CaseDefinitions = needing(['snapshot'], {
+export const snapshotChunks: CaseDefinitions = requiringFeatures(['snapshot'], {
   'half-a-snapshot-is-none': {
     rule: 'snapshots-are-whole',
     source: 'Raft, figure 13',
     says: 'A follower does not install a snapshot until its last chunk has arrived.',
     reports: ['camunda/camunda#4346, 2020'],
-    async ask(harness) {
+    async run(harness) {
       const leader = leadBehindSnapshot(harness);
       await sendSnapshot(harness, leader, 1);
       leader.write('x', 'three');
@@ -29,7 +29,7 @@ export const snapshotChunks: CaseDefinitions = needing(['snapshot'], {
       const whole = await sendSnapshot(harness, leader);
       // A node in a later term rejects everything, so the rejection above would prove nothing.
       if (whole?.term !== leader.term)
-        throw new NotSetUp('n1 installs the complete snapshot', 'it did not, or was in a later term');
+        throw new Inconclusive('n1 installs the complete snapshot', 'it did not, or was in a later term');
     },
   },
   'unfinished-snapshot-gives-way': {
@@ -37,16 +37,16 @@ export const snapshotChunks: CaseDefinitions = needing(['snapshot'], {
     source: 'Raft, figure 13',
     says: 'A follower discards a partial snapshot when a new leader sends its own snapshot.',
     reports: ['vesoft-inc/nebula#4019, 2022'],
-    async ask(harness) {
+    async run(harness) {
       await sendSnapshot(harness, leadBehindSnapshot(harness), 1);
       const leader = leadBehindSnapshot(harness, 'n3');
-      if ((await harness.time.repeated(() => sendSnapshot(harness, leader))) === undefined)
-        throw new RuleBreach(
+      if ((await harness.time.retryUntil(() => sendSnapshot(harness, leader))) === undefined)
+        throw violation(
           'a response to InstallSnapshot from n3, after a partial snapshot from n2',
           'n1 sent none',
         );
-      leader.knows(leader.lastIndex);
-      await mustGoOn(leader, 'after a partial snapshot from n2 and a complete one from n3');
+      leader.markMatched(leader.lastIndex);
+      await mustAcceptNextEntry(leader, 'after a partial snapshot from n2 and a complete one from n3');
     },
   },
   'slow-snapshot-goes-on': {
@@ -54,17 +54,17 @@ export const snapshotChunks: CaseDefinitions = needing(['snapshot'], {
     source: 'Raft §5.2, figure 13',
     says: 'A follower whose election timeout elapses between two snapshot chunks follows its leader again.',
     reports: ['vesoft-inc/nebula#1769, 2020'],
-    async ask(harness) {
+    async run(harness) {
       const silent = leadBehindSnapshot(harness);
       await sendSnapshot(harness, silent, 1);
-      await forgetLeader(harness);
+      await waitOutLeader(harness);
       const leader = harness.lead(silent.name, silent.log, silent.term);
-      const response = await harness.time.repeated(() => sendSnapshot(harness, leader));
+      const response = await harness.time.retryUntil(() => sendSnapshot(harness, leader));
       if (response === undefined)
-        throw new RuleBreach(`a response to ${leader.name}, which is still the leader`, 'n1 sent none');
+        throw violation(`a response to ${leader.name}, which is still the leader`, 'n1 sent none');
       if (response.term !== leader.term)
         throw notApplicable('n1 does not use PreVote, so its election timeout ended the term of its leader');
-      await mustGoOn(leader, 'after a long pause between snapshot chunks');
+      await mustAcceptNextEntry(leader, 'after a long pause between snapshot chunks');
     },
   },
   'snapshot-begins-anew-after-restart': {
@@ -73,11 +73,11 @@ export const snapshotChunks: CaseDefinitions = needing(['snapshot'], {
     says: 'A follower that restarts between two snapshot chunks installs the snapshot when it is resent from the start.',
     reports: ['logcabin/logcabin#174, 2015'],
     cluster: { powerCuts: true },
-    async ask(harness) {
+    async run(harness) {
       const leader = leadBehindSnapshot(harness);
       await sendSnapshot(harness, leader, 1);
       await harness.restart();
-      await sendSecondPiece(harness, leader);
+      await sendSecondChunk(harness, leader);
       await install(harness);
       await mustHoldSnapshot(harness);
     },
@@ -86,11 +86,11 @@ export const snapshotChunks: CaseDefinitions = needing(['snapshot'], {
     rule: 'snapshots-are-whole',
     source: 'Raft, figure 13',
     says: 'A duplicate snapshot chunk does not corrupt the snapshot.',
-    async ask(harness) {
+    async run(harness) {
       const leader = leadBehindSnapshot(harness);
       await sendSnapshot(harness, leader, 1);
       await sendSnapshot(harness, leader);
-      leader.knows(leader.lastIndex);
+      leader.markMatched(leader.lastIndex);
       await mustHoldSnapshot(harness);
     },
   },

@@ -1,46 +1,46 @@
 /** How a follower handles InstallSnapshot (Raft §7, figure 13). */
 import { isCampaign, isVoteRequest } from '../harness/calls.ts';
 import { allLost } from '../harness/delivery.ts';
-import { four } from '../harness/members.ts';
-import { requestVote, emptyLog, forgetLeader, getVote } from '../harness/moves.ts';
+import { fourVoters } from '../harness/members.ts';
+import { requestVote, clearLog, waitOutLeader, getVote } from '../harness/moves.ts';
 import * as must from '../harness/must.ts';
-import { RuleBreach, noEvidence } from '../harness/outcome.ts';
-import { needing, type CaseDefinitions } from '../harness/test-case.ts';
+import { violation, noEvidence } from '../harness/outcome.ts';
+import { requiringFeatures, type CaseDefinitions } from '../harness/test-case.ts';
 import {
   install,
   installAfter,
   leadBehindSnapshot,
   learnedSnapshot,
-  mustGoOn,
+  mustAcceptNextEntry,
   mustHoldSnapshot,
-  sendPiece,
+  sendChunk,
   sendSnapshot,
 } from '../harness/send-snapshot.ts';
 
-export const snapshots: CaseDefinitions = needing(['snapshot'], {
+export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
   'log-goes-on-after-snapshot': {
     rule: 'installs-news',
     says: 'After installing a snapshot, a follower accepts the entry that follows it.',
     reports: ['jgroups-extras/jgroups-raft#103, 2022', 'camunda/camunda#10202, 2022'],
-    async ask(harness) {
-      await mustGoOn(await install(harness), 'after installing the snapshot that precedes it');
+    async run(harness) {
+      await mustAcceptNextEntry(await install(harness), 'after installing the snapshot that precedes it');
     },
   },
   'entry-right-behind-snapshot': {
     rule: 'applied-in-order',
     source: 'Raft §7',
     says: 'An entry that arrives immediately after a snapshot is applied on top of that snapshot.',
-    async ask(harness) {
+    async run(harness) {
       const leader = leadBehindSnapshot(harness);
       const end = leader.lastIndex;
       const installed = sendSnapshot(harness, leader);
       leader.write('x', 'three');
       void leader.send(end, leader.lastIndex, leader.lastIndex);
       await installed;
-      leader.knows(end);
+      leader.markMatched(end);
       await leader.replicateCommitted();
-      await harness.letLeadAndCommit('z', 'one');
-      await must.hold(harness, 'x', 'three', 'the write that follows the snapshot');
+      await harness.electNodeAndCommit('z', 'one');
+      await must.readValue(harness, 'x', 'three', 'the write that follows the snapshot');
     },
   },
   'snapshot-brings-state': {
@@ -48,7 +48,7 @@ export const snapshots: CaseDefinitions = needing(['snapshot'], {
     source: 'Raft §7, figure 13',
     says: 'Installing a snapshot replaces the entire state of the state machine.',
     reports: ['jgroups-extras/jgroups-raft#301, 2024'],
-    async ask(harness) {
+    async run(harness) {
       const old = await harness.lead('n3').write('x', 'three').commit();
       await installAfter(harness, old);
       await mustHoldSnapshot(harness);
@@ -59,20 +59,20 @@ export const snapshots: CaseDefinitions = needing(['snapshot'], {
     source: 'Raft, figure 13',
     says: 'A node never replicates conflicting entries that an installed snapshot has replaced.',
     reports: ['databendlabs/openraft#753, 2023'],
-    async ask(harness) {
+    async run(harness) {
       const { lastIncludedIndex } = learnedSnapshot(harness).call;
       const old = harness.lead('n3');
       const replaced = Array.from({ length: lastIncludedIndex - old.lastIndex }, () => 'three');
       await old.write('x', ...replaced).replicate();
       const { lastIndex } = await installAfter(harness, old);
-      const laggingLog = emptyLog(harness, 'n5');
-      const since = harness.peers.heard.length;
-      const leading = harness.letLead();
+      const laggingLog = clearLog(harness, 'n5');
+      const since = harness.peers.received.length;
+      const leading = harness.electNode();
       // A node that kept the replaced entries may never be elected.
       leading.catch(() => undefined);
-      const call = await harness.peers.hear('n1 requests votes', isVoteRequest, { since });
+      const call = await harness.peers.waitForRpc('n1 requests votes', isVoteRequest, { since });
       if (call.type === 'RequestVote' && call.lastLogTerm === old.term)
-        throw new RuleBreach(
+        throw violation(
           'a log that ends with the last entry of the snapshot',
           `n1 requested votes with lastLogTerm ${old.term}, although the snapshot replaced the entries of that term`,
           'installs-news',
@@ -80,7 +80,7 @@ export const snapshots: CaseDefinitions = needing(['snapshot'], {
       await leading;
       await harness.time.until('n5 catches up with the log', () => laggingLog.last.index >= lastIndex);
       if (laggingLog.since(1).some(({ term }) => term === old.term))
-        throw new RuleBreach(
+        throw violation(
           'the snapshot, or the entries that it covers',
           `n1 sent n5 entries from term ${old.term}, which were never committed`,
         );
@@ -91,11 +91,11 @@ export const snapshots: CaseDefinitions = needing(['snapshot'], {
     source: 'thesis §6.3',
     says: 'Installing a snapshot restores the client sessions, so duplicates are still detected.',
     needs: ['idempotency'],
-    async ask(harness) {
+    async run(harness) {
       await install(harness);
-      await harness.letLeadAndCommit('x', 'two');
+      await harness.electNodeAndCommit('x', 'two');
       await harness.commit('x', 'once', 'c1/1');
-      await must.hold(harness, 'x', 'two', 'because request c1/1 had taken effect before the snapshot');
+      await must.readValue(harness, 'x', 'two', 'because request c1/1 had taken effect before the snapshot');
     },
   },
   'snapshot-leaves-the-term': {
@@ -103,11 +103,11 @@ export const snapshots: CaseDefinitions = needing(['snapshot'], {
     source: 'Raft §5.1, §7',
     says: 'Installing a snapshot does not set currentTerm back to lastIncludedTerm.',
     reports: ['jgroups-extras/jgroups-raft#23, 2015'],
-    async ask(harness) {
+    async run(harness) {
       const leader = leadBehindSnapshot(harness);
       await sendSnapshot(harness, leader, 1);
       // Stop the heartbeats, because they would restore the node's term and hide the bug.
-      harness.leaveAlone();
+      harness.stopLeader();
       const installing = sendSnapshot(harness, leader);
       await harness.time.within(installing, harness.settings.electionMs[0]);
       await requestVote(harness, 'n3', leader.term - 1, leader.log.last);
@@ -119,10 +119,10 @@ export const snapshots: CaseDefinitions = needing(['snapshot'], {
     source: 'Raft §5.4.1, §7',
     says: 'A voter whose log is fully compacted compares candidates’ logs with the last entry of its snapshot.',
     reports: ['eBay/NuRaft#668, 2026'],
-    async ask(harness) {
+    async run(harness) {
       const leader = await install(harness);
       const shorter = { ...leader.log.last, index: leader.lastIndex - 1 };
-      await forgetLeader(harness);
+      await waitOutLeader(harness);
       const response = await requestVote(harness, 'n3', harness.peers.newTerm(), shorter);
       must.notVote(
         response,
@@ -136,12 +136,12 @@ export const snapshots: CaseDefinitions = needing(['snapshot'], {
     source: 'Raft §5.4.1, §7',
     says: 'A candidate whose log is fully compacted sends its snapshot’s last index and term in RequestVote.',
     reports: ['RedisLabs/raft#14, 2021'],
-    async ask(harness) {
+    async run(harness) {
       const { last } = (await install(harness)).log;
-      harness.leaveAlone();
-      harness.peers.fate = allLost;
-      const call = await harness.peers.hear('n1 requests votes', isCampaign);
-      must.tellLog(call, last, 'like its snapshot');
+      harness.stopLeader();
+      harness.peers.deliveryFilter = allLost;
+      const call = await harness.peers.waitForRpc('n1 requests votes', isCampaign);
+      must.reportLogEnd(call, last, 'like its snapshot');
     },
   },
   'entries-behind-snapshot-stay': {
@@ -149,13 +149,13 @@ export const snapshots: CaseDefinitions = needing(['snapshot'], {
     source: 'Raft, figure 13',
     says: 'If a snapshot covers a prefix of the follower’s log, the follower keeps the entries after it.',
     reports: ['etcd-io/etcd#1763, 2014', 'camunda/camunda#6092, 2021'],
-    async ask(harness) {
+    async run(harness) {
       const { lastIncludedIndex } = learnedSnapshot(harness).call;
       const leader = harness.lead('n2');
       const more = lastIncludedIndex - leader.lastIndex + 2;
       await leader.write('y', ...Array.from({ length: more }, () => 'four')).replicate();
-      await sendPiece(harness, leader, { lastIncludedTerm: leader.term });
-      await must.stillHave(leader, 'after it received a snapshot of a prefix of its log');
+      await sendChunk(harness, leader, { lastIncludedTerm: leader.term });
+      await must.retainEntry(leader, 'after it received a snapshot of a prefix of its log');
     },
   },
   'snapshot-survives-restart': {
@@ -163,11 +163,11 @@ export const snapshots: CaseDefinitions = needing(['snapshot'], {
     says: 'A follower persists a snapshot before it acknowledges it.',
     reports: ['CurvineIO/curvine#1551, 2026'],
     cluster: { powerCuts: true },
-    async ask(harness) {
+    async run(harness) {
       const leader = await install(harness);
       await harness.restart();
       const next = harness.lead('n2', leader.log);
-      await mustGoOn(next, 'after a restart');
+      await mustAcceptNextEntry(next, 'after a restart');
     },
   },
   'installed-state-survives-restart': {
@@ -175,27 +175,27 @@ export const snapshots: CaseDefinitions = needing(['snapshot'], {
     says: 'A restart restores the state from an installed snapshot, and the node is fully operational.',
     reports: ['CurvineIO/curvine#1551, 2026'],
     cluster: { powerCuts: true },
-    async ask(harness) {
+    async run(harness) {
       const leader = await install(harness);
       await harness.restart();
       const next = harness.lead('n3', leader.log);
-      next.knows(next.lastIndex);
+      next.markMatched(next.lastIndex);
       await next.replicateCommitted();
       await mustHoldSnapshot(harness);
-      await must.work(harness, 'after it installed a snapshot and restarted');
+      await must.remainOperational(harness, 'after it installed a snapshot and restarted');
     },
   },
   'late-snapshot-changes-nothing': {
     rule: 'installs-news',
     says: 'A delayed snapshot that is older than the installed one does not roll back the log.',
     reports: ['lerna-stack/akka-entity-replication#133, 2022'],
-    async ask(harness) {
+    async run(harness) {
       const leader = await install(harness);
       const { lastIndex } = leader;
-      await sendPiece(harness, leader, { lastIncludedIndex: lastIndex - 2 });
+      await sendChunk(harness, leader, { lastIncludedIndex: lastIndex - 2 });
       const response = await leader.send(lastIndex);
       if (response?.success === false && response.term === leader.term)
-        throw new RuleBreach(
+        throw violation(
           `all ${lastIndex} entries, which the newer snapshot covers`,
           `n1 was missing entry ${lastIndex} after a delayed snapshot up to index ${lastIndex - 2}`,
         );
@@ -206,18 +206,18 @@ export const snapshots: CaseDefinitions = needing(['snapshot'], {
     rule: 'installs-news',
     says: 'A snapshot that is older than the applied state changes neither the log nor the state.',
     reports: ['databendlabs/openraft#543, 2022'],
-    async ask(harness) {
+    async run(harness) {
       const leader = await install(harness);
       await leader.write('x', 'three', 'four').commit();
       await sendSnapshot(harness, leader);
-      const response = await leader.ask(leader.lastIndex);
+      const response = await leader.sendUntilResponse(leader.lastIndex);
       if (response.success !== true)
-        throw new RuleBreach(
+        throw violation(
           'all entries that it has acknowledged',
           `n1 was missing entry ${leader.lastIndex} after it received an old snapshot again`,
         );
-      await harness.letLeadAndCommit();
-      await must.hold(harness, 'x', 'four', 'which was committed after the snapshot');
+      await harness.electNodeAndCommit();
+      await must.readValue(harness, 'x', 'four', 'which was committed after the snapshot');
     },
   },
   'other-history-discarded': {
@@ -225,28 +225,28 @@ export const snapshots: CaseDefinitions = needing(['snapshot'], {
     source: 'Raft, figure 13',
     says: 'A follower discards its entire log if it conflicts with the last entry of a snapshot.',
     reports: ['hashicorp/raft#704, 2026'],
-    async ask(harness) {
+    async run(harness) {
       const { lastIncludedIndex } = learnedSnapshot(harness).call;
       const old = harness.lead('n3');
       const more = lastIncludedIndex - old.lastIndex + 2;
       await old.write('y', ...Array.from({ length: more }, () => 'four')).replicate();
       const leader = await installAfter(harness, old);
-      await mustGoOn(leader, 'after a snapshot replaced its conflicting log');
-      await harness.letLeadAndCommit('z', 'one');
+      await mustAcceptNextEntry(leader, 'after a snapshot replaced its conflicting log');
+      await harness.electNodeAndCommit('z', 'one');
       const why = 'as in the snapshot, which replaced entries that were never committed';
-      await must.hold(harness, 'y', learnedSnapshot(harness).holds.get('y') ?? null, why);
+      await must.readValue(harness, 'y', learnedSnapshot(harness).holds.get('y') ?? null, why);
     },
   },
   'snapshot-of-old-leader-refused': {
     rule: 'earlier-terms-ignored',
     source: 'Raft, figure 13',
     says: 'A follower rejects InstallSnapshot from the leader of an earlier term.',
-    async ask(harness) {
+    async run(harness) {
       const old = leadBehindSnapshot(harness);
       old.stop();
       const leader = await harness.lead('n3').write('x', 'one').replicate();
       await sendSnapshot(harness, old);
-      await mustGoOn(leader, `after n2 sent a snapshot in the old term ${old.term}`);
+      await mustAcceptNextEntry(leader, `after n2 sent a snapshot in the old term ${old.term}`);
     },
   },
   'snapshot-brings-configuration': {
@@ -255,14 +255,14 @@ export const snapshots: CaseDefinitions = needing(['snapshot'], {
     says: 'Installing a snapshot also installs the configuration as of its last entry.',
     reports: ['apache/ratis#253, 2020', 'async-raft/async-raft#133, 2021'],
     needs: ['membership'],
-    async ask(harness) {
+    async run(harness) {
       const leader = leadBehindSnapshot(harness);
-      harness.judge.messages.votings = [{ voters: four, outgoing: [] }];
-      const configuration = { index: leader.lastIndex - 1, voters: four, learners: ['n5'] };
-      await sendPiece(harness, leader, { configuration });
-      leader.knows(leader.lastIndex);
+      harness.judge.messages.votings = [{ voters: fourVoters, outgoing: [] }];
+      const configuration = { index: leader.lastIndex - 1, voters: fourVoters, learners: ['n5'] };
+      await sendChunk(harness, leader, { configuration });
+      leader.markMatched(leader.lastIndex);
       await leader.replicateCommitted();
-      await must.knowVoters(harness, four, 'as in the snapshot');
+      await must.reportVoters(harness, fourVoters, 'as in the snapshot');
     },
   },
   'snapshot-makes-a-learner': {
@@ -271,13 +271,13 @@ export const snapshots: CaseDefinitions = needing(['snapshot'], {
     says: 'A voter installs a snapshot even if the snapshot’s configuration demotes it to a learner.',
     reports: ['etcd-io/etcd#10864, 2019'],
     needs: ['membership'],
-    async ask(harness) {
+    async run(harness) {
       const leader = leadBehindSnapshot(harness);
       const voters = [...harness.peers.voters];
       harness.judge.messages.votings = [{ voters, outgoing: [] }];
       const configuration = { index: leader.lastIndex - 1, voters, learners: ['n1'] };
-      await harness.time.repeated(() => sendPiece(harness, leader, { configuration }));
-      await mustGoOn(leader, 'after a snapshot in which it is a learner');
+      await harness.time.retryUntil(() => sendChunk(harness, leader, { configuration }));
+      await mustAcceptNextEntry(leader, 'after a snapshot in which it is a learner');
     },
   },
   'snapshot-replaces-configuration': {
@@ -286,12 +286,12 @@ export const snapshots: CaseDefinitions = needing(['snapshot'], {
     says: 'A node discards an uncommitted configuration when a snapshot replaces its entry.',
     reports: ['databendlabs/openraft#1808, 2026'],
     needs: ['membership'],
-    async ask(harness) {
+    async run(harness) {
       const old = harness.lead('n3');
       harness.judge.messages.votings = [];
-      await old.append({ term: old.term, configuration: { voters: four, learners: [] } }).replicate();
+      await old.append({ term: old.term, configuration: { voters: fourVoters, learners: [] } }).replicate();
       await installAfter(harness, old);
-      await must.knowVoters(harness, harness.voters, 'as in the snapshot');
+      await must.reportVoters(harness, harness.voters, 'as in the snapshot');
     },
   },
 });

@@ -4,27 +4,27 @@ import type { NodeId } from '../../formats/history/history.ts';
 import { carriesEntries, isPreVote, isVoteRequest } from '../harness/calls.ts';
 import { transfersLeadership } from '../harness/controls.ts';
 import { lostTo } from '../harness/delivery.ts';
-import { commitChange, four, insistOnMembers } from '../harness/members.ts';
-import { requestVote, follow, handsOver, sendsTimeoutNow } from '../harness/moves.ts';
+import { commitChange, fourVoters, retryChangeMembers } from '../harness/members.ts';
+import { requestVote, followLeader, tryTransfer, waitForTimeoutNow } from '../harness/moves.ts';
 import * as must from '../harness/must.ts';
-import { RuleBreach, noEvidence } from '../harness/outcome.ts';
-import { needing, type CaseDefinitions } from '../harness/test-case.ts';
+import { violation, noEvidence } from '../harness/outcome.ts';
+import { requiringFeatures, type CaseDefinitions } from '../harness/test-case.ts';
 import type { Harness } from '../harness/harness.ts';
 
-export const transfers: CaseDefinitions = needing(['transfer'], {
+export const transfers: CaseDefinitions = requiringFeatures(['transfer'], {
   'timeout-now-starts-election': {
     rule: 'transfer-starts-election',
     says: 'A follower that receives TimeoutNow starts an election immediately, even while it receives heartbeats.',
     reports: ['canonical/raft#203, 2021'],
     cluster: { electionMs: [2_000, 3_000] },
-    async ask(harness) {
-      const leader = await follow(harness);
+    async run(harness) {
+      const leader = await followLeader(harness);
       // Drop pre-votes: the peers also receive heartbeats from n2, so they would not grant any.
-      harness.peers.fate = (_, call) => (isPreVote(call) ? 'lost' : 'answered');
-      const since = harness.peers.heard.length;
+      harness.peers.deliveryFilter = (_, call) => (isPreVote(call) ? 'lost' : 'delivered');
+      const since = harness.peers.received.length;
       await harness.peers.call('n2', { type: 'TimeoutNow', term: leader.term });
-      await must.comeAbout(
-        harness.peers.hear('n1 starts an election', isVoteRequest, { since, withinMs: 1_500 }),
+      await must.eventually(
+        harness.peers.waitForRpc('n1 starts an election', isVoteRequest, { since, withinMs: 1_500 }),
         'an immediate election',
         'n1 started none within 1500 ms of TimeoutNow',
       );
@@ -34,8 +34,8 @@ export const transfers: CaseDefinitions = needing(['transfer'], {
     rule: 'transfer-starts-election',
     says: 'A follower votes for the target of a leadership transfer, even while it receives heartbeats.',
     reports: ['baidu/braft#262, 2021'],
-    async ask(harness) {
-      const { log } = await follow(harness, 'one');
+    async run(harness) {
+      const { log } = await followLeader(harness, 'one');
       await mustVote('the target of the leadership transfer from n2', () =>
         requestVote(harness, 'n3', harness.peers.newTerm(), log.last),
       );
@@ -45,13 +45,13 @@ export const transfers: CaseDefinitions = needing(['transfer'], {
     rule: 'transfer-starts-election',
     says: 'A leader votes for the node to which it has sent TimeoutNow.',
     reports: ['canonical/raft#139, 2020'],
-    ask: (harness) => mustVoteForSuccessor(harness),
+    run: (harness) => mustVoteForSuccessor(harness),
   },
   'writes-wait-for-successor': {
     rule: 'transfer-to-whole-log',
     says: 'A leader appends no entries after it has sent TimeoutNow, because the target would be missing them.',
     reports: ['hashicorp/raft#487, 2022'],
-    ask: (harness) =>
+    run: (harness) =>
       mustVoteForSuccessor(harness, async () => {
         void harness.client.write('x', 'one').catch(() => undefined);
         await harness.time.wait(harness.heartbeatMs);
@@ -61,9 +61,10 @@ export const transfers: CaseDefinitions = needing(['transfer'], {
     rule: 'transfer-to-whole-log',
     says: 'A leader sends TimeoutNow only to a node that has its whole log.',
     reports: ['redpanda-data/redpanda#2606, 2021'],
-    async ask(harness) {
-      await harness.letLeadAndCommit();
-      harness.peers.fate = (to, call) => (to === 'n3' && carriesEntries(call) ? 'lost' : 'answered');
+    async run(harness) {
+      await harness.electNodeAndCommit();
+      harness.peers.deliveryFilter = (to, call) =>
+        to === 'n3' && carriesEntries(call) ? 'lost' : 'delivered';
       await harness.client.write('x', 'one');
       await mustNotHandOver(harness, 'n3', `which is missing entry ${harness.peers.latestLog.last.index}`);
       await transfersLeadership(harness);
@@ -74,9 +75,9 @@ export const transfers: CaseDefinitions = needing(['transfer'], {
     says: 'A leader transfers leadership only to a voter.',
     reports: ['tikv/raft-rs#164, 2019', 'hashicorp/raft#398, 2020'],
     needs: ['membership'],
-    async ask(harness) {
-      await harness.letLeadAndCommit();
-      await commitChange(harness, 'removes n5', four);
+    async run(harness) {
+      await harness.electNodeAndCommit();
+      await commitChange(harness, 'removes n5', fourVoters);
       await mustNotHandOver(harness, 'n5', 'which was removed');
       await mustNotHandOver(harness, 'n5', 'because the transfer target is n3', 'n3');
       await transfersLeadership(harness);
@@ -88,12 +89,12 @@ export const transfers: CaseDefinitions = needing(['transfer'], {
     says: 'A leader accepts writes again after a failed transfer, even if the target is then removed.',
     reports: ['etcd-io/etcd#11326, 2019'],
     needs: ['membership'],
-    async ask(harness) {
-      await harness.letLeadAndCommit();
-      harness.peers.fate = lostTo('n5');
+    async run(harness) {
+      await harness.electNodeAndCommit();
+      harness.peers.deliveryFilter = lostTo('n5');
       await harness.time.within(harness.client.requestTransfer('n5'), 2 * harness.settings.electionMs[1]);
-      const status = await insistOnMembers(harness, four);
-      await must.serve(harness, 'because the transfer target n5 was removed');
+      const status = await retryChangeMembers(harness, fourVoters);
+      await must.acknowledgeWrite(harness, 'because the transfer target n5 was removed');
       if (status !== 200) throw noEvidence(`n1 did not remove n5 (${status ?? 'no response'})`);
     },
   },
@@ -105,7 +106,7 @@ const refusalsMax = 4;
 async function mustVote(why: string, request: () => Promise<Answer | undefined>): Promise<void> {
   for (let refusals = 0; refusals < refusalsMax; refusals += 1)
     if ((await request())?.voteGranted === true) return;
-  throw new RuleBreach(`a vote for n3, ${why}`, 'n1 granted none');
+  throw violation(`a vote for n3, ${why}`, 'n1 granted none');
 }
 
 /**
@@ -113,9 +114,9 @@ async function mustVote(why: string, request: () => Promise<Answer | undefined>)
  */
 async function mustVoteForSuccessor(harness: Harness, meanwhile?: () => Promise<void>): Promise<void> {
   await mustVote('to which it has sent TimeoutNow', async () => {
-    await harness.letLeadAndCommit();
+    await harness.electNodeAndCommit();
     const { last } = harness.peers.latestLog;
-    await sendsTimeoutNow(harness, 'n3');
+    await waitForTimeoutNow(harness, 'n3');
     await meanwhile?.();
     return requestVote(harness, 'n3', harness.peers.newTerm(), last);
   });
@@ -126,6 +127,6 @@ async function mustVoteForSuccessor(harness: Harness, meanwhile?: () => Promise<
  * @param successor the requested transfer target, if it is not `to`
  */
 async function mustNotHandOver(harness: Harness, to: NodeId, why: string, successor = to): Promise<void> {
-  if (await handsOver(harness, to, successor))
-    throw new RuleBreach(`no TimeoutNow to ${to}, ${why}`, 'n1 sent one');
+  if (await tryTransfer(harness, to, successor))
+    throw violation(`no TimeoutNow to ${to}, ${why}`, 'n1 sent one');
 }

@@ -11,17 +11,17 @@ import {
   afterRestart,
   requestVote,
   requestVoteIn,
-  callsElection,
-  campaigns,
-  follow,
-  forgetLeader,
+  waitForElection,
+  startCampaign,
+  followLeader,
+  waitOutLeader,
   getVote,
-  restartAlone,
+  restartWithoutLeader,
   voteRequest,
-  waitedMs,
+  prematureWaitMs,
 } from '../harness/moves.ts';
 import * as must from '../harness/must.ts';
-import { RuleBreach, noEvidence, notApplicable } from '../harness/outcome.ts';
+import { violation, noEvidence, notApplicable } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 import type { Harness } from '../harness/harness.ts';
 
@@ -30,8 +30,8 @@ import type { Harness } from '../harness/harness.ts';
  * @returns the index and term of the node's last entry
  */
 async function withTwoEntries(harness: Harness): Promise<Position> {
-  const { log } = await follow(harness, 'one', 'two');
-  await forgetLeader(harness);
+  const { log } = await followLeader(harness, 'one', 'two');
+  await waitOutLeader(harness);
   return log.last;
 }
 
@@ -40,7 +40,7 @@ export const votes: CaseDefinitions = {
     rule: 'earlier-terms-ignored',
     says: 'A node denies its vote to a candidate from an earlier term.',
     withoutWrites: true,
-    async ask(harness) {
+    async run(harness) {
       const term = await getVote(harness, 'n2');
       must.notVote(
         await requestVote(harness, 'n3', term - 1),
@@ -53,7 +53,7 @@ export const votes: CaseDefinitions = {
     says: 'A node votes for at most one candidate per term, first come first served, and can vote again in a later term.',
     reports: ['vesoft-inc/nebula#2405, 2020'],
     withoutWrites: true,
-    async ask(harness) {
+    async run(harness) {
       await requestVoteIn(harness, () => getVote(harness, 'n2'), ['n3', 'n4', 'n5']);
       await getVote(harness, 'n4');
     },
@@ -67,7 +67,7 @@ export const votes: CaseDefinitions = {
       'redpanda-data/redpanda#19, 2020',
       'microsoft/CCF#8094, 2026',
     ],
-    async ask(harness) {
+    async run(harness) {
       const begin = async (): Promise<number> => leadThenGoSilent(harness, await getVote(harness, 'n2'));
       await requestVoteIn(harness, begin, candidateSequence, { pauseMs: harness.heartbeatMs });
     },
@@ -77,8 +77,9 @@ export const votes: CaseDefinitions = {
     says: 'A candidate that steps down for the leader of its term does not vote again in that term.',
     reports: ['eliben/raft#27, 2026'],
     withoutWrites: true,
-    async ask(harness) {
-      const lose = async (): Promise<number> => leadThenGoSilent(harness, (await campaigns(harness)).term);
+    async run(harness) {
+      const lose = async (): Promise<number> =>
+        leadThenGoSilent(harness, (await startCampaign(harness)).term);
       await requestVoteIn(harness, lose, candidateSequence, { pauseMs: harness.heartbeatMs });
       await getVote(harness, 'n4');
     },
@@ -88,10 +89,10 @@ export const votes: CaseDefinitions = {
     says: 'A node grants its vote again if the same candidate repeats its request in the same term.',
     reports: ['butaneprotocol/oracles#18, 2024'],
     withoutWrites: true,
-    async ask(harness) {
+    async run(harness) {
       const response = await requestVoteIn(harness, () => getVote(harness, 'n2'), ['n2']);
       if (response?.voteGranted === false)
-        throw new RuleBreach(
+        throw violation(
           'the same vote again, because the first response may have been lost',
           `n1 responded with ${describeResponse(response)}`,
         );
@@ -102,7 +103,7 @@ export const votes: CaseDefinitions = {
     rule: 'votes-for-newer-logs',
     says: 'A node denies its vote to a candidate whose last log term is lower, even if that log is longer.',
     reports: ['ktoso/akka-raft#51, 2015'],
-    async ask(harness) {
+    async run(harness) {
       const { index, term } = await withTwoEntries(harness);
       await requestVote(harness, 'n3', harness.peers.newTerm(), { index: index + 5, term: term - 1 });
       await getVote(harness, 'n4');
@@ -112,7 +113,7 @@ export const votes: CaseDefinitions = {
     rule: 'votes-for-newer-logs',
     says: 'A node denies its vote to a candidate whose log is shorter and has the same last term.',
     reports: ['ktoso/akka-raft#51, 2015'],
-    async ask(harness) {
+    async run(harness) {
       const { index, term } = await withTwoEntries(harness);
       await requestVote(harness, 'n3', harness.peers.newTerm(), { index: index - 1, term });
       await getVote(harness, 'n4');
@@ -122,7 +123,7 @@ export const votes: CaseDefinitions = {
     rule: 'votes-for-newer-logs',
     says: 'A node votes for a candidate whose last log term is higher, even if that log is shorter.',
     reports: ['hashicorp/raft#94, 2016', 'lerna-stack/akka-entity-replication#125, 2022'],
-    async ask(harness) {
+    async run(harness) {
       const { index, term } = await withTwoEntries(harness);
       const last = { index: index - 1, term: term + 1 };
       await mustGetVote(harness, last, 'is shorter but has a higher last term');
@@ -131,23 +132,22 @@ export const votes: CaseDefinitions = {
   'equal-log-gets-vote': {
     rule: 'votes-for-newer-logs',
     says: 'A node votes for a candidate whose log is exactly as up to date as its own.',
-    ask: async (harness) => mustGetVote(harness, await withTwoEntries(harness), 'is equally up to date'),
+    run: async (harness) => mustGetVote(harness, await withTwoEntries(harness), 'is equally up to date'),
   },
   'refusal-leaves-vote-free': {
     rule: 'votes-for-newer-logs',
     says: 'A node that denied one candidate its vote can still vote for another in the same term.',
-    async ask(harness) {
+    async run(harness) {
       const last = await withTwoEntries(harness);
       const isGranted = await harness.time.succeeds(async () => {
         const term = harness.peers.newTerm();
         // A node may deny a vote by not responding. Wait only briefly, because its own election will soon end
         // this term.
-        await requestVote(harness, 'n3', term, { ...last, index: last.index - 1 }, waitedMs);
+        await requestVote(harness, 'n3', term, { ...last, index: last.index - 1 }, prematureWaitMs);
         const response = await requestVote(harness, 'n4', term, last);
         return response?.voteGranted === true;
       });
-      if (!isGranted)
-        throw new RuleBreach('a vote for n4, whose log is equally up to date', 'n1 granted none');
+      if (!isGranted) throw violation('a vote for n4, whose log is equally up to date', 'n1 granted none');
     },
   },
   'pre-vote-for-newer-logs': {
@@ -155,7 +155,7 @@ export const votes: CaseDefinitions = {
     source: 'thesis §9.6',
     says: 'A node denies its pre-vote to a candidate whose log is less up to date.',
     reports: ['ClickHouse/NuRaft#134, 2026'],
-    async ask(harness) {
+    async run(harness) {
       await requirePreVotes(harness);
       const { index, term } = await withTwoEntries(harness);
       const response = await requestPreVote(harness, { index: index - 1, term });
@@ -171,19 +171,19 @@ export const votes: CaseDefinitions = {
     source: 'thesis §9.6',
     says: 'A candidate that has not won grants its pre-vote to a node in the same term with an equally up-to-date log.',
     reports: ['rabbitmq/ra#439, 2024'],
-    async ask(harness) {
+    async run(harness) {
       await requirePreVotes(harness);
       const last = await withTwoEntries(harness);
-      harness.peers.fate = (_, call) => (isPreVote(call) ? 'answered' : 'lost');
-      const result = await harness.time.repeated(async () => {
-        const { term } = await callsElection(harness);
+      harness.peers.deliveryFilter = (_, call) => (isPreVote(call) ? 'delivered' : 'lost');
+      const result = await harness.time.retryUntil(async () => {
+        const { term } = await waitForElection(harness);
         const response = await requestPreVote(harness, last, term);
         if (response?.voteGranted === true) return 'granted';
         // On an overloaded machine, the node may already be in a later term.
         return (response?.term ?? 0) > term ? 'too-late' : undefined;
       });
       if (result === undefined)
-        throw new RuleBreach('a pre-vote for n3, whose log is equally up to date', 'n1 granted none');
+        throw violation('a pre-vote for n3, whose log is equally up to date', 'n1 granted none');
       if (result === 'too-late') throw noEvidence('n1 was in a later term when the request arrived');
     },
   },
@@ -192,9 +192,9 @@ export const votes: CaseDefinitions = {
     source: 'thesis §9.6',
     says: 'Granting a pre-vote does not reset the election timer.',
     reports: ['hashicorp/raft#609, 2024'],
-    async ask(harness) {
+    async run(harness) {
       await requirePreVotes(harness);
-      const { log } = await follow(harness, 'one');
+      const { log } = await followLeader(harness, 'one');
       const seen = 'n1 started none while n3 kept requesting pre-votes';
       await must.campaignDespite(harness, 'an election, because there is no leader', seen, () =>
         requestPreVote(harness, log.last),
@@ -206,7 +206,7 @@ export const votes: CaseDefinitions = {
     says: 'A node persists votedFor before it grants a vote, so it cannot vote twice in a term after a restart.',
     reports: ['NodeDB-Lab/nodedb#161, 2026'],
     cluster: afterRestart,
-    async ask(harness) {
+    async run(harness) {
       const voteAndRestart = async (): Promise<number> => {
         const term = await getVote(harness, 'n2');
         await harness.restart();
@@ -221,12 +221,12 @@ export const votes: CaseDefinitions = {
     says: 'A node persists currentTerm before it responds in that term.',
     reports: ['wenweihu86/raft-java#57, 2025', 'NodeDB-Lab/nodedb#161, 2026'],
     cluster: { powerCuts: true },
-    async ask(harness) {
-      const { log } = await follow(harness, 'one');
+    async run(harness) {
+      const { log } = await followLeader(harness, 'one');
       // The node learns this term only from a heartbeat, so no entry or vote persists it as a side effect.
       const leader = harness.lead('n4', log);
-      await leader.ask(leader.lastIndex);
-      await restartAlone(harness);
+      await leader.sendUntilResponse(leader.lastIndex);
+      await restartWithoutLeader(harness);
       const earlier = leader.term - 1;
       must.notVote(
         await requestVote(harness, 'n3', earlier),
@@ -249,15 +249,17 @@ const candidateSequence = ['n3', 'n4', 'n5', 'n3', 'n4'];
  */
 async function leadThenGoSilent(harness: Harness, term: number): Promise<number> {
   await harness.lead('n2', undefined, term).send(0, 0);
-  harness.leaveAlone();
-  await harness.peers.unheard(() => harness.time.wait(harness.settings.electionMs[0] + harness.heartbeatMs));
+  harness.stopLeader();
+  await harness.peers.whileIsolated(() =>
+    harness.time.wait(harness.settings.electionMs[0] + harness.heartbeatMs),
+  );
   return term;
 }
 
 /** Skips the test case if the node does not use PreVote. */
 async function requirePreVotes(harness: Harness): Promise<void> {
-  harness.peers.fate = allLost;
-  const call = await harness.peers.hear('n1 requests votes', isCampaign);
+  harness.peers.deliveryFilter = allLost;
+  const call = await harness.peers.waitForRpc('n1 requests votes', isCampaign);
   if (!isPreVote(call)) throw notApplicable('n1 does not use PreVote');
 }
 
@@ -273,9 +275,6 @@ async function mustGetVote(harness: Harness, last: Position, how: string): Promi
   const term = harness.peers.newTerm();
   const response = await requestVote(harness, 'n3', term, last);
   if (response?.voteGranted === false && response.term === term)
-    throw new RuleBreach(
-      `a vote for n3, whose log ${how}`,
-      `n1 responded with ${describeResponse(response)}`,
-    );
+    throw violation(`a vote for n3, whose log ${how}`, `n1 responded with ${describeResponse(response)}`);
   if (response?.voteGranted !== true) await getVote(harness, 'n3', last);
 }

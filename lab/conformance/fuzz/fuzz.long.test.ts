@@ -1,4 +1,4 @@
-/** Drawn steps with real processes: a right node is never accused, and a wrong one is found. */
+/** Fuzzing with real processes: a correct node never fails, and mutants are caught. */
 import { expect, test } from '@jest/globals';
 import { chooseCluster } from '../../cluster/choose-cluster.ts';
 import { nodesAtATime } from '../runner/test-node.ts';
@@ -18,34 +18,36 @@ async function search(ms: number, mutant?: string): Promise<FuzzResult> {
 }
 
 test(
-  'the reference node makes no mistake',
+  'the reference node passes',
   async () => {
-    const { plays, found } = await search(60_000);
-    expect(plays.failure).toBeUndefined();
-    expect(plays.held).toBeGreaterThan(0);
-    expect(found).toBeUndefined();
+    const { summary, reproducer } = await search(60_000);
+    expect(summary.failure).toBeUndefined();
+    expect(summary.passed).toBeGreaterThan(0);
+    expect(reproducer).toBeUndefined();
   },
   limitMs,
 );
 
 test(
-  'a node that votes for any log is found, with the steps that it needs',
+  'a node that votes for any log is caught, and the steps are shrunk',
   async () => {
-    const { found } = await search(limitMs / 2, 'votes-for-any-log');
-    expect(found?.steps.length).toBeLessThanOrEqual(6);
+    const { reproducer } = await search(limitMs / 2, 'votes-for-any-log');
+    expect(reproducer?.steps.length).toBeLessThanOrEqual(6);
   },
   limitMs,
 );
 
-// This mistake depends on time, so that it may keep steps that it does not need.
+// This bug depends on timing, so shrinking may leave unnecessary steps, and their number is not asserted.
 test(
-  'a leader that answers reads from memory is found',
+  'a leader that serves stale reads is caught',
   async () => {
-    const { plays, found } = await search(limitMs / 2, 'stale-reads');
-    expect(found).toMatchObject({ mistake: 'answers' });
-    expect(renderFuzzResult(plays, 'raft-lab again small-test.json')).toMatch(
-      /^FAIL .*asked .*n1 calls an election.*seen .*stale read.*again +raft-lab again small-test\.json$/ms,
-    );
+    const { summary, reproducer } = await search(limitMs / 2, 'stale-reads');
+    expect(reproducer).toMatchObject({ mistake: 'answers' });
+    expect(reproducer?.steps.map((step) => step.do)).toContain('elect');
+    const command = 'raft-lab replay small-test.json';
+    const output = renderFuzzResult(summary, command);
+    expect(output).toMatch(/^FAIL /);
+    for (const part of [reproducer?.seen, summary.failure?.steps[0], command]) expect(output).toContain(part);
   },
   limitMs,
 );

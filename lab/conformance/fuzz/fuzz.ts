@@ -1,117 +1,131 @@
-/** Drawn steps, played to one real node: several tests at a time, until the time is over or one shows a mistake. */
-import { conclude, withoutDiskFaults } from '../../support/check-outcome.ts';
-import type { FuzzSummary } from '../runner/suite-result.ts';
+/** Fuzzing: runs generated step sequences against one node, in parallel, until one fails or the time is up. */
 import type { NodeRecord } from '../../results/run-store/node-record.ts';
-import { generateSteps } from './generate-steps.ts';
-import { shrink, type FailingSteps } from '../shrink/shrink.ts';
-import { ruleOf, smallTest, type PlayedTest, type Reproducer } from '../reproducer/reproducer.ts';
-import { sendsNoSnapshot, SmallTestRunner, type Opener, type Play } from '../steps/runner.ts';
+import { conclude } from '../../support/check-outcome.ts';
+import { sumCounts } from '../../support/sum-counts.ts';
+import { describeInconclusive, raftRuleOf, type CheckName } from '../harness/outcome.ts';
+import { usualSettings } from '../harness/settings.ts';
 import { describeSteps } from '../report/describe-steps.ts';
+import { smallTest, type Reproducer } from '../reproducer/reproducer.ts';
+import type { FuzzSummary } from '../runner/suite-result.ts';
+import type { FailedResult, TestResult } from '../runner/test-result.ts';
+import { TestRunner, type TestTarget } from '../runner/test-runner.ts';
+import { shrink } from '../shrink/shrink.ts';
+import { stepsCase } from '../steps/steps-case.ts';
+import type { Scenario } from '../steps/steps.ts';
+import { generateSteps } from './generate-steps.ts';
 
 export interface FuzzOptions {
-  /** The seed of the first play; later plays have the next numbers. */
+  /** The seed of the first sequence. Each further sequence uses the next number. */
   readonly firstSeed: number;
-  /** The number of plays side by side. */
+  /** The number of sequences that run in parallel. */
   readonly atATime: number;
-  /** Given when the time is over, or by Ctrl-C. */
+  /** Ends the search, when the time is up or on Ctrl-C. */
   readonly signal: AbortSignal;
-  /** Names the node in the small test. */
+  /** Identifies the node in the reproducer. */
   readonly record: NodeRecord | undefined;
-  /** Breaks the shrinking off as well. */
+  /** Ends the shrinking too. */
   readonly interrupted: AbortSignal;
 }
 
 export interface FuzzResult {
-  readonly plays: FuzzSummary;
-  /** The mistake as a small test. */
-  readonly found: Reproducer | undefined;
+  readonly summary: FuzzSummary;
+  /** Set if a sequence failed. */
+  readonly reproducer: Reproducer | undefined;
 }
 
-interface Search extends Pick<FuzzSummary, 'undecided'> {
-  /** What each play that passed has examined. */
+interface SearchResult extends Pick<FuzzSummary, 'inconclusive'> {
+  /** What each passing sequence examined. */
   readonly passed: readonly Readonly<Record<string, number>>[];
-  /** The first steps that showed a mistake. */
-  readonly first: (PlayedTest & FailingSteps & { readonly seed: number }) | undefined;
+  /** The first sequence that failed. */
+  readonly failing:
+    (Scenario & { readonly seed: number; readonly result: FailedResult<CheckName> }) | undefined;
 }
 
-/** More than drawn steps use up. */
+/** More than any generated sequence consumes. */
 const supply = { pairs: 25, requests: 40 };
 const snapshotEntries = 8;
-/** Some mistakes need an even number of voters. */
-const evenIn = 2;
+/** The time limit for shrinking a failing sequence. */
 const shrinkMs = 60_000;
-const seeds = 2 ** 32;
+const seedCount = 2 ** 32;
 
-/** @throws NodeNotTestable if the node does not lead and commit among right peers */
-export async function fuzz(nodes: Opener, options: FuzzOptions): Promise<FuzzResult> {
+/** @throws NodeNotTestable if the node does not lead and commit among correct peers */
+export async function fuzz(target: TestTarget, options: FuzzOptions): Promise<FuzzResult> {
   const { atATime, record, interrupted } = options;
-  await using runner = new SmallTestRunner(nodes, supply);
-  const steadyPower = await runner.probeDisks();
-  const { first, ...search } = await searchOn(runner, options, steadyPower === undefined);
-  const skippedDiskSteps = steadyPower === undefined ? undefined : withoutDiskFaults(steadyPower);
-  const plays = { ...summaryOf(search), skippedDiskSteps };
-  if (first === undefined) return { plays, found: undefined };
-  const { seed, voters } = first;
+  await using runner = new TestRunner(target);
+  const skippedDiskSteps = await runner.probeDisks();
+  const { failing, ...counts } = await search(runner, options, skippedDiskSteps === undefined);
+  const summary = { ...summaryOf(counts), skippedDiskSteps };
+  if (failing === undefined) return { summary, reproducer: undefined };
+  const { seed, voters } = failing;
   const enough = AbortSignal.any([interrupted, AbortSignal.timeout(shrinkMs)]);
-  const playSteps = (steps: PlayedTest['steps']): Promise<Play> =>
-    runner.play({ voters, snapshotEntries, steps }, interrupted);
-  // A mistake that shows now and then is one all the same.
-  const shortest = (await shrink(first, { play: playSteps, atATime, enough })) ?? first;
-  const { mistake, seen, conversation } = shortest.play;
-  const expected = 'what a right node does in these steps';
-  const steps = describeSteps(shortest.steps);
-  const rule = ruleOf(first.play.mistake);
+  const play = (steps: Scenario['steps']): Promise<TestResult<CheckName>> =>
+    runner.run(stepsCase({ voters, snapshotEntries, steps }, supply), {
+      signal: interrupted,
+      confirms: false,
+    });
+  // A failure that does not reproduce reliably is still a failure, so it is reported unshrunk.
+  const first = { steps: failing.steps, play: failing.result };
+  const { steps, play: result } = (await shrink(first, { play, atATime, enough })) ?? first;
+  const { rule, expected, seen, transcript } = result;
+  const failure = { seed, rule: raftRuleOf(failing.result.rule), expected, seen, transcript };
   return {
-    plays: { ...plays, failure: { seed, rule, expected, seen, steps, conversation } },
-    found: smallTest({ mistake, seen, voters, snapshotEntries, steps: shortest.steps, node: record }),
+    summary: { ...summary, failure: { ...failure, steps: describeSteps(steps) } },
+    reproducer: smallTest({ mistake: rule, seen, voters, snapshotEntries, steps, node: record }),
   };
 }
 
-/** The result of a search that found no mistake. */
-export function summaryOf({ passed, undecided }: Omit<Search, 'first'>): FuzzSummary {
-  const totals: Record<string, number> = {};
-  for (const [kind, count] of passed.flatMap((examined) => Object.entries(examined)))
-    totals[kind] = (totals[kind] ?? 0) + count;
-  const [first] = undecided;
-  const outcome = conclude(totals, {
+/** Summarizes a search in which no sequence failed. */
+export function summaryOf({ passed, inconclusive }: Omit<SearchResult, 'failing'>): FuzzSummary {
+  const [first] = inconclusive;
+  const outcome = conclude(sumCounts(passed), {
     reason: `no sequence of steps ran to its end${first === undefined ? '' : ` (${first})`}`,
-    remedy: 'Give --for more time, on an idle machine, and fix failed test cases first.',
+    remedy: 'Give --fuzz more time, on an idle machine, and fix failed test cases first.',
   });
-  return { held: passed.length, undecided, failure: undefined, ...outcome };
+  return { passed: passed.length, inconclusive, failure: undefined, ...outcome };
 }
 
-async function searchOn(
-  runner: SmallTestRunner,
+async function search(
+  runner: TestRunner,
   { firstSeed, atATime, signal }: FuzzOptions,
   hasDiskFaults: boolean,
-): Promise<Search> {
-  const features = await runner.features();
-  const found = new AbortController();
-  const over = AbortSignal.any([signal, found.signal]);
-  const undecided: string[] = [];
-  const passed: Search['passed'][number][] = [];
-  let begun = 0;
-  let first: Search['first'];
-  const isOver = (): boolean => over.aborted;
+): Promise<SearchResult> {
+  const profileRequest = { voters: usualSettings.voters, wantsSnapshot: false, supply };
+  const { features } = await runner.profiles.get(profileRequest);
+  const scenarioOf = async (seed: number): Promise<Scenario> => {
+    const steps = generateSteps(seed, features, hasDiskFaults);
+    // Some bugs need an even number of voters.
+    if (steps[0]?.do !== 'behind') return { voters: seed % 2 === 0 ? 4 : 5, snapshotEntries, steps };
+    // A snapshot can be learned only with five voters. Without one, the step `behind` is dropped.
+    const { commands } = await runner.profiles.get({ ...profileRequest, wantsSnapshot: true });
+    return { voters: 5, snapshotEntries, steps: commands.snapshot === undefined ? steps.slice(1) : steps };
+  };
+  const finished = new AbortController();
+  const stop = AbortSignal.any([signal, finished.signal]);
+  const isStopped = (): boolean => stop.aborted;
+  const inconclusive: string[] = [];
+  const passed: SearchResult['passed'][number][] = [];
+  let started = 0;
+  let failing: SearchResult['failing'];
   const lane = async (): Promise<void> => {
-    while (!isOver()) {
-      const seed = (firstSeed + begun) % seeds;
-      begun += 1;
-      const steps = generateSteps(seed, features, hasDiskFaults);
-      // The lab learns a snapshot among five voters.
-      const isEven = seed % evenIn === 0 && steps[0]?.do !== 'behind';
-      const test = { voters: isEven ? 4 : 5, snapshotEntries, steps };
-      const whole = await runner.playSurely(test, over);
-      const sendsNone = whole.outcome === 'undecided' && whole.why === sendsNoSnapshot;
-      const play = sendsNone ? await runner.playSurely({ ...test, steps: steps.slice(1) }, over) : whole;
-      if (play.outcome === 'kept') passed.push(play.examined);
-      if (play.outcome === 'undecided' && !isOver()) undecided.push(`seed ${seed}: ${play.why}`);
-      if (play.outcome !== 'broken' || first !== undefined) continue;
-      first = { ...test, seed, play };
-      found.abort();
+    while (!isStopped()) {
+      const seed = (firstSeed + started) % seedCount;
+      started += 1;
+      const scenario = await scenarioOf(seed);
+      const result = await runner.run(stepsCase(scenario, supply), { signal: stop });
+      if (result.outcome === 'failed') {
+        failing ??= { ...scenario, seed, result };
+        finished.abort();
+      } else if (result.outcome === 'passed' && result.unconfirmed === undefined)
+        passed.push(result.examined);
+      else if (!isStopped()) inconclusive.push(`seed ${seed}: ${describeDoubt(result)}`);
     }
   };
-  // An error in one lane ends the others.
-  await Promise.all(Array.from({ length: atATime }, lane)).finally(() => found.abort());
-  return { passed, undecided, first };
+  // An error in one lane stops the others.
+  await Promise.all(Array.from({ length: atATime }, lane)).finally(() => finished.abort());
+  return { passed, inconclusive, failing };
+}
+
+function describeDoubt(result: Exclude<TestResult<CheckName>, { outcome: 'failed' }>): string {
+  if (result.outcome === 'passed') return `a violation did not recur in a second run: ${result.unconfirmed}`;
+  return result.outcome === 'skipped' ? result.skipped.reason : describeInconclusive(result);
 }

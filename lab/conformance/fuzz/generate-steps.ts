@@ -1,6 +1,6 @@
 /**
- * Steps for a node of which no mistake is known: moves that belong together, in a drawn order. Whatever they are, the
- * peers are right, so that a right node passes them.
+ * Generates random step sequences for fuzzing. A sequence consists of moves, each a short group of related
+ * steps. The fake peers always follow the protocol, so a correct node passes every sequence.
  */
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 import type { Feature } from '../../formats/history/features.ts';
@@ -17,7 +17,7 @@ const append: Move = (random) => [
   { do: 'append', writes: random.pick([1, 1, 2, 3, manyWrites]), peers: holders(random) },
 ];
 const healing: Move = (random) => [{ do: 'connect', to: peers, ...maybe(random, { open: true }) }];
-/** The others go on without the node. */
+/** Partitions the node from the majority, which elects a new leader and commits writes. */
 const cutOff: Move = (random) => [
   { do: 'connect', to: some(random, [0, 0, 1]), ...maybe(random, { beats: some(random, [1, 2]) }) },
   { do: 'lead', peer: random.pick(peers) },
@@ -41,7 +41,7 @@ const sleep: Move = (random) => [
   { do: 'read', key: 'x', open: true },
 ];
 
-/** While the node leads. Those that stand here several times are drawn more often. */
+/** Moves for when the node is leader. Duplicates make a move more likely. */
 const asLeader: readonly Move[] = [
   ...[write, write, write, write, read, read, healing, healing, cutOff, cutOff],
   ...[restart, voteRequest, sleep],
@@ -71,7 +71,7 @@ const asLeader: readonly Move[] = [
     ...random.pick([write, read])(random),
   ],
   (random) => [{ do: 'retry', back: random.pick([0, 1]) }, ...read(random)],
-  // A leader that nobody hears is asked to write when it has heard the next one.
+  // The node receives a write after it has learned of a new leader, while its own messages are lost.
   (random) => [
     { do: 'connect', to: [], hears: peers },
     { do: 'lead', peer: random.pick(peers) },
@@ -79,18 +79,18 @@ const asLeader: readonly Move[] = [
   ],
   () => [{ do: 'snapshot' }],
   (random) => [members(random)],
-  // As many as a majority needs, or one less.
+  // A membership change while a majority is reachable, or one node fewer.
   (random) => [{ do: 'connect', to: some(random, [1, 2, 2, 3]) }, members(random), ...write(random)],
 ];
 
-/** While a peer leads, or nobody. */
+/** Moves for when a peer is leader, or there is no leader. */
 const asFollower: readonly Move[] = [
   ...[election, election, election, election, election, election, append, append, append, append],
   ...[cutOff, cutOff, healing, healing, restart, voteRequest, read],
   (random) => [
     { do: 'elect', by: some(random, [0, 1]), against: some(random, [0, 1]), late: some(random, [0, 2]) },
   ],
-  // Several candidates in one term, of which one may win.
+  // Several candidates in the same term, one of which may win.
   (random) => {
     const [one = '', other = ''] = random.sample(peers, 2);
     return [
@@ -126,7 +126,7 @@ const asFollower: readonly Move[] = [
   (random) => [{ ...members(random), half: true }],
 ];
 
-/** @param hasPower whether the disk of the node can stall, and lose what was not flushed */
+/** @param hasPower whether this machine can inject power cuts and disk stalls */
 export function generateSteps(seed: number, features: readonly Feature[], hasPower = true): readonly Step[] {
   const random = seededRandom(forkSeed(seed, 'steps'));
   const isAble = (step: Step): boolean =>
@@ -138,7 +138,7 @@ export function generateSteps(seed: number, features: readonly Feature[], hasPow
   return steps.filter(isAble);
 }
 
-/** Whether the node leads then if it is right, and nothing else happened. */
+/** Returns whether a correct node is expected to be leader after these steps. */
 function leadsAfter(steps: readonly Step[]): boolean {
   const last = steps.findLast(
     (step) =>
@@ -161,15 +161,15 @@ function some(random: Random, counts: readonly number[]): string[] {
   return random.sample(peers, random.pick(counts)).toSorted();
 }
 
-/** Mostly one node more or less. */
+/** Usually adds or removes a single voter, and sometimes picks an arbitrary configuration. */
 function members(random: Random): StepOf<'members'> {
   const all = ['n1', ...peers, 'n6'];
   const [changed] = random.sample(all, 1);
   const isNear = random.chance(2 / 3);
-  const drawn = all.filter((node) =>
+  const picked = all.filter((node) =>
     isNear ? (node !== 'n6') !== (node === changed) : random.chance(2 / 3),
   );
-  const voters = drawn.length === 0 ? ['n2'] : drawn;
+  const voters = picked.length === 0 ? ['n2'] : picked;
   const learners = all.filter((node) => !voters.includes(node) && random.chance(1 / 2));
   return { do: 'members', voters, learners };
 }

@@ -1,8 +1,8 @@
-/** Tells the calls between nodes apart, and reads them. */
+/** Predicates and accessors for Raft RPCs. */
 import type { AppendEntries, Call, Configuration, RequestVote } from '../../formats/history/rpc.ts';
 import type { Position } from '../../check/invariants/term-log.ts';
 
-/** For votes or for pre-votes. */
+/** Matches both vote and pre-vote requests. */
 export const isCampaign = (call: Call): call is RequestVote => call.type === 'RequestVote';
 export const isVoteRequest = (call: Call): call is RequestVote => isCampaign(call) && call.preVote !== true;
 export const isPreVote = (call: Call): boolean => isCampaign(call) && call.preVote === true;
@@ -12,20 +12,22 @@ export const isHeartbeat = (call: Call): boolean => isAppend(call) && call.entri
 export const carriesEntries = (call: Call): boolean => isAppend(call) && call.entries.length > 0;
 export const showsLeader = (call: Call): boolean => isAppend(call) || call.type === 'InstallSnapshot';
 
-/** The end of the candidate's log. */
+/** Returns the position of the candidate's last log entry. */
 export function logEndIn({ lastLogIndex, lastLogTerm }: RequestVote): Position {
   return { index: lastLogIndex, term: lastLogTerm };
 }
 
-/** The last entry of the leader's log that an append has, or follows on. */
-export function endOf({ prevLogIndex, entries }: AppendEntries): number {
+/** Returns the index of the last entry in the request, or `prevLogIndex` if it has no entries. */
+export function lastIndexIn({ prevLogIndex, entries }: AppendEntries): number {
   return prevLogIndex + entries.length;
 }
 
-/** The configurations in an append that its leader has appended itself, each with its index. */
+/** Returns the configuration entries of the sender's own term in an AppendEntries, each with its index. */
 export function ownConfigurationsIn(call: Call): (readonly [number, Configuration])[] {
   if (!isAppend(call)) return [];
-  return call.entries.flatMap(({ term, configuration }, at) =>
-    configuration !== undefined && term === call.term ? [[call.prevLogIndex + 1 + at, configuration]] : [],
+  return call.entries.flatMap(({ term, configuration }, offset) =>
+    configuration !== undefined && term === call.term
+      ? [[call.prevLogIndex + 1 + offset, configuration]]
+      : [],
   );
 }

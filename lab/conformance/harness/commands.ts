@@ -1,41 +1,44 @@
 /**
- * The commands of the node that is asked. They are its own business, so the lab lets a node of its kind lead
- * once, writes through its HTTP side, and repeats the entries that it then heard.
+ * The node's own encoding of writes and snapshots. It is opaque to the harness, so fake leaders reuse entries
+ * that were recorded from the same implementation (`learn.ts`).
  */
 import type { InstallSnapshot, LogEntry } from '../../formats/history/rpc.ts';
-import { NotSetUp } from './outcome.ts';
+import { Inconclusive } from './outcome.ts';
 
 export interface LearnedWrite {
   readonly key: string;
   readonly value: string;
-  /** The client and the number of its request, if the write carried them (`Idempotency-Key`). */
+  /** The `Idempotency-Key` of the write, if it had one. */
   readonly request?: string;
-  /** The entry as it was heard. */
+  /** The entry that the node replicated for this write. */
   readonly entry: LogEntry;
 }
 
-/** A snapshot as the node sends it, and the values of the registers in it. */
+/** A snapshot as the node sends it, and the register values that it contains. */
 export interface LearnedSnapshot {
   readonly call: Pick<InstallSnapshot, 'lastIncludedIndex' | 'lastIncludedTerm' | 'data' | 'configuration'>;
   readonly holds: ReadonlyMap<string, string>;
 }
 
 export interface Commands {
-  /** Entries that every new log of this kind of node begins with. */
+  /** The entries that every new log of this implementation starts with. */
   readonly first: readonly LogEntry[];
   readonly writes: readonly LearnedWrite[];
-  /** The service has entries of its own in each log, and serves clients only when a leader has committed them. */
+  /**
+   * True for a service that appends its own entries at startup, and serves clients only once they are
+   * committed.
+   */
   readonly hasOwnEntries: boolean;
   readonly snapshot?: LearnedSnapshot | undefined;
-  /** Why the lab knows no further writes. */
-  readonly obstacle?: NotSetUp;
+  /** Why `writes` is incomplete. */
+  readonly obstacle?: Inconclusive;
 }
 
 export const noCommands: Commands = { first: [], writes: [], hasOwnEntries: false };
 
 const valueShown = 20;
 
-/** An entry of `term` that makes a write. Throws `NotSetUp` if the lab has not learned it. */
+/** Returns the entry for a write, in `term`. Throws `Inconclusive` if that write was not learned. */
 export function entryFor(
   { writes, obstacle }: Commands,
   term: number,
@@ -45,20 +48,20 @@ export function entryFor(
     (write) => write.key === key && write.value === value && write.request === request,
   );
   if (found !== undefined) return { ...found.entry, term };
-  throw new NotSetUp(
-    `the lab knows the command of n1 that writes ${key} = ${value.slice(0, valueShown)}`,
-    obstacle?.why ?? 'it never learned it',
+  throw new Inconclusive(
+    `the lab has learned the command of n1 that writes ${key} = ${value.slice(0, valueShown)}`,
+    obstacle?.message ?? 'this write was not probed',
   );
 }
 
-/** A value as long as the contract allows it, nearly. */
+/** Close to the largest value that the node contract allows. */
 export const largeValue = 'x'.repeat(60_000);
 
-/** Every question finds its writes here. */
-export const taughtWrites: readonly Omit<LearnedWrite, 'entry'>[] = [
+/** All writes that handwritten test cases can put into a fake leader's log. */
+export const standardWrites: readonly Omit<LearnedWrite, 'entry'>[] = [
   { key: 'x', value: 'once', request: 'c1/1' },
   { key: 'y', value: 'other', request: 'c2/1' },
   ...['x', 'y'].flatMap((key) => ['one', 'two', 'three', 'four'].map((value) => ({ key, value }))),
-  // The last, since a node may serve nothing after it.
+  // This write is last, because a node that cannot handle it may stop serving.
   { key: 'x', value: largeValue },
 ];

@@ -1,61 +1,67 @@
 /**
- * The end of every scene after which a node may have lost something, or done it twice. It leads once more, and its
- * registers and its acknowledgements to clients have to agree with its committed log, whatever the scene was about.
+ * A final check for test cases in which the node may have lost a write or applied one twice. The node is
+ * elected again, and its registers and acknowledged writes must match its committed log.
  */
 import type { LogEntry } from '../../formats/history/rpc.ts';
 import type { LearnedWrite } from './commands.ts';
 import { allDelivered } from './delivery.ts';
-import { RuleBreach, comesAbout } from './outcome.ts';
+import { violation, completes } from './outcome.ts';
 import { describeOutcome, valueIn } from './client.ts';
 import type { Harness } from './harness.ts';
 
-/** Longest election time-outs that the node gets to lead. After many scenes the others have newer logs. */
+/**
+ * How many maximum election timeouts to wait for the node's election. It often cannot win, because peers have
+ * newer logs.
+ */
 const electionsWaited = 3;
 
 interface LoggedWrite extends LearnedWrite {
-  /** Whether the node appended it for a client, and not a leader before it. */
+  /** Whether the node appended the entry itself, as leader. */
   readonly isOwn: boolean;
 }
 
-/** Whether the node had to make its state anew, or a client has sent a request again. */
+/** Returns whether the node had to rebuild its state, or a client has retried a request. */
 export function mayContradictLog({ judge }: Harness): boolean {
   const requests = judge.promises.toClients.flatMap(({ request }) => request ?? []);
   return judge.hasRestored || new Set(requests).size < requests.length;
 }
 
-/** Throws `RuleBreach` if the node contradicts its log. A node that does not lead, or whose log is not known, is let go. */
+/**
+ * Throws `ViolationError` if the state contradicts the log. Does nothing if the node is not elected or its
+ * log is unknown.
+ */
 export async function compareWithLog(harness: Harness): Promise<void> {
-  // Commands of compare-and-sets are not learned.
+  // Compare-and-set commands are not learned, so such a log cannot be interpreted.
   if (harness.client.hasSwapped || !(await leads(harness))) return;
   const { index } = harness.peers.latestLog.last;
   const log = committedWrites(harness);
   if (log === undefined) return;
-  const expected = registersAfter(withoutRepetitions(log));
-  const repeated = registersAfter(log);
+  const expected = registersAfter(withoutRetries(log));
+  const withDuplicates = registersAfter(log);
   for (const key of new Set(['x', ...expected.keys()])) {
     const outcome = await harness.client.read(key);
     const valueRead = valueIn(outcome);
     if (valueRead === undefined) return;
-    // A client's write that was still under way may have come in between.
+    // A pending client write may have been applied in the meantime.
     if (harness.peers.latestLog.last.index !== index) return;
     const value = expected.get(key) ?? null;
     if (valueRead !== value)
-      throw new RuleBreach(
-        `${key} = ${JSON.stringify(value)}, as its committed log has it`,
-        `n1 answers ${describeOutcome(outcome)}`,
-        valueRead === repeated.get(key) ? 'retries-once' : 'applied-in-order',
+      throw violation(
+        `${key} = ${JSON.stringify(value)}, according to its committed log`,
+        `n1 responded ${describeOutcome(outcome)}`,
+        valueRead === withDuplicates.get(key) ? 'retries-once' : 'applied-in-order',
       );
   }
   mustHaveAcknowledged(harness, log);
 }
 
 async function leads(harness: Harness): Promise<boolean> {
-  harness.peers.fate = allDelivered;
+  harness.peers.deliveryFilter = allDelivered;
   const limitMs = electionsWaited * harness.settings.electionMs[1];
-  return (await harness.time.within(comesAbout(harness.letLeadAndCommit('y', 'four')), limitMs)) ?? false;
+  return (await harness.time.within(completes(harness.electNodeAndCommit('y', 'four')), limitMs)) ?? false;
 }
 
-/** The writes in the committed log; undefined unless each entry is known. */
+/** Returns the writes in the committed log, or undefined if any entry is unknown. */
 function committedWrites({ commands, peers, judge }: Harness): readonly LoggedWrite[] | undefined {
   const entries = judge.log.upTo(peers.latestLog.last, commands.first.length);
   if (entries === undefined) return undefined;
@@ -70,12 +76,15 @@ function committedWrites({ commands, peers, judge }: Harness): readonly LoggedWr
   return writes;
 }
 
-/** An entry without its numbers. Many nodes number their commands, so that equal writes make different entries. */
+/**
+ * Serializes an entry with all numbers zeroed. Many nodes number their commands, so equal writes would
+ * otherwise differ.
+ */
 const contentOf = (entry: LogEntry): string =>
   JSON.stringify(entry, (_, value: unknown) => (typeof value === 'number' ? 0 : value));
 
-/** A request that is sent again takes effect once. */
-function withoutRepetitions(log: readonly LoggedWrite[]): readonly LoggedWrite[] {
+/** Removes retries, since a request takes effect only once. */
+function withoutRetries(log: readonly LoggedWrite[]): readonly LoggedWrite[] {
   return log.filter(
     ({ request }, at) => request === undefined || log.findIndex((write) => write.request === request) === at,
   );
@@ -85,18 +94,18 @@ function registersAfter(log: readonly LoggedWrite[]): ReadonlyMap<string, string
   return new Map(log.map(({ key, value }) => [key, value]));
 }
 
-/** Throws `RuleBreach` if a write is gone that a client was told is done. */
+/** Throws `ViolationError` if an acknowledged write is missing from the log. */
 function mustHaveAcknowledged(harness: Harness, log: readonly LoggedWrite[]): void {
   const acknowledged = harness.judge.promises.toClients.filter(({ outcome }) => outcome === 'ok');
-  for (const value of new Set(acknowledged.map((answer) => answer.value))) {
+  for (const value of new Set(acknowledged.map((response) => response.value))) {
     const entries = log.filter((write) => write.isOwn && write.value === value);
-    // A request that is sent again needs no second entry.
+    // A retried request may be acknowledged twice with only one entry.
     if (entries.some(({ request }) => request !== undefined)) continue;
-    if (entries.length >= acknowledged.filter((answer) => answer.value === value).length) continue;
+    if (entries.length >= acknowledged.filter((response) => response.value === value).length) continue;
     const write = JSON.stringify(value.slice(0, 20));
-    throw new RuleBreach(
-      'every write that was answered 200 in the committed log',
-      `the log of n1 lacks a write of ${write}, which it had acknowledged`,
+    throw violation(
+      'every acknowledged write in the committed log',
+      `the log of n1 was missing its acknowledged write of ${write}`,
       'committed-never-changes',
     );
   }

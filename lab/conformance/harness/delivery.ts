@@ -1,38 +1,45 @@
-/** Which calls of the node its peers answer. */
+/** Filters that decide what happens to each RPC that the node sends. */
 import type { Call } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { carriesEntries, isVoteRequest } from './calls.ts';
 
-/** How a call of the node ends. A vote is `refused` by a peer that has voted for itself in that term. */
-export type Delivery = 'answered' | 'held' | 'lost' | 'refused';
+/**
+ * - `delivered`: the peer handles the request and responds.
+ * - `held`: the peer handles it, but the response is delayed until `FakePeers.release`.
+ * - `lost`: the peer never receives it.
+ * - `refused`: the peer rejects a vote request, as if it had voted for itself in that term.
+ */
+export type Delivery = 'delivered' | 'held' | 'lost' | 'refused';
 export type DeliveryFilter = (to: NodeId, call: Call) => Delivery;
 
-export const allDelivered: DeliveryFilter = () => 'answered';
+export const allDelivered: DeliveryFilter = () => 'delivered';
 export const allLost: DeliveryFilter = () => 'lost';
-/** Each peer refuses its vote at once. */
-export const votesRefused: DeliveryFilter = (_, call) => (isVoteRequest(call) ? 'refused' : 'answered');
+export const votesRefused: DeliveryFilter = (_, call) => (isVoteRequest(call) ? 'refused' : 'delivered');
 
-/** These peers hear nothing, and the others answer. */
+/** Drops all RPCs to these peers. */
 export function lostTo(...peers: readonly NodeId[]): DeliveryFilter {
-  return (to) => (peers.includes(to) ? 'lost' : 'answered');
+  return (to) => (peers.includes(to) ? 'lost' : 'delivered');
 }
 
-/** Only these peers answer requests for votes. All answer pre-votes, so that the node gets to ask. */
+/**
+ * Delivers vote requests to these peers only. Pre-votes reach all peers, so that the node does start an
+ * election.
+ */
 export function onlyVotesOf(...voters: readonly NodeId[]): DeliveryFilter {
-  return (to, call) => (isVoteRequest(call) && !voters.includes(to) ? 'lost' : 'answered');
+  return (to, call) => (isVoteRequest(call) && !voters.includes(to) ? 'lost' : 'delivered');
 }
 
-/** Appends with entries reach these peers only. Heartbeats reach everyone. */
+/** Delivers entries to these peers only. Heartbeats reach all peers. */
 export function onlyAppendsTo(...receivers: readonly NodeId[]): DeliveryFilter {
-  return (to, call) => (carriesEntries(call) && !receivers.includes(to) ? 'lost' : 'answered');
+  return (to, call) => (carriesEntries(call) && !receivers.includes(to) ? 'lost' : 'delivered');
 }
 
-/** The first such call to each peer has this fate, and all later ones are answered. */
-export function once(fate: Delivery, isMeant: (call: Call) => boolean): DeliveryFilter {
-  const struck = new Set<NodeId>();
+/** Applies `delivery` to the first matching RPC to each peer, and delivers all others. */
+export function once(delivery: Delivery, matches: (call: Call) => boolean): DeliveryFilter {
+  const affected = new Set<NodeId>();
   return (to, call) => {
-    if (struck.has(to) || !isMeant(call)) return 'answered';
-    struck.add(to);
-    return fate;
+    if (affected.has(to) || !matches(call)) return 'delivered';
+    affected.add(to);
+    return delivery;
   };
 }

@@ -1,22 +1,22 @@
-/** Injects disk faults into the node of a scene, and records when this machine could not inject one. */
+/** Injects crashes and disk faults into the node, and records when this machine could not inject one. */
 import { withoutDiskFaults } from '../../support/check-outcome.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { Skipped } from './outcome.ts';
-import type { SceneEvidence } from './evidence.ts';
-import type { SceneJudge } from './judge.ts';
+import type { HarnessEvidence } from './evidence.ts';
+import type { HarnessJudge } from './judge.ts';
 import { realNode } from './settings.ts';
 
-interface DiskSurroundings {
+interface DiskContext {
   readonly cluster: Cluster;
-  readonly judge: SceneJudge;
-  readonly evidence: SceneEvidence;
+  readonly judge: HarnessJudge;
+  readonly evidence: HarnessEvidence;
   readonly labSyncsWrites: boolean;
 }
 
 export class HarnessDisk {
-  readonly #harness: DiskSurroundings;
+  readonly #harness: DiskContext;
 
-  constructor(harness: DiskSurroundings) {
+  constructor(harness: DiskContext) {
     this.#harness = harness;
   }
 
@@ -24,50 +24,53 @@ export class HarnessDisk {
     return this.#harness.cluster.steadyPower === undefined;
   }
 
-  /** Ends the node. Its disk keeps unflushed data. */
+  /** Kills the node. Unflushed data survives. */
   async kill(): Promise<void> {
-    this.#harness.judge.event('n1 is killed, and started again');
+    this.#harness.judge.event('n1 is killed and restarted');
     this.#harness.evidence.injected('kills');
     await this.#harness.cluster.kill(realNode);
   }
 
-  /** Ends the node, and its disk loses unflushed data. If disks cannot fail here, this is only a kill. */
+  /**
+   * Kills the node and discards its unflushed data. Falls back to `kill` if this machine cannot inject disk
+   * faults.
+   */
   async cutPower(): Promise<void> {
     const { cluster, judge, evidence, labSyncsWrites } = this.#harness;
     if (!labSyncsWrites) this.#noteIfMissed();
     if (!this.canFail) return this.kill();
-    judge.event('n1 loses its power, and is started again');
+    judge.event('n1 loses power and is restarted');
     evidence.injected('powerCuts');
     await cluster.cutPower(realNode);
   }
 
-  /**
-   * Writes block until `resume`.
-   * @returns false if disks cannot stall here
-   */
+  /** Blocks all disk writes until `resume`. Returns false if this machine cannot inject disk faults. */
   async tryStall(): Promise<boolean> {
     if (this.#noteIfMissed() !== undefined) return false;
-    this.#harness.judge.event('the disk of n1 stalls: nothing is written from now on');
+    this.#harness.judge.event('the disk of n1 stalls: writes block from now on');
     this.#harness.evidence.injected('diskFaults');
     await this.#harness.cluster.stallDisk(realNode);
     return true;
   }
 
-  /** As `tryStall`, for a test case that would blame the node for a working disk. Throws `Skipped` then. */
+  /**
+   * Like `tryStall`, but throws `Skipped` on failure. For test cases that would blame the node if its disk
+   * kept working.
+   */
   async stall(): Promise<void> {
     this.#requireFaults();
     await this.tryStall();
   }
 
   async resume(): Promise<void> {
-    this.#harness.judge.event('the disk of n1 works again');
+    this.#harness.judge.event('the disk of n1 resumes');
     await this.#harness.cluster.resumeDisk(realNode);
   }
 
-  /** Every write fails from now on. Throws `Skipped` if disks cannot fail here. */
+  /** Makes every disk write fail. Throws `Skipped` if this machine cannot inject disk faults. */
   async refuseWrites(): Promise<void> {
     this.#requireFaults();
-    this.#harness.judge.event('the disk of n1 refuses every write');
+    this.#harness.judge.event('the disk of n1 rejects every write');
     this.#harness.evidence.injected('diskFaults');
     await this.#harness.cluster.failDisk(realNode, 'read-only');
   }

@@ -1,51 +1,54 @@
-/** Counts what a scene has observed of the node, and tells whether the node outlived its last input. */
+/**
+ * Counts what a test case has observed, and tracks whether the node was still active after its last input.
+ */
 import { conclude, type Examined } from '../../support/check-outcome.ts';
 import { Skipped } from './outcome.ts';
 
 type Fault = 'kills' | 'powerCuts' | 'diskFaults';
 
-export class SceneEvidence {
+export class HarnessEvidence {
   #messages = 0;
   #responses = 0;
   #faults: Partial<Record<Fault, number>> = {};
-  /** The number of inputs so far, heartbeats excepted. */
+  /** The number of inputs to the node so far, not counting heartbeats. */
   #inputs = 0;
-  /** The number of the last input that was a call of a peer. */
+  /** The value of `#inputs` at the last RPC from a peer. */
   #lastCall = -1;
-  /** The node has called a peer after this many inputs. */
+  /** The value of `#inputs` when the node last sent an RPC. */
   #calledAfter = -1;
-  /** The node has responded to a request that was sent after this many inputs. */
+  /** The value of `#inputs` at the latest request to which the node has responded. */
   #respondedAfter = -1;
   #gap: Skipped | undefined;
 
   /**
-   * A node may reject a message by ignoring it, but a node that hangs is silent too.
-   * @returns tells whether the node has sent anything after all the inputs that it has been given by now
+   * Tells a node that rejects a message by ignoring it from a node that hangs.
+   * @returns a predicate: whether the node has sent anything since the inputs that it has received up to now
    */
-  watchForSignOfLife(): () => boolean {
+  watchForActivity(): () => boolean {
     const [inputs, lastCall] = [this.#inputs, this.#lastCall];
-    // Timers may go on in a node that no longer reads its messages, so an ignored call needs a later response.
+    // Timers may still fire in a node that has stopped reading messages, so an ignored RPC needs a later
+    // response.
     return () =>
       this.#respondedAfter >= lastCall && Math.max(this.#respondedAfter, this.#calledAfter) >= inputs;
   }
 
-  /** Forgets what was counted while the scene was prepared. */
+  /** Discards the counts from the setup of the harness. */
   reset(): void {
     [this.#messages, this.#responses, this.#faults] = [0, 0, {}];
   }
 
-  /** The node calls a peer. */
+  /** Records an RPC from the node to a peer. */
   nodeCalls(): void {
     this.#messages += 1;
     this.#calledAfter = this.#inputs;
   }
 
-  /** A peer responds to a call of the node. */
+  /** Records a peer's response to the node. */
   peerResponds(): void {
     this.#inputs += 1;
   }
 
-  /** @returns to be called when the node responds */
+  /** Records an RPC from a peer. Returns a callback for the node's response. */
   peerCalls(isHeartbeat: boolean): () => void {
     const inputs = isHeartbeat ? this.#inputs : (this.#inputs += 1);
     if (!isHeartbeat) this.#lastCall = inputs;
@@ -55,12 +58,13 @@ export class SceneEvidence {
     };
   }
 
-  /** @returns to be called when the node responds, with whether it has served the request */
+  /** Records a client request. Returns a callback for the node's response. */
   clientCalls(): (isServed: boolean) => void {
     const inputs = (this.#inputs += 1);
     return (isServed) => {
       this.#responses += 1;
-      // An HTTP server may turn requests away although the Raft behind it hangs.
+      // Only a success shows activity: an HTTP server can reject requests while the Raft module behind it
+      // hangs.
       if (isServed) this.#respondedAfter = Math.max(this.#respondedAfter, inputs);
     };
   }
@@ -70,14 +74,16 @@ export class SceneEvidence {
     this.#faults[fault] = (this.#faults[fault] ?? 0) + 1;
   }
 
-  /** Something that the scene needs did not happen. The scene goes on and may still fail, but it cannot pass. */
+  /**
+   * Records that something the test case needs did not happen. The test case can still fail, but cannot pass.
+   */
   noteGap(gap: Skipped): void {
-    // No other try, and no change to the node, makes up for a missing disk fault.
+    // A missing disk fault takes precedence, because neither a retry nor a fix to the node can remove it.
     if (this.#gap === undefined || gap.skipCause === 'disk-faults') this.#gap = gap;
   }
 
-  /** For a scene without a violation. Faults are no evidence by themselves. */
-  conclude(): Examined | Skipped {
+  /** Returns the evidence for a pass, or the reason to skip. Injected faults alone are not evidence. */
+  summarize(): Examined | Skipped {
     if (this.#gap !== undefined) return this.#gap;
     const observed = { peerMessages: this.#messages, clientResponses: this.#responses };
     const outcome = conclude(

@@ -1,4 +1,4 @@
-/** Answers for each peer as a right follower would (figure 2), unless a question says otherwise. */
+/** The state of one fake peer. It responds to RPCs as a correct follower does (Raft, figure 2). */
 import type { Answer, Call, InstallSnapshot } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { isUpToDate } from '../../check/invariants/term-log.ts';
@@ -9,11 +9,11 @@ export class FakeFollower {
   term = 0;
   vote: NodeId | null = null;
   log: FakeLog;
-  /** This peer's answer to `ReadIndex`, if it leads. */
+  /** The response to `ReadIndex` while this peer is leader. */
   readIndex: number | null = null;
-  /** The last snapshot that it was sent whole, as one piece. */
+  /** The last snapshot that was received completely, joined into a single chunk. */
   installed: InstallSnapshot | undefined;
-  /** The pieces of the snapshot that have arrived so far. */
+  /** The chunks received so far of the current snapshot. */
   #data = '';
 
   constructor(log: FakeLog) {
@@ -25,20 +25,20 @@ export class FakeFollower {
     this.vote = vote;
   }
 
-  answer(from: NodeId, call: Call): Answer {
-    const isTrial = isPreVote(call);
-    if (call.term > this.term && !isTrial) this.enter(call.term);
+  respond(from: NodeId, call: Call): Answer {
+    const isPreVoteRequest = isPreVote(call);
+    if (call.term > this.term && !isPreVoteRequest) this.enter(call.term);
     const { term } = this;
     switch (call.type) {
       case 'RequestVote': {
-        const isCurrent = isTrial ? call.term >= term : call.term === term;
-        const isFree = isTrial || this.vote === null || this.vote === from;
+        const isCurrent = isPreVoteRequest ? call.term >= term : call.term === term;
+        const isFree = isPreVoteRequest || this.vote === null || this.vote === from;
         const voteGranted = isCurrent && isFree && isUpToDate(logEndIn(call), this.log.last);
-        if (voteGranted && !isTrial) this.vote = from;
+        if (voteGranted && !isPreVoteRequest) this.vote = from;
         return { term, voteGranted };
       }
       case 'AppendEntries': {
-        const success = call.term === term && this.log.precedes(call);
+        const success = call.term === term && this.log.matches(call);
         if (success) this.log.put(call.prevLogIndex, call.entries);
         return { term, success };
       }

@@ -1,173 +1,217 @@
-/** A peer that leads: it keeps the node quiet by heartbeats, and sends the entries that a question wants. */
-import type { Answer, LogEntry } from '../../formats/history/rpc.ts';
+/** A fake peer that acts as leader. It sends heartbeats in the background, and entries when it is instructed to. */
 import type { NodeId } from '../../formats/history/history.ts';
+import type { Answer, LogEntry } from '../../formats/history/rpc.ts';
 import { entryFor } from './commands.ts';
-import { describeResponse } from './transcript.ts';
-import { RuleBreach, inBackground, NotSetUp } from './outcome.ts';
 import type { FakeLog } from './fake-log.ts';
-import type { SceneBasics, FakePeers } from './peers.ts';
+import { ignoreTestEnd, Inconclusive, violation } from './outcome.ts';
+import type { FakePeers, HarnessContext } from './peers.ts';
 import { heartbeatMs } from './settings.ts';
+import { describeResponse } from './transcript.ts';
 
-type Surroundings = SceneBasics & { readonly peers: FakePeers };
+type LeaderContext = HarnessContext & { readonly peers: FakePeers };
 
-/** In one append, unless a single entry is longer. */
-const partBytesMax = 2 ** 18;
+/** How a leader's RPCs reach the node. Steps supply their own transport, because they can partition the leader. */
+export interface LeaderTransport {
+  readonly call: FakePeers['call'];
+  /** Called once per heartbeat interval. */
+  readonly sendHeartbeat: (leader: FakeLeader) => Promise<unknown>;
+}
+
+function directTransport(peers: FakePeers): LeaderTransport {
+  return {
+    call: (...args) => peers.call(...args),
+    sendHeartbeat: (leader) => leader.sendHeartbeat(Math.min(leader.commitIndex, leader.matchIndex)),
+  };
+}
+
+/** The size limit of one AppendEntries. A single larger entry is still sent, alone. */
+const batchBytesMax = 2 ** 18;
 
 export class FakeLeader {
   readonly name: NodeId;
   readonly term: number;
   readonly log: FakeLog;
-  readonly #harness: Surroundings;
-  /** Up to here the node has this log, as far as it said. */
-  #matched = 0;
-  #commit = 0;
-  #isOver = false;
-  /** When it sent heartbeats. */
-  readonly #beatsMs: number[] = [];
+  /** The highest index of this log that the node has acknowledged. */
+  matchIndex = 0;
+  commitIndex = 0;
+  readonly #harness: LeaderContext;
+  readonly #transport: LeaderTransport;
+  #isStopped = false;
+  readonly #heartbeatTimesMs: number[] = [];
 
-  constructor(harness: Surroundings, name: NodeId, term: number, log: FakeLog) {
+  constructor(
+    harness: LeaderContext,
+    { name, term, log }: Pick<FakeLeader, 'name' | 'term' | 'log'>,
+    transport = directTransport(harness.peers),
+  ) {
     this.#harness = harness;
+    this.#transport = transport;
     this.name = name;
     this.term = term;
     this.log = log;
-    this.#beat().catch(inBackground);
+    this.#sendHeartbeats().catch(ignoreTestEnd);
   }
 
   get lastIndex(): number {
     return this.log.last.index;
   }
 
-  stop(): void {
-    this.#isOver = true;
+  get isStopped(): boolean {
+    return this.#isStopped;
   }
 
-  /** Whether two heartbeats lay further apart than `ms` within some time. On a busy machine the lab itself is late. */
+  /** Whether the node has acknowledged the whole log. */
+  get isReplicated(): boolean {
+    return this.matchIndex >= this.lastIndex;
+  }
+
+  /** Whether the whole log is committed, and acknowledged by the node. */
+  get isFullyCommitted(): boolean {
+    return this.isReplicated && this.commitIndex >= this.lastIndex;
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  /** Returns whether two heartbeats in the interval were more than `ms` apart, which happens on an overloaded machine. */
   wasSilentFor(ms: number, { fromMs, toMs }: { readonly fromMs: number; readonly toMs: number }): boolean {
-    return this.#beatsMs.some((beatMs, at) => {
-      const beforeMs = this.#beatsMs[at - 1] ?? beatMs;
-      return beatMs - beforeMs > ms && beatMs > fromMs && beforeMs < toMs;
+    return this.#heartbeatTimesMs.some((timeMs, index) => {
+      const previousMs = this.#heartbeatTimesMs[index - 1] ?? timeMs;
+      return timeMs - previousMs > ms && timeMs > fromMs && previousMs < toMs;
     });
   }
 
-  /** Appends entries to its log and to those of the other peers, and sends the node nothing yet. */
+  /** Appends entries to the leader's log only. */
+  appendLocally(...entries: readonly LogEntry[]): void {
+    this.log.put(this.lastIndex, entries);
+  }
+
+  /** Appends entries to the logs of the leader and of all fake voters. Nothing is sent to the node yet. */
   append(...entries: readonly LogEntry[]): this {
-    const { lastIndex } = this;
     const { peers } = this.#harness;
-    for (const peer of peers.voters) peers.follower(peer).log.put(lastIndex, entries);
-    this.log.put(lastIndex, entries);
+    for (const peer of peers.voters) peers.follower(peer).log.put(this.lastIndex, entries);
+    this.appendLocally(...entries);
     return this;
   }
 
-  /** Appends writes of `values` to one register, in the same way. */
+  /** Like `append`, with one write to `key` for each value. */
   write(key: string, ...values: readonly string[]): this {
     return this.append(...values.map((value) => entryFor(this.#harness.commands, this.term, { key, value })));
   }
 
-  /** Appends the write of x = once that a client has sent as its request c1/1. */
+  /** Like `append`, with the write x = once, which has the idempotency key c1/1. */
   writeOnce(): this {
     return this.append(
       entryFor(this.#harness.commands, this.term, { key: 'x', value: 'once', request: 'c1/1' }),
     );
   }
 
-  /** The node gets the whole log, and hears with its entries that all of them are committed. */
+  /** Sends the node the whole log, in RPCs whose commit index already covers all of it. */
   replicateCommitted(): Promise<this> {
     return this.replicate(this.lastIndex);
   }
 
-  /** As `replicateCommitted`. The node hears it a second time, without the entries. */
+  /** Like `replicateCommitted`, followed by an empty AppendEntries that repeats the commit index. */
   async commit(): Promise<this> {
     await this.replicateCommitted();
     return this.replicateCommitted();
   }
 
-  /**
-   * The node gets the whole log, and hears that all of it up to `commit` is committed.
-   * Throws `NotSetUp` if it does not take it.
-   */
-  async replicate(commit = 0): Promise<this> {
-    this.#commit = Math.max(this.#commit, commit);
+  /** Sends the node the whole log. Throws `Inconclusive` if the node does not acknowledge all of it. */
+  async replicate(commitIndex = 0): Promise<this> {
+    this.commitIndex = Math.max(this.commitIndex, commitIndex);
     const upTo = this.lastIndex;
-    // A node may take a part of the entries, and says so.
-    const taken = await this.#harness.time.repeated(
-      () => this.#take(upTo),
-      (end) => end >= upTo,
+    // A node may accept only some of the entries, and report this in `matchIndex`.
+    const acknowledged = await this.#harness.time.retryUntil(
+      () => this.#sendBatch(upTo),
+      (index) => index >= upTo,
     );
-    if (taken < upTo)
-      throw new NotSetUp(
-        `n1 takes the entries of its leader ${this.name} up to ${upTo}`,
-        `it acknowledges those up to ${taken}`,
+    if (acknowledged < upTo)
+      throw new Inconclusive(
+        `n1 accepts the entries of its leader ${this.name} up to index ${upTo}`,
+        `it acknowledged them only up to index ${acknowledged}`,
         'takes-entries',
       );
     return this;
   }
 
-  /** Sends entries that the node lacks, and returns the last one that it has now. */
-  async #take(upTo: number): Promise<number> {
-    const matched = this.#matched;
-    const end = this.#endOfPart(matched, upTo);
-    const { matchIndex = end } = await this.agree(matched, end);
-    this.#matched = Math.max(matched, Math.min(end, matchIndex));
-    return this.#matched;
+  /** Sends the next entries that the node is missing, and returns the new `matchIndex`. */
+  async #sendBatch(upTo: number): Promise<number> {
+    const previous = this.matchIndex;
+    const end = this.#endOfBatch(previous, upTo);
+    const { matchIndex = end } = await this.sendExpectingSuccess(previous, end);
+    this.matchIndex = Math.max(previous, Math.min(end, matchIndex));
+    return this.matchIndex;
   }
 
-  /** A slow node that got megabytes at once would get them again before it has answered, and again. */
-  #endOfPart(previous: number, upTo: number): number {
+  /** Limits the batch size, because a slow node would time out on megabytes and be sent the same batch forever. */
+  #endOfBatch(previous: number, upTo: number): number {
     let bytes = 0;
     const fitting = this.log.since(previous + 1).findIndex((entry) => {
       bytes += JSON.stringify(entry).length;
-      return bytes > partBytesMax;
+      return bytes > batchBytesMax;
     });
     return fitting < 0 ? upTo : Math.min(upTo, previous + Math.max(1, fitting));
   }
 
-  /** As `ask`. The node has the entry `previous` of this leader, so that it must not refuse what follows. */
-  async agree(previous: number, upTo?: number): Promise<Answer> {
-    const answer = await this.ask(previous, upTo);
-    if (answer.success === true) return answer;
-    const place =
-      previous === 0 ? 'from the first one on' : `after entry ${previous}, which it has acknowledged`;
-    throw new RuleBreach(
-      `the entries of its leader ${this.name}, ${place}`,
-      `n1 refuses them: it answers ${describeResponse(answer)}`,
+  /** Like `sendUntilResponse`, for a node that is known to have the entry `previous`. A rejection is a violation. */
+  async sendExpectingSuccess(previous: number, upTo?: number): Promise<Answer> {
+    const response = await this.sendUntilResponse(previous, upTo);
+    if (response.success === true) return response;
+    const position =
+      previous === 0 ? 'from the start of the log' : `after entry ${previous}, which it has acknowledged`;
+    throw violation(
+      `n1 to accept the entries of its leader ${this.name} ${position}`,
+      `n1 rejects them (${describeResponse(response)})`,
       'log-matching',
     );
   }
 
-  /** The node has this log up to `index` by other means, for example by a snapshot. */
-  knows(index: number): void {
-    this.#matched = index;
+  /** Records that the node has received this log up to `index` in some other way, such as a snapshot. */
+  markMatched(index: number): void {
+    this.matchIndex = index;
   }
 
-  /**
-   * Sends the entries behind `previous` up to `upTo` until the node answers in this term. Throws `NotSetUp` if it is
-   * silent for long, or in a later term.
-   */
-  async ask(previous: number, upTo = this.lastIndex): Promise<Answer> {
-    const answer = await this.#harness.time.repeated(() => this.send(previous, upTo));
-    this.#harness.judge.throwBreach();
-    if (answer?.term === this.term) return answer;
-    const step = `n1 answers its leader ${this.name}`;
-    if (answer !== undefined) throw new NotSetUp(step, `it answered ${describeResponse(answer)}`);
-    throw new NotSetUp(step, `it did not for ${this.#harness.time.patienceMs} ms`, 'takes-entries');
+  /** Repeats `send` until the node responds. Throws `Inconclusive` on a timeout, or if the node is in another term. */
+  async sendUntilResponse(previous: number, upTo = this.lastIndex): Promise<Answer> {
+    const { time, judge } = this.#harness;
+    const response = await time.retryUntil(() => this.send(previous, upTo));
+    judge.throwIfViolated();
+    if (response?.term === this.term) return response;
+    const precondition = `n1 responds to its leader ${this.name}`;
+    if (response !== undefined)
+      throw new Inconclusive(
+        precondition,
+        `the response was from another term (${describeResponse(response)})`,
+      );
+    throw new Inconclusive(
+      precondition,
+      `there was no response for ${time.livenessTimeoutMs} ms`,
+      'takes-entries',
+    );
   }
 
-  /** Sends the entries behind `previous` up to `upTo`, and returns any answer. */
+  /** Sends one AppendEntries with the entries after `previous` up to `upTo`. Resolves with undefined on a timeout. */
   send(
     previous: number,
     upTo = this.lastIndex,
-    commit = this.#commit,
+    commitIndex = this.commitIndex,
     isHeartbeat = false,
   ): Promise<Answer | undefined> {
-    const call = this.log.appendOf(this.term, previous, upTo - previous, commit);
-    return this.#harness.peers.call(this.name, call, undefined, isHeartbeat);
+    const request = this.log.appendOf(this.term, previous, upTo - previous, commitIndex);
+    return this.#transport.call(this.name, request, undefined, isHeartbeat);
   }
 
-  async #beat(): Promise<void> {
-    while (!this.#isOver) {
-      this.#beatsMs.push(this.#harness.time.nowMs);
-      const matchIndex = this.#matched;
-      this.send(matchIndex, matchIndex, Math.min(this.#commit, matchIndex), true).catch(inBackground);
+  /** Sends an empty AppendEntries at `matchIndex`, as a dedicated heartbeat message if the protocol has one. */
+  sendHeartbeat(commitIndex = this.commitIndex): Promise<Answer | undefined> {
+    return this.send(this.matchIndex, this.matchIndex, commitIndex, true);
+  }
+
+  async #sendHeartbeats(): Promise<void> {
+    while (!this.#isStopped) {
+      this.#heartbeatTimesMs.push(this.#harness.time.nowMs);
+      this.#transport.sendHeartbeat(this).catch(ignoreTestEnd);
       await this.#harness.time.wait(heartbeatMs);
     }
   }

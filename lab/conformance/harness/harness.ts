@@ -1,199 +1,215 @@
-/** One real node among peers that the lab plays. Questions and small tests act and look through its parts. */
+/** The single-node test harness: one real node, surrounded by fake peers and a client. Every test case runs in one. */
+import type { ViolationError } from '../../check/invariants/violation.ts';
+import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
+import { isUpToDate } from '../../check/invariants/term-log.ts';
 import type { Cluster, NodeExit } from '../../cluster/cluster.ts';
 import type { Feature } from '../../formats/history/features.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Outcome } from '../../run/client/outcome.ts';
-import { isUpToDate } from '../../check/invariants/term-log.ts';
 import { isCampaign, isPreVote, logEndIn, showsLeader } from './calls.ts';
+import { HarnessClient, wasSent } from './client.ts';
 import type { Commands } from './commands.ts';
 import { allDelivered } from './delivery.ts';
-import { RuleBreach, comesAbout, NotSetUp, type OwedRule } from './outcome.ts';
+import { HarnessDisk } from './disk.ts';
+import { HarnessEvidence } from './evidence.ts';
 import { FakeLeader } from './fake-leader.ts';
 import { FakeLog } from './fake-log.ts';
-import { HarnessClient, wasSent } from './client.ts';
-import { HarnessDisk } from './disk.ts';
-import { SceneEvidence } from './evidence.ts';
-import { SceneJudge } from './judge.ts';
+import { HarnessJudge } from './judge.ts';
+import { completes, Inconclusive, provenViolation } from './outcome.ts';
 import { FakePeers } from './peers.ts';
+import type { NodeProfile } from './profile.ts';
 import { heartbeatMs, realNode, type HarnessSettings } from './settings.ts';
-import { HarnessTime } from './time.ts';
+import { HarnessTime, type StallCounter } from './time.ts';
 
-export type HarnessOptions = Pick<Harness, 'cluster' | 'settings' | 'commands' | 'features'> & {
-  /** As in `LoneNode`. */
+export interface HarnessOptions {
+  readonly cluster: Cluster;
+  readonly settings: HarnessSettings;
+  readonly profile: NodeProfile;
+  /** See `SingleNode`. */
   readonly labSyncsWrites?: boolean | undefined;
-  /** Ends the scene early: its waits then reject with `SceneOver`. */
+  /** Absent in the simulator. */
+  readonly stalls?: StallCounter | undefined;
+  /** Stops the harness early. Pending waits then reject with `HarnessStopped`. */
   readonly signal?: AbortSignal | undefined;
-};
+}
 
-export const outputLines = 3;
-/** A service that has written nothing for so long has written all that it writes by itself. */
+/** How many of the node's last output lines are quoted when it crashes. */
+const outputLines = 3;
+/** A service that appends nothing for this long is assumed to have written all of its own entries. */
 const quietMs = 250;
 
 export class Harness implements AsyncDisposable {
   readonly cluster: Cluster;
   readonly settings: HarnessSettings;
   readonly heartbeatMs = heartbeatMs;
+  /** See `NodeProfile`. */
+  readonly paceMs: number;
   readonly time: HarnessTime;
-  readonly judge: SceneJudge;
+  readonly judge: HarnessJudge;
   readonly peers: FakePeers;
   readonly client: HarnessClient;
   readonly disk: HarnessDisk;
-  readonly evidence = new SceneEvidence();
+  readonly evidence = new HarnessEvidence();
   commands: Commands;
   /** The features that the node lists in its status. */
   features: readonly Feature[];
-  /** Whether the node may end, since its disk refuses every write. */
-  mayEnd = false;
-  /** Whether the node may ignore its peers, since it was removed from the cluster. */
+  /** Whether the node is allowed to exit, because its disk rejects every write. */
+  mayExit = false;
+  /** Whether the node is allowed to ignore its peers, because it was removed from the cluster. */
   isRemoved = false;
+  /** The number of the running step, counted from 1. A handwritten test case is a single step. */
+  stepNumber = 1;
   #leader: FakeLeader | undefined;
-  /** Whether a service that writes entries of its own when it starts has committed them. */
-  #serves = false;
+  /** Whether a service that appends its own entries at startup has committed them since its last start. */
+  #isServing = false;
   readonly #abortListener: Disposable | undefined;
 
-  constructor({ cluster, settings, commands, features, labSyncsWrites = false, signal }: HarnessOptions) {
+  constructor({ cluster, settings, profile, labSyncsWrites = false, stalls, signal }: HarnessOptions) {
+    const { commands } = profile;
     this.cluster = cluster;
     this.settings = settings;
     this.commands = commands;
-    this.features = features;
-    this.time = new HarnessTime(cluster, settings.electionMs[1], () => this.judge.throwBreach());
-    this.judge = new SceneJudge(this.time, cluster.nodes.slice(0, settings.voters), commands.first.length);
+    this.features = profile.features;
+    this.paceMs = profile.paceMs;
+    this.time = new HarnessTime(cluster, settings.electionMs[1], () => this.judge.throwIfViolated(), stalls);
+    this.judge = new HarnessJudge(this.time, cluster.nodes.slice(0, settings.voters), commands.first.length);
     this.peers = new FakePeers(this);
     this.client = new HarnessClient(this);
     this.disk = new HarnessDisk({ cluster, judge: this.judge, evidence: this.evidence, labSyncsWrites });
-    const end = (): void => this.time.end();
-    if (signal?.aborted === true) end();
-    signal?.addEventListener('abort', end);
-    this.#abortListener = signal && { [Symbol.dispose]: () => signal.removeEventListener('abort', end) };
+    const stop = (): void => this.time.end();
+    if (signal?.aborted === true) stop();
+    signal?.addEventListener('abort', stop);
+    this.#abortListener = signal && { [Symbol.dispose]: () => signal.removeEventListener('abort', stop) };
   }
 
-  /** The node and the voters beside it, at the beginning. */
+  /** The initial voters, including the node. */
   get voters(): NodeId[] {
     return [realNode, ...this.peers.voters];
   }
 
-  /** Starts the node. */
-  async begin(): Promise<void> {
+  /** Starts the fake peers and the node. */
+  async start(): Promise<void> {
     this.cluster.onExit((exit) => this.#onExit(exit));
-    await this.peers.play();
-    await this.#start();
-    // A snapshot would contradict what the node has committed.
+    await this.peers.listen();
+    await this.#startNode();
+    // A test case that installs a snapshot needs an empty log: the snapshot would contradict committed entries.
     const { hasOwnEntries, snapshot } = this.commands;
-    if (hasOwnEntries && snapshot === undefined && this.peers.voters.length > 0) await this.#prepare();
+    if (hasOwnEntries && snapshot === undefined && this.peers.voters.length > 0)
+      await this.#commitOwnEntries();
   }
 
-  /** The node leads until it has written its own entries. Then n2 leads, and all logs begin with these. */
-  async #prepare(): Promise<void> {
+  /** Elects a service so that it appends its own entries, then deposes it. These entries become `commands.first`. */
+  async #commitOwnEntries(): Promise<void> {
     this.judge.isLearning = true;
     for (const node of this.cluster.nodes) this.peers.follower(node).log.clear([]);
-    await this.letLeadAndCommit('z', 'one');
-    await this.untilQuiet();
-    // The entry of n2 ends everything that the node begins from now on.
-    const leader = await this.peers.unheard(async () => {
+    await this.electNodeAndCommit('z', 'one');
+    await this.#waitUntilQuiet();
+    // The no-op entry of n2 overwrites any entry that the node appends from now on.
+    const leader = await this.peers.whileIsolated(async () => {
       const next = this.lead('n2', this.peers.latestLog.copy());
       return next.append({ term: next.term, command: null }).commit();
     });
     this.commands = { ...this.commands, first: leader.log.since(1) };
-    this.leaveAlone();
+    this.stopLeader();
     this.judge.isLearning = false;
     this.evidence.reset();
   }
 
   /**
-   * For a leading node that has entries of its own. Until it serves clients it may hold their requests, and it
-   * tries its own entries again if it has lost its leadership.
+   * Waits until a leading service has committed its own entries and serves a read. Before that it may block client
+   * requests, and it would propose its own entries again after losing its leadership.
    */
-  async untilServed(): Promise<void> {
+  async waitUntilServing(): Promise<void> {
     await this.time.succeeds(async () => (await this.client.read('z')).type === 'ok');
   }
 
-  /** Until the node writes no more entries of its own. */
-  async untilQuiet(): Promise<void> {
-    for (let end = 0; end < this.peers.latestLog.last.index;) {
-      end = this.peers.latestLog.last.index;
+  /** Waits until the node has stopped appending entries by itself. */
+  async #waitUntilQuiet(): Promise<void> {
+    for (let lastIndex = 0; lastIndex < this.peers.latestLog.last.index;) {
+      lastIndex = this.peers.latestLog.last.index;
       await this.time.wait(quietMs);
     }
   }
 
-  /** The power of the node's machine fails, and the node is started again from its disk. */
-  async restart(): Promise<void> {
+  /** Crashes the node and starts it again from its disk. Unlike a kill, a power cut discards unflushed data. */
+  async restart(crash: 'power-cut' | 'kill' = 'power-cut'): Promise<void> {
     this.judge.hasRestored = true;
-    await this.disk.cutPower();
+    await (crash === 'kill' ? this.disk.kill() : this.disk.cutPower());
     this.judge.messages.restarted();
-    this.#serves = false;
-    await this.#start();
-    this.judge.throwBreach();
+    this.#isServing = false;
+    await this.#startNode();
+    this.judge.throwIfViolated();
   }
 
   /**
-   * A peer leads: it was elected by the others, and they have its log. It sends heartbeats until another one
-   * leads, or the node.
-   * @param log in place of the entries that every log begins with
+   * Makes a fake peer the leader, as if all fake peers had elected it and had its log. It sends heartbeats until the
+   * next call of `lead`, `stopLeader` or `electNode`.
+   * @param log by default only the entries that every log starts with
    */
-  lead(peer: NodeId, log = new FakeLog(this.commands.first), term = this.peers.newTerm()): FakeLeader {
+  lead(name: NodeId, log = new FakeLog(this.commands.first), term = this.peers.newTerm()): FakeLeader {
     this.#leader?.stop();
-    this.peers.elect(peer, term, log);
-    this.#leader = new FakeLeader(this, peer, term, log.copy());
+    this.peers.elect(name, term, log);
+    this.#leader = new FakeLeader(this, { name, term, log: log.copy() });
     return this.#leader;
   }
 
-  /** No peer leads any more. */
-  leaveAlone(): void {
+  /** Stops the heartbeats of the fake leader, if there is one. */
+  stopLeader(): void {
     this.#leader?.stop();
     this.#leader = undefined;
   }
 
-  /**
-   * The peers elect the node, and its log becomes theirs.
-   * @returns the term in which it leads
-   */
-  async letLead(): Promise<number> {
+  /** Stops the fake leader and waits until the node has won an election. Returns the node's term. */
+  async electNode(): Promise<number> {
     const leader = this.#leader;
-    this.leaveAlone();
-    const since = this.peers.heard.length;
+    this.stopLeader();
+    const since = this.peers.received.length;
     if (leader !== undefined && this.features.includes('transfer'))
       void this.peers.call(leader.name, { type: 'TimeoutNow', term: leader.term });
-    const step = 'n1 calls an election, gets all votes, and leads';
-    const { term } = await this.peers.hear(step, showsLeader, {
+    const precondition = 'n1 starts an election, receives all votes, and becomes leader';
+    const { term } = await this.peers.waitForRpc(precondition, showsLeader, {
       since,
-      owed: () => this.owedElection(since),
+      requiredBy: () => this.ruleRequiringElection(since),
     });
     return term;
   }
 
-  /** The node leads, and an entry of its term is committed: this write. */
-  async letLeadAndCommit(key = 'y', value = 'one'): Promise<number> {
-    const term = await this.letLead();
+  /** Like `electNode`, followed by a write, so that the node has committed an entry of its own term. */
+  async electNodeAndCommit(key = 'y', value = 'one'): Promise<number> {
+    const term = await this.electNode();
     await this.commit(key, value);
     return term;
   }
 
-  /** A client writes, once. Throws `NotSetUp` unless the write is acknowledged. */
+  /** Sends the node a client write. Throws `Inconclusive` unless the first attempt that reaches it is acknowledged. */
   async commit(key: string, value: string, request?: string): Promise<void> {
-    if (this.commands.hasOwnEntries && !this.#serves) await this.untilServed();
-    this.#serves = true;
-    const outcome = await this.time.repeated(
+    if (this.commands.hasOwnEntries && !this.#isServing) await this.waitUntilServing();
+    this.#isServing = true;
+    const outcome = await this.time.retryUntil(
       () => this.client.write(key, value, request),
-      // Some services open their port for clients a while after they have begun to lead.
-      (sent) => this.mayEnd || wasSent(sent),
+      // Some services open their client port only some time after they become leader.
+      (attempt) => this.mayExit || wasSent(attempt),
     );
     if (outcome.type === 'ok') return;
-    // A busy machine may cost a right node its leadership, and then it serves again soon.
-    const again = await this.served(() => this.client.write(key, value, request));
-    const owed = again.type === 'ok' ? undefined : 'leader-serves';
-    throw new NotSetUp('n1 leads and commits a write', `it was answered ${outcome.error}`, owed);
+    // Overload can cost a correct node its leadership, but only briefly. The node is blamed only if retries fail too.
+    const retried = await this.retryUntilServed(() => this.client.write(key, value, request));
+    const requiredBy = retried.type === 'ok' ? undefined : 'leader-serves';
+    throw new Inconclusive('n1 commits a write as leader', `the write failed (${outcome.error})`, requiredBy);
   }
 
-  /** All peers answer, and the request is repeated for long, until it is served. */
-  served(request: () => Promise<Outcome>): Promise<Outcome> {
-    this.peers.fate = allDelivered;
-    return this.time.repeated(request, ({ type }) => type === 'ok');
+  /** Reconnects all peers, then repeats the request until it succeeds or the liveness timeout expires. */
+  retryUntilServed(request: () => Promise<Outcome>): Promise<Outcome> {
+    this.peers.deliveryFilter = allDelivered;
+    return this.time.retryUntil(request, ({ type }) => type === 'ok');
   }
 
-  /** The rule by which the node had to lead by now. It need not if the logs of the others are newer than its own. */
-  owedElection(since: number): OwedRule {
+  /**
+   * Returns the rule that required the node to be leader by now, judging by its RPCs from index `since` on. Returns
+   * undefined if the node could not win, for example because too many peers have a newer log.
+   */
+  ruleRequiringElection(since: number): RaftRuleName | undefined {
     const { peers } = this;
-    const requests = peers.callsSince(since).filter(isCampaign);
+    const requests = peers.rpcsSince(since).filter(isCampaign);
     const last = requests.at(-1);
     if (last === undefined) return 'voters-campaign';
     const electors = peers.voters.filter((peer) => isUpToDate(logEndIn(last), peers.follower(peer).log.last));
@@ -201,23 +217,24 @@ export class Harness implements AsyncDisposable {
     return requests.every(isPreVote) ? 'voters-campaign' : 'elected-by-quorum';
   }
 
-  /** Holds what the node told its peers, its clients and an operator against the messages. */
-  judgePromises(): Promise<void> {
-    return this.judge.judgePromises(this.voters, this.settings.electionMs[0]);
+  /** Throws `ViolationError` if the node's responses to peers, clients or the operator contradict its messages. */
+  checkResponses(): Promise<void> {
+    return this.judge.checkResponses(this.voters, this.settings.electionMs[0]);
   }
 
-  /** Throws `NotSetUp` if the node has been silent since its last input, and ignores a new leader too. */
+  /** Throws `Inconclusive` if the node has sent nothing since its last input, and also ignores a new leader. */
   async requireResponsive(): Promise<void> {
-    if (this.mayEnd || this.isRemoved) return;
-    const step = 'n1 still responds at the end of the test case';
-    const isAlive = this.evidence.watchForSignOfLife();
-    // Most nodes send something by themselves. A new leader could expose bugs that other test cases are about.
-    if (await comesAbout(this.time.until(step, isAlive, { withinMs: this.settings.electionMs[1] }))) return;
+    if (this.mayExit || this.isRemoved) return;
+    const precondition = 'n1 still responds at the end of the test case';
+    const isAlive = this.evidence.watchForActivity();
+    // Try waiting first. Most nodes send something unprompted, and a new leader could expose an unrelated bug.
+    const withinMs = this.settings.electionMs[1];
+    if (await completes(this.time.until(precondition, isAlive, { withinMs }))) return;
     this.lead('n2', this.peers.latestLog);
-    await this.time.until(step, isAlive);
+    await this.time.until(precondition, isAlive);
   }
 
-  /** The next scene in this cluster finds an empty disk. */
+  /** Kills the node and wipes its disk, so that the cluster can be reused. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.#abortListener?.[Symbol.dispose]();
     this.time.end();
@@ -227,19 +244,26 @@ export class Harness implements AsyncDisposable {
   }
 
   /**
-   * Nobody hears the node until the question goes on. On a busy machine it could otherwise be elected before,
-   * and commit entries that the next leader of the scene lacks.
+   * The node is isolated while it starts. On an overloaded machine it could otherwise win an election before the
+   * test case continues, and commit entries that the next fake leader does not have.
    */
-  #start(): Promise<void> {
-    return this.peers.unheard(() => this.cluster.start(realNode));
+  #startNode(): Promise<void> {
+    return this.peers.whileIsolated(() => this.cluster.start(realNode));
   }
 
   #onExit({ node, code, signal, output }: NodeExit): void {
-    if (node !== realNode || this.mayEnd || this.time.isOver) return;
-    const how = signal === null ? `with exit code ${code}` : `by ${signal}`;
-    this.judge.breach ??= new RuleBreach(
-      'a node that runs on',
-      `n1 ended ${how}: ${output.split('\n').slice(-outputLines).join(' ')}`,
-    );
+    if (node !== realNode || this.mayExit || this.time.isOver) return;
+    const cause = signal === null ? `exited with code ${code}` : `was terminated by ${signal}`;
+    this.judge.violation ??= crashViolation(`n1 ${cause}`, output);
   }
+}
+
+/** Returns the violation for a node that exited, with the end of its output. */
+export function crashViolation(description: string, output: string): ViolationError {
+  const tail = output.trimEnd().split('\n').slice(-outputLines).join(' ');
+  return provenViolation(
+    'n1 to keep running',
+    tail === '' ? description : `${description}: ${tail}`,
+    'runs-on',
+  );
 }

@@ -1,97 +1,156 @@
-/** Lets a node lead, and learns the commands and the snapshots of its kind from its messages. */
+/**
+ * Probes a node before it is tested. The encoding of commands and snapshots is up to the implementation, so the
+ * harness elects the node, sends it writes, and records the entries and the snapshot that it replicates.
+ */
 import type { LogEntry } from '../../formats/history/rpc.ts';
-import { taughtWrites, type Commands, type LearnedWrite } from './commands.ts';
+import { standardWrites, type Commands, type LearnedSnapshot, type LearnedWrite } from './commands.ts';
 import { allDelivered } from './delivery.ts';
-import { NotSetUp } from './outcome.ts';
 import type { Harness } from './harness.ts';
+import { Inconclusive } from './outcome.ts';
+import type { NodeProfile, ProfileRequest, Supply } from './profile.ts';
 
-/** Write several times as many entries as one snapshot takes, since a node may keep some behind it. */
+/** The snapshot is provoked by this many times `snapshotEntries` writes, since a node may retain a log suffix. */
 const snapshotsWritten = 3;
-/** A node that has not yet cut its log off sends entries in place of the snapshot. Give it more time each time. */
-const fallsBehindMax = 3;
-const cutsOffMs = 500;
+/** A node that has not compacted its log yet sends entries instead of a snapshot, so the harness tries again. */
+const snapshotAttemptsMax = 3;
+/** Each further attempt waits this much longer for the compaction. */
+const compactionMs = 500;
 const firstWrite = { key: 'y', value: 'first' };
 
-/** Lets the node lead, and returns the entries that every log of its kind begins with. */
-export async function learnFirst(harness: Harness): Promise<readonly LogEntry[]> {
-  const term = await harness.letLead();
+/** The final liveness check writes to z. Its leader may have to be elected twice, so it needs two entries. */
+const finalWrites = 2;
+/** The number of concurrent writes with which the node's command counter is advanced. */
+const fillerBatch = 10;
+
+/** `paceMs` is `paceRounds` times the 90th percentile of the measured write latency, within these bounds. */
+const paceRounds = 4;
+export const paceMsMin = 60;
+const paceMsMax = 400;
+
+/** Expects a started node whose RPCs to n5 are lost, so that n5 will need a snapshot. */
+export async function learnProfile(harness: Harness, request: ProfileRequest): Promise<NodeProfile> {
+  const { features } = harness;
+  const { supply } = request;
+  const wantsSnapshot = request.wantsSnapshot && features.includes('snapshot');
+  const commands = await learnCommands(harness, wantsSnapshot, supply === undefined || wantsSnapshot);
+  if (supply === undefined || commands.obstacle !== undefined)
+    return { features, commands, paceMs: paceMsMin };
+  const { writes, paceMs } = await learnUniqueWrites(harness, supply);
+  return { features, commands: { ...commands, writes }, paceMs };
+}
+
+/** Elects the node, and learns its initial entries and, if wanted, `standardWrites` and a snapshot. */
+export async function learnCommands(
+  harness: Harness,
+  wantsSnapshot: boolean,
+  wantsWrites = true,
+): Promise<Commands> {
+  const first = await learnInitialEntries(harness);
+  const writes: LearnedWrite[] = [];
+  // Only one client write has been made so far, so any other command is the service's own.
+  const commands = { first, writes, hasOwnEntries: replicatedCommands(harness).length > 1 };
+  try {
+    for (const write of wantsWrites ? standardWrites : []) {
+      if (write.request !== undefined && !harness.features.includes('idempotency')) continue;
+      writes.push(await learnWrite(harness, write));
+    }
+  } catch (error) {
+    // Test cases that need only the writes learned so far can still run.
+    if (error instanceof Inconclusive) return { ...commands, obstacle: error };
+    throw error;
+  }
+  return wantsSnapshot ? { ...commands, snapshot: await learnSnapshot(harness, writes) } : commands;
+}
+
+/** Returns the entries that every new log of this implementation starts with. */
+async function learnInitialEntries(harness: Harness): Promise<readonly LogEntry[]> {
+  const term = await harness.electNode();
   await harness.commit(firstWrite.key, firstWrite.value);
-  await harness.time.until('n1 sends the write to its followers', () => writtenFrom(harness).length > 0);
+  await harness.time.until(
+    'n1 sends the write to its followers',
+    () => replicatedCommands(harness).length > 0,
+  );
   const { log } = harness.peers.follower('n2');
   return log.since(1).filter((entry) => entry.term < term);
 }
 
-/** Whether the node wrote more than the first write of a client. */
-export function hasPrepared(harness: Harness): boolean {
-  return writtenFrom(harness).length > 1;
-}
-
-/**
- * The leading node commits a write, and sends its entry. A hasty node answers before it has sent the entry, and
- * would send it together with the next one.
- */
-export async function learnWrite(
-  harness: Harness,
-  write: Omit<LearnedWrite, 'entry'>,
-): Promise<LearnedWrite> {
-  const before = writtenFrom(harness).length;
+/** Commits one write and returns its entry. */
+async function learnWrite(harness: Harness, write: Omit<LearnedWrite, 'entry'>): Promise<LearnedWrite> {
+  const before = replicatedCommands(harness).length;
   await harness.commit(write.key, write.value, write.request);
-  await harness.time.until('n1 sends the write to its followers', () => writtenFrom(harness).length > before);
-  const all = writtenFrom(harness).slice(before);
-  // A service may write entries of its own meanwhile.
-  const holding = all.filter(({ command }) => JSON.stringify(command).includes(write.value));
-  const [entry, ...others] = all.length > 1 && holding.length === 1 ? holding : all;
+  // A node that acknowledges too early would otherwise send this entry together with the next one.
+  const isReplicated = (): boolean => replicatedCommands(harness).length > before;
+  await harness.time.until('n1 sends the write to its followers', isReplicated);
+  const added = replicatedCommands(harness).slice(before);
+  // A service may have appended its own entries in the meantime.
+  const matching = added.filter(({ command }) => JSON.stringify(command).includes(write.value));
+  const [entry, ...others] = added.length > 1 && matching.length === 1 ? matching : added;
   if (entry !== undefined && others.length === 0) return { ...write, entry };
-  throw new NotSetUp('a write makes one entry in the log of n1', `it made ${others.length + 1}`);
+  throw new Inconclusive('one write creates one entry in the log of n1', `it created ${others.length + 1}`);
 }
 
-function writtenFrom(harness: Harness, index = 1): readonly LogEntry[] {
+/** Returns the entries with a command that n2 has received, starting at `index`. */
+function replicatedCommands(harness: Harness, index = 1): readonly LogEntry[] {
   const entries = harness.peers.follower('n2').log.since(index);
   return entries.filter(({ command }) => command !== null && command !== undefined);
 }
 
-/** @param wantsSnapshot whether to wait for a snapshot as well */
-export async function learnCommands(harness: Harness, wantsSnapshot: boolean): Promise<Commands> {
-  const first = await learnFirst(harness);
-  const learnedWrites: LearnedWrite[] = [];
-  const commands = { first, writes: learnedWrites, hasOwnEntries: hasPrepared(harness) };
-  try {
-    for (const write of taughtWrites) {
-      if (write.request !== undefined && !harness.features.includes('idempotency')) continue;
-      learnedWrites.push(await learnWrite(harness, write));
-    }
-  } catch (error) {
-    // The node can be asked whatever needs no other writes.
-    if (error instanceof NotSetUp) return { ...commands, obstacle: error };
-    throw error;
-  }
-  if (!wantsSnapshot) return commands;
-  const writes: Pick<LearnedWrite, 'key' | 'value'>[] = [firstWrite, ...learnedWrites];
-  const { log } = harness.peers.follower('n2');
-  const { fate } = harness.peers;
-  const slow = harness.peers.follower('n5');
-  for (let time = 0; time < fallsBehindMax; time += 1) {
-    harness.peers.fate = fate;
-    for (let more = 0; more < snapshotsWritten * harness.settings.snapshotEntries; more += 1) {
-      const write = { key: 'x', value: more % 2 === 0 ? 'one' : 'two' };
+/** Makes the node compact its log, then reconnects n5. Returns undefined if n5 is never sent a snapshot. */
+async function learnSnapshot(
+  harness: Harness,
+  earlierWrites: readonly LearnedWrite[],
+): Promise<LearnedSnapshot | undefined> {
+  const { peers, time } = harness;
+  const writes: Pick<LearnedWrite, 'key' | 'value'>[] = [firstWrite, ...earlierWrites];
+  const { log } = peers.follower('n2');
+  const withoutN5 = peers.deliveryFilter;
+  const lagging = peers.follower('n5');
+  for (let attempt = 0; attempt < snapshotAttemptsMax; attempt += 1) {
+    peers.deliveryFilter = withoutN5;
+    for (let count = 0; count < snapshotsWritten * harness.settings.snapshotEntries; count += 1) {
+      const write = { key: 'x', value: count % 2 === 0 ? 'one' : 'two' };
       await harness.commit(write.key, write.value);
       writes.push(write);
     }
     await harness.client.operate('POST', '/snapshot');
-    await harness.time.wait(time * cutsOffMs);
-    harness.peers.fate = allDelivered;
-    const hasAll = (): boolean =>
-      Math.min(slow.log.last.index, log.last.index) >= harness.peers.latestLog.last.index;
-    await harness.time.until('n5 has the whole log', hasAll);
-    const { installed } = slow;
+    await time.wait(attempt * compactionMs);
+    peers.deliveryFilter = allDelivered;
+    const isCaughtUp = (): boolean =>
+      Math.min(lagging.log.last.index, log.last.index) >= peers.latestLog.last.index;
+    await time.until('n5 has the whole log', isCaughtUp);
+    const { installed } = lagging;
     if (installed === undefined) continue;
-    // Each write made one entry, though a hasty node sends it after its answer.
-    const held = writes.slice(
-      0,
-      writes.length - writtenFrom(harness, installed.lastIncludedIndex + 1).length,
-    );
-    const state = new Map(held.map(({ key, value }) => [key, value]));
-    return { ...commands, snapshot: { call: installed, holds: state } };
+    // Each write created one entry, so the snapshot covers all writes except those in the entries after it.
+    const uncovered = replicatedCommands(harness, installed.lastIncludedIndex + 1).length;
+    const covered = writes.slice(0, writes.length - uncovered);
+    return { call: installed, holds: new Map(covered.map(({ key, value }) => [key, value])) };
   }
-  return commands;
+  return undefined;
+}
+
+/**
+ * Learns writes that alternate between x and y, followed by writes to z, which no step reads. A node may number its
+ * commands, so fake leaders must use each entry at most once, and in this order.
+ */
+async function learnUniqueWrites(
+  harness: Harness,
+  { pairs, requests }: Supply,
+): Promise<{ readonly writes: readonly LearnedWrite[]; readonly paceMs: number }> {
+  const { peers, time } = harness;
+  // Use up the low command numbers. Otherwise the node could confuse a fake leader's entry with its own request.
+  for (let count = 0; count < requests; count += fillerBatch)
+    await Promise.all(Array.from({ length: fillerBatch }, () => harness.commit('z', 'skipped')));
+  await time.until('n1 sends its whole log to its followers', () =>
+    peers.has('n2', peers.latestLog.last.index),
+  );
+  const writes: LearnedWrite[] = [];
+  const latenciesMs: number[] = [];
+  for (let index = 0; index < 2 * pairs + finalWrites; index += 1) {
+    const key = index >= 2 * pairs ? 'z' : index % 2 === 0 ? 'x' : 'y';
+    const startMs = time.nowMs;
+    writes.push(await learnWrite(harness, { key, value: `${key}-${index + 1}` }));
+    latenciesMs.push(time.nowMs - startMs);
+  }
+  const slowMs = latenciesMs.toSorted((a, b) => a - b)[Math.floor(0.9 * latenciesMs.length)] ?? 0;
+  return { writes, paceMs: Math.min(paceMsMax, Math.max(paceMsMin, paceRounds * slowMs)) };
 }

@@ -1,16 +1,16 @@
-/** Steps that give the node another configuration: by a peer that leads, or by the node itself. */
+/** Helpers that change the node's configuration, through a fake leader or through the node itself. */
 import type { NodeId } from '../../formats/history/history.ts';
-import { NotSetUp } from './outcome.ts';
+import { Inconclusive } from './outcome.ts';
 import type { FakeLeader } from './fake-leader.ts';
 import { realNode } from './settings.ts';
 import type { Harness } from './harness.ts';
 
-export const five = ['n1', 'n2', 'n3', 'n4', 'n5'];
-export const four = five.slice(0, 4);
+export const fiveVoters = ['n1', 'n2', 'n3', 'n4', 'n5'];
+export const fourVoters = fiveVoters.slice(0, 4);
 
 /**
- * A peer leads, and replicates a configuration to the node as if it had been committed.
- * @param outgoing in a joint configuration, the old voters
+ * Makes a fake leader replicate a configuration entry to the node, by default as committed.
+ * @param outgoing the old voters, for a joint configuration
  */
 export async function replicateConfiguration(
   harness: Harness,
@@ -24,7 +24,9 @@ export async function replicateConfiguration(
   return leader.replicate(isCommitted ? leader.lastIndex : 0);
 }
 
-/** As `HarnessClient.requestMembers`. From then on nobody but the node knows which configuration is in force. */
+/**
+ * Requests a membership change. The harness cannot tell when it takes effect, so it stops checking quorums.
+ */
 export function changeMembers(
   harness: Harness,
   withinMs: number,
@@ -35,30 +37,31 @@ export function changeMembers(
   return harness.client.requestMembers(withinMs, voters, learners);
 }
 
-/** As `changeMembers`, again and again for long, until the answer is 200. */
-export function insistOnMembers(
+/** Repeats `changeMembers` until the status is 200 or the liveness timeout expires. */
+export function retryChangeMembers(
   harness: Harness,
   voters: readonly NodeId[],
   learners?: readonly NodeId[],
 ): Promise<number | undefined> {
-  return harness.time.repeated(
-    () => changeMembers(harness, harness.time.patienceMs, voters, learners),
+  return harness.time.retryUntil(
+    () => changeMembers(harness, harness.time.livenessTimeoutMs, voters, learners),
     (status) => status === 200,
   );
 }
 
 const unsupported = 501;
 
-/** Throws `NotSetUp` unless the node commits the change. */
+/** Throws `Inconclusive` unless the node commits the change. */
 export async function commitChange(
   harness: Harness,
-  step: string,
+  action: string,
   voters: readonly NodeId[],
   learners?: readonly NodeId[],
 ): Promise<void> {
-  const status = await insistOnMembers(harness, voters, learners);
+  const status = await retryChangeMembers(harness, voters, learners);
   if (status === 200) return;
-  // It may do without such changes, or first look for a leader that takes its place.
-  const isFree = status === unsupported || !voters.includes(realNode);
-  throw new NotSetUp(`n1 ${step}`, `it answers ${status ?? 'nothing'}`, isFree ? undefined : 'leader-serves');
+  // A node may not support this kind of change, and may refuse to remove itself before it has a successor.
+  const mayRefuse = status === unsupported || !voters.includes(realNode);
+  const seen = status === undefined ? 'it did not respond' : `it responded with status ${status}`;
+  throw new Inconclusive(`n1 ${action}`, seen, mayRefuse ? undefined : 'leader-serves');
 }

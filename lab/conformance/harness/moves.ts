@@ -1,107 +1,120 @@
-/** Steps that several questions share. */
+/** Actions that several test cases share. */
 import type { Answer, RequestVote } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Position } from '../../check/invariants/term-log.ts';
-import { endOf, isAppend, isVoteRequest } from './calls.ts';
+import { lastIndexIn, isAppend, isVoteRequest } from './calls.ts';
 import { describeResponse } from './transcript.ts';
 import { onlyVotesOf } from './delivery.ts';
-import { RuleBreach, ifSilent, NotSetUp } from './outcome.ts';
+import { violation, ignoreNoResponse, Inconclusive } from './outcome.ts';
 import type { FakeLeader } from './fake-leader.ts';
 import type { FakeLog } from './fake-log.ts';
 import type { CallMatcher } from './peers.ts';
 import type { Harness } from './harness.ts';
 
-/** @param last where the log of the candidate ends */
+/** @param last the position of the candidate's last log entry */
 export function voteRequest(term: number, last: Position): RequestVote {
   return { type: 'RequestVote', term, lastLogIndex: last.index, lastLogTerm: last.term };
 }
 
-/** A node may ignore elections while it hears a leader, unless the request says that the leader wants them. */
+/**
+ * Sets the `transfer` flag if the node supports it. Without the flag, a node that has a leader may ignore the
+ * request.
+ */
 export function urgentVoteRequest({ features }: Harness, term: number, last: Position): RequestVote {
   return { ...voteRequest(term, last), ...(features.includes('transfer') && { transfer: true }) };
 }
 
-/** A node that takes a moment to start is asked before it calls an election of its own. */
+/**
+ * Cluster settings with long election timeouts, so that a restarted node is tested before it starts an
+ * election.
+ */
 export const afterRestart = { powerCuts: true, electionMs: [1_000, 1_500] } as const;
 
-/** Long enough for a hasty answer, and too short for a leader to give up. */
-export const waitedMs = 150;
+/** Long enough to catch a premature response, and too short for a leader to step down. */
+export const prematureWaitMs = 150;
 
 /**
- * Waits for an answer that a right node does not give yet. Undefined if the node had its time for it: on a busy
- * machine it may not run for long, and so it has to answer something else first.
+ * Waits for a response that a correct node must not send yet, and resolves with undefined if none comes. On
+ * an overloaded machine the node may not have run during `ms`, so the wait also lasts until it has served
+ * /status.
  */
 export async function prematureResponse<T>(
   harness: Harness,
-  answer: Promise<T>,
-  ms = waitedMs,
+  response: Promise<T>,
+  ms = prematureWaitMs,
 ): Promise<T | undefined> {
-  const inTime = await harness.time.within(answer, ms);
+  const inTime = await harness.time.within(response, ms);
   if (inTime !== undefined) return inTime;
   const [, timeoutMs] = harness.settings.electionMs;
-  // A node that waits for its disk may answer nothing at all.
-  const other = harness.client.operate('GET', '/status', { timeoutMs }).catch(ifSilent);
-  return Promise.race([answer, other.then(() => undefined)]);
+  // The timeout is needed because a node that is blocked on its disk may serve nothing.
+  const other = harness.client.operate('GET', '/status', { timeoutMs }).catch(ignoreNoResponse);
+  return Promise.race([response, other.then(() => undefined)]);
 }
 
-/** Until the node has told n2 several times what is committed in a term that it leads. */
+/** Waits until the node has sent n2 several heartbeats in `term`, and with them its commit index. */
 export async function waitForHeartbeats(harness: Harness, term: number): Promise<void> {
-  const since = harness.peers.heard.length;
+  const since = harness.peers.received.length;
   const count = (): number => {
     let [heartbeats, sent] = [0, 0];
-    for (const { to, call } of harness.peers.heard.slice(since)) {
+    for (const { to, call } of harness.peers.received.slice(since)) {
       if (to !== 'n2' || !isAppend(call) || call.term !== term) continue;
-      // Many appends with new entries may follow on each other at once.
-      if (endOf(call) <= sent) heartbeats += 1;
-      sent = Math.max(sent, endOf(call));
+      // Appends with new entries are not counted, because many of them can be sent at once.
+      if (lastIndexIn(call) <= sent) heartbeats += 1;
+      sent = Math.max(sent, lastIndexIn(call));
     }
     return heartbeats;
   };
-  await harness.time.until('n1 goes on with its heartbeats', () => count() >= heartbeatsHeard);
+  await harness.time.until('n1 keeps sending heartbeats', () => count() >= heartbeatsAwaited);
 }
 
-const heartbeatsHeard = 4;
+const heartbeatsAwaited = 4;
 
-/** The node follows n2, and has all entries that n2 wrote: x = one, x = two, … */
-export function follow(harness: Harness, ...values: readonly string[]): Promise<FakeLeader> {
+/** Makes n2 the leader, and replicates one uncommitted write to x for each value. */
+export function followLeader(harness: Harness, ...values: readonly string[]): Promise<FakeLeader> {
   const leader = harness.lead('n2').write('x', ...values);
   return leader.replicate();
 }
 
-/** The node calls an election in a term after `earlier`. Its messages show it if it leads without winning. */
-export function callsElection(harness: Harness, earlier = 0): Promise<RequestVote> {
-  const since = harness.peers.heard.length;
-  const requests = (): RequestVote[] => harness.peers.callsSince(since).filter(isVoteRequest);
-  return harness.time.until('n1 calls an election', () => requests().find(({ term }) => term > earlier), {
-    owed: () => (harness.owedElection(since) === 'voters-campaign' ? 'voters-campaign' : undefined),
+/** Waits until the node requests votes for a term after `earlier`. */
+export function waitForElection(harness: Harness, earlier = 0): Promise<RequestVote> {
+  const since = harness.peers.received.length;
+  const requests = (): RequestVote[] => harness.peers.rpcsSince(since).filter(isVoteRequest);
+  return harness.time.until('n1 starts an election', () => requests().find(({ term }) => term > earlier), {
+    requiredBy: () =>
+      harness.ruleRequiringElection(since) === 'voters-campaign' ? 'voters-campaign' : undefined,
   });
 }
 
-/** As `callsElection`. No peer leads any more, and only `voters` answer its requests for votes. */
-export function campaigns(
+/**
+ * Stops the fake leader and waits for an election, in which only `voters` receive the node's vote requests.
+ */
+export function startCampaign(
   harness: Harness,
   earlier = 0,
   voters: readonly NodeId[] = [],
 ): Promise<RequestVote> {
-  harness.leaveAlone();
-  harness.peers.fate = onlyVotesOf(...voters);
-  return callsElection(harness, earlier);
+  harness.stopLeader();
+  harness.peers.deliveryFilter = onlyVotesOf(...voters);
+  return waitForElection(harness, earlier);
 }
 
-/** No peer leads any more, and the node is started again. */
-export function restartAlone(harness: Harness): Promise<void> {
-  harness.leaveAlone();
+/** Stops the fake leader, then restarts the node after a power cut. */
+export function restartWithoutLeader(harness: Harness): Promise<void> {
+  harness.stopLeader();
   return harness.restart();
 }
 
-/** A peer loses all entries of the scene. */
-export function emptyLog(harness: Harness, peer: NodeId): FakeLog {
+/** Resets the log of a peer to the entries that every log starts with. */
+export function clearLog(harness: Harness, peer: NodeId): FakeLog {
   const { log } = harness.peers.follower(peer);
   log.clear(harness.commands.first);
   return log;
 }
 
-/** A peer asks for the node's vote, once. Nobody else hears the node until it answers, so that it is not elected meanwhile. */
+/**
+ * Sends one vote request. The node is isolated until it responds, so that it cannot be elected in the
+ * meantime.
+ */
 export async function requestVote(
   harness: Harness,
   candidate: NodeId,
@@ -110,110 +123,113 @@ export async function requestVote(
   withinMs?: number,
 ): Promise<Answer | undefined> {
   const call = urgentVoteRequest(harness, term, last);
-  const answer = await harness.peers.unheard(() => harness.peers.call(candidate, call, withinMs));
-  harness.judge.throwBreach();
-  return answer;
+  const response = await harness.peers.whileIsolated(() => harness.peers.call(candidate, call, withinMs));
+  harness.judge.throwIfViolated();
+  return response;
 }
 
 /**
- * A peer whose log is good asks for the node's vote in one new term after another. A node may refuse, or say
- * nothing, as long as it hears a leader.
- * @returns the term in which the vote was given
+ * Requests the node's vote in one new term after another, until it is granted. A node may reject or ignore
+ * the first requests, while it still believes that it has a leader.
+ * @returns the term in which the vote was granted
  */
 export async function getVote(
   harness: Harness,
   candidate: NodeId,
   last: Position = harness.peers.follower(candidate).log.last,
 ): Promise<number> {
-  harness.leaveAlone();
-  const endMs = harness.time.nowMs + harness.time.patienceMs;
-  // A leader need not heed candidates, so the node must not become one meanwhile.
-  return harness.peers.unheard(async () => {
-    let answer: Answer | undefined;
+  harness.stopLeader();
+  const endMs = harness.time.nowMs + harness.time.livenessTimeoutMs;
+  // A leader may ignore vote requests, so the node must not be elected in the meantime.
+  return harness.peers.whileIsolated(async () => {
+    let response: Answer | undefined;
     while (harness.time.nowMs < endMs) {
       const term = harness.peers.newTerm();
-      answer = await requestVote(harness, candidate, term, last);
-      if (answer?.voteGranted === true) return term;
+      response = await requestVote(harness, candidate, term, last);
+      if (response?.voteGranted === true) return term;
       await harness.time.wait(harness.heartbeatMs);
     }
-    if (answer === undefined)
-      throw new NotSetUp(
+    if (response === undefined)
+      throw new Inconclusive(
         `n1 votes for ${candidate}, whose log is as up to date as its own`,
-        'it did not answer',
+        'it did not respond',
         'votes-for-newer-logs',
       );
-    throw new RuleBreach(
-      `a vote for ${candidate} in one of many terms, since no leader is heard`,
-      `n1 answers ${describeResponse(answer)}`,
+    throw violation(
+      `a vote for ${candidate} in one of many terms, because there is no leader`,
+      `n1 refused each time (${describeResponse(response)})`,
       'votes-for-newer-logs',
     );
   });
 }
 
 /**
- * Candidates ask for the node's vote, one after another, in the term that `begin` returns. In a later term the node
- * refuses everybody, and that proves nothing: if it is there already, everything is played again. Its messages show a
- * vote that it must not give.
- * @returns the latest answer from that term; undefined if the node refuses by silence
+ * Requests the node's vote for each candidate in turn, in the term that `prepare` returns. A rejection from a
+ * later term proves nothing, so the whole sequence is repeated if the node has already moved on. A vote that
+ * the node must not grant is caught by the invariants.
+ * @returns the last response from that term, or undefined if the node ignored the request
  */
 export async function requestVoteIn(
   harness: Harness,
-  begin: () => Promise<number>,
+  prepare: () => Promise<number>,
   candidates: readonly NodeId[],
   { last, pauseMs = 0 }: { last?: (term: number) => Position; pauseMs?: number } = {},
 ): Promise<Answer | undefined> {
   for (let tries = 0; tries < laterTermsMax; tries += 1) {
-    const term = await begin();
-    const answers: (Answer | undefined)[] = [];
+    const term = await prepare();
+    const responses: (Answer | undefined)[] = [];
     for (const candidate of candidates) {
-      const answer = await requestVote(harness, candidate, term, last?.(term), waitedMs);
-      const { term: current } = answer ?? (await answerToOldLeader(harness, candidate, term)) ?? {};
-      if (current === term || answer?.voteGranted === true) answers.push(answer);
-      if (pauseMs > 0) await harness.peers.unheard(() => harness.time.wait(pauseMs));
+      const response = await requestVote(harness, candidate, term, last?.(term), prematureWaitMs);
+      const { term: current } = response ?? (await probeTerm(harness, candidate, term)) ?? {};
+      if (current === term || response?.voteGranted === true) responses.push(response);
+      if (pauseMs > 0) await harness.peers.whileIsolated(() => harness.time.wait(pauseMs));
     }
-    if (answers.length > 0) return answers.at(-1);
+    if (responses.length > 0) return responses.at(-1);
   }
-  throw new NotSetUp('n1 is asked for its vote in the term that it is in', 'each time it was in a later one');
+  throw new Inconclusive(
+    'n1 receives the vote request in its current term',
+    'it was in a later term each time',
+  );
 }
 
 const laterTermsMax = 10;
 
 /**
- * A node may say nothing in place of a refusal. It answers a leader of an earlier term with its own one, and has
- * handled by then what the same peer had asked before.
+ * Returns the node's response to an AppendEntries of an earlier term, which contains its current term. This
+ * also shows that the node has processed the earlier requests of this peer, even if it rejected them
+ * silently.
  */
-function answerToOldLeader({ peers }: Harness, from: NodeId, term: number): Promise<Answer | undefined> {
+function probeTerm({ peers }: Harness, from: NodeId, term: number): Promise<Answer | undefined> {
   const nothing = { prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 };
-  return peers.unheard(() => peers.call(from, { type: 'AppendEntries', term: term - 1, ...nothing }));
+  return peers.whileIsolated(() => peers.call(from, { type: 'AppendEntries', term: term - 1, ...nothing }));
 }
 
-/** Until the node has not heard a leader for its longest election time-out. */
-export async function forgetLeader(harness: Harness): Promise<void> {
-  harness.leaveAlone();
-  await harness.peers.unheard(() => harness.time.wait(harness.settings.electionMs[1] + harness.heartbeatMs));
+/** Stops the fake leader and isolates the node for longer than its maximum election timeout. */
+export async function waitOutLeader(harness: Harness): Promise<void> {
+  harness.stopLeader();
+  await harness.peers.whileIsolated(() =>
+    harness.time.wait(harness.settings.electionMs[1] + harness.heartbeatMs),
+  );
 }
 
-/** The node is asked to hand over to a peer, and tells it to lead. */
-export async function sendsTimeoutNow(harness: Harness, successor: NodeId): Promise<void> {
-  const since = harness.peers.heard.length;
+/** Requests a leadership transfer, and waits until the node sends TimeoutNow to the successor. */
+export async function waitForTimeoutNow(harness: Harness, successor: NodeId): Promise<void> {
+  const since = harness.peers.received.length;
   void harness.client.requestTransfer(successor);
-  const isTold: CallMatcher = (call, to) => to === successor && call.type === 'TimeoutNow';
-  await harness.peers.hear(`n1 tells ${successor} to lead`, isTold, { since });
+  const isTimeoutNow: CallMatcher = (call, to) => to === successor && call.type === 'TimeoutNow';
+  await harness.peers.waitForRpc(`n1 sends TimeoutNow to ${successor}`, isTimeoutNow, { since });
 }
 
 /**
- * Asks the leading node to hand over to `successor`.
- * @param since the number of the first call that counts
- * @returns whether it has told `to` to lead
+ * Requests a leadership transfer to `successor`, and returns whether the node has sent TimeoutNow to `to`.
+ * @param since the index in `peers.received` of the first RPC that counts
  */
-export async function handsOver(
+export async function tryTransfer(
   harness: Harness,
   to: NodeId,
   successor = to,
-  since = harness.peers.heard.length,
+  since = harness.peers.received.length,
 ): Promise<boolean> {
   await harness.client.requestTransfer(successor, harness.settings.electionMs[1]);
-  return harness.peers.heard
-    .slice(since)
-    .some((heard) => heard.to === to && heard.call.type === 'TimeoutNow');
+  return harness.peers.received.slice(since).some((rpc) => rpc.to === to && rpc.call.type === 'TimeoutNow');
 }

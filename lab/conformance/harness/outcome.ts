@@ -1,59 +1,70 @@
-/** How the asking of a question can end before its last line. */
-import type { Skip } from '../../support/check-outcome.ts';
-import { NodeStartError } from '../../cluster/cluster.ts';
+/** The exceptions that end a test case early. */
 import { EndpointError } from '../../cluster/adapters/endpoint.ts';
-import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
+import { NodeStartError } from '../../cluster/cluster.ts';
+import { raftRuleNames, type RaftRuleName } from '../../check/invariants/catalogue.ts';
+import { ViolationError, type ViolatedCheck } from '../../check/invariants/violation.ts';
+import type { Skip } from '../../support/check-outcome.ts';
+import { realNode } from './settings.ts';
 
-/** The node broke a rule: a message or an answer of its own shows it. */
-export class RuleBreach extends Error {
-  override readonly name = 'RuleBreach';
-  readonly expected: string;
+/** What a failed test case can name: a Raft rule, or one of the checks outside the catalogue. */
+export type CheckName = NonNullable<ViolatedCheck>;
+
+/** Returns undefined for a check that is not in the catalogue of Raft rules. */
+export function raftRuleOf(check: ViolatedCheck): RaftRuleName | undefined {
+  return raftRuleNames.find((rule) => rule === check);
+}
+
+/**
+ * Returns the error that fails a test case.
+ * @param expected a noun phrase: "no vote"
+ * @param seen a clause: "n1 votes for n3"
+ * @param rule by default the rule of the running test case
+ */
+export function violation(expected: string, seen: string, rule?: CheckName): ViolationError {
+  return new ViolationError({ rule, node: realNode, expected, message: seen });
+}
+
+/** Like `violation`, for evidence that does not depend on message order or timing. It needs no second run. */
+export function provenViolation(expected: string, seen: string, rule: CheckName): ViolationError {
+  return new ViolationError({ rule, node: realNode, expected, message: seen, isTimingIndependent: true });
+}
+
+/** A precondition of the test case was not met, so the test case shows nothing about its own rule. */
+export class Inconclusive extends Error {
+  override readonly name = 'Inconclusive';
+  /** The event that did not happen, as a clause: "n1 leads". */
+  readonly precondition: string;
   readonly seen: string;
-  /** The rule that was broken, if it is another than the one that was asked. */
-  readonly rule: RaftRuleName | undefined;
+  /**
+   * The rule that obliges a correct node to meet the precondition. Set only if the harness gave the node everything
+   * that it needed and waited for the full liveness timeout.
+   */
+  readonly requiredBy: RaftRuleName | undefined;
 
-  constructor(expected: string, seen: string, rule?: RaftRuleName) {
-    super(`expected ${expected}, saw ${seen}`);
-    this.expected = expected;
+  constructor(precondition: string, seen: string, requiredBy?: RaftRuleName) {
+    super(describeInconclusive({ precondition, seen }));
+    this.precondition = precondition;
     this.seen = seen;
-    this.rule = rule;
+    this.requiredBy = requiredBy;
   }
 }
 
-/** The rule by which a right node takes a step. Undefined if it may have a reason not to. */
-export type OwedRule = RaftRuleName | undefined;
-
-/** The situation that the question is about did not come about. This says nothing about the rule of the question. */
-export class NotSetUp extends Error {
-  override readonly name = 'NotSetUp';
-  /** The event that did not happen, as in "n1 leads". */
-  readonly step: string;
-  readonly seen: string;
-  /** Given only if the lab has done all that the node needs for this step, and has waited for long. */
-  readonly owed: OwedRule;
-
-  /** Both, as a clause. */
-  get why(): string {
-    return `${this.step}; ${this.seen}`;
-  }
-
-  constructor(step: string, seen: string, owed?: OwedRule) {
-    super(`could not be set up: ${step}; ${seen}`);
-    this.step = step;
-    this.seen = seen;
-    this.owed = owed;
-  }
+export function describeInconclusive({
+  precondition,
+  seen,
+}: Pick<Inconclusive, 'precondition' | 'seen'>): string {
+  return `precondition "${precondition}" was not met: ${seen}`;
 }
 
 /**
  * Why a test case was skipped.
- * - `node`: it does not apply to this node, which lacks a feature or has another design.
- * - `disk-faults`: this machine cannot inject the power cut or the disk fault that it needs.
- * - `no-evidence`: it ran, but the situation that it checks never arose.
+ * - `node`: the test case does not apply, because the node is missing a feature or has a different design.
+ * - `disk-faults`: this machine cannot inject the required power cut or disk fault.
+ * - `no-evidence`: the test case ran, but the situation that it checks never arose.
  */
 export type SkipCause = 'node' | 'disk-faults' | 'no-evidence';
 
-/** Ends a test case without a verdict. */
+/** Ends a test case as skipped. */
 export class Skipped extends Error {
   override readonly name = 'Skipped';
   readonly skipCause: SkipCause;
@@ -73,7 +84,7 @@ export function withoutFeatures(missing: readonly string[]): Skip {
   };
 }
 
-/** The test case does not apply to this node, whose design is a valid alternative. */
+/** Skips a test case that does not apply because the node uses a valid alternative design. */
 export function notApplicable(
   reason: string,
   remedy = 'Raft allows this design, so there is nothing to fix.',
@@ -81,39 +92,42 @@ export function notApplicable(
   return new Skipped('node', { reason, remedy });
 }
 
-/** The test case saw no violation, but nothing that could have been one either. It is tried again. */
+/** Skips a test case in which the node never had the opportunity to violate the rule. The runner retries it. */
 export function noEvidence(reason: string): Skipped {
   const remedy = 'Fix any failed test cases first, then run this one alone (--only) on an idle machine.';
   return new Skipped('no-evidence', { reason, remedy });
 }
 
-/** The scene has ended, and with it everything that still waits in it. */
-export class SceneOver extends Error {
-  override readonly name = 'SceneOver';
+/** Rejects every wait that is still pending when the harness is disposed or aborted. */
+export class HarnessStopped extends Error {
+  override readonly name = 'HarnessStopped';
 }
 
-/** The node does not run, or does not answer. */
-export function isSilence(error: unknown): error is EndpointError | NodeStartError {
+/** Returns whether the error means that the node did not start or did not respond. */
+export function isNoResponse(error: unknown): error is EndpointError | NodeStartError {
   return error instanceof EndpointError || error instanceof NodeStartError;
 }
 
-/** For `catch`: turns the node's silence into undefined. Any other error is the lab's, and is passed on. */
-export function ifSilent(error: unknown): undefined {
-  if (!isSilence(error)) throw error;
+/** For `catch`: turns a missing response into undefined, and rethrows errors of the lab itself. */
+export function ignoreNoResponse(error: unknown): undefined {
+  if (!isNoResponse(error)) throw error;
 }
 
-/** Whether a step comes about. Other errors than `NotSetUp` are passed on. */
-export async function comesAbout(step: Promise<unknown>): Promise<boolean> {
+/** Resolves with false if `wait` rejects with `Inconclusive`. Other errors are rethrown. */
+export async function completes(wait: Promise<unknown>): Promise<boolean> {
   try {
-    await step;
+    await wait;
     return true;
   } catch (error) {
-    if (error instanceof NotSetUp) return false;
+    if (error instanceof Inconclusive) return false;
     throw error;
   }
 }
 
-/** For work in the background: the scene meets a broken rule by itself, and its end ends that work. */
-export function inBackground(error: unknown): void {
-  if (!(error instanceof RuleBreach || error instanceof SceneOver)) throw error;
+/**
+ * For `catch` on background tasks: ignores the errors that only mean that the test case has ended. A violation is
+ * not lost, because the next wait of the test case throws it too.
+ */
+export function ignoreTestEnd(error: unknown): void {
+  if (!(error instanceof ViolationError || error instanceof HarnessStopped)) throw error;
 }

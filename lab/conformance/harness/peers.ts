@@ -1,4 +1,7 @@
-/** The peers of the node, which the lab plays: they call the node, and answer its calls as right followers. */
+/**
+ * The fake peers of the node. They send it RPCs on behalf of a test case, and respond to its RPCs as correct
+ * followers.
+ */
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { PeerSimulator } from '../../cluster/played-peers.ts';
 import type { Answer, Call } from '../../formats/history/rpc.ts';
@@ -7,46 +10,46 @@ import type { NodeId } from '../../formats/history/history.ts';
 import { isUpToDate } from '../../check/invariants/term-log.ts';
 import type { Commands } from './commands.ts';
 import { allDelivered, allLost } from './delivery.ts';
-import { RuleBreach } from './outcome.ts';
+import { violation } from './outcome.ts';
 import { FakeFollower } from './fake-follower.ts';
 import { FakeLog } from './fake-log.ts';
-import type { SceneEvidence } from './evidence.ts';
-import type { SceneJudge } from './judge.ts';
+import type { HarnessEvidence } from './evidence.ts';
+import type { HarnessJudge } from './judge.ts';
 import { realNode, type HarnessSettings } from './settings.ts';
 import type { HarnessTime, WaitOptions } from './time.ts';
 
 export type CallMatcher = (call: Call, to: NodeId) => boolean;
 
-/** The scene, as far as its parts need it. */
-export interface SceneBasics {
+/** The parts of a `Harness` that its components need. */
+export interface HarnessContext {
   readonly cluster: Cluster;
   readonly settings: HarnessSettings;
   readonly commands: Commands;
   readonly time: HarnessTime;
-  readonly judge: SceneJudge;
-  readonly evidence: SceneEvidence;
+  readonly judge: HarnessJudge;
+  readonly evidence: HarnessEvidence;
 }
 
-/** So high that a node which campaigns from its start on is not ahead of it. */
+/** High enough that a node which has been starting elections since it booted is still in an earlier term. */
 const firstTerm = 20;
 const termStep = 10;
-/** The time that a node on a busy machine may take for an answer. */
-const answerMs = 3_000;
+/** The default RPC timeout. It allows for an overloaded machine. */
+const responseTimeoutMs = 3_000;
 
 export class FakePeers {
-  /** The voters beside the node, at the beginning. */
+  /** The initial voters, without the node. */
   readonly voters: readonly NodeId[];
-  /** Decides about each call of the node. */
-  fate = allDelivered;
-  /** Every call of the node. To look at later ones alone, a question keeps their number. */
-  readonly heard: { readonly to: NodeId; readonly call: Call; readonly atMs: number }[] = [];
-  readonly #harness: SceneBasics;
+  /** Decides what happens to each RPC that the node sends. */
+  deliveryFilter = allDelivered;
+  /** Every RPC that the node has sent, including lost ones. Save the length to examine only later RPCs. */
+  readonly received: { readonly to: NodeId; readonly call: Call; readonly atMs: number }[] = [];
+  readonly #harness: HarnessContext;
   readonly #followers: ReadonlyMap<NodeId, FakeFollower>;
-  readonly #heldAnswers: (() => void)[] = [];
+  readonly #heldResponses: (() => void)[] = [];
   #connections: PeerSimulator | undefined;
   #term = firstTerm - termStep;
 
-  constructor(harness: SceneBasics) {
+  constructor(harness: HarnessContext) {
     const { cluster, settings, commands } = harness;
     this.#harness = harness;
     this.voters = cluster.nodes.slice(0, settings.voters).filter((voter) => voter !== realNode);
@@ -55,117 +58,115 @@ export class FakePeers {
     );
   }
 
-  /** From now on the peers answer the node. */
-  async play(): Promise<void> {
+  /** Starts accepting the node's RPCs. */
+  async listen(): Promise<void> {
     const { cluster, judge } = this.#harness;
-    if (cluster.playPeers === undefined)
-      throw usage('this kind of cluster does not let the lab play the peers of a node');
+    if (cluster.playPeers === undefined) throw usage('this kind of cluster does not support fake peers');
     this.#connections = await cluster.playPeers(realNode, {
-      onCall: (to, call, answer, lose) => this.#onCall(to, call, answer, lose),
+      onCall: (to, call, response, lose) => this.#onCall(to, call, response, lose),
       onBadLine: (to, problem) => {
-        judge.breach ??= new RuleBreach(
-          'messages as docs/rpc.md, or the protocol that its adapter names, has them',
-          `n1 sends to ${to}: ${problem}`,
+        judge.violation ??= violation(
+          'well-formed messages (docs/rpc.md, or the protocol of the adapter)',
+          `n1 sent a malformed message to ${to}: ${problem}`,
         );
       },
     });
   }
 
-  /** The log of the peer that knows most. It has everything that the node has committed with them. */
+  /** The most up-to-date log among the peers. It contains every entry that the node has committed. */
   get latestLog(): FakeLog {
     const logs = [...this.#followers.values()].map(({ log }) => log);
     return logs.reduce((latest, log) => (isUpToDate(latest.last, log.last) ? latest : log));
   }
 
-  /** The played node, to look at its log or to change it. */
+  /** Returns the state of a fake peer, which a test case may inspect or change. */
   follower(peer: NodeId): FakeFollower {
     const found = this.#followers.get(peer);
-    if (found === undefined) throw new Error(`${peer} is not played`);
+    if (found === undefined) throw new Error(`${peer} is not a fake peer`);
     return found;
   }
 
-  /** Whether the log of a peer reaches `index`. */
+  /** Returns whether the log of a peer reaches `index`. */
   has(peer: NodeId, index: number): boolean {
     return this.follower(peer).log.last.index >= index;
   }
 
-  /** A term that nobody has been in. */
+  /** Returns a term that is higher than any seen so far. */
   newTerm(): number {
     this.#term += termStep;
     return this.#term;
   }
 
-  /** All have elected a peer, and have its log. */
+  /** Sets the state of all peers as if they had elected `peer` and replicated its log. */
   elect(peer: NodeId, term: number, log: FakeLog): void {
     for (const follower of this.#followers.values()) {
       follower.enter(term, peer);
       follower.log = log.copy();
     }
-    this.#notice(term);
+    this.#observeTerm(term);
   }
 
-  /**
-   * A peer calls the node.
-   * @returns the answer, or undefined if none came in time
-   */
+  /** Sends the node an RPC from a peer. Resolves with the response, or with undefined on a timeout. */
   async call(
     from: NodeId,
     call: Call,
-    withinMs = answerMs,
+    withinMs = responseTimeoutMs,
     isHeartbeat = false,
   ): Promise<Answer | undefined> {
     const { time, judge, evidence } = this.#harness;
     if (time.isOver) return undefined;
-    this.#notice(call.term);
-    const judgeAnswer = judge.peerCalls(from, call);
+    this.#observeTerm(call.term);
+    const recordResponse = judge.peerCalls(from, call);
     const countResponse = evidence.peerCalls(isHeartbeat);
-    const answering = this.#connections?.call(from, call, isHeartbeat).then((answer) => {
-      if (answer === undefined || time.isOver) return undefined;
-      this.#notice(answer.term);
+    const responding = this.#connections?.call(from, call, isHeartbeat).then((response) => {
+      if (response === undefined || time.isOver) return undefined;
+      this.#observeTerm(response.term);
       countResponse();
-      judgeAnswer(answer);
-      return answer;
+      recordResponse(response);
+      return response;
     });
-    return time.within(answering ?? Promise.resolve(undefined), withinMs);
+    return time.within(responding ?? Promise.resolve(undefined), withinMs);
   }
 
-  /** The calls of the node from this number on. */
-  callsSince(since: number): Call[] {
-    return this.heard.slice(since).map(({ call }) => call);
+  /** Returns the node's RPCs, starting at index `since` of `received`. */
+  rpcsSince(since: number): Call[] {
+    return this.received.slice(since).map(({ call }) => call);
   }
 
   /**
-   * Waits for a call of the node.
-   * @param step the expected event, for the error if it does not happen
+   * Waits until the node sends a matching RPC. Throws `Inconclusive` on a timeout.
+   * @param precondition describes the expected RPC in that error
    */
-  hear(
-    step: string,
+  waitForRpc(
+    precondition: string,
     matches: CallMatcher,
-    { since = this.heard.length, ...options }: WaitOptions & { readonly since?: number } = {},
+    { since = this.received.length, ...options }: WaitOptions & { readonly since?: number } = {},
   ): Promise<Call> {
-    const look = (): Call | undefined =>
-      this.heard.slice(since).find(({ to, call }) => matches(call, to))?.call;
-    return this.#harness.time.until(step, look, options);
+    const poll = (): Call | undefined =>
+      this.received.slice(since).find(({ to, call }) => matches(call, to))?.call;
+    return this.#harness.time.until(precondition, poll, options);
   }
 
-  /** Nobody hears the node meanwhile, so that all it does by itself comes to nothing. */
-  async unheard<T>(during: () => Promise<T>): Promise<T> {
-    const { fate } = this;
-    this.fate = allLost;
+  /**
+   * Drops all of the node's RPCs while `during` runs, so that the node cannot be elected or commit anything.
+   */
+  async whileIsolated<T>(during: () => Promise<T>): Promise<T> {
+    const filter = this.deliveryFilter;
+    this.deliveryFilter = allLost;
     try {
       return await during();
     } finally {
-      this.fate = fate;
+      this.deliveryFilter = filter;
     }
   }
 
-  /** Sends the answers that were held back. */
+  /** Sends the responses that were `held`. */
   release(): void {
-    for (const send of this.#heldAnswers.splice(0)) send();
+    for (const send of this.#heldResponses.splice(0)) send();
   }
 
   hangUp(peer: NodeId): void {
-    this.#harness.judge.event(`the connections between ${peer} and n1 end`);
+    this.#harness.judge.event(`the connections between ${peer} and n1 are closed`);
     this.#connections?.hangUp(peer);
   }
 
@@ -173,31 +174,31 @@ export class FakePeers {
     await this.#connections?.[Symbol.asyncDispose]();
   }
 
-  #onCall(to: NodeId, call: Call, reply: (answer: Answer) => void, lose?: () => void): void {
+  #onCall(to: NodeId, call: Call, reply: (response: Answer) => void, lose?: () => void): void {
     const { time, judge, evidence } = this.#harness;
     if (time.isOver) return;
     evidence.nodeCalls();
-    this.#notice(call.term);
-    const fate = this.fate(to, call);
-    const judgeAnswer = judge.nodeCalls(to, call, fate === 'lost');
-    if (fate === 'lost') lose?.();
+    this.#observeTerm(call.term);
+    const delivery = this.deliveryFilter(to, call);
+    const recordResponse = judge.nodeCalls(to, call, delivery === 'lost');
+    if (delivery === 'lost') lose?.();
     else {
       const follower = this.follower(to);
-      if (fate === 'refused') follower.enter(call.term, to);
-      const answer = follower.answer(realNode, call);
+      if (delivery === 'refused') follower.enter(call.term, to);
+      const response = follower.respond(realNode, call);
       const send = (): void => {
         if (time.isOver) return;
-        judgeAnswer(answer);
+        recordResponse(response);
         evidence.peerResponds();
-        reply(answer);
+        reply(response);
       };
-      if (fate === 'held') this.#heldAnswers.push(send);
+      if (delivery === 'held') this.#heldResponses.push(send);
       else send();
     }
-    this.heard.push({ to, call, atMs: time.nowMs });
+    this.received.push({ to, call, atMs: time.nowMs });
   }
 
-  #notice(term: number): void {
+  #observeTerm(term: number): void {
     this.#term = Math.max(this.#term, term);
   }
 }

@@ -12,10 +12,11 @@ import {
 import { HeardVotings } from '../../check/invariants/heard-votings.ts';
 import type { VoterConfig } from '../../check/invariants/quorums.ts';
 import { describeRule } from '../../check/invariants/catalogue.ts';
-import { RuleBreach } from './outcome.ts';
+import type { ViolationError } from '../../check/invariants/violation.ts';
+import { violation } from './outcome.ts';
 import type { HarnessTime } from './time.ts';
 
-export class ScenePromises {
+export class HarnessPromises {
   /** The answers to writes. */
   readonly toClients: ClientPromise[] = [];
   /** The answers of 200. */
@@ -39,25 +40,25 @@ export class ScenePromises {
   }
 
   /** @param first the configuration at the beginning */
-  broken(first: VoterConfig): RuleBreach | undefined {
+  broken(first: VoterConfig): ViolationError | undefined {
     const votings = new HeardVotings(first, this.#messages);
     for (const at of this.#messages.keys()) votings.goOn(at);
     const promises = [...this.toClients.filter(this.#isWritten), ...this.toOperator];
     const [broken] = brokenPromises(this.#messages, promises, () => votings.possible);
-    return broken && new RuleBreach(describeRule(broken.rule), broken.seen, broken.rule);
+    return broken && violation(describeRule(broken.rule), broken.seen, broken.rule);
   }
 
-  /** Throws `RuleBreach` if the node is silent for long about a write whose end it knows. */
+  /** Throws `ViolationError` if the node is silent for long about a write whose end it knows. */
   async requireAnswers(pauseMs: number): Promise<void> {
     const time = this.#time;
     const writes = owedAnswers(this.#messages, [...this.openWrites].filter(this.#isWritten));
     const isSilent = (): boolean => writes.some((write) => this.openWrites.has(write));
-    const endMs = time.nowMs + time.patienceMs;
+    const endMs = time.nowMs + time.livenessTimeoutMs;
     while (isSilent() && time.nowMs < endMs) await time.wait(pauseMs);
     if (isSilent())
-      throw new RuleBreach(
+      throw violation(
         'an answer to every client, “maybe” if nothing else is known',
-        `n1 left a client without an answer for ${time.patienceMs} ms, although it knew what had become of the write`,
+        `n1 left a client without an answer for ${time.livenessTimeoutMs} ms, although it knew what had become of the write`,
         'clients-answered',
       );
   }

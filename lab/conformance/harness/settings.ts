@@ -1,19 +1,25 @@
-/** The one node of a scene that runs. The lab plays all others. */
+/** The node under test. All other nodes are fake peers. */
 export const realNode = 'n1';
-/** The first ones are voters. */
+/** The first `HarnessSettings.voters` nodes are the initial voters. */
 export const harnessNodes = [realNode, 'n2', 'n3', 'n4', 'n5', 'n6'];
 
-/** Between two heartbeats of a leader, whether it is the node or played. */
+/** The heartbeat interval of the node and of fake leaders. */
 export const heartbeatMs = 50;
 
-/** The settings of the cluster as the node knows them. */
+/** The cluster settings with which the node is started. */
 export interface HarnessSettings {
   /** The number of voters, n1 included. */
   readonly voters: number;
-  /** With a wide range, a node may be wrong for long before it calls an election. */
+  /**
+   * The range of the election timeout. A long timeout gives a test case more time before the node starts an
+   * election.
+   */
   readonly electionMs: readonly [min: number, max: number];
   readonly snapshotEntries: number;
-  /** Whether the question needs a disk that can stall and lose unflushed data. Some machines have none. */
+  /**
+   * Whether the test case needs a disk that can stall and lose unflushed data. Not every machine can provide
+   * one.
+   */
   readonly powerCuts: boolean;
 }
 

@@ -1,58 +1,64 @@
 /**
- * The time of a scene. It is that of the cluster's clock, so that a scene plays the same against a process and
- * in the simulator. Every wait ends with the scene, and with the first rule that is seen broken.
+ * Timing for test cases. It uses the cluster's clock, so a test case runs the same against a process and in
+ * the simulator. Every wait rejects when the harness stops, or once a violation has been recorded.
  */
 import { setMaxListeners } from 'node:events';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { nsPerMs } from '../../check/words.ts';
-import { NotSetUp, SceneOver, type OwedRule } from './outcome.ts';
+import { HarnessStopped, Inconclusive } from './outcome.ts';
+import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
+import { measureLoad, type StallDetector } from '../../support/load-meter.ts';
+import { wasOverloaded, type Load } from '../../support/overload.ts';
 import { heartbeatMs } from './settings.ts';
 
 const pollMs = 2;
 
-/** Silence accuses a node only after this many of its longest election time-outs. */
+/** The liveness timeout, in maximum election timeouts. */
 const electionsWaited = 20;
-/** Of the time of a scene: a machine on which something waits for longer is busy. */
-const busyShare = 0.5;
+
+export type StallCounter = Pick<StallDetector, 'stalledMs'>;
 
 export interface WaitOptions {
   readonly withinMs?: number;
-  /** Tells by which rule the step had to come about, when it did not. */
-  readonly owed?: () => OwedRule;
+  /** Called on a timeout. Returns the rule that obliged the node to meet the precondition, if any. */
+  readonly requiredBy?: () => RaftRuleName | undefined;
 }
 
 export class HarnessTime {
-  /** Long enough for everything that a right node does by itself. */
-  readonly patienceMs: number;
+  /**
+   * Long enough for anything that a correct node does on its own. Only a longer silence counts against the
+   * node.
+   */
+  readonly livenessTimeoutMs: number;
   readonly #afterWait: () => void;
   readonly #cluster: Cluster;
-  readonly #waitedBeforeMs: number;
-  readonly #beganNs: number;
+  /** Returns the load on the machine since the harness was created. */
+  readonly load: () => Load;
+  readonly #startNs: number;
   readonly #over = new AbortController();
 
-  /** @param afterWait throws if the scene must not go on */
-  constructor(cluster: Cluster, longestElectionMs: number, afterWait: () => void) {
-    this.patienceMs = electionsWaited * longestElectionMs;
+  /** @param afterWait throws if the test case must not continue */
+  constructor(cluster: Cluster, longestElectionMs: number, afterWait: () => void, stalls?: StallCounter) {
+    this.livenessTimeoutMs = electionsWaited * longestElectionMs;
     this.#afterWait = afterWait;
     this.#cluster = cluster;
-    this.#beganNs = cluster.clock.nowNs();
-    this.#waitedBeforeMs = cluster.processorWaitMs?.() ?? 0;
-    // Each wait listens to the end of the scene.
+    this.#startNs = cluster.clock.nowNs();
+    this.load = measureLoad(cluster, stalls);
+    // Every pending wait adds an abort listener.
     setMaxListeners(0, this.#over.signal);
   }
 
   get nowMs(): number {
-    return (this.#cluster.clock.nowNs() - this.#beganNs) / nsPerMs;
+    return (this.#cluster.clock.nowNs() - this.#startNs) / nsPerMs;
   }
 
   get nowNs(): number {
     return this.nowMs * nsPerMs;
   }
 
-  /** Processes waited for a processor so long that the machine may be the reason for something, and not the node. */
-  get wasBusy(): boolean {
-    const waitedMs = (this.#cluster.processorWaitMs?.() ?? 0) - this.#waitedBeforeMs;
-    return waitedMs > busyShare * this.nowMs;
+  /** Whether the machine has been too busy, since the harness was created, for a timeout to count against the node. */
+  get wasOverloaded(): boolean {
+    return wasOverloaded(this.load());
   }
 
   async wait(ms: number): Promise<void> {
@@ -60,30 +66,39 @@ export class HarnessTime {
     this.#afterWait();
   }
 
-  /** Looks until there is something to see, or something holds. Throws `NotSetUp` if that takes too long. */
+  /**
+   * Polls until `poll` returns something other than false or undefined. Throws `Inconclusive` on a timeout.
+   */
   async until<T>(
-    step: string,
-    look: () => T | false | undefined,
-    { withinMs = this.patienceMs, owed }: WaitOptions = {},
+    precondition: string,
+    poll: () => T | false | undefined,
+    { withinMs = this.livenessTimeoutMs, requiredBy }: WaitOptions = {},
   ): Promise<T> {
     const endMs = this.nowMs + withinMs;
-    let result = look();
+    let result = poll();
     while (result === undefined || result === false) {
       if (this.nowMs > endMs)
-        throw new NotSetUp(step, `it did not happen within ${Math.round(withinMs)} ms`, owed?.());
+        throw new Inconclusive(
+          precondition,
+          `it did not happen within ${Math.round(withinMs)} ms`,
+          requiredBy?.(),
+        );
       await this.wait(pollMs);
-      result = look();
+      result = poll();
     }
     this.#afterWait();
     return result;
   }
 
-  /** Tries again and again for long, until the result is good. Returns the last one. */
-  async repeated<T>(
+  /**
+   * Repeats `attempt` until `isGood` accepts its result or the liveness timeout expires. Returns the last
+   * result.
+   */
+  async retryUntil<T>(
     attempt: () => Promise<T>,
     isGood = (result: T): boolean => result !== undefined,
   ): Promise<T> {
-    const endMs = this.nowMs + this.patienceMs;
+    const endMs = this.nowMs + this.livenessTimeoutMs;
     for (;;) {
       const result = await attempt();
       if (isGood(result) || this.nowMs > endMs) return result;
@@ -91,12 +106,12 @@ export class HarnessTime {
     }
   }
 
-  /** As `repeated`, for an attempt that tells whether it has succeeded. */
+  /** Like `retryUntil`, for an attempt that returns whether it succeeded. */
   succeeds(attempt: () => Promise<boolean>): Promise<boolean> {
-    return this.repeated(attempt, (isDone) => isDone);
+    return this.retryUntil(attempt, (isDone) => isDone);
   }
 
-  /** The result of a promise, or undefined if that takes longer. */
+  /** Resolves with the value of `promise`, or with undefined after `ms`. */
   async within<T>(promise: Promise<T>, ms: number): Promise<T | undefined> {
     const timer = new AbortController();
     const nothing = (): undefined => undefined;
@@ -113,6 +128,6 @@ export class HarnessTime {
   }
 
   end(): void {
-    this.#over.abort(new SceneOver('the scene is over'));
+    this.#over.abort(new HarnessStopped('the harness has stopped'));
   }
 }

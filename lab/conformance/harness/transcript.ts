@@ -1,4 +1,4 @@
-/** Everything that was said while a question was asked: the evidence. */
+/** The record of all messages and events in a test case, which is shown as the evidence for a failure. */
 import type { Topic } from '../../results/diagram/moment.ts';
 import type { Answer, Call, LogEntry } from '../../formats/history/rpc.ts';
 import { isHeartbeat, isPreVote } from './calls.ts';
@@ -8,20 +8,23 @@ export interface TranscriptEntry {
   /** The name of a node, or "client". */
   readonly from: string;
   readonly to: string;
-  /** In words, as in "AppendEntries term 21, after 3 (term 20), 1 entry, commit 3". */
+  /** A description: "AppendEntries term 21, after 3 (term 20), 1 entry of term 21, commit 3". */
   readonly says: string;
+  /** `call` is an RPC, `request` comes from a client, and `'answer'` is the response to either. */
   readonly kind: 'call' | 'answer' | 'request' | 'event';
   readonly topic: Topic;
-  /** A pre-vote, or the answer to one. */
+  /** True for a pre-vote request or its response. */
   readonly isPreVote?: true;
-  /** The receiver did not answer, as if the message had been lost. */
+  /** True if the harness dropped the message. */
   readonly isLost?: true;
 }
 
-/** A question that says more than this is told without its oldest heartbeats. */
+/** Above this length the oldest heartbeats are discarded, and then the oldest other entries. */
 const linesMax = 400;
 
-export class Conversation {
+export class Transcript {
+  /** Entries after this time are omitted, because they came after the violation. */
+  endMs = Infinity;
   readonly #lines: TranscriptEntry[] = [];
 
   add(line: TranscriptEntry): void {
@@ -32,76 +35,82 @@ export class Conversation {
   }
 
   get lines(): readonly TranscriptEntry[] {
-    // An election that follows them tells more.
+    // Pre-votes are omitted unless nothing but heartbeats follows them, since the election itself is more
+    // informative.
     const last = this.#lines.findLastIndex((line) => line.topic !== 'heartbeat' && line.isPreVote !== true);
-    return withLastHeartbeats(this.#lines.filter((line, at) => at > last || line.isPreVote !== true));
+    const lines = withLastHeartbeats(
+      this.#lines.filter((line, index) => index > last || line.isPreVote !== true),
+    );
+    return lines.filter(({ atMs }) => atMs <= this.endMs);
   }
 }
 
-/** Heartbeats are many and alike. The last between two nodes tell what both knew in the end. */
+/** Retains only the last heartbeat in each direction between two nodes, which shows their final state. */
 function withLastHeartbeats(lines: readonly TranscriptEntry[]): readonly TranscriptEntry[] {
-  const wayOf = ({ from, to }: TranscriptEntry): string => `${from} ${to}`;
-  const last = new Map(lines.filter(({ topic }) => topic === 'heartbeat').map((line) => [wayOf(line), line]));
-  return lines.filter((line) => line.topic !== 'heartbeat' || last.get(wayOf(line)) === line);
+  const directionOf = ({ from, to }: TranscriptEntry): string => `${from} ${to}`;
+  const last = new Map(
+    lines.filter(({ topic }) => topic === 'heartbeat').map((line) => [directionOf(line), line]),
+  );
+  return lines.filter((line) => line.topic !== 'heartbeat' || last.get(directionOf(line)) === line);
 }
 
-/** A call, or the answer to it, as a part of the conversation. */
-export function utteranceOf(
+/** Returns the entry for an RPC or, if `response` is given, for its response. */
+export function transcriptEntryOf(
   from: string,
   to: string,
   call: Call,
-  answer?: Answer,
+  response?: Answer,
 ): Omit<TranscriptEntry, 'atMs'> {
   const about = {
     from,
     to,
-    topic: topicOf(call, answer),
+    topic: topicOf(call, response),
     ...(isPreVote(call) && { isPreVote: true as const }),
   };
-  if (answer === undefined) return { ...about, kind: 'call', says: callInWords(call) };
-  return { ...about, kind: 'answer', says: describeResponse(answer, call) };
+  if (response === undefined) return { ...about, kind: 'call', says: describeRequest(call) };
+  return { ...about, kind: 'answer', says: describeResponse(response, call) };
 }
 
-function callInWords(call: Call): string {
+function describeRequest(call: Call): string {
   const { type, term } = call;
   const head = `${type} term ${term}`;
   switch (call.type) {
     case 'RequestVote':
       return `${head}${isPreVote(call) ? ' (pre-vote)' : ''}, log ends at ${call.lastLogIndex} (term ${call.lastLogTerm})`;
     case 'AppendEntries':
-      return `${head}, after ${call.prevLogIndex} (term ${call.prevLogTerm}), ${entriesInWords(call.entries)}, commit ${call.leaderCommit}`;
+      return `${head}, after ${call.prevLogIndex} (term ${call.prevLogTerm}), ${describeEntries(call.entries)}, commit ${call.leaderCommit}`;
     case 'InstallSnapshot':
-      return `${head}, up to ${call.lastIncludedIndex} (term ${call.lastIncludedTerm}), ${call.data.length} characters from ${call.offset} on${call.done ? ', the last' : ''}`;
+      return `${head}, up to ${call.lastIncludedIndex} (term ${call.lastIncludedTerm}), ${call.data.length} characters at offset ${call.offset}${call.done ? ', last chunk' : ''}`;
     case 'TimeoutNow':
     case 'ReadIndex':
       return head;
   }
 }
 
-/** @param call the one that is answered, if it is known */
-export function describeResponse(answer: Answer, call?: Call): string {
-  const { term, voteGranted, success, matchIndex, nextOffset, index } = answer;
+/** @param call the request, if it is known */
+export function describeResponse(response: Answer, call?: Call): string {
+  const { term, voteGranted, success, matchIndex, nextOffset, index } = response;
   const vote = call !== undefined && isPreVote(call) ? 'pre-vote' : 'vote';
   const says = [
     voteGranted === undefined ? undefined : voteGranted ? `${vote} granted` : `no ${vote}`,
     success === undefined ? undefined : success ? 'success' : 'refused',
     matchIndex === undefined ? undefined : `up to ${matchIndex}`,
-    nextOffset === undefined ? undefined : `go on at ${nextOffset}`,
+    nextOffset === undefined ? undefined : `next offset ${nextOffset}`,
     index === undefined ? undefined : `index ${index}`,
   ].filter((part) => part !== undefined);
   return [`term ${term}`, ...says].join(', ');
 }
 
-function entriesInWords(entries: readonly LogEntry[]): string {
+function describeEntries(entries: readonly LogEntry[]): string {
   if (entries.length === 0) return 'no entries';
   const terms = [...new Set(entries.map(({ term }) => term))];
   return `${entries.length} ${entries.length === 1 ? 'entry' : 'entries'} of term ${terms.join(', ')}`;
 }
 
-function topicOf(call: Call, answer?: Answer): Topic {
+function topicOf(call: Call, response?: Answer): Topic {
   if (isHeartbeat(call)) return 'heartbeat';
-  if (answer?.voteGranted === false || answer?.success === false) return 'refusal';
-  if (answer !== undefined && answer.voteGranted === undefined) return 'answer';
+  if (response?.voteGranted === false || response?.success === false) return 'refusal';
+  if (response !== undefined && response.voteGranted === undefined) return 'answer';
   if (call.type === 'InstallSnapshot') return 'snapshot';
   return call.type === 'AppendEntries' ? 'entries' : 'election';
 }

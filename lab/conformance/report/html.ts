@@ -4,15 +4,10 @@ import { diagramCss } from '../../results/diagram/colours.ts';
 import { renderKey, keyCss } from '../../results/diagram/key.ts';
 import { escaped } from '../../support/escape.ts';
 import { htmlPage } from '../../results/report/html-page.ts';
-import {
-  failedCases,
-  exitCodeOf,
-  mistakeIn,
-  mistakeInSteps,
-  type FuzzSummary,
-  type MistakeInWords,
-} from '../runner/suite-result.ts';
-import type { CaseReport } from '../runner/run-case.ts';
+import { failedCases, exitCodeOf, type FuzzSummary } from '../runner/suite-result.ts';
+import { describeInconclusive } from '../harness/outcome.ts';
+import { describeCaseFailure, describeFuzzFailure, type FailureDescription } from './describe-failure.ts';
+import type { TestResult } from '../runner/test-result.ts';
 import { renderSequenceDiagram } from './sequence-diagram.ts';
 import { diskStepsName, renderConversation, stepsName } from './render-results.ts';
 import { skippedCases, type SkippedCases } from '../runner/skipped-cases.ts';
@@ -27,11 +22,14 @@ const css = [
   '.broken{color:var(--failed)}svg{max-width:100%;height:auto}',
 ].join('\n');
 
-export function resultsPage(answers: readonly CaseReport[], node: string, drawn?: FuzzSummary): string {
+export function resultsPage(answers: readonly TestResult[], node: string, drawn?: FuzzSummary): string {
   const broken = failedCases(answers);
   const failure = drawn?.failure;
-  const mistakes = [...broken.map(mistakeIn), ...(failure === undefined ? [] : [mistakeInSteps(failure)])];
-  const kept = answers.filter(({ outcome }) => outcome === 'kept').length;
+  const mistakes = [
+    ...broken.map(describeCaseFailure),
+    ...(failure === undefined ? [] : [describeFuzzFailure(failure)]),
+  ];
+  const kept = answers.filter(({ outcome }) => outcome === 'passed').length;
   const skips = [...skippedCases(answers), ...skippedSteps(drawn)];
   return htmlPage(`Rules of Raft: ${node}`, [diagramCss, keyCss, css].join('\n'), [
     '<main>',
@@ -39,7 +37,7 @@ export function resultsPage(answers: readonly CaseReport[], node: string, drawn?
     `<p class="soft">${escaped(node)}: one real node, whose peers the lab played. ${kept} of ${answers.length} test cases passed.</p>`,
     ...(drawn !== undefined && 'examined' in drawn
       ? [
-          `<p class="soft">Drawn steps showed no mistake ${drawn.held} times (${describeExamined(drawn.examined)}).</p>`,
+          `<p class="soft">Drawn steps showed no mistake ${drawn.passed} times (${describeExamined(drawn.examined)}).</p>`,
         ]
       : []),
     ...(mistakes.length === 0 ? [] : [renderKey('en', ['messages'])]),
@@ -63,7 +61,7 @@ function skippedSteps(drawn: FuzzSummary | undefined): readonly SkippedCases[] {
 }
 
 function headlineOf(
-  answers: readonly CaseReport[],
+  answers: readonly TestResult[],
   drawn: FuzzSummary | undefined,
   skips: readonly SkippedCases[],
 ): string {
@@ -80,34 +78,34 @@ function skipSection({ names, skipped: { reason, remedy } }: SkippedCases): stri
   return `<section class="skip"><h2>${names.length} skipped</h2>${definitions(rows)}</section>`;
 }
 
-function definitions(rows: MistakeInWords['rows']): string {
+function definitions(rows: FailureDescription['rows']): string {
   return `<dl>${rows.map(([label, text]) => `<dt>${label}</dt><dd>${escaped(text)}</dd>`).join('')}</dl>`;
 }
 
-function row(answer: CaseReport): string {
-  const { name, source, says } = answer.question;
+function row(answer: TestResult): string {
+  const { name, source, says } = answer.testCase;
   const [style, word, detail] = cellsOf(answer);
   return `<tr><td class="${style}">${word}</td><td class="soft">${escaped(source)}</td><td>${escaped(says)}<br><small class="soft">${escaped(`${name}: ${detail}`)}</small></td></tr>`;
 }
 
-function cellsOf(answer: CaseReport): readonly [style: string, word: string, detail: string] {
+function cellsOf(answer: TestResult): readonly [style: string, word: string, detail: string] {
   switch (answer.outcome) {
-    case 'kept':
+    case 'passed':
       return ['soft', 'ok', `examined ${describeExamined(answer.examined)}`];
-    case 'broken':
-      return ['broken', answer.question.isAdvice === true ? 'hint' : 'broken', answer.seen];
-    case 'not-set-up':
-      return ['open', 'not set up', `${answer.step}; ${answer.seen}`];
-    case 'not-asked':
+    case 'failed':
+      return ['broken', answer.testCase.isAdvice === true ? 'hint' : 'failed', answer.seen];
+    case 'inconclusive':
+      return ['open', 'not set up', describeInconclusive(answer)];
+    case 'skipped':
       return ['open', 'skipped', answer.skipped.reason];
   }
 }
 
-function section({ name, says, rows, conversation }: MistakeInWords): string {
+function section({ name, says, rows, transcript }: FailureDescription): string {
   return [
     `<section id="${name}"><h2>${escaped(says)}</h2>`,
     definitions(rows),
-    renderSequenceDiagram(conversation, 'broken'),
-    `<pre>${escaped(renderConversation(conversation).join('\n'))}</pre></section>`,
+    renderSequenceDiagram(transcript, 'failed'),
+    `<pre>${escaped(renderConversation(transcript).join('\n'))}</pre></section>`,
   ].join('\n');
 }

@@ -3,20 +3,30 @@ import { expect, test } from '@jest/globals';
 import { withoutDiskFaults } from '../../support/check-outcome.ts';
 import { resultsPage } from './html.ts';
 import { exitCodeOf, type FuzzSummary } from '../runner/suite-result.ts';
-import { skippedCase, type CaseResult, type CaseReport } from '../runner/run-case.ts';
+import type { PassedOrSkipped, TestResult } from '../runner/test-result.ts';
 import { selectCases } from '../cases/all-cases.ts';
 import { suiteToJson, suiteToJunit, renderSuiteResult, renderFuzzResult } from './render-results.ts';
 import { examinedOf } from '../testdata/examined.ts';
 
-const answersOf = (name: string, result: CaseResult): CaseReport[] =>
-  selectCases(name).map((question) => ({ question, ms: 1, conversation: [], ...result }));
+const answersOf = (name: string, result: PassedOrSkipped): TestResult[] =>
+  selectCases(name).map((testCase) => ({ testCase, ms: 1, transcript: [], ...result }));
 
 const skip = withoutDiskFaults('no root');
 const examined = examinedOf({ peerMessages: 42 });
-const passed = answersOf('one-vote', { outcome: 'kept', examined });
-const skipped = answersOf('log-survives-restart', skippedCase({ skip, skipCause: 'disk-faults' }));
+const passed = answersOf('one-vote', { outcome: 'passed', examined });
+const skipped = answersOf('log-survives-restart', {
+  outcome: 'skipped',
+  skipped: skip,
+  skipCause: 'disk-faults',
+});
 const both = [...passed, ...skipped];
-const drawn: FuzzSummary = { held: 1, undecided: [], failure: undefined, examined, skippedDiskSteps: skip };
+const drawn: FuzzSummary = {
+  passed: 1,
+  inconclusive: [],
+  failure: undefined,
+  examined,
+  skippedDiskSteps: skip,
+};
 
 test.each([
   ['the terminal', renderSuiteResult(both, 'raft-lab rules'), 'log-survives-restart'],
@@ -41,7 +51,7 @@ test('JSON keeps the released fields of a skipped case, and has the evidence of 
 });
 
 test('a run in which nothing passed is undecided', () => {
-  const noPlay: FuzzSummary = { held: 0, undecided: [], failure: undefined, skipped: skip };
+  const noPlay: FuzzSummary = { passed: 0, inconclusive: [], failure: undefined, skipped: skip };
   expect([exitCodeOf(skipped), exitCodeOf(skipped, drawn), exitCodeOf([])]).toEqual([3, 3, 3]);
   expect(exitCodeOf(passed, noPlay)).toBe(3);
   expect([exitCodeOf(both), exitCodeOf([], drawn)]).toEqual([0, 0]);

@@ -2,15 +2,11 @@
 import { describeExamined, describeSkip, type Skip } from '../../support/check-outcome.ts';
 import { junitXml, type JunitCase } from '../../results/report/junit-xml.ts';
 import { describeRule } from '../../check/invariants/catalogue.ts';
-import {
-  failedCases,
-  exitCodeOf,
-  mistakeIn,
-  mistakeInSteps,
-  type FuzzSummary,
-  type MistakeInWords,
-} from '../runner/suite-result.ts';
-import type { CaseReport } from '../runner/run-case.ts';
+import { failedCases, exitCodeOf, type FuzzSummary } from '../runner/suite-result.ts';
+import { toStoredCaseResult, toStoredFuzzSummary } from '../runner/stored-result.ts';
+import { describeInconclusive } from '../harness/outcome.ts';
+import { describeCaseFailure, describeFuzzFailure, type FailureDescription } from './describe-failure.ts';
+import type { TestResult } from '../runner/test-result.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
 import type { NodeNotTestable } from '../runner/learn-from.ts';
 import type { TestCase } from '../harness/test-case.ts';
@@ -31,43 +27,43 @@ export function renderCaseList(questions: readonly TestCase[]): string {
 }
 
 /** One line for each question, as it is answered. */
-export function renderCaseLine({ outcome, question }: CaseReport): string {
-  const isAdvised = outcome === 'broken' && question.isAdvice === true;
+export function renderCaseLine({ outcome, testCase }: TestResult): string {
+  const isAdvised = outcome === 'failed' && testCase.isAdvice === true;
   const mark = isAdvised ? 'hint' : marks[outcome];
-  return `${mark}  ${question.source.padEnd(sourceWidth)}  ${question.says}`;
+  return `${mark}  ${testCase.source.padEnd(sourceWidth)}  ${testCase.says}`;
 }
 
-const marks = { kept: 'ok  ', broken: 'FAIL', 'not-set-up': '?   ', 'not-asked': 'skip' } as const;
+const marks = { passed: 'ok  ', failed: 'FAIL', inconclusive: '?   ', skipped: 'skip' } as const;
 const sourceWidth = 24;
 
 /**
  * The end: each broken rule once, the first with the conversation that shows it.
  * @param command asks the same node again, as in "raft-lab rules --cmd './my-node'"
  */
-export function renderSuiteResult(answers: readonly CaseReport[], command: string): string {
+export function renderSuiteResult(answers: readonly TestResult[], command: string): string {
   const broken = failedCases(answers);
-  const count = (outcome: CaseReport['outcome']): number =>
+  const count = (outcome: TestResult['outcome']): number =>
     answers.filter((answer) => answer.outcome === outcome).length;
   const firstOfEachRule = broken.filter(
     ({ rule }, at) => broken.findIndex((other) => other.rule === rule) === at,
   );
   const blocks = firstOfEachRule.map((answer, at) => {
-    const mistake = mistakeIn(at === 0 ? answer : { ...answer, conversation: [] });
+    const mistake = describeCaseFailure(at === 0 ? answer : { ...answer, transcript: [] });
     return renderMistake(mistake, `${command} --only ${mistake.name}`);
   });
   const advice = answers
-    .filter((answer) => answer.outcome === 'broken')
-    .filter(({ question }) => question.isAdvice === true);
-  const unclear = answers.filter((answer) => answer.outcome === 'not-set-up');
+    .filter((answer) => answer.outcome === 'failed')
+    .filter(({ testCase }) => testCase.isAdvice === true);
+  const unclear = answers.filter((answer) => answer.outcome === 'inconclusive');
   return [
     // Failures come last, where the terminal stops.
     ...renderSkipped(answers),
     ...blocks,
-    ...[...Map.groupBy(unclear, ({ step, seen }) => `could not be set up: ${step}; ${seen}`)].map(
-      ([why, alike]) => `?     ${alike.map(({ question }) => question.name).join(', ')}: ${why}`,
+    ...[...Map.groupBy(unclear, describeInconclusive)].map(
+      ([why, alike]) => `?     ${alike.map(({ testCase }) => testCase.name).join(', ')}: ${why}`,
     ),
-    ...advice.map(({ question, seen }) => `hint  ${question.says} ${seen}.`),
-    `${count('kept')} rules kept, ${broken.length} broken, ${unclear.length} not set up, ${count('not-asked')} skipped`,
+    ...advice.map(({ testCase, seen }) => `hint  ${testCase.says} ${seen}.`),
+    `${count('passed')} rules kept, ${broken.length} broken, ${unclear.length} not set up, ${count('skipped')} skipped`,
   ].join('\n\n');
 }
 
@@ -75,7 +71,7 @@ const labelWidth = 10;
 const namesShown = 4;
 
 /** A paragraph for each remedy, with a line for each reason. */
-export function renderSkipped(answers: readonly CaseReport[]): readonly string[] {
+export function renderSkipped(answers: readonly TestResult[]): readonly string[] {
   return [...Map.groupBy(skippedCases(answers), ({ skipped }) => skipped.remedy)].map(([remedy, groups]) => {
     const names = groups.flatMap((group) => group.names);
     const more = names.length - namesShown;
@@ -94,11 +90,11 @@ function renderRow([label, text]: readonly [string, string]): string {
 }
 
 /** @param again the command that shows it again */
-function renderMistake({ says, rows, conversation }: MistakeInWords, again: string): string {
+function renderMistake({ says, rows, transcript }: FailureDescription, again: string): string {
   return [
     `FAIL  ${says}`,
     ...rows.map(renderRow),
-    ...renderConversation(conversation).map((line) => `      ${line}`),
+    ...renderConversation(transcript).map((line) => `      ${line}`),
     `      again     ${again}`,
   ].join('\n');
 }
@@ -109,11 +105,11 @@ export const diskStepsName = 'drawn-steps-with-disk-faults';
 
 /** @param again plays the steps that showed a mistake again */
 export function renderFuzzResult(drawn: FuzzSummary, again: string): string {
-  const { held, undecided, failure, skippedDiskSteps } = drawn;
+  const { passed: held, inconclusive: undecided, failure, skippedDiskSteps } = drawn;
   const doubts = undecided.slice(0, undecidedShown).map((why) => `?     ${why}`);
   const count = `drawn steps: ${held} ${held === 1 ? 'play' : 'plays'} without a mistake, ${undecided.length} undecided`;
   if (failure !== undefined)
-    return `${renderMistake(mistakeInSteps(failure), again)}\n\n${count}, and one that shows a mistake`;
+    return `${renderMistake(describeFuzzFailure(failure), again)}\n\n${count}, and one that shows a mistake`;
   return [
     ...doubts,
     ...(skippedDiskSteps === undefined ? [] : [renderSkip(diskStepsName, skippedDiskSteps)]),
@@ -132,9 +128,9 @@ interface Line extends Omit<TranscriptEntry, 'from' | 'to'> {
 const togetherMs = 2;
 
 /** The last things that were said, a line each. */
-export function renderConversation(conversation: readonly TranscriptEntry[]): readonly string[] {
+export function renderConversation(transcript: readonly TranscriptEntry[]): readonly string[] {
   const lines: Line[] = [];
-  for (const utterance of conversation) {
+  for (const utterance of transcript) {
     const { from, to, kind, says, atMs } = utterance;
     // An answer stays behind its request.
     const since = lines.findLastIndex((line) => line.from.has(to)) + 1;
@@ -159,36 +155,38 @@ export function renderConversation(conversation: readonly TranscriptEntry[]): re
 const timeWidth = 9;
 
 /** Why a node could be asked nothing, with all that was said. */
-export function renderNotTestable({ message, conversation }: NodeNotTestable): string {
-  return [message, ...renderConversation(conversation)].join('\n');
+export function renderNotTestable({ message, transcript }: NodeNotTestable): string {
+  return [message, ...renderConversation(transcript)].join('\n');
 }
 
-export function caseToJson(question: TestCase): object {
-  const { name, rule, source, says, reports = [], isAdvice = false } = question;
+export function caseToJson(testCase: TestCase): object {
+  const { name, rule, source, says, reports = [], isAdvice = false } = testCase;
   return { name, rule, source, says, reports, isAdvice };
 }
 
-export function suiteToJson(answers: readonly CaseReport[], conversations?: FuzzSummary): string {
-  const records = answers.map(({ question, ...answer }) => ({ ...caseToJson(question), ...answer }));
+export function suiteToJson(answers: readonly TestResult[], conversations?: FuzzSummary): string {
+  const records = answers
+    .map(toStoredCaseResult)
+    .map(({ question, ...rest }) => ({ ...caseToJson(question), ...rest }));
   const exitCode = exitCodeOf(answers, conversations);
-  return `${JSON.stringify({ exitCode, answers: records, conversations }, undefined, 2)}\n`;
+  return `${JSON.stringify({ exitCode, answers: records, conversations: conversations && toStoredFuzzSummary(conversations) }, undefined, 2)}\n`;
 }
 
-export function suiteToJunit(answers: readonly CaseReport[], ms: number, drawn?: FuzzSummary): string {
+export function suiteToJunit(answers: readonly TestResult[], ms: number, drawn?: FuzzSummary): string {
   const cases = answers.map((answer): JunitCase => {
-    const { name, isAdvice } = answer.question;
+    const { name, isAdvice } = answer.testCase;
     switch (answer.outcome) {
-      case 'kept':
+      case 'passed':
         return { name, outcome: 'passed' };
-      case 'broken': {
+      case 'failed': {
         const message = `${describeRule(answer.rule)} Expected ${answer.expected}; ${answer.seen}`;
         if (isAdvice === true) return { name, outcome: 'skipped', message };
-        const text = renderConversation(answer.conversation).join('\n');
+        const text = renderConversation(answer.transcript).join('\n');
         return { name, outcome: 'failure', type: answer.rule, message, text };
       }
-      case 'not-set-up':
-        return { name, outcome: 'error', type: 'not-set-up', message: `${answer.step}; ${answer.seen}` };
-      case 'not-asked':
+      case 'inconclusive':
+        return { name, outcome: 'error', type: 'not-set-up', message: describeInconclusive(answer) };
+      case 'skipped':
         return { name, outcome: 'skipped', message: describeSkip(answer.skipped) };
     }
   });
@@ -202,9 +200,9 @@ function caseOf(drawn: FuzzSummary): JunitCase {
   const name = stepsName;
   const { failure } = drawn;
   if (failure !== undefined) {
-    const { rule, expected, seen, conversation } = failure;
-    const message = `${mistakeInSteps(failure).says} Expected: ${expected} Seen: ${seen}`;
-    const text = renderConversation(conversation).join('\n');
+    const { rule, expected, seen, transcript } = failure;
+    const message = `${describeFuzzFailure(failure).says} Expected: ${expected} Seen: ${seen}`;
+    const text = renderConversation(transcript).join('\n');
     return { name, outcome: 'failure', type: rule ?? name, message, text };
   }
   if ('examined' in drawn) return { name, outcome: 'passed' };

@@ -1,6 +1,6 @@
 /** The end of a conversation between the asked node and its peers, as a diagram of space and time. */
 import { renderSpaceTime } from '../../results/diagram/space-time.ts';
-import type { CaseReport } from '../runner/run-case.ts';
+import type { TestResult } from '../runner/test-result.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
 
 const nsPerMs = 1e6;
@@ -12,7 +12,7 @@ const drawnDelayMs = 0.6;
 /** Marks a broken rule at the end. */
 export function renderSequenceDiagram(
   conversation: readonly TranscriptEntry[],
-  outcome: CaseReport['outcome'],
+  outcome: TestResult['outcome'],
 ): string {
   const endMs = (conversation.at(-1)?.atMs ?? 0) + drawnDelayMs;
   const messages = conversation.filter(({ kind, atMs }) => kind !== 'event' && atMs >= endMs - shownMs);
@@ -36,6 +36,6 @@ export function renderSequenceDiagram(
       endNs: (atMs + drawnDelayMs) * nsPerMs,
       fate: isLost === true ? 'lost' : 'arrived',
     })),
-    marks: outcome === 'broken' ? [{ node: 'n1', atNs: toNs, kind: 'rule' }] : [],
+    marks: outcome === 'failed' ? [{ node: 'n1', atNs: toNs, kind: 'rule' }] : [],
   });
 }

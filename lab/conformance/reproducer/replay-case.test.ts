@@ -1,18 +1,26 @@
 import { expect, test } from '@jest/globals';
-import type { CaseReport } from '../runner/run-case.ts';
+import type { TestResult } from '../runner/test-result.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import { findFailingCase } from './replay-case.ts';
 
 /** A node that fails each of these questions so many times, and then no more. */
 function failing(times: Record<string, number>) {
-  return async function* (questions: readonly TestCase[]): AsyncGenerator<CaseReport> {
+  return async function* (questions: readonly TestCase[]): AsyncGenerator<TestResult> {
     for (const question of questions) {
       const left = times[question.name] ?? 0;
       times[question.name] = left - 1;
-      const answer = await Promise.resolve({ question, ms: 1, conversation: [] });
+      const answer = await Promise.resolve({ testCase: question, ms: 1, transcript: [] });
       yield left > 0
-        ? { ...answer, outcome: 'broken', rule: question.rule, expected: '', seen: '', isAside: false }
-        : { ...answer, outcome: 'not-set-up', step: '', seen: '', wasBusy: false };
+        ? {
+            ...answer,
+            outcome: 'failed',
+            rule: question.rule,
+            expected: '',
+            seen: '',
+            isTimingIndependent: false,
+            stepsRun: 1,
+          }
+        : { ...answer, outcome: 'inconclusive', precondition: '', seen: '', wasOverloaded: false };
     }
   };
 }
@@ -27,5 +35,5 @@ test.each([
   { what: 'none, if the node keeps all', times: {}, name: undefined },
 ])('the small test is $what', async ({ times, name }) => {
   const found = await findFailingCase('elected-by-quorum', failing(times), new AbortController().signal);
-  expect(found?.question.name).toBe(name);
+  expect(found?.testCase.name).toBe(name);
 });

@@ -1,43 +1,70 @@
-/** Plays a small test to a real node again, a few times side by side, up to the first failure. */
+/** Replays a reproducer against a real node. */
+import { usage } from '../../support/lab-error.ts';
+import type { CheckName } from '../harness/outcome.ts';
+import type { TestCase } from '../harness/test-case.ts';
 import { LoneNodes, type LoneNode } from '../runner/lone-nodes.ts';
-import { replayCase } from './replay-case.ts';
-import type { PlayedTest } from './reproducer.ts';
-import { SmallTestRunner, type Play } from '../steps/runner.ts';
-import { supplyFor } from '../steps/lesson.ts';
+import type { TestResult } from '../runner/test-result.ts';
+import { TestRunner, type TestTarget } from '../runner/test-runner.ts';
+import { stepsCase } from '../steps/steps-case.ts';
+import { missingFeature, type Scenario } from '../steps/steps.ts';
+import { caseNamed } from './replay-case.ts';
 
-export interface AgainOptions {
+interface ReplayOptions {
+  /** How many copies of the steps run in parallel. A handwritten test case is confirmed by the runner instead. */
   readonly times?: number;
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
-/** A mistake that shows only now and then is mostly seen in one of these. */
+/** Enough runs to hit most bugs that depend on timing. */
 export const timesUsual = 5;
 
-/**
- * @returns the first play that failed, else one that is undecided, else any
- * @throws the errors of `SmallTestRunner.play`
- */
+/** Returns the test case that a reproducer stands for: the handwritten one that it names, or its steps. */
+export function testCaseOf(scenario: Scenario): TestCase<CheckName> {
+  const [first] = scenario.steps;
+  return first?.do === 'question' ? caseNamed(first.name) : stepsCase(scenario);
+}
+
+/** Like `replayOn`, for a node in a process or a container. */
 export async function replayReproducer(
-  test: PlayedTest,
+  scenario: Scenario,
   node: LoneNode,
-  { times = timesUsual, signal }: AgainOptions = {},
-): Promise<Play> {
-  const [first] = test.steps;
-  if (first?.do === 'question') return replayCase(first.name, node, signal);
-  await using nodes = await LoneNodes.prepare(node);
-  await using runner = new SmallTestRunner(nodes, supplyFor(test.steps));
+  options: ReplayOptions = {},
+): Promise<TestResult<CheckName>> {
+  await using launcher = await LoneNodes.prepare(node);
+  return await replayOn(launcher, scenario, options);
+}
+
+/**
+ * Returns the worst result of all runs. The first failure aborts the other runs.
+ * @throws NodeNotTestable if the node does not lead and commit among correct peers
+ * @throws LabError `usage` if the reproducer needs a feature that the node does not have
+ */
+export async function replayOn(
+  target: TestTarget,
+  scenario: Scenario,
+  { times = timesUsual, signal }: ReplayOptions = {},
+): Promise<TestResult<CheckName>> {
+  const testCase = testCaseOf(scenario);
+  const isHandwritten = scenario.steps[0]?.do === 'question';
+  await using runner = new TestRunner(target);
   const failed = new AbortController();
-  const over = AbortSignal.any([failed.signal, ...(signal === undefined ? [] : [signal])]);
-  const plays = await Promise.all(
-    Array.from({ length: times }, async () => {
-      const play = await runner.play(test, over);
-      if (play.outcome === 'broken') failed.abort();
-      return play;
+  const stop = AbortSignal.any([failed.signal, ...(signal === undefined ? [] : [signal])]);
+  const results = await Promise.all(
+    Array.from({ length: isHandwritten ? 1 : times }, async () => {
+      const result = await runner.run(testCase, { signal: stop, confirms: isHandwritten });
+      if (result.outcome === 'failed') failed.abort();
+      return result;
     }),
   );
-  const having = (outcome: Play['outcome']): Play | undefined =>
-    plays.find((play) => play.outcome === outcome);
-  const found = having('broken') ?? having('undecided') ?? having('kept');
-  if (found === undefined) throw new Error('a test is played at least once');
-  return found;
+  const worst =
+    results.find(({ outcome }) => outcome === 'failed') ??
+    results.find(({ outcome }) => outcome !== 'passed') ??
+    results[0];
+  if (worst === undefined) throw new RangeError('a reproducer must be replayed at least once');
+  if (worst.outcome !== 'skipped' || worst.skipCause !== 'node') return worst;
+  const { features } = await runner.profileFor(testCase);
+  const index = scenario.steps.findIndex((step) => missingFeature(step, features) !== undefined);
+  const what =
+    index < 0 ? `the test case "${testCase.name}"` : `step ${index + 1} ("${scenario.steps[index]?.do}")`;
+  throw usage(`${what} does not apply to this node: ${worst.skipped.reason}.`);
 }

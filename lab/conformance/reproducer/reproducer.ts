@@ -6,10 +6,11 @@ import { FileError, LocatedDocument } from '../../formats/plan/located-document.
 import { readText } from '../../support/read-text.ts';
 import { replaceFile } from '../../support/replace-file.ts';
 import { nodeRecordSchema } from '../../results/run-store/node-record.ts';
-import { raftRuleNames, type RaftRuleName } from '../../check/invariants/catalogue.ts';
+import { raftRuleNames } from '../../check/invariants/catalogue.ts';
+import type { CheckName } from '../harness/outcome.ts';
 import { absentPeers } from '../steps/absent-peers.ts';
 import { jsonProblem } from './json-problem.ts';
-import { stepSchema, type Step } from '../steps/steps.ts';
+import { stepSchema, type Scenario } from '../steps/steps.ts';
 
 const format = 'raft-lab small test';
 const version = 1;
@@ -17,18 +18,16 @@ export const votersMin = 3;
 
 /** Mistakes that no rule of Raft names: a contradiction between answers to clients, and the end of the process. */
 const otherMistakes = ['answers', 'runs-on', 'messages'] as const;
-export type Mistake = RaftRuleName | (typeof otherMistakes)[number];
 const mistakes: readonly string[] = [...otherMistakes, ...raftRuleNames];
-
-/** Undefined for a mistake that no rule of Raft names. */
-export const ruleOf = (mistake: Mistake): RaftRuleName | undefined =>
-  raftRuleNames.find((rule) => rule === mistake);
 
 export const reproducerSchema = z.strictObject({
   format: z.literal(format),
   version: z.literal(version, `is the number ${version}, without quotes`),
   /** The broken rule by its name in the lab. */
-  mistake: z.custom<Mistake>((name) => typeof name === 'string' && mistakes.includes(name), 'no known rule'),
+  mistake: z.custom<CheckName>(
+    (name) => typeof name === 'string' && mistakes.includes(name),
+    'no known rule',
+  ),
   /** The mistake of the node, in words. */
   seen: z.string(),
   voters: z.int().min(votersMin).max(6),
@@ -47,10 +46,6 @@ export const reproducerSchema = z.strictObject({
   node: nodeRecordSchema.optional(),
 });
 export type Reproducer = z.infer<typeof reproducerSchema>;
-/** The part of a small test that is played. */
-export interface PlayedTest extends Pick<Reproducer, 'voters' | 'snapshotEntries'> {
-  readonly steps: readonly Step[];
-}
 
 const mebibytesMax = 1;
 const advice = 'The format of a small test is described in docs/reproducer-format.md.';
@@ -85,7 +80,7 @@ function requireFormat(path: string, value: unknown): void {
     );
 }
 
-export function smallTest(test: Omit<Reproducer, 'format' | 'version' | 'steps'> & PlayedTest): Reproducer {
+export function smallTest(test: Omit<Reproducer, 'format' | 'version' | 'steps'> & Scenario): Reproducer {
   const { mistake, seen, voters, snapshotEntries, steps, node } = test;
   const idle = absentPeers(voters, steps).flatMap(({ at, voidsStep }) => (voidsStep ? at : []));
   return {

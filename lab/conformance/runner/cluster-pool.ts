@@ -1,13 +1,16 @@
-/** Clusters that are kept for the next question that needs the same: to make one takes longer than to ask. */
+/**
+ * Reuses clusters between test cases with the same settings, because creating one takes longer than most test
+ * cases.
+ */
 import type { Cluster, ClusterOptions } from '../../cluster/cluster.ts';
 import { heartbeatMs, realNode, harnessNodes, type HarnessSettings } from '../harness/settings.ts';
 
-/** Makes a cluster of which only n1 will run. */
+/** Creates a cluster in which only n1 will run. */
 export type OpenCluster = (
   settings: HarnessSettings & Pick<ClusterOptions, 'nodes' | 'alone' | 'heartbeatMs'>,
 ) => Promise<Cluster>;
 
-export class IdleClusters implements AsyncDisposable {
+export class ClusterPool implements AsyncDisposable {
   readonly #open: OpenCluster;
   readonly #idle: { readonly cluster: Cluster; readonly settings: string }[] = [];
 
@@ -17,7 +20,7 @@ export class IdleClusters implements AsyncDisposable {
     this.#open = open;
   }
 
-  /** Calls `use` with a cluster that no one else has, and keeps it afterwards. */
+  /** Calls `use` with exclusive access to a cluster, and then returns the cluster to the pool. */
   use<T>(wanted: HarnessSettings, use: (cluster: Cluster) => Promise<T>): Promise<T> {
     const using = this.#use(wanted, use).finally(() => this.#uses.delete(using));
     this.#uses.add(using);
@@ -26,12 +29,12 @@ export class IdleClusters implements AsyncDisposable {
 
   async #use<T>(wanted: HarnessSettings, use: (cluster: Cluster) => Promise<T>): Promise<T> {
     const settings = JSON.stringify(wanted);
-    const place = this.#idle.findIndex((idle) => idle.settings === settings);
-    const [kept] = this.#idle.splice(Math.max(0, place), 1);
-    // One of another kind makes room.
-    if (place < 0) await kept?.cluster[Symbol.asyncDispose]();
+    const index = this.#idle.findIndex((idle) => idle.settings === settings);
+    const [idle] = this.#idle.splice(Math.max(0, index), 1);
+    // Without a match, the oldest idle cluster is evicted so that the pool does not grow.
+    if (index < 0) await idle?.cluster[Symbol.asyncDispose]();
     const options = { ...wanted, nodes: harnessNodes, alone: realNode, heartbeatMs };
-    const cluster = place < 0 || kept === undefined ? await this.#open(options) : kept.cluster;
+    const cluster = index < 0 || idle === undefined ? await this.#open(options) : idle.cluster;
     try {
       return await use(cluster);
     } finally {
@@ -40,7 +43,7 @@ export class IdleClusters implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    // After an error in one use, the others may still be running.
+    // If one user of the pool threw an error, others may still be running.
     await Promise.allSettled(this.#uses);
     await Promise.all(this.#idle.splice(0).map(({ cluster }) => cluster[Symbol.asyncDispose]()));
   }

@@ -1,40 +1,35 @@
-/** Clusters of which one node runs for real, as a process or in a container. The lab plays the others. */
+/** Creates clusters in which a single real node runs, as a process or in a container. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ChosenCluster } from '../../cluster/choose-cluster.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { watchLoopLag } from '../../run/loop-lag.ts';
+import { StallDetector } from '../../support/load-meter.ts';
 import type { OpenCluster } from './cluster-pool.ts';
 
 export interface LoneNode extends Pick<ChosenCluster, 'create' | 'source' | 'kind'> {
   readonly env: Readonly<Record<string, string>>;
   /**
-   * True for course code, which persists only through the lab's Persister. That flushes before it returns, so a kill
-   * loses exactly what a power cut would, and power cuts can be tested without root.
+   * True for course code, which persists only through the lab's Persister. The Persister flushes before it
+   * returns, so a kill loses exactly what a power cut would, and power cuts can be tested without root.
    */
   readonly labSyncsWrites?: boolean | undefined;
 }
 
 const readyTimeoutMsDefault = 10_000;
-/** In this process: each cluster needs a name of its own. */
+/** Makes the names of this process's clusters unique. */
 let clusterCount = 0;
 
 export class LoneNodes implements AsyncDisposable {
   readonly #node: LoneNode;
   readonly #readyTimeoutMs: number;
   readonly #logDirectory: string;
-  readonly #stopWatching: () => void;
-  /** How often the lab has stood still. It then hears many messages at once, and perhaps in another order. */
-  standstills = 0;
+  readonly stalls = new StallDetector();
 
   private constructor(node: LoneNode, readyTimeoutMs: number, logDirectory: string) {
     this.#node = node;
     this.#readyTimeoutMs = readyTimeoutMs;
     this.#logDirectory = logDirectory;
-    this.#stopWatching = watchLoopLag(() => {
-      this.standstills += 1;
-    });
   }
 
   static async prepare(node: LoneNode, readyTimeoutMs = readyTimeoutMsDefault): Promise<LoneNodes> {
@@ -50,7 +45,7 @@ export class LoneNodes implements AsyncDisposable {
       source,
       voters: settings.nodes.slice(0, voters),
       logDirectory: this.#logDirectory,
-      // Nobody reads it here, and it takes the node's time.
+      // The harness does not read traces, and printing them slows the node down.
       env: { ...env, RAFT_TRACE: 'off' },
       readyTimeoutMs: this.#readyTimeoutMs,
     });
@@ -61,7 +56,7 @@ export class LoneNodes implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#stopWatching();
+    this.stalls[Symbol.dispose]();
     await rm(this.#logDirectory, { recursive: true, force: true });
   }
 }

@@ -1,161 +1,80 @@
-/**
- * `raft-lab rules`: asks one real node every rule of Raft, several at a time, each on a disk of its own. The
- * caller runs the node as a process, in a container or in the simulator.
- */
-import type { Cluster } from '../../cluster/cluster.ts';
-import type { Feature } from '../../formats/history/features.ts';
-import { askUntilSure, holdAgainstNode, labKeepsUp, skippedCase, type CaseReport } from './run-case.ts';
-import type { Commands } from '../harness/commands.ts';
-import { IdleClusters, type OpenCluster } from './cluster-pool.ts';
-import { inSpiteOfLoad, learnFrom, NodeNotTestable } from './learn-from.ts';
-import { learnCommands } from '../harness/learn.ts';
-import { withoutFeatures } from '../harness/outcome.ts';
+/** Schedules a list of handwritten test cases on a `TestRunner`, several in parallel. */
 import type { TestCase } from '../harness/test-case.ts';
-import { questions } from '../cases/all-cases.ts';
-import { usualSettings, type HarnessSettings } from '../harness/settings.ts';
+import { failIfRequired, wasSpoiledByStall } from './run-case.ts';
+import type { TestResult } from './test-result.ts';
+import { needsSnapshot, resultIfNotRunnable, type TestRunner } from './test-runner.ts';
 
 export interface SuiteOptions {
-  readonly open: OpenCluster;
-  /** The questions of the paper by default. */
-  readonly questions?: readonly TestCase[];
-  /** The number of nodes that run at a time. */
+  /** The number of test cases that run in parallel. Defaults to 1. */
   readonly atATime?: number;
-  readonly signal?: AbortSignal;
-  /**
-   * Tells how often the lab has stood still. It then hears many messages at once, and perhaps not in the order in
-   * which they were sent: a question that seems broken meanwhile is asked again, alone.
-   */
-  readonly standstills?: () => number;
-  /** As in `LoneNode`. */
-  readonly labSyncsWrites?: boolean | undefined;
+  /** Stops the suite. Test cases that have not finished are not reported. */
+  readonly signal?: AbortSignal | undefined;
 }
 
-/** So few entries that a snapshot is soon there. */
-const learning: HarnessSettings = { ...usualSettings, snapshotEntries: 8 };
-const knowsCommands = 'the lab knows the commands of n1';
-/** If no more questions than these could not be set up side by side, ask them again one at a time. */
-const askedAloneMax = 5;
+/** Up to this many inconclusive results may be due to the parallel load, and are rerun alone. More point to the node. */
+const rerunsMax = 5;
 
-/** Yields the answer to each question as it comes. Throws a `LabError` if the node cannot be asked. */
-export async function* ask(options: SuiteOptions): AsyncGenerator<CaseReport> {
-  const all = options.questions ?? questions;
-  const { atATime = 1, standstills = () => 0, labSyncsWrites, signal } = options;
-  const isInterrupted = (): boolean => signal?.aborted === true;
-  await using clusters = new IdleClusters(options.open);
-  const learnIn = (settings: HarnessSettings, wantsSnapshot: boolean): ReturnType<typeof learn> =>
-    inSpiteOfLoad(
-      () => clusters.use(settings, (cluster) => learn(cluster, settings, wantsSnapshot)),
-      standstills,
-    );
-  const wantsSnapshot = all.some(({ needs }) => needs?.includes('snapshot') === true);
-  const withSnapshot = wantsSnapshot ? await learnIn(learning, true).catch(ifNotAskable) : undefined;
-  // If learning failed, try without a snapshot: a node with broken snapshots can be asked everything else.
-  const lesson =
-    (withSnapshot?.commands.obstacle === undefined ? withSnapshot : undefined) ??
-    (await learnIn(usualSettings, false).catch(ifItRuns));
-  const { features } = lesson;
-  const commands = lesson.commands.hasOwnEntries
-    ? { ...lesson.commands, snapshot: undefined }
-    : lesson.commands;
-  const isAsked = ({ needs = [] }: TestCase): boolean => needs.every((feature) => features.includes(feature));
-  for (const question of all.filter((each) => !isAsked(each))) {
-    const missing = (question.needs ?? []).filter((feature) => !features.includes(feature));
-    const skip = withoutFeatures(missing);
-    yield { question, ms: 0, conversation: [], ...skippedCase({ skip, skipCause: 'node' }) };
-  }
-  const servesWrites = !(lesson instanceof NodeNotTestable);
-  const wanted = all.filter((each) => isAsked(each) && (servesWrites || each.withoutWrites === true));
-  // The first question tells whether the lab can learn the node's commands, and so what the others are worth.
-  const first = wanted.slice(0, 1);
-  // Questions that need the same cluster follow each other, so that few clusters are made.
-  const shapeOf = ({ cluster }: TestCase): string => JSON.stringify(cluster ?? {});
-  const waiting = [
-    ...first,
-    ...wanted.slice(1).toSorted((one, other) => shapeOf(one).localeCompare(shapeOf(other))),
-  ];
-  const askNext = async (from: TestCase[], isAlone = atATime === 1): Promise<CaseReport | undefined> => {
-    const question = isInterrupted() ? undefined : from.shift();
-    if (question === undefined) return undefined;
-    const isBound = commands.hasOwnEntries && question.needs?.includes('snapshot') === true;
-    const settings = { ...(isBound ? learning : usualSettings), ...question.cluster };
-    return clusters.use(settings, async (cluster) => {
-      const own = isBound ? await snapshotIn(cluster, settings) : commands;
-      const harness = { cluster, settings, commands: own, features, labSyncsWrites, signal };
-      const answer = await askUntilSure(question, harness, standstills, isAlone).catch((error: unknown) => {
-        if (!isInterrupted()) throw error;
-      });
-      // An interrupted test case has seen only a part of what the node does.
-      return isInterrupted() ? undefined : (answer ?? undefined);
+/**
+ * Yields the result of each test case as soon as it is final.
+ * @throws NodeNotTestable if the node does not start or respond
+ */
+export async function* runSuite(
+  runner: TestRunner,
+  cases: readonly TestCase[],
+  { atATime = 1, signal }: SuiteOptions = {},
+): AsyncGenerator<TestResult> {
+  const profile = await runner.profiles.standard(cases.some(needsSnapshot));
+  const notRunnable = cases.flatMap((testCase) => resultIfNotRunnable(testCase, profile) ?? []);
+  yield* notRunnable.filter(({ outcome }) => outcome === 'skipped');
+  const runAll = (queue: TestCase[], lanes: number): AsyncGenerator<TestResult> =>
+    inParallel(lanes, async () => {
+      const testCase = queue.shift();
+      if (testCase === undefined) return undefined;
+      const result = await runner.run(testCase, { signal, isProvisional: lanes > 1 });
+      return signal?.aborted === true ? undefined : result;
     });
-  };
-  /** A service that has entries of its own may name its members in a snapshot, by numbers that only one cluster has. */
-  const bound = new WeakMap<Cluster, Promise<Commands>>();
-  const snapshotIn = (cluster: Cluster, settings: HarnessSettings): Promise<Commands> => {
-    const found =
-      bound.get(cluster) ??
-      inSpiteOfLoad(() => learn(cluster, settings, true), standstills)
-        .catch(ifNotAskable)
-        .then((own) => own?.commands ?? commands);
-    bound.set(cluster, found);
-    return found;
-  };
-  const again: TestCase[] = [];
-  const notSetUp: CaseReport[] = [];
-  for await (const answer of sideBySide(() => askNext(waiting), atATime))
-    if (answer.outcome !== 'not-set-up' || atATime === 1) yield holdAgainstNode(answer);
-    else if (answer.step === labKeepsUp) again.push(answer.question);
-    else notSetUp.push(answer);
-  // A busy machine keeps a few questions from being set up. If it is many, the cause is the node.
-  if (notSetUp.length > askedAloneMax) yield* notSetUp.map(holdAgainstNode);
-  else again.push(...notSetUp.map(({ question }) => question));
-  for await (const answer of sideBySide(() => askNext(again, true), 1)) yield holdAgainstNode(answer);
-  if (servesWrites) return;
-  const { why: seen, wasBusy } = lesson;
-  for (const question of all.filter((each) => isAsked(each) && !wanted.includes(each)))
-    yield { question, ms: 0, conversation: [], outcome: 'not-set-up', step: knowsCommands, seen, wasBusy };
+  const runnable = cases.filter((testCase) => resultIfNotRunnable(testCase, profile) === undefined);
+  const reruns: TestCase[] = [];
+  const inconclusive: TestResult[] = [];
+  for await (const result of runAll(inRunOrder(runnable), atATime))
+    if (result.outcome !== 'inconclusive' || atATime === 1) yield result;
+    else if (wasSpoiledByStall(result)) reruns.push(result.testCase);
+    else inconclusive.push(result);
+  if (inconclusive.length > rerunsMax) yield* inconclusive.map(failIfRequired);
+  else reruns.push(...inconclusive.map(({ testCase }) => testCase));
+  yield* runAll(reruns, 1);
+  yield* notRunnable.filter(({ outcome }) => outcome !== 'skipped');
 }
 
-/** Keeps `count` calls of `next` going until one resolves with undefined, and yields the other results. */
-async function* sideBySide<T>(next: () => Promise<T | undefined>, count: number): AsyncGenerator<T> {
-  const going = new Map<number, Promise<{ readonly lane: number; readonly result: T | undefined }>>();
-  const go = (lane: number): void => {
+/**
+ * Groups test cases by their cluster settings, so that few clusters are created. The first test case stays first: in
+ * the full suite it checks that the node can commit writes at all, which explains the results of the others.
+ */
+function inRunOrder(cases: readonly TestCase[]): TestCase[] {
+  const settingsOf = ({ cluster }: TestCase): string => JSON.stringify(cluster ?? {});
+  return [
+    ...cases.slice(0, 1),
+    ...cases.slice(1).toSorted((a, b) => settingsOf(a).localeCompare(settingsOf(b))),
+  ];
+}
+
+/** Calls `next` repeatedly in each of `lanes` parallel lanes, and yields the results. Undefined ends a lane. */
+async function* inParallel<T>(lanes: number, next: () => Promise<T | undefined>): AsyncGenerator<T> {
+  const running = new Map<number, Promise<{ readonly lane: number; readonly result: T | undefined }>>();
+  const start = (lane: number): void => {
     const call = next().then((result) => ({ lane, result }));
-    going.set(lane, call);
+    running.set(lane, call);
   };
-  for (let lane = 0; lane < count; lane += 1) go(lane);
+  for (let lane = 0; lane < lanes; lane += 1) start(lane);
   try {
-    while (going.size > 0) {
-      const { lane, result } = await Promise.race(going.values());
-      going.delete(lane);
+    while (running.size > 0) {
+      const { lane, result } = await Promise.race(running.values());
+      running.delete(lane);
       if (result === undefined) continue;
-      go(lane);
+      start(lane);
       yield result;
     }
   } finally {
-    await Promise.allSettled(going.values());
+    await Promise.allSettled(running.values());
   }
-}
-
-async function learn(
-  cluster: Cluster,
-  settings: HarnessSettings,
-  wantsSnapshot: boolean,
-): Promise<{ readonly commands: Commands; readonly features: readonly Feature[] }> {
-  return learnFrom(cluster, settings, async (harness) => {
-    const { features } = harness;
-    return {
-      commands: await learnCommands(harness, wantsSnapshot && features.includes('snapshot')),
-      features,
-    };
-  });
-}
-
-function ifNotAskable(error: unknown): undefined {
-  if (!(error instanceof NodeNotTestable)) throw error;
-}
-
-/** A node that commits nothing can be asked about elections. */
-function ifItRuns(error: unknown): NodeNotTestable {
-  if (error instanceof NodeNotTestable && error.isRunning) return error;
-  throw error;
 }

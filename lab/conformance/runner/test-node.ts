@@ -1,26 +1,28 @@
-/** Asks a node that runs for real: as a process, or in a container. */
+/** Runs the conformance suite against a real node, in a process or a container. */
 import { availableParallelism } from 'node:os';
-import type { CaseReport } from './run-case.ts';
-import { ask } from './run-suite.ts';
-import { LoneNodes, type LoneNode } from './lone-nodes.ts';
+import { questions } from '../cases/all-cases.ts';
 import type { TestCase } from '../harness/test-case.ts';
+import { LoneNodes, type LoneNode } from './lone-nodes.ts';
+import { runSuite } from './run-suite.ts';
+import type { TestResult } from './test-result.ts';
+import { TestRunner } from './test-runner.ts';
 
-export interface AskNodeOptions {
-  /** All of them by default. */
-  readonly questions?: readonly TestCase[];
-  readonly signal?: AbortSignal;
+interface TestNodeOptions {
+  /** All test cases by default. */
+  readonly cases?: readonly TestCase[] | undefined;
+  readonly signal?: AbortSignal | undefined;
   readonly readyTimeoutMs?: number;
 }
 
-/** Most of a question is waiting. A container takes more of the machine than a process. */
+/** A test case mostly waits, so one core serves several. A container costs more than a process. */
 const nodesPerCore = { process: 5, docker: 2 };
 
-/** The number of nodes that can be asked side by side on this machine. */
+/** Returns how many nodes can be tested in parallel on this machine. */
 export function nodesAtATime({ kind }: Pick<LoneNode, 'kind'>): number {
   return nodesPerCore[kind] * availableParallelism();
 }
 
-/** The kind of cluster. By default processes, which start sooner; only Linux has them. */
+/** Resolves `auto` to processes where possible, because they start faster. Process clusters require Linux. */
 export function clusterKindForSuite(
   image: string | undefined,
   wanted: 'auto' | 'process' | 'docker' = 'auto',
@@ -29,17 +31,15 @@ export function clusterKindForSuite(
   return image === undefined && process.platform === 'linux' ? 'process' : 'docker';
 }
 
-/** Yields the answer to each question as it comes. Throws the errors of `ask`. */
+/**
+ * Yields the result of each test case as soon as it is final.
+ * @throws NodeNotTestable if the node does not start or respond
+ */
 export async function* testNode(
   node: LoneNode,
-  { readyTimeoutMs, ...options }: AskNodeOptions = {},
-): AsyncGenerator<CaseReport> {
-  await using nodes = await LoneNodes.prepare(node, readyTimeoutMs);
-  yield* ask({
-    ...options,
-    standstills: () => nodes.standstills,
-    atATime: nodesAtATime(node),
-    labSyncsWrites: node.labSyncsWrites,
-    open: (settings) => nodes.open(settings),
-  });
+  { cases = questions, signal, readyTimeoutMs }: TestNodeOptions = {},
+): AsyncGenerator<TestResult> {
+  await using launcher = await LoneNodes.prepare(node, readyTimeoutMs);
+  await using runner = new TestRunner(launcher);
+  yield* runSuite(runner, cases, { atATime: nodesAtATime(node), signal });
 }

@@ -1,12 +1,13 @@
 /** From a failed run to a small test: what each node went through is tried, the end of it first. */
 import type { FailedRun } from './failed-run.ts';
 import { shrink, type FailingSteps, type ShrinkOptions } from './shrink.ts';
-import { votersMin, type PlayedTest } from '../reproducer/reproducer.ts';
-import type { Play } from '../steps/runner.ts';
+import { votersMin } from '../reproducer/reproducer.ts';
+import type { CheckName } from '../harness/outcome.ts';
+import type { TestResult } from '../runner/test-result.ts';
 import { stepsOfRun } from './steps-of-run.ts';
-import { missingFeature, type Step } from '../steps/steps.ts';
+import { missingFeature, type Scenario, type Step } from '../steps/steps.ts';
 
-interface Candidate extends PlayedTest {
+interface Candidate extends Scenario {
   /** The number of steps that the node went through in the whole run. */
   readonly whole: number;
 }
@@ -14,7 +15,7 @@ interface Candidate extends PlayedTest {
 export interface FailingCandidate extends FailingSteps, Omit<Candidate, 'steps'> {}
 
 interface FindOptions extends Omit<ShrinkOptions, 'play'> {
-  readonly play: (test: PlayedTest) => Promise<Play>;
+  readonly play: (test: Scenario) => Promise<TestResult<CheckName>>;
 }
 
 /** Parts of a run with so many steps are tried, the last ones first. Some mistakes need an even number of voters. */
@@ -95,8 +96,8 @@ export async function findReproducer(
       const candidate = waiting.shift();
       if (candidate === undefined) return;
       const played = await play(candidate);
-      if (played.outcome === 'broken')
-        found ??= { ...candidate, steps: candidate.steps.slice(0, played.steps), play: played };
+      if (played.outcome === 'failed')
+        found ??= { ...candidate, steps: candidate.steps.slice(0, played.stepsRun), play: played };
     }
   };
   await Promise.all(Array.from({ length: atATime }, lane));

@@ -1,5 +1,5 @@
 /** Makes a small test of a failed run, with the node that was tested in it. */
-import { describeSkip, withoutDiskFaults } from '../../support/check-outcome.ts';
+import { describeSkip, type Skip } from '../../support/check-outcome.ts';
 import { testNode, nodesAtATime } from '../runner/test-node.ts';
 import { LoneNodes, type LoneNode } from '../runner/lone-nodes.ts';
 import { usualSettings } from '../harness/settings.ts';
@@ -8,9 +8,9 @@ import type { Judgement } from '../../check/verdict.ts';
 import { findFailingCase, caseNamed } from '../reproducer/replay-case.ts';
 import { failedRun, type FailedRun } from './failed-run.ts';
 import { candidatesOf, findReproducer, type FailingCandidate } from './find-reproducer.ts';
-import { supplyFor } from '../steps/lesson.ts';
+import { stepsCase, supplyFor } from '../steps/steps-case.ts';
 import { smallTest, votersMin, type Reproducer } from '../reproducer/reproducer.ts';
-import { SmallTestRunner } from '../steps/runner.ts';
+import { TestRunner } from '../runner/test-runner.ts';
 
 export type ShrunkRun =
   | {
@@ -50,22 +50,22 @@ export async function shrinkRun(
   const over = AbortSignal.any([signal, AbortSignal.timeout(searchMs)]);
   // The rest of the time is for questions, of which each takes seconds.
   const enough = AbortSignal.any([signal, AbortSignal.timeout(stepsShare * searchMs)]);
-  const { found, steadyPower } = await fewestSteps(run, node, signal, enough);
+  const { found, noDiskFaults } = await fewestSteps(run, node, signal, enough);
   if (found !== undefined) {
     const { whole, play, ...rest } = found;
-    return { test: smallTest({ ...rest, mistake: play.mistake, seen: play.seen, node: record }), whole };
+    return { test: smallTest({ ...rest, mistake: play.rule, seen: play.seen, node: record }), whole };
   }
   const failed = await findFailingCase(
     judgement.cause?.rule,
-    (questions) => testNode(node, { questions, signal: over }),
+    (questions) => testNode(node, { cases: questions, signal: over }),
     over,
   );
   if (signal.aborted) return { whyNot: 'the search was interrupted' };
   if (failed !== undefined)
-    return { test: reproducerOfCase(failed.question.name, failed.seen, record), whole: 0 };
+    return { test: reproducerOfCase(failed.testCase.name, failed.seen, record), whole: 0 };
   const whyNot = over.aborted ? 'the time was over' : 'no node shows the mistake alone';
-  if (steadyPower === undefined) return { whyNot };
-  return { whyNot: `${whyNot}, but ${describeSkip(withoutDiskFaults(steadyPower)).replace(/\.$/, '')}` };
+  if (noDiskFaults === undefined) return { whyNot };
+  return { whyNot: `${whyNot}, but ${describeSkip(noDiskFaults).replace(/\.$/, '')}` };
 }
 
 async function fewestSteps(
@@ -73,20 +73,21 @@ async function fewestSteps(
   node: LoneNode,
   signal: AbortSignal,
   enough: AbortSignal,
-): Promise<{ readonly found: FailingCandidate | undefined; readonly steadyPower: string | undefined }> {
+): Promise<{ readonly found: FailingCandidate | undefined; readonly noDiskFaults: Skip | undefined }> {
   const candidates = [...candidatesOf(run)];
   const supplies = candidates.map(({ steps }) => supplyFor(steps));
   await using nodes = await LoneNodes.prepare(node);
-  await using runner = new SmallTestRunner(nodes, {
+  await using runner = new TestRunner(nodes);
+  const supply = {
     pairs: Math.min(pairsMax, Math.max(...supplies.map(({ pairs }) => pairs))),
     requests: Math.max(...supplies.map(({ requests }) => requests)),
-  });
+  };
   const found = await findReproducer(candidates, {
-    play: (test) => runner.play(test, signal),
+    play: (test) => runner.run(stepsCase(test, supply), { signal, confirms: false }),
     atATime: nodesAtATime(node),
     enough,
   });
-  return { found, steadyPower: runner.steadyPower };
+  return { found, noDiskFaults: found === undefined ? await runner.probeDisks() : undefined };
 }
 
 /** A failed question as a small test. */

@@ -7,7 +7,10 @@ import { simulate } from '../../sim/sim-run.ts';
 import { failedRun } from './failed-run.ts';
 import { candidatesOf, findReproducer } from './find-reproducer.ts';
 import { shrink, type BrokenPlay } from './shrink.ts';
-import { SmallTestRunner, type Play } from '../steps/runner.ts';
+import type { CheckName } from '../harness/outcome.ts';
+import type { TestResult } from '../runner/test-result.ts';
+import { TestRunner } from '../runner/test-runner.ts';
+import { stepsCase } from '../steps/steps-case.ts';
 import type { Step } from '../steps/steps.ts';
 
 const run = { seed: 1, nodes: 5, durationMs: 20_000, rate: 100, blackBox: true, overheard: true };
@@ -20,12 +23,12 @@ test.each([
   const { judgement } = await simulate(run, mutant);
   const failed = failedRun(judgement);
   if (typeof failed === 'string') throw new Error(failed);
-  await using runner = new SmallTestRunner(
-    { open: loneSimulatedNode({ seed: 2, mutant }) },
-    { pairs: 40, requests: 60 },
-  );
-  const found = await findReproducer(candidatesOf(failed), { play: (test) => runner.play(test), atATime: 1 });
-  expect(found?.play.mistake).toBe(mistake);
+  await using runner = new TestRunner({ open: loneSimulatedNode({ seed: 2, mutant }) });
+  const found = await findReproducer(candidatesOf(failed), {
+    play: (test) => runner.run(stepsCase(test, { pairs: 40, requests: 60 }), { confirms: false }),
+    atATime: 1,
+  });
+  expect(found?.play.rule).toBe(mistake);
   expect(found?.whole).toBeGreaterThan(20);
   expect(found?.steps.length).toBeLessThanOrEqual(stepsMax);
 });
@@ -35,18 +38,27 @@ test('a run that passed has nothing to shrink', async () => {
   expect(failedRun(judgement)).toBe('the run did not fail');
 });
 
+const testCase = stepsCase({ voters: 5, snapshotEntries: 8, steps: [] });
 const broken = (steps: number): BrokenPlay => ({
   ...{
     ms: 1,
-    conversation: [],
-    outcome: 'broken',
-    mistake: 'answers',
+    transcript: [],
+    testCase,
+    outcome: 'failed',
+    rule: 'answers',
+    expected: '',
     seen: 'a lost write',
-    isProved: true,
-    steps,
+    isTimingIndependent: true,
+    stepsRun: steps,
   },
 });
-const kept: Play = { ms: 1, conversation: [], outcome: 'kept', examined: examinedOf({ peerMessages: 1 }) };
+const kept: TestResult<CheckName> = {
+  ms: 1,
+  transcript: [],
+  testCase,
+  outcome: 'passed',
+  examined: examinedOf({ peerMessages: 1 }),
+};
 const steps = (...all: Step['do'][]): readonly Step[] => all.map((name) => ({ do: name }) as Step);
 
 test('every step that is left is needed, and those after the mistake are not', async () => {
@@ -74,7 +86,7 @@ test('steps that fail only now and then are no test', async () => {
 
 test('a mistake that needs no step is shrunk to none, and that ends', async () => {
   const all = steps('wait', 'late', 'wait', 'stall');
-  const play = (): Promise<Play> => Promise.resolve(broken(0));
+  const play = (): Promise<TestResult<CheckName>> => Promise.resolve(broken(0));
   const found = await shrink({ steps: all, play: broken(all.length) }, { atATime: 2, play });
   expect(found?.steps).toEqual([]);
 });

@@ -1,8 +1,9 @@
 /** From many steps that show a mistake to the few that it needs. */
-import type { Play } from '../steps/runner.ts';
+import type { CheckName } from '../harness/outcome.ts';
+import type { FailedResult, TestResult } from '../runner/test-result.ts';
 import type { Step, StepOf } from '../steps/steps.ts';
 
-export type BrokenPlay = Extract<Play, { outcome: 'broken' }>;
+export type BrokenPlay = FailedResult<CheckName>;
 
 /** Steps with the mistake that they showed when they were last played. */
 export interface FailingSteps {
@@ -11,7 +12,7 @@ export interface FailingSteps {
 }
 
 export interface ShrinkOptions {
-  readonly play: (steps: readonly Step[]) => Promise<Play>;
+  readonly play: (steps: readonly Step[]) => Promise<TestResult<CheckName>>;
   /** The number of plays side by side. */
   readonly atATime: number;
   /** Given when the time is over: what is found until then has to do. */
@@ -126,10 +127,10 @@ class Shrinking {
 
   async #once(steps: readonly Step[]): Promise<FailingSteps | undefined> {
     const play = await this.#options.play(steps);
-    const { mistake } = this.#shortest.play;
+    const { rule: mistake } = this.#shortest.play;
     // Fewer steps must show the same mistake. Only a wrong answer may give way to the broken rule that causes it.
-    if (play.outcome !== 'broken' || (play.mistake !== mistake && mistake !== 'answers')) return undefined;
-    return { steps: steps.slice(0, play.steps), play };
+    if (play.outcome !== 'failed' || (play.rule !== mistake && mistake !== 'answers')) return undefined;
+    return { steps: steps.slice(0, play.stepsRun), play };
   }
 }
 

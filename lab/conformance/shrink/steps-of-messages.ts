@@ -1,7 +1,7 @@
 /** What a node went through in a run, as its messages tell it. */
 import type { Answer } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import { endOf, isPreVote, isVoteRequest } from '../harness/calls.ts';
+import { lastIndexIn, isPreVote, isVoteRequest } from '../harness/calls.ts';
 import { isAppending, type Append, type HeardCall } from './heard-calls.ts';
 import type { Receivers, Step } from '../steps/steps.ts';
 
@@ -114,7 +114,7 @@ function* unfoundedCommits(
       (one) =>
         one.from === node &&
         one.call.term === call.term &&
-        endOf(one.call) >= committed &&
+        lastIndexIn(one.call) >= committed &&
         (one.reply?.atNs ?? Infinity) <= atNs &&
         one.reply?.answer.success === true,
     );
@@ -167,7 +167,7 @@ function* callsOfPeers(exchanges: readonly HeardCall[], cast: Cast): Iterable<St
       yield { atNs, steps: [{ do: 'lead', peer }] };
     }
     const { prevLogIndex, entries } = exchange.call;
-    const end = endOf(exchange.call);
+    const end = lastIndexIn(exchange.call);
     if (isHeard && entries.length > 0 && end <= heard) {
       const back = Math.min(repeatedMax, heard - prevLogIndex);
       // A long one is cut at its beginning: the entries behind its end are those that may get lost.
@@ -197,13 +197,13 @@ class Holders {
       this.#committed.set(name, Math.max(this.#committed.get(name) ?? 0, call.leaderCommit));
       if (to === node || reply?.answer.success !== true) continue;
       const ofLeader = this.#upTo.get(name) ?? new Map<NodeId, number>();
-      this.#upTo.set(name, ofLeader.set(to, Math.max(ofLeader.get(to) ?? 0, endOf(call))));
+      this.#upTo.set(name, ofLeader.set(to, Math.max(ofLeader.get(to) ?? 0, lastIndexIn(call))));
     }
   }
 
   of({ from, call }: Append): Receivers {
     const name = `${from} ${call.term}`;
-    const end = endOf(call);
+    const end = lastIndexIn(call);
     const having = [...(this.#upTo.get(name)?.values() ?? [])].filter((upTo) => upTo >= end).length;
     if (having >= this.#peers - 1) return 'all';
     // With the leader a majority has it, whatever the node says.

@@ -1,4 +1,4 @@
-/** Finds steps that name a peer which is not in the cluster. Such a step does not test what it says. */
+/** Finds steps that name a peer outside the cluster. Such a step does not test what it appears to test. */
 import type { NodeId } from '../../formats/history/history.ts';
 import { harnessNodes } from '../harness/settings.ts';
 import type { Step } from './steps.ts';
@@ -7,7 +7,7 @@ interface AbsentPeer {
   /** The index of the step. */
   readonly at: number;
   readonly message: string;
-  /** The step does nothing at all. Other steps go on with the remaining peers. */
+  /** True if the step has no effect at all. Otherwise it still runs with the remaining peers. */
   readonly voidsStep: boolean;
 }
 
@@ -19,7 +19,7 @@ export function absentPeers(voters: number, steps: readonly Step[]): readonly Ab
     const absent = new Set(peersIn(step).filter((peer) => !members.has(peer)));
     return [...absent].map((peer) => ({
       at,
-      message: `step ${at + 1}: ${peer} is none of the ${voters} voters, and no step adds it`,
+      message: `step ${at + 1}: ${peer} is not one of the ${voters} voters, and no step adds it`,
       voidsStep: step.do === 'ask' || !harnessNodes.includes(peer),
     }));
   });

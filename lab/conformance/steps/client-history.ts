@@ -1,4 +1,4 @@
-/** The requests of all clients in a small test with their answers, for the checker. */
+/** The history of client operations at the node and at fake leaders, for the linearizability checker. */
 import { checkRegisters, type RegisterEvent } from '@raft-lab/workloads';
 import type { NodeId } from '../../formats/history/history.ts';
 
@@ -10,11 +10,11 @@ type Request =
       readonly key: string;
       readonly value: { readonly from: string | null; readonly to: string };
     };
-/** `fail`: it certainly had no effect. */
+/** `fail` means that the operation definitely had no effect. */
 type End =
   | {
       readonly type: 'ok';
-      /** The answer to a read, or to a compare-and-set. */
+      /** The result of a read or a compare-and-set. */
       readonly value?: string | null | { readonly swapped: boolean; readonly value?: string | null };
     }
   | { readonly type: 'fail' };
@@ -26,14 +26,14 @@ interface Operation {
   endedMs: number;
 }
 
-export interface Contradiction {
-  readonly says: string;
-  /** When the last of these answers came. */
+export interface Anomaly {
+  readonly description: string;
+  /** When the last operation involved in the anomaly completed. */
   readonly atMs: number;
 }
 
-export class ClientAnswers {
-  /** The step that is played, as in "step 3". */
+export class ClientHistory {
+  /** Names the running step in explanations: "step 3". */
   step = 'the beginning';
   readonly #nowMs: () => number;
   readonly #events: RegisterEvent[] = [];
@@ -44,10 +44,10 @@ export class ClientAnswers {
   }
 
   /**
-   * A client begins a request to a node.
-   * @returns its end. A request that never ends may have taken effect at any time.
+   * Records the invocation of an operation, and returns a callback that records its completion. An operation
+   * that never completes may take effect at any time.
    */
-  begin(node: NodeId, request: Request): (end: End) => void {
+  invoke(node: NodeId, request: Request): (end: End) => void {
     const index = this.#events.length;
     const operation: Operation = { node, beganAt: this.step, endedAt: this.step, endedMs: 0 };
     this.#operations.set(index, operation);
@@ -60,15 +60,15 @@ export class ClientAnswers {
     };
   }
 
-  /** The answers that no order of the operations explains; undefined if there is an order. */
-  contradiction(): Contradiction | undefined {
+  /** Returns undefined if the history is linearizable. */
+  findAnomaly(): Anomaly | undefined {
     const { partitions } = checkRegisters(this.#events);
     const found = partitions.find(({ violation }) => violation !== undefined);
     const named = new Set<Operation>();
     const operation = (id: number): Operation | undefined => {
-      const one = this.#operations.get(id);
-      if (one !== undefined) named.add(one);
-      return one;
+      const match = this.#operations.get(id);
+      if (match !== undefined) named.add(match);
+      return match;
     };
     const explanation = found?.violation?.explain({
       who: (id) => `a client of ${operation(id)?.node}`,
@@ -76,8 +76,8 @@ export class ClientAnswers {
       ended: (id) => operation(id)?.endedAt ?? '',
     });
     if (explanation === undefined) return undefined;
-    const says = `${found?.violation?.anomaly} on key ${found?.key}: ${explanation}`;
-    return { says, atMs: Math.max(...[...named].map(({ endedMs }) => endedMs)) };
+    const description = `${found?.violation?.anomaly} on key ${found?.key}: ${explanation}`;
+    return { description, atMs: Math.max(...[...named].map(({ endedMs }) => endedMs)) };
   }
 
   #add(event: object): void {

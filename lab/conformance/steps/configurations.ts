@@ -1,4 +1,7 @@
-/** The way from one configuration to another, as a right leader goes it (Raft §6, thesis §4.1). */
+/**
+ * Computes the configuration entries that a correct leader appends for a membership change (Raft §6, thesis
+ * §4.1).
+ */
 import type { Configuration } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { VoterConfig } from '../../check/invariants/quorums.ts';
@@ -8,7 +11,7 @@ export interface MemberLists {
   readonly learners: readonly NodeId[];
 }
 
-export function votingIn({ voters, joint }: Configuration): VoterConfig {
+export function voterConfigOf({ voters, joint }: Configuration): VoterConfig {
   return { voters, outgoing: joint?.outgoing ?? [] };
 }
 
@@ -16,16 +19,19 @@ export function isVoterIn({ voters, outgoing }: VoterConfig, node: NodeId): bool
   return voters.includes(node) || outgoing.includes(node);
 }
 
-/** One voter more or less at a time, or a joint configuration between the two if the nodes know them. */
+/**
+ * Returns the path to the target: through a joint configuration if the node supports it, or one voter at a
+ * time.
+ */
 export function changesTo(
   { voters, joint, learners: others }: Configuration,
   to: MemberLists,
-  knowsJoint: boolean,
+  supportsJoint: boolean,
 ): readonly Configuration[] {
-  // A change that another leader began is ended first.
+  // A joint configuration from an earlier leader must be left first.
   if ((joint ?? null) !== null) {
     const left = { voters, learners: others };
-    return [left, ...changesTo(left, to, knowsJoint)];
+    return [left, ...changesTo(left, to, supportsJoint)];
   }
   const target = { voters: [...to.voters], learners: [...to.learners] };
   const added = target.voters.filter((node) => !voters.includes(node));
@@ -33,11 +39,11 @@ export function changesTo(
   const isSame = String(others.toSorted()) === String(target.learners.toSorted());
   if (added.length + gone.length === 0 && isSame) return [];
   if (added.length + gone.length <= 1) return [target];
-  // No node is voter and learner at once.
+  // A node cannot be a voter and a learner at the same time.
   const learners = target.learners.filter((node) => !voters.includes(node));
-  if (knowsJoint) return [{ voters: target.voters, learners, joint: { outgoing: voters } }, target];
+  if (supportsJoint) return [{ voters: target.voters, learners, joint: { outgoing: voters } }, target];
   const [first = ''] = [...added, ...gone];
   const next = added.length > 0 ? [...voters, first] : voters.filter((node) => node !== first);
   const between = { voters: next, learners: others.filter((node) => node !== first) };
-  return [between, ...changesTo(between, to, knowsJoint)];
+  return [between, ...changesTo(between, to, supportsJoint)];
 }

@@ -1,54 +1,65 @@
-/** Clients of the node in a small test. Their requests and answers are kept for the checker. */
+/**
+ * Executes the steps in which a client sends the node a request, and records the operations in the client
+ * history.
+ */
 import { largeValue } from '../harness/commands.ts';
-import { ifSilent } from '../harness/outcome.ts';
+import { ignoreNoResponse } from '../harness/outcome.ts';
 import { valueIn } from '../harness/client.ts';
 import { realNode } from '../harness/settings.ts';
 import type { Outcome } from '../../run/client/outcome.ts';
-import type { ClientAnswers } from './client-history.ts';
-import type { RightPeers } from './correct-peers.ts';
+import type { ClientHistory } from './client-history.ts';
+import type { CorrectPeers } from './correct-peers.ts';
 import type { StepOf } from './steps.ts';
 
-/** A write of a client, which may be sent several times as one request. */
+/** A client write, which may be sent several times under the same idempotency key. */
 interface ClientWrite {
   readonly key: string;
   readonly value: string;
-  /** Names the client and its request. */
+  /** The idempotency key: the client's name and a request number. */
   readonly id: string;
-  /** Undefined when it is known whether it took effect. */
-  end: ReturnType<ClientAnswers['begin']> | undefined;
-  /** It certainly did not happen, so that the same request is a new write. */
+  /** Completes the operation in the history. Undefined once the outcome is known. */
+  end: ReturnType<ClientHistory['invoke']> | undefined;
+  /** True if the write definitely had no effect so far, so that a retry is a new operation in the history. */
   isRefused: boolean;
   isUnknown: boolean;
-  /** How often it was sent and not answered yet. */
+  /** The number of attempts that have no response yet. */
   waiting: number;
 }
 
-/** The end writes to a register that no step uses. */
+/** Any key is allowed, because the final liveness check writes to z, which steps cannot name. */
 type WriteStep = Omit<StepOf<'write'>, 'do' | 'key'> & { readonly key: string };
 type OpenFlag = Pick<StepOf<'write'>, 'open'>;
 
-/** Limits for what a right node does at once if the machine has time for it. */
-const answersWithinMs = 2_000;
-const lateAnswersMs = 300;
+/**
+ * How long to wait for a response that a correct node sends at once. Only an overloaded machine needs this
+ * long.
+ */
+const responseTimeoutMs = 2_000;
+/** How long to wait at the end for responses that are still outstanding. */
+const lateResponsesMs = 300;
 
 export class NodeClients {
-  readonly #peers: RightPeers;
-  readonly #expectsAnswer: () => boolean;
+  readonly #peers: CorrectPeers;
+  readonly #expectsResponse: () => boolean;
   readonly #writes: ClientWrite[] = [];
   readonly #requests: Promise<unknown>[] = [];
 
-  /** @param expectsAnswer whether the node leads, and has a majority: else no right answer may come */
-  constructor(peers: RightPeers, expectsAnswer: () => boolean) {
+  /**
+   * @param expectsResponse returns whether the node is leader and can reach a majority, so that it should
+   * respond promptly
+   */
+  constructor(peers: CorrectPeers, expectsResponse: () => boolean) {
     this.#peers = peers;
-    this.#expectsAnswer = expectsAnswer;
+    this.#expectsResponse = expectsResponse;
   }
 
-  /** @returns what the client heard in time */
+  /** Resolves with the type of the outcome, or with undefined if no response came in time. */
   write({ key, client, large, open }: WriteStep): Promise<Outcome['type'] | undefined> {
     const number = this.#writes.length + 1;
-    // A snapshot from another session may remember the requests of the clients there.
+    // The names differ from those used in probing, because a learned snapshot may contain the sessions of
+    // those clients.
     const name = `tester${client ?? 1}`;
-    // A client has one request open at a time.
+    // A client has only one request in flight, so a concurrent write uses a new client.
     const isBusy = this.#writes.some(({ id, waiting }) => waiting > 0 && id.startsWith(`${name}/`));
     const id = `${name}${isBusy ? `-${number}` : ''}/${number}`;
     const state = { end: undefined, isRefused: true, isUnknown: false, waiting: 0 };
@@ -62,67 +73,70 @@ export class NodeClients {
     return write && this.#send(write, { open });
   }
 
-  /** Writes if the register holds what a client has last written to it. */
+  /** Sends a compare-and-set that expects the value that a client last wrote to the key at the node. */
   async swap({ key, open }: StepOf<'swap'>): Promise<void> {
-    const { answers, harness } = this.#peers;
+    const { history, harness } = this.#peers;
     const from = this.#writes.findLast((write) => write.key === key)?.value ?? null;
     const to = `s-${this.#requests.length + 1}`;
-    const end = answers.begin(realNode, { f: 'cas', key, value: { from, to } });
+    const end = history.invoke(realNode, { f: 'cas', key, value: { from, to } });
     const swapping = harness.client.swap(key, from, to).then((outcome) => {
       if (outcome.type === 'fail') end({ type: 'fail' });
       if (outcome.type === 'ok' && outcome.answer.f === 'cas')
         end({ type: 'ok', value: outcome.answer.value });
     });
-    await this.#awaitAnswer(swapping, { open });
+    await this.#awaitResponse(swapping, { open });
   }
 
   async read({ key, open }: Pick<StepOf<'read'>, 'key' | 'open'>): Promise<boolean> {
-    const end = this.#peers.answers.begin(realNode, { f: 'read', key });
+    const end = this.#peers.history.invoke(realNode, { f: 'read', key });
     const reading = this.#peers.harness.client.read(key).then((outcome) => {
       const value = valueIn(outcome);
       if (value !== undefined) end({ type: 'ok', value });
       return value !== undefined;
     });
-    return (await this.#awaitAnswer(reading, { open })) ?? false;
+    return (await this.#awaitResponse(reading, { open })) ?? false;
   }
 
-  async askForSnapshot(): Promise<void> {
-    await this.#awaitAnswer(this.#peers.harness.client.operate('POST', '/snapshot'));
+  async requestSnapshot(): Promise<void> {
+    await this.#awaitResponse(this.#peers.harness.client.operate('POST', '/snapshot'));
   }
 
-  /** Late answers count, too. */
+  /** Waits briefly for outstanding responses, so that they are checked too. */
   async finish(): Promise<void> {
-    await this.#peers.harness.time.within(Promise.all(this.#requests), lateAnswersMs);
+    await this.#peers.harness.time.within(Promise.all(this.#requests), lateResponsesMs);
   }
 
   #send(write: ClientWrite, how: OpenFlag): Promise<Outcome['type'] | undefined> {
-    const { lesson, answers, harness } = this.#peers;
+    const { history, harness } = this.#peers;
     const { key, value } = write;
-    if (write.isRefused) write.end = answers.begin(realNode, { f: 'write', key, value });
+    if (write.isRefused) write.end = history.invoke(realNode, { f: 'write', key, value });
     write.isRefused = false;
     write.waiting += 1;
-    const id = lesson.features.includes('idempotency') ? write.id : undefined;
+    const id = harness.features.includes('idempotency') ? write.id : undefined;
     const writing = harness.client.write(key, value, id).then(({ type }) => {
       write.waiting -= 1;
       write.isUnknown ||= type === 'info';
-      // Refused once, it may still have happened when it was sent another time.
+      // A rejection of one attempt does not exclude that another attempt took effect.
       if (type === 'info' || (type === 'fail' && (write.isUnknown || write.waiting > 0))) return type;
       write.isRefused = type === 'fail' && write.end !== undefined;
       write.end?.({ type });
       write.end = undefined;
       return type;
     });
-    return this.#awaitAnswer(writing, how);
+    return this.#awaitResponse(writing, how);
   }
 
-  /** A request that has to wait does not hold up the next steps. Its answer counts when it comes. */
-  async #awaitAnswer<T>(request: Promise<T>, { open }: OpenFlag = {}): Promise<T | undefined> {
-    const { harness, lesson } = this.#peers;
-    const answer = request.catch(ifSilent);
-    // An error of an open request is thrown by `finish`.
-    answer.catch(() => undefined);
-    this.#requests.push(answer);
+  /**
+   * Waits a limited time, so that a blocked request does not delay later steps. A later response is still
+   * recorded.
+   */
+  async #awaitResponse<T>(request: Promise<T>, { open }: OpenFlag = {}): Promise<T | undefined> {
+    const { harness } = this.#peers;
+    const response = request.catch(ignoreNoResponse);
+    // An error of a request that is not awaited here is thrown by `finish`.
+    response.catch(() => undefined);
+    this.#requests.push(response);
     if (open === true) return undefined;
-    return harness.time.within(answer, this.#expectsAnswer() ? answersWithinMs : lesson.paceMs);
+    return harness.time.within(response, this.#expectsResponse() ? responseTimeoutMs : harness.paceMs);
   }
 }

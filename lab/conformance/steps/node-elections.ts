@@ -1,4 +1,7 @@
-/** The elections of the node, and its messages as leader: the peers that they reach, and their votes. */
+/**
+ * Executes the steps `elect` and `connect`, by deciding which peers receive the node's RPCs and how they
+ * vote.
+ */
 import type { Call } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import {
@@ -11,108 +14,118 @@ import {
   showsLeader,
 } from '../harness/calls.ts';
 import type { Delivery } from '../harness/delivery.ts';
-import { comesAbout, inBackground } from '../harness/outcome.ts';
+import { completes, ignoreTestEnd } from '../harness/outcome.ts';
 import { realNode } from '../harness/settings.ts';
 import type { Harness } from '../harness/harness.ts';
 import { isQuorum, type VoterConfig } from '../../check/invariants/quorums.ts';
 import { isUpToDate } from '../../check/invariants/term-log.ts';
-import { isVoterIn, votingIn } from './configurations.ts';
-import type { RightPeers } from './correct-peers.ts';
+import { isVoterIn, voterConfigOf } from './configurations.ts';
+import type { CorrectPeers } from './correct-peers.ts';
 import type { StepOf } from './steps.ts';
 
-/** A right node leads within this time if the machine has time for it. */
-const leadsWithinMs = 3_000;
-const bringsUpToDateMs = 500;
+/** How long to wait for an election that the node can win. Only an overloaded machine needs this long. */
+const electionWaitMs = 3_000;
+/** How long to wait for the node to replicate its log to reconnected peers. */
+const catchUpWaitMs = 500;
 
 export class NodeElections {
-  /** As far as the peers know. */
+  /** Whether the node is leader, as far as the peers have observed. */
   isLeading = false;
-  /** Everybody votes for the node whenever it asks. */
-  isFree = false;
-  readonly #peers: RightPeers;
+  /** If true, all RPCs of the node are delivered, so that it can be elected at any time. */
+  isUnrestricted = false;
+  readonly #peers: CorrectPeers;
   readonly #harness: Harness;
-  /** The peers that hear the node. */
+  /** The peers that receive the node's RPCs. */
   #reached: ReadonlySet<NodeId>;
-  /** Peers that answer the heartbeats of the node, and lose its entries. */
-  #beating: ReadonlySet<NodeId> = new Set();
-  /** Peers whose answers to entries arrive when the node is connected anew. */
+  /** Peers that receive the node's heartbeats, but not its entries. */
+  #heartbeatsOnly: ReadonlySet<NodeId> = new Set();
+  /** Peers whose responses to entries are delayed until the next `connect`. */
   #slow: ReadonlySet<NodeId> = new Set();
-  /** The peers that hear the node call an election. */
+  /** During `elect`, the peers that receive the node's vote requests. */
   #electors: ReadonlyMap<NodeId, Delivery> | undefined;
-  /** Peers whose answers arrive when the node asks for votes the next time. */
+  /** Peers whose votes are delayed until the node's next election. */
   #late: ReadonlySet<NodeId> = new Set();
-  #askedTerm = 0;
+  /** The highest term for which the node has requested votes. */
+  #electionTerm = 0;
 
-  constructor(peers: RightPeers) {
+  constructor(peers: CorrectPeers) {
     this.#peers = peers;
     this.#harness = peers.harness;
     this.#reached = peers.connected;
   }
 
-  /** Whether the node can be elected, and commit, with those that it reaches. */
+  /** Whether the node and the peers that it reaches form a quorum. */
   get hasMajority(): boolean {
     return this.#isMajority((peer) => this.#reached.has(peer));
   }
 
-  fateOf(to: NodeId, call: Call): Delivery {
+  deliveryOf(to: NodeId, call: Call): Delivery {
     this.#peers.compareWithCommits(call);
-    const fate = this.#fateOf(to, call);
-    if (fate !== 'lost' && !isPreVote(call)) this.#peers.hears(to, call);
-    return fate;
+    const delivery = this.#chooseDelivery(to, call);
+    if (delivery !== 'lost' && !isPreVote(call)) this.#peers.onReceived(to, call);
+    return delivery;
   }
 
-  #fateOf(to: NodeId, call: Call): Delivery {
+  #chooseDelivery(to: NodeId, call: Call): Delivery {
     this.#noteChanges(call);
-    if (this.isFree) return 'answered';
+    if (this.isUnrestricted) return 'delivered';
     const isLate = this.#late.has(to);
-    // All say whether they would vote for the node, so that it gets to ask.
-    if (isPreVote(call)) return this.#electors === undefined ? 'lost' : isLate ? 'held' : 'answered';
+    // All peers respond to pre-votes, so that the node proceeds to the real election.
+    if (isPreVote(call)) return this.#electors === undefined ? 'lost' : isLate ? 'held' : 'delivered';
     if (isVoteRequest(call)) {
-      if (call.term > this.#askedTerm) this.#harness.peers.release();
-      this.#askedTerm = Math.max(this.#askedTerm, call.term);
-      const fate = this.#electors?.get(to) ?? 'lost';
-      if (fate === 'answered' && isLate) return 'held';
-      // A peer of a later term answers with that.
-      return fate === 'refused' && this.#harness.peers.follower(to).term >= call.term ? 'answered' : fate;
+      if (call.term > this.#electionTerm) this.#harness.peers.release();
+      this.#electionTerm = Math.max(this.#electionTerm, call.term);
+      const delivery = this.#electors?.get(to) ?? 'lost';
+      if (delivery === 'delivered' && isLate) return 'held';
+      // A peer that is already in this term or a later one responds according to its actual state.
+      return delivery === 'refused' && this.#harness.peers.follower(to).term >= call.term
+        ? 'delivered'
+        : delivery;
     }
-    if (!this.#reached.has(to)) return isHeartbeat(call) && this.#beating.has(to) ? 'answered' : 'lost';
-    return this.#slow.has(to) && !isHeartbeat(call) ? 'held' : 'answered';
+    if (!this.#reached.has(to))
+      return isHeartbeat(call) && this.#heartbeatsOnly.has(to) ? 'delivered' : 'lost';
+    return this.#slow.has(to) && !isHeartbeat(call) ? 'held' : 'delivered';
   }
 
-  /** If the node leads, these get what they lack, which may be a snapshot. */
+  /**
+   * Changes the links. If the node is leader, waits until it has sent the connected peers their missing
+   * entries or a snapshot.
+   */
   async connect(step: Omit<StepOf<'connect'>, 'do'>): Promise<void> {
-    const { to, beats = [], hears = [], late = [], open } = step;
+    const { to, beats = [], hears: inbound = [], late = [], open } = step;
     const { peers, time } = this.#harness;
-    this.#peers.connected = new Set([...to, ...hears]);
+    this.#peers.connected = new Set([...to, ...inbound]);
     this.#reached = new Set(to);
-    this.#beating = new Set(beats);
+    this.#heartbeatsOnly = new Set(beats);
     this.#slow = new Set(late);
     peers.release();
     if (!this.isLeading || open === true) return;
     const { index } = peers.latestLog.last;
     const haveAll = (): boolean => peers.voters.every((peer) => !to.includes(peer) || peers.has(peer, index));
-    // The steps go on also if they do not.
-    await comesAbout(time.until('n1 sends its log', haveAll, { withinMs: bringsUpToDateMs }));
+    // A timeout is not a violation here, so the steps continue.
+    await completes(time.until('n1 sends its log', haveAll, { withinMs: catchUpWaitMs }));
   }
 
-  async call({ by, against = [], late = [] }: Omit<StepOf<'elect'>, 'do'>): Promise<void> {
+  /** Stops the fake leader, lets the node start an election, and waits for its result. */
+  async runElection({ by, against = [], late = [] }: Omit<StepOf<'elect'>, 'do'>): Promise<void> {
     const peers = this.#peers;
-    const since = this.#harness.peers.heard.length;
+    const since = this.#harness.peers.received.length;
     const leader = peers.connectedLeader;
-    peers.retire();
+    peers.stopLeader();
     this.#electors = new Map([
       ...against.map((peer) => [peer, 'refused'] as const),
-      ...by.map((peer) => [peer, 'answered'] as const),
+      ...by.map((peer) => [peer, 'delivered'] as const),
     ]);
-    // Without the others the node would not get to ask for votes.
+    // Responses are delayed only if the remaining peers form a quorum. Otherwise the node would never pass
+    // its pre-vote.
     this.#late = new Set(this.#isMajority((peer) => !late.includes(peer)) ? late : []);
-    const isVoter = isVoterIn(this.#voting, realNode);
-    // A leader hands over only to a voter that has its whole log.
-    if (leader?.hasSentAll === true && isVoter && peers.lesson.features.includes('transfer'))
-      peers.call(leader.name, { type: 'TimeoutNow', term: leader.term }).catch(inBackground);
+    const isVoter = isVoterIn(this.#config, realNode);
+    // A correct leader sends TimeoutNow only to a voter that has its whole log.
+    if (leader?.isReplicated === true && isVoter && this.#harness.features.includes('transfer'))
+      peers.call(leader.name, { type: 'TimeoutNow', term: leader.term }).catch(ignoreTestEnd);
     try {
-      // The steps go on also if it does not lead.
-      if (await comesAbout(this.#untilLeading(since, by, isVoter))) this.isLeading = true;
+      // The steps continue even if the node does not win.
+      if (await completes(this.#untilLeading(since, by, isVoter))) this.isLeading = true;
     } finally {
       this.#electors = undefined;
       this.#late = new Set();
@@ -120,33 +133,33 @@ export class NodeElections {
   }
 
   async #untilLeading(since: number, by: readonly NodeId[], isVoter: boolean): Promise<void> {
-    const { peers, time, settings } = this.#harness;
-    const { others, lesson } = this.#peers;
+    const { peers, time, settings, paceMs } = this.#harness;
+    const { others } = this.#peers;
     const isHopeless = (call: Call): boolean => isPreVote(call) && !this.#canWin(call, others);
     const request = await time.until(
-      'n1 calls an election',
-      () => peers.callsSince(since).find(isVoteRequest) ?? peers.callsSince(since).find(isHopeless),
-      { withinMs: isVoter ? leadsWithinMs : settings.electionMs[1] },
+      'n1 starts an election',
+      () => peers.rpcsSince(since).find(isVoteRequest) ?? peers.rpcsSince(since).find(isHopeless),
+      { withinMs: isVoter ? electionWaitMs : settings.electionMs[1] },
     );
-    // A wrong node may lead without having won.
+    // Wait briefly even if the node cannot win, because a faulty node may act as leader anyway.
     const inTime = by.filter((peer) => !this.#late.has(peer));
-    const withinMs = this.#canWin(request, inTime) ? leadsWithinMs : 2 * lesson.paceMs;
-    await peers.hear('n1 leads', (call) => showsLeader(call) && call.term >= request.term, {
+    const withinMs = this.#canWin(request, inTime) ? electionWaitMs : 2 * paceMs;
+    await peers.waitForRpc('n1 leads', (call) => showsLeader(call) && call.term >= request.term, {
       since,
       withinMs,
     });
   }
 
-  /** The configuration by which the node goes, as far as is known. */
-  get #voting(): VoterConfig {
+  /** The latest voter configuration that the node is known to have. */
+  get #config(): VoterConfig {
     return this.#harness.judge.messages.votings.at(-1) ?? { voters: this.#harness.voters, outgoing: [] };
   }
 
   #isMajority(isIn: (peer: NodeId) => boolean): boolean {
-    return isQuorum(this.#voting, (voter) => voter === realNode || isIn(voter));
+    return isQuorum(this.#config, (voter) => voter === realNode || isIn(voter));
   }
 
-  /** Whether these peers are enough, and vote for a log such as that of the node. */
+  /** Returns whether the peers in `by` that accept the node's log form a quorum with it. */
   #canWin(request: Call, by: readonly NodeId[]): boolean {
     if (!isCampaign(request)) return false;
     const { peers } = this.#harness;
@@ -154,13 +167,13 @@ export class NodeElections {
     return this.#isMajority((peer) => by.includes(peer) && isUpToDate(end, peers.follower(peer).log.last));
   }
 
-  /** The node leads, and may go by a configuration from the moment on at which it has appended it. */
+  /** Records the configurations that the node has appended as leader, since it may use them from then on. */
   #noteChanges(call: Call): void {
-    const own = ownConfigurationsIn(call).map(([, configuration]) => votingIn(configuration));
+    const own = ownConfigurationsIn(call).map(([, configuration]) => voterConfigOf(configuration));
     if (own.length === 0) return;
-    const earlierVotings = new Set(
-      this.#harness.judge.messages.votings.map((voting) => JSON.stringify(voting)),
+    const knownConfigs = new Set(
+      this.#harness.judge.messages.votings.map((config) => JSON.stringify(config)),
     );
-    this.#peers.addVotings(...own.filter((voting) => !earlierVotings.has(JSON.stringify(voting))));
+    this.#peers.addVoterConfigs(...own.filter((config) => !knownConfigs.has(JSON.stringify(config))));
   }
 }

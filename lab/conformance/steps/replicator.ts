@@ -1,161 +1,136 @@
-/** A peer that leads as the paper says: it finds the last entry that the node shares with it, and sends the rest. */
-import type { Answer, AppendEntries, LogEntry } from '../../formats/history/rpc.ts';
+/**
+ * Log replication by a `FakeLeader` that does not know the node's log. As in Raft §5.3, it moves `nextIndex` back after
+ * each rejection until the logs match, and then sends the rest.
+ */
+import type { Answer, AppendEntries } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import { endOf } from '../harness/calls.ts';
-import { inBackground } from '../harness/outcome.ts';
-import type { FakeLog } from '../harness/fake-log.ts';
-import type { FakePeers } from '../harness/peers.ts';
-import { heartbeatMs } from '../harness/settings.ts';
+import { lastIndexIn } from '../harness/calls.ts';
+import { FakeLeader } from '../harness/fake-leader.ts';
 import type { Harness } from '../harness/harness.ts';
-import { ProvedMistake } from './proved-mistake.ts';
+import { provenViolation } from '../harness/outcome.ts';
+import type { FakePeers } from '../harness/peers.ts';
 import type { StalledDisk } from './stalled-disk.ts';
 
-const answerMs = 1_000;
-/** More than the halvings of a log that a test can make. */
-const triesMax = 20;
+const responseTimeoutMs = 1_000;
+/** Each rejection halves `nextIndex`, so this is enough for any log that steps can build. */
+const attemptsMax = 20;
 
-/** The other peers, as far as a leader needs them. */
-interface Electorate {
+/** The part of `CorrectPeers` that replication needs. */
+interface ReplicationContext {
   readonly harness: Harness;
   readonly disk: StalledDisk;
   readonly call: FakePeers['call'];
-  /** Whether a leader sends entries that the node has, and an append arrives once more after the next one. */
+  /** Whether leaders resend entries that the node already has, and deliver each append again after the next one. */
   readonly echoes: boolean;
-  /** Whether messages of a peer arrive at the node. */
+  /** Returns whether the peer's messages reach the node. */
   isConnected(peer: NodeId): boolean;
-  /** The node is in a later term, so that this peer leads no more. */
-  deposed(leader: RightLeader, term: number): void;
+  /** Called when the node responds with a later term. */
+  stepDown(leader: FakeLeader, term: number): void;
 }
 
-export class RightLeader {
-  readonly name: NodeId;
-  readonly term: number;
-  readonly log: FakeLog;
-  /** Up to here the node has this log, as it said in this term. */
-  matched = 0;
-  commit = 0;
-  isOver = false;
-  /** Whether the node was started again since it acknowledged an entry. */
+export class Replicator {
+  readonly leader: FakeLeader;
+  /** Whether the node has restarted during this leader's term. */
   hasRestarted = false;
-  readonly #peers: Electorate;
-  #next: number;
+  readonly #peers: ReplicationContext;
+  #nextIndex: number;
   #installing: Promise<Answer | undefined> | undefined;
   #lastAppend: AppendEntries | undefined;
 
-  constructor(peers: Electorate, name: NodeId, term: number) {
+  /** Starts a leader with the current log of the peer `name`. */
+  constructor(peers: ReplicationContext, name: NodeId, term: number) {
     this.#peers = peers;
-    this.name = name;
-    this.term = term;
-    this.log = peers.harness.peers.follower(name).log.copy();
-    // A leader may begin at any place: the refusals of the node lead it back.
-    const { base, last } = this.log;
-    this.#next = peers.echoes ? Math.max(base.index, Math.ceil(last.index / 2)) + 1 : last.index + 1;
-    this.#beat().catch(inBackground);
+    const log = peers.harness.peers.follower(name).log.copy();
+    // Any initial `nextIndex` is correct, because rejections move it back.
+    this.#nextIndex =
+      (peers.echoes ? Math.max(log.base.index, Math.ceil(log.last.index / 2)) : log.last.index) + 1;
+    this.leader = new FakeLeader(
+      peers.harness,
+      { name, term, log },
+      {
+        call: (from, request, _, isHeartbeat) => peers.call(from, request, responseTimeoutMs, isHeartbeat),
+        sendHeartbeat: (leader) => sendHeartbeat(peers, leader),
+      },
+    );
   }
 
-  /** Whether the node has all of its log. */
-  get hasSentAll(): boolean {
-    return this.matched >= this.log.last.index;
-  }
-
-  /** Whether all of its log is committed, and the node has it. */
-  get hasCommittedAll(): boolean {
-    return this.hasSentAll && this.commit >= this.log.last.index;
-  }
-
-  /** @returns the index of the entry */
-  append(entry: LogEntry): number {
-    const { index } = this.log.last;
-    this.log.put(index, [{ ...entry, term: this.term }]);
-    return index + 1;
-  }
-
-  /** Sends until the node has the whole log, or does not answer. */
-  async bringUpToDate(): Promise<void> {
-    for (let tries = 0; tries < triesMax && !this.isOver; tries += 1) {
-      if (this.hasSentAll || (await this.#send()) === undefined) return;
+  /** Sends entries until the node has the whole log or stops responding. */
+  async catchUp(): Promise<void> {
+    for (let attempts = 0; attempts < attemptsMax && !this.leader.isStopped; attempts += 1) {
+      if (this.leader.isReplicated || (await this.#send()) === undefined) return;
     }
   }
 
-  /** Without entries it is a heartbeat. The node learns from it what is committed. */
-  beat(): Promise<Answer | undefined> {
+  /** Sends an empty AppendEntries at `nextIndex`, from which the node learns the commit index. */
+  sendCommitIndex(): Promise<Answer | undefined> {
     return this.#send(0);
   }
 
-  /** Says no more than that it leads. Some libraries have a form of their own for that, and take it in another way. */
-  async show(): Promise<void> {
-    const answer = await this.#peers.call(this.name, this.#appendOf(this.matched, 0), answerMs, true);
-    if (answer !== undefined && answer.term > this.term) this.#peers.deposed(this, answer.term);
-  }
-
-  /** Sends `count` of the entries that follow on `previous`, whatever the node has. */
-  repeat(previous: number, count: number): Promise<Answer | undefined> {
-    return this.#peers.call(this.name, this.#appendOf(previous, count), answerMs);
-  }
-
   async #send(count = Infinity): Promise<Answer | undefined> {
-    const previous = this.#next - 1;
-    if (this.log.termAt(previous) === undefined) return this.install();
-    const call = this.#appendOf(previous, count);
-    const isKnown = previous <= this.matched;
-    const answer = await this.#peers.call(this.name, call, answerMs);
-    const { echoes } = this.#peers;
-    if (echoes && this.#lastAppend !== undefined)
-      await this.#peers.call(this.name, this.#lastAppend, answerMs);
-    this.#lastAppend = call;
-    if (answer === undefined) return undefined;
-    if (answer.term > this.term) this.#peers.deposed(this, answer.term);
-    if (answer.term !== this.term) return answer;
-    if (answer.success === true) {
-      const upTo = Math.min(answer.matchIndex ?? endOf(call), this.log.last.index);
-      this.#peers.disk.acknowledges(this.log, upTo);
-      this.matched = Math.max(this.matched, upTo);
-      this.#next = Math.max(this.#next, this.matched + 1);
-    } else if (answer.success === false && isKnown) this.#refusesAfter(previous);
-    else if (answer.success === false && this.#next === previous + 1) this.#stepBack(previous);
-    return answer;
+    const { leader } = this;
+    const previous = this.#nextIndex - 1;
+    if (leader.log.termAt(previous) === undefined) return this.sendSnapshot();
+    const request = leader.log.appendOf(leader.term, previous, count, leader.commitIndex);
+    const mustMatch = previous <= leader.matchIndex;
+    const response = await this.#peers.call(leader.name, request, responseTimeoutMs);
+    if (this.#peers.echoes && this.#lastAppend !== undefined)
+      await this.#peers.call(leader.name, this.#lastAppend, responseTimeoutMs);
+    this.#lastAppend = request;
+    if (response === undefined) return undefined;
+    if (response.term > leader.term) this.#peers.stepDown(leader, response.term);
+    if (response.term !== leader.term) return response;
+    if (response.success === true) {
+      const upTo = Math.min(response.matchIndex ?? lastIndexIn(request), leader.lastIndex);
+      this.#peers.disk.onAcknowledged(leader.log, upTo);
+      leader.matchIndex = Math.max(leader.matchIndex, upTo);
+      this.#nextIndex = Math.max(this.#nextIndex, leader.matchIndex + 1);
+    } else if (response.success === false && mustMatch) this.#reportRejection(previous);
+    else if (response.success === false && this.#nextIndex === previous + 1) this.#backOff(previous);
+    return response;
   }
 
-  #refusesAfter(index: number): void {
+  /** The node rejected entries after `index`, although it had acknowledged the log up to there. */
+  #reportRejection(index: number): void {
     const isForgotten = this.hasRestarted && index > 0;
-    const when = isForgotten ? 'before it was started again' : 'in this term';
+    const when = isForgotten ? 'before it was restarted' : 'in this term';
     const seen =
       index === 0
-        ? 'n1 refuses the entries of its leader from the first one on'
-        : `n1 refuses what follows entry ${index}, which it has acknowledged ${when}`;
+        ? "n1 rejects its leader's entries from the start of the log"
+        : `n1 rejects the entries after entry ${index}, which it acknowledged ${when}`;
+    const expected = 'n1 to accept entries that continue its log';
     const rule = isForgotten ? 'log-remembered' : 'log-matching';
-    const expected = 'the entries of its leader behind those that it has';
-    this.#peers.harness.judge.breach ??= new ProvedMistake(rule, expected, seen);
+    this.#peers.harness.judge.violation ??= provenViolation(expected, seen, rule);
   }
 
-  /** Tries a place halfway, and the one behind a snapshot before the snapshot itself. */
-  #stepBack(previous: number): void {
+  /** Halves `nextIndex`. The first entry after the leader's snapshot is tried before the snapshot itself. */
+  #backOff(previous: number): void {
     const half = Math.ceil(previous / 2);
-    const base = this.log.base.index;
-    this.#next = Math.max(this.matched + 1, previous > base ? Math.max(half, base + 1) : half);
+    const base = this.leader.log.base.index;
+    this.#nextIndex = Math.max(this.leader.matchIndex + 1, previous > base ? Math.max(half, base + 1) : half);
   }
 
-  /** The snapshot of the leader, for a node that lacks entries which the peers have discarded. */
-  async install(): Promise<Answer | undefined> {
-    const { installed } = this.#peers.harness.peers.follower(this.name);
+  /** Sends the leader's snapshot, if it has one. */
+  async sendSnapshot(): Promise<Answer | undefined> {
+    const { leader } = this;
+    const { installed } = this.#peers.harness.peers.follower(leader.name);
     if (installed === undefined) return undefined;
-    this.#installing ??= this.#peers.call(this.name, { ...installed, term: this.term }, answerMs);
-    const answer = await this.#installing;
+    this.#installing ??= this.#peers.call(
+      leader.name,
+      { ...installed, term: leader.term },
+      responseTimeoutMs,
+    );
+    const response = await this.#installing;
     this.#installing = undefined;
-    if (answer?.term !== this.term || answer.nextOffset !== undefined) return answer;
-    this.matched = Math.max(this.matched, installed.lastIncludedIndex);
-    this.#next = this.matched + 1;
-    return answer;
+    if (response?.term !== leader.term || response.nextOffset !== undefined) return response;
+    leader.matchIndex = Math.max(leader.matchIndex, installed.lastIncludedIndex);
+    this.#nextIndex = leader.matchIndex + 1;
+    return response;
   }
+}
 
-  #appendOf(previous: number, count: number): AppendEntries {
-    return this.log.appendOf(this.term, previous, count, this.commit);
-  }
-
-  async #beat(): Promise<void> {
-    while (!this.isOver) {
-      if (this.#peers.isConnected(this.name)) this.show().catch(inBackground);
-      await this.#peers.harness.time.wait(heartbeatMs);
-    }
-  }
+/** Sends one heartbeat unless the leader is partitioned from the node. The leader steps down if it sees a later term. */
+export async function sendHeartbeat(peers: ReplicationContext, leader: FakeLeader): Promise<void> {
+  if (!peers.isConnected(leader.name)) return;
+  const response = await leader.sendHeartbeat();
+  if (response !== undefined && response.term > leader.term) peers.stepDown(leader, response.term);
 }

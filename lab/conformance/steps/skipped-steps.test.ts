@@ -1,85 +1,86 @@
-/** Steps that need a disk fault, on a machine that cannot inject one. In virtual time. */
+/** Steps that need a disk fault, on a machine that cannot inject one. These tests run in virtual time. */
 import { expect, test } from '@jest/globals';
 import { LabError } from '../../support/lab-error.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 import { loneSimulatedNode } from '../../sim/rules.ts';
 import { withoutRoot } from '../../sim/testdata/without-root.ts';
-import { supplyFor } from './lesson.ts';
+import { withoutDiskFaults } from '../../support/check-outcome.ts';
 import { fuzz } from '../fuzz/fuzz.ts';
 import { exitCodeOfPlays, playsToJunit, renderPlay } from '../report/render-reproducer.ts';
-import { SmallTestRunner, type Opener, type Play } from './runner.ts';
+import type { CheckName } from '../harness/outcome.ts';
+import type { TestResult } from '../runner/test-result.ts';
+import { TestRunner, type TestTarget } from '../runner/test-runner.ts';
+import { stepsCase } from './steps-case.ts';
 import type { Step } from './steps.ts';
 
 const append: Step = { do: 'append', writes: 1, peers: 'all' };
 const powerCut: readonly Step[] = [append, { do: 'restart', power: true }];
 
-function opener(mutant?: string, labSyncsWrites = false): Opener {
+function targetWithoutRoot(mutant?: string, labSyncsWrites = false): TestTarget {
   const open = loneSimulatedNode({ seed: 1, mutant: mutant === undefined ? undefined : mutantNamed(mutant) });
   return { open: (settings) => open(settings).then(withoutRoot), labSyncsWrites };
 }
 
-async function play(steps: readonly Step[], nodes: Opener): Promise<Play> {
-  await using runner = new SmallTestRunner(nodes, supplyFor(steps));
-  return await runner.play({ voters: 5, snapshotEntries: 8, steps });
+async function run(steps: readonly Step[], target: TestTarget): Promise<TestResult<CheckName>> {
+  await using runner = new TestRunner(target);
+  return await runner.run(stepsCase({ voters: 5, snapshotEntries: 8, steps }));
 }
 
 test.each<[string, readonly Step[]]>([
   ['a power cut', powerCut],
   ['a stalled disk', [{ do: 'stall' }, append]],
 ])('a reproducer with %s is skipped, with the remedy in every output', async (_, steps) => {
-  const result = await play(steps, opener('never-flushes'));
-  expect(result).toMatchObject({
-    outcome: 'undecided',
-    skipped: { reason: expect.stringContaining('no root') },
-  });
-  const played = [{ file: 'a.json', play: result, ms: 1 }];
-  expect(exitCodeOfPlays(played)).toBe(3);
+  const result = await run(steps, targetWithoutRoot('never-flushes'));
+  expect(result).toMatchObject({ outcome: 'skipped', skipped: withoutDiskFaults('no root') });
+  const files = [{ file: 'a.json', play: result, ms: 1 }];
+  expect(exitCodeOfPlays(files)).toBe(3);
   expect(renderPlay(result, 1)).toContain('sudo');
-  expect(playsToJunit(played)).toMatch(/<skipped message="[^"]*sudo/);
+  expect(playsToJunit(files)).toMatch(/<skipped message="[^"]*sudo/);
 });
 
-test('it still fails a node that loses its log in a kill', async () => {
-  expect(await play(powerCut, opener('forgets-log'))).toMatchObject({ outcome: 'broken' });
+test('a node that loses its log in a kill still fails', async () => {
+  expect(await run(powerCut, targetWithoutRoot('forgets-log'))).toMatchObject({ outcome: 'failed' });
 });
 
-test('a kill replaces the power cut if the lab does the flush', async () => {
-  expect(await play(powerCut, opener(undefined, true))).toMatchObject({
-    outcome: 'kept',
+test('a kill replaces the power cut if the lab flushes for the node', async () => {
+  expect(await run(powerCut, targetWithoutRoot(undefined, true))).toMatchObject({
+    outcome: 'passed',
     examined: { kills: 1, peerMessages: expect.any(Number) },
   });
 });
 
-function runFuzz(nodes: Opener, signal: AbortSignal): ReturnType<typeof fuzz> {
-  return fuzz(nodes, { firstSeed: 1, atATime: 1, signal, interrupted: signal, record: undefined });
+function runFuzz(target: TestTarget, signal: AbortSignal): ReturnType<typeof fuzz> {
+  return fuzz(target, { firstSeed: 1, atATime: 1, signal, interrupted: signal, record: undefined });
 }
 
-test('fuzzing leaves disk faults out and says so', async () => {
+test('fuzzing omits disk faults and reports that', async () => {
   const enough = new AbortController();
-  const { open } = opener();
+  const { open } = targetWithoutRoot();
   let opened = 0;
-  // The probe, the lesson, and a cluster for each of the first seeds, whose numbers of voters differ.
-  const counting: Opener['open'] = (settings) => {
+  // One cluster checks the disks, one probes the node, and the first seeds each need one with a different
+  // number of voters.
+  const counting: TestTarget['open'] = (settings) => {
     opened += 1;
     if (opened > 5) enough.abort();
     return open(settings);
   };
-  const { plays } = await runFuzz({ open: counting }, enough.signal);
-  expect(plays).toMatchObject({
-    undecided: [],
+  const { summary } = await runFuzz({ open: counting }, enough.signal);
+  expect(summary).toMatchObject({
+    inconclusive: [],
     examined: { peerMessages: expect.any(Number) },
     skippedDiskSteps: { remedy: expect.stringContaining('root') },
   });
 });
 
-test('fuzzing that finishes no sequence is no pass', async () => {
-  const { plays } = await runFuzz(opener(), AbortSignal.abort());
-  expect(plays).toMatchObject({ held: 0, skipped: { remedy: expect.stringContaining('--for') } });
+test('fuzzing that finishes no sequence is skipped', async () => {
+  const { summary } = await runFuzz(targetWithoutRoot(), AbortSignal.abort());
+  expect(summary).toMatchObject({ passed: 0, skipped: { remedy: expect.stringContaining('--fuzz') } });
 });
 
-test('peers that cannot be simulated are a failure of the lab', async () => {
+test('a failure to start the fake peers is an error of the lab', async () => {
   const error = new LabError('environment', 'the peers cannot listen');
-  const open: Opener['open'] = async (settings) =>
-    Object.assign(await opener().open(settings), { playPeers: () => Promise.reject(error) });
-  await expect(play([append], { open })).rejects.toBe(error);
+  const open: TestTarget['open'] = async (settings) =>
+    Object.assign(await targetWithoutRoot().open(settings), { playPeers: () => Promise.reject(error) });
+  await expect(run([append], { open })).rejects.toBe(error);
   await expect(runFuzz({ open }, new AbortController().signal)).rejects.toBe(error);
 });

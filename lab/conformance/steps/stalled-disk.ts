@@ -1,16 +1,16 @@
-/** The disk of the node takes nothing for a while. Meanwhile the node can promise nothing new. */
+/** Checks that the node acknowledges no new entry and grants no new vote while its disk is stalled. */
 import type { NodeId } from '../../formats/history/history.ts';
 import { stallMsMax } from '../../formats/plan/plan.ts';
 import type { FakeLog } from '../harness/fake-log.ts';
 import type { Harness } from '../harness/harness.ts';
 import type { Position } from '../../check/invariants/term-log.ts';
-import { ProvedMistake } from './proved-mistake.ts';
+import { provenViolation } from '../harness/outcome.ts';
 
 export class StalledDisk {
   readonly #harness: Harness;
-  /** When it stalled, and a term that is later than all before. */
+  /** When the stall started, and a term that is higher than all terms before the stall. */
   #since: { readonly atMs: number; readonly term: number } | undefined;
-  /** Entries that were made since. */
+  /** The entries that were created during the stall, which the node therefore cannot have persisted. */
   #unsaved: Position[] = [];
 
   constructor(harness: Harness) {
@@ -25,31 +25,30 @@ export class StalledDisk {
     this.#since = { atMs: this.#harness.time.nowMs, term: this.#harness.peers.newTerm() };
   }
 
-  /** From now on it takes everything again. */
-  works(): void {
+  resume(): void {
     this.#since = undefined;
     this.#unsaved = [];
   }
 
-  appended(entry: Position): void {
+  onAppended(entry: Position): void {
     if (this.isStalled) this.#unsaved.push(entry);
   }
 
-  /** The node acknowledges this log up to `upTo`. */
-  acknowledges(log: FakeLog, upTo: number): void {
+  /** Called when the node acknowledges `log` up to index `upTo`. */
+  onAcknowledged(log: FakeLog, upTo: number): void {
     if (this.#unsaved.some(({ index, term }) => index <= upTo && log.termAt(index) === term))
-      this.#mustBeOnDisk('acknowledges an entry');
+      this.#mustBeOnDisk('acknowledged an entry');
   }
 
-  votes(candidate: NodeId, term: number): void {
-    if (this.#since !== undefined && term > this.#since.term) this.#mustBeOnDisk(`votes for ${candidate}`);
+  onVote(candidate: NodeId, term: number): void {
+    if (this.#since !== undefined && term > this.#since.term) this.#mustBeOnDisk(`voted for ${candidate}`);
   }
 
-  #mustBeOnDisk(says: string): void {
-    // Later it may take everything again.
+  #mustBeOnDisk(action: string): void {
+    // A stall may end by itself after `stallMsMax`.
     if (this.#since === undefined || this.#harness.time.nowMs - this.#since.atMs > stallMsMax) return;
-    const seen = `n1 ${says} while its disk takes nothing`;
-    const expected = 'nothing said before it is on disk';
-    this.#harness.judge.breach ??= new ProvedMistake('durable-before-said', expected, seen);
+    const seen = `n1 ${action} while its disk was stalled`;
+    const expected = 'no response before the state is on disk';
+    this.#harness.judge.violation ??= provenViolation(expected, seen, 'durable-before-said');
   }
 }

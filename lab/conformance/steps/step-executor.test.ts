@@ -1,4 +1,4 @@
-/** Steps played in virtual time: a wrong node shows its mistake, and a right one none, whatever the steps are. */
+/** Steps in virtual time: a mutant fails with the expected rule, and a correct node passes any sequence. */
 import { expect, test } from '@jest/globals';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { features } from '../../formats/history/features.ts';
@@ -6,15 +6,17 @@ import { mutantNamed } from '../../support/mutants.ts';
 import { loneSimulatedNode } from '../../sim/rules.ts';
 import { bugReports } from '../../sim/testdata/bug-reports/bug-reports.ts';
 import { generateSteps } from '../fuzz/generate-steps.ts';
-import type { Mistake } from '../reproducer/reproducer.ts';
-import { SmallTestRunner, type Play } from './runner.ts';
+import type { CheckName } from '../harness/outcome.ts';
+import { replayOn } from '../reproducer/replay.ts';
+import type { TestResult } from '../runner/test-result.ts';
+import { TestRunner } from '../runner/test-runner.ts';
+import { stepsCase } from './steps-case.ts';
 import type { Step } from './steps.ts';
-import { supplyFor } from './lesson.ts';
 
 const all = ['n2', 'n3', 'n4', 'n5'];
 const write = (peers: 'all' | 'most' | 'one' | 'none', writes = 1): Step => ({ do: 'append', writes, peers });
 
-const mistakes: readonly [mutant: string, mistake: Mistake, steps: readonly Step[]][] = [
+const bugs: readonly [mutant: string, rule: CheckName, steps: readonly Step[]][] = [
   ['votes-for-any-log', 'votes-for-newer-logs', [write('most'), { do: 'ask', peer: 'n5' }]],
   [
     'votes-twice',
@@ -46,7 +48,7 @@ const mistakes: readonly [mutant: string, mistake: Mistake, steps: readonly Step
   [
     'stale-reads',
     'answers',
-    // Of four voters the others need all three.
+    // With four voters, a quorum without the node needs all three peers.
     [
       { do: 'members', voters: ['n1', 'n2', 'n3', 'n5'], learners: ['n4'] },
       { do: 'elect', by: ['n3', 'n5'] },
@@ -115,7 +117,7 @@ const mistakes: readonly [mutant: string, mistake: Mistake, steps: readonly Step
   [
     'installs-without-restoring',
     'answers',
-    // The snapshot remembers requests, which must not be those of this test.
+    // The snapshot contains client sessions, which must not collide with those of the steps.
     [{ do: 'behind' }, { do: 'elect', by: ['n2', 'n3'] }, { do: 'write', key: 'x' }],
   ],
   ['installs-old-snapshots', 'runs-on', [{ do: 'behind' }, write('all', 2), { do: 'install' }]],
@@ -161,56 +163,58 @@ const mistakes: readonly [mutant: string, mistake: Mistake, steps: readonly Step
   ],
 ];
 
-async function play(steps: readonly Step[], mutant?: string): Promise<Play> {
+const scenarioOf = (steps: readonly Step[]) => ({ voters: 5, snapshotEntries: 8, steps });
+
+async function run(steps: readonly Step[], mutant?: string): Promise<TestResult<CheckName>> {
   const parts = mutant === undefined ? {} : (bugReports[mutant] ?? mutantNamed(mutant));
   const node = { seed: 1, mutant: mutant === undefined ? undefined : { ...parts, name: mutant } };
-  await using runner = new SmallTestRunner({ open: loneSimulatedNode(node) }, supplyFor(steps));
-  return await runner.play({ voters: 5, snapshotEntries: 8, steps });
+  await using runner = new TestRunner({ open: loneSimulatedNode(node) });
+  return await runner.run(stepsCase(scenarioOf(steps)), { confirms: false });
 }
 
-test.each(mistakes)('%s shows that it breaks %s', async (mutant, mistake, steps) => {
-  expect(await play(steps, mutant)).toMatchObject({ outcome: 'broken', mistake });
-  expect(await play(steps)).toMatchObject({ outcome: 'kept' });
+test.each(bugs)('%s violates %s', async (mutant, rule, steps) => {
+  expect(await run(steps, mutant)).toMatchObject({ outcome: 'failed', rule });
+  expect(await run(steps)).toMatchObject({ outcome: 'passed' });
 });
 
-test('what was said ends with the wrong answer', async () => {
-  const [, , steps] = mistakes.find(([mutant]) => mutant === 'stale-reads') ?? [];
-  const { conversation } = await play(steps ?? [], 'stale-reads');
-  const requests = conversation.filter(({ from }) => from === 'client').map(({ says }) => says);
+test('the transcript ends with the stale read', async () => {
+  const [, , steps] = bugs.find(([mutant]) => mutant === 'stale-reads') ?? [];
+  const { transcript } = await run(steps ?? [], 'stale-reads');
+  const requests = transcript.filter(({ from }) => from === 'client').map(({ says }) => says);
   expect(requests).toEqual(['GET x']);
 });
 
-test.each(Array.from({ length: 12 }, (_, at) => at + 1))(
-  'a right node passes the steps of seed %i',
+test.each(Array.from({ length: 12 }, (_, index) => index + 1))(
+  'a correct node passes the generated steps of seed %i',
   async (seed) => {
-    expect(await play(generateSteps(seed, features))).toMatchObject({ outcome: 'kept' });
+    expect(await run(generateSteps(seed, features))).toMatchObject({ outcome: 'passed' });
   },
 );
 
 const seedsMax = 100;
 
-test('drawn steps find a leader that answers reads from memory', async () => {
+test('generated steps catch a leader that serves stale reads', async () => {
   const open = loneSimulatedNode({ seed: 1, mutant: mutantNamed('stale-reads') });
-  await using runner = new SmallTestRunner({ open }, { pairs: 40, requests: 40 });
-  let found: Play | undefined;
-  for (let seed = 1; seed <= seedsMax && found?.outcome !== 'broken'; seed += 1)
-    found = await runner.play({ voters: 5, snapshotEntries: 8, steps: generateSteps(seed, features) });
-  expect(found).toMatchObject({ outcome: 'broken', mistake: 'answers' });
+  await using runner = new TestRunner({ open });
+  let result: TestResult<CheckName> | undefined;
+  for (let seed = 1; seed <= seedsMax && result?.outcome !== 'failed'; seed += 1)
+    result = await runner.run(
+      stepsCase(scenarioOf(generateSteps(seed, features)), { pairs: 40, requests: 40 }),
+    );
+  expect(result).toMatchObject({ outcome: 'failed', rule: 'answers' });
 });
 
-test('a step for which the node has no feature is refused', async () => {
-  const open = loneSimulatedNode({ seed: 1 });
-  const steps: readonly Step[] = [
+test('a step that needs a missing feature is skipped by the runner, and is a usage error in a replay', async () => {
+  const open = loneSimulatedNode({ seed: 1, wrapCluster: withoutIdempotency });
+  const scenario = scenarioOf([
     { do: 'write', key: 'x' },
     { do: 'retry', back: 0 },
-  ];
-  await using runner = new SmallTestRunner(
-    { open: async (settings) => withoutIdempotency(await open(settings)) },
-    supplyFor(steps),
-  );
-  await expect(runner.play({ voters: 3, snapshotEntries: 8, steps })).rejects.toMatchObject({
+  ]);
+  await using runner = new TestRunner({ open });
+  expect(await runner.run(stepsCase(scenario))).toMatchObject({ outcome: 'skipped', skipCause: 'node' });
+  await expect(replayOn({ open }, scenario)).rejects.toMatchObject({
     code: 'usage',
-    message: expect.stringContaining('step 2 ("retry") needs the feature "idempotency"'),
+    message: expect.stringMatching(/\b2\b.*"retry".*idempotency/),
   });
 });
 
@@ -218,8 +222,8 @@ function withoutIdempotency(cluster: Cluster): Cluster {
   const endpoint = cluster.endpoint.bind(cluster);
   cluster.endpoint = (node, entrance) => ({
     async send(request) {
-      const answer = await endpoint(node, entrance).send(request);
-      return { ...answer, body: answer.body.replace('"idempotency",', '') };
+      const response = await endpoint(node, entrance).send(request);
+      return { ...response, body: response.body.replace('"idempotency",', '') };
     },
   });
   return cluster;

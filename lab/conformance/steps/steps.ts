@@ -1,44 +1,57 @@
 /**
- * The steps of a small test (docs/reproducer-format.md). A step says what happens to one node by its meaning, without
- * terms, indices, commands or times, so that it fits any node. `player.ts` carries the steps out.
+ * The steps of a reproducer (docs/reproducer-format.md). A step describes an input to one node without terms,
+ * indices, commands or times, so that it fits any implementation. `step-executor.ts` executes them.
  */
 import * as z from 'zod';
 import type { Feature } from '../../formats/history/features.ts';
 
-/** The node is n1. The lab plays the others. */
+/** The node under test is n1. All other nodes are fake peers. */
 const peer = z.string().regex(/^n[2-9]$/, 'a peer is n2, n3, …');
 const peers = z.array(peer);
 const members = z.array(z.string().regex(/^n[1-6]$/, 'a member is n1, n2, … or n6'));
 const key = z.enum(['x', 'y']);
-/** More than a snapshot takes, so that a step can cause one. */
+/** More than `snapshotEntries` of generated scenarios, so that a single step can trigger a snapshot. */
 const writesMax = 12;
 const few = z.int().min(0).max(writesMax);
 const holders = z.enum(['all', 'most', 'one', 'none']);
 const yes = z.literal(true).optional();
-/** The field `open`: the next step begins before this one is answered. */
+/** If true, the next step starts without waiting for this one to complete. */
 const open = yes;
 
 export const stepSchema = z.discriminatedUnion('do', [
-  /** Only as the first step: the others have a snapshot in the place of their first entries, and the node has nothing. */
+  /** The peers start with a snapshot, while the node's log is empty. Allowed only as the first step. */
   z.strictObject({ do: z.literal('behind') }),
-  /** A peer asks the node for its vote: in a new term, in that of the last such request, or in the one before. */
+  /**
+   * A peer requests the node's vote: in a new term, in the `same` term as the last request, or in the `old`
+   * term before it.
+   */
   z.strictObject({ do: z.literal('ask'), peer, term: z.enum(['same', 'old']).optional() }),
   /**
-   * The other peers elect this one, or another one if its log is not good enough: in a new term, or in the one in
-   * which it has voted for itself already.
+   * The peers elect `peer`, or another peer if its log is outdated. They use a new term, or the `same` term
+   * in which the peer is already a candidate.
    */
   z.strictObject({ do: z.literal('lead'), peer, term: z.literal('same').optional() }),
-  /** The leading peer gets writes, and sends the node everything that it lacks. So many of the others get them, too. */
+  /**
+   * The fake leader appends writes and brings the node up to date. `peers` is how many other peers receive
+   * them.
+   */
   z.strictObject({ do: z.literal('append'), writes: few, peers: holders }),
-  /** An append of the leading peer arrives again: `count` entries, of which the first is `back` entries before the end. */
+  /**
+   * The fake leader resends `count` entries, starting `back` entries before the end of what the node has
+   * acknowledged.
+   */
   z.strictObject({ do: z.literal('repeat'), back: few, count: few }),
-  /** From now on leading peers send much that the node has, and each append arrives once more after the next one. */
+  /**
+   * From now on, fake leaders resend entries that the node has, and each append is delivered again after the
+   * next one.
+   */
   z.strictObject({ do: z.literal('echo') }),
-  /** An append of the leader before arrives only now. */
+  /** A delayed append from the previous fake leader arrives. */
   z.strictObject({ do: z.literal('late') }),
   /**
-   * The node calls an election. Some vote for it, some for themselves, and the others hear nothing. The answers of
-   * those under `late`, also to a pre-vote, arrive only when the node asks for votes the next time.
+   * The node starts an election. The peers in `by` vote for it, those in `against` for themselves, and the
+   * rest receive nothing. Responses from `late`, including pre-votes, are delayed until the node's next
+   * election.
    */
   z.strictObject({
     do: z.literal('elect'),
@@ -47,8 +60,8 @@ export const stepSchema = z.discriminatedUnion('do', [
     late: peers.optional(),
   }),
   /**
-   * The leader, which may be the node, changes the configuration to this one. With `half` a peer leads, and the change
-   * stops in its joint configuration. A peer that leads sends it to so many of the others.
+   * The current leader, which may be the node, changes the membership. With `half`, a fake leader stops in
+   * the joint configuration. `peers` is how many other peers receive the entry of a fake leader.
    */
   z
     .strictObject({
@@ -60,12 +73,12 @@ export const stepSchema = z.discriminatedUnion('do', [
     })
     .refine(
       ({ voters, learners = [] }) => !learners.some((node) => voters.includes(node)),
-      'no node is voter and learner at once',
+      'a node cannot be both a voter and a learner',
     ),
   /**
-   * From now on only these are connected with the node. Some others answer its heartbeats, and get no entries. And it
-   * hears some that do not hear it. The answers of those under `late` to its entries arrive only with the next such
-   * step.
+   * Connects the node to the peers in `to` only. Peers in `beats` still receive its heartbeats, but no
+   * entries. Peers in the field `hears` can send to the node, but not receive. Responses to entries from
+   * `late` are delayed until the next `connect`.
    */
   z.strictObject({
     do: z.literal('connect'),
@@ -76,33 +89,48 @@ export const stepSchema = z.discriminatedUnion('do', [
     open,
   }),
   z.strictObject({ do: z.literal('write'), key, client: z.literal(2).optional(), large: yes, open }),
-  /** The last write of a client comes again as the same request, or the one before it. */
+  /**
+   * A client retries the last write, or with `back: 1` the write before it, under the same idempotency key.
+   */
   z.strictObject({ do: z.literal('retry'), back: z.union([z.literal(0), z.literal(1)]), open }),
   z.strictObject({ do: z.literal('read'), key, open }),
-  /** A client writes if the register holds what was last written to it at the node. */
+  /** A client sends a compare-and-set that expects the value that was last written at the node. */
   z.strictObject({ do: z.literal('swap'), key, open }),
-  /** The node is asked to hand over to this peer, which takes over as soon as the node tells it to, unless it `fails`. */
+  /**
+   * The node is told to transfer leadership to `peer`, which takes over on TimeoutNow unless the transfer
+   * `fails`.
+   */
   z.strictObject({ do: z.literal('transfer'), peer, fails: yes, open }),
-  /** The node hears nobody for longer than an election time-out. */
+  /** The fake leader stops, and more than an election timeout passes. */
   z.strictObject({ do: z.literal('wait') }),
-  /** The node is killed, or loses its power, and is started again. */
+  /** The node is killed, or loses `power`, and is restarted. */
   z.strictObject({ do: z.literal('restart'), power: yes }),
-  /** The disk of the node takes nothing until it works again, or the node is started again. */
+  /** The node's disk blocks all writes until the step `works` or a restart. */
   z.strictObject({ do: z.literal('stall') }),
   z.strictObject({ do: z.literal('works') }),
-  /** The process of the node stands still while others lead, get writes and ask it. It goes on with any other step. */
+  /**
+   * The node's process is paused. It stays paused during `lead`, `append` and client requests. Any other step
+   * resumes it.
+   */
   z.strictObject({ do: z.literal('sleep') }),
   z.strictObject({ do: z.literal('snapshot') }),
-  /** The leading peer sends the node its snapshot, whatever the node has. */
+  /** The fake leader sends its snapshot, whether or not the node needs it. */
   z.strictObject({ do: z.literal('install') }),
-  /** Only alone: the node is asked this question of `raft-lab rules`. */
+  /** Runs the named test case of `raft-lab rules`. Allowed only as the sole step. */
   z.strictObject({ do: z.literal('question'), name: z.string() }),
 ]);
 
 export type Step = z.infer<typeof stepSchema>;
 export type StepOf<Name extends Step['do']> = Extract<Step, { do: Name }>;
-/** How many of the other peers get the entries of a leader. */
+/** How many of the other peers receive the entries of a fake leader. */
 export type Receivers = z.infer<typeof holders>;
+
+/** A sequence of steps, and the cluster in which it runs. */
+export interface Scenario {
+  readonly voters: number;
+  readonly snapshotEntries: number;
+  readonly steps: readonly Step[];
+}
 
 const needs: Partial<Record<Step['do'], Feature>> = {
   behind: 'snapshot',
@@ -113,13 +141,13 @@ const needs: Partial<Record<Step['do'], Feature>> = {
   transfer: 'transfer',
 };
 
-/** The feature that a node needs for this step, if it is none of `features`. */
+/** Returns the feature that the step requires, unless it is among `features`. */
 export function missingFeature(step: Step, features: Iterable<string>): Feature | undefined {
   const feature = step.do === 'members' && step.half === true ? 'joint' : needs[step.do];
   return feature === undefined || [...features].includes(feature) ? undefined : feature;
 }
 
-/** Whether the disk of the node has to stall, or to lose what was not flushed. */
+/** Returns whether the steps stall the node's disk or cut its power. */
 export function needsPowerCuts(steps: readonly Step[]): boolean {
   return steps.some((step) => step.do === 'stall' || (step.do === 'restart' && step.power === true));
 }

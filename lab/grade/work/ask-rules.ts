@@ -1,6 +1,10 @@
-/** Asks a submission the rules of Raft, each of which is a check like the doctor's. */
+/**
+ * Runs conformance test cases against a submission, and converts their results to the check results of a
+ * grading job.
+ */
 import { describeSkip } from '../../support/check-outcome.ts';
-import type { CaseResult, CaseReport } from '../../conformance/runner/run-case.ts';
+import { describeInconclusive } from '../../conformance/harness/outcome.ts';
+import type { PassedOrSkipped, TestResult } from '../../conformance/runner/test-result.ts';
 import { NodeNotTestable } from '../../conformance/runner/learn-from.ts';
 import { testNode } from '../../conformance/runner/test-node.ts';
 import { questions } from '../../conformance/cases/all-cases.ts';
@@ -12,8 +16,8 @@ import type { CheckResult, JobOutcome } from './job.ts';
 import { gradedClusterOptions, type NodeUnderTest } from './node-under-test.ts';
 
 /**
- * Resolves with undefined when it was told to stop.
- * @param names of questions
+ * Resolves with undefined if `signal` was aborted.
+ * @param names the names of the test cases
  */
 export async function askRules(
   node: NodeUnderTest,
@@ -25,66 +29,62 @@ export async function askRules(
   const { readyTimeoutMs } = gradedClusterOptions(widening);
   const checks: CheckResult[] = [];
   try {
-    for await (const answer of testNode(node, { questions: chosen, signal, readyTimeoutMs }))
-      checks.push(resultOf(answer));
+    for await (const result of testNode(node, { cases: chosen, signal, readyTimeoutMs }))
+      checks.push(toCheckResult(result));
   } catch (error) {
     if (!(error instanceof NodeNotTestable)) throw error;
     const text = renderNotTestable(error);
     const left = chosen.filter(({ name }) => !checks.some(({ check }) => check === name));
-    checks.push(...left.map((question) => notTried(question, causeOf(error), text)));
+    checks.push(...left.map((testCase) => notTried(testCase, causeOf(error), text)));
   }
-  // In the order of the questions: a cause comes before its consequences.
-  const place = ({ check }: CheckResult): number => chosen.findIndex(({ name }) => name === check);
-  checks.sort((one, other) => place(one) - place(other));
+  // Restore the order of the suite, which puts causes before their consequences.
+  const position = ({ check }: CheckResult): number => chosen.findIndex(({ name }) => name === check);
+  checks.sort((a, b) => position(a) - position(b));
   return signal.aborted ? undefined : { verdict: 'examined', checks, features: [] };
 }
 
-function resultOf(answer: CaseReport): CheckResult {
-  const { question, outcome } = answer;
+function toCheckResult(result: TestResult): CheckResult {
+  const { testCase, outcome } = result;
   switch (outcome) {
-    case 'kept':
-    case 'not-asked':
-      return withoutViolation(question, answer);
-    case 'broken': {
-      const { rule, expected, seen, conversation, ownResult } = answer;
-      // The violation is of another rule, for which another item has the points.
-      if (ownResult !== undefined) return withoutViolation(question, ownResult, seen);
-      // A second scenario found no harm in a cluster of nodes like this one.
-      if (question.isAdvice === true)
-        return { ...aboutOf(question), outcome: 'pass', text: seen, examined: { hints: 1 } };
+    case 'passed':
+    case 'skipped':
+      return withoutViolation(testCase, result);
+    case 'failed': {
+      const { rule, expected, seen, transcript, ownResult } = result;
+      // The violation is of another rule, whose points belong to another rubric item.
+      if (ownResult !== undefined) return withoutViolation(testCase, ownResult, seen);
+      // `doesHarm` found that a cluster of such nodes would be safe.
+      if (testCase.isAdvice === true)
+        return { ...aboutOf(testCase), outcome: 'pass', text: seen, examined: { hints: 1 } };
       const lines = [
         describeRule(rule),
         `expected  ${expected}`,
         `seen      ${seen}`,
-        ...renderConversation(conversation),
+        ...renderConversation(transcript),
       ];
-      return { ...aboutOf(question), section: rule, outcome: 'fail', seen, text: lines.join('\n') };
+      return { ...aboutOf(testCase), section: rule, outcome: 'fail', seen, text: lines.join('\n') };
     }
-    case 'not-set-up':
-      return notTried(
-        question,
-        causeOf(answer),
-        `The situation did not come about: ${answer.step}; ${answer.seen}`,
-      );
+    case 'inconclusive':
+      return notTried(testCase, causeOf(result), `Inconclusive: ${describeInconclusive(result)}`);
   }
 }
 
-function withoutViolation(question: TestCase, result: CaseResult, text = ''): CheckResult {
-  if (result.outcome === 'kept')
-    return { ...aboutOf(question), outcome: 'pass', text, examined: result.examined };
+function withoutViolation(testCase: TestCase, result: PassedOrSkipped, text = ''): CheckResult {
+  if (result.outcome === 'passed')
+    return { ...aboutOf(testCase), outcome: 'pass', text, examined: result.examined };
   const { skipped, skipCause } = result;
-  if (skipCause === 'node') return notTried(question, 'feature', `Not asked: ${skipped.reason}`);
+  if (skipCause === 'node') return notTried(testCase, 'feature', `Skipped: ${skipped.reason}`);
   const lacks = skipCause === 'disk-faults' ? { lacks: skipCause } : {};
-  return { ...notTried(question, skipCause, describeSkip(skipped)), skipped: { ...skipped, ...lacks } };
+  return { ...notTried(testCase, skipCause, describeSkip(skipped)), skipped: { ...skipped, ...lacks } };
 }
 
-/** A busy machine costs nobody points. */
-function causeOf({ wasBusy }: { readonly wasBusy: boolean }): string {
-  return wasBusy ? 'lab' : 'earlier-failure';
+/** An overloaded machine must not cost the student points. */
+function causeOf({ wasOverloaded }: { readonly wasOverloaded: boolean }): string {
+  return wasOverloaded ? 'lab' : 'earlier-failure';
 }
 
-function notTried(question: TestCase, cause: string, text: string): CheckResult {
-  return { ...aboutOf(question), outcome: 'not-tried', cause, text };
+function notTried(testCase: TestCase, cause: string, text: string): CheckResult {
+  return { ...aboutOf(testCase), outcome: 'not-tried', cause, text };
 }
 
 function aboutOf({ name, rule, says }: TestCase): Pick<CheckResult, 'check' | 'section' | 'says'> {

@@ -2,11 +2,10 @@
  * Probes whether this machine can inject power cuts and disk faults. Being root is not enough, because root
  * in a container often cannot mount.
  */
-import { withoutDiskFaults, type Skip } from '../../support/check-outcome.ts';
+import type { Skip } from '../../support/check-outcome.ts';
 import { LabError } from '../../support/lab-error.ts';
-import { IdleClusters } from '../../conformance/runner/cluster-pool.ts';
+import { TestRunner } from '../../conformance/runner/test-runner.ts';
 import { LoneNodes, type LoneNode } from '../../conformance/runner/lone-nodes.ts';
-import { usualSettings } from '../../conformance/harness/settings.ts';
 import { gradedNode } from './node-under-test.ts';
 import type { ClusterWish } from './task.ts';
 
@@ -16,11 +15,8 @@ import type { ClusterWish } from './task.ts';
  */
 export async function probeDisks(node: LoneNode): Promise<Skip | undefined> {
   await using nodes = await LoneNodes.prepare(node);
-  await using clusters = new IdleClusters((settings) => nodes.open(settings));
-  const cause = await clusters.use({ ...usualSettings, powerCuts: true }, ({ steadyPower }) =>
-    Promise.resolve(steadyPower),
-  );
-  return cause === undefined ? undefined : withoutDiskFaults(cause);
+  await using runner = new TestRunner(nodes);
+  return await runner.probeDisks();
 }
 
 /**

@@ -1,4 +1,4 @@
-/** Which mutants the rules find when each of them is asked all, in virtual time. */
+/** Measures which mutants the conformance suite catches, in virtual time, and writes docs/rules-power.md. */
 import type { NamedMutant } from '../../support/mutants.ts';
 import { cards } from '../../formats/plan/cards.ts';
 import { failedCases } from '../../conformance/runner/suite-result.ts';
@@ -17,28 +17,30 @@ import { mutantsOf, sayOf, type ManyRuns } from './workers.ts';
 
 const seed = 1;
 
-/** Why the rules do not find a mutant that somebody else can: by its name. */
-const beyondRules: Readonly<Record<string, string>> = {
+/** Why the suite misses a mutant that violates a safety rule, by the mutant's name. */
+const missedAndUnsafe: Readonly<Record<string, string>> = {
   'applies-before-restoring':
-    'the snapshot and the entries have to be due in the same moment, which no message decides',
+    'the snapshot and the entries must become ready to apply at the same moment, which no message can force',
   'commits-across-terms':
-    'it has to lose an entry with its power, lead again, and be asked for a read by the one follower that kept the entry',
+    'it must lose an entry in a power cut, be elected again, and get a read index request from the only follower that has the entry',
   'counts-its-vote-early':
-    'it asks for votes only when its own is on disk, so that its peers see no difference',
-  'demotes-at-once': 'the old half of a joint configuration counts a learner all the same, as Raft wants it',
-  'keeps-torn-writes': 'a power cut has to leave a part of a write that reads like whole entries',
-  'saves-entries-before-term': 'the power has to fail between two writes that follow each other at once',
-  'trusts-torn-snapshots': 'the power has to fail between two writes that follow each other at once',
+    'it requests votes only after its own vote is on disk, so its peers see no difference',
+  'the old voters of a joint configuration still count the demoted node, as Raft requires':
+    'the old half of a joint configuration counts a learner all the same, as Raft wants it',
+  'a power cut must leave a partial write that parses as whole entries':
+    'a power cut has to leave a part of a write that reads like whole entries',
+  'saves-entries-before-term': 'the power must fail between two consecutive writes',
+  'trusts-torn-snapshots': 'the power must fail between two consecutive writes',
 };
 
-/** The same of mutants that break no rule of safety. */
-const beyondRulesAndSafe: Readonly<Record<string, string>> = {
-  'empty-is-null': 'that is a mistake of the registers, which `raft-lab doctor` finds',
-  'ignores-who-came-back': 'the others elect a leader without its vote',
+/** The same for mutants that violate no safety rule. */
+const missedButSafe: Readonly<Record<string, string>> = {
+  'empty-is-null': 'the bug is in the registers, and `raft-lab doctor` finds it',
+  'ignores-who-came-back': 'the other nodes elect a leader without its vote',
 };
 
-/** Without them a cluster stands still, or is disturbed; no answer of it is wrong. */
-const rulesOfProgress: readonly RaftRuleName[] = [
+/** The liveness rules. Violating one stalls or disrupts a cluster, but causes no incorrect response. */
+const livenessRules: readonly RaftRuleName[] = [
   'voters-campaign',
   'time-outs-drawn',
   'votes-answered',
@@ -61,94 +63,94 @@ const rulesOfProgress: readonly RaftRuleName[] = [
   'transfer-to-whole-log',
 ];
 
-type Row = Awaited<ReturnType<typeof askMutant>>;
+type Row = Awaited<ReturnType<typeof testMutant>>;
 
-/** Returns the page of the findings; undefined if it was interrupted. */
+/** Returns the Markdown page, or undefined if the run was interrupted. */
 export async function rulesPower(runs: ManyRuns): Promise<string | undefined> {
   const rows: Row[] = [];
   for (const mutant of mutantsOf(runs)) {
     if (runs.signal.aborted) return undefined;
-    const row = await askMutant(mutant);
+    const row = await testMutant(mutant);
     rows.push(row);
-    const [first] = row.broken;
-    sayOf(runs, mutant.name, first === undefined ? 'not found' : `${first.rule} (${first.question.name})`);
+    const [first] = row.failures;
+    sayOf(runs, mutant.name, first === undefined ? 'not found' : `${first.rule} (${first.testCase.name})`);
   }
   return pageOf(rows);
 }
 
-async function askMutant(mutant: NamedMutant) {
-  const answers = await runCasesInVirtualTime({ seed, mutant });
-  const broken = [];
-  for (const { question, rule } of failedCases(answers)) {
-    // A mistake that shows by luck does not show again when the question is asked alone.
-    const again = await runCasesInVirtualTime({ seed, mutant, questions: [question] });
-    if (failedCases(again).length > 0) broken.push({ question, rule });
+async function testMutant(mutant: NamedMutant) {
+  const results = await runCasesInVirtualTime({ seed, mutant });
+  const failures = [];
+  for (const { testCase, rule } of failedCases(results)) {
+    // Rerun the test case alone, so that a failure that happened by chance is not counted.
+    const again = await runCasesInVirtualTime({ seed, mutant, cases: [testCase] });
+    if (failedCases(again).length > 0) failures.push({ testCase, rule });
   }
   return {
     mutant,
-    /** The broken rules, in the order of the questions. */
-    broken,
-    /** Questions whose advice it does not follow. */
-    hints: answers.flatMap(({ outcome, question }) =>
-      outcome === 'broken' && question.isAdvice === true ? question.name : [],
+    /** The violated rules, in the order of the suite. */
+    failures,
+    /** The test cases that gave a hint. */
+    hints: results.flatMap(({ outcome, testCase }) =>
+      outcome === 'failed' && testCase.isAdvice === true ? testCase.name : [],
     ),
   };
 }
 
 function pageOf(rows: readonly Row[]): string {
-  const found = rows.filter(({ broken }) => broken.length > 0);
-  const missed = rows.filter(({ broken }) => broken.length === 0);
-  const unsafe = found.filter(({ broken }) => broken.some(({ rule }) => !rulesOfProgress.includes(rule)));
+  const found = rows.filter(({ failures }) => failures.length > 0);
+  const missed = rows.filter(({ failures }) => failures.length === 0);
+  const unsafe = found.filter(({ failures }) => failures.some(({ rule }) => !livenessRules.includes(rule)));
   const unsafeAndMissed = missed.filter(
-    ({ mutant: { name } }) => !(name in unseenBy || name in beyondRulesAndSafe),
+    ({ mutant: { name } }) => !(name in unseenBy || name in missedButSafe),
   );
-  const right = found.filter(namesItsRule);
+  const attributed = found.filter(namesItsRule);
   return markdownPage(
-    '# The power of the rules',
+    '# Detection power of the conformance tests',
     [
-      `[Every rule, asked](rules.md), finds ${found.length} of ${rows.length} [mutants](mutants.md): ${percent(unsafe.length, unsafe.length + unsafeAndMissed.length)} of those`,
-      `that break a rule of safety. For ${percent(right.length, found.length)} the first rule that is named is the right one: its place in the paper, or that of the question, is the source of the mutant.`,
-      '`make rules-power` asks each of them all questions in virtual time, and writes this page.',
+      `The [conformance tests](rules.md) find ${found.length} of ${rows.length} [mutants](mutants.md), and ${percent(unsafe.length, unsafe.length + unsafeAndMissed.length)} of those`,
+      `that violate a safety rule. For ${percent(attributed.length, found.length)} of the mutants found, the first reported rule is the correct one: the rule or its test case cites the same section as the mutant.`,
+      '`make rules-power` runs all test cases against every mutant in virtual time, and writes this page.',
     ],
     markdownTable(
-      ['mutant', 'what it does', 'the first rule that is named', '', 'by', 'others'],
+      ['mutant', 'what it does', 'first reported rule', '', 'test case', 'others'],
       found.map((row) => [
         `\`${row.mutant.name}\``,
         row.mutant.does,
-        row.broken[0] && describeRule(row.broken[0].rule),
+        row.failures[0] && describeRule(row.failures[0].rule),
         namesItsRule(row) ? '✓' : '✗',
-        row.broken[0]?.question.name,
-        row.broken.length - 1,
+        row.failures[0]?.testCase.name,
+        row.failures.length - 1,
       ]),
     ),
-    '“Others” are further questions that the mutant fails.',
+    '“Others” is the number of further test cases that the mutant fails.',
     '## Not found',
     markdownTable(
       ['mutant', 'what it does', 'why'],
       missed.map(({ mutant: { name, does }, hints }) => [
         `\`${name}\``,
         does,
-        `${unseenBy[name] ?? beyondRules[name] ?? beyondRulesAndSafe[name] ?? 'not known'}${hints.length > 0 ? `; a hint says so: ${hints.join(', ')}` : ''}`,
+        `${unseenBy[name] ?? missedAndUnsafe[name] ?? missedButSafe[name] ?? 'unknown'}${hints.length > 0 ? `; reported as a hint by: ${hints.join(', ')}` : ''}`,
       ]),
     ),
     ...reportsTable(),
   );
 }
 
-/** Every mistake that a question finds, or a rule that is judged in all of them, with those who made it. */
+/** Lists the public bug reports for each test case, and for each invariant that all test cases check. */
 function reportsTable(): readonly Block[] {
-  const judged = raftRuleNames.map((name) => ({ name, ...raftRules[name] }));
-  const reported = [...questions, ...judged].flatMap(({ name, says, reports = [] }) =>
+  const invariants = raftRuleNames.map((name) => ({ name, ...raftRules[name] }));
+  const reported = [...questions, ...invariants].flatMap(({ name, says, reports = [] }) =>
     reports.length > 0 ? [[name, says, reportsInMarkdown(reports)]] : [],
   );
   const combinations = new Map(
     cards.flatMap(({ combination }) => (combination ? [[combination.name, combination.reports]] : [])),
   );
   return [
-    '## Made by others',
-    `Public reports of the mistakes that the questions look for. ${questions.filter(({ reports }) => reports === undefined).length} of ${questions.length} questions have none.`,
-    markdownTable(['question or rule', 'what a right node does', 'reports'], reported),
-    'The same for the combinations of faults in a default run.',
+    '## Bugs in other implementations',
+    `Public reports of the bugs that the test cases detect. ${questions.filter(({ reports }) => reports === undefined).length} of ${questions.length} test cases have none.`,
+    markdownTable(['test case or rule', 'correct behaviour', 'reports'], reported),
+    'Public reports of bugs that the fault combinations of a default run target.',
     markdownTable(
       ['faults', 'reports'],
       [...combinations].map(([name, reports]) => [name, reportsInMarkdown(reports)]),
@@ -156,14 +158,14 @@ function reportsTable(): readonly Block[] {
   ];
 }
 
-/** Whether the first rule has the same source as the mutant. */
-function namesItsRule({ mutant, broken: [first] }: Row): boolean {
+/** Returns whether the first reported rule cites the same section as the mutant. */
+function namesItsRule({ mutant, failures: [first] }: Row): boolean {
   if (first === undefined) return false;
-  const places = `${raftRules[first.rule].source}, ${first.question.source}`.split(betweenSources);
-  return places.some((place) => mutant.source.includes(place));
+  const sources = `${raftRules[first.rule].source}, ${first.testCase.source}`.split(betweenSources);
+  return sources.some((source) => mutant.source.includes(source));
 }
 
-/** "Raft, figure 2" is one place. */
+/** Splits a list of citations. "Raft, figure 2" is a single citation. */
 const betweenSources = /(?<!^Raft|, Raft), /;
 
 function percent(some: number, all: number): string {

@@ -1,0 +1,137 @@
+/** Runs a test case once, in a fresh harness, and turns whatever it throws into a result. */
+import { ViolationError } from '../../check/invariants/violation.ts';
+import { Untranslatable } from '../../cluster/protocols/wire.ts';
+import { loadCouldExplain, type Attempt } from '../../support/overload.ts';
+import { compareWithLog, mayContradictLog } from '../harness/compare-with-log.ts';
+import { Harness, type HarnessOptions } from '../harness/harness.ts';
+import {
+  ignoreNoResponse,
+  ignoreTestEnd,
+  isNoResponse,
+  notApplicable,
+  Inconclusive,
+  raftRuleOf,
+  Skipped,
+  type CheckName,
+} from '../harness/outcome.ts';
+import { realNode } from '../harness/settings.ts';
+import type { TestCase } from '../harness/test-case.ts';
+import { interruptedResult, type PassedOrSkipped, type TestOutcome, type TestResult } from './test-result.ts';
+
+export async function runOnce<Rule extends CheckName>(
+  testCase: TestCase<Rule>,
+  options: HarnessOptions,
+): Promise<Attempt<TestResult<Rule>>> {
+  const isAborted = (): boolean => options.signal?.aborted === true;
+  const interrupted = { result: interruptedResult(testCase), timingFailures: [] };
+  if (isAborted()) return interrupted;
+  await using harness = new Harness(options);
+  const outcome = await outcomeOf(testCase, harness).catch((error: unknown) => {
+    if (!isAborted()) throw error;
+  });
+  // After an abort the fake peers stop responding, so the outcome shows nothing about the node.
+  if (outcome === undefined || isAborted()) return interrupted;
+  const { time, judge } = harness;
+  const dependsOnOrder = outcome.outcome === 'failed' && !outcome.isTimingIndependent;
+  return {
+    result: { testCase, ms: Math.round(time.nowMs), transcript: judge.transcript.lines, ...outcome },
+    timingFailures: dependsOnOrder ? [{ kind: 'ordering', load: time.load() }] : [],
+  };
+}
+
+async function outcomeOf<Rule extends CheckName>(
+  testCase: TestCase<Rule>,
+  harness: Harness,
+): Promise<TestOutcome<Rule>> {
+  const hasFinalChecks = testCase.hasOwnFinalChecks !== true;
+  let ownResult: PassedOrSkipped | undefined;
+  try {
+    await harness.start();
+    await testCase.run(harness);
+    harness.judge.throwIfViolated();
+    ownResult = outcomeFromEvidence(harness);
+    if (hasFinalChecks) await runFinalChecks(harness);
+    return outcomeFromEvidence(harness);
+  } catch (error) {
+    if (error instanceof Skipped) {
+      harness.evidence.noteGap(error);
+      ownResult = outcomeFromEvidence(harness);
+    }
+    // A violation may explain an unmet precondition: a node that lost acknowledged entries cannot be elected.
+    const mayHaveCause = hasFinalChecks && (error instanceof Inconclusive || error instanceof Skipped);
+    const explanation = mayHaveCause
+      ? await harness.checkResponses().catch((found: unknown) => found)
+      : undefined;
+    const cause = harness.judge.causeOf(explanation ?? error);
+    if (cause instanceof ViolationError) return failure(testCase, cause, harness.stepNumber, ownResult);
+    if (cause instanceof Inconclusive) return inconclusive(harness, cause);
+    if (cause instanceof Skipped) return outcomeFromEvidence(harness);
+    if (cause instanceof Untranslatable) return skipped(notApplicable(cause.message));
+    if (!isNoResponse(cause)) throw cause;
+    const rule = raftRuleOf(testCase.rule);
+    const requiredBy = rule !== undefined && (await hangs(harness)) ? rule : undefined;
+    return inconclusive(harness, new Inconclusive('n1 runs and responds', cause.message, requiredBy));
+  }
+}
+
+/** The checks that apply whatever the test case is about. */
+async function runFinalChecks(harness: Harness): Promise<void> {
+  await harness.checkResponses();
+  if (mayContradictLog(harness) && !harness.judge.hasOtherVoters) await compareWithLog(harness);
+  await harness.requireResponsive();
+}
+
+function outcomeFromEvidence({ evidence }: Harness): PassedOrSkipped {
+  const examined = evidence.summarize();
+  return examined instanceof Skipped ? skipped(examined) : { outcome: 'passed', examined };
+}
+
+function skipped({ skip, skipCause }: Skipped): PassedOrSkipped {
+  return { outcome: 'skipped', skipped: skip, skipCause };
+}
+
+function failure<Rule extends CheckName>(
+  testCase: TestCase<Rule>,
+  { violation }: ViolationError,
+  stepsRun: number,
+  ownResult: PassedOrSkipped | undefined,
+): TestOutcome<Rule> {
+  const named = raftRuleOf(violation.rule) ?? testCase.otherChecks?.find((check) => check === violation.rule);
+  const rule = named ?? testCase.rule;
+  return {
+    outcome: 'failed',
+    rule,
+    expected: violation.expected ?? 'no violation',
+    seen: violation.message,
+    // One crash is certain, but it takes a second run to attribute it to the rule of the test case.
+    isTimingIndependent: named !== undefined && violation.isTimingIndependent === true,
+    stepsRun,
+    ...(ownResult !== undefined && rule !== testCase.rule && { ownResult }),
+  };
+}
+
+function inconclusive(
+  { time }: Harness,
+  { precondition, seen, requiredBy }: Inconclusive,
+): TestOutcome<never> {
+  const wasOverloaded = loadCouldExplain({ kind: 'no-progress', load: time.load() });
+  return { outcome: 'inconclusive', precondition, seen, requiredBy, wasOverloaded };
+}
+
+/** Returns whether the node fails to serve /status for the whole liveness timeout, as a deadlocked node would. */
+async function hangs(harness: Harness): Promise<boolean> {
+  if (harness.mayExit) return false;
+  // A stalled disk would be a legitimate reason to block.
+  await harness.cluster.resumeDisk(realNode);
+  const status = harness.time.retryUntil(() =>
+    harness.client.operate('GET', '/status').catch(ignoreNoResponse),
+  );
+  return status.then(
+    (response) => response === undefined,
+    (error: unknown) => {
+      // A violation during the wait is dropped here, because the next attempt will show it again.
+      ignoreTestEnd(error);
+      return false;
+    },
+  );
+}

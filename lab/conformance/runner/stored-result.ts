@@ -1,0 +1,133 @@
+/**
+ * Converts results to the field names and values that `rules.json` and the Jest API have been released with. No other
+ * module uses these spellings.
+ */
+import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
+import type { Examined, Skip } from '../../support/check-outcome.ts';
+import { describeInconclusive, type CheckName, type SkipCause } from '../harness/outcome.ts';
+import type { TestCase } from '../harness/test-case.ts';
+import type { TranscriptEntry } from '../harness/transcript.ts';
+import type { FuzzSummary } from './suite-result.ts';
+import type { PassedOrSkipped, TestResult } from './test-result.ts';
+
+interface StoredRun {
+  readonly ms: number;
+  readonly conversation: readonly TranscriptEntry[];
+}
+
+type StoredPassOrSkip =
+  | { readonly outcome: 'kept'; readonly examined: Examined }
+  | {
+      readonly outcome: 'not-asked';
+      readonly why: string;
+      readonly skipped: Skip;
+      readonly skipCause: SkipCause;
+    };
+
+/** The result of a handwritten test case in `rules.json` and `RuleAnswers`. */
+export type StoredCaseResult = { readonly question: TestCase } & StoredRun &
+  (
+    | StoredPassOrSkip
+    | {
+        readonly outcome: 'broken';
+        readonly rule: RaftRuleName;
+        readonly expected: string;
+        readonly seen: string;
+        readonly isAside: boolean;
+        readonly ownResult?: StoredPassOrSkip | undefined;
+      }
+    | {
+        readonly outcome: 'not-set-up';
+        readonly step: string;
+        readonly seen: string;
+        readonly wasBusy: boolean;
+        readonly owed?: RaftRuleName | undefined;
+      }
+  );
+
+/** The result of a replayed reproducer in `SmallTestResult`. */
+export type StoredReplayResult = StoredRun &
+  (
+    | { readonly outcome: 'kept'; readonly examined: Examined }
+    | {
+        readonly outcome: 'broken';
+        readonly mistake: CheckName;
+        readonly seen: string;
+        readonly steps: number;
+        readonly isProved: boolean;
+      }
+    | { readonly outcome: 'undecided'; readonly why: string; readonly skipped?: Skip }
+  );
+
+export function toStoredCaseResult(result: TestResult): StoredCaseResult {
+  const common = { question: result.testCase, ms: result.ms, conversation: result.transcript };
+  switch (result.outcome) {
+    case 'passed':
+    case 'skipped':
+      return { ...common, ...toStoredPassOrSkip(result) };
+    case 'failed': {
+      const { rule, expected, seen } = result;
+      const ownResult = result.ownResult && toStoredPassOrSkip(result.ownResult);
+      return {
+        ...common,
+        outcome: 'broken',
+        rule,
+        expected,
+        seen,
+        isAside: ownResult !== undefined,
+        ownResult,
+      };
+    }
+    case 'inconclusive': {
+      const { precondition, seen, requiredBy, wasOverloaded } = result;
+      return {
+        ...common,
+        outcome: 'not-set-up',
+        step: precondition,
+        seen,
+        owed: requiredBy,
+        wasBusy: wasOverloaded,
+      };
+    }
+  }
+}
+
+function toStoredPassOrSkip(result: PassedOrSkipped): StoredPassOrSkip {
+  if (result.outcome === 'passed') return { outcome: 'kept', examined: result.examined };
+  const { skipped, skipCause } = result;
+  return { outcome: 'not-asked', why: skipped.reason, skipped, skipCause };
+}
+
+export function toStoredReplayResult(result: TestResult<CheckName>): StoredReplayResult {
+  const common = { ms: result.ms, conversation: result.transcript };
+  switch (result.outcome) {
+    case 'passed':
+      return { ...common, outcome: 'kept', examined: result.examined };
+    case 'failed': {
+      const { rule, seen, stepsRun, isTimingIndependent } = result;
+      return {
+        ...common,
+        outcome: 'broken',
+        mistake: rule,
+        seen,
+        steps: stepsRun,
+        isProved: isTimingIndependent,
+      };
+    }
+    case 'skipped':
+      return { ...common, outcome: 'undecided', why: result.skipped.reason, skipped: result.skipped };
+    case 'inconclusive':
+      return { ...common, outcome: 'undecided', why: describeInconclusive(result) };
+  }
+}
+
+/** Returns the value of the field `conversations` in `rules.json`. */
+export function toStoredFuzzSummary({ passed, inconclusive, failure, ...rest }: FuzzSummary): object {
+  const { transcript, ...details } = failure ?? {};
+  return {
+    held: passed,
+    undecided: inconclusive,
+    failure: failure && { ...details, conversation: transcript },
+    ...rest,
+  };
+}

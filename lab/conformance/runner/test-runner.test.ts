@@ -1,0 +1,102 @@
+/** How the runner repeats, confirms and aborts test cases. The node is simulated. */
+import { expect, test } from '@jest/globals';
+import { loneSimulatedNode, runCasesInVirtualTime } from '../../sim/rules.ts';
+import { crashViolation } from '../harness/harness.ts';
+import { Inconclusive, provenViolation, violation } from '../harness/outcome.ts';
+import type { TestCase } from '../harness/test-case.ts';
+import { TestRunner } from './test-runner.ts';
+
+const about = { name: 'scripted', rule: 'one-vote-a-term', source: 'Raft §5', says: '' } as const;
+const seen = 'n1 voted twice';
+
+const errors = {
+  violation: () => violation('one vote', seen),
+  stalled: () => violation('one vote', seen),
+  proven: () => provenViolation('one vote', seen, 'log-matching'),
+  crash: () => crashViolation('n1 exited', ''),
+  unmet: () => new Inconclusive('n1 leads', 'it did not', 'voters-campaign'),
+};
+type Attempt = keyof typeof errors | 'pass';
+
+/** Returns a test case whose attempts end as listed. Each attempt removes its entry from `attempts`. */
+function scripted(attempts: Attempt[], stalls = { stalledMs: 0 }): TestCase {
+  const run = (): Promise<void> => {
+    const attempt = attempts.shift();
+    if (attempt === undefined) throw new Error('the runner made too many attempts');
+    if (attempt === 'stalled') stalls.stalledMs += 200;
+    return attempt === 'pass' ? Promise.resolve() : Promise.reject(errors[attempt]());
+  };
+  return { ...about, run };
+}
+
+test.each<[string, Attempt[], object]>([
+  ['a violation counts when it recurs', ['violation', 'violation'], { outcome: 'failed', rule: about.rule }],
+  [
+    'a violation that does not recur is noted',
+    ['violation', 'pass'],
+    { outcome: 'passed', unconfirmed: seen },
+  ],
+  ['a timing-independent violation counts at once', ['proven'], { outcome: 'failed', rule: 'log-matching' }],
+  [
+    'a crash must recur to count against the rule',
+    ['crash', 'crash'],
+    { outcome: 'failed', rule: about.rule },
+  ],
+  [
+    'a required precondition fails if it is also unmet when rerun alone',
+    Array<Attempt>(4).fill('unmet'),
+    { rule: 'voters-campaign' },
+  ],
+  ['a violation during a stall is rerun alone', ['stalled', 'pass'], { outcome: 'passed' }],
+  [
+    'a violation after a stall must still recur',
+    ['stalled', 'violation', 'violation'],
+    { outcome: 'failed' },
+  ],
+  [
+    'a violation is inconclusive if the lab stalls every time',
+    Array<Attempt>(6).fill('stalled'),
+    { outcome: 'inconclusive', wasOverloaded: true },
+  ],
+])('%s', async (_, attempts, expected) => {
+  const stalls = { stalledMs: 0 };
+  const results = await runCasesInVirtualTime({
+    seed: 1,
+    cases: [scripted(attempts, stalls)],
+    atATime: 2,
+    stalls,
+  });
+  expect(results).toMatchObject([expected]);
+  expect(attempts).toEqual([]);
+});
+
+test('without confirmation, one attempt is final', async () => {
+  await using runner = new TestRunner({ open: loneSimulatedNode({ seed: 1 }) });
+  const run = (attempt: Attempt) => runner.run(scripted([attempt]), { confirms: false });
+  expect(await run('violation')).toMatchObject({ outcome: 'failed' });
+  expect(await run('unmet')).toMatchObject({ outcome: 'inconclusive' });
+});
+
+test('an interrupt ends the running test case, which is neither repeated nor reported', async () => {
+  const interrupt = new AbortController();
+  let attempts = 0;
+  const waiting: TestCase = {
+    ...about,
+    async run(harness) {
+      attempts += 1;
+      interrupt.abort();
+      await harness.time.until('something that never happens', () => false);
+    },
+  };
+  const results = await runCasesInVirtualTime({ seed: 1, cases: [waiting], signal: interrupt.signal });
+  expect({ attempts, results }).toEqual({ attempts: 1, results: [] });
+});
+
+test('a run that is aborted during probing is inconclusive, and does not affect other runs', async () => {
+  await using runner = new TestRunner({ open: loneSimulatedNode({ seed: 1 }) });
+  const interrupt = new AbortController();
+  const aborted = runner.run(scripted([]), { signal: interrupt.signal });
+  interrupt.abort();
+  expect(await aborted).toMatchObject({ outcome: 'inconclusive' });
+  expect(await runner.run(scripted(['pass']))).toMatchObject({ outcome: 'passed' });
+});

@@ -1,0 +1,127 @@
+/** The one runner for handwritten test cases, stored steps and generated steps. */
+import { withoutDiskFaults, type Skip } from '../../support/check-outcome.ts';
+import type { HarnessOptions } from '../harness/harness.ts';
+import { withoutFeatures, type CheckName } from '../harness/outcome.ts';
+import { usualSettings } from '../harness/settings.ts';
+import type { TestCase } from '../harness/test-case.ts';
+import { ClusterPool, type OpenCluster } from './cluster-pool.ts';
+import { earlySnapshotEntries, NodeProfiles, type ProbedProfile } from './node-profiles.ts';
+import { runCase, type RepeatOptions } from './run-case.ts';
+import { interruptedResult, resultWithoutRun, type TestResult } from './test-result.ts';
+
+/** Where the node under test runs: a `NodeLauncher`, or the simulator. */
+export interface TestTarget extends Pick<HarnessOptions, 'labSyncsWrites' | 'stalls'> {
+  readonly open: OpenCluster;
+}
+
+export interface RunOptions extends RepeatOptions {
+  /** Aborts the test case. Its result is then inconclusive. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Runs any number of test cases concurrently against one implementation, reusing clusters and node profiles. */
+export class TestRunner implements AsyncDisposable {
+  readonly profiles: NodeProfiles;
+  readonly #target: TestTarget;
+  readonly #clusters: ClusterPool;
+  readonly #disposed = new AbortController();
+
+  constructor(target: TestTarget) {
+    this.#target = target;
+    this.#clusters = new ClusterPool((settings) => target.open(settings));
+    this.profiles = new NodeProfiles(this.#clusters, {
+      stalls: target.stalls,
+      signal: this.#disposed.signal,
+    });
+  }
+
+  /**
+   * Runs a test case on a node with an empty disk.
+   * @throws NodeNotTestable if the node cannot be probed
+   */
+  async run<Rule extends CheckName>(
+    testCase: TestCase<Rule>,
+    { signal, ...repeat }: RunOptions = {},
+  ): Promise<TestResult<Rule>> {
+    if (signal?.aborted === true) return interruptedResult(testCase);
+    const profile = await unlessAborted(this.profileFor(testCase), signal);
+    if (profile === undefined) return interruptedResult(testCase);
+    const result = resultIfNotRunnable(testCase, profile);
+    if (result !== undefined) return result;
+    const needsOwnSnapshot = profile.commands.hasOwnEntries && needsSnapshot(testCase);
+    const snapshotEntries = needsOwnSnapshot ? earlySnapshotEntries : usualSettings.snapshotEntries;
+    const settings = { ...usualSettings, snapshotEntries, ...testCase.cluster };
+    const { labSyncsWrites, stalls } = this.#target;
+    return this.#clusters.use(settings, async (cluster) => {
+      const own = needsOwnSnapshot ? await this.profiles.inCluster(cluster, settings) : undefined;
+      const options = { cluster, settings, profile: own ?? profile, labSyncsWrites, stalls, signal };
+      return runCase(testCase, options, repeat).catch((error: unknown) => {
+        if (signal?.aborted !== true) throw error;
+        return interruptedResult(testCase);
+      });
+    });
+  }
+
+  /** @throws NodeNotTestable if the node cannot be probed */
+  profileFor(testCase: TestCase<CheckName>): Promise<ProbedProfile> {
+    const { profile } = testCase;
+    return profile === undefined
+      ? this.profiles.standard(needsSnapshot(testCase))
+      : this.profiles.get(profile);
+  }
+
+  /** Returns why this machine cannot inject disk faults, or undefined if it can. Starts no node. */
+  probeDisks(): Promise<Skip | undefined> {
+    return this.#clusters.use({ ...usualSettings, powerCuts: true }, ({ steadyPower }) =>
+      Promise.resolve(steadyPower === undefined ? undefined : withoutDiskFaults(steadyPower)),
+    );
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    // Stops any probing that an aborted run has left behind.
+    this.#disposed.abort();
+    await this.#clusters[Symbol.asyncDispose]();
+  }
+}
+
+export function needsSnapshot({ needs = [] }: TestCase<CheckName>): boolean {
+  return needs.includes('snapshot');
+}
+
+/** Returns the result of a test case that cannot run on a node with this profile, or undefined if it can run. */
+export function resultIfNotRunnable<Rule extends CheckName>(
+  testCase: TestCase<Rule>,
+  { features, failure }: ProbedProfile,
+): TestResult<Rule> | undefined {
+  const missing = (testCase.needs ?? []).filter((feature) => !features.includes(feature));
+  if (missing.length > 0)
+    return resultWithoutRun(testCase, {
+      outcome: 'skipped',
+      skipped: withoutFeatures(missing),
+      skipCause: 'node',
+    });
+  if (failure === undefined || testCase.withoutWrites === true) return undefined;
+  const reason = { precondition: 'the lab has learned how n1 encodes its commands', seen: failure.why };
+  return resultWithoutRun(testCase, {
+    outcome: 'inconclusive',
+    ...reason,
+    wasOverloaded: failure.wasOverloaded,
+  });
+}
+
+/** Resolves with undefined as soon as `signal` is aborted. The work itself continues, since other runs share it. */
+async function unlessAborted<T>(
+  remainOperational: Promise<T>,
+  signal: AbortSignal | undefined,
+): Promise<T | undefined> {
+  let onAbort = (): void => undefined;
+  const aborted = new Promise<undefined>((resolve) => {
+    onAbort = () => resolve(undefined);
+  });
+  signal?.addEventListener('abort', onAbort);
+  try {
+    return await Promise.race([remainOperational, aborted]);
+  } finally {
+    signal?.removeEventListener('abort', onAbort);
+  }
+}

@@ -1,0 +1,50 @@
+/** Turns a sequence of steps, stored or generated, into a test case. */
+import type { CheckName } from '../harness/outcome.ts';
+import type { Supply } from '../harness/profile.ts';
+import type { TestCase } from '../harness/test-case.ts';
+import { checkLiveness } from './check-liveness.ts';
+import { StepExecutor } from './step-executor.ts';
+import { missingFeature, needsPowerCuts, type Scenario, type Step } from './steps.ts';
+
+/** The number of client requests that `checkLiveness` adds. */
+const finalRequests = 6;
+
+/** @param supply must cover `steps`. Test cases with equal supplies share one probing of the node. */
+export function stepsCase(
+  { voters, snapshotEntries, steps }: Scenario,
+  supply = supplyFor(steps),
+): TestCase<CheckName> {
+  return {
+    name: 'steps',
+    // Every violation in a sequence of steps names its rule, except a malformed message.
+    rule: 'messages',
+    otherChecks: ['answers', 'runs-on'],
+    source: 'Raft §5',
+    says: 'A node among correct peers violates no invariant, and remains operational.',
+    needs: [...new Set(steps.flatMap((step) => missingFeature(step, []) ?? []))],
+    cluster: { voters, snapshotEntries, powerCuts: needsPowerCuts(steps) },
+    profile: { voters, wantsSnapshot: steps[0]?.do === 'behind', supply },
+    hasOwnFinalChecks: true,
+    async run(harness) {
+      const executor = new StepExecutor(harness);
+      for (const [index, step] of steps.entries()) {
+        harness.stepNumber = index + 1;
+        await executor.execute(step);
+      }
+      harness.stepNumber = steps.length + 1;
+      await checkLiveness(executor);
+      // With only a part of the supply, the fake leaders may have omitted writes, so this is no pass.
+      if (harness.commands.obstacle !== undefined) throw harness.commands.obstacle;
+    },
+  };
+}
+
+export function supplyFor(steps: readonly Step[]): Supply {
+  const count = (...names: readonly Step['do'][]): number =>
+    steps.filter((step) => names.includes(step.do)).length;
+  const appended = steps.reduce((sum, step) => sum + (step.do === 'append' ? step.writes : 0), 0);
+  return {
+    pairs: appended + count('late', 'members'),
+    requests: count('write', 'retry', 'read', 'swap', 'snapshot') + finalRequests,
+  };
+}
