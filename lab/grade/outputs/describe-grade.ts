@@ -2,7 +2,7 @@
 import { describeExamined } from '../../support/check-outcome.ts';
 import type { JobFinding } from '../work/job.ts';
 import type { ItemEvidence } from '../score/item-standing.ts';
-import { sumCounts } from '../score/sum-counts.ts';
+import { sumCounts } from '../../support/sum-counts.ts';
 import { isSkipped, ungradedPoints, type Grade, type ItemGrade, type GradedStatus } from '../score/grade.ts';
 
 /** For each state: its label, its symbol on the page, and its JUnit outcome. */

@@ -12,7 +12,7 @@ import {
   type SubmissionProgress,
 } from '../work/job.ts';
 import type { Item, PlanItem, RulesItem } from '../rubric/rubric.ts';
-import { sumCounts } from './sum-counts.ts';
+import { sumCounts } from '../../support/sum-counts.ts';
 
 /** The evidence for an item from one run or one set of checks. */
 export interface ItemEvidence extends JobEvidence {

@@ -11,7 +11,7 @@ import type { UnjudgedProperty, PropertyResult } from '../../check/property.ts';
 import { overall, type ExitCode, type Judgement } from '../../check/verdict.ts';
 import { judgesByAll } from '../rubric/rubric.ts';
 import { linearizableWithoutReads, linearizableWrites } from './linearizable-writes.ts';
-import { sumCounts } from './sum-counts.ts';
+import { sumCounts } from '../../support/sum-counts.ts';
 
 type RunLocation = Pick<JobEvidence, 'run' | 'replay'>;
 
