@@ -240,8 +240,8 @@ describe('the terminal summary', () => {
 });
 
 test('reports name the violated rule: in the headline of a failed run, and in a note of a passed run', () => {
-  const deed = { node: 'n1', atNs: 5e8, says: 'n1 voted twice.' };
-  const cause = { rule: 'one-vote-a-term', says: 'n1 voted twice.', proof: [], deed } as const;
+  const action = { node: 'n1', atNs: 5e8, says: 'n1 voted twice.' };
+  const cause = { rule: 'one-vote-a-term', says: 'n1 voted twice.', proof: [], deed: action } as const;
   const failed = { ...judgement, cause };
   const summaryOf = (of: Judgement) => renderSummary(of, renderResults(of, info), info, { colour: false });
   const story = buildStory(failed);

@@ -48,6 +48,7 @@ export function explainViolation({ rule, node, deed }: LocatedViolation): Text {
 
 /** For a rule that is violated by a response to a client, returns the operation with that response. */
 function violatingOperation({ rule, deed }: Diagnosis, core: readonly Operation[]): Operation | undefined {
+  const { operation } = deed ?? {};
   switch (rule) {
     case 'reads-need-round':
     case 'reads-need-own-term':
@@ -59,11 +60,11 @@ function violatingOperation({ rule, deed }: Diagnosis, core: readonly Operation[
           (deed === undefined || nodeOf(candidate) === deed.node),
       );
     case 'answered-when-committed':
-      return deed?.operation;
+      return operation;
     case 'no-means-never':
-      return core.find(({ outcome }) => outcome === 'fail') ?? deed?.operation;
+      return core.find(({ outcome }) => outcome === 'fail') ?? operation;
     case 'retries-once':
-      return core.find((operation) => attemptsOf(operation) !== undefined);
+      return core.find((candidate) => attemptsOf(candidate) !== undefined);
     default:
       return undefined;
   }
