@@ -34,9 +34,8 @@ test('the verdict of a result keeps its released values', () => {
   expect([results.outcome, member(results, 'verdict')]).toEqual(['inconclusive', 'undecided']);
 });
 
-test('the setting `speaks` selects the adapter', () => {
-  expect(choiceFrom({ command: 'etcd', speaks: 'etcd' })).toMatchObject({ adapter: 'etcd' });
-  expect(choiceFrom({ command: 'etcd', adapter: 'etcd' })).toMatchObject({ adapter: 'etcd' });
+test.each(['adapter', 'speaks'])('the setting `%s` selects the adapter', (setting) => {
+  expect(choiceFrom({ command: 'etcd', [setting]: 'etcd' })).toMatchObject({ adapter: 'etcd' });
 });
 
 test('`inflict` calls `injectFault`', () => {

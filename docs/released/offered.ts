@@ -10,7 +10,7 @@ import { usage as checkerUsage } from '../../checker/cli/arguments.ts';
 import { catalogue } from '../../checker/formats/catalogue.ts';
 import { everyCommand } from '../../lab/cli/commands.ts';
 import { contractSections, features } from '../../lab/conformance/api/doctor.ts';
-import { formerMutants, formerSections, goneMutants } from '../../lab/support/former-names.ts';
+import { formerMutants, formerSections, removedMutants } from '../../lab/support/former-names.ts';
 import { rubricFileSchema } from '../../lab/grade/rubric/rubric.ts';
 import { manifestSchema } from '../../lab/grade/submission/submission.ts';
 import { classLineSchema, jobLineSchema } from '../../lab/grade/work/journal-lines.ts';
@@ -87,7 +87,7 @@ export async function currentNames(): Promise<readonly string[]> {
     ),
     ...raftRuleNames.flatMap((rule) => of(`rule ${rule} selects`, casesOf(rule))),
     ...of('Jest matcher', matchers()),
-    ...of('mutant', [...mutants.map(({ name }) => name), ...formerMutants.keys(), ...goneMutants]),
+    ...of('mutant', [...mutants.map(({ name }) => name), ...formerMutants.keys(), ...removedMutants]),
   ];
   return [...new Set(lines)].sort();
 }

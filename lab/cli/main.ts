@@ -5,7 +5,7 @@
 import { Command, CommanderError } from 'commander';
 import { firstCause, LabError } from '../support/lab-error.ts';
 import { labVersion } from '../support/lab-version.ts';
-import { labCommand, typedWith } from '../support/lab-command.ts';
+import { labCommand, commandLineWith } from '../support/lab-command.ts';
 import { commands } from './commands.ts';
 import { examplesOf, readableOptions } from './help.ts';
 
@@ -49,7 +49,7 @@ async function main(argv: readonly string[]): Promise<number> {
     if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : usageExitCode;
     if (error instanceof LabError) {
       process.stderr.write(`raft-lab: ${error.message}\n`);
-      if (Object.keys(error.fixedBy).length > 0) process.stderr.write(`\n  ${typedWith(error.fixedBy)}\n\n`);
+      if (Object.keys(error.fixedBy).length > 0) process.stderr.write(`\n  ${commandLineWith(error.fixedBy)}\n\n`);
       return error.code === 'usage' ? usageExitCode : labExitCode;
     }
     process.stderr.write(

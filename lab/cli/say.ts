@@ -1,4 +1,4 @@
-/** Standard error: standard output belongs to what was asked for. */
+/** Prints a progress line on standard error, so that standard output has only the results. */
 export function say(line: string): void {
   process.stderr.write(`${line}\n`);
 }

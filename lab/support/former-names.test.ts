@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { contractSections } from '../conformance/api/doctor.ts';
-import { formerMutants, formerSections, goneMutants } from './former-names.ts';
+import { formerMutants, formerSections, removedMutants } from './former-names.ts';
 import { mutantNamed, mutants } from './mutants.ts';
 
 test('every former name maps to a current name, and is not reused', () => {
@@ -16,7 +16,7 @@ test('every former name maps to a current name, and is not reused', () => {
 });
 
 test('a removed mutant is reported as removed, and an unknown one gets similar names', () => {
-  for (const name of goneMutants)
+  for (const name of removedMutants)
     expect(() => mutantNamed(name)).toThrow(new RegExp(`"${name}".*removed\\.`));
   expect(() => mutantNamed('counts-votes-late')).toThrow(/"counts-votes-late".*counts-\w+-votes/);
 });

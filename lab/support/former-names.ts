@@ -22,7 +22,7 @@ export const formerMutants: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Mutants that were removed without a replacement. */
-export const goneMutants: ReadonlySet<string> = new Set([
+export const removedMutants: ReadonlySet<string> = new Set([
   'counts-new-quorum-late',
   'enters-configurations-late',
 ]);

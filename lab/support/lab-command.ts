@@ -19,7 +19,7 @@ export function againCommand(file: string): string {
 }
 
 /** Returns the command line that the user typed, with `flags` added and `--cluster` removed. */
-export function typedWith(flags: Readonly<Record<string, string>>): string {
+export function commandLineWith(flags: Readonly<Record<string, string>>): string {
   const typed = process.argv
     .slice(2)
     .filter((word, index, words) => !/^--cluster\b/.test(word) && words[index - 1] !== '--cluster');

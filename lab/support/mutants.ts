@@ -2,7 +2,7 @@
  * The names and descriptions of the mutants: reference nodes with one deliberate bug each. Their code is in
  * `node/mutants`.
  */
-import { formerMutants, goneMutants } from './former-names.ts';
+import { formerMutants, removedMutants } from './former-names.ts';
 import { usage } from './lab-error.ts';
 import listed from './mutants.json' with { type: 'json' };
 
@@ -28,7 +28,7 @@ export function mutantNamed(name: string): NamedMutant {
   const nameNow = formerMutants.get(name) ?? name;
   const found = mutants.find((mutant) => mutant.name === nameNow);
   if (found !== undefined) return found;
-  if (goneMutants.has(name))
+  if (removedMutants.has(name))
     throw usage(
       `Mutant "${name}" was removed. It has no replacement, because the reference core no longer has the rule that it violated. docs/mutants.md lists all mutants.`,
     );

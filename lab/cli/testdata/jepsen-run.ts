@@ -88,7 +88,7 @@ export function showsLostWrite(results: Results): boolean {
 const lines = readFileSync(join(results.directory, 'history.jsonl'), 'utf8').split('\n');
 return evidenceOf(results, 'linearizable')
 .flatMap(({ events }) => events.map((index) => lines[index] ?? ''))
-.some((line) => line.includes('"type":"ok"') && /"value":null/.test(line));
+.some((line) => line.includes('"type":"ok"') && line.includes('"value":null'));
 }
 
 /** Returns a line for each property that did not pass, or no lines if the run passed. */
