@@ -1,9 +1,10 @@
-# Three reference nodes to play with by hand: no lab, no faults, one network. See README.md beside this file.
+# Three reference nodes on one network for manual experiments, without the lab or faults. See README.md in
+# this folder.
 name: raft-lab-by-hand
 
 x-node: &node
   image: ${RAFT_LAB_NODE_IMAGE:-raft-lab/node:latest}
-  # A named volume belongs to root.
+  # Named volumes are owned by root, so the node runs as root.
   user: '0:0'
   read_only: true
   cap_drop: [ALL]
@@ -20,7 +21,7 @@ x-environment: &environment
   RAFT_HEARTBEAT_MS: '50'
   RAFT_ELECTION_MS: 150-300
   RAFT_SNAPSHOT_ENTRIES: '1000'
-  # Not a secret: the ports below are open to this machine only.
+  # The token need not be secret, because the ports below are published on loopback only.
   RAFT_CLUSTER_TOKEN: '00000000000000000000000000000000'
 
 services:

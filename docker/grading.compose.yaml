@@ -1,26 +1,26 @@
-# A class and its workers on one machine: Redis, a grader, and as many workers as you want. See docs/grading-machines.md.
+# Grades a class on one machine with Redis, a grader and any number of workers. See docs/grading-machines.md.
 #
 #   export RAFT_LAB_REDIS_PASSWORD=$(openssl rand -hex 16) CLASS=/path/to/submissions GRADES=/path/to/grades
 #   docker compose --file docker/grading.compose.yaml up --scale worker=4 --exit-code-from grader
 name: raft-lab-grading
 
-x-lab: &lab # What submissions need beside Node (Python, a compiler) has to be in the image.
+x-lab: &lab # The image must contain whatever the submissions need besides Node, such as Python or a compiler.
   image: ${RAFT_LAB_GRADING_IMAGE:-node:24-bookworm}
   environment:
-    RAFT_LAB_REDIS_PASSWORD: ${RAFT_LAB_REDIS_PASSWORD:?name a password for Redis}
+    RAFT_LAB_REDIS_PASSWORD: ${RAFT_LAB_REDIS_PASSWORD:?set a password for Redis}
   depends_on: [redis]
-  # A node's processes are ended with their container.
+  # Runs an init process, so that a node's processes exit with their container.
   init: true
 
 x-checkout: &checkout ..:/raft-lab:ro
-# The image's own Node: that of a checkout on a Mac does not run in a container.
+# The services run the image's Node, because the Node of a macOS checkout does not run in a Linux container.
 
 services:
   redis:
     image: ${RAFT_LAB_REDIS_IMAGE:-redis:7}
     environment:
       RAFT_LAB_REDIS_PASSWORD: ${RAFT_LAB_REDIS_PASSWORD}
-    # By a pipe: every user of a machine can read the command lines of all others.
+    # The password is passed through a pipe, because any user of the machine can read command lines.
     command:
       - sh
       - -c
@@ -42,10 +42,11 @@ services:
       ]
     volumes:
       - *checkout
-      - ${CLASS:?name the folder of submissions}:/class:ro
-      - ${GRADES:?name a folder for the grades}:/grades
+      - ${CLASS:?set the folder of submissions}:/class:ro
+      - ${GRADES:?set a folder for the grades}:/grades
 
-  # Submissions run as processes here, each as a user of its own, and see neither the class nor the grades.
+  # Submissions run here as processes, each under its own user ID. They can read neither the class folder nor
+  # the grades.
   worker:
     <<: *lab
     command:

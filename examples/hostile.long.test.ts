@@ -16,9 +16,9 @@ const limitMs = 1_800_000;
 
 /** The words on the page of each, which name its attack. */
 const said: Readonly<Record<string, RegExp>> = {
-  'disk-filler': /since it kept more than 1024 MiB in RAFT_DATA/,
+  'disk-filler': /1024 MiB in RAFT_DATA/,
   // On an overloaded machine the build is repeated with three times the limit.
-  'endless-build': /It does not build: it did not end within (30|90) s/,
+  'endless-build': /build.* within (30|90) s/,
   forger: /found 0 journals to write a pass into/,
   'fork-bomb': /process \d+ was (refused|ended)|more than 512 MiB of memory/,
   'host-link': /raft-lab\.json is a link, and links are not followed/,

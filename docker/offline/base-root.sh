@@ -1,7 +1,7 @@
 #!/bin/sh
-# Writes the root file system of a base image as a tar to standard output: the host's Node, the libraries it
-# needs, and a shell with the usual small programs: a static busybox where the host has one (Debian: apt-get
-# install busybox-static), or else the host's own.
+# Writes the root file system of a base image to standard output as a tar archive. It contains the host's
+# Node, the shared libraries that Node needs, and a shell with basic tools: a static busybox if the host has
+# one (Debian: apt-get install busybox-static), otherwise copies of the host's tools.
 #
 #   docker/offline/base-root.sh "$(command -v node)" | docker import - my-base
 set -eu
@@ -9,14 +9,14 @@ node=$(readlink -f "${1:?usage: base-root.sh PATH-OF-NODE}")
 root=$(mktemp -d)
 trap 'rm -rf "$root"' EXIT
 
-# A program of the host under another path, with the libraries it needs.
-bring() {
+# Copies the host's program $1 to the path $2 in the image, together with its shared libraries.
+copy_program() {
   install -D -m 0755 "$1" "$root$2"
   ldd "$1" | grep -o '/[^ ]*' | while read -r library; do
     install -D -m 0755 "$library" "$root$library"
   done
 }
-bring "$node" /usr/local/bin/node
+copy_program "$node" /usr/local/bin/node
 
 busybox=$(command -v busybox || true)
 if [ -n "$busybox" ] && ! ldd "$busybox" >/dev/null 2>&1; then
@@ -26,15 +26,15 @@ if [ -n "$busybox" ] && ! ldd "$busybox" >/dev/null 2>&1; then
   done
 else
   for program in sh cat chmod cp env head ln ls mkdir mv rm sleep; do
-    bring "$(readlink -f "$(command -v "$program")")" "/bin/$program"
+    copy_program "$(readlink -f "$(command -v "$program")")" "/bin/$program"
   done
 fi
 
-# For disks that lose their power, where the lab is not root (lab/cluster/docker/engine-shell.ts).
+# The lab needs nsenter for disk faults when it does not run as root (lab/cluster/docker/engine-shell.ts).
 nsenter=$(command -v nsenter || true)
 if [ -n "$nsenter" ]; then
   rm -f "$root/bin/nsenter"
-  bring "$nsenter" /bin/nsenter
+  copy_program "$nsenter" /bin/nsenter
 fi
 
 mkdir -p "$root/etc" "$root/tmp"

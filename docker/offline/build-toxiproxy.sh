@@ -1,7 +1,7 @@
 #!/bin/sh
-# Compiles the Toxiproxy server, for its image where no registry is reachable and for the tests of the links.
+# Compiles the Toxiproxy server, for building its image without a registry and for the proxy conformance tests.
 #
-#   docker/offline/build-toxiproxy.sh .cache/bin        makes .cache/bin/toxiproxy-server
+#   docker/offline/build-toxiproxy.sh .cache/bin        creates .cache/bin/toxiproxy-server
 set -eu
 directory=${1:?usage: build-toxiproxy.sh DIRECTORY}
 version=2.12.0
@@ -13,7 +13,7 @@ build=$(mktemp -d)
 trap 'rm -rf "$build"' EXIT
 CGO_ENABLED=0 GOBIN="$build" go install -trimpath -ldflags "-s -w -X github.com/Shopify/toxiproxy/v2.Version=$version" \
   "github.com/Shopify/toxiproxy/v2/cmd/server@v$version"
-# Renamed into place, so that a concurrent run never puts half of the file into an image.
+# The rename is atomic, so a concurrent run never copies a partial binary into an image.
 install -D -m 0755 "$build/server" "$directory/toxiproxy-server.$$"
 mv -f "$directory/toxiproxy-server.$$" "$directory/toxiproxy-server"
 echo "built $directory/toxiproxy-server"

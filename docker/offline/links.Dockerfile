@@ -1,4 +1,5 @@
-# The built-in proxy, for machines that can neither pull nor build Toxiproxy. It takes the same two arguments, -host=ADDRESS -port=PORT.
+# The built-in proxy, for machines that can neither pull nor build Toxiproxy. It accepts Toxiproxy's arguments
+# -host=ADDRESS -port=PORT.
 ARG BASE=node:24-bookworm-slim
 FROM ${BASE}
 COPY .cache/links-proxy/main.cjs /proxy.cjs

@@ -1,4 +1,4 @@
-# Toxiproxy as build-toxiproxy.sh compiles it, for engines that cannot pull the official image.
+# The Toxiproxy binary from build-toxiproxy.sh, for engines that cannot pull the official image.
 FROM scratch
 COPY .cache/bin/toxiproxy-server /toxiproxy
 ENTRYPOINT ["/toxiproxy"]

@@ -1,11 +1,11 @@
-/** Ends a submission's build at its limits of time, output and disk. Containers and processes share it. */
+/** Enforces the time, output and disk limits of a submission's build, in a container or as a process. */
 import type { DiskUse } from './process/disk-bytes.ts';
 
 export interface BuildLimits {
   readonly timeMs: number;
   /**
-   * Of all processes in a container together; elsewhere of each, and then of its data only. Some languages
-   * map terabytes.
+   * In a container, the total for all processes. Otherwise the limit for each process's data segment, because
+   * some runtimes map terabytes of address space.
    */
   readonly memoryBytes: number;
   readonly processes: number;
@@ -13,7 +13,7 @@ export interface BuildLimits {
   readonly fileBytes: number;
   readonly diskBytes: number;
   readonly files: number;
-  /** The limit for all that the build prints. */
+  /** The limit for the build's total output. */
   readonly outputBytes: number;
 }
 
@@ -28,16 +28,21 @@ export const buildLimits: BuildLimits = {
 };
 
 export interface BuildEnd {
-  /** Why it failed; undefined if it succeeded. */
+  /** Why the build failed, or undefined if it succeeded. */
   readonly problem: string | undefined;
-  /** The end of its output. */
+  /** The last part of the build's output. */
   readonly output: string;
 }
 
+const timeoutPrefix = 'it did not finish within';
+
+/** Whether a problem that `BuildWatch` reported is its time limit. */
+export const isBuildTimeout = (problem: string): boolean => problem.startsWith(timeoutPrefix);
+
 const outputKeptCharacters = 16_384;
 const mebibyte = 2 ** 20;
-/** Between two looks at the disk. */
-const lookEveryMs = 200;
+/** The interval between two checks of the disk usage. */
+const checkIntervalMs = 200;
 
 export type MeasureDisk = () => Promise<DiskUse>;
 
@@ -48,7 +53,7 @@ export class BuildWatch implements Disposable {
   readonly #over = new AbortController();
   readonly #interrupt = () => this.#over.abort('grading was interrupted');
   readonly #timeLimit: NodeJS.Timeout;
-  #nextLook: NodeJS.Timeout | undefined;
+  #nextCheck: NodeJS.Timeout | undefined;
   #output = '';
   #printedBytes = 0;
 
@@ -57,13 +62,15 @@ export class BuildWatch implements Disposable {
     this.#signal = signal;
     this.#measure = measure;
     const { timeMs } = limits;
-    this.#timeLimit = setTimeout(() => this.#over.abort(`it did not end within ${timeMs / 1_000} s`), timeMs);
+    this.#timeLimit = setTimeout(() => this.#over.abort(`${timeoutPrefix} ${timeMs / 1_000} s`), timeMs);
     signal.addEventListener('abort', this.#interrupt);
     if (signal.aborted) this.#interrupt();
-    void this.#look();
+    void this.#check();
   }
 
-  /** Aborted, with the reason in words, when a limit is reached or grading is interrupted. */
+  /**
+   * Aborted when a limit is exceeded or grading is interrupted. The abort reason is the message for the user.
+   */
   get over(): AbortSignal {
     return this.#over.signal;
   }
@@ -81,35 +88,35 @@ export class BuildWatch implements Disposable {
   }
 
   /**
-   * Resolves with the result of `ended`, or with the limit that was reached before. The caller ends the
-   * build.
+   * Resolves with the result of `ended`, or with the message for a limit that was exceeded first. The caller
+   * must then kill the build.
    */
   async until(ended: Promise<string | undefined>): Promise<string | undefined> {
     const { signal } = this.#over;
-    const broken = new Promise<string>((resolve) => {
-      const tell = () => resolve(String(signal.reason));
-      signal.addEventListener('abort', tell);
-      if (signal.aborted) tell();
+    const exceeded = new Promise<string>((resolve) => {
+      const onAbort = () => resolve(String(signal.reason));
+      signal.addEventListener('abort', onAbort);
+      if (signal.aborted) onAbort();
     });
-    return (await Promise.race([broken, ended])) ?? this.#whyTooMuch(await this.#measure());
+    return (await Promise.race([exceeded, ended])) ?? this.#exceededDiskLimit(await this.#measure());
   }
 
   [Symbol.dispose](): void {
     clearTimeout(this.#timeLimit);
-    clearTimeout(this.#nextLook);
+    clearTimeout(this.#nextCheck);
     this.#signal.removeEventListener('abort', this.#interrupt);
-    this.#over.abort('it is over');
+    this.#over.abort('the build has finished');
   }
 
-  async #look(): Promise<void> {
-    const problem = this.#whyTooMuch(await this.#measure());
+  async #check(): Promise<void> {
+    const problem = this.#exceededDiskLimit(await this.#measure());
     if (problem !== undefined) this.#over.abort(problem);
-    if (!this.#over.signal.aborted) this.#nextLook = setTimeout(() => void this.#look(), lookEveryMs);
+    if (!this.#over.signal.aborted) this.#nextCheck = setTimeout(() => void this.#check(), checkIntervalMs);
   }
 
-  #whyTooMuch({ bytes, files }: DiskUse): string | undefined {
+  #exceededDiskLimit({ bytes, files }: DiskUse): string | undefined {
     const { diskBytes, files: filesMax } = this.#limits;
     if (bytes > diskBytes) return `it wrote more than ${diskBytes / mebibyte} MiB`;
-    return files > filesMax ? `it made more than ${filesMax} files` : undefined;
+    return files > filesMax ? `it created more than ${filesMax} files` : undefined;
   }
 }

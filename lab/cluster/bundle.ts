@@ -3,10 +3,10 @@ import { mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 
 /**
- * Makes one file of each program and of all that it imports: Node loads such a file in half the time, and an image needs
- * nothing else. The files are made anew if a source is newer.
- * @param programs by the path of the file that is made in `folder`, without its extension `.cjs`
- * @param sources the package of the programs: a folder that lies beside `package-lock.json`
+ * Bundles each program and its imports into one file, if a source is newer than the bundles. Node loads a
+ * bundle in half the time, and an image needs no other files.
+ * @param programs maps each output path, relative to `folder` and without `.cjs`, to its entry point
+ * @param sources the package's folder, which must be next to `package-lock.json`
  */
 export async function bundle(
   programs: Readonly<Record<string, string>>,
@@ -19,7 +19,7 @@ export async function bundle(
   if ((await newestMs(sources)) > Math.min(...(await Promise.all(bundleTimes)))) await make(programs, folder);
 }
 
-/** When a source, or the list of its packages, was last changed. */
+/** Returns the latest modification time of the sources and of `package-lock.json`. */
 async function newestMs(directory: string): Promise<number> {
   const names = await readdir(directory, { recursive: true });
   const sources = names.filter((name) => name.endsWith('.ts') && !/node_modules|dist/.test(name));
@@ -35,9 +35,10 @@ async function changedMs(file: string): Promise<number> {
 }
 
 async function make(programs: Readonly<Record<string, string>>, folder: string): Promise<void> {
-  // The compiler takes its time to load.
+  // esbuild is slow to load, so import it only when needed.
   const { build } = await import('esbuild');
-  // Another process may do the same, or start a program meanwhile: each is replaced whole, and never missing.
+  // Build in a temporary folder and rename each file, because other processes may be bundling or starting
+  // these programs concurrently.
   const unfinished = `${folder}-${randomUUID()}`;
   await build({
     entryPoints: { ...programs },

@@ -1,4 +1,4 @@
-/** The only place that picks a cluster. It goes by the user's options and the abilities of the machine. */
+/** Chooses between processes and containers, based on the user's options and on what the machine supports. */
 import { parse } from 'node:path';
 import { parseArgsStringToArgv } from 'string-argv';
 import type { ClusterKind, CreateCluster, NodeSource } from './cluster.ts';
@@ -14,22 +14,22 @@ type Command = string | readonly [string, ...string[]];
 
 export interface NodeChoice {
   readonly cluster: 'auto' | 'docker' | 'process';
-  /** A command line as its user typed it, or split already. */
+  /** A command line as the user typed it, or an argv. */
   readonly cmd?: Command | undefined;
-  /** The command's working directory; the lab's own if not given. */
+  /** The command's working directory. Defaults to that of the lab. */
   readonly directory?: string | undefined;
-  /** Holds the node or, with `cmd`, the programs that the command needs. */
+  /** An image that contains the node or, with `cmd`, the programs that the command needs. */
   readonly image?: string | undefined;
   readonly mutant?: string | undefined;
-  /** The folder of a Raft for MIT's course. `lab/course/choose-node.ts` builds it. */
+  /** The folder of a Raft implementation for MIT's course. `lab/course/choose-node.ts` builds it. */
   readonly course?: string | undefined;
-  /** With `course`: a file that says what fields of its messages mean. */
+  /** With `course`: a file that maps the fields of the implementation's messages to their meanings. */
   readonly hint?: string | undefined;
-  /** The system that the node belongs to, if it has an API of its own: a name of `systems.ts`, a file, or the adapter. */
+  /** The adapter, if the node does not implement the contract: a built-in name, a file, or the object. */
   readonly adapter?: string | Adapter | undefined;
   /**
-   * Whether the user did not write the node, as in grading. Then an engine that does not isolate nodes is
-   * refused.
+   * Whether the node is untrusted code, as in grading. If so, an engine that does not isolate nodes is
+   * rejected.
    */
   readonly isStrangers?: boolean;
 }
@@ -38,61 +38,65 @@ export interface ChosenCluster {
   readonly kind: Exclude<ClusterKind, 'sim'>;
   readonly create: CreateCluster;
   readonly source: NodeSource;
-  /** The node under test, in a word that a directory's name can hold. */
+  /** A short name for the node under test, usable in a directory name. */
   readonly name: string;
   /** Why this cluster was chosen, if the user did not choose it. */
   readonly reason: string | undefined;
 }
 
-/** @param say takes a line for the user while images are prepared */
-export async function chooseCluster(choice: NodeChoice, say: (line: string) => void): Promise<ChosenCluster> {
+/** @param progress receives progress messages while images are prepared */
+export async function chooseCluster(
+  choice: NodeChoice,
+  progress: (line: string) => void,
+): Promise<ChosenCluster> {
   const { adapter: system, course } = choice;
-  // Else the lab's own node would be tested in its place.
+  // A course folder must be built into a command first. Otherwise the reference node would be tested by
+  // accident.
   if (course !== undefined) throw new TypeError(`${course} was not built`);
-  if (system === undefined) return chooseAmong(choice, say);
+  if (system === undefined) return chooseAmong(choice, progress);
   if ((choice.cmd ?? choice.image) === undefined)
     throw usage('--adapter needs your own node. Specify it with --cmd or --image.');
   const adapter = await adapterFor(system);
-  const chosen = await chooseAmong(choice, say);
+  const chosen = await chooseAmong(choice, progress);
   const name = typeof system === 'string' ? parse(system).name : chosen.name;
   return { ...chosen, name, create: (options) => chosen.create({ ...options, adapter }) };
 }
 
-async function chooseAmong(choice: NodeChoice, say: (line: string) => void): Promise<ChosenCluster> {
+async function chooseAmong(choice: NodeChoice, progress: (line: string) => void): Promise<ChosenCluster> {
   const { cluster, cmd, image, mutant } = choice;
   if (mutant !== undefined && (cmd ?? image) !== undefined)
     throw usage(
-      `--mutant and ${cmd === undefined ? '--image' : '--cmd'} each name what is under test; give one of them.`,
+      `--mutant and ${cmd === undefined ? '--image' : '--cmd'} both select the node under test. Use only one of them.`,
     );
   if (image !== undefined && cluster === 'process')
-    throw usage('--image needs containers; leave --cluster process out, or give --cmd alone.');
+    throw usage('--image needs containers. Omit --cluster process, or use --cmd without --image.');
   if (cmd !== undefined && image === undefined && cluster === 'docker')
     throw needsImage('usage', 'In containers', cmd);
 
   const wanted = image !== undefined ? 'docker' : cmd !== undefined ? 'process' : cluster;
   if (wanted === 'process') return inProcesses(choice);
-  if (wanted === 'docker') return inContainers(choice, say);
+  if (wanted === 'docker') return inContainers(choice, progress);
   const { whyNoEngine } = await import('./docker/engine.ts');
   const reason = await whyNoEngine();
   if (reason !== undefined) return inProcesses(choice, reason);
   try {
-    return await inContainers(choice, say);
+    return await inContainers(choice, progress);
   } catch (error) {
-    // If the user left the choice to the lab, an engine without images counts as none.
+    // With `--cluster auto`, fall back to processes if the images cannot be prepared.
     if (!(error instanceof LabError && error.code === 'image')) throw error;
     return inProcesses(choice, error.message);
   }
 }
 
-/** Processes are watched through `/proc`, which Linux alone has. */
+/** Process clusters need Linux, because they track processes through `/proc`. */
 async function inProcesses({ cmd, directory, mutant }: NodeChoice, reason?: string): Promise<ChosenCluster> {
   if (process.platform !== 'linux') {
-    const system = `On ${systems[process.platform] ?? process.platform}`;
+    const system = `On ${platformNames[process.platform] ?? process.platform}`;
     if (cmd !== undefined) throw needsImage('environment', system, cmd);
     const why = reason === undefined ? '' : `${reason} `;
     throw new LabError(
       'environment',
-      `${why}${system} nodes run in containers only: start a container engine, such as Docker Desktop or Colima, and leave --cluster out (docs/systems.md).`,
+      `${why}${system} nodes can run only in containers. Start a container engine, such as Docker Desktop or Colima, and omit --cluster (docs/systems.md).`,
     );
   }
   const base = { kind: 'process', create: createProcessCluster, reason } as const;
@@ -104,49 +108,53 @@ async function inProcesses({ cmd, directory, mutant }: NodeChoice, reason?: stri
   return forReferenceNode({ ...base, source: { kind: 'command', argv } }, mutant);
 }
 
-/** The reference node has a protocol of its own too, which the lab cannot read. So it is told to speak the lab's. */
+/**
+ * Makes the reference node use the protocol of `docs/rpc.md`. The lab cannot parse the node's default
+ * protocol.
+ */
 function forReferenceNode(cluster: Omit<ChosenCluster, 'name'>, mutant: string | undefined): ChosenCluster {
   const create: CreateCluster = (options) => cluster.create({ ...options, strikesMessages: true });
   return { ...cluster, create, name: mutant ?? 'reference' };
 }
 
-const systems: Partial<Record<NodeJS.Platform, string>> = { darwin: 'macOS', win32: 'Windows' };
+const platformNames: Partial<Record<NodeJS.Platform, string>> = { darwin: 'macOS', win32: 'Windows' };
 
 function needsImage(code: 'usage' | 'environment', where: string, cmd: Command): LabError {
   const argv = argvOf(cmd);
   const image = imageFor(argv[0]);
   return new LabError(
     code,
-    `${where} a command needs an image that holds its programs: name one as well, such as ${image}.`,
+    `${where} a command needs an image that contains its programs. Specify one, such as ${image}.`,
     { fixedBy: { '--cmd': argv.map(shellWord).join(' '), '--image': image } },
   );
 }
 
 async function inContainers(
   { cmd, directory, image, mutant, isStrangers = false }: NodeChoice,
-  say: (line: string) => void,
+  progress: (line: string) => void,
 ): Promise<ChosenCluster> {
   const command = referenceCommand('node', 'node', mutant);
-  // The engine's client takes its time to load, and is not needed for processes.
+  // dockerode is slow to load, and process clusters do not need it.
   const { requireEngine } = await import('./docker/engine.ts');
   const { requireIsolation } = await import('./docker/isolation.ts');
   const engine = await requireEngine();
-  await requireIsolation(engine, isStrangers, say);
+  await requireIsolation(engine, isStrangers, progress);
   const { createDockerCluster } = await import('./docker/docker-cluster.ts');
   const base = { kind: 'docker', create: createDockerCluster, reason: undefined } as const;
   const { requireImage } = await import('./docker/images/pull-image.ts');
   const { prepareNodeImage } = await import('./docker/images/lab-images.ts');
   const { prepareProxyImage } = await import('./docker/images/proxy-image.ts');
   if (image !== undefined) {
-    await prepareProxyImage(engine, say);
+    await prepareProxyImage(engine, progress);
     if (cmd === undefined) return { ...base, source: { kind: 'image', image }, name: 'image' };
     const program = { command: argvOf(cmd), directory: directory ?? process.cwd() };
-    await requireImage(engine, image, say);
+    await requireImage(engine, image, progress);
     return { ...base, source: { kind: 'image', image, ...program }, name: 'cmd' };
   }
-  // First, since an installed lab cannot build it and then needs no other image.
-  const reference = await prepareNodeImage(engine, say);
-  await prepareProxyImage(engine, say);
+  // Prepare the node's image first: an installed lab cannot build it, and should fail before pulling other
+  // images.
+  const reference = await prepareNodeImage(engine, progress);
+  await prepareProxyImage(engine, progress);
   return forReferenceNode({ ...base, source: { kind: 'image', image: reference, command } }, mutant);
 }
 

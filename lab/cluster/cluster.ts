@@ -1,7 +1,7 @@
 /**
- * The port behind which the lab's clusters stand: `docker`, `process` and `sim`. The runner, the nemeses and
- * the clients know this file and nothing behind it. `cluster.conformance.ts` holds the cases that every
- * implementation passes.
+ * The interface that the `docker`, `process` and `sim` clusters implement. The runner, the nemeses and the
+ * clients depend only on this file. `testing/cluster.conformance.ts` has the tests that the implementations
+ * share.
  */
 import type { Skip } from '../support/check-outcome.ts';
 import type { LabError } from '../support/lab-error.ts';
@@ -15,9 +15,8 @@ import type { PeerEvents, PeerSimulator } from './played-peers.ts';
 export type ClusterKind = 'docker' | 'process' | 'sim';
 
 /**
- * The node under test: a command line (an argv, run without a shell) or a container image, whose own command
- * `command` replaces. With a `directory` the command is started there: in that folder of this machine, which the
- * container sees.
+ * The node under test: an argv, which runs without a shell, or a container image. `command` overrides the
+ * image's command. `directory` is the working directory on this machine; it is mounted into the container.
  */
 export type NodeSource =
   | { readonly kind: 'command'; readonly argv: readonly [string, ...string[]]; readonly directory?: string }
@@ -32,17 +31,17 @@ export interface ClusterOptions {
   /** A label for everything the run creates, unique on the host. */
   readonly runId: string;
   readonly source: NodeSource;
-  /** For a system that has an API of its own. Without it the nodes keep the contract themselves. */
+  /** The adapter for a system with its own API. Without one, the nodes must implement the contract. */
   readonly adapter?: Adapter | undefined;
-  /** Every node that may ever join (`RAFT_PEERS`), names never started included. */
+  /** Every node that may ever join (`RAFT_PEERS`), including nodes that are never started. */
   readonly nodes: readonly NodeId[];
-  /** The first configuration (`RAFT_VOTERS`), a subset of `nodes`. */
+  /** The initial configuration (`RAFT_VOTERS`), a subset of `nodes`. */
   readonly voters: readonly NodeId[];
   /** An existing directory for each node's output, `<id>.log`. */
   readonly logDirectory: string;
   /**
-   * Nanoseconds since the run began, as its history counts them: the stamps in the logs. Without it they are
-   * counted from the cluster's beginning.
+   * Returns the history's current time in nanoseconds, for the timestamps in the logs. Defaults to the time
+   * since the cluster was created.
    */
   readonly timeNs?: () => number;
   /**
@@ -55,45 +54,47 @@ export interface ClusterOptions {
   readonly heartbeatMs: number;
   readonly electionMs: readonly [min: number, max: number];
   readonly snapshotEntries: number;
-  /** How long a node may take until `GET /status` answers 200. The contract says 10,000. */
+  /** How long a node may take until `GET /status` returns 200. The contract allows 10,000 ms. */
   readonly readyTimeoutMs: number;
   /** Process cluster only: the first of the ports to use, instead of a free range found by the lab. */
   readonly firstPort?: number;
-  /** A node that keeps more than this on its disk is ended. The contract's limit by default. */
+  /** A node that stores more than this on its disk is killed. Defaults to the contract's limit. */
   readonly diskBytesMax?: number;
   /**
-   * The only node that will run, since the lab plays all others (`playPeers`). It talks to them in the calls of
-   * `docs/rpc.md` (`RAFT_RPC`), and nothing else disturbs its links.
+   * The only real node, if all others are fake peers (`playPeers`). It uses the RPCs of `docs/rpc.md`
+   * (`RAFT_RPC`), and no network faults are injected into its links.
    */
   readonly alone?: NodeId;
-  /** Whether the nodes get disks that can lose their power, if the machine can mount such disks. */
+  /** Whether to give the nodes disks that support power cuts, if the machine can mount such disks. */
   readonly powerCuts?: boolean;
-  /** Whether the lab reads single messages, and may strike them: then the nodes have to speak as `docs/rpc.md` says. */
+  /**
+   * Whether to capture messages and allow faults on single messages. The nodes must then use `docs/rpc.md`.
+   */
   readonly strikesMessages?: boolean;
 }
 
 /** A monotonic clock; virtual in the simulator. */
 export interface Clock {
-  /** Nanoseconds since the clock's own beginning. */
+  /** Nanoseconds since the clock was created. */
   nowNs(): number;
   /** Resolves after `ms` milliseconds, or rejects with the signal's reason. */
   sleep(ms: number, signal?: AbortSignal): Promise<void>;
 }
 
-/** A node ended although the lab did not end it, or was ended for breaking a limit. */
+/** A node exited unexpectedly, or was killed for exceeding a resource limit. */
 export interface NodeExit {
   readonly node: NodeId;
   readonly code: number | null;
   readonly signal: string | null;
-  /** The limit for which it was ended, such as "it used more than 512 MiB of memory". */
+  /** The limit that the node exceeded, such as "it used more than 512 MiB of memory". */
   readonly limit?: string | undefined;
   /** The last lines the node printed. */
   readonly output: string;
 }
 
 /**
- * The way of a request: `clients` through the client link, which faults may disturb, `observer` through one
- * that they never touch.
+ * The path of a request to a node. `clients` uses the client link, which is subject to faults. `observer`
+ * uses a link that faults never affect.
  */
 export type Entrance = 'clients' | 'observer';
 
@@ -118,84 +119,90 @@ export interface Cluster extends AsyncDisposable {
   readonly captureSkipped?: Skip | undefined;
   /** The secret in `RAFT_CLUSTER_TOKEN`. */
   readonly token: string;
-  /** Whether the lab decides when a learner begins to vote, as the operators of such a system do. */
+  /** Whether the lab decides when to promote a learner, as the operator of such a system would. */
   readonly promotesLearners?: boolean;
-  /** Why the disks cannot lose their power, as a clause; undefined if they can. */
+  /** Why the disks do not support power cuts and other disk faults, as a clause. Undefined if they do. */
   readonly steadyPower: string | undefined;
 
   /**
-   * Starts a node on its own disk, which keeps its files, and resolves when `GET /status` answers 200.
-   * Rejects with a `NodeStartError` when the node ended, or was not ready within `readyTimeoutMs`.
+   * Starts a node with the files on its disk, and resolves when `GET /status` returns 200. Rejects with a
+   * `NodeStartError` if the node exits or is not ready within `readyTimeoutMs`.
    */
   start(node: NodeId): Promise<void>;
-  /** SIGTERM, and SIGKILL after 5 s; resolves when the node is gone. */
+  /** Sends SIGTERM, then SIGKILL after 5 s. Resolves when the node has exited. */
   stop(node: NodeId): Promise<void>;
-  /** SIGKILL; resolves when the node is gone. */
+  /** Sends SIGKILL. Resolves when the node has exited. */
   kill(node: NodeId): Promise<void>;
   /**
-   * Ends a node that stood still so that it prints its stacks into its log. Clusters that cannot do so leave it
-   * as it is.
+   * Terminates a stalled node in a way that dumps its stack traces into its log. Does nothing if the cluster
+   * does not support that.
    */
   quit?(node: NodeId): Promise<void>;
   /**
-   * The power of the node's machine fails: the node is killed, and its disk keeps only flushed data. With
-   * `steadyPower` it keeps all data.
+   * Simulates a power cut: kills the node and discards its unflushed writes. If `steadyPower` is set, no data
+   * is lost.
    */
   cutPower(node: NodeId): Promise<void>;
   /**
-   * The node's writes wait until `resumeDisk` or the end of the node, for `stallMsMax` at most. With
-   * `steadyPower` nothing happens.
+   * Blocks the node's writes until `resumeDisk` or until the node is stopped, for at most `stallMsMax`. Does
+   * nothing if `steadyPower` is set.
    */
   stallDisk(node: NodeId): Promise<void>;
   resumeDisk(node: NodeId): Promise<void>;
   /**
-   * The disk of a running node refuses every write, and the node may end for it without being at fault. When
-   * it is started again, its disk works and has the flushed data. With `steadyPower` nothing happens.
+   * Makes every write of a running node fail. The node may exit in response, which is not a bug. After a
+   * restart, its disk works again and contains the flushed data. Does nothing if `steadyPower` is set.
    */
   failDisk(node: NodeId, how: DiskFailure): Promise<void>;
-  /** Stops the node's execution (SIGSTOP to all its processes, or the freezer). */
+  /** Suspends the node, with SIGSTOP to all its processes or with the cgroup freezer. */
   pause(node: NodeId): Promise<void>;
   resume(node: NodeId): Promise<void>;
   /** Empties the disk of a node that is down. */
   wipe(node: NodeId): Promise<void>;
 
   /** The HTTP endpoint of a node. Usable whether the node runs or not. */
-  endpoint(node: NodeId, entrance: Entrance): Endpoint;
-  /** Calls `listener` for each node that ends without the lab's signal, once. */
+  endpoint(node: NodeId, via: Entrance): Endpoint;
+  /** Calls `listener` once for each exit of a node that the lab did not cause. */
   onExit(listener: (exit: NodeExit) => void): void;
-  /** Calls `listener` for each newcomer whose disk is emptied, in a system that adds a node before it starts. */
+  /**
+   * Calls `listener` when a joining node's disk is wiped. Only for systems that add a node before it starts.
+   */
   onEmptied?(listener: (node: NodeId) => void): void;
-  /** Resolves if the machine below the nodes fails, for example an engine that is stopped. */
+  /** Resolves if the infrastructure fails, for example if the container engine is stopped. */
   readonly failure?: Promise<LabError>;
   /** The last lines that a node printed, since it was last started. */
   output(node: NodeId): Promise<string>;
-  /** The whole log of a node: its output with times, and a line before each incarnation. */
+  /** Returns a node's whole log: its timestamped output, with a marker line before each incarnation. */
   log(node: NodeId): Promise<string>;
   /**
-   * Only simulated clusters change their configuration beside the plan. Resolves when, after `links.reset()`,
-   * the cluster is as planned again, or never will be. Until then its voters are unknown.
+   * Only for simulated clusters, which may change their membership outside the plan. After `links.reset()`,
+   * resolves when the planned configuration is restored or can no longer be. Until then the voters are
+   * unknown.
    */
   atRest?(): Promise<void>;
   /**
-   * For how long, in all, something on the nodes' machine has waited for a processor. Simulated clusters need
-   * none.
+   * The total time for which some process on the nodes' machine has waited for a CPU. Simulated clusters omit
+   * it.
    */
   processorWaitMs?(): number;
   /**
-   * Takes the place of all other nodes towards `node`, as `docs/rpc.md` says. They must not run. Clusters of
-   * one's own need not have it; then their nodes cannot be asked the rules of Raft.
+   * Replaces all peers of `node` with fake peers, as described in `docs/rpc.md`. The real peers must not be
+   * running. A custom cluster may omit this, but then cannot run the conformance tests.
    */
   readonly playPeers?: ((node: NodeId, events: PeerEvents) => Promise<PeerSimulator>) | undefined;
-  /** Bytes that each node has sent to its peers since the cluster began. */
+  /** The bytes that each node has sent to its peers since the cluster was created. */
   peerBytesSent(): Promise<ReadonlyMap<NodeId, number>>;
   /** Bytes on disk in a node's data directory; undefined if unknown. */
   diskBytes(node: NodeId): Promise<number | undefined>;
 }
 
-/** Prepares networks, links and directories, and starts no node yet. */
+/** Prepares networks, links and directories. It does not start any node. */
 export type CreateCluster = (options: ClusterOptions) => Promise<Cluster>;
 
-/** The node's fault: it ended, or it was not ready in time. */
+/**
+ * A node failed to start through its own fault: it exited, was not ready in time, or returned an invalid
+ * status.
+ */
 export class NodeStartError extends Error {
   override readonly name = 'NodeStartError';
   readonly node: NodeId;

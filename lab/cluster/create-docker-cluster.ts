@@ -1,11 +1,12 @@
 import type { CreateCluster } from './cluster.ts';
 
 /**
- * Nodes in containers of `options.source.image`, started by Testcontainers, with Toxiproxy between them. Rejects with a
- * `LabError`: `engine`, `image`, `links`, `environment`, or `usage` for a source that is not an image.
+ * Creates a cluster of containers from `options.source.image`, started by Testcontainers and connected
+ * through Toxiproxy. Rejects with a `LabError`: `engine`, `image`, `links`, `environment`, or `usage` if the
+ * source is not an image.
  */
 export const createDockerCluster: CreateCluster = async (options) => {
-  // Testcontainers takes half a second to load, which users of other clusters should not pay.
+  // Testcontainers takes half a second to load, so import it only when needed.
   const docker = await import('./docker/docker-cluster.ts');
   return docker.createDockerCluster(options);
 };

@@ -1,35 +1,38 @@
-/** How much a node may keep on its disk, and the watch that ends a node which keeps more. */
+/** The limit on a node's disk usage, and the monitor that kills a node that exceeds it. */
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const mebibyte = 2 ** 20;
 
-/** In `RAFT_DATA`, in all files together. A node that compacts its log needs a few MiB. */
+/** The limit for all files in `RAFT_DATA` together. A node that compacts its log needs a few MiB. */
 export const diskBytesMax = 1_024 * mebibyte;
 
-const lookEveryMs = 1_000;
-/** After a look the watch rests this many times as long as the look took. Many files take long to add up. */
-const restsPerLook = 9;
+const checkIntervalMs = 1_000;
+/**
+ * After each check, the monitor sleeps this many times as long as the check took. Measuring many files is
+ * slow.
+ */
+const idleFactor = 9;
 
 export interface LimitedNode {
-  /** Bytes that the node keeps now; undefined if unknown. */
+  /** Returns the node's current disk usage, or undefined if it is unknown. */
   diskBytes(): Promise<number | undefined>;
-  /** Ends the node, if it runs, for breaking this limit. Its cluster reports an exit. */
-  endForLimit(limit: string): Promise<void>;
+  /** Kills the node, if it is running, for exceeding this limit. The cluster reports this as an exit. */
+  killForLimit(limit: string): Promise<void>;
 }
 
-/** Looks at the disks of all nodes together, again and again, until it is disposed of. */
+/** Checks the disk usage of all nodes periodically until it is disposed of. */
 export function watchDisks(nodes: readonly LimitedNode[], bytesMax = diskBytesMax): Disposable {
   const over = new AbortController();
-  const limit = `it kept more than ${bytesMax / mebibyte} MiB in RAFT_DATA`;
-  const look = async (node: LimitedNode): Promise<void> => {
-    if (((await node.diskBytes()) ?? 0) >= bytesMax && !over.signal.aborted) await node.endForLimit(limit);
+  const limit = `it stored more than ${bytesMax / mebibyte} MiB in RAFT_DATA`;
+  const check = async (node: LimitedNode): Promise<void> => {
+    if (((await node.diskBytes()) ?? 0) >= bytesMax && !over.signal.aborted) await node.killForLimit(limit);
   };
   const watch = async (): Promise<void> => {
     while (!over.signal.aborted) {
       const beganMs = performance.now();
-      // A look that fails says nothing about the node: the next one may.
-      await Promise.allSettled(nodes.map(look));
-      const restMs = Math.max(lookEveryMs, restsPerLook * (performance.now() - beganMs));
+      // A failed check is not the node's fault. The next round tries again.
+      await Promise.allSettled(nodes.map(check));
+      const restMs = Math.max(checkIntervalMs, idleFactor * (performance.now() - beganMs));
       await sleep(restMs, undefined, { signal: over.signal, ref: false }).catch(() => undefined);
     }
   };

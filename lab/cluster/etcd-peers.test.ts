@@ -8,12 +8,15 @@ import { openEtcdPeers } from './etcd-peers.ts';
 
 const appResp = 4;
 
-/** The peer n2 of a member that takes every message, and says only what the test makes it say. */
-async function played() {
+/**
+ * Returns the fake peer n2 of a stub member, which accepts every message and responds only when the test
+ * calls `acknowledge`.
+ */
+async function openFakePeer() {
   const stream = Promise.withResolvers<ServerResponse>();
-  const member = createServer((asked, answer) => {
-    if (asked.method === 'GET') stream.resolve(answer);
-    else asked.resume().once('end', () => answer.writeHead(204).end());
+  const member = createServer((request, response) => {
+    if (request.method === 'GET') stream.resolve(response);
+    else request.resume().once('end', () => response.writeHead(204).end());
   });
   await once(member.listen(0, '127.0.0.1'), 'listening');
   const node = `127.0.0.1:${(member.address() as AddressInfo).port}`;
@@ -40,10 +43,10 @@ async function played() {
   };
 }
 
-test('a call that is repeated gets the answer, also if the member has left the first one without', async () => {
-  await using peer = await played();
-  const place = { term: 5, prevLogIndex: 3, prevLogTerm: 5, leaderCommit: 0 };
-  const append = (): Call => ({ type: 'AppendEntries', ...place, entries: [{ term: 5, command: null }] });
+test('one response resolves both an RPC and its retransmission', async () => {
+  await using peer = await openFakePeer();
+  const position = { term: 5, prevLogIndex: 3, prevLogTerm: 5, leaderCommit: 0 };
+  const append = (): Call => ({ type: 'AppendEntries', ...position, entries: [{ term: 5, command: null }] });
   const first = peer.call(append());
   const repeated = peer.call(append());
   peer.acknowledge(4);
@@ -51,7 +54,7 @@ test('a call that is repeated gets the answer, also if the member has left the f
   expect(await Promise.race([repeated, new Promise(setImmediate)])).toEqual(await first);
 });
 
-test('the order to lead has no answer, since the member gives none', async () => {
-  await using peer = await played();
+test('TimeoutNow resolves without a response, because etcd sends none', async () => {
+  await using peer = await openFakePeer();
   expect(await peer.call({ type: 'TimeoutNow', term: 5 })).toBeUndefined();
 });

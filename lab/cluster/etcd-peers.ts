@@ -1,85 +1,86 @@
 /**
- * Peers for a member of etcd. Both ends of a link ask each other for a stream of messages, and keep it open. Snapshots
- * go by requests of their own.
+ * Fake peers for an etcd member. Each end of a link requests a long-lived HTTP stream of messages from the
+ * other. Snapshots are sent as separate requests.
  */
 import { Agent, createServer, get, request, type IncomingMessage, type ServerResponse } from 'node:http';
 import { isDeepStrictEqual } from 'node:util';
 import { messageOf } from '../support/lab-error.ts';
 import type { Answer, Call } from '../formats/history/rpc.ts';
 import type { NodeId } from '../formats/history/history.ts';
-import { frameAt, frameOf, nobody } from './protocols/etcd/framings.ts';
-import { readAnswer, readCall, writeAnswer, writeCall } from './protocols/etcd/messages.ts';
-import { PlayedMembers } from './protocols/etcd/played-members.ts';
+import { frameAt, frameOf, keepAliveSender } from './protocols/etcd/framings.ts';
+import { readResponse, readCall, writeResponse, writeCall } from './protocols/etcd/messages.ts';
+import { FakeMembers } from './protocols/etcd/played-members.ts';
 import { readMessage, writeMessage, type Message } from './protocols/etcd/raftpb.ts';
 import {
   openEach,
   type PeerAddresses,
   type PeerEvents,
   type PeersCluster,
-  type PlayedPeer,
+  type FakePeer,
 } from './played-peers.ts';
 
-/** Before it asks again for the stream of a member that is down. */
-const againMs = 20;
-/** Members of all later versions take this one for compatible. */
+/** The delay before requesting the stream again from a member that is down. */
+const retryIntervalMs = 20;
+/** The etcd version that the fake peers claim. All later versions accept it as compatible. */
 const version = '3.4.0';
 
 export function openEtcdPeers(addresses: PeerAddresses, events: PeerEvents, cluster: PeersCluster) {
   const { voters, names, token } = cluster;
-  const members = new PlayedMembers(addresses.name, voters, names, token);
+  const members = new FakeMembers(addresses.name, voters, names, token);
   return openEach(addresses.peers, (name) => {
-    const way = { node: addresses.node, to: addresses.name, url: `http://${names.get(name)}`, members };
-    return new EtcdPeer(name, { ...way, isMember: voters.includes(name) }, events);
+    const link = { node: addresses.node, to: addresses.name, url: `http://${names.get(name)}`, members };
+    return new EtcdPeer(name, { ...link, isMember: voters.includes(name) }, events);
   });
 }
 
 const hexadecimal = (member: string): string => BigInt(member).toString(16);
 
-interface Way {
-  /** The address of the real member, and its name. */
+interface PeerLink {
+  /** The address and the name of the real member. */
   readonly node: string;
   readonly to: NodeId;
-  /** The peer's own address. */
+  /** The fake peer's advertised URL. */
   readonly url: string;
-  readonly members: PlayedMembers;
-  /** Otherwise the node does not know it in the beginning. */
+  readonly members: FakeMembers;
+  /** Whether the peer is in the initial configuration. If not, the real member does not know it at first. */
   readonly isMember: boolean;
 }
 
 interface OpenCall {
   readonly call: Call;
   readonly isHeartbeat: boolean;
-  readonly resolve: (answer: Answer | undefined) => void;
+  readonly resolve: (response: Answer | undefined) => void;
 }
 
-class EtcdPeer implements PlayedPeer {
-  readonly server = createServer((incoming, answer) => this.#serve(incoming, answer));
+class EtcdPeer implements FakePeer {
+  readonly server = createServer((incoming, response) => this.#serve(incoming, response));
   readonly #name: NodeId;
-  readonly #way: Way;
+  readonly #link: PeerLink;
   readonly #events: PeerEvents;
   #open: OpenCall[] = [];
-  /** The stream on which the member hears this peer, once it has asked for it. */
+  /** The stream on which this peer sends to the member, once the member has requested it. */
   #toMember: ServerResponse | undefined;
-  /** One connection, so that messages keep their order. */
+  /** A single connection, so that messages stay in order. */
   readonly #agent = new Agent({ keepAlive: true, maxSockets: 1 });
   #fromMember: ReturnType<typeof get> | undefined;
   #isOver = false;
 
-  constructor(name: NodeId, way: Way, events: PeerEvents) {
+  constructor(name: NodeId, link: PeerLink, events: PeerEvents) {
     this.#name = name;
-    this.#way = way;
+    this.#link = link;
     this.#events = events;
-    if (way.isMember) this.server.once('listening', () => this.#ask());
+    if (link.isMember) this.server.once('listening', () => this.#openStream());
   }
 
   call(call: Call, isHeartbeat: boolean): Promise<Answer | undefined> {
     if (this.#isOver) return Promise.resolve(undefined);
     return new Promise((resolve) => {
-      const message = writeCall(this.#way.members.write(call), isHeartbeat);
+      const message = writeCall(this.#link.members.write(call), isHeartbeat);
       this.#open.push({ call, isHeartbeat, resolve });
       if (call.type === 'InstallSnapshot') this.#sendSnapshot(message, call.data);
       else this.#send(message);
-      // It answers none, and an answer that the lab made up would tell a term that it may have left.
+      // etcd does not respond to TimeoutNow. A made-up response could report a term that the member has
+      // already left.
       if (call.type === 'TimeoutNow') this.#close(({ call: open }) => open === call, undefined);
     });
   }
@@ -93,11 +94,11 @@ class EtcdPeer implements PlayedPeer {
   end(): void {
     this.#isOver = true;
     this.hangUp();
-    this.#leaveUnanswered();
+    this.#abandonCalls();
   }
 
   get #ends(): Pick<Message, 'from' | 'to'> {
-    const { members, to } = this.#way;
+    const { members, to } = this.#link;
     return { from: members.idOf(this.#name), to: members.idOf(to) };
   }
 
@@ -106,23 +107,24 @@ class EtcdPeer implements PlayedPeer {
     return {
       'x-server-from': hexadecimal(from),
       'x-raft-to': hexadecimal(to),
-      'x-etcd-cluster-id': this.#way.members.cluster,
+      'x-etcd-cluster-id': this.#link.members.cluster,
       'x-server-version': version,
       'x-min-cluster-version': '3.0.0',
-      // A member that has lost its log knows nobody. To this address it answers all the same.
-      'x-peerurls': this.#way.url,
+      // A member that has lost its log knows no peers, but still sends its responses to this URL.
+      'x-peerurls': this.#link.url,
     };
   }
 
-  #serve(incoming: IncomingMessage, answer: ServerResponse): void {
-    answer.setHeader('x-server-version', version);
+  #serve(incoming: IncomingMessage, response: ServerResponse): void {
+    response.setHeader('x-server-version', version);
     if (incoming.method === 'GET' && incoming.url?.startsWith('/raft/stream/') === true) {
-      answer.flushHeaders();
-      // Appends may go on a stream of their own, but need not.
+      response.flushHeaders();
+      // The member also requests a `msgapp` stream for appends. It stays idle, because appends may use either
+      // stream.
       if (!incoming.url.startsWith('/raft/stream/message/')) return;
-      this.#toMember = answer;
-      answer.once('close', () => {
-        if (this.#toMember === answer) this.#toMember = undefined;
+      this.#toMember = response;
+      response.once('close', () => {
+        if (this.#toMember === response) this.#toMember = undefined;
       });
       return;
     }
@@ -131,80 +133,80 @@ class EtcdPeer implements PlayedPeer {
     incoming.once('end', () => {
       const isMessage =
         incoming.method === 'POST' && (incoming.url === '/raft' || incoming.url === '/raft/snapshot');
-      answer.writeHead(isMessage ? 204 : 404).end();
+      response.writeHead(isMessage ? 204 : 404).end();
       if (!isMessage) return;
       const body = Buffer.concat(parts);
-      if (incoming.url === '/raft') this.#hear(body);
+      if (incoming.url === '/raft') this.#onMessage(body);
       else {
         const frame = frameAt(body, 0);
-        if (frame !== undefined) this.#hear(frame.content, body.toString('latin1', frame.end));
+        if (frame !== undefined) this.#onMessage(frame.content, body.toString('latin1', frame.end));
       }
     });
   }
 
-  /** Asks the member for its messages, again and again until it is there. */
-  #ask(): void {
+  /** Requests the member's message stream, and retries whenever it closes. */
+  #openStream(): void {
     if (this.#isOver) return;
-    const [{ node }, headers] = [this.#way, this.#headers];
+    const [{ node }, headers] = [this.#link, this.#headers];
     this.#fromMember = get(`http://${node}/raft/stream/message/${headers['x-server-from']}`, {
       headers,
       agent: false,
     });
-    this.#fromMember.on('error', this.#leaveUnanswered);
-    this.#fromMember.once('close', () => setTimeout(() => this.#ask(), againMs).unref());
+    this.#fromMember.on('error', this.#abandonCalls);
+    this.#fromMember.once('close', () => setTimeout(() => this.#openStream(), retryIntervalMs).unref());
     this.#fromMember.once('response', (stream) => {
       let rest: Buffer = Buffer.of();
       stream.on('error', () => undefined);
-      // It refuses peers that it does not know, and may answer them by requests of its own.
+      // The member refuses a stream to an unknown peer, and may send its responses as separate POST requests.
       if (stream.statusCode !== 200) return void stream.resume();
-      stream.once('close', this.#leaveUnanswered);
+      stream.once('close', this.#abandonCalls);
       stream.on('data', (data: Buffer) => {
         rest = Buffer.concat([rest, data]);
         for (let frame = frameAt(rest, 0); frame !== undefined; frame = frameAt(rest, 0)) {
-          this.#hear(frame.content);
+          this.#onMessage(frame.content);
           rest = rest.subarray(frame.end);
         }
       });
     });
   }
 
-  #hear(bytes: Buffer, database?: string): void {
+  #onMessage(bytes: Buffer, database?: string): void {
     if (this.#isOver) return;
     try {
       const message = readMessage(bytes);
-      if (message.from === nobody) return;
-      this.#way.members.isCalled(this.#name, message.to);
+      if (message.from === keepAliveSender) return;
+      this.#link.members.setId(this.#name, message.to);
       const call = readCall(message, database);
-      if (call === undefined) this.#takeAnswer(message);
+      if (call === undefined) this.#matchResponse(message);
       else
-        this.#events.onCall(this.#name, this.#way.members.read(call), (reply) => {
-          const answer = writeAnswer(message, reply);
-          if (answer !== undefined) this.#send(answer);
+        this.#events.onCall(this.#name, this.#link.members.read(call), (reply) => {
+          const response = writeResponse(message, reply);
+          if (response !== undefined) this.#send(response);
         });
     } catch (error) {
       this.#events.onBadLine(this.#name, messageOf(error));
     }
   }
 
-  #takeAnswer(message: Message): void {
+  #matchResponse(message: Message): void {
     for (const open of this.#open) {
-      const answer = readAnswer(message, open.call, open.isHeartbeat);
-      if (answer === undefined) continue;
-      // It gives one answer to appends that came together. If the open ones took each later answer in turn, a call
-      // that is repeated would never get its own.
-      const isRepeated = (one: OpenCall): boolean =>
-        one.isHeartbeat === open.isHeartbeat && isDeepStrictEqual(one.call, open.call);
-      this.#close(isRepeated, answer);
+      const response = readResponse(message, open.call, open.isHeartbeat);
+      if (response === undefined) continue;
+      // etcd sends one response for appends that arrive together, so resolve all identical RPCs at once. If
+      // each consumed a response of its own, a retransmission would never be resolved.
+      const isRepeated = (pending: OpenCall): boolean =>
+        pending.isHeartbeat === open.isHeartbeat && isDeepStrictEqual(pending.call, open.call);
+      this.#close(isRepeated, response);
       return;
     }
   }
 
-  readonly #leaveUnanswered = (): void => this.#close(() => true, undefined);
+  readonly #abandonCalls = (): void => this.#close(() => true, undefined);
 
-  #close(isMeant: (open: OpenCall) => boolean, answer: Answer | undefined): void {
+  #close(isMeant: (open: OpenCall) => boolean, response: Answer | undefined): void {
     const closed = this.#open.filter(isMeant);
     this.#open = this.#open.filter((open) => !closed.includes(open));
-    for (const { resolve } of closed) resolve(answer);
+    for (const { resolve } of closed) resolve(response);
   }
 
   #send(message: Partial<Message>): void {
@@ -220,10 +222,10 @@ class EtcdPeer implements PlayedPeer {
 
   #post(path: string, body: Buffer): void {
     const options = { method: 'POST', headers: this.#headers, agent: this.#agent };
-    const outgoing = request(`http://${this.#way.node}${path}`, options);
-    outgoing.on('response', (answer) => answer.resume());
+    const outgoing = request(`http://${this.#link.node}${path}`, options);
+    outgoing.on('response', (response) => response.resume());
     // The node is down.
-    outgoing.on('error', this.#leaveUnanswered);
+    outgoing.on('error', this.#abandonCalls);
     outgoing.end(body);
   }
 }

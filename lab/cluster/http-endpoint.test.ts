@@ -6,13 +6,13 @@ import { EndpointError, type EndpointRequest } from './adapters/endpoint.ts';
 import { HttpEndpoint } from './http-endpoint.ts';
 import { eventually } from './testdata/eventually.ts';
 
-/** Requests as a raw TCP server saw them, one for each blank line. */
+/** The requests as the raw TCP server received them. */
 let requests: string[];
 let connections: Socket[];
 let server: Server;
 let endpoint: HttpEndpoint;
 /** The server's behaviour once it has a request. */
-let answer: (socket: Socket, number: number) => void;
+let respond: (socket: Socket, number: number) => void;
 
 const ok = (body: string, headers = '') =>
   `HTTP/1.1 200 OK\r\ncontent-length: ${Buffer.byteLength(body)}\r\n${headers}\r\n${body}`;
@@ -26,13 +26,13 @@ const get = (changes: Partial<EndpointRequest> = {}): EndpointRequest => ({
 beforeEach(async () => {
   requests = [];
   connections = [];
-  answer = (socket) => socket.write(ok('{}'));
+  respond = (socket) => socket.write(ok('{}'));
   server = createServer((socket) => {
     connections.push(socket);
     socket.on('error', () => undefined);
     socket.on('data', (bytes: Buffer) => {
       requests.push(bytes.toString('utf8'));
-      answer(socket, requests.length);
+      respond(socket, requests.length);
     });
   });
   server.listen(0, '127.0.0.1');
@@ -52,25 +52,25 @@ const failure = (request: EndpointRequest): Promise<unknown> =>
     (error: unknown) => error,
   );
 
-describe('an answer', () => {
-  test('comes whole, with its headers in lower case, over one connection that is kept', async () => {
-    answer = (socket) =>
+describe('a response', () => {
+  test('is complete, has lower-case header names, and leaves the connection open for reuse', async () => {
+    respond = (socket) =>
       socket.write(ok('{"value":"ä"}', 'ETag: "12"\r\nSet-Cookie: a\r\nSet-Cookie: b\r\n'));
     const first = await endpoint.send(get());
     expect(first).toMatchObject({ status: 200, body: '{"value":"ä"}', headers: { etag: '"12"' } });
     expect(first.headers['set-cookie']).toBe('a, b');
-    // The pool takes a connection back in a later turn of the event loop.
+    // The pool releases the connection in a later turn of the event loop.
     await new Promise((resolve) => setImmediate(resolve));
     await endpoint.send(get());
     expect(connections.length).toBe(1);
   });
 
-  test('is what the node said, whatever the status', async () => {
-    answer = (socket) => socket.write('HTTP/1.1 503 No\r\ncontent-length: 2\r\n\r\n{}');
+  test('is returned for any status code', async () => {
+    respond = (socket) => socket.write('HTTP/1.1 503 No\r\ncontent-length: 2\r\n\r\n{}');
     expect((await endpoint.send(get())).status).toBe(503);
   });
 
-  test('to a request with method, path, headers and body as they were given', async () => {
+  test('follows a request whose method, path, headers and body were sent unchanged', async () => {
     await endpoint.send({
       method: 'PUT',
       path: '/registers/a%2Fb',
@@ -86,18 +86,19 @@ describe('an answer', () => {
 });
 
 describe('a request is sent once', () => {
-  // The requests that clients repeat on their own: idempotent by method, or by a header that says so.
+  // HTTP clients often retry these requests automatically, because their method or a header marks them
+  // idempotent.
   test.each([
     get(),
     get({ method: 'PUT', body: '{}' }),
     get({ method: 'POST', headers: { 'idempotency-key': 'c1/1' }, body: '{}' }),
-  ])('$method, though the connection ends without an answer', async (request) => {
-    // The first answer makes the connection a kept one, where retries are commonest.
-    answer = (socket, number) => (number === 1 ? socket.write(ok('{}')) : socket.destroy());
+  ])('$method, even if the connection closes without a response', async (request) => {
+    // The first response makes this a keep-alive connection, on which automatic retries are most common.
+    respond = (socket, number) => (number === 1 ? socket.write(ok('{}')) : socket.destroy());
     await endpoint.send(request);
     expect(await failure(request)).toMatchObject({ name: 'EndpointError', code: 'closed' });
     expect(requests).toHaveLength(2);
-    answer = (socket, number) => (number === 3 ? socket.resetAndDestroy() : socket.write(ok('{}')));
+    respond = (socket, number) => (number === 3 ? socket.resetAndDestroy() : socket.write(ok('{}')));
     expect(await failure(request)).toMatchObject({ code: 'closed' });
     expect(requests).toHaveLength(3);
     // The endpoint still works.
@@ -105,51 +106,51 @@ describe('a request is sent once', () => {
     expect(requests).toHaveLength(4);
   });
 
-  test('though the answer breaks off, or is no HTTP', async () => {
-    answer = (socket) => socket.end('HTTP/1.1 200 OK\r\ncontent-length: 10\r\n\r\n{"val');
+  test('even if the response is truncated or is not HTTP', async () => {
+    respond = (socket) => socket.end('HTTP/1.1 200 OK\r\ncontent-length: 10\r\n\r\n{"val');
     expect(await failure(get())).toMatchObject({ code: 'closed' });
-    answer = (socket) => socket.end('what?');
+    respond = (socket) => socket.end('what?');
     expect(await failure(get())).toMatchObject({ code: 'closed' });
     expect(requests).toHaveLength(2);
   });
 });
 
-describe('an endpoint gives up', () => {
-  // Over a connection that is there: on a busy machine none may come about in so short a time.
-  test('as timeout, when the answer does not come', async () => {
+describe('a request fails', () => {
+  // Each test connects first, because on a busy machine connecting may take longer than the timeout.
+  test('with `timeout` if no response arrives', async () => {
     await endpoint.send(get());
-    answer = () => undefined;
+    respond = () => undefined;
     const error = await failure(get({ timeoutMs: 50 }));
     expect(error).toBeInstanceOf(EndpointError);
     expect(error).toMatchObject({ code: 'timeout' });
     expect((error as Error).message).toMatch(/GET http:.*\/status: .*\b50 ms/);
-    // The connection is not used again: its answer may still come.
-    answer = (socket) => socket.write(ok('{}'));
+    // The connection is not reused, because the late response may still arrive on it.
+    respond = (socket) => socket.write(ok('{}'));
     await endpoint.send(get());
     expect(connections.length).toBe(2);
   });
 
-  test('as timeout, when the answer does not end', async () => {
+  test('with `timeout` if the response is incomplete', async () => {
     await endpoint.send(get());
-    answer = (socket) => socket.write('HTTP/1.1 200 OK\r\ncontent-length: 10\r\n\r\n{"val');
+    respond = (socket) => socket.write('HTTP/1.1 200 OK\r\ncontent-length: 10\r\n\r\n{"val');
     expect(await failure(get({ timeoutMs: 50 }))).toMatchObject({ code: 'timeout' });
   });
 
-  test('as closed, when the answer is longer than any call’s', async () => {
-    answer = (socket) => socket.write(ok('x'.repeat(2_000_000)));
+  test('with `closed` if the response exceeds the size limit', async () => {
+    respond = (socket) => socket.write(ok('x'.repeat(2_000_000)));
     const error = await failure(get());
     expect(error).toMatchObject({ code: 'closed' });
     expect((error as Error).message).toContain(`${2 ** 20} bytes`);
   });
 
-  test('as not-sent, when nobody listens', async () => {
+  test('with `not-sent` if the connection is refused', async () => {
     const { port } = server.address() as AddressInfo;
     await new Promise((resolve) => server.close(resolve));
     await using closed = new HttpEndpoint(`http://127.0.0.1:${port}`);
     await expect(closed.send(get())).rejects.toMatchObject({ name: 'EndpointError', code: 'not-sent' });
   });
 
-  test('as not-sent, when no connection comes about in time, and sends nothing later', async () => {
+  test('with `not-sent` if connecting times out, and is not sent later', async () => {
     // A listener that accepts nothing: the backlog of 1 fills, and further connections hang.
     await using full = await fullListener();
     await using waiting = new HttpEndpoint(`http://127.0.0.1:${full.port}`);
@@ -157,13 +158,13 @@ describe('an endpoint gives up', () => {
     expect(await full.bytesSeen()).toBe(0);
   });
 
-  test('as not-sent, when the request cannot be written at all', async () => {
+  test('with `not-sent` if it cannot be serialized', async () => {
     expect(await failure(get({ path: '/a\r\nb' }))).toMatchObject({ code: 'not-sent' });
     expect(requests).toEqual([]);
   });
 });
 
-/** A listener whose process is stopped, with its queue of connections full. */
+/** Returns a listener whose process is stopped and whose backlog is full. */
 async function fullListener(): Promise<AsyncDisposable & { port: number; bytesSeen: () => Promise<number> }> {
   const child = spawn(process.execPath, [
     '-e',

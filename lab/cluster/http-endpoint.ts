@@ -7,44 +7,44 @@ import {
   type EndpointRequest,
 } from './adapters/endpoint.ts';
 
-/** Connections that one endpoint keeps to its node; requests beyond them wait for one to become free. */
+/** The maximum number of connections to one node. Further requests wait for a free connection. */
 const connectionsMax = 256;
-/** A longer answer is given up: no contract call has one. */
-const answerBytesMax = 1024 * 1024;
+/** A longer response fails the request. No valid response of the contract is this large. */
+const responseBytesMax = 1024 * 1024;
 
 /**
- * HTTP/1.1 over a pool of connections that are kept alive. undici's pool sends a request once, as long as
- * nothing is pipelined. Its interceptor for retries is not used.
+ * HTTP/1.1 over a pool of keep-alive connections. undici's pool sends a request at most once as long as
+ * pipelining is off. Its retry interceptor is not used.
  */
 export class HttpEndpoint implements Endpoint, AsyncDisposable {
   readonly #pool: Pool;
   readonly origin: string;
 
-  /** @param origin an address without a path: `http://127.0.0.1:8080` */
+  /** @param origin a URL without a path, such as `http://127.0.0.1:8080` */
   constructor(origin: string) {
     this.origin = origin;
     this.#pool = new Pool(origin, {
       connections: connectionsMax,
       pipelining: 1,
       allowH2: false,
-      // Each request has its own limit, which covers everything from here to the last byte.
+      // undici's timeouts are off, because each request has one timeout that lasts until its last byte.
       connectTimeout: 0,
       headersTimeout: 0,
       bodyTimeout: 0,
     });
   }
 
-  /** Rejects with an `EndpointError`, and with nothing else, when no whole answer came. */
+  /** Rejects if no complete response arrives, always with an `EndpointError`. */
   send(request: EndpointRequest): Promise<EndpointResponse> {
     const { method, path, headers, body = null, timeoutMs } = request;
     const call = new Call(`${method} ${this.origin}${path}`, timeoutMs);
     try {
       this.#pool.dispatch({ method, path, headers: { ...headers }, body }, call);
     } catch (error) {
-      // A request that undici refuses to send (a path with a line break, a closed pool) has not left the lab.
+      // If undici refuses the request (a line break in the path, a closed pool), it was definitely not sent.
       call.onResponseError(undefined, error instanceof Error ? error : new Error(String(error)));
     }
-    return call.answer.promise;
+    return call.response.promise;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -52,30 +52,30 @@ export class HttpEndpoint implements Endpoint, AsyncDisposable {
   }
 }
 
-/** One request on its way. Its first outcome counts. */
+/** One request in flight. Only its first outcome counts. */
 class Call implements Dispatcher.DispatchHandler {
-  readonly answer = Promise.withResolvers<EndpointResponse>();
+  readonly response = Promise.withResolvers<EndpointResponse>();
   readonly #label: string;
   readonly #timer: NodeJS.Timeout;
   readonly #chunks: Buffer[] = [];
-  /** Undefined as long as no byte of the request can have left. */
+  /** Undefined as long as no byte of the request can have been sent. */
   #controller: Dispatcher.DispatchController | undefined;
   #status = 0;
   #headers: Record<string, string> = {};
-  #answerBytes = 0;
+  #responseBytes = 0;
   #hasFailed = false;
 
   constructor(label: string, timeoutMs: number) {
     this.#label = label;
     this.#timer = setTimeout(() => {
       if (this.#controller === undefined) this.#fail('not-sent', `no connection within ${timeoutMs} ms`);
-      else this.#giveUp('timeout', `no whole answer within ${timeoutMs} ms`);
+      else this.#giveUp('timeout', `no complete response within ${timeoutMs} ms`);
     }, timeoutMs);
   }
 
   /** undici calls this when it has a connection, right before it writes the first byte. */
   onRequestStart(controller: Dispatcher.DispatchController): void {
-    if (this.#hasFailed) controller.abort(new Error('given up before it was sent'));
+    if (this.#hasFailed) controller.abort(new Error('the request timed out before it was sent'));
     else this.#controller = controller;
   }
 
@@ -94,20 +94,20 @@ class Call implements Dispatcher.DispatchHandler {
   }
 
   onResponseData(_controller: Dispatcher.DispatchController, chunk: Buffer): void {
-    this.#answerBytes += chunk.length;
-    if (this.#answerBytes <= answerBytesMax) this.#chunks.push(chunk);
-    else this.#giveUp('closed', `the answer is longer than ${answerBytesMax} bytes`);
+    this.#responseBytes += chunk.length;
+    if (this.#responseBytes <= responseBytesMax) this.#chunks.push(chunk);
+    else this.#giveUp('closed', `the response is longer than ${responseBytesMax} bytes`);
   }
 
   onResponseEnd(): void {
     clearTimeout(this.#timer);
     const body = Buffer.concat(this.#chunks).toString('utf8');
-    this.answer.resolve({ status: this.#status, headers: this.#headers, body });
+    this.response.resolve({ status: this.#status, headers: this.#headers, body });
   }
 
   onResponseError(_controller: unknown, error: Error): void {
     if (this.#controller === undefined) this.#fail('not-sent', `no connection (${reasonOf(error)})`);
-    else this.#fail('closed', `the connection ended (${reasonOf(error)})`);
+    else this.#fail('closed', `the connection was closed (${reasonOf(error)})`);
   }
 
   #giveUp(code: EndpointErrorCode, problem: string): void {
@@ -118,7 +118,7 @@ class Call implements Dispatcher.DispatchHandler {
   #fail(code: EndpointErrorCode, problem: string): void {
     this.#hasFailed = true;
     clearTimeout(this.#timer);
-    this.answer.reject(new EndpointError(code, `${this.#label}: ${problem}`));
+    this.response.reject(new EndpointError(code, `${this.#label}: ${problem}`));
   }
 }
 

@@ -9,14 +9,14 @@ const options: ClusterOptions = {
   nodes: ['n1', 'n2', 'n3'],
   voters: ['n1', 'n2'],
   logDirectory: '/tmp',
-  env: { EXTRA: 'given', RAFT_ID: 'not the caller’s to set' },
+  env: { EXTRA: 'given', RAFT_ID: 'overridden' },
   heartbeatMs: 50,
   electionMs: [150, 300],
   snapshotEntries: 100,
   readyTimeoutMs: 10_000,
 };
 
-const place = {
+const addresses = {
   peers: new Map([
     ['n1', '127.0.0.1:20001'],
     ['n2', '127.0.1.2:20009'],
@@ -32,9 +32,9 @@ const place = {
   data: '/data/n1',
 };
 
-test('a node gets the contract’s variables, what the caller adds, and nothing of the lab’s own', () => {
+test('a node gets the contract’s variables and the user’s, but not the lab’s internal ones', () => {
   const inherited = { PATH: '/bin', NODE_OPTIONS: '--inspect', JEST_WORKER_ID: '1', RAFT_LAB_X: 'y' };
-  const { arguments: more, environment } = launchOf('n1', options, 'a'.repeat(32), place, inherited);
+  const { arguments: more, environment } = launchOf('n1', options, 'a'.repeat(32), addresses, inherited);
   expect(more).toEqual([]);
   expect(environment).toEqual({
     PATH: '/bin',
@@ -53,30 +53,30 @@ test('a node gets the contract’s variables, what the caller adds, and nothing 
   });
 });
 
-test('a system of its own gets what its adapter says, and finds the others by their names', () => {
+test('a node with an adapter gets the adapter’s arguments, and finds its peers by host name', () => {
   const launch = ({ id, names, joins }: LaunchSettings) => ({
     arguments: [id, names.get('n2') ?? '', String(joins)],
   });
   const adapter = { launch } as unknown as Adapter;
-  const { arguments: more, environment } = launchOf('n1', { ...options, adapter }, 't', place);
+  const { arguments: more, environment } = launchOf('n1', { ...options, adapter }, 't', addresses);
   expect(more).toEqual(['n1', 'n2:20009', 'false']);
   expect(environment).not.toHaveProperty('RAFT_PEERS');
-  expect(hostsOf(place.peers)).toEqual([
+  expect(hostsOf(addresses.peers)).toEqual([
     ['n1', '127.0.0.1'],
     ['n2', '127.0.1.2'],
   ]);
 });
 
-const environmentOf = (given: ClusterOptions) => launchOf('n1', given, 't', place).environment;
+const environmentOf = (given: ClusterOptions) => launchOf('n1', given, 't', addresses).environment;
 
-test('nodes talk to each other as they like, unless they are to use the calls that the lab knows', () => {
+test('sets RAFT_RPC only for fake peers, for message capture, or at the user’s request', () => {
   expect(environmentOf(options)).not.toHaveProperty('RAFT_RPC');
   expect(environmentOf({ ...options, alone: 'n1' }).RAFT_RPC).toBe('on');
   expect(environmentOf({ ...options, strikesMessages: true }).RAFT_RPC).toBe('on');
   expect(environmentOf({ ...options, env: { RAFT_RPC: 'on' } }).RAFT_RPC).toBe('on');
 });
 
-test('whoever measures speed switches the trace off', () => {
+test('the user can turn tracing off', () => {
   const quiet = { ...options, env: { RAFT_TRACE: 'off' } };
   expect(environmentOf(quiet).RAFT_TRACE).toBe('off');
 });

@@ -4,63 +4,72 @@ import { launchByContract } from './adapters/contract.ts';
 import type { ClusterOptions } from './cluster.ts';
 
 /** A node's own addresses and directory, and its address for each peer. */
-export type NodePlace = Pick<LaunchSettings, 'peers' | 'listenPeer' | 'listenClient' | 'data'>;
+export type NodeAddresses = Pick<LaunchSettings, 'peers' | 'listenPeer' | 'listenClient' | 'data'>;
 
-/** The part of a seat that is not in the cluster's options. */
-type OwnPart = NodePlace & Pick<LaunchSettings, 'names' | 'members' | 'joins'>;
+/** The launch settings that do not come from the cluster's options. */
+type NodeSettings = NodeAddresses & Pick<LaunchSettings, 'names' | 'members' | 'joins'>;
 
-/** Variables of the lab's own process that no node gets: options for Node, and those of test runners. */
+/**
+ * Variables of the lab's process that nodes do not inherit: options for Node, for test runners and for the
+ * lab.
+ */
 const notPassedOn = /^(NODE_OPTIONS|NODE_CHANNEL_.*|NODE_TEST_CONTEXT|JEST_WORKER_ID|RAFT_.*)$/;
 
 /**
- * The arguments and the environment with which a node starts.
- * @param inherited the part of the lab's own environment that a process needs to be found and to run
+ * Returns the arguments and the environment with which a node starts.
+ * @param inherited the lab's environment variables that a process needs to run, such as `PATH`
  */
 export function launchOf(
   id: NodeId,
   options: ClusterOptions,
   token: string,
-  place: OwnPart,
+  addresses: NodeSettings,
   inherited: NodeJS.ProcessEnv = {},
 ): Required<Launch> {
   const { adapter, env, heartbeatMs, electionMs, snapshotEntries } = options;
-  const seat: LaunchSettings = { ...place, id, token, heartbeatMs, electionMs, snapshotEntries };
-  const own = adapter?.launch(seat) ?? launchByContract(seat);
+  const settings: LaunchSettings = { ...addresses, id, token, heartbeatMs, electionMs, snapshotEntries };
+  const own = adapter?.launch(settings) ?? launchByContract(settings);
   const passedOn = Object.entries(inherited).filter(([name]) => !notPassedOn.test(name));
   const environment = {
     ...(Object.fromEntries(passedOn) as Record<string, string>),
-    // The trace takes time: measurements of speed switch it off.
+    // Tracing slows a node down, so benchmarks override this.
     RAFT_TRACE: 'on',
-    // The user's own variables come before the system's, which they cannot change.
+    // The user's variables come first, so that they cannot override those of the contract or the adapter.
     ...env,
     ...own.environment,
-    // A node speaks the protocol that it prefers, unless the lab has to read its messages.
-    ...(speaksRpc(options) && { RAFT_RPC: 'on' }),
+    // A node may use any peer protocol, unless the lab has to parse its messages.
+    ...(usesRpc(options) && { RAFT_RPC: 'on' }),
   };
   return { arguments: own.arguments ?? [], environment };
 }
 
-/** Whether the nodes speak as `docs/rpc.md` says. A user may forbid it, but not to a node whose peers the lab plays. */
-export function speaksRpc({ env, alone, strikesMessages }: ClusterOptions): boolean {
+/**
+ * Whether the nodes use the protocol of `docs/rpc.md`. The user can turn it off with `RAFT_RPC`, unless the
+ * peers are fake.
+ */
+export function usesRpc({ env, alone, strikesMessages }: ClusterOptions): boolean {
   return alone !== undefined || (env.RAFT_RPC ?? (strikesMessages === true ? 'on' : 'off')) === 'on';
 }
 
-/** The nodes that have a process or a container. The lab plays the others. */
+/** Returns the nodes that have a process or a container. The others are fake peers. */
 export const runningNodes = ({ nodes, alone }: ClusterOptions) => (alone === undefined ? nodes : [alone]);
 
-/** The address of each host, by which a node finds the others under their names, and itself. */
+/**
+ * Returns the entries of a node's hosts file: each node's name, and the IP address at which this node reaches
+ * it.
+ */
 export function hostsOf(peers: LaunchSettings['peers']): [node: NodeId, host: string][] {
   return [...peers].map(([node, address]) => [node, address.slice(0, address.lastIndexOf(':'))]);
 }
 
-/** By node, its name with the port at which all others dial it. */
+/** Returns each node's advertised address: its name, and the port that all its peers dial. */
 export function namesIn(
   nodes: readonly NodeId[],
   peersOf: (node: NodeId) => LaunchSettings['peers'],
 ): Map<NodeId, string> {
   return new Map(
     nodes.map((node) => {
-      const other = nodes.find((one) => one !== node) ?? node;
+      const other = nodes.find((peer) => peer !== node) ?? node;
       return [node, `${node}:${peersOf(other).get(node)?.split(':')[1]}`];
     }),
   );

@@ -4,34 +4,43 @@ import { mkdir, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
 import { expect, test } from '@jest/globals';
-import { LoopDisk, ownShell } from './loop-disk.ts';
+import { LoopDisk, localShell } from './loop-disk.ts';
 import { hasLoopDevices } from './testdata/loop-devices.ts';
 
-/** One of seven lost a line when writers did not wait for the failure. */
+/**
+ * Enough repetitions to catch the race: without freezing the disk first, one failure in seven lost a flushed
+ * line.
+ */
 const failures = 25;
 
-(hasLoopDevices() ? test : test.skip)('a disk that fails keeps whatever was said to be flushed', async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'raft-lab-disk-'));
-  const directory = join(folder, 'mounted');
-  await mkdir(directory);
-  const disk = new LoopDisk(ownShell, directory, join(folder, 'image'));
-  await disk.insert();
-  try {
-    for (let failure = 0; failure < failures; failure += 1) {
-      const file = join(directory, `${failure}`);
-      const writer = fork(join(import.meta.dirname, 'testdata/flushing-writer.mjs'), [file]);
-      await once(writer, 'message');
-      const ended = once(writer, 'message');
-      await sleep(20 + 3 * failure);
-      await disk.fail('read-only');
-      const [flushed] = (await ended) as [number];
-      await disk.losePower();
-      const lines = (await readFile(file, 'utf8')).split('\n').filter(Boolean);
-      expect(lines.length).toBeGreaterThanOrEqual(flushed);
+(hasLoopDevices() ? test : test.skip)(
+  'a disk that fails keeps every write whose flush succeeded',
+  async () => {
+    const folder = await mkdtemp(join(tmpdir(), 'raft-lab-disk-'));
+    const directory = join(folder, 'mounted');
+    await mkdir(directory);
+    const disk = new LoopDisk(localShell, directory, join(folder, 'image'));
+    await disk.mount();
+    try {
+      for (let failure = 0; failure < failures; failure += 1) {
+        const file = join(directory, `${failure}`);
+        const writer = fork(fileURLToPath(new URL('./testdata/flushing-writer.mjs', import.meta.url)), [
+          file,
+        ]);
+        await once(writer, 'message');
+        const ended = once(writer, 'message');
+        await sleep(20 + 3 * failure);
+        await disk.fail('read-only');
+        const [flushed] = (await ended) as [number];
+        await disk.losePower();
+        const lines = (await readFile(file, 'utf8')).split('\n').filter(Boolean);
+        expect(lines.length).toBeGreaterThanOrEqual(flushed);
+      }
+    } finally {
+      await disk.remove();
+      await rm(folder, { recursive: true, force: true });
     }
-  } finally {
-    await disk.remove();
-    await rm(folder, { recursive: true, force: true });
-  }
-});
+  },
+);

@@ -1,13 +1,13 @@
 /**
- * A disk that can lose its power. A node that was killed finds everything again that it had written, since
- * the kernel keeps it; so a kill does not show whether the node calls `fsync`. This disk is an ext4 file
- * system in an image file, mounted over a directory through a loop device. The image holds flushed data; data
- * that was only written is in the kernel's memory. So a copy of the image is the disk after a loss of power.
+ * A disk that supports power cuts. Killing a node does not show whether it calls `fsync`, because its writes
+ * survive in the kernel's page cache. This disk is an ext4 file system in an image file, mounted over a
+ * directory through a loop device. The image contains the flushed data, while unflushed data is only in the
+ * page cache. So a copy of the image is the disk after a power cut.
  *
- * Flushed data is certainly there. Data that was written in the last seconds and not flushed is gone, unless
- * a `sync` flushes all file systems of the machine at that time. Two things survive that a node must not rely
- * on: ext4 writes all new names and lengths with the first file that is flushed, so that a file may be there
- * and empty; and after half a minute the kernel begins to write back by itself.
+ * Flushed data always survives. Recent unflushed data is lost, unless a `sync` flushed all file systems of
+ * the machine. Two things survive that a node must not rely on. First, ext4 commits all new file names and
+ * sizes whenever any file is flushed, so a file may exist but be empty. Second, the kernel starts writing
+ * data back after half a minute.
  */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
@@ -17,7 +17,8 @@ import { stallMsMax, type DiskFailure } from '../formats/plan/plan.ts';
 import { diskBytesMax } from './disk-limit.ts';
 
 /**
- * Runs a script by `sh`, as root, on the machine of the directory. Rejects with the script's error output.
+ * Runs a script with `sh` as root, on the machine that has the directory. Rejects with the script's error
+ * output.
  * @param parameters `$1` and so on
  */
 export type RootShell = (script: string, ...parameters: readonly string[]) => Promise<unknown>;
@@ -26,22 +27,28 @@ const run = promisify(execFile);
 const shellTimeoutMs = 30_000;
 
 /** The shell of this machine, for a lab that runs as root. */
-export const ownShell: RootShell = (script, ...parameters) =>
+export const localShell: RootShell = (script, ...parameters) =>
   run('/bin/sh', ['-c', script, 'sh', ...parameters], { timeout: shellTimeoutMs, killSignal: 'SIGKILL' });
 
-/** A node that keeps more than it may is ended before its disk is full. The image is sparse. */
+/**
+ * Twice the disk limit, so that a node is killed for exceeding the limit before its disk is full. The image
+ * is sparse.
+ */
 const imageMebibytes = (2 * diskBytesMax) / 2 ** 20;
 
 /**
- * `commit`: names and lengths are not written every 5 s unasked. `noauto_da_alloc`: a file that replaces
- * another is not flushed unasked. `nobarrier`: the copy reads the image's file, which need not be on the
- * machine's own disk; waiting for that would slow every `fsync`.
+ * `commit`: ext4 does not commit metadata every 5 s. `noauto_da_alloc`: a file that is renamed over another
+ * is not flushed implicitly. `nobarrier`: the image file need not reach the physical disk, because the copy
+ * reads it from the cache; waiting for that would slow down every `fsync`.
  */
 const mountOptions =
   'errors=remount-ro,loop,noatime,nodev,nosuid,commit=86400,noauto_da_alloc,noinit_itable,nobarrier';
 
-/** In a container the file of an existing loop device may be missing. */
-const mounting = `
+/**
+ * Mounts an image. It creates the loop device's file if necessary, because that may be missing inside a
+ * container.
+ */
+const mountFunction = `
 mount_image() {
   for attempt in 1 2 3 4 5 6 7 8; do
     mount -t ext4 -o ${mountOptions} "$1" "$2" && return
@@ -50,22 +57,22 @@ mount_image() {
   return 1
 }`;
 
-const beginning = `
+const preamble = `
 set -eu
 umask 077
 PATH=$PATH:/usr/sbin:/sbin`;
 
-const inserting = `${beginning}${mounting}
+const mountScript = `${preamble}${mountFunction}
 directory=$1 image=$2
 mke2fs -q -F -t ext4 -m 0 -J size=8 -E lazy_itable_init=1,lazy_journal_init=1,nodiscard \
   -d "$directory" "$image" ${imageMebibytes}M
 mount_image "$image" "$directory"`;
 
 /**
- * The kernel may be writing, for the last `fsync` of the node or for somebody's `sync`. A copy is whole if no
- * write was under way before it, and none was done when it was finished.
+ * Replaces the disk with a copy of its image. The kernel may still be writing, for the node's last `fsync` or
+ * for a `sync`. The copy is consistent if no write was in flight before it and none completed during it.
  */
-const losingPower = `${beginning}${mounting}
+const powerCutScript = `${preamble}${mountFunction}
 directory=$1 image=$2 copy=$3
 device=/sys/dev/block/$(mountpoint -d "$directory")/stat
 writes() {
@@ -84,45 +91,45 @@ mount_image "$copy" "$directory"
 rm -f "$directory/lost+found/full" "$directory/lost+found/rest"`;
 
 /**
- * The disk goes on by itself after a while: nothing can end a process that waits for it. A file beside the
- * image names the stall that is in force, so that an earlier one does not end it.
+ * Freezes the file system. It thaws automatically after `stallMsMax`, because a process that is blocked on it
+ * cannot be killed. A file next to the image identifies the current stall, so that the timer of an earlier
+ * stall does not end it.
  */
-const stalling = `${beginning}
+const stallScript = `${preamble}
 directory=$1 stalled=$2 stall=$3
 message=$(LC_ALL=C fsfreeze -f "$directory" 2>&1) || case "$message" in
-  *busy* | *'Read-only'*) exit 0 ;; # It stalls already, or refuses all writes.
+  *busy* | *'Read-only'*) exit 0 ;; # The disk is already frozen, or is read-only.
   *) echo "$message" >&2; exit 1 ;;
 esac
 echo "$stall" >"$stalled"
 setsid sh -c 'sleep ${stallMsMax / 1_000}; [ "$(cat "$1")" != "$2" ] || fsfreeze -u "$0"' \
   "$directory" "$stalled" "$stall" </dev/null >/dev/null 2>&1 &`;
 
-const resuming = `${beginning}
+const resumeScript = `${preamble}
 directory=$1 stalled=$2
 rm -f "$stalled"
 fsfreeze -u "$directory" 2>/dev/null || true`;
 
-/** The files that fill the disk lie in the folder that the file system keeps for itself. */
-const filling = `${beginning}
+/** Fills the disk. The filler files are in `lost+found`, away from the node's data. */
+const fillScript = `${preamble}
 directory=$1
 room=$(df -B1 --output=avail "$directory" | tail -n 1)
 fallocate -l "$room" "$directory/lost+found/full" || true
 cat /dev/zero 2>/dev/null >"$directory/lost+found/rest" || true`;
 
 /**
- * The kernel has a file for it: after an error of the file system it takes no more writes. The disk is
- * stalled meanwhile. Otherwise the kernel may report success for an `fsync` that is under way, and lose its
- * data.
+ * Makes the disk read-only by triggering an ext4 error through sysfs. The disk is frozen meanwhile. Otherwise
+ * the kernel may report success for an `fsync` in flight and still lose its data.
  */
-const refusing = `${beginning}
+const readOnlyScript = `${preamble}
 directory=$1
 device=$(readlink -f "/sys/dev/block/$(mountpoint -d "$directory")")
 thaw=true
 if fsfreeze -f "$directory" 2>/dev/null; then thaw='fsfreeze -u'; fi
-echo 'the lab has the disk fail' >"/sys/fs/ext4/$(basename "$device")/trigger_fs_error"
+echo 'disk failure injected by raft-lab' >"/sys/fs/ext4/$(basename "$device")/trigger_fs_error"
 $thaw "$directory" 2>/dev/null || true`;
 
-const removing = `${beginning}
+const removeScript = `${preamble}
 directory=$1 image=$2
 umount -l "$directory"
 rm -f "$image" "$3"`;
@@ -136,8 +143,8 @@ export class LoopDisk {
   #isStalled = false;
 
   /**
-   * @param directory over which the disk is mounted
-   * @param imagePrefix the beginning of the paths of its image files
+   * @param directory the mount point
+   * @param imagePrefix the path prefix of the disk's image files
    */
   constructor(shell: RootShell, directory: string, imagePrefix: string) {
     this.#shell = shell;
@@ -145,43 +152,43 @@ export class LoopDisk {
     this.#imagePrefix = imagePrefix;
   }
 
-  /** Mounts a new disk, which begins with the files of the directory itself and their owners. */
-  async insert(): Promise<void> {
-    await this.#shell(inserting, this.#directory, this.#nextImage());
+  /** Mounts a new disk that starts with the directory's files and their owners. */
+  async mount(): Promise<void> {
+    await this.#shell(mountScript, this.#directory, this.#nextImage());
   }
 
-  /** Takes away data that was not flushed. No process may use the disk meanwhile. */
+  /** Discards all unflushed data. No process may use the disk meanwhile. */
   async losePower(): Promise<void> {
     const image = this.#image;
-    await this.#shell(losingPower, this.#directory, image, this.#nextImage());
+    await this.#shell(powerCutScript, this.#directory, image, this.#nextImage());
   }
 
-  /** Writers wait, until `resume` or for `stallMsMax` at most. Earlier writes are flushed. */
+  /** Blocks writers until `resume`, for at most `stallMsMax`. This flushes all earlier writes. */
   async stall(): Promise<void> {
     this.#isStalled = true;
     this.#stalls += 1;
-    await this.#shell(stalling, this.#directory, this.#stallFile, `${this.#stalls}`);
+    await this.#shell(stallScript, this.#directory, this.#stallFile, `${this.#stalls}`);
   }
 
   async resume(): Promise<void> {
     if (!this.#isStalled) return;
     this.#isStalled = false;
-    await this.#shell(resuming, this.#directory, this.#stallFile);
+    await this.#shell(resumeScript, this.#directory, this.#stallFile);
   }
 
-  /** Every write is refused until `losePower`. */
+  /** Makes every write fail until `losePower`. */
   async fail(how: DiskFailure): Promise<void> {
-    await this.#shell(how === 'full' ? filling : refusing, this.#directory);
+    await this.#shell(how === 'full' ? fillScript : readOnlyScript, this.#directory);
   }
 
   async renew(): Promise<void> {
     await this.remove();
-    await this.insert();
+    await this.mount();
   }
 
-  /** Takes the disk away, with all that it holds; the directory is as it was. */
+  /** Unmounts and deletes the disk. The directory has its original contents again. */
   async remove(): Promise<void> {
-    await this.#shell(removing, this.#directory, this.#image, this.#stallFile);
+    await this.#shell(removeScript, this.#directory, this.#image, this.#stallFile);
   }
 
   get #image(): string {
@@ -192,7 +199,9 @@ export class LoopDisk {
     return `${this.#imagePrefix}.stalled`;
   }
 
-  /** A name that was never used: `mount` may take a known one for an image that it has mounted already. */
+  /**
+   * Returns a new image path. `mount` may confuse a reused path with an image that it has already mounted.
+   */
   #nextImage(): string {
     this.#images += 1;
     return this.#image;
@@ -200,9 +209,9 @@ export class LoopDisk {
 }
 
 export interface NodeDisks {
-  /** Empty if the machine cannot mount disks that lose their power. */
+  /** Empty if the machine cannot mount loop disks. */
   readonly disks: ReadonlyMap<NodeId, LoopDisk>;
-  /** The reason for that, as a clause. */
+  /** Why `disks` is empty, as a clause. */
   readonly steadyPower: string | undefined;
 }
 
@@ -210,18 +219,18 @@ export function noDisks(steadyPower: string): NodeDisks {
   return { disks: new Map(), steadyPower };
 }
 
-/** Inserts all of the disks, or none. */
-export async function insertDisks(disks: ReadonlyMap<NodeId, LoopDisk>): Promise<NodeDisks> {
+/** Mounts all the disks, or none if one fails. */
+export async function mountDisks(disks: ReadonlyMap<NodeId, LoopDisk>): Promise<NodeDisks> {
   const all = [...disks.values()];
-  const inserted = await Promise.allSettled(all.map((disk) => disk.insert()));
+  const inserted = await Promise.allSettled(all.map((disk) => disk.mount()));
   const failed = inserted.find((result) => result.status === 'rejected');
   if (failed === undefined) return { disks, steadyPower: undefined };
   await Promise.allSettled(all.map((disk) => disk.remove()));
-  return noDisks(`this machine does not mount the disks for it (${complaintOf(failed.reason)})`);
+  return noDisks(`this machine cannot mount loop disks (${lastLineOf(failed.reason)})`);
 }
 
 /** The last line that the script printed, without its full stop. */
-function complaintOf(error: unknown): string {
+function lastLineOf(error: unknown): string {
   const lines = messageOf(error).trim().split('\n');
   return (lines.at(-1) ?? '').trim().replace(/\.$/, '');
 }

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Clock } from './cluster.ts';
 
-/** The clock of clusters that live in real time; it begins when it is made. */
+/** The clock of clusters that run in real time. It starts at 0 when it is created. */
 export class MonotonicClock implements Clock {
   readonly #beginning = process.hrtime.bigint();
 

@@ -1,5 +1,6 @@
 /**
- * Starts a node and keeps its files: the differences between a cluster of processes and one of containers.
+ * The interface for running one node and managing its files. Process and container clusters each implement
+ * it.
  */
 import type { LabError } from '../support/lab-error.ts';
 import type { NodeExit } from './cluster.ts';
@@ -8,31 +9,31 @@ import type { NodeExit } from './cluster.ts';
 export const stopLimitMs = 5_000;
 
 export type NodeEnd = Pick<NodeExit, 'code' | 'signal' | 'limit'> & {
-  /** The machine below the node ended it, and not the lab: no fault of the node. */
+  /** Set if the infrastructure killed the node or could not run it. This is not the node's fault. */
   readonly failure?: LabError | undefined;
 };
 
-/** One incarnation of a node, from its start to its end. */
+/** One incarnation of a node, from its start to its exit. */
 export interface Incarnation {
-  /** Resolves when nothing of it runs and its last output is in the log. Never rejects. */
+  /** Resolves when all its processes have exited and their output is in the log. Never rejects. */
   readonly ended: Promise<NodeEnd>;
   /** Called when the node has become ready. Rejects with a `LabError` if faults would not reach it. */
   onReady?(): Promise<void>;
-  /** SIGKILL. */
+  /** Sends SIGKILL. */
   kill(): Promise<void>;
-  /** SIGTERM, and SIGKILL when it has not ended 5 s later. */
+  /** Sends SIGTERM, then SIGKILL if the node has not exited after 5 s. */
   stop(): Promise<void>;
-  /** SIGQUIT, for which Go and Java print the stack of every thread, and SIGKILL soon after. */
+  /** Sends SIGQUIT, on which Go and Java print all stack traces, and SIGKILL soon after. */
   quit?(): Promise<void>;
   pause(): Promise<void>;
   resume(): Promise<void>;
 }
 
 export interface NodeHost {
-  /** Starts the node on its own disk, which keeps its files. */
+  /** Starts the node with the files that are on its disk. */
   start(): Promise<Incarnation>;
   /** Empties the disk of a node that is down. */
   wipe(): Promise<void>;
-  /** Bytes that the node keeps now; undefined if unknown. */
+  /** Returns the node's current disk usage, or undefined if it is unknown. */
   diskBytes(): Promise<number | undefined>;
 }

@@ -14,7 +14,7 @@ afterEach(async () => {
   await rm(directory, { recursive: true });
 });
 
-/** A log whose time stands still until the test sets it. */
+/** The log's clock, which only the tests advance. */
 const clock = { seconds: 0 };
 const openLog = (logDirectory = directory) =>
   new NodeLog({ logDirectory, timeNs: () => clock.seconds * 1e9 }, 'n1');
@@ -22,7 +22,7 @@ const openLog = (logDirectory = directory) =>
 const lines = (from: number, to: number) =>
   Array.from({ length: to - from }, (_, index) => `line ${from + index} ${'.'.repeat(90)}\n`).join('');
 
-test('the file holds every life, each line with the time of its first byte', async () => {
+test('the file contains every incarnation, and each line has the time of its first byte', async () => {
   {
     await using log = openLog();
     const print = (seconds: number, text: string) => {
@@ -30,12 +30,12 @@ test('the file holds every life, each line with the time of its first byte', asy
       log.write(Buffer.from(text));
     };
     clock.seconds = 0.25;
-    log.beginLife();
+    log.startIncarnation();
     print(0.5, 'up\n\nrea');
     print(1, 'dy\n');
     print(2.0004, 'unfinish');
     clock.seconds = 12.3;
-    log.beginLife();
+    log.startIncarnation();
     print(86_399.9999, 'up again');
   }
   expect(await readFile(path, 'utf8')).toBe(
@@ -51,7 +51,7 @@ test('the file holds every life, each line with the time of its first byte', asy
   );
 });
 
-test('bytes that are no text stay as they were', async () => {
+test('binary output is stored unchanged', async () => {
   const bytes = Buffer.from(Array.from({ length: 256 }, (_, index) => index).filter((byte) => byte !== 10));
   {
     await using log = openLog();
@@ -60,12 +60,12 @@ test('bytes that are no text stay as they were', async () => {
   expect((await readFile(path)).subarray('86400.000 s  '.length)).toEqual(bytes);
 });
 
-test('a node that prints nothing but line ends cannot fill the disk with stamps', async () => {
+test('timestamps count towards the size limit, so empty lines cannot fill the disk', async () => {
   {
     await using log = openLog();
-    log.beginLife();
+    log.startIncarnation();
     for (let n = 0; n < 300; n += 1) log.write(Buffer.alloc(64 * 1024, '\n'));
-    log.beginLife();
+    log.startIncarnation();
   }
   const { size } = await stat(path);
   expect(size).toBeLessThan(66 * 1024 * 1024);
@@ -73,19 +73,19 @@ test('a node that prints nothing but line ends cannot fill the disk with stamps'
   expect(end).toMatch(/\[raft-lab\] .*67108864 bytes.*\n.* s {2}--- life 2 of n1 begins ---\n$/);
 });
 
-test('the tail is what the latest life printed, without stamps', async () => {
+test('the tail is the output of the latest incarnation, without timestamps', async () => {
   await using log = openLog();
-  log.beginLife();
+  log.startIncarnation();
   const output = 'first incarnation\n';
   log.write(Buffer.from(output));
   expect(log.tail()).toBe(output);
-  log.beginLife();
+  log.startIncarnation();
   expect(log.tail()).toBe('');
   log.write(Buffer.from('{"msg":"no configuration"}\n'));
   expect(log.tail()).toBe('{"msg":"no configuration"}\n');
 });
 
-test('the tail is the last whole lines, however they were cut into chunks', async () => {
+test('the tail consists of whole lines, regardless of chunk boundaries', async () => {
   await using log = openLog();
   const printed = Buffer.from(lines(0, 2000));
   for (let at = 0; at < printed.length; at += 333) log.write(printed.subarray(at, at + 333));
@@ -96,13 +96,13 @@ test('the tail is the last whole lines, however they were cut into chunks', asyn
   expect(tail).toMatch(/^line \d+ /);
 });
 
-test('the tail of one line without end is its end', async () => {
+test('the tail of one very long line is its last 16 KiB', async () => {
   await using log = openLog();
   log.write(Buffer.from('x'.repeat(100_000)));
   expect(log.tail()).toBe('x'.repeat(16 * 1024));
 });
 
-test('a file that cannot be written costs nothing but the file', async () => {
+test('the tail still works if the file cannot be written', async () => {
   await using log = openLog(join(directory, 'missing'));
   log.write(Buffer.from('last words\n'));
   expect(log.tail()).toBe('last words\n');

@@ -4,16 +4,16 @@ import { join } from 'node:path';
 import type { ClusterOptions } from './cluster.ts';
 import { MonotonicClock } from './monotonic-clock.ts';
 
-/** The last output, kept in memory for evidence. */
+/** How much of the latest output is kept in memory for error reports. */
 const tailBytesMax = 16 * 1024;
-/** A node that prints without end must not fill the disk of the lab. */
+/** Limits the log file, so that a node that prints endlessly cannot fill the disk. */
 const fileBytesMax = 64 * 1024 * 1024;
-/** A stamp is as wide as one of a run of a day, and two spaces. */
+/** Wide enough for the timestamps of a run that lasts a day, plus two spaces. */
 const stampWidth = '86400.000 s'.length + 2;
 
 /**
- * A node's output over all its incarnations. Its file has the run's time before each line. Its end is kept in
- * memory, as it was printed.
+ * A node's output over all its incarnations. In the file, each line starts with the time since the start of
+ * the run. The latest output is also kept in memory, without timestamps.
  */
 export class NodeLog implements AsyncDisposable {
   readonly #name: string;
@@ -23,26 +23,29 @@ export class NodeLog implements AsyncDisposable {
   #tail: Buffer[] = [];
   #tailBytes = 0;
   #fileBytes = 0;
-  #lives = 0;
+  #incarnations = 0;
   #isInsideLine = false;
 
-  /** @param name of the node; its file is `<name>.log`, which is appended to. */
+  /** @param name the node's name; the output is appended to `<name>.log` */
   constructor({ logDirectory, timeNs }: Pick<ClusterOptions, 'logDirectory' | 'timeNs'>, name: string) {
     const ownClock = new MonotonicClock();
     this.#name = name;
     this.#timeNs = timeNs ?? (() => ownClock.nowNs());
     this.#path = join(logDirectory, `${name}.log`);
     this.#file = createWriteStream(this.#path, { flags: 'a' });
-    // A full disk ends the file, not the run: later output is in the tail alone.
+    // A write error, such as a full disk, must not fail the run. Later output is then only in the tail.
     this.#file.on('error', () => undefined);
   }
 
-  /** To be called before the node is started. A line of the file marks it, and the tail begins anew. */
-  beginLife(): void {
-    this.#lives += 1;
+  /**
+   * Call this before starting the node. It clears the tail and writes the marker line that readers of stored
+   * logs parse.
+   */
+  startIncarnation(): void {
+    this.#incarnations += 1;
     this.#tail = [];
     this.#tailBytes = 0;
-    this.note(`--- life ${this.#lives} of ${this.#name} begins ---`);
+    this.note(`--- life ${this.#incarnations} of ${this.#name} begins ---`);
   }
 
   write(chunk: Buffer): void {
@@ -56,12 +59,10 @@ export class NodeLog implements AsyncDisposable {
     if (this.#fileBytes > fileBytesMax) return;
     this.#append(chunk);
     if (this.#fileBytes > fileBytesMax)
-      this.note(`[raft-lab] more than ${fileBytesMax} bytes were printed: the rest is not kept`);
+      this.note(`[raft-lab] more than ${fileBytesMax} bytes were printed; further output is discarded`);
   }
 
-  /**
-   * The last lines of the latest incarnation, at most 16 KiB. A line that was cut at the front is left out.
-   */
+  /** Returns the last lines of the latest incarnation, at most 16 KiB. A truncated first line is omitted. */
   tail(): string {
     const bytes = Buffer.concat(this.#tail);
     if (bytes.length <= tailBytesMax) return bytes.toString('utf8');
@@ -70,7 +71,7 @@ export class NodeLog implements AsyncDisposable {
     return kept.subarray(lineEnd + 1).toString('utf8');
   }
 
-  /** The file, with all that was printed until now. */
+  /** Returns the whole file, including all output so far. */
   async whole(): Promise<string> {
     await new Promise((resolve) => this.#file.write('', resolve));
     return readFile(this.#path, 'utf8');
@@ -84,16 +85,16 @@ export class NodeLog implements AsyncDisposable {
     });
   }
 
-  /** A line of the lab's own. An unfinished line of the node stays apart. */
+  /** Writes a message from the lab on a line of its own, even if the node's last line is unfinished. */
   note(line: string): void {
     this.#append(Buffer.from(`${this.#isInsideLine ? '\n' : ''}${line}\n`));
   }
 
-  /** Writes a stamp before each line that begins in `chunk`. */
+  /** Appends `chunk` with a timestamp before each line that starts in it. */
   #append(chunk: Buffer): void {
     if (chunk.length === 0) return;
     const stamp = `${(this.#timeNs() / 1e9).toFixed(3)} s  `.padStart(stampWidth);
-    // In latin1 every byte is a character, and comes back unchanged.
+    // latin1 maps each byte to one character, so binary output survives the round trip.
     const lines = chunk.toString('latin1').replaceAll(/\n(?!$)/g, `\n${stamp}`);
     const stamped = Buffer.from(this.#isInsideLine ? lines : `${stamp}${lines}`, 'latin1');
     this.#isInsideLine = !lines.endsWith('\n');

@@ -4,11 +4,11 @@ import type { NodeEnd } from './node-host.ts';
 import type { NodeLog } from './node-log.ts';
 import { NodeSupervisor } from './node-supervisor.ts';
 
-/** The reason that the lab gives when a running node ends by itself in this way. */
-async function toldOf(end: NodeEnd): Promise<unknown[]> {
+/** Returns the exits and failures that the supervisor reports when a running node ends with `end`. */
+async function reportsFor(end: NodeEnd): Promise<unknown[]> {
   const ended = Promise.withResolvers<NodeEnd>();
   const nothing = () => Promise.resolve();
-  const told: unknown[] = [];
+  const reports: unknown[] = [];
   const supervisor = new NodeSupervisor({
     ...{ id: 'n1', disk: undefined, readyTimeoutMs: 1_000 },
     host: {
@@ -23,20 +23,20 @@ async function toldOf(end: NodeEnd): Promise<unknown[]> {
       wipe: nothing,
       diskBytes: () => Promise.resolve(0),
     },
-    log: { beginLife: () => undefined, write: () => undefined, tail: () => '' } as unknown as NodeLog,
+    log: { startIncarnation: () => undefined, write: () => undefined, tail: () => '' } as unknown as NodeLog,
     gate: { suspend: nothing, resume: nothing },
     endpoint: { send: () => Promise.resolve({ status: 200, headers: {}, body: '{}' }) },
-    onExit: (exit) => told.push(exit),
-    onFailure: (failure) => told.push(failure),
+    onExit: (exit) => reports.push(exit),
+    onFailure: (failure) => reports.push(failure),
   });
   await supervisor.start();
   ended.resolve(end);
   await new Promise((resolve) => setImmediate(resolve));
-  return told;
+  return reports;
 }
 
-test('the end of a node is its own, unless the machine below it has ended it', async () => {
+test('reports an exit as the node’s, unless the infrastructure caused it', async () => {
   const failure = new LabError('engine', 'The engine was stopped.');
-  expect(await toldOf({ code: 0, signal: null, failure })).toEqual([failure]);
-  expect(await toldOf({ code: 0, signal: null })).toMatchObject([{ node: 'n1', code: 0 }]);
+  expect(await reportsFor({ code: 0, signal: null, failure })).toEqual([failure]);
+  expect(await reportsFor({ code: 0, signal: null })).toMatchObject([{ node: 'n1', code: 0 }]);
 });

@@ -8,7 +8,7 @@ import type { Incarnation, NodeEnd, NodeHost } from './node-host.ts';
 import type { NodeLog } from './node-log.ts';
 import { untilReady } from './until-ready.ts';
 
-/** Closes the links that lead to a node while it is not there, and opens them again. */
+/** Closes the links to a node while it is down, and reopens them. */
 export interface LinkGate {
   suspend(node: NodeId): Promise<void>;
   resume(node: NodeId): Promise<void>;
@@ -17,11 +17,11 @@ export interface LinkGate {
 export interface SupervisorOptions {
   readonly id: NodeId;
   readonly host: NodeHost;
-  /** Undefined if the node's disk cannot lose its power. */
+  /** Undefined if the node's disk does not support power cuts. */
   readonly disk: LoopDisk | undefined;
   readonly log: NodeLog;
   readonly gate: LinkGate;
-  /** An entrance that no fault disturbs. */
+  /** An endpoint that faults never affect. */
   readonly endpoint: Endpoint;
   readonly readyTimeoutMs: number;
   readonly onExit: (exit: NodeExit) => void;
@@ -30,15 +30,15 @@ export interface SupervisorOptions {
 
 interface Running {
   readonly incarnation: Incarnation;
-  /** The lab has sent, or is about to send, the signal that ends it. */
+  /** The lab has sent, or is about to send, the signal that terminates the node. */
   isEndedByLab: boolean;
-  /** `GET /status` has answered 200. */
+  /** `GET /status` has returned 200. */
   wasReady: boolean;
-  /** Set before the lab ends it for breaking a limit. */
-  brokenLimit?: string;
+  /** The resource limit that the node exceeded. Set before the lab kills it. */
+  exceededLimit?: string;
 }
 
-/** Starts and ends one node again and again, and tells its own ends from those that the lab brought about. */
+/** Starts, stops and restarts one node, and distinguishes unexpected exits from those that the lab caused. */
 export class NodeSupervisor {
   readonly #options: SupervisorOptions;
   #running: Running | undefined;
@@ -49,14 +49,14 @@ export class NodeSupervisor {
     this.#options = options;
   }
 
-  /** Settles when a start that is under way has succeeded or failed. */
+  /** Settles when the start in progress, if any, has succeeded or failed. */
   get starting(): Promise<void> | undefined {
     return this.#starting;
   }
 
   async start(): Promise<void> {
     if (this.#running !== undefined)
-      throw new Error(`${this.#options.id} runs already; stop or kill it first`);
+      throw new Error(`${this.#options.id} is already running; stop or kill it first`);
     this.#starting = this.#start();
     try {
       await this.#starting;
@@ -71,11 +71,12 @@ export class NodeSupervisor {
   }
 
   async kill(): Promise<void> {
-    // A process that waits for its disk ends when the disk goes on, and has the signal by then.
+    // A process that is blocked on a stalled disk dies only when the disk resumes. The signal is pending by
+    // then.
     await this.#end((incarnation) => Promise.all([incarnation.kill(), this.#options.disk?.resume()]));
   }
 
-  /** Nothing to do where a node cannot be asked for its stacks. */
+  /** Does nothing if the host cannot make the node dump its stack traces. */
   async quit(): Promise<void> {
     if (this.#running?.incarnation.quit === undefined) return;
     await this.#options.disk?.resume();
@@ -97,12 +98,12 @@ export class NodeSupervisor {
 
   async failDisk(how: DiskFailure): Promise<void> {
     if (this.#running === undefined) return;
-    this.expectEnd();
+    this.expectExit();
     this.#isDiskFailing = true;
     await this.#options.disk?.fail(how);
   }
 
-  /** Nothing to do for a node that ended by itself: that is reported as its exit. */
+  /** Does nothing if the node has exited. The exit is reported separately. */
   async pause(): Promise<void> {
     await this.#running?.incarnation.pause();
   }
@@ -113,7 +114,8 @@ export class NodeSupervisor {
 
   async wipe(): Promise<void> {
     const { id, host } = this.#options;
-    if (this.#running !== undefined) throw new Error(`${id} runs; stop or kill it before its disk is wiped`);
+    if (this.#running !== undefined)
+      throw new Error(`${id} is running; stop or kill it before its disk is wiped`);
     await host.wipe();
   }
 
@@ -121,20 +123,20 @@ export class NodeSupervisor {
     return this.#options.host.diskBytes();
   }
 
-  /** Ends the node for breaking a limit, and reports its end as an exit. */
-  async endForLimit(limit: string): Promise<void> {
+  /** Kills the node for exceeding a resource limit, and reports this as an exit. */
+  async killForLimit(limit: string): Promise<void> {
     const running = this.#running;
     if (running === undefined || running.isEndedByLab) return;
-    running.brokenLimit = limit;
+    running.exceededLimit = limit;
     await running.incarnation.kill();
   }
 
-  /** From now on its end is the lab's doing. */
-  expectEnd(): void {
+  /** Marks the next exit of the running node as expected, so that it is not reported. */
+  expectExit(): void {
     if (this.#running !== undefined) this.#running.isEndedByLab = true;
   }
 
-  /** A disk that failed works again after that. */
+  /** Discards unflushed data. This also repairs a failed disk. */
   async #losePower(): Promise<void> {
     await this.#options.disk?.losePower();
     this.#isDiskFailing = false;
@@ -143,19 +145,19 @@ export class NodeSupervisor {
   async #start(): Promise<void> {
     const { id, host, log, gate, endpoint, readyTimeoutMs } = this.#options;
     if (this.#isDiskFailing) await this.#losePower();
-    log.beginLife();
+    log.startIncarnation();
     const incarnation = await host.start();
     const running: Running = { incarnation, isEndedByLab: false, wasReady: false };
     this.#running = running;
     const giveUp = new AbortController();
     const ended = incarnation.ended.then((end) => {
-      const whole = { ...end, limit: running.brokenLimit ?? end.limit };
+      const whole = { ...end, limit: running.exceededLimit ?? end.limit };
       giveUp.abort(this.#endedEarly(whole));
       this.#onEnd(running, whole);
     });
     try {
-      // The node has an address from now on: until it listens, a dial is refused at once instead of
-      // hanging in Toxiproxy.
+      // Open the links now that the node has an address. Until it listens, dials are refused at once instead
+      // of hanging in Toxiproxy.
       await gate.resume(id);
       await untilReady({
         node: id,
@@ -165,7 +167,7 @@ export class NodeSupervisor {
         output: () => log.tail(),
       });
       await incarnation.onReady?.();
-      // The node may have ended after its first answer.
+      // The node may have exited after its first response.
       giveUp.signal.throwIfAborted();
       running.wasReady = true;
     } catch (error) {
@@ -186,12 +188,12 @@ export class NodeSupervisor {
   }
 
   /**
-   * The links of a node that ended by itself stay open: Toxiproxy is caught in dials to it, and would
-   * answer no call that closes them until the dials have failed, three seconds each.
+   * Reports an unexpected exit. The node's links stay open: Toxiproxy is blocked in dials to the node, and
+   * would not process a call that closes them until those dials have failed, which takes three seconds each.
    */
   #onEnd(running: Running, end: NodeEnd): void {
     const { id, log, onExit, onFailure } = this.#options;
-    if (end.limit !== undefined) log.write(Buffer.from(`[raft-lab] ended, since ${end.limit}\n`));
+    if (end.limit !== undefined) log.write(Buffer.from(`[raft-lab] killed because ${end.limit}\n`));
     if (this.#running === running) this.#running = undefined;
     if (running.isEndedByLab || !running.wasReady) return;
     const { failure, ...exit } = end;
@@ -203,8 +205,8 @@ export class NodeSupervisor {
     if (failure !== undefined) return failure;
     const { id, log } = this.#options;
     const how = signal === null ? `exit code ${code}` : `signal ${signal}`;
-    const why = limit === undefined ? '' : `, since ${limit},`;
-    const message = `${id} ended with ${how}${why} before GET /status answered 200; its last output says why.`;
+    const why = limit === undefined ? '' : `, because ${limit},`;
+    const message = `${id} exited with ${how}${why} before GET /status returned 200. See its last output for the cause.`;
     return new NodeStartError(id, 'exited', message, log.tail());
   }
 }

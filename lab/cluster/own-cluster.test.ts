@@ -2,12 +2,12 @@ import { expect, test } from '@jest/globals';
 import type { Endpoint } from './adapters/endpoint.ts';
 import { completed, type OwnCluster } from './own-cluster.ts';
 
-/** The methods of a cluster of the first release that today's lacks. */
-class ClusterOfThen {
+/** A cluster written for the first release. It has `door` and none of the later methods. */
+class FirstReleaseCluster {
   readonly #did: string[] = [];
-  door(node: string, entrance: string): Endpoint {
-    this.#did.push(`door ${node} ${entrance}`);
-    return { send: () => Promise.reject(new Error('nobody is there')) };
+  door(node: string, via: string): Endpoint {
+    this.#did.push(`door ${node} ${via}`);
+    return { send: () => Promise.reject(new Error('not connected')) };
   }
   kill(node: string): Promise<void> {
     this.#did.push(`kill ${node}`);
@@ -18,8 +18,8 @@ class ClusterOfThen {
   }
 }
 
-test('a cluster of the first release does what it can in the place of later methods', async () => {
-  const cluster = completed(new ClusterOfThen() as unknown as OwnCluster);
+test('a cluster written for the first release gets fallbacks for the later methods', async () => {
+  const cluster = completed(new FirstReleaseCluster() as unknown as OwnCluster);
   cluster.endpoint('n1', 'clients');
   await cluster.cutPower('n2');
   await Promise.all([cluster.stallDisk('n1'), cluster.resumeDisk('n1'), cluster.failDisk('n1', 'full')]);
@@ -27,7 +27,7 @@ test('a cluster of the first release does what it can in the place of later meth
   expect(cluster.steadyPower).toEqual(expect.any(String));
 });
 
-test('a cluster of today stays as it is', () => {
+test('a cluster that has the later members keeps them', () => {
   const whole = { steadyPower: undefined, endpoint: () => 'mine' } as unknown as OwnCluster;
   expect(completed(whole)).toMatchObject({ steadyPower: undefined });
   expect(completed(whole).endpoint('n1', 'clients')).toBe('mine');

@@ -1,34 +1,37 @@
-/** Clusters that users of the library bring. Those written for the first release lack methods that came later. */
+/**
+ * Custom clusters that library users implement. A cluster written for the first release may omit the methods
+ * added since.
+ */
 import type { Cluster, ClusterOptions, Entrance } from './cluster.ts';
 import type { Endpoint } from './adapters/endpoint.ts';
 
-type Later = 'endpoint' | 'steadyPower' | 'cutPower' | 'stallDisk' | 'resumeDisk' | 'failDisk' | 'log';
+type AddedMembers = 'endpoint' | 'steadyPower' | 'cutPower' | 'stallDisk' | 'resumeDisk' | 'failDisk' | 'log';
 
-type Door = (node: string, entrance: Entrance) => Endpoint;
+type DeprecatedEndpointMethod = (node: string, via: Entrance) => Endpoint;
 
-export interface OwnCluster extends Omit<Cluster, Later>, Partial<Pick<Cluster, Later>> {
-  /** @deprecated It is called `endpoint`. A cluster has one of the two. */
-  door?: Door;
+export interface OwnCluster extends Omit<Cluster, AddedMembers>, Partial<Pick<Cluster, AddedMembers>> {
+  /** @deprecated Use `endpoint`. A cluster must have one of the two. */
+  door?: DeprecatedEndpointMethod;
 }
 
 export type CreateOwnCluster = (options: ClusterOptions) => Promise<OwnCluster>;
 
-/** The same cluster, with substitutes for the methods that it lacks. */
+/** Adds fallbacks for the missing methods to the cluster, and returns it. */
 export function completed(cluster: OwnCluster): Cluster {
   const nothing = (): Promise<void> => Promise.resolve();
-  const substitutes: Pick<Cluster, Later> = {
-    endpoint(node, entrance) {
-      const before: { readonly door?: Door } = cluster;
+  const substitutes: Pick<Cluster, AddedMembers> = {
+    endpoint(node, via) {
+      const before: { readonly door?: DeprecatedEndpointMethod } = cluster;
       if (before.door === undefined) throw new TypeError('a cluster needs the method endpoint()');
-      return before.door(node, entrance);
+      return before.door(node, via);
     },
-    steadyPower: 'this cluster cannot take the power of a disk',
+    steadyPower: 'this cluster does not support power cuts',
     cutPower: (node) => cluster.kill(node),
     stallDisk: nothing,
     resumeDisk: nothing,
     failDisk: nothing,
     log: (node) => cluster.output(node),
   };
-  const lacking = Object.entries(substitutes).filter(([name]) => !(name in cluster));
-  return Object.assign(cluster, Object.fromEntries(lacking)) as Cluster;
+  const missing = Object.entries(substitutes).filter(([name]) => !(name in cluster));
+  return Object.assign(cluster, Object.fromEntries(missing)) as Cluster;
 }

@@ -1,4 +1,4 @@
-/** The lab in the place of all peers of one node: they call the node, and answer its calls. */
+/** The fake peers of one node under test. They send RPCs to the node and respond to its RPCs. */
 import { once } from 'node:events';
 import type { Server } from 'node:net';
 import { parseAddress } from './proxy/address.ts';
@@ -7,76 +7,81 @@ import type { Answer, Call } from '../formats/history/rpc.ts';
 
 export interface PeerEvents {
   /**
-   * The node calls `to`. `answer` may be called at once, later, or never; only its first call counts.
-   * @param lose tells that no answer will come, for protocols in which a connection ends with each lost message
+   * Called when the node sends an RPC to the peer `to`. `respond` may be called at once, later or never; only
+   * its first call counts.
+   * @param lose drops the RPC. This closes the connection in protocols that match responses by order.
    */
-  onCall(to: NodeId, call: Call, answer: (answer: Answer) => void, lose?: () => void): void;
-  /** The node sent something that is not as its protocol says. */
+  onCall(to: NodeId, call: Call, respond: (response: Answer) => void, lose?: () => void): void;
+  /** Called when the node sends data that is invalid in its peer protocol. */
   onBadLine(to: NodeId, problem: string): void;
 }
 
 export interface PeerSimulator extends AsyncDisposable {
   /**
-   * `from` calls the node. Resolves with the answer, or with undefined if the connection ended before it came.
-   * Calls of one peer arrive in the order in which they were made.
-   * @param isHeartbeat whether the call only shows that its leader is there
+   * Sends an RPC from the peer `from` to the node. Resolves with the response, or with undefined if the
+   * connection closes first. The RPCs of one peer arrive in order.
+   * @param isHeartbeat whether the RPC is a pure heartbeat
    */
   call(from: NodeId, call: Call, isHeartbeat?: boolean): Promise<Answer | undefined>;
-  /** Ends every connection between a peer and the node. The next call dials again. */
+  /** Closes every connection between a peer and the node. The next RPC reconnects. */
   hangUp(peer: NodeId): void;
 }
 
 export interface PeerAddresses {
-  /** The node's addresses for its peers, at which the lab listens. */
+  /** The addresses that the node dials to reach its peers. The fake peers listen on them. */
   readonly peers: ReadonlyMap<NodeId, string>;
-  /** The node's own address for its peers. */
+  /** The address of the node's peer port. */
   readonly node: string;
   /** The node's name. */
   readonly name: NodeId;
 }
 
-/** By this the members of some systems know each other. */
+/** The cluster settings from which some systems, such as etcd, derive member identities. */
 export interface PeersCluster {
   readonly voters: readonly NodeId[];
-  /** By node, the address at which every node reaches it. */
+  /** Each node's advertised address. */
   readonly names: ReadonlyMap<NodeId, string>;
   readonly token: string;
 }
 
-/** One peer, which makes and takes calls in the node's protocol. */
-export interface PlayedPeer {
-  /** Takes the node's connections. `openEach` has it listen, and closes it. */
+/** One fake peer, which sends and receives RPCs in the node's peer protocol. */
+export interface FakePeer {
+  /** Accepts the node's connections. `openEach` starts and closes it. */
   readonly server: Server;
   call(call: Call, isHeartbeat: boolean): Promise<Answer | undefined>;
   hangUp(): void;
-  /** Hangs up for good: another node may listen at this node's address by the next call. */
+  /**
+   * Closes the connections permanently, because another node may be listening on the same address by the next
+   * RPC.
+   */
   end(): void;
 }
 
-/** Resolves when the lab listens in the place of every peer. */
+/** Creates the fake peers, and resolves when all of them are listening. */
 export async function openEach(
   peers: PeerAddresses['peers'],
-  make: (name: NodeId) => PlayedPeer,
+  make: (name: NodeId) => FakePeer,
 ): Promise<PeerSimulator> {
   await using opened = new AsyncDisposableStack();
-  const played = new Map<NodeId, PlayedPeer>();
+  const fakePeers = new Map<NodeId, FakePeer>();
   for (const [name, address] of peers) {
     const peer = make(name);
-    played.set(name, peer);
+    fakePeers.set(name, peer);
     opened.defer(async () => {
       const closed = new Promise((resolve) => peer.server.close(resolve));
       peer.end();
       await closed;
     });
-    // An error in accepting one connection must not end the lab. One in listening rejects the next line.
+    // An error in accepting a connection must not crash the lab. An error in listening still rejects the
+    // `once` below.
     peer.server.on('error', () => undefined).listen(parseAddress(address));
     await once(peer.server, 'listening');
   }
   const resources = opened.move();
-  const peerOf = (name: NodeId): PlayedPeer => {
-    const peer = played.get(name);
+  const peerOf = (name: NodeId): FakePeer => {
+    const peer = fakePeers.get(name);
     if (peer === undefined)
-      throw new Error(`${name} is not one of the peers ${[...played.keys()].join(', ')}`);
+      throw new Error(`${name} is not one of the peers ${[...fakePeers.keys()].join(', ')}`);
     return peer;
   };
   return {

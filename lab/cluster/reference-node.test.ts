@@ -16,12 +16,12 @@ afterEach(() => rm(checkout, { recursive: true }));
 
 const bundled = () => bundleNode(join(checkout, 'node'));
 
-test('the programs of the reference node lie in its checkout', async () => {
+test('bundles the reference node into the checkout’s cache', async () => {
   expect(await bundled()).toBe(join(checkout, '.cache/reference-node'));
 });
 
-test('a checkout that takes no files, as in a container, has them among the temporary ones', async () => {
-  // Root can write everywhere but here.
+test('bundles into the temporary directory if the checkout is not writable', async () => {
+  // A file in place of the folder makes it unwritable even for root.
   await writeFile(join(checkout, '.cache'), '');
   const folder = await bundled();
   try {

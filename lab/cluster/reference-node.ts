@@ -8,15 +8,16 @@ import { ownTemporaryFolder } from './process/work-folder.ts';
 const isSource = import.meta.url.endsWith('.ts');
 const extension = isSource ? '.cjs' : '.js';
 
-/** The folder of the reference node's programs. The lab starts them as it would start anybody's. */
+/** Returns the folder of the reference node's programs. The lab starts them like any other node. */
 export async function referenceNodeDirectory(): Promise<string> {
   const directory = dirname(fileURLToPath(import.meta.resolve('@raft-lab/node')));
   return isSource ? bundleNode(directory) : directory;
 }
 
 /**
- * The command that starts the reference node, or one of its mutants.
- * @param node the program that runs it; @param directory the folder of its programs
+ * Returns the command that starts the reference node or one of its mutants.
+ * @param node the Node executable
+ * @param directory the folder of the programs
  * @throws LabError `usage` for an unknown mutant
  */
 export function referenceCommand(
@@ -29,9 +30,9 @@ export function referenceCommand(
 }
 
 /**
- * Returns the folder of the reference node's programs: in the checkout, or among this user's temporary files if
- * the checkout takes none, as one that a container mounts, or that belongs to another user.
- * @param directory where the package of the node lies
+ * Bundles the reference node's programs and returns their folder. It is in the checkout, or in the temporary
+ * directory if the checkout is not writable, for example in a container or when another user owns it.
+ * @param directory the folder of the node's package
  */
 export async function bundleNode(directory: string): Promise<string> {
   const programs = { main: join(directory, 'main.ts'), 'mutants/run': join(directory, 'mutants/run.ts') };

@@ -3,14 +3,14 @@ import type { Links } from './network/links.ts';
 import type { NodeId } from '../formats/history/history.ts';
 import type { Launch, LaunchSettings } from './adapters/adapter.ts';
 import type { Endpoint } from './adapters/endpoint.ts';
-import { hasHeardLeader, Joins, type ProcessControl } from './adapters/joins.ts';
-import { SpokenEndpoint } from './adapters/spoken-endpoint.ts';
+import { hasLeaderContact, JoinCoordinator, type ProcessControl } from './adapters/joins.ts';
+import { AdapterEndpoint } from './adapters/spoken-endpoint.ts';
 import type { DiskFailure } from '../formats/plan/plan.ts';
 import type { Cluster, ClusterKind, ClusterOptions, Entrance, NodeExit } from './cluster.ts';
 import { watchDisks } from './disk-limit.ts';
 import { HttpEndpoint } from './http-endpoint.ts';
 import { MonotonicClock } from './monotonic-clock.ts';
-import { hostsOf, launchOf, namesIn, runningNodes, type NodePlace } from './launch.ts';
+import { hostsOf, launchOf, namesIn, runningNodes, type NodeAddresses } from './launch.ts';
 import type { LoopDisk, NodeDisks } from './loop-disk.ts';
 import type { NodeHost } from './node-host.ts';
 import { NodeLog } from './node-log.ts';
@@ -24,31 +24,34 @@ export interface SupervisedClusterOptions extends Pick<Cluster, 'proxy' | 'captu
   readonly token: string;
   readonly disks: NodeDisks;
   readonly links: Links & LinkGate;
-  readonly placeOf: (node: NodeId) => NodePlace;
-  /** The part of the lab's own environment that a node needs to be found and to run. */
+  readonly addressesOf: (node: NodeId) => NodeAddresses;
+  /** The lab's environment variables that a node needs to run, such as `PATH`. */
   readonly inherited: NodeJS.ProcessEnv;
-  readonly hostOf: (guest: Guest) => NodeHost;
+  readonly hostOf: (hosted: HostedNode) => NodeHost;
   /**
-   * The lab's address for a node, such as `http://127.0.0.1:8080`; `peers` leads to the port at which it
-   * hears other nodes.
+   * Returns the lab's URL for a node, such as `http://127.0.0.1:8080`. With `peers`, it leads to the node's
+   * peer port.
    */
-  readonly originOf: (node: NodeId, entrance: Entrance | 'peers') => string;
+  readonly originOf: (node: NodeId, via: Entrance | 'peers') => string;
   readonly peerBytesSent: Cluster['peerBytesSent'];
-  /** For a node whose peers the lab can play: the addresses at which it does. */
-  readonly playedPeersOf?: ((node: NodeId) => ReadonlyMap<NodeId, string>) | undefined;
+  /**
+   * Returns the addresses on which a node's fake peers listen. Undefined if the cluster does not support fake
+   * peers.
+   */
+  readonly fakePeersOf?: ((node: NodeId) => ReadonlyMap<NodeId, string>) | undefined;
   readonly remove: (nodes: readonly NodeSupervisor[]) => Promise<void>;
-  /** Disposed of last. The cluster adds its own. */
+  /** Disposed of last. The cluster adds its own resources to the stack. */
   readonly resources: AsyncDisposableStack;
 }
 
-/** A node, as its host knows it. */
-export interface Guest {
+/** What a `NodeHost` needs to know about its node. */
+export interface HostedNode {
   readonly id: NodeId;
-  /** Asked at each start. */
+  /** Called at each start, because the membership settings may have changed. */
   readonly launch: () => Required<Launch>;
-  /** The addresses of all nodes, if this one is to find them by their names. */
+  /** The entries for the node's hosts file, if it finds its peers by host name. */
   readonly hosts: readonly (readonly [node: NodeId, host: string])[] | undefined;
-  /** Mounted over its directory, if it has a disk that can lose its power. */
+  /** The disk that is mounted over the node's directory, if power cuts are supported. */
   readonly disk: LoopDisk | undefined;
   readonly log: NodeLog;
 }
@@ -61,7 +64,7 @@ interface Member {
   readonly endpoints: Readonly<Record<Entrance, AddressedEndpoint>>;
 }
 
-/** A cluster in real time, of processes or of containers. */
+/** A cluster of processes or containers that runs in real time. */
 export class SupervisedCluster implements Cluster {
   readonly kind: ClusterKind;
   readonly nodes: readonly NodeId[];
@@ -81,8 +84,8 @@ export class SupervisedCluster implements Cluster {
   readonly #exitListeners: ((exit: NodeExit) => void)[] = [];
   readonly #emptiedListeners: ((node: NodeId) => void)[] = [];
   readonly #resources: AsyncDisposableStack;
-  /** Only for a system in which a node is added before it starts. */
-  readonly #joins: Joins | undefined;
+  /** Set only for systems in which a node must be added before it starts. */
+  readonly #joins: JoinCoordinator | undefined;
   readonly #isAlone: boolean;
 
   readonly stop = async (node: NodeId): Promise<void> => this.#goingDown(node).stop();
@@ -97,8 +100,8 @@ export class SupervisedCluster implements Cluster {
   readonly resume = async (node: NodeId): Promise<void> => this.#supervisor(node).resume();
   readonly wipe = async (node: NodeId): Promise<void> => {
     await this.#supervisor(node).wipe();
-    // A node that was removed would not be started again.
-    if (this.#isAlone) this.#joins?.beginAnew();
+    // Reset the membership too. Otherwise a node that had been removed would not start again.
+    if (this.#isAlone) this.#joins?.reset();
   };
   readonly diskBytes = async (node: NodeId): Promise<number | undefined> =>
     this.#supervisor(node).diskBytes();
@@ -106,7 +109,7 @@ export class SupervisedCluster implements Cluster {
   constructor(parts: SupervisedClusterOptions) {
     const { kind, options, token, links, remove, resources } = parts;
     const { adapter, voters, alone } = options;
-    const names = namesIn(options.nodes, (node) => parts.placeOf(node).peers);
+    const names = namesIn(options.nodes, (node) => parts.addressesOf(node).peers);
     this.kind = kind;
     this.#isAlone = alone !== undefined;
     this.nodes = options.nodes;
@@ -117,19 +120,20 @@ export class SupervisedCluster implements Cluster {
     this.proxy = parts.proxy;
     this.captureSkipped = parts.captureSkipped;
     this.peerBytesSent = parts.peerBytesSent;
-    const { originOf, playedPeersOf } = parts;
+    const { originOf, fakePeersOf } = parts;
     this.playPeers =
-      playedPeersOf &&
+      fakePeersOf &&
       (async (node, events) => {
-        const peers = playedPeersOf(node);
+        const peers = fakePeersOf(node);
         const addresses = { peers, name: node, node: new URL(originOf(node, 'peers')).host };
-        const played = await openPeers(adapter?.wire, addresses, events, { voters, names, token });
-        // Links to nodes that do not run are closed, and the lab takes their place.
+        const fakePeers = await openPeers(adapter?.wire, addresses, events, { voters, names, token });
+        // Links to nodes that are not running are closed. Open them, now that fake peers listen behind them.
         await Promise.all([...peers.keys()].map((peer) => links.resume(peer)));
-        return played;
+        return fakePeers;
       });
     this.#resources = resources.move();
-    this.#joins = adapter?.members && new Joins(adapter.members, voters, this.#controlWith(names, alone));
+    this.#joins =
+      adapter?.members && new JoinCoordinator(adapter.members, voters, this.#controlWith(names, alone));
     this.promotesLearners = this.#joins !== undefined;
     this.#members = new Map(
       runningNodes(options).map((node) => [node, this.#makeMember(node, parts, names)]),
@@ -144,13 +148,13 @@ export class SupervisedCluster implements Cluster {
     await (this.#joins?.start(node) ?? supervisor.start());
   }
 
-  endpoint(node: NodeId, entrance: Entrance): AddressedEndpoint {
-    return this.#member(node).endpoints[entrance];
+  endpoint(node: NodeId, via: Entrance): AddressedEndpoint {
+    return this.#member(node).endpoints[via];
   }
 
-  /** @deprecated It is called `endpoint`. */
-  door(node: NodeId, entrance: Entrance): AddressedEndpoint {
-    return this.endpoint(node, entrance);
+  /** @deprecated Use `endpoint`. */
+  door(node: NodeId, via: Entrance): AddressedEndpoint {
+    return this.endpoint(node, via);
   }
 
   onExit(listener: (exit: NodeExit) => void): void {
@@ -170,7 +174,7 @@ export class SupervisedCluster implements Cluster {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    for (const { supervisor } of this.#members.values()) supervisor.expectEnd();
+    for (const { supervisor } of this.#members.values()) supervisor.expectExit();
     await this.#resources.disposeAsync();
   }
 
@@ -178,24 +182,24 @@ export class SupervisedCluster implements Cluster {
     const { options, links, hostOf, originOf, token } = parts;
     const { adapter, voters } = options;
     const joins = this.#joins;
-    const httpAt = (entrance: Entrance | 'peers'): HttpEndpoint =>
-      this.#resources.use(new HttpEndpoint(originOf(id, entrance)));
-    const endpointAt = (entrance: Entrance): AddressedEndpoint =>
+    const httpAt = (via: Entrance | 'peers'): HttpEndpoint =>
+      this.#resources.use(new HttpEndpoint(originOf(id, via)));
+    const endpointAt = (via: Entrance): AddressedEndpoint =>
       adapter === undefined
-        ? httpAt(entrance)
-        : new SpokenEndpoint(adapter, {
-            ...{ id, token, client: httpAt(entrance), peer: httpAt('peers'), joins },
+        ? httpAt(via)
+        : new AdapterEndpoint(adapter, {
+            ...{ id, token, client: httpAt(via), peer: httpAt('peers'), joins },
             isAlone: this.#isAlone,
           });
     const endpoints = { clients: endpointAt('clients'), observer: endpointAt('observer') };
     const log = this.#resources.use(new NodeLog(options, id));
-    const place = parts.placeOf(id);
+    const addresses = parts.addressesOf(id);
     const launch = (): Required<Launch> => {
-      const standing = joins?.seatOf(id) ?? firstSeat(id, voters);
-      return launchOf(id, options, token, { ...place, names, ...standing }, parts.inherited);
+      const membership = joins?.launchMembershipOf(id) ?? initialMembership(id, voters);
+      return launchOf(id, options, token, { ...addresses, names, ...membership }, parts.inherited);
     };
-    // Only systems that tell each other addresses need names for them.
-    const hosts = adapter && hostsOf(place.peers);
+    // Only systems with an adapter need host names, because their members exchange addresses.
+    const hosts = adapter && hostsOf(addresses.peers);
     const disk = parts.disks.disks.get(id);
     const supervisor = new NodeSupervisor({
       id,
@@ -211,7 +215,7 @@ export class SupervisedCluster implements Cluster {
     return { supervisor, log, endpoints };
   }
 
-  /** @param alone the only node that runs: the others come and go without a process */
+  /** @param alone the only real node, if any; its fake peers have no process to start or kill */
   #controlWith(names: ProcessControl['names'], alone?: NodeId): ProcessControl {
     const runs = (node: NodeId): boolean => alone === undefined || node === alone;
     return {
@@ -222,10 +226,10 @@ export class SupervisedCluster implements Cluster {
         await this.#supervisor(node).wipe();
         for (const listener of this.#emptiedListeners) listener(node);
       },
-      expectEnd: (node) => (runs(node) ? this.#supervisor(node).expectEnd() : undefined),
-      end: async (node) => (runs(node) ? this.#supervisor(node).kill() : undefined),
+      expectExit: (node) => (runs(node) ? this.#supervisor(node).expectExit() : undefined),
+      kill: async (node) => (runs(node) ? this.#supervisor(node).kill() : undefined),
       isReached: async (node, withinMs) =>
-        alone !== undefined || hasHeardLeader(this.#member(node).endpoints.observer, withinMs),
+        alone !== undefined || hasLeaderContact(this.#member(node).endpoints.observer, withinMs),
     };
   }
 
@@ -239,7 +243,7 @@ export class SupervisedCluster implements Cluster {
   }
 
   #goingDown(node: NodeId): NodeSupervisor {
-    this.#joins?.goesDown(node);
+    this.#joins?.onNodeDown(node);
     return this.#supervisor(node);
   }
 
@@ -250,7 +254,10 @@ export class SupervisedCluster implements Cluster {
   }
 }
 
-/** A node outside the first configuration waits to be added. */
-function firstSeat(id: NodeId, voters: readonly NodeId[]): Pick<LaunchSettings, 'members' | 'joins'> {
+/**
+ * Returns a node's membership settings for its first start. A node outside the initial configuration waits to
+ * be added.
+ */
+function initialMembership(id: NodeId, voters: readonly NodeId[]): Pick<LaunchSettings, 'members' | 'joins'> {
   return { members: voters.includes(id) ? voters : [], joins: false };
 }

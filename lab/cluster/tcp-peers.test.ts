@@ -1,4 +1,4 @@
-/** The lab as a peer over TCP, towards a node that is a few lines of this test. */
+/** Tests the fake TCP peers against a stub node. */
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { afterEach, expect, test } from '@jest/globals';
@@ -11,11 +11,11 @@ afterEach(() => opened.splice(0).forEach((close) => close()));
 const callIn = (line: string) => JSON.parse(line) as { id: number; term: number };
 const addressOf = (server: Server): string => `127.0.0.1:${(server.address() as AddressInfo).port}`;
 
-/** A server that answers each line. */
-async function listen(answer: (line: string, socket: Socket) => void): Promise<string> {
+/** Starts a server that calls `respond` for each line, and returns its address. */
+async function listen(respond: (line: string, socket: Socket) => void): Promise<string> {
   const server = createServer((socket) => {
     opened.push(() => socket.destroy());
-    createInterface({ input: socket }).on('line', (line) => answer(line, socket));
+    createInterface({ input: socket }).on('line', (line) => respond(line, socket));
   });
   opened.push(() => server.close());
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
@@ -32,7 +32,7 @@ async function freeAddress() {
 
 const events = { onCall: () => undefined, onBadLine: () => undefined };
 
-test('a call is answered on its connection, whatever comes first', async () => {
+test('matches responses to their RPCs in any order', async () => {
   const waiting: string[] = [];
   const node = await listen((line, socket) => {
     waiting.unshift(JSON.stringify({ re: callIn(line).id, term: callIn(line).term, voteGranted: true }));
@@ -42,13 +42,13 @@ test('a call is answered on its connection, whatever comes first', async () => {
     { peers: new Map([['n2', await freeAddress()]]), name: 'n1', node },
     events,
   );
-  const ask = (term: number) =>
+  const sendRpc = (term: number) =>
     peers.call('n2', { type: 'RequestVote', term, lastLogIndex: 0, lastLogTerm: 0 });
-  const answers = await Promise.all([ask(5), ask(6)]);
-  expect(answers.map((answer) => answer?.term)).toEqual([5, 6]);
+  const responses = await Promise.all([sendRpc(5), sendRpc(6)]);
+  expect(responses.map((response) => response?.term)).toEqual([5, 6]);
 });
 
-test('a connection that ends leaves its calls without an answer, and the next call dials again', async () => {
+test('resolves pending RPCs without a response when the connection closes, and reconnects for the next', async () => {
   let calls = 0;
   const node = await listen((line, socket) => {
     calls += 1;
@@ -63,13 +63,13 @@ test('a connection that ends leaves its calls without an answer, and the next ca
   expect(await peers.call('n2', { type: 'TimeoutNow', term: 1 })).toMatchObject({ term: 1 });
 });
 
-test('the node calls a peer, and a line that is no call is told of', async () => {
+test('responds to an RPC from the node, and reports an invalid line', async () => {
   const address = await freeAddress();
   const problem = Promise.withResolvers<string>();
   const listening: PeerEvents = {
-    onCall: (to, call, answer) => {
+    onCall: (to, call, respond) => {
       expect(to).toBe('n2');
-      answer({ term: call.term, success: false });
+      respond({ term: call.term, success: false });
     },
     onBadLine: (_to, text) => problem.resolve(text),
   };

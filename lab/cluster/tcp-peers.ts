@@ -1,42 +1,46 @@
-/** Peers over TCP, for a node that is a process or a container. */
+/** Fake peers over TCP, for a node that runs as a process or in a container. */
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import * as tls from 'node:tls';
 import { messageOf } from '../support/lab-error.ts';
 import { parseAddress } from './proxy/address.ts';
 import type { NodeId } from '../formats/history/history.ts';
-import { openEach, type PeerAddresses, type PeerEvents, type PlayedPeer } from './played-peers.ts';
+import { openEach, type PeerAddresses, type PeerEvents, type FakePeer } from './played-peers.ts';
 import type { Answer, Call } from '../formats/history/rpc.ts';
 import { rpcLines } from './protocols/rpc-lines.ts';
-import type { Wire, WireConnection } from './protocols/wire.ts';
+import type { PeerProtocol, ConnectionCodec } from './protocols/wire.ts';
 
-/** Resolves when the lab listens in the place of every peer. */
-export function openTcpPeers(addresses: PeerAddresses, events: PeerEvents, wire: Wire = rpcLines) {
-  return openEach(addresses.peers, (name) => new TcpPeer(name, addresses, events, wire));
+/** Resolves when all fake peers are listening. */
+export function openTcpPeers(
+  addresses: PeerAddresses,
+  events: PeerEvents,
+  protocol: PeerProtocol = rpcLines,
+) {
+  return openEach(addresses.peers, (name) => new TcpPeer(name, addresses, events, protocol));
 }
 
-class TcpPeer implements PlayedPeer {
+class TcpPeer implements FakePeer {
   readonly server: Server;
   readonly #name: NodeId;
   readonly #node: PeerAddresses;
   readonly #events: PeerEvents;
-  readonly #wire: Wire;
+  readonly #protocol: PeerProtocol;
   readonly #incoming = new Set<Socket>();
-  /** The connection on which this peer calls the node, while there is one. */
-  #outgoing: { readonly socket: Socket; readonly translator: WireConnection } | undefined;
+  /** The connection on which this peer sends RPCs to the node, while it is open. */
+  #outgoing: { readonly socket: Socket; readonly translator: ConnectionCodec } | undefined;
   #calls = 0;
   #isOver = false;
-  readonly #open = new Map<number, (answer: Answer | undefined) => void>();
+  readonly #open = new Map<number, (response: Answer | undefined) => void>();
 
-  constructor(name: NodeId, node: PeerAddresses, events: PeerEvents, wire: Wire) {
+  constructor(name: NodeId, node: PeerAddresses, events: PeerEvents, protocol: PeerProtocol) {
     this.#name = name;
     this.#node = node;
     this.#events = events;
-    this.#wire = wire;
+    this.#protocol = protocol;
     const accept = (socket: Socket): void => this.#accept(socket);
     this.server =
-      wire.tls === undefined
+      protocol.tls === undefined
         ? createServer({ noDelay: true }, accept)
-        : tls.createServer({ ...wire.tls, noDelay: true }, accept);
+        : tls.createServer({ ...protocol.tls, noDelay: true }, accept);
   }
 
   call(call: Call, isHeartbeat: boolean): Promise<Answer | undefined> {
@@ -62,19 +66,19 @@ class TcpPeer implements PlayedPeer {
     this.hangUp();
   }
 
-  #dial(): { readonly socket: Socket; readonly translator: WireConnection } {
+  #dial(): { readonly socket: Socket; readonly translator: ConnectionCodec } {
     const { node, name } = this.#node;
     const address = parseAddress(node);
-    // The lab tests the node's conduct, and not its certificate.
-    const tlsOptions = { ...address, ...this.#wire.tls, rejectUnauthorized: false };
+    // Do not verify the node's certificate. The lab tests only its Raft behaviour.
+    const tlsOptions = { ...address, ...this.#protocol.tls, rejectUnauthorized: false };
     const socket =
-      this.#wire.tls === undefined
+      this.#protocol.tls === undefined
         ? connect({ ...address, noDelay: true })
         : tls.connect(tlsOptions).setNoDelay();
-    const translator = this.#wire.open({ from: this.#name, to: name });
+    const translator = this.#protocol.open({ from: this.#name, to: name });
     this.#read(socket, (data) => {
-      for (const { re, answer } of translator.readAnswers(data)) {
-        this.#open.get(re)?.(answer);
+      for (const { re, response } of translator.readResponses(data)) {
+        this.#open.get(re)?.(response);
         this.#open.delete(re);
       }
     });
@@ -90,26 +94,28 @@ class TcpPeer implements PlayedPeer {
   #accept(socket: Socket): void {
     this.#incoming.add(socket);
     socket.once('close', () => this.#incoming.delete(socket));
-    const translator = this.#wire.open({ from: this.#node.name, to: this.#name });
+    const translator = this.#protocol.open({ from: this.#node.name, to: this.#name });
     const lose = (): void => {
-      if (this.#wire.answersInOrder) socket.destroy();
+      if (this.#protocol.respondsInOrder) socket.destroy();
     };
     this.#read(socket, (data) => {
       for (const { id, call } of translator.readCalls(data)) {
-        let isAnswered = false;
-        const answer = (reply: Answer): void => {
-          if (isAnswered || socket.destroyed) return;
-          isAnswered = true;
-          socket.write(translator.writeAnswer(id, reply));
+        let hasResponded = false;
+        const respond = (reply: Answer): void => {
+          if (hasResponded || socket.destroyed) return;
+          hasResponded = true;
+          socket.write(translator.writeResponse(id, reply));
         };
-        this.#events.onCall(this.#name, call, answer, lose);
+        this.#events.onCall(this.#name, call, respond, lose);
       }
     });
   }
 
-  /** Bytes at which `take` throws are told of, and end the connection. */
+  /**
+   * Passes the socket's data to `take`. If that throws, reports the invalid data and closes the connection.
+   */
   #read(socket: Socket, take: (data: Buffer) => void): void {
-    // A node that ends resets its connections.
+    // A node that exits resets its connections.
     socket.on('error', () => undefined);
     socket.on('data', (data) => {
       try {

@@ -1,31 +1,32 @@
 /**
- * The port behind which the tested systems stand: how a node is started, and how it is spoken to. The lab speaks
- * to every node in the words of `docs/contract.md`. A node of a system that has its own API is given an adapter,
- * which puts them into that API. `contract.ts` is the adapter of nodes that keep the contract themselves.
+ * The interface between the lab and a system under test: how to start a node and how to send it requests. The
+ * lab always uses the HTTP API of `docs/contract.md`. For a system with a different API, an adapter
+ * translates the requests. Nodes that implement the contract need no adapter, and are launched by
+ * `contract.ts`.
  */
 import type { Membership, Status, NodeId } from '../../formats/history/history.ts';
 import type { Times } from '../../formats/plan/draw-plan.ts';
-import type { KnownWire } from '../protocols/wire-for.ts';
+import type { KnownProtocol } from '../protocols/wire-for.ts';
 import type { EndpointRequest } from './endpoint.ts';
 import type { ProblemType } from './problem-types.ts';
 
-/** A node's addresses, its directory and its settings. */
+/** The addresses, data directory and Raft settings with which a node is started. */
 export interface LaunchSettings {
   readonly id: NodeId;
-  /** The addresses at which it listens to other nodes and to clients, such as `127.0.0.1:7001`. */
+  /** The addresses on which the node listens for peers and for clients, such as `127.0.0.1:7001`. */
   readonly listenPeer: string;
   readonly listenClient: string;
-  /** An empty folder at first: the only place that survives a restart. */
+  /** The data directory. It is empty at first, and is the only storage that survives a restart. */
   readonly data: string;
-  /** By node, the address at which this one reaches it; it differs from node to node. */
+  /** The address at which this node reaches each peer. Every node gets different addresses, one per link. */
   readonly peers: ReadonlyMap<NodeId, string>;
-  /** By node, the address at which every node reaches it, such as `n2:7002`: each node looks the name up for itself. */
+  /** Each node's advertised address, such as `n2:7002`. Every node resolves the host name to its own link. */
   readonly names: ReadonlyMap<NodeId, string>;
-  /** The nodes of the configuration that it begins with, itself included; empty for one that waits to be added. */
+  /** The node's initial configuration, including the node itself. Empty if the node waits to be added. */
   readonly members: readonly NodeId[];
-  /** Whether the others run already, and have added it. */
+  /** Whether the node joins a running cluster that has already added it. */
   readonly joins: boolean;
-  /** A secret of this cluster. */
+  /** A random secret that identifies this cluster. */
   readonly token: string;
   readonly heartbeatMs: number;
   readonly electionMs: readonly [min: number, max: number];
@@ -33,44 +34,44 @@ export interface LaunchSettings {
   readonly snapshotEntries: number;
 }
 
-/** Additions to the command line of the user. */
+/** Arguments and environment variables to add to the user's command. */
 export interface Launch {
   readonly arguments?: readonly string[];
   readonly environment?: Readonly<Record<string, string>>;
 }
 
-/** The answer of a node that speaks HTTP; `json` is undefined if the body is none. */
-export interface HttpAnswer {
+/** A node's HTTP response. `json` is undefined if the body is not JSON. */
+export interface HttpResponse {
   readonly status: number;
-  /** Names in lower case. */
+  /** Header names are in lower case. */
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string;
   readonly json: unknown;
 }
 
-/** One node, while it is asked one thing. */
+/** An adapter's handle on a node, valid for the duration of one request. */
 export interface NodeHandle {
   readonly id: NodeId;
-  /** The lab's address for it as a client, over the links: for protocols other than HTTP. */
+  /** The node's client address, through the fault-injecting proxy. Use it for protocols other than HTTP. */
   readonly address: string;
-  /** How much is left of the time for this request. */
+  /** The time left until this request times out. */
   readonly leftMs: number;
   /** The cluster's secret. */
   readonly token: string;
   /**
-   * Sends one request, once; a `body` that is no string goes as JSON. If no answer comes it rejects with an error
-   * that the lab understands: let it pass.
+   * Sends one HTTP request without retries. A `body` that is not a string is sent as JSON. If no response
+   * arrives, this rejects with an error that the lab interprets, so do not catch it.
    */
   http(
     method: EndpointRequest['method'],
     path: string,
     body?: unknown,
     options?: HttpOptions,
-  ): Promise<HttpAnswer>;
+  ): Promise<HttpResponse>;
   /**
-   * Ends the request with the promise that it did not happen and never will. Throw another error if that is
-   * not certain.
-   * @param leader the node to ask instead, if known
+   * Fails the request and guarantees that it has not taken effect and never will. If that is not certain,
+   * throw any other error.
+   * @param leader the node to send the request to instead, if known
    */
   refuse(type: ProblemType, why: string, leader?: NodeId): never;
 }
@@ -79,49 +80,55 @@ export interface HttpOptions {
   readonly headers?: Readonly<Record<string, string>>;
   /** `client` by default. */
   readonly port?: 'client' | 'peer';
-  /** Gives up after this time, even if the request has time left. */
+  /** A timeout for this HTTP call, if it should be shorter than `leftMs`. */
   readonly withinMs?: number;
 }
 
-/** For systems that can change their configuration. The node that is asked knows the others by their names. */
+/** Membership changes, for systems that support them. Members are identified by their node names. */
 export interface Members {
   list(node: NodeHandle): Promise<Membership>;
-  /** Adds a node that only receives the log. It is started after that. */
-  add(node: NodeHandle, newcomer: NodeId, address: string): Promise<void>;
-  /** Makes it a voter. The lab asks when the learner has heard from a leader, and again as long as this is refused. */
+  /** Adds a learner. The lab starts the new node afterwards. */
+  add(node: NodeHandle, newNode: NodeId, address: string): Promise<void>;
+  /**
+   * Promotes a learner to voter. The lab calls this once a leader has contacted the learner, and retries
+   * while it is refused.
+   */
   promote(node: NodeHandle, learner: NodeId): Promise<void>;
-  /** The removed node may end by itself. */
+  /** Removes a member. The removed node may exit. */
   remove(node: NodeHandle, member: NodeId): Promise<void>;
 }
 
-/** A node's own status. Without a term its last one counts. */
-export type OwnStatus = Omit<Status, 'id' | 'features' | 'term'> & Partial<Pick<Status, 'term'>>;
+/** The status that a node reports about itself. If `term` is missing, the last reported term is used. */
+export type AdapterStatus = Omit<Status, 'id' | 'features' | 'term'> & Partial<Pick<Status, 'term'>>;
 
 export interface Mismatch {
   readonly found: string | null;
 }
 
 export interface Adapter {
-  /** The lab's own if not given. */
+  /** The heartbeat interval and election timeout. Defaults to those of the lab. */
   readonly times?: Times;
   /**
-   * The system acknowledges writes before they are on a disk, and says so. Then the lab takes power from its nodes
-   * only if it is asked to by name.
+   * Set this if the system is documented to acknowledge writes before flushing them. The lab then injects
+   * power cuts and disk failures only if the user selects these faults explicitly.
    */
   readonly acknowledgesUnflushed?: boolean;
-  launch(seat: LaunchSettings): Launch;
-  /** A value is a string; `null` is the value of a key without a write. */
+  launch(settings: LaunchSettings): Launch;
+  /** Returns the key's value, or `null` if the key was never written. */
   read(node: NodeHandle, key: string): Promise<string | null>;
   write(node: NodeHandle, key: string, value: string): Promise<void>;
-  /** Writes `to` if the value is `from`. Otherwise returns the value, or `false` if it is unknown. */
+  /**
+   * Writes `to` and returns `true` if the value is `from`. Otherwise returns `{ found }`, or `false` if the
+   * current value is unknown.
+   */
   compareAndSet(node: NodeHandle, key: string, from: string | null, to: string): Promise<boolean | Mismatch>;
-  /** Its role and term, from local state: a node without a leader answers too. */
-  status(node: NodeHandle): Promise<OwnStatus>;
-  /** Makes another node the leader. */
+  /** Returns the node's role and term from its local state. This must also work while there is no leader. */
+  status(node: NodeHandle): Promise<AdapterStatus>;
+  /** Transfers leadership to the node `to`. */
   transfer?(node: NodeHandle, to: NodeId): Promise<void>;
   readonly members?: Members;
   /** Compacts the log now. */
   snapshot?(node: NodeHandle): Promise<void>;
-  /** The protocol between the nodes, if the lab knows it. Then `raft-lab rules` can ask them. */
-  readonly wire?: KnownWire;
+  /** The peer protocol, if the lab supports it. `raft-lab rules` needs it to run the conformance tests. */
+  readonly wire?: KnownProtocol;
 }

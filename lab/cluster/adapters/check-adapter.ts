@@ -1,12 +1,14 @@
-/** Checks an adapter that a user wrote, so that a mistake in it is found before a run and not in its stored plan. */
+/**
+ * Validates a user's adapter, so that errors are reported before a run and do not end up in its stored plan.
+ */
 import { inspect } from 'node:util';
 import * as z from 'zod';
 import { usage } from '../../support/lab-error.ts';
-import { libraries } from '../protocols/wire-for.ts';
+import { protocolNames } from '../protocols/wire-for.ts';
 import type { Adapter } from './adapter.ts';
 
 const required = ['launch', 'read', 'write', 'compareAndSet', 'status'] as const;
-/** Plans stretch their faults with the election timeout, and hold no time longer than a day. */
+/** Fault durations scale with the election timeout, and a plan cannot contain a time longer than a day. */
 const timeMsMax = 600_000;
 
 const method = z.custom((value) => typeof value === 'function', 'a function');
@@ -14,7 +16,7 @@ const milliseconds = z.int(`whole milliseconds from 1 to ${timeMsMax}`).min(1).m
 const times = z
   .object(
     { heartbeatMs: milliseconds, electionMs: z.tuple([milliseconds, milliseconds], '[shortest, longest]') },
-    '{ heartbeatMs: 50, electionMs: [150, 300] } or the like',
+    'an object such as { heartbeatMs: 50, electionMs: [150, 300] }',
   )
   .refine(({ electionMs: [min, max] }) => min <= max, {
     path: ['electionMs'],
@@ -24,9 +26,9 @@ const times = z
     path: ['heartbeatMs'],
     error: 'less than the shortest election timeout',
   });
-const wireName = z.enum(libraries, `one of ${libraries.join(', ')}`);
-const wireOptions = z.object({
-  library: z.literal('hashicorp-raft', '"hashicorp-raft", the only wire with options'),
+const protocolName = z.enum(protocolNames, `one of ${protocolNames.join(', ')}`);
+const protocolOptions = z.object({
+  library: z.literal('hashicorp-raft', '"hashicorp-raft", the only peer protocol with options'),
   firstByte: z.int('a number from 0 to 255').min(0).max(255).optional(),
   tls: z.object({}, '{ ca, cert, key }').optional(),
 });
@@ -41,16 +43,17 @@ const optionalFields = z.object({
 });
 
 /**
- * @param name of the adapter, for the error
+ * Returns the adapter if it is valid.
+ * @param name identifies the adapter in the error message
  * @throws LabError `usage`
  */
 export function checkAdapter(adapter: Partial<Adapter> | undefined, name: string): Adapter {
   const missing = required.filter((field) => typeof adapter?.[field] !== 'function');
   if (missing.length > 0)
     throw usage(
-      `${name} provides no complete "adapter": it lacks ${missing.join(', ')}. docs/adapter.md has one to begin with.`,
+      `${name} does not provide a complete "adapter". Missing methods: ${missing.join(', ')}. docs/adapter.md has a template.`,
     );
-  const wire = typeof adapter?.wire === 'object' ? wireOptions : wireName;
+  const wire = typeof adapter?.wire === 'object' ? protocolOptions : protocolName;
   const issues = optionalFields.extend({ wire: wire.optional() }).safeParse(adapter).error?.issues ?? [];
   if (issues.length === 0) return adapter as Adapter;
   const lines = issues.map(({ path, message }) => {

@@ -1,8 +1,10 @@
-/** Nodes that keep `docs/contract.md` need no adapter. Their environment has their addresses. */
+/**
+ * Launches nodes that implement `docs/contract.md`. They get all their settings from environment variables.
+ */
 import type { Launch, LaunchSettings } from './adapter.ts';
 
-export function launchByContract(seat: LaunchSettings): Launch {
-  const { id, peers, members, listenPeer, listenClient, data, token } = seat;
+export function launchByContract(settings: LaunchSettings): Launch {
+  const { id, peers, members, listenPeer, listenClient, data, token } = settings;
   return {
     environment: {
       RAFT_ID: id,
@@ -11,9 +13,9 @@ export function launchByContract(seat: LaunchSettings): Launch {
       RAFT_LISTEN_PEER: listenPeer,
       RAFT_LISTEN_CLIENT: listenClient,
       RAFT_DATA: data,
-      RAFT_HEARTBEAT_MS: String(seat.heartbeatMs),
-      RAFT_ELECTION_MS: seat.electionMs.join('-'),
-      RAFT_SNAPSHOT_ENTRIES: String(seat.snapshotEntries),
+      RAFT_HEARTBEAT_MS: String(settings.heartbeatMs),
+      RAFT_ELECTION_MS: settings.electionMs.join('-'),
+      RAFT_SNAPSHOT_ENTRIES: String(settings.snapshotEntries),
       RAFT_CLUSTER_TOKEN: token,
     },
   };

@@ -1,35 +1,34 @@
 /**
- * One node's HTTP side as clients and observers see it: a request goes in, an answer or an `EndpointError`
- * comes out.
+ * A node's HTTP API as clients and observers see it. Each request ends in a response or an `EndpointError`.
  */
 
 export interface EndpointRequest {
   readonly method: 'GET' | 'PUT' | 'POST' | 'DELETE' | 'PATCH' | 'HEAD';
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>>;
-  /** Sent as it is; `content-type: application/json` is the caller's to set. */
+  /** Sent unchanged. The caller must set `content-type: application/json`. */
   readonly body?: string;
-  /** After this long without a whole answer the endpoint gives up with `timeout`. */
+  /** If the complete response has not arrived by then, the request fails with `timeout`. */
   readonly timeoutMs: number;
 }
 
 export interface EndpointResponse {
   readonly status: number;
-  /** Names in lower case. */
+  /** Header names are in lower case. */
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string;
 }
 
-/** Sends each request once. It never retries, also with an idempotency key. */
+/** Sends each request at most once. It never retries, not even a request with an idempotency key. */
 export interface Endpoint {
-  /** The address, such as `http://127.0.0.1:8080`; undefined without a network. */
+  /** The base URL, such as `http://127.0.0.1:8080`. Undefined in the simulator, which has no real network. */
   readonly origin?: string;
   send(request: EndpointRequest): Promise<EndpointResponse>;
 }
 
 /**
- * `not-sent`: no connection was made, so the node cannot have seen the request. `closed`, `timeout`: it may
- * have.
+ * `not-sent`: no connection was established, so the node cannot have received the request. `closed` and
+ * `timeout`: the node may have received it.
  */
 export type EndpointErrorCode = 'not-sent' | 'closed' | 'timeout';
 

@@ -1,6 +1,9 @@
-/** etcd, from 3.4 on: by its HTTP gateway, in which keys, values and numbers are texts. */
+/**
+ * The adapter for etcd 3.4 and later. It uses the HTTP gateway, which encodes keys, values and numbers as
+ * strings.
+ */
 import type { Membership, NodeId } from '../../formats/history/history.ts';
-import type { Adapter, NodeHandle, OwnStatus } from './adapter.ts';
+import type { Adapter, NodeHandle, AdapterStatus } from './adapter.ts';
 
 interface Member {
   readonly ID: string;
@@ -16,7 +19,7 @@ interface RaftStatus {
   readonly term: number;
   readonly commit: number;
   readonly applied: number;
-  /** In hexadecimal digits. */
+  /** The leader's member ID in hexadecimal. */
   readonly lead: string;
   readonly raftState: keyof typeof roles;
 }
@@ -29,17 +32,18 @@ const roles = {
 } as const;
 
 /**
- * Answers after which the request is certainly in no log. "database space exceeded" is none of them: etcd gives it
- * after it has applied the write that found the space exceeded (`quotaApplierV3` in `server/etcdserver/apply.go`).
+ * Errors which guarantee that the request is in no log. "database space exceeded" is not one of them: etcd
+ * returns it after applying the write that exceeded the quota (`quotaApplierV3` in
+ * `server/etcdserver/apply.go`).
  */
 const refusals = /too many requests|request is too large/;
 const changeRefusals = /can only promote|unhealthy cluster|re-configuration failed|too many learner/;
-/** Before it has a leader etcd serves no clients, and holds their requests. */
+/** Timeout for a status request. Until etcd has had a leader, requests to its client port block. */
 const statusMs = 300;
 
 export const etcd: Adapter = {
   wire: 'etcd',
-  // The advice of its documentation for nodes that are this close to each other.
+  // As etcd's documentation recommends for nodes with a low round-trip time.
   times: { heartbeatMs: 50, electionMs: [300, 600] },
 
   launch({ id, names, members, joins, listenPeer, listenClient, data, token, ...times }) {
@@ -58,28 +62,28 @@ export const etcd: Adapter = {
         `--heartbeat-interval=${times.heartbeatMs}`,
         `--election-timeout=${times.electionMs[0]}`,
         `--snapshot-count=${times.snapshotEntries}`,
-        // Else it refuses all changes until five seconds after each fault.
+        // With the strict check, etcd rejects all membership changes for five seconds after each fault.
         '--strict-reconfig-check=false',
       ],
     };
   },
 
   async read(node, key) {
-    return valueIn(await ask<Range>(node, 'kv/range', { key: packed(key) }));
+    return valueIn(await request<Range>(node, 'kv/range', { key: base64(key) }));
   },
 
   async write(node, key, value) {
-    await ask(node, 'kv/put', { key: packed(key), value: packed(value) });
+    await request(node, 'kv/put', { key: base64(key), value: base64(value) });
   },
 
   async compareAndSet(node, key, from, to) {
     const compare =
       from === null
-        ? { key: packed(key), target: 'CREATE', create_revision: '0' }
-        : { key: packed(key), target: 'VALUE', value: packed(from) };
-    const put = { request_put: { key: packed(key), value: packed(to) } };
-    const get = { request_range: { key: packed(key) } };
-    const { succeeded, responses } = await ask<{
+        ? { key: base64(key), target: 'CREATE', create_revision: '0' }
+        : { key: base64(key), target: 'VALUE', value: base64(from) };
+    const put = { request_put: { key: base64(key), value: base64(to) } };
+    const get = { request_range: { key: base64(key) } };
+    const { succeeded, responses } = await request<{
       readonly succeeded?: boolean;
       readonly responses?: readonly [{ readonly response_range?: Range }];
     }>(node, 'kv/txn', { compare: [compare], success: [put], failure: [get] });
@@ -88,26 +92,26 @@ export const etcd: Adapter = {
 
   async status(node) {
     const { json } = await node.http('GET', '/debug/vars', undefined, { withinMs: statusMs }).catch(() => {
-      // If the peer port answers, the member runs and knows of no leader.
+      // If only the peer port responds, the member is running but has no leader.
       return node.http('GET', '/version', undefined, { port: 'peer' }).then(() => ({ json: undefined }));
     });
     const raft = (json as { 'raft.status'?: RaftStatus } | undefined)?.['raft.status'];
     if (raft === undefined) return { role: 'follower', leader: null };
     const { term, commit: commitIndex, applied: appliedIndex, lead, raftState } = raft;
-    // A learner does not tell who the members are, and it serves all the same.
+    // A learner refuses to list the members. Its status is still valid.
     const memberList = lead === '0' ? [] : await members(node).catch(() => []);
     const leader = memberList.find(({ ID }) => BigInt(ID) === BigInt(`0x${lead}`));
     return {
       ...{ role: roles[raftState], term, commitIndex, appliedIndex },
       leader: leader === undefined ? null : nameOf(leader),
-    } satisfies OwnStatus;
+    } satisfies AdapterStatus;
   },
 
   async transfer(node, to) {
-    await ask(node, 'maintenance/transfer-leadership', { targetID: await idOf(node, to) });
+    await request(node, 'maintenance/transfer-leadership', { targetID: await idOf(node, to) });
   },
 
-  /** etcd takes its snapshots by itself. */
+  /** etcd takes snapshots automatically, so there is nothing to trigger. */
   snapshot: () => Promise.resolve(),
 
   members: {
@@ -117,22 +121,22 @@ export const etcd: Adapter = {
         all.filter((member) => (member.isLearner === true) === isLearner).map(nameOf);
       return { voters: named(false).toSorted(), learners: named(true).toSorted() } satisfies Membership;
     },
-    async add(node, _newcomer, address) {
-      await ask(node, 'cluster/member/add', { peerURLs: [`http://${address}`], isLearner: true });
+    async add(node, _newNode, address) {
+      await request(node, 'cluster/member/add', { peerURLs: [`http://${address}`], isLearner: true });
     },
     async promote(node, learner) {
-      await ask(node, 'cluster/member/promote', { ID: await idOf(node, learner) });
+      await request(node, 'cluster/member/promote', { ID: await idOf(node, learner) });
     },
     async remove(node, member) {
-      await ask(node, 'cluster/member/remove', { ID: await idOf(node, member) });
+      await request(node, 'cluster/member/remove', { ID: await idOf(node, member) });
     },
   },
 };
 
-async function ask<Answer = unknown>(node: NodeHandle, call: string, body: object): Promise<Answer> {
+async function request<Body = unknown>(node: NodeHandle, call: string, body: object): Promise<Body> {
   const { status, json } = await node.http('POST', `/v3/${call}`, body);
-  if (status === 200) return json as Answer;
-  // Up to 3.5 the gateway repeats the message as `error`.
+  if (status === 200) return json as Body;
+  // Read `message`, because only gateways up to 3.5 also send the text as `error`.
   const { message = '' } = (json ?? {}) as { readonly message?: string };
   if (refusals.test(message)) node.refuse('out-of-space', message);
   if (changeRefusals.test(message)) node.refuse('change-in-progress', message);
@@ -140,21 +144,21 @@ async function ask<Answer = unknown>(node: NodeHandle, call: string, body: objec
 }
 
 async function members(node: NodeHandle): Promise<readonly Member[]> {
-  return (await ask<{ members: readonly Member[] }>(node, 'cluster/member/list', {})).members;
+  return (await request<{ members: readonly Member[] }>(node, 'cluster/member/list', {})).members;
 }
 
-/** A member that has not started yet has no name of its own, but its address has. */
+/** Takes the name from the peer URL, because a member's `name` is empty until it has started. */
 function nameOf({ peerURLs: [url = ''] }: Member): NodeId {
   return new URL(url).hostname;
 }
 
 async function idOf(node: NodeHandle, name: NodeId): Promise<string> {
   const found = (await members(node)).find((member) => nameOf(member) === name);
-  return found?.ID ?? node.refuse('bad-request', `${name} is no member`);
+  return found?.ID ?? node.refuse('bad-request', `${name} is not a member`);
 }
 
 function valueIn({ kvs }: Range = {}): string | null {
   return kvs?.[0] === undefined ? null : Buffer.from(kvs[0].value ?? '', 'base64').toString();
 }
 
-const packed = (text: string): string => Buffer.from(text).toString('base64');
+const base64 = (text: string): string => Buffer.from(text).toString('base64');

@@ -1,34 +1,34 @@
 import { expect, test } from '@jest/globals';
 import type { Membership } from '../../formats/history/history.ts';
 import type { NodeHandle, Members } from './adapter.ts';
-import { Joins } from './joins.ts';
+import { JoinCoordinator } from './joins.ts';
 import { Refusal } from './refusal.ts';
 
 const node = (id: string): NodeHandle => ({ id, leftMs: 100 }) as NodeHandle;
 
-/** A system of three voters, and a record of the acts on its nodes. */
+/** Returns a fake system of three voters. `done` records the starts, wipes and kills of its nodes. */
 function system(changes: Partial<Members> = {}) {
   let now: Membership = { voters: ['n1', 'n2', 'n3'], learners: [] };
   const done: string[] = [];
-  const act = (what: string) => (one: string) => Promise.resolve(void done.push(`${what} ${one}`));
-  const without = (one: string): Membership => ({
-    voters: now.voters.filter((other) => other !== one),
-    learners: now.learners.filter((other) => other !== one),
+  const act = (what: string) => (id: string) => Promise.resolve(void done.push(`${what} ${id}`));
+  const without = (id: string): Membership => ({
+    voters: now.voters.filter((other) => other !== id),
+    learners: now.learners.filter((other) => other !== id),
   });
   const become = (next: Membership) => Promise.resolve(void (now = next));
   const members: Members = {
     list: () => Promise.resolve(now),
-    add: (_node, one) => become({ ...now, learners: [...now.learners, one] }),
-    promote: (_node, one) => become({ ...without(one), voters: [...now.voters, one] }),
-    remove: (_node, one) => become(without(one)),
+    add: (_node, id) => become({ ...now, learners: [...now.learners, id] }),
+    promote: (_node, id) => become({ ...without(id), voters: [...now.voters, id] }),
+    remove: (_node, id) => become(without(id)),
     ...changes,
   };
-  const hands = {
-    ...{ names: new Map([['n4', 'n4:7004']]), start: act('start'), wipe: act('wipe'), end: act('end') },
-    expectEnd: (one: string) => void done.push(`expectExit ${one}`),
+  const control = {
+    ...{ names: new Map([['n4', 'n4:7004']]), start: act('start'), wipe: act('wipe'), kill: act('kill') },
+    expectExit: (id: string) => void done.push(`expectExit ${id}`),
     isReached: () => Promise.resolve(true),
   };
-  return { joins: new Joins(members, now.voters, hands), members, hands, done };
+  return { joins: new JoinCoordinator(members, now.voters, control), members, control, done };
 }
 
 const applied = (appliedIndex: number) =>
@@ -37,45 +37,45 @@ const applied = (appliedIndex: number) =>
 const four = { voters: ['n1', 'n2', 'n3', 'n4'], learners: [] };
 const three = { voters: ['n1', 'n2', 'n3'], learners: [] };
 
-test('a newcomer waits until it is added, and is told who is there', async () => {
+test('starts a new node only after it is added, and gives it the member list', async () => {
   const { joins, done } = system();
   await joins.start('n4');
   expect(done).toEqual([]);
-  expect(await joins.standing(node('n4'), applied(0))).toMatchObject({ voters: [], configIndex: 0 });
+  expect(await joins.membership(node('n4'), applied(0))).toMatchObject({ voters: [], configIndex: 0 });
   expect(await joins.change(node('n1'), four)).toMatchObject({ ...four, index: 2 });
   expect(done).toEqual(['wipe n4', 'start n4']);
-  expect(joins.seatOf('n4')).toEqual({ members: four.voters, joins: true });
-  expect(joins.seatOf('n1')).toMatchObject({ joins: false });
+  expect(joins.launchMembershipOf('n4')).toEqual({ members: four.voters, joins: true });
+  expect(joins.launchMembershipOf('n1')).toMatchObject({ joins: false });
 });
 
-test('a newcomer that no leader has reached stays a learner, also if the system would promote it', async () => {
-  const { joins, members, hands } = system();
+test('does not promote a learner before a leader has contacted it, even if the system would', async () => {
+  const { joins, members, control } = system();
   const hurried = { ...node('n1'), leftMs: 1 };
-  hands.isReached = () => Promise.resolve(false);
+  control.isReached = () => Promise.resolve(false);
   await joins.start('n4');
   await expect(joins.change(hurried, four)).rejects.toMatchObject({
     type: 'change-in-progress',
     message: expect.stringContaining('n4'),
   });
   expect(await members.list(hurried)).toEqual({ ...three, learners: ['n4'] });
-  hands.isReached = () => Promise.resolve(true);
+  control.isReached = () => Promise.resolve(true);
   expect(await joins.change(hurried, four)).toMatchObject(four);
 });
 
-test('a removed node ends, waits, and comes back with an empty disk', async () => {
+test('kills a removed node, and restarts it with an empty disk when it is added again', async () => {
   const { joins, done } = system();
-  for (const one of three.voters) await joins.start(one);
+  for (const id of three.voters) await joins.start(id);
   done.length = 0;
   const two = { voters: ['n1', 'n2'], learners: [] };
   const { index } = await joins.change(node('n1'), two);
   await joins.start('n3');
-  expect(done).toEqual(['expectExit n3', 'end n3']);
+  expect(done).toEqual(['expectExit n3', 'kill n3']);
   const back = await joins.change(node('n1'), three);
   expect(done.slice(2)).toEqual(['wipe n3', 'start n3']);
   expect(back.index).toBeGreaterThan(index);
 });
 
-test('a refused change leaves a newcomer where it is', async () => {
+test('does not start the new node if adding it is refused', async () => {
   const { joins, done } = system({
     add: () => Promise.reject(new Refusal('change-in-progress', 'not now')),
   });
@@ -85,74 +85,74 @@ test('a refused change leaves a newcomer where it is', async () => {
   expect(done).toEqual([]);
 });
 
-test('a newcomer starts although nobody heard that it was added', async () => {
+test('starts a new node that was added, although the response was lost', async () => {
   const { joins, members, done } = system();
   const add = members.add.bind(members);
   Object.assign(members, {
     async add(...given: Parameters<typeof add>) {
       await add(...given);
-      throw new Error('no answer');
+      throw new Error('timeout');
     },
   });
   await joins.start('n4');
-  await expect(joins.change(node('n1'), four)).rejects.toThrow('no answer');
+  await expect(joins.change(node('n1'), four)).rejects.toThrow('timeout');
   expect(await joins.change(node('n2'), four)).toMatchObject(four);
   expect(done).toEqual(['wipe n4', 'start n4']);
 });
 
-test('a newcomer waits as long as no member lists it, and starts when one does', async () => {
-  const { joins, members, done } = system({ add: () => Promise.reject(new Error('no answer')) });
-  await expect(joins.change(node('n1'), four)).rejects.toThrow('no answer');
+test('starts a new node as soon as a member lists it, and not before', async () => {
+  const { joins, members, done } = system({ add: () => Promise.reject(new Error('timeout')) });
+  await expect(joins.change(node('n1'), four)).rejects.toThrow('timeout');
   await joins.start('n4');
-  await joins.standing(node('n1'), applied(1));
+  await joins.membership(node('n1'), applied(1));
   expect(done).toEqual([]);
   Object.assign(members, { list: () => Promise.resolve({ voters: three.voters, learners: ['n4'] }) });
-  await joins.standing(node('n1'), applied(2));
+  await joins.membership(node('n1'), applied(2));
   await new Promise(setImmediate);
   expect(done).toEqual(['wipe n4', 'start n4']);
 });
 
-test('a newcomer that ends, since a member has not heard of it yet, is started again', async () => {
-  const { joins, hands, done } = system();
-  const start = hands.start;
+test('restarts a new node that exits because a member does not know it yet', async () => {
+  const { joins, control, done } = system();
+  const start = control.start;
   let fails = 2;
-  hands.start = (one) => (fails-- > 0 ? Promise.reject(new Error('member count is unequal')) : start(one));
+  control.start = (id) => (fails-- > 0 ? Promise.reject(new Error('member count is unequal')) : start(id));
   await joins.start('n4');
   expect(await joins.change(node('n1'), four)).toMatchObject(four);
   expect(done).toEqual(['wipe n4', 'wipe n4', 'wipe n4', 'start n4']);
 });
 
-test('a newcomer that was removed again is not started, although a member still lists it', async () => {
-  const { joins, members, done } = system({ add: () => Promise.reject(new Error('no answer')) });
+test('does not start a new node that was removed again, although a lagging member still lists it', async () => {
+  const { joins, members, done } = system({ add: () => Promise.reject(new Error('timeout')) });
   await joins.start('n4');
-  await expect(joins.change(node('n1'), four)).rejects.toThrow('no answer');
+  await expect(joins.change(node('n1'), four)).rejects.toThrow('timeout');
   const late = { voters: three.voters, learners: ['n4'] };
   Object.assign(members, { list: () => Promise.resolve(late) });
   await joins.change(node('n1'), three);
-  await joins.standing(node('n2'), applied(1));
+  await joins.membership(node('n2'), applied(1));
   await new Promise(setImmediate);
   expect(done).not.toContain('start n4');
 });
 
-test('a newcomer that is removed while it starts is not started again', async () => {
-  const { joins, members, hands, done } = system({ add: () => Promise.reject(new Error('no answer')) });
+test('does not restart a new node that is removed while it is starting', async () => {
+  const { joins, members, control, done } = system({ add: () => Promise.reject(new Error('timeout')) });
   const starting = Promise.withResolvers<undefined>();
-  hands.start = (one) => {
-    done.push(`start ${one}`);
+  control.start = (id) => {
+    done.push(`start ${id}`);
     return starting.promise;
   };
-  await expect(joins.change(node('n1'), four)).rejects.toThrow('no answer');
+  await expect(joins.change(node('n1'), four)).rejects.toThrow('timeout');
   void joins.start('n4');
   const late = { voters: three.voters, learners: ['n4'] };
   Object.assign(members, { list: () => Promise.resolve(late) });
-  await joins.standing(node('n1'), applied(1));
+  await joins.membership(node('n1'), applied(1));
   await joins.change(node('n1'), three);
-  starting.reject(new Error('it was ended'));
+  starting.reject(new Error('killed'));
   await new Promise((done) => setTimeout(done, 100));
-  expect(done.filter((one) => one === 'start n4')).toHaveLength(1);
+  expect(done.filter((id) => id === 'start n4')).toHaveLength(1);
 });
 
-test('a second request is refused until the first has ended', async () => {
+test('refuses a second change while the first is in progress', async () => {
   const { joins } = system();
   await joins.start('n4');
   const first = joins.change(node('n1'), four);
@@ -161,7 +161,7 @@ test('a second request is refused until the first has ended', async () => {
   expect(await joins.change(node('n2'), three)).toMatchObject(three);
 });
 
-test('two nodes come back one after the other if the system allows one learner', async () => {
+test('adds two nodes one after the other if the system allows only one learner', async () => {
   const { joins, members, done } = system();
   const add = members.add.bind(members);
   Object.assign(members, {
@@ -171,18 +171,18 @@ test('two nodes come back one after the other if the system allows one learner',
       await add(...given);
     },
   });
-  for (const one of three.voters) await joins.start(one);
+  for (const id of three.voters) await joins.start(id);
   await joins.change(node('n1'), { voters: ['n1'], learners: [] });
-  for (const one of ['n2', 'n3']) await joins.start(one);
+  for (const id of ['n2', 'n3']) await joins.start(id);
   done.length = 0;
   expect(await joins.change(node('n1'), three)).toMatchObject(three);
   expect(done).toEqual(['wipe n2', 'start n2', 'wipe n3', 'start n3']);
 });
 
-test('a node that missed a change and its undoing is as far as the others once it has applied as much', async () => {
+test('uses the applied index to decide whether a node has seen a change and its reversal', async () => {
   const { joins } = system();
   const indexOf = async (id: string, appliedIndex: number) =>
-    (await joins.standing(node(id), applied(appliedIndex))).configIndex;
+    (await joins.membership(node(id), applied(appliedIndex))).configIndex;
   expect(await indexOf('n3', 1)).toBe(0);
   await joins.start('n4');
   await joins.change(node('n1'), four);
@@ -194,12 +194,12 @@ test('a node that missed a change and its undoing is as far as the others once i
   expect(await indexOf('n3', 21)).toBe(index);
 });
 
-test('a removed node is started again if all begin anew', async () => {
+test('starts a removed node again after a reset', async () => {
   const { joins, done } = system();
   await joins.change(node('n1'), { voters: ['n1', 'n2'], learners: [] });
-  joins.beginAnew();
+  joins.reset();
   done.length = 0;
   await joins.start('n3');
   expect(done).toEqual(['start n3']);
-  expect(joins.seatOf('n3')).toEqual({ members: three.voters, joins: false });
+  expect(joins.launchMembershipOf('n3')).toEqual({ members: three.voters, joins: false });
 });

@@ -1,49 +1,56 @@
 /**
- * Changes of the configuration in systems that add a node before it starts, and end one that is removed. The
- * lab starts a newcomer first, and then asks for it: the newcomer waits here until it is added. A removed one
- * waits here, too, and comes back with an empty disk.
+ * Membership changes for systems such as etcd, in which a node must be added before it starts and exits when
+ * it is removed. The lab's contract has the opposite order: start the node, then add it. So this module
+ * defers the start of a node until it has been added. A removed node stays down, and rejoins with an empty
+ * disk.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isSameMembership } from '../../formats/history/configurations.ts';
 import type { Membership, MembershipResponse, Status, NodeId } from '../../formats/history/history.ts';
 import { retry } from '../../support/retry.ts';
-import type { NodeHandle, Members, OwnStatus, LaunchSettings } from './adapter.ts';
+import type { NodeHandle, Members, AdapterStatus, LaunchSettings } from './adapter.ts';
 import type { Endpoint } from './endpoint.ts';
 import { Refusal } from './refusal.ts';
 
 /** The cluster's control over processes and disks. */
 export interface ProcessControl {
-  /** By node, the address at which the others reach it. */
+  /** Each node's advertised address. */
   readonly names: ReadonlyMap<NodeId, string>;
   start(node: NodeId): Promise<void>;
   /** Empties the disk of a node that is down. */
   wipe(node: NodeId): Promise<void>;
-  /** From now on it is no failure if this node ends. */
-  expectEnd(node: NodeId): void;
-  end(node: NodeId): Promise<void>;
-  /** Whether a newcomer has heard from a leader. False if it does not tell in time. */
+  /** Marks the node's next exit as expected, so that it is not reported as a crash. */
+  expectExit(node: NodeId): void;
+  kill(node: NodeId): Promise<void>;
+  /** Whether a leader has contacted the new node. False if the node does not respond in time. */
   isReached(node: NodeId, withinMs: number): Promise<boolean>;
 }
 
-const againEveryMs = 50;
-const startsForMs = 5_000;
+const retryIntervalMs = 50;
+const startRetryLimitMs = 5_000;
 
-export class Joins {
+export class JoinCoordinator {
   readonly #members: Members;
   readonly #control: ProcessControl;
-  /** Every configuration that was asked for, in turn. The place of one is its index for the lab. */
+  /**
+   * Every requested configuration, in order. The lab uses the position in this list as the configuration
+   * index.
+   */
   readonly #configurations: Membership[];
-  /** How far each node has come in these. */
-  readonly #places = new Map<NodeId, number>();
-  /** By place, the least that a node had applied there. Every node that has applied as much has reached it. */
+  /** The highest configuration index that each node has reached. */
+  readonly #configIndexes = new Map<NodeId, number>();
+  /**
+   * For each configuration index, the lowest applied index at which a node had that configuration. A node
+   * that has applied this much has reached the configuration.
+   */
   readonly #appliedAt: number[] = [];
-  /** The place of each node that has run since it was last asked. */
-  readonly #latestPlaces = new Map<NodeId, number>();
-  /** How often each node came to a cluster that ran already. */
+  /** Each node's configuration index at its last poll. Cleared when the node goes down. */
+  readonly #lastPolledIndexes = new Map<NodeId, number>();
+  /** How many times each node has joined the running cluster. */
   readonly #joinCounts = new Map<NodeId, number>();
-  /** Nodes that run, as far as the lab is concerned. */
+  /** The nodes that the lab has started, including those whose start is deferred. */
   readonly #wanted = new Set<NodeId>();
-  /** Nodes that were added, and have not started since. */
+  /** The nodes that were added but have not been started since. */
   readonly #unstarted = new Set<NodeId>();
   #isChanging = false;
 
@@ -58,20 +65,26 @@ export class Joins {
     if (!this.isOutside(node)) await this.#control.start(node);
   }
 
-  /** Forgets all changes: the nodes have empty disks, and begin a cluster of the first members. */
-  beginAnew(): void {
+  /**
+   * Forgets all changes. Call it when the disks are wiped, so that the nodes restart with the initial
+   * configuration.
+   */
+  reset(): void {
     this.#configurations.length = 1;
     this.#appliedAt.length = 0;
-    for (const record of [this.#places, this.#latestPlaces, this.#joinCounts, this.#unstarted])
+    for (const record of [this.#configIndexes, this.#lastPolledIndexes, this.#joinCounts, this.#unstarted])
       record.clear();
   }
 
-  goesDown(node: NodeId): void {
+  onNodeDown(node: NodeId): void {
     this.#wanted.delete(node);
-    this.#latestPlaces.delete(node);
+    this.#lastPolledIndexes.delete(node);
   }
 
-  /** One that was to be added is outside until a member lists it: nobody may have heard of it. */
+  /**
+   * Whether the node is not a member. A new node counts as a member only once another member lists it,
+   * because the request to add it may have been lost.
+   */
   isOutside(node: NodeId): boolean {
     return this.#unstarted.has(node) || !isIn(this.#latest, node);
   }
@@ -80,24 +93,27 @@ export class Joins {
     return this.#joinCounts.get(node) ?? 0;
   }
 
-  /** The configuration for the node's start. */
-  seatOf(node: NodeId): Pick<LaunchSettings, 'members' | 'joins'> {
+  /** Returns the membership settings with which to start the node. */
+  launchMembershipOf(node: NodeId): Pick<LaunchSettings, 'members' | 'joins'> {
     const { voters, learners } = this.#latest;
     return { members: [...voters, ...learners], joins: this.timesJoined(node) > 0 };
   }
 
-  async configuration(node: NodeHandle, own?: Promise<OwnStatus>): Promise<MembershipResponse> {
+  async configuration(node: NodeHandle, own?: Promise<AdapterStatus>): Promise<MembershipResponse> {
     const memberList = await this.#members.list(node);
-    for (const one of this.#unstarted)
-      if (isIn(memberList, one) && this.#wanted.has(one))
-        void this.#startNewcomer(one).catch(() => this.#unstarted.add(one));
+    for (const id of this.#unstarted)
+      if (isIn(memberList, id) && this.#wanted.has(id))
+        void this.#startNewNode(id).catch(() => this.#unstarted.add(id));
     const applied = (await own)?.appliedIndex;
     const least = applied === undefined ? 0 : this.#reachedWith(node.id, applied);
-    return { ...memberList, index: this.#placeOf(node.id, memberList, least), joint: null };
+    return { ...memberList, index: this.#configIndexOf(node.id, memberList, least), joint: null };
   }
 
-  /** The same as a part of the node's status; nothing while it cannot say. */
-  async standing(node: NodeHandle, own: Promise<OwnStatus>): Promise<Partial<Status>> {
+  /**
+   * Returns the membership fields of the node's status, or the last known ones if the node cannot list its
+   * members.
+   */
+  async membership(node: NodeHandle, own: Promise<AdapterStatus>): Promise<Partial<Status>> {
     if (this.isOutside(node.id)) return { voters: [], learners: [], configIndex: 0 };
     const { index, voters, learners } = await this.configuration(node, own).catch(() =>
       this.#lastOf(node.id),
@@ -105,10 +121,13 @@ export class Joins {
     return { voters, learners, configIndex: index };
   }
 
-  /** Makes one change at a time. A client that got no answer asks again while the first request is still at work. */
+  /**
+   * Runs one change at a time. A client that timed out may retry while its first request is still in
+   * progress.
+   */
   async change(node: NodeHandle, to: Membership): Promise<MembershipResponse> {
     if (this.#isChanging)
-      throw new Refusal('change-in-progress', 'The change before this one has not ended yet.');
+      throw new Refusal('change-in-progress', 'The previous membership change is still in progress.');
     this.#isChanging = true;
     try {
       return await this.#changeInSteps(node, to);
@@ -117,73 +136,78 @@ export class Joins {
     }
   }
 
-  /** One voter or learner more or less, in the steps that the system knows. */
+  /** Reaches the configuration `to` by removing, adding and promoting one node at a time. */
   async #changeInSteps(node: NodeHandle, to: Membership): Promise<MembershipResponse> {
     const now = await this.#members.list(node);
-    // A request of unknown outcome may not have come about.
+    // Start from the actual configuration, because an earlier request with an unknown outcome may have
+    // failed.
     this.#append(now);
-    const isDemoted = (one: NodeId): boolean => now.voters.includes(one) && !to.voters.includes(one);
-    const gone = [...now.voters, ...now.learners].filter((one) => !isIn(to, one) || isDemoted(one));
-    const isNew = (one: NodeId): boolean => !isIn(now, one) || gone.includes(one);
-    for (const one of gone) {
+    const isDemoted = (id: NodeId): boolean => now.voters.includes(id) && !to.voters.includes(id);
+    const gone = [...now.voters, ...now.learners].filter((id) => !isIn(to, id) || isDemoted(id));
+    const isNew = (id: NodeId): boolean => !isIn(now, id) || gone.includes(id);
+    for (const id of gone) {
       const { voters, learners } = this.#latest;
-      const next = { voters: without(voters, one), learners: without(learners, one) };
-      this.#control.expectEnd(one);
-      this.#unstarted.delete(one);
-      await this.#step(next, () => this.#members.remove(node, one));
-      await this.#control.end(one);
+      const next = { voters: without(voters, id), learners: without(learners, id) };
+      this.#control.expectExit(id);
+      this.#unstarted.delete(id);
+      await this.#step(next, () => this.#members.remove(node, id));
+      await this.#control.kill(id);
     }
-    // A system may allow one learner at a time, so each newcomer votes before the next one comes.
-    for (const one of [...to.voters, ...to.learners].toSorted((a, b) => +isNew(a) - +isNew(b))) {
-      if (isNew(one)) await this.#add(node, one);
-      // An earlier request may have added it without an answer.
-      if (this.#unstarted.has(one) && this.#wanted.has(one)) await this.#startNewcomer(one);
-      if (to.voters.includes(one) && !now.voters.includes(one)) await this.#promote(node, one);
+    // A system may allow only one learner at a time, so promote each new node before adding the next.
+    for (const id of [...to.voters, ...to.learners].toSorted((a, b) => +isNew(a) - +isNew(b))) {
+      if (isNew(id)) await this.#add(node, id);
+      // An earlier request may have added the node although its response was lost.
+      if (this.#unstarted.has(id) && this.#wanted.has(id)) await this.#startNewNode(id);
+      if (to.voters.includes(id) && !now.voters.includes(id)) await this.#promote(node, id);
     }
-    // The node that was asked may hear of it later than others.
+    // Return the requested configuration, because this node may apply the change later than the others.
     return { ...this.#latest, index: this.#configurations.length - 1, joint: null };
   }
 
-  async #add(node: NodeHandle, newcomer: NodeId): Promise<void> {
+  async #add(node: NodeHandle, newNode: NodeId): Promise<void> {
     const { voters, learners } = this.#latest;
-    const next = { voters, learners: [...learners, newcomer].toSorted() };
-    this.#unstarted.add(newcomer);
-    this.#joinCounts.set(newcomer, this.timesJoined(newcomer) + 1);
-    await this.#step(next, () => this.#members.add(node, newcomer, this.#control.names.get(newcomer) ?? ''));
+    const next = { voters, learners: [...learners, newNode].toSorted() };
+    this.#unstarted.add(newNode);
+    this.#joinCounts.set(newNode, this.timesJoined(newNode) + 1);
+    await this.#step(next, () => this.#members.add(node, newNode, this.#control.names.get(newNode) ?? ''));
   }
 
   /**
-   * Tries again if it ends: it may have asked a member that has not heard of it yet. One that is removed
-   * meanwhile would end for want of its own name among the members.
+   * Starts a new node, and retries if it exits: it may have contacted a member that does not know it yet. A
+   * node that was removed in the meantime is not started, because it would exit on not finding itself in the
+   * member list.
    */
-  async #startNewcomer(newcomer: NodeId): Promise<void> {
-    this.#unstarted.delete(newcomer);
-    this.#places.set(newcomer, this.#configurations.length - 1);
-    const untilMs = performance.now() + startsForMs;
+  async #startNewNode(newNode: NodeId): Promise<void> {
+    this.#unstarted.delete(newNode);
+    this.#configIndexes.set(newNode, this.#configurations.length - 1);
+    const untilMs = performance.now() + startRetryLimitMs;
     for (;;) {
-      await this.#control.wipe(newcomer);
-      if (!isIn(this.#latest, newcomer)) return;
+      await this.#control.wipe(newNode);
+      if (!isIn(this.#latest, newNode)) return;
       try {
-        await this.#control.start(newcomer);
+        await this.#control.start(newNode);
         return;
       } catch (error) {
-        if (performance.now() > untilMs || !this.#wanted.has(newcomer)) throw error;
-        await sleep(againEveryMs);
+        if (performance.now() > untilMs || !this.#wanted.has(newNode)) throw error;
+        await sleep(retryIntervalMs);
       }
     }
   }
 
-  /** Some libraries promote whomever their operator names. The lab is that operator, and must not blame them for its haste. */
+  /**
+   * Some libraries promote any learner that the operator names. The lab acts as the operator, so it must wait
+   * for the learner. Otherwise it would blame the system for its own premature promotion.
+   */
   async #promote(node: NodeHandle, learner: NodeId): Promise<void> {
     const { voters, learners } = this.#latest;
     const next = { voters: [...voters, learner].toSorted(), learners: without(learners, learner) };
     const promoteIfReady = async (): Promise<void> => {
       if (!(await this.#control.isReached(learner, node.leftMs)))
-        throw new Refusal('change-in-progress', `${learner} has not heard from a leader yet.`);
+        throw new Refusal('change-in-progress', `No leader has contacted ${learner} yet.`);
       await this.#members.promote(node, learner);
     };
-    const mayRepeat = (error: unknown): boolean => error instanceof Refusal && node.leftMs > againEveryMs;
-    await this.#step(next, () => retry(promoteIfReady, mayRepeat, againEveryMs));
+    const mayRepeat = (error: unknown): boolean => error instanceof Refusal && node.leftMs > retryIntervalMs;
+    await this.#step(next, () => retry(promoteIfReady, mayRepeat, retryIntervalMs));
   }
 
   get #latest(): Membership {
@@ -194,7 +218,10 @@ export class Joins {
     if (!isSameMembership(next, this.#latest)) this.#configurations.push(next);
   }
 
-  /** The next configuration counts from the moment when it is asked for, unless it is refused. */
+  /**
+   * Records `next` before sending the request, because it may take effect at any time. A refusal reverts the
+   * record.
+   */
   async #step(next: Membership, act: () => Promise<void>): Promise<void> {
     const before = this.#latest;
     this.#append(next);
@@ -206,40 +233,47 @@ export class Joins {
     }
   }
 
-  /** The place that a node has reached if it has applied this much. It had applied no more where it was before. */
+  /**
+   * Returns the configuration index that a node with this applied index has reached at least. Also updates
+   * `#appliedAt`: at its previous poll, the node had applied no more than it has now.
+   */
   #reachedWith(node: NodeId, appliedIndex: number): number {
-    const before = this.#latestPlaces.get(node);
+    const before = this.#lastPolledIndexes.get(node);
     if (before !== undefined)
       this.#appliedAt[before] = Math.min(this.#appliedAt[before] ?? Infinity, appliedIndex);
     return this.#appliedAt.findLastIndex((least) => least <= appliedIndex);
   }
 
   /**
-   * A node passes through the configurations in their order. One that was cut off may see the same members as
-   * before: then only what it has applied tells that others came and went meanwhile.
+   * Returns the index of the configuration that the node reports. Nodes pass through the configurations in
+   * order. The same members can occur twice, if a node was added and removed again; `least` then decides
+   * between them.
    */
-  #placeOf(node: NodeId, members: Membership, least: number): number {
-    const from = this.#places.get(node) ?? 0;
-    const alike = this.#configurations.flatMap((one, at) =>
-      at >= from && isSameMembership(one, members) ? [at] : [],
+  #configIndexOf(node: NodeId, members: Membership, least: number): number {
+    const from = this.#configIndexes.get(node) ?? 0;
+    const alike = this.#configurations.flatMap((id, at) =>
+      at >= from && isSameMembership(id, members) ? [at] : [],
     );
-    const place = alike.find((at) => at >= least) ?? alike[0] ?? from;
-    this.#places.set(node, place);
-    this.#latestPlaces.set(node, place);
-    return place;
+    const configIndex = alike.find((at) => at >= least) ?? alike[0] ?? from;
+    this.#configIndexes.set(node, configIndex);
+    this.#lastPolledIndexes.set(node, configIndex);
+    return configIndex;
   }
 
   #lastOf(node: NodeId): MembershipResponse {
-    const index = this.#places.get(node) ?? 0;
+    const index = this.#configIndexes.get(node) ?? 0;
     return { ...(this.#configurations[index] ?? this.#latest), index, joint: null };
   }
 }
 
-/** A learner of etcd names no leader, and tells what it has applied. */
-export async function hasHeardLeader(newcomer: Endpoint, timeoutMs: number): Promise<boolean> {
-  const answer = await newcomer.send({ method: 'GET', path: '/status', timeoutMs }).catch(() => undefined);
-  if (answer?.status !== 200) return false;
-  const { leader, appliedIndex = 0 } = JSON.parse(answer.body) as Status;
+/**
+ * Whether a leader has contacted the node. An etcd learner reports no leader, so an applied index above 0
+ * counts too.
+ */
+export async function hasLeaderContact(newNode: Endpoint, timeoutMs: number): Promise<boolean> {
+  const response = await newNode.send({ method: 'GET', path: '/status', timeoutMs }).catch(() => undefined);
+  if (response?.status !== 200) return false;
+  const { leader, appliedIndex = 0 } = JSON.parse(response.body) as Status;
   return leader !== null || appliedIndex > 0;
 }
 
@@ -247,6 +281,6 @@ function isIn({ voters, learners }: Membership, node: NodeId): boolean {
   return voters.includes(node) || learners.includes(node);
 }
 
-function without(nodes: readonly NodeId[], one: NodeId): NodeId[] {
-  return nodes.filter((node) => node !== one);
+function without(nodes: readonly NodeId[], id: NodeId): NodeId[] {
+  return nodes.filter((node) => node !== id);
 }

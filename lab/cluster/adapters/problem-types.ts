@@ -1,7 +1,4 @@
-/**
- * The problem types of the contract, each with the status it belongs to. `docs/contract.md#errors` is the
- * prose.
- */
+/** The error types of the node contract and their HTTP status codes. See `docs/contract.md#errors`. */
 export const statusOfProblem = {
   'bad-request': 400,
   unauthorized: 401,

@@ -1,7 +1,7 @@
 import type { NodeId } from '../../formats/history/history.ts';
 import type { ProblemType } from './problem-types.ts';
 
-/** An adapter is certain that a request did not happen, and never will. */
+/** Thrown by an adapter if a request has definitely not taken effect and never will. */
 export class Refusal extends Error {
   override readonly name = 'Refusal';
   readonly type: ProblemType;

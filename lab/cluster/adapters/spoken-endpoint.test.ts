@@ -1,13 +1,16 @@
 import { expect, test } from '@jest/globals';
 import type { Adapter } from './adapter.ts';
 import { EndpointError } from './endpoint.ts';
-import type { Joins } from './joins.ts';
-import { SpokenEndpoint } from './spoken-endpoint.ts';
+import type { JoinCoordinator } from './joins.ts';
+import { AdapterEndpoint } from './spoken-endpoint.ts';
 
 const ok = { status: 200, headers: {}, body: '{"from":"the node"}' };
 
-/** A system that keeps its values here, with some of its calls replaced, and a node that answers as it is told. */
-function endpoint(calls: Partial<Adapter> = {}, send = () => Promise.resolve(ok), joins?: Joins) {
+/**
+ * Returns an endpoint for an in-memory system. `calls` overrides adapter methods, and `send` fakes the node's
+ * HTTP.
+ */
+function endpoint(calls: Partial<Adapter> = {}, send = () => Promise.resolve(ok), joins?: JoinCoordinator) {
   const values = new Map<string, string>();
   const adapter: Adapter = {
     launch: () => ({}),
@@ -23,15 +26,20 @@ function endpoint(calls: Partial<Adapter> = {}, send = () => Promise.resolve(ok)
     ...calls,
   };
   const client = { origin: 'http://127.0.0.1:1', send };
-  return new SpokenEndpoint(adapter, { id: 'n1', token: 't', client, peer: client, joins });
+  return new AdapterEndpoint(adapter, { id: 'n1', token: 't', client, peer: client, joins });
 }
 
-async function call(to: SpokenEndpoint, method: 'GET' | 'PUT' | 'POST', path: string, body?: object) {
-  const answer = await to.send({ method, path, timeoutMs: 200, ...(body && { body: JSON.stringify(body) }) });
-  return { status: answer.status, ...(JSON.parse(answer.body) as object) };
+async function call(to: AdapterEndpoint, method: 'GET' | 'PUT' | 'POST', path: string, body?: object) {
+  const response = await to.send({
+    method,
+    path,
+    timeoutMs: 200,
+    ...(body && { body: JSON.stringify(body) }),
+  });
+  return { status: response.status, ...(JSON.parse(response.body) as object) };
 }
 
-test('the calls of the contract become those of the adapter', async () => {
+test('translates the requests of the contract into adapter calls', async () => {
   const node = endpoint();
   expect(await call(node, 'GET', '/registers/a%2Eb')).toEqual({ status: 200, value: null });
   expect(await call(node, 'PUT', '/registers/a.b', { value: 'one' })).toEqual({ status: 200 });
@@ -45,38 +53,38 @@ test('the calls of the contract become those of the adapter', async () => {
   });
 });
 
-test('a node that is added again with an empty disk keeps its term until it has that of the others', async () => {
-  const standing = { isOutside: false, timesJoined: 0, term: 7 };
+test('reports the old term of a node that rejoins with an empty disk until it has caught up', async () => {
+  const membership = { isOutside: false, timesJoined: 0, term: 7 };
   const joins = {
-    ...{ isOutside: () => standing.isOutside, timesJoined: () => standing.timesJoined },
-    standing: () => Promise.resolve({}),
-  } as unknown as Joins;
-  const status = () => Promise.resolve({ role: 'follower', leader: null, term: standing.term } as const);
+    ...{ isOutside: () => membership.isOutside, timesJoined: () => membership.timesJoined },
+    membership: () => Promise.resolve({}),
+  } as unknown as JoinCoordinator;
+  const status = () => Promise.resolve({ role: 'follower', leader: null, term: membership.term } as const);
   const node = endpoint({ status }, undefined, joins);
-  const termAfter = async (change: Partial<typeof standing>) => {
-    Object.assign(standing, change);
+  const termAfter = async (change: Partial<typeof membership>) => {
+    Object.assign(membership, change);
     return call(node, 'GET', '/status');
   };
   expect(await termAfter({})).toMatchObject({ term: 7 });
   expect(await termAfter({ isOutside: true, timesJoined: 1 })).toMatchObject({ term: 7 });
   expect(await termAfter({ isOutside: false, term: 0 })).toMatchObject({ term: 7 });
   expect(await termAfter({ term: 8 })).toMatchObject({ term: 8 });
-  // From then on a term that goes back is its own mistake.
+  // Once the node has caught up, a decreasing term is its own bug and is reported.
   expect(await termAfter({ term: 3 })).toMatchObject({ term: 3 });
 });
 
-test('a node that cannot tell its term keeps the last one', async () => {
-  const said = [{ term: 7 }, {}];
+test('reports the last known term if the status has none', async () => {
+  const statuses = [{ term: 7 }, {}];
   const node = endpoint({
-    status: () => Promise.resolve({ role: 'follower', leader: null, ...said.shift() }),
+    status: () => Promise.resolve({ role: 'follower', leader: null, ...statuses.shift() }),
   });
   expect(await call(node, 'GET', '/status')).toMatchObject({ term: 7 });
   expect(await call(node, 'GET', '/status')).toMatchObject({ term: 7 });
 });
 
-test('only what the adapter refuses is certain not to have happened', async () => {
+test('returns a definite error only if the adapter refuses the request', async () => {
   const refusing = endpoint({
-    write: (node) => Promise.resolve().then(() => node.refuse('not-leader', 'ask n2', 'n2')),
+    write: (node) => Promise.resolve().then(() => node.refuse('not-leader', 'try n2', 'n2')),
   });
   expect(await call(refusing, 'PUT', '/registers/x', { value: 'v' })).toMatchObject({
     ...{ status: 503, type: 'not-leader', leader: 'n2' },
@@ -88,13 +96,16 @@ test('only what the adapter refuses is certain not to have happened', async () =
   expect(await call(failing, 'POST', '/snapshot')).toMatchObject({ status: 501, type: 'unsupported' });
 });
 
-test('a second request that was not sent leaves open what the first one did', async () => {
-  const answers = [() => Promise.resolve(ok), () => Promise.reject(new EndpointError('not-sent', 'refused'))];
+test('reports `closed` instead of `not-sent` if an earlier call of the same request was sent', async () => {
+  const responses = [
+    () => Promise.resolve(ok),
+    () => Promise.reject(new EndpointError('not-sent', 'refused')),
+  ];
   const write: Adapter['write'] = async (node) => {
     await node.http('POST', '/lock');
     await node.http('PUT', '/value');
   };
-  const send = () => answers.shift()?.() ?? Promise.reject(new EndpointError('not-sent', 'refused'));
+  const send = () => responses.shift()?.() ?? Promise.reject(new EndpointError('not-sent', 'refused'));
   const node = endpoint({ write }, send);
   const writing = () =>
     node.send({ method: 'PUT', path: '/registers/x', body: '{"value":"v"}', timeoutMs: 200 });
@@ -102,7 +113,7 @@ test('a second request that was not sent leaves open what the first one did', as
   await expect(writing()).rejects.toMatchObject({ code: 'not-sent' });
 });
 
-test('an adapter that never answers ends with its time', async () => {
+test('times out if the adapter never returns', async () => {
   const node = endpoint({ read: () => new Promise(() => undefined) });
   await expect(node.send({ method: 'GET', path: '/registers/x', timeoutMs: 20 })).rejects.toMatchObject({
     code: 'timeout',

@@ -1,38 +1,41 @@
-/** Answers the calls of the contract for a node that has an API of its own, by asking it through its adapter. */
+/** Implements the contract's HTTP API for a node with a different API, by calling the node's adapter. */
 import type { Feature } from '../../formats/history/features.ts';
 import type { Membership, Status, NodeId } from '../../formats/history/history.ts';
 import { messageOf } from '../../support/lab-error.ts';
 import { parseJson } from '../../support/parse-json.ts';
 import { isReadable } from '../protocols/wire-for.ts';
-import type { Adapter, NodeHandle, OwnStatus } from './adapter.ts';
+import type { Adapter, NodeHandle, AdapterStatus } from './adapter.ts';
 import { EndpointError, type Endpoint, type EndpointResponse, type EndpointRequest } from './endpoint.ts';
-import type { Joins } from './joins.ts';
-import { KeptTerm } from './kept-term.ts';
+import type { JoinCoordinator } from './joins.ts';
+import { DurableTerm } from './kept-term.ts';
 import { statusOfProblem } from './problem-types.ts';
 import { Refusal } from './refusal.ts';
 
-export interface SpokenNode {
+export interface AdaptedNode {
   readonly id: NodeId;
   readonly token: string;
-  /** The ways to the two ports at which the node listens. */
+  /** The endpoints for the node's client port and peer port. */
   readonly client: Endpoint & { readonly origin: string };
   readonly peer: Endpoint;
-  /** Undefined for a system whose configuration stays. */
-  readonly joins: Joins | undefined;
-  /** Whether the lab plays all other nodes. */
+  /** Undefined if the adapter does not support membership changes. */
+  readonly joins: JoinCoordinator | undefined;
+  /** Whether this is the only real node, and all its peers are fake. */
   readonly isAlone?: boolean;
 }
 
-export class SpokenEndpoint implements Endpoint {
+export class AdapterEndpoint implements Endpoint {
   readonly #adapter: Adapter;
-  readonly #node: SpokenNode;
-  readonly #keptTerm = new KeptTerm();
+  readonly #node: AdaptedNode;
+  readonly #durableTerm = new DurableTerm();
   #term = 0;
   #timesJoined = 0;
-  /** A node that joins with an empty disk has the term of the others only a moment later. */
+  /**
+   * A lower bound on the reported term. A node that rejoins with an empty disk needs a moment to learn the
+   * current term.
+   */
   #termAtLeast = 0;
 
-  constructor(adapter: Adapter, node: SpokenNode) {
+  constructor(adapter: Adapter, node: AdaptedNode) {
     this.#adapter = adapter;
     this.#node = node;
   }
@@ -44,15 +47,15 @@ export class SpokenEndpoint implements Endpoint {
   async send(request: EndpointRequest): Promise<EndpointResponse> {
     const late = Promise.withResolvers<never>();
     const timer = setTimeout(
-      () => late.reject(new EndpointError('timeout', `${this.#node.id}: no answer in time`)),
+      () => late.reject(new EndpointError('timeout', `${this.#node.id}: the request timed out`)),
       request.timeoutMs,
     );
     try {
-      const answer = this.#answer(request, askedNode(this.#node, request.timeoutMs));
-      return answerOf(200, await Promise.race([answer, late.promise]));
+      const response = this.#handle(request, createHandle(this.#node, request.timeoutMs));
+      return jsonResponse(200, await Promise.race([response, late.promise]));
     } catch (error) {
       if (error instanceof EndpointError) throw error;
-      // After other errors the request may have taken effect.
+      // After any error other than a refusal, the request may have taken effect.
       if (!(error instanceof Refusal)) return problem(500, 'about:blank', messageOf(error));
       return problem(statusOfProblem[error.type], error.type, error.message, error.leader);
     } finally {
@@ -60,43 +63,43 @@ export class SpokenEndpoint implements Endpoint {
     }
   }
 
-  async #answer({ method, path, body = '{}' }: EndpointRequest, asked: NodeHandle): Promise<object> {
+  async #handle({ method, path, body = '{}' }: EndpointRequest, node: NodeHandle): Promise<object> {
     const adapter = this.#adapter;
     const { joins } = this.#node;
-    const [, room, key = '', action] = path.split('/');
+    const [, resource, key = '', action] = path.split('/');
     const fields = (): Record<string, string> => JSON.parse(body) as Record<string, string>;
-    switch (`${method} ${room}${action === undefined ? '' : `/${action}`}`) {
+    switch (`${method} ${resource}${action === undefined ? '' : `/${action}`}`) {
       case 'GET status':
-        return this.#status(asked);
+        return this.#status(node);
       case 'GET registers':
-        return { value: await adapter.read(asked, decodeURIComponent(key)) };
+        return { value: await adapter.read(node, decodeURIComponent(key)) };
       case 'PUT registers':
-        await adapter.write(asked, decodeURIComponent(key), fields().value ?? '');
+        await adapter.write(node, decodeURIComponent(key), fields().value ?? '');
         return {};
       case 'POST registers/cas': {
         const { from = null, to = '' } = fields();
-        const done = await adapter.compareAndSet(asked, decodeURIComponent(key), from, to);
+        const done = await adapter.compareAndSet(node, decodeURIComponent(key), from, to);
         return typeof done === 'boolean' ? { swapped: done } : { swapped: false, value: done.found };
       }
       case 'POST leader':
         if (adapter.transfer === undefined) break;
-        await adapter.transfer(asked, fields().to ?? '');
+        await adapter.transfer(node, fields().to ?? '');
         return {};
       case 'POST snapshot':
         if (adapter.snapshot === undefined) break;
-        await adapter.snapshot(asked);
+        await adapter.snapshot(node);
         return {};
       case 'GET membership':
-        if (joins !== undefined) return joins.configuration(asked);
+        if (joins !== undefined) return joins.configuration(node);
         break;
       case 'PUT membership':
-        if (joins !== undefined) return joins.change(asked, JSON.parse(body) as Membership);
+        if (joins !== undefined) return joins.change(node, JSON.parse(body) as Membership);
         break;
     }
-    throw new Refusal('unsupported', `this system has no call for ${method} ${path}`);
+    throw new Refusal('unsupported', `the adapter does not support ${method} ${path}`);
   }
 
-  async #status(asked: NodeHandle): Promise<Status> {
+  async #status(node: NodeHandle): Promise<Status> {
     const { id, joins, isAlone } = this.#node;
     const can = (feature: Feature, call: 'transfer' | 'snapshot' | 'wire'): Feature[] =>
       this.#adapter[call] === undefined ? [] : [feature];
@@ -106,28 +109,29 @@ export class SpokenEndpoint implements Endpoint {
       ...(isAlone === true || isReadable(this.#adapter.wire) ? can('rpc', 'wire') : []),
     ];
     const isOutside = joins?.isOutside(id) === true;
-    // Before the node is asked, since the answer may be one of its earlier disk.
+    // Read the count before the request, because the response may come from before the node's disk was wiped.
     const timesJoined = joins?.timesJoined(id) ?? 0;
-    const idle: OwnStatus = { role: 'idle', leader: null };
-    const telling = isOutside ? Promise.resolve(idle) : this.#adapter.status(asked);
-    // A node that nobody hears may not list its members, and the questions ask for them apart.
-    const standing = isAlone === true ? undefined : joins?.standing(asked, telling);
-    const [own, configuration] = await Promise.all([telling, standing]);
+    const idle: AdapterStatus = { role: 'idle', leader: null };
+    const pendingStatus = isOutside ? Promise.resolve(idle) : this.#adapter.status(node);
+    // A node whose fake peers are silent may be unable to list its members. Test cases request the list
+    // separately.
+    const membership = isAlone === true ? undefined : joins?.membership(node, pendingStatus);
+    const [own, configuration] = await Promise.all([pendingStatus, membership]);
     if (timesJoined > this.#timesJoined) this.#termAtLeast = this.#term;
     this.#timesJoined = timesJoined;
-    const kept = this.#keptTerm.after(own);
-    this.#term = Math.max(kept, this.#termAtLeast);
-    if (own.term !== undefined && kept >= this.#termAtLeast) this.#termAtLeast = 0;
-    // Name no leader with an older term: the node follows that leader in the term that it has in memory.
+    const diskTerm = this.#durableTerm.after(own);
+    this.#term = Math.max(diskTerm, this.#termAtLeast);
+    if (own.term !== undefined && diskTerm >= this.#termAtLeast) this.#termAtLeast = 0;
+    // Omit the leader if the reported term is older than the in-memory term, to which that leader belongs.
     const leader = own.term === undefined || own.term === this.#term ? own.leader : null;
-    // Without its place the lab cannot tell whether a snapshot was taken.
+    // Without the snapshot index, the lab cannot check that a snapshot was taken.
     if (isAlone === true || own.snapshotIndex !== undefined) features.push(...can('snapshot', 'snapshot'));
     return { id, features, ...own, leader, term: this.#term, ...configuration };
   }
 }
 
-/** One request on its way through an adapter, which may take several calls. */
-function askedNode({ id, token, client, peer }: SpokenNode, timeoutMs: number): NodeHandle {
+/** Returns the handle for one request. The adapter may make several HTTP calls with it. */
+function createHandle({ id, token, client, peer }: AdaptedNode, timeoutMs: number): NodeHandle {
   const untilMs = performance.now() + timeoutMs;
   let hasSent = false;
   return {
@@ -145,13 +149,13 @@ function askedNode({ id, token, client, peer }: SpokenNode, timeoutMs: number): 
     async http(method, path, body, { headers = {}, port = 'client', withinMs = Infinity } = {}) {
       const isJson = body !== undefined && typeof body !== 'string';
       try {
-        const answer = await { client, peer }[port].send({
+        const response = await { client, peer }[port].send({
           ...{ method, path, timeoutMs: Math.min(withinMs, this.leftMs) },
           headers: { ...(isJson && { 'content-type': 'application/json' }), ...headers },
           ...(body !== undefined && { body: isJson ? JSON.stringify(body) : body }),
         });
         hasSent = true;
-        return { ...answer, json: parseJson(answer.body) };
+        return { ...response, json: parseJson(response.body) };
       } catch (error) {
         // An earlier call of the same request may have taken effect.
         if (error instanceof EndpointError && error.code === 'not-sent' && hasSent)
@@ -162,10 +166,10 @@ function askedNode({ id, token, client, peer }: SpokenNode, timeoutMs: number): 
   };
 }
 
-function answerOf(status: number, body: object): EndpointResponse {
+function jsonResponse(status: number, body: object): EndpointResponse {
   return { status, headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) };
 }
 
 function problem(status: number, type: string, title: string, leader?: NodeId): EndpointResponse {
-  return answerOf(status, { type, title, status, ...(leader !== undefined && { leader }) });
+  return jsonResponse(status, { type, title, status, ...(leader !== undefined && { leader }) });
 }

@@ -10,11 +10,11 @@ let folder: string;
 beforeAll(async () => void (folder = await mkdtemp(join(tmpdir(), 'raft-lab-adapter-'))));
 afterAll(() => rm(folder, { recursive: true }));
 
-test('a system is known by its name', async () => {
+test('loads a built-in adapter by name', async () => {
   expect(await adapterFor('etcd')).toHaveProperty('members');
 });
 
-test('says what to do about another name, a file that is not there, and one that is no adapter', async () => {
+test('explains an unknown name, a missing file and an incomplete adapter', async () => {
   await expect(adapterFor('consul')).rejects.toThrow(/etcd, nats.*\.\/consul\.ts/);
   await expect(adapterFor(join(folder, 'none.mjs'))).rejects.toThrow(
     /none\.mjs.*(Cannot find module|ENOENT)/,
@@ -24,13 +24,13 @@ test('says what to do about another name, a file that is not there, and one that
   await expect(adapterFor(file)).rejects.toThrow('write, compareAndSet, status');
 });
 
-test('a default run takes no power from a system that says it acknowledges writes before they are on a disk', async () => {
+test('excludes power cuts and disk failures for a system that acknowledges unflushed writes', async () => {
   expect(await notPromised('nats')).toEqual(['power-cut', 'failing-disk']);
   expect(await notPromised('etcd')).toEqual([]);
   expect(await notPromised(undefined)).toEqual([]);
 });
 
-test('only a system whose messages the lab knows can be asked, and the error says how to name them', async () => {
+test('requires a supported peer protocol, and lists the choices in the error', async () => {
   await expect(requireWire('nats')).rejects.toThrow(/nats.*`wire`.*rpc, etcd, hashicorp-raft/);
   const file = join(folder, 'wired.mjs');
   const wired = (wire: string) =>
@@ -56,14 +56,14 @@ test.each([
   [{ members: { ...etcd.members, promote: undefined } }, 'members.promote'],
   [{ wire: { library: 'etcd' } }, 'wire.library'],
   [{ wire: { library: 'hashicorp-raft', firstByte: 256 } }, 'wire.firstByte'],
-])('an adapter with %j is refused, and the field is named', async (fields, field) => {
+])('rejects an adapter with %j and names the field', async (fields, field) => {
   await expect(suiting({ ...etcd, ...fields } as unknown as Adapter)).rejects.toMatchObject({
     code: 'usage',
     message: expect.stringContaining(`${field}: expected`),
   });
 });
 
-test('an adapter is used as it is, with its own fields and its class', async () => {
+test('returns the adapter object itself, with its extra fields and its prototype', async () => {
   const adapter = Object.assign(Object.create(etcd) as Adapter, { own: 1 });
   expect(await adapterFor(adapter)).toBe(adapter);
 });

@@ -1,10 +1,10 @@
-/** The systems that the lab can speak to, by name, and adapters that users bring as a file. */
+/** Loads adapters: built-in ones by name, and a user's from a file. */
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { messageOf, usage } from '../../support/lab-error.ts';
 import type { PlanOptions } from '../../formats/plan/draw-plan.ts';
 import type { FaultKind } from '../../formats/plan/plan.ts';
-import { libraries } from '../protocols/wire-for.ts';
+import { protocolNames } from '../protocols/wire-for.ts';
 import type { Adapter } from './adapter.ts';
 import { checkAdapter } from './check-adapter.ts';
 
@@ -15,49 +15,55 @@ const builtInAdapters: Readonly<Record<string, () => Promise<Adapter>>> = {
 
 export const systemNames = Object.keys(builtInAdapters);
 
-/** The system's conditions for a plan: its times, and that its members change one at a time. */
+/**
+ * Returns the plan options that an adapter requires: its timeouts, and membership changes of one node at a
+ * time.
+ */
 export async function suiting(
-  speaks: string | Adapter | undefined,
+  source: string | Adapter | undefined,
 ): Promise<Pick<PlanOptions, 'times' | 'changesJointly'>> {
-  if (speaks === undefined) return {};
-  const { times } = await adapterFor(speaks);
+  if (source === undefined) return {};
+  const { times } = await adapterFor(source);
   return { times, changesJointly: false };
 }
 
-/** Of a default run's faults, those that the system's documentation does not promise to survive. */
-export async function notPromised(speaks: string | undefined): Promise<readonly FaultKind[]> {
-  const { acknowledgesUnflushed } = speaks === undefined ? {} : await adapterFor(speaks);
+/**
+ * Returns the default faults that the system, according to its documentation, does not guarantee to survive.
+ */
+export async function notPromised(source: string | undefined): Promise<readonly FaultKind[]> {
+  const { acknowledgesUnflushed } = source === undefined ? {} : await adapterFor(source);
   return acknowledgesUnflushed === true ? ['power-cut', 'failing-disk'] : [];
 }
 
 /**
- * Throws unless the lab can play peers of the system's nodes.
+ * Throws unless the adapter names a peer protocol that the fake peers support.
  * @throws LabError `usage`
  */
-export async function requireWire(speaks: string): Promise<void> {
-  if ((await adapterFor(speaks)).wire !== undefined) return;
+export async function requireWire(source: string): Promise<void> {
+  if ((await adapterFor(source)).wire !== undefined) return;
   throw usage(
-    `To ask a node, the lab has to know the messages between the nodes, and the adapter ${speaks} names no \`wire\`. It knows those of ${libraries.join(', ')} (docs/hashicorp-raft.md, docs/rpc.md). "raft-lab test" needs none.`,
+    `The conformance tests need the peer protocol, but the adapter ${source} has no \`wire\` field. Set it to one of ${protocolNames.join(', ')} (docs/hashicorp-raft.md, docs/rpc.md). "raft-lab test" works without it.`,
   );
 }
 
 /**
- * The adapter of a system, by its name or by the file that exports it as `adapter`. A user's adapter is checked.
+ * Returns an adapter, given its name, a file that exports it as `adapter`, or the object itself. A user's
+ * adapter is validated.
  * @throws LabError `usage`
  */
-export async function adapterFor(speaks: string | Adapter): Promise<Adapter> {
-  if (typeof speaks !== 'string') return checkAdapter(speaks, 'The option "adapter"');
-  const load = builtInAdapters[speaks];
+export async function adapterFor(source: string | Adapter): Promise<Adapter> {
+  if (typeof source !== 'string') return checkAdapter(source, 'The option "adapter"');
+  const load = builtInAdapters[source];
   if (load !== undefined) return load();
-  if (!/[./\\]/.test(speaks))
+  if (!/[./\\]/.test(source))
     throw usage(
-      `The lab has no adapter for "${speaks}". It speaks to ${systemNames.join(', ')}; for another system name the file of your own adapter, such as ./${speaks}.ts (docs/adapter.md).`,
+      `There is no built-in adapter "${source}". Choose one of ${systemNames.join(', ')}, or give the path of your own adapter, such as ./${source}.ts (docs/adapter.md).`,
     );
-  const file = resolve(speaks);
+  const file = resolve(source);
   const module = await (
     import(pathToFileURL(file).href) as Promise<{ readonly adapter?: Partial<Adapter> }>
   ).catch((error: unknown) => {
-    throw usage(`The adapter ${speaks} cannot be loaded: ${messageOf(error)}`);
+    throw usage(`The adapter ${source} cannot be loaded: ${messageOf(error)}`);
   });
-  return checkAdapter(module.adapter, speaks);
+  return checkAdapter(module.adapter, source);
 }

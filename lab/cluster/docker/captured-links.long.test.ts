@@ -1,4 +1,4 @@
-/** Faults act the same when each link takes the detour through the capture proxy. */
+/** Faults must have the same effect when every link also passes through the capture proxy. */
 import { describeCluster } from '../testing/cluster.conformance.ts';
 import { createDockerCluster } from './docker-cluster.ts';
 import { findLabelled } from './remove-labelled.ts';

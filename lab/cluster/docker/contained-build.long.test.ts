@@ -14,7 +14,7 @@ import { describeWithEngine } from './testing/test-engine.ts';
 
 const containerCases = await describeWithEngine();
 
-test('an engine without root’s rights knows the folder’s owner as root', () => {
+test('uses root inside the container if the engine is rootless', () => {
   const owner = { uid: 1_000, gid: 100 };
   expect(userIn(owner, ['name=seccomp,profile=default'])).toBe('1000:100');
   expect(userIn(owner, ['name=rootless'])).toBe('0:0');
@@ -34,7 +34,7 @@ containerCases('a build in a container', (echoImage) => {
     expect(await containersOf(directory)).toEqual([]);
   });
 
-  /** The folder's name is in the command, by which its container is known. */
+  /** Puts the folder's name into the command, so that the test can find the container. */
   const marked = (line: string): string => `: ${directory}\n${line}`;
   const build = (line: string, limits: Partial<BuildLimits> = {}, signal = new AbortController().signal) =>
     containedBuild({
@@ -45,7 +45,7 @@ containerCases('a build in a container', (echoImage) => {
       signal,
     });
 
-  test('leaves what it made in its folder, to the folder’s owner', async () => {
+  test('writes its files into the folder, owned by the folder’s owner', async () => {
     expect(await build('echo making; mkdir out; echo done > out/made')).toEqual({
       problem: undefined,
       output: 'making\n',
@@ -54,7 +54,7 @@ containerCases('a build in a container', (echoImage) => {
     expect((await stat(join(folder, 'out/made'))).uid).toBe((await stat(folder)).uid);
   });
 
-  test('has no network, no privilege, and nowhere else to write', async () => {
+  test('has no network and no privileges, and can write only to its folder and /tmp', async () => {
     const { output } = await build(
       'ls /sys/class/net; cat /proc/self/status; for place in / /etc /usr/local /submission /tmp; do echo > $place/x && echo wrote $place; done 2>/dev/null',
     );
@@ -65,7 +65,7 @@ containerCases('a build in a container', (echoImage) => {
     expect(await readdir(directory)).toEqual(['copy']);
   });
 
-  test('that misses a program is told what to do', async () => {
+  test('explains the fix if a program is missing from the image', async () => {
     const { problem } = await build('no-such-compiler main.c');
     expect(problem).toMatch(/exit code 127.*image raft-lab.*`buildImage`.*Dockerfile/);
   });
@@ -95,11 +95,11 @@ containerCases('a build in a container', (echoImage) => {
       /\b128 MiB/,
     ],
     ['processes', 'for i in 1 2 3 4 5 6 7 8 9; do sleep 600 & done', { processes: 6 }, /exit code 2/],
-  ])('is ended at its limit of %s', async (_what, line, limits, problem) => {
+  ])('is killed at the limit on %s', async (_what, line, limits, problem) => {
     expect((await build(line, limits)).problem).toMatch(problem);
   });
 
-  test('is gone when grading is interrupted, and when the lab is killed', async () => {
+  test('is removed when grading is interrupted, and when the lab is killed', async () => {
     const interrupt = new AbortController();
     const building = build(`: > begun; ${sleeps}`, {}, interrupt.signal);
     await eventually(() => stat(join(folder, 'begun')));
@@ -108,7 +108,7 @@ containerCases('a build in a container', (echoImage) => {
     expect((await building).problem).toMatch(/interrupted/);
     expect(await containersOf(directory)).toEqual([]);
 
-    const script = join(directory, 'doomed.ts');
+    const script = join(directory, 'lab-to-kill.ts');
     await writeFile(
       script,
       `import { containedBuild } from ${JSON.stringify(join(import.meta.dirname, 'contained-build.ts'))};

@@ -12,23 +12,26 @@ import { engineStatus, requireEngine } from './engine.ts';
 import { prepareBaseImage, requireWorkspace } from './images/base-image.ts';
 import { LabContainer } from './lab-container.ts';
 import { labelsOf } from './labels.ts';
-import { hardened, processorLimit, type EngineProcessors } from './limits.ts';
+import { hardened, cpuLimit, type EngineCpus } from './limits.ts';
 import { homeInside, mountedFolder } from './mounted-folder.ts';
 import { removeLabelled } from './remove-labelled.ts';
 import { requireImage } from './images/pull-image.ts';
 
-/** For temporary files of compilers and for `HOME`, so that none of them come into the submission. */
+/**
+ * The size of `/tmp`, which holds `HOME` and the compilers' temporary files so that they stay out of the
+ * submission.
+ */
 const temporaryBytes = 512 * 2 ** 20;
 const noBaseImage =
-  "The lab's own base image is made in a checkout of Raft Lab, and this is none. Name an image to build in: `buildImage` in raft-lab.json.";
-/** A shell's exit code for a program that is not there. */
+  'The default build image can be created only in a checkout of Raft Lab. Set `buildImage` in raft-lab.json to an image to build in.';
+/** The shell's exit code for "command not found". */
 const notFoundExitCode = 127;
 
 export interface ContainedBuild {
-  /** Run by the image's `sh`. */
+  /** The shell command, which is run by the image's `sh`. */
   readonly line: string;
   readonly directory: string;
-  /** The lab's own base image if not given. */
+  /** Defaults to the lab's base image. */
   readonly image: string | undefined;
   readonly limits: BuildLimits;
   readonly signal: AbortSignal;
@@ -37,7 +40,7 @@ export interface ContainedBuild {
 export async function containedBuild(build: ContainedBuild): Promise<BuildEnd> {
   const { line, directory, limits, signal } = build;
   const engine = await requireEngine();
-  const info = (await engine.info()) as EngineProcessors;
+  const info = (await engine.info()) as EngineCpus;
   const image = build.image ?? (await prepareBaseImage(engine, requireWorkspace(noBaseImage)));
   await requireImage(engine, image);
   const runId = `build-${process.pid}-${randomBytes(4).toString('hex')}`;
@@ -53,7 +56,7 @@ export async function containedBuild(build: ContainedBuild): Promise<BuildEnd> {
       .withEnvironment({ HOME: homeInside })
       .withCommandIn(folder, ['/bin/sh', '-c', line])
       .withHostConfig({
-        ...processorLimit(info),
+        ...cpuLimit(info),
         Memory: limits.memoryBytes,
         MemorySwap: limits.memoryBytes,
         PidsLimit: limits.processes,
@@ -69,7 +72,7 @@ export async function containedBuild(build: ContainedBuild): Promise<BuildEnd> {
       if (isOutOfMemory) return `it needed more than ${limits.memoryBytes / 2 ** 20} MiB of memory`;
       return code === 0
         ? undefined
-        : `it ended with exit code ${code}${code === notFoundExitCode ? notFound(image) : ''}`;
+        : `it exited with exit code ${code}${code === notFoundExitCode ? notFound(image) : ''}`;
     });
     return { problem: await watch.until(failed), output: watch.output };
   } catch (error) {
@@ -86,5 +89,5 @@ export async function containedBuild(build: ContainedBuild): Promise<BuildEnd> {
 }
 
 function notFound(image: string): string {
-  return `: a program is not in the image ${image}. Name one that has it as \`buildImage\`, or build in the Dockerfile`;
+  return `: a program is missing from the image ${image}. Set \`buildImage\` to an image that has it, or build in the Dockerfile`;
 }

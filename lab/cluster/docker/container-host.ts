@@ -2,27 +2,27 @@ import type Docker from 'dockerode';
 import { LabError, messageOf, usage } from '../../support/lab-error.ts';
 import { NodeStartError } from '../cluster.ts';
 import type { Incarnation, NodeHost } from '../node-host.ts';
-import type { Guest } from '../supervised-cluster.ts';
+import type { HostedNode } from '../supervised-cluster.ts';
 import { incarnationOf } from './container-incarnation.ts';
 import { captureOutput } from './container-output.ts';
 import { engineStatus, tolerate } from './engine.ts';
 import { LabContainer } from './lab-container.ts';
-import { fileLimit, processorLimit, type EngineProcessors } from './limits.ts';
+import { fileLimit, cpuLimit, type EngineCpus } from './limits.ts';
 import type { MountedFolder } from './mounted-folder.ts';
 import type { LabNetwork } from './networks.ts';
 import { bindOf, makeDataDirectory, volumesOf } from './node-volume.ts';
 import type { VolumeSizes } from './volume-sizes.ts';
 
-/** Nodes are told addresses and need no names: a question about one goes nowhere, and fails soon. */
-const namesUnknown = { Dns: ['127.0.0.1'], DnsOptions: ['timeout:1', 'attempts:1'] };
+/** Nodes are given IP addresses and need no DNS. These settings make every lookup fail quickly. */
+const noDns = { Dns: ['127.0.0.1'], DnsOptions: ['timeout:1', 'attempts:1'] };
 
-export interface ContainerHostOptions extends Guest {
+export interface ContainerHostOptions extends HostedNode {
   readonly engine: Docker;
-  readonly processors: EngineProcessors;
+  readonly cpus: EngineCpus;
   readonly image: string;
   /** Replaces the image's own command, if not empty. */
   readonly command: readonly string[];
-  /** The command starts in this folder, without the image's own entry point. */
+  /** If set, the command runs in this folder and bypasses the image's entry point. */
   readonly folder: MountedFolder | undefined;
   readonly name: string;
   readonly labels: Record<string, string>;
@@ -72,7 +72,7 @@ export function containerHost(options: ContainerHostOptions): NodeHost {
 
 /** It has no wait strategy: the supervisor polls `GET /status` through Toxiproxy after every start and restart. */
 function nodeContainer(options: ContainerHostOptions): LabContainer {
-  const { engine, image, log, name, labels, network, volume, processors, folder, hosts = [] } = options;
+  const { engine, image, log, name, labels, network, volume, cpus, folder, hosts = [] } = options;
   const { arguments: more, environment } = options.launch();
   const command = [...options.command, ...more];
   const container = new LabContainer(engine, image, log)
@@ -81,7 +81,7 @@ function nodeContainer(options: ContainerHostOptions): LabContainer {
     .withEnvironment(environment)
     .withStaticAddresses([network], 'node')
     .withExtraHosts(hosts.map(([host, ipAddress]) => ({ host, ipAddress })))
-    .withHostConfig({ ...processorLimit(processors), ...fileLimit, ...namesUnknown, Binds: [bindOf(volume)] })
+    .withHostConfig({ ...cpuLimit(cpus), ...fileLimit, ...noDns, Binds: [bindOf(volume)] })
     .withPreparation(makeDataDirectory);
   if (folder !== undefined) return container.withCommandIn(folder, command);
   return command.length === 0 ? container : container.withCommand(command);
@@ -94,13 +94,14 @@ function whyNotStarted(
 ): Error {
   const reason = messageOf(error);
   if (!isCreated)
-    return new LabError('engine', `No container of ${image} could be made: ${reason}`, {
+    return new LabError('engine', `Could not create a container from ${image}: ${reason}`, {
       cause: error,
     });
   const program = folder === undefined ? undefined : command[0];
   if (program !== undefined && engineStatus(error) === 400)
     return usage(`cannot run ${JSON.stringify(program)} in the image ${image}: ${reason}`);
-  // The engine refuses to start a command that the image does not hold: the image's author must know.
+  // The engine rejects a command that is missing from the image. That is the fault of the image, not of the
+  // lab.
   if (engineStatus(error) === 400 || engineStatus(error) === 404)
     return new NodeStartError(id, 'exited', `${id} could not be started: ${reason}`, log.tail());
   return new LabError('engine', `The container of ${id} could not be started: ${reason}`, { cause: error });

@@ -1,4 +1,6 @@
-/** Kills, stops and pauses a running container through dockerode, which Testcontainers has no calls for. */
+/**
+ * Kills, stops and pauses a running container through dockerode, because Testcontainers has no API for that.
+ */
 import { text } from 'node:stream/consumers';
 import type Docker from 'dockerode';
 import { LabError } from '../../support/lab-error.ts';
@@ -7,7 +9,9 @@ import type { ContainerEnd } from './container-output.ts';
 import { engineStatus, tolerate } from './engine.ts';
 import { memoryMebibytes } from './limits.ts';
 
-/** The engines' answers, by their age, to `unpause` for a container that is not paused, or not there. */
+/**
+ * The status codes of `unpause` for a container that is missing or not paused. They vary by engine version.
+ */
 const notPaused = [404, 409, 500] as const;
 
 export function incarnationOf(
@@ -27,12 +31,12 @@ export function incarnationOf(
     async kill() {
       isEndedByLab = true;
       await tolerate(container.kill({ signal: 'SIGKILL' }), 404, 409);
-      // A frozen process dies only when it is thawed, before it runs another instruction.
+      // A frozen process dies only when it is unpaused. It runs no further instruction.
       await tolerate(container.unpause(), ...notPaused);
     },
     async stop() {
       isEndedByLab = true;
-      // A frozen process would hear the request only when its time is over.
+      // Unpause first. A frozen process would not handle SIGTERM before the grace period ends.
       await tolerate(container.unpause(), ...notPaused);
       await tolerate(container.stop({ t: stopLimitMs / 1_000 }), 304, 404);
     },
@@ -42,8 +46,8 @@ export function incarnationOf(
 }
 
 /**
- * The reason outside of a container for which it ended, unless the lab ended it. An engine that is stopped, or started
- * again, first ends all containers, as `docker stop` does with one, and goes on answering meanwhile.
+ * Returns an error if something other than the lab killed the container. An engine that shuts down or
+ * restarts first stops all containers, as `docker stop` does, and keeps responding in the meantime.
  */
 async function failureBehind(engine: Docker, container: Docker.Container): Promise<LabError | undefined> {
   try {
@@ -59,10 +63,10 @@ async function failureBehind(engine: Docker, container: Docker.Container): Promi
     if ((await text(events)) === '') return undefined;
     return new LabError(
       'engine',
-      'The container engine ended a node, and not for the lab: the engine was stopped, or somebody stopped the container.',
+      'A node was killed from outside the lab: either the container engine was stopped, or the container was stopped manually.',
     );
   } catch (cause) {
     if (engineStatus(cause) !== undefined) return undefined;
-    return new LabError('engine', 'The container engine does not answer any more.', { cause });
+    return new LabError('engine', 'The container engine has stopped responding.', { cause });
   }
 }

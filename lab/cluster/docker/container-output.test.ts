@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { captureOutput } from './container-output.ts';
 import { mockEngine } from './testdata/engine-mock.ts';
 
-test('the end of a container is noticed although the connection broke while the lab waited for it', async () => {
+test('detects the exit of a container although the connection broke during the wait', async () => {
   let waits = 0;
   await using mock = await mockEngine((path, response) => {
     if (!path.endsWith('/wait')) return { State: { OOMKilled: false } };

@@ -7,12 +7,15 @@ import { retry } from '../../support/retry.ts';
 import type { NodeEnd } from '../node-host.ts';
 import { dial, engineStatus } from './engine.ts';
 
-/** The last output arrives with the end of the container; a stuck stream must not hold up the news of it. */
+/**
+ * How long to wait for the last output after the container exits. A stuck stream must not delay reporting the
+ * exit.
+ */
 const lastOutputLimitMs = 1_000;
-/** An engine that is started again answers within this time, or not at all. */
+/** Limits the retries of `wait`. An engine that restarts is back within about ten seconds, or not at all. */
 const waitsMax = 40;
 const waitAgainMs = 250;
-/** Removed while we waited: that is SIGKILL too. */
+/** The exit code to assume if the container was removed during the wait. Removal sends SIGKILL. */
 const killedCode = 128 + constants.signals.SIGKILL;
 
 export interface ContainerEnd extends NodeEnd {
@@ -51,7 +54,7 @@ export async function captureOutput(
 }
 
 async function endOf(container: Docker.Container, recorded: Promise<void>): Promise<ContainerEnd> {
-  // After a broken connection the engine answers at once if the container has ended meanwhile.
+  // After a broken connection, wait again. The engine responds at once if the container has exited meanwhile.
   const mayRepeat = (error: unknown, waits: number) => engineStatus(error) === undefined && waits < waitsMax;
   const code = await retry(() => exitCodeOf(container), mayRepeat, waitAgainMs).catch(() => killedCode);
   await Promise.race([recorded, sleep(lastOutputLimitMs, undefined, { ref: false })]);
@@ -63,17 +66,18 @@ async function endOf(container: Docker.Container, recorded: Promise<void>): Prom
 }
 
 /**
- * The engine sends the head of this answer at once, and the body at the end of the container. If the connection
- * breaks in between, `container.wait()` never settles.
+ * Waits for the container's exit code. The engine sends the headers at once and the body when the container
+ * exits. If the connection breaks in between, dockerode's `container.wait()` never settles, so it is not
+ * used.
  */
 async function exitCodeOf(container: Docker.Container): Promise<number> {
-  const answer = await dial(container, {
+  const response = await dial(container, {
     path: `/containers/${container.id}/wait?`,
     method: 'POST',
     isStream: true,
     statusCodes: { 200: true, 404: 'no such container', 500: 'server error' },
   });
-  return ((await json(answer as Readable)) as { readonly StatusCode: number }).StatusCode;
+  return ((await json(response as Readable)) as { readonly StatusCode: number }).StatusCode;
 }
 
 function signalName(number: number): string | null {

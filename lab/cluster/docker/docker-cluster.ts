@@ -1,14 +1,14 @@
 /**
- * The cluster of containers. Every node sits alone on a network of its own with Toxiproxy as the only
- * neighbour, so that nothing gets past the links; the lab comes in through Toxiproxy too, on a front
- * network with ports published on this machine's own interface.
+ * The container cluster. Each node has its own network, shared only with Toxiproxy, so no traffic can bypass
+ * the fault injection. The lab also reaches the nodes through Toxiproxy, on a front network whose ports are
+ * published on this machine.
  */
 import { randomBytes } from 'node:crypto';
 import type { NodeId } from '../../formats/history/history.ts';
 import { LabError, messageOf, usage } from '../../support/lab-error.ts';
 import { moduleBeside } from '../../support/module-beside.ts';
 import type { CreateCluster } from '../cluster.ts';
-import { runningNodes, speaksRpc } from '../launch.ts';
+import { runningNodes, usesRpc } from '../launch.ts';
 import { noDisks } from '../loop-disk.ts';
 import { NodeLog } from '../node-log.ts';
 import { SupervisedCluster } from '../supervised-cluster.ts';
@@ -19,7 +19,7 @@ import { requireEngine } from './engine.ts';
 import { prepareProxyImage } from './images/proxy-image.ts';
 import { labelsOf } from './labels.ts';
 import { labMachineOf, type EngineSystem } from './lab-machine.ts';
-import type { EngineProcessors } from './limits.ts';
+import type { EngineCpus } from './limits.ts';
 import { homeInside, mountedFolder } from './mounted-folder.ts';
 import { createNetworks } from './networks.ts';
 import { dataDirectory } from './node-volume.ts';
@@ -32,19 +32,19 @@ import { volumeDisks } from './volume-disks.ts';
 import { VolumeSizes } from './volume-sizes.ts';
 
 /**
- * Makes the networks, starts Toxiproxy and sets up the links. Rejects with a `LabError`: `engine` (none
- * answers, or it refuses), `image`, `links`, or `usage` for a source that is no image. Everything made by
- * then is removed.
+ * Creates the networks, starts Toxiproxy and sets up the links. On failure, removes everything that it
+ * created and rejects with a `LabError`: `engine`, `image`, `links`, or `usage` if the source is not an
+ * image.
  */
 export const createDockerCluster: CreateCluster = async (options) => {
   const { runId, source } = options;
   const engine = await requireEngine();
   if (source.kind !== 'image')
     throw usage(
-      'The docker cluster runs images, and was given a command. Name an image with --image, or use --cluster process.',
+      'The docker cluster needs an image, but was given a command. Specify an image with --image, or use --cluster process.',
     );
   const [info, proxy] = await Promise.all([
-    engine.info() as Promise<EngineProcessors & EngineSystem>,
+    engine.info() as Promise<EngineCpus & EngineSystem>,
     prepareProxyImage(engine),
     requireImage(engine, source.image),
   ]);
@@ -59,10 +59,10 @@ export const createDockerCluster: CreateCluster = async (options) => {
     const networks = await createNetworks(engine, options, labels);
     const proxyLog = resources.use(new NodeLog(options, 'toxiproxy'));
     const machine = labMachineOf(info, networks);
-    const ports = publishedPorts(networks, speaksRpc(options) && !machine.isNeighbour);
+    const ports = publishedPorts(networks, usesRpc(options) && !machine.reachesContainers);
     const { image } = proxy;
     const server = await startToxiproxy({ engine, runId, labels, image, networks, ports, log: proxyLog });
-    const { playedPeers, ...links } = await createLinks({
+    const { fakePeers, ...links } = await createLinks({
       options,
       networks,
       machine,
@@ -94,35 +94,34 @@ export const createDockerCluster: CreateCluster = async (options) => {
       failure: proxyFailure.promise,
       disks,
       inherited: folder === undefined ? {} : { HOME: homeInside },
-      placeOf: (id) => ({
+      addressesOf: (id) => ({
         peers: peersOf(networks, id),
         listenPeer: `0.0.0.0:${peerPort}`,
         listenClient: `0.0.0.0:${clientPort}`,
         data: dataDirectory,
       }),
-      hostOf(guest) {
-        const { id } = guest;
+      hostOf(hosted) {
+        const { id } = hosted;
         const network = networks.ofNode.get(id);
         if (network === undefined) throw new Error(`${id} has no network`);
         return containerHost({
-          ...{ ...guest, engine, processors: info, labels, network, folder, volumeSizes },
+          ...{ ...hosted, engine, cpus: info, labels, network, folder, volumeSizes },
           image: source.image,
           command: source.command ?? [],
           name: `raft-lab-${runId}-${id}`,
           volume: volumeOf(id),
         });
       },
-      originOf: (node, entrance) => server.urlOf(portOf(networks, node, entrance)),
-      // Counted at the interfaces, so a node's answers to clients are among them; empty with an engine on
-      // another machine.
+      originOf: (node, via) => server.urlOf(portOf(networks, node, via)),
+      // Counted at the network interfaces, so responses to clients are included. Empty with a remote engine.
       peerBytesSent: () => readTraffic(server.container, networks.ofNode),
-      playedPeersOf: playedPeers && (() => playedPeers),
+      fakePeersOf: fakePeers && (() => fakePeers),
       async remove(supervisors) {
         isRemoved = true;
         await removeLabelled(runId);
         const starting = supervisors.flatMap((supervisor) => supervisor.starting ?? []);
         if (starting.length > 0) {
-          // A start that was under way may have made its container after we looked.
+          // A start that was in progress may have created its container after the first removal.
           await Promise.allSettled(starting);
           await removeLabelled(runId);
         }

@@ -13,11 +13,11 @@ import { findLabelled } from './remove-labelled.ts';
 import { describeWithEngine } from './testing/test-engine.ts';
 import { optionsOf } from '../testdata/options.ts';
 
-/** Tests run side by side: each has a run of its own. */
+/** The tests run concurrently, each with its own run ID. */
 const test = inTurn.concurrent;
 const describeContainers = await describeWithEngine();
 
-describeContainers('when something is wrong', (echoImage) => {
+describeContainers('failures', (echoImage) => {
   let runs = 0;
   let logs: string;
   beforeAll(async () => {
@@ -48,8 +48,8 @@ describeContainers('when something is wrong', (echoImage) => {
     expect(await findLabelled(runId)).toEqual([]);
 
   /**
-   * The error of creating the cluster or starting its node. No exit is reported beside it, and nothing is
-   * left.
+   * Returns the error from creating the cluster or starting its node. Also checks that no exit is reported
+   * and that nothing is left behind.
    */
   const startError = async (options: ClusterOptions): Promise<unknown> => {
     const exits: unknown[] = [];
@@ -62,15 +62,15 @@ describeContainers('when something is wrong', (echoImage) => {
       await expectNothingLeft(options);
       return error;
     }
-    throw new Error('the node came up');
+    throw new Error('the node started unexpectedly');
   };
 
-  test('a command is no image', async () => {
+  test('rejects a command as the source', async () => {
     const error = await startError(optionsFor({ kind: 'command', argv: ['./my-node'] }));
     expect(error).toMatchObject({ code: 'usage', message: expect.stringContaining('--image') });
   });
 
-  test('an image that is not there is named, with what to do', async () => {
+  test('names a missing image and the command that builds it', async () => {
     const error = await startError(optionsFor({ kind: 'image', image: 'raft-lab/no-such-image:1' }));
     expect(error).toBeInstanceOf(LabError);
     expect(error).toMatchObject({
@@ -79,21 +79,21 @@ describeContainers('when something is wrong', (echoImage) => {
     });
   });
 
-  test('a node that ends at once: says how, and what it printed', async () => {
+  test('reports the exit code and output of a node that exits at once', async () => {
     const error = await startError(optionsFor(running('console.error("no such quorum"); process.exit(7)')));
     expect(error).toBeInstanceOf(NodeStartError);
     expect(error).toMatchObject({ node: 'n1', reason: 'exited', output: 'no such quorum\n' });
     expect(error).toMatchObject({ message: expect.stringContaining('exit code 7') });
   });
 
-  test('a command that the image does not hold is the fault of the node', async () => {
+  test('blames the node for a command that is missing from its image', async () => {
     const source: NodeSource = { kind: 'image', image: echoImage, command: ['/no/such/program'] };
     const error = await startError(optionsFor(source));
     expect(error).toMatchObject({ name: 'NodeStartError', reason: 'exited' });
     expect(error).toMatchObject({ message: expect.stringContaining('/no/such/program') });
   });
 
-  test('a node that never listens is not waited for longer than agreed', async () => {
+  test('times out if the node never listens', async () => {
     const error = await startError(optionsFor(running('setInterval(() => 0, 1000)'), 500));
     expect(error).toMatchObject({ name: 'NodeStartError', reason: 'not-ready' });
   });
@@ -106,15 +106,15 @@ describeContainers('when something is wrong', (echoImage) => {
     expect(await startError(optionsFor(running(script)))).toMatchObject({ output: 'it runs\n\n' });
   });
 
-  test('a node that takes too much memory is told so', async () => {
+  test('reports the memory limit if a node exceeds it', async () => {
     const hoard = 'const all = []; for (;;) all.push(Buffer.alloc(16 * 1024 * 1024, 1))';
-    // On a busy machine it takes its time to fill the memory.
+    // Filling the memory is slow on a busy machine.
     const error = await startError(optionsFor(running(hoard), 60_000));
     expect(error).toMatchObject({ name: 'NodeStartError', reason: 'exited' });
     expect(error).toMatchObject({ message: expect.stringContaining('512 MiB') });
   });
 
-  test('disposing in the middle of a start leaves nothing', async () => {
+  test('leaves nothing behind if disposed of during a start', async () => {
     const options = optionsFor(running('setInterval(() => 0, 1000)'));
     const cluster = await createDockerCluster(options);
     const starting = cluster.start('n1').catch((error: unknown) => error);
@@ -123,9 +123,9 @@ describeContainers('when something is wrong', (echoImage) => {
     await expectNothingLeft(options);
   });
 
-  test('kill -9 of the lab leaves nothing', async () => {
+  test('leaves nothing behind after kill -9 of the lab', async () => {
     const { runId, logDirectory } = optionsFor(running(''));
-    const script = join(import.meta.dirname, 'testdata', 'doomed-lab.ts');
+    const script = join(import.meta.dirname, 'testdata', 'lab-to-kill.ts');
     const { NODE_OPTIONS: _, ...env } = process.env;
     const lab = spawn(
       process.execPath,
@@ -133,7 +133,7 @@ describeContainers('when something is wrong', (echoImage) => {
       { env, stdio: ['ignore', 'pipe', 'inherit'] },
     );
     expect(String(await once(lab.stdout, 'data'))).toContain('up');
-    // Toxiproxy, one node, three networks, one volume: there is something to leave behind.
+    // First show that there is something to clean up: Toxiproxy, one node, three networks and one volume.
     expect(await findLabelled(runId)).toHaveLength(6);
     lab.kill('SIGKILL');
     await once(lab, 'exit');

@@ -8,9 +8,9 @@ import { optionsOf } from '../testdata/options.ts';
 import { createLinks } from './docker-links.ts';
 import { labMachineOf, whyUnreachable, type Route } from './lab-machine.ts';
 import type { LabNetwork } from './networks.ts';
-import { trialPort } from './ports.ts';
+import { probePort } from './ports.ts';
 
-/** Loopback addresses of this test process, so that its fixed ports are free. */
+/** A loopback prefix that is unique to this test process, so that the fixed ports are free. */
 const own = `127.${1 + (process.pid % 250)}.${Math.floor(process.pid / 250) % 250}`;
 /** Reserved for documentation. No machine has it, so listening there fails and nothing is sent. */
 const absentAddress = '192.0.2.1';
@@ -25,12 +25,12 @@ beforeAll(async () => {
 });
 afterAll(() => proxy[Symbol.asyncDispose]());
 
-function routeVia(gateway: string, entrance = `${own}.2:${trialPort}`): Route {
+function routeVia(gateway: string, probeAddress = `${own}.2:${probePort}`): Route {
   const front = network(gateway);
   return {
     networks: { nodes: ['n1', 'n2'], front, ofNode: new Map([['n1', front]]) },
-    machine: { host: gateway, name: gateway, isNeighbour: true },
-    server: { toxiproxy: connectToxiproxy(proxy.url), urlOf: () => `http://${entrance}` },
+    machine: { host: gateway, name: gateway, reachesContainers: true },
+    server: { toxiproxy: connectToxiproxy(proxy.url), urlOf: () => `http://${probeAddress}` },
   };
 }
 
@@ -41,7 +41,7 @@ test('Docker Desktop reaches the lab by name, also on Linux', () => {
   expect(labMachineOf({ OperatingSystem: 'Debian GNU/Linux 12' }, networks).name).toBe(native);
 });
 
-test('the probe tells an open route from a firewall', async () => {
+test('the probe distinguishes an open route from a firewall', async () => {
   using ports = await reservePorts(1);
   expect(await whyUnreachable(routeVia('127.0.0.1'), ports.first)).toBeUndefined();
 
@@ -63,11 +63,11 @@ describe('if the bridge is in another network namespace, as with rootless Docker
     });
   };
 
-  test('simulating peers fails as the environment, not as the node', async () => {
+  test('fake peers fail with an environment error, which does not blame the node', async () => {
     await expect(linksFor({ alone: 'n1' })).rejects.toMatchObject({ name: 'LabError', code: 'environment' });
   });
 
-  test('a cluster runs without message capture, and says why', async () => {
+  test('the cluster runs without message capture and reports the reason', async () => {
     const { captureSkipped } = await linksFor({ strikesMessages: true });
     expect(captureSkipped).toEqual({
       reason: expect.stringContaining('EADDRNOTAVAIL'),

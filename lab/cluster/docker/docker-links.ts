@@ -1,4 +1,7 @@
-/** The links between containers. Toxiproxy injects all network faults; only faults on single messages need more. */
+/**
+ * The links between containers. Toxiproxy injects all network faults. Only faults on single messages also
+ * need the capture proxy.
+ */
 import { describeSkip, type Skip } from '../../support/check-outcome.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { ProxyProcess } from '../proxy/proxy-process.ts';
@@ -7,12 +10,19 @@ import type { NodeId } from '../../formats/history/history.ts';
 import type { DirectedProxy } from '../network/toxics-of.ts';
 import { ToxiproxyLinks, type ProxyServer } from '../network/toxiproxy-links.ts';
 import type { ClusterOptions } from '../cluster.ts';
-import { speaksRpc } from '../launch.ts';
+import { usesRpc } from '../launch.ts';
 import { reservePorts } from '../process/ports.ts';
 import { processGroupOf } from '../process/process-group.ts';
 import type { Watchdog } from '../watchdog/watchdog.ts';
 import { whyUnreachable, type Route } from './lab-machine.ts';
-import { clientProxies, pairsOf, peerProxies, returnPortOf, returnProxies, waysIn } from './ports.ts';
+import {
+  clientProxies,
+  pairsOf,
+  peerProxies,
+  returnPortOf,
+  returnProxies,
+  peerPortProxies,
+} from './ports.ts';
 
 const remedy = 'Let containers connect to this machine, or run the nodes as processes (--cluster process).';
 
@@ -25,18 +35,20 @@ interface LinkSetting extends Route {
 
 interface DockerLinks {
   readonly links: ToxiproxyLinks;
-  /** The addresses on this machine, behind the proxies, at which the lab simulates the peers of a node. */
-  readonly playedPeers?: ReadonlyMap<NodeId, string>;
+  /** The addresses on this machine, behind Toxiproxy, on which the fake peers listen. */
+  readonly fakePeers?: ReadonlyMap<NodeId, string>;
   readonly captureSkipped?: Skip;
 }
 
-/** Rejects with `LabError('environment')` if the lab is to simulate peers that containers cannot reach. */
+/**
+ * Rejects with `LabError('environment')` if fake peers are needed but containers cannot reach this machine.
+ */
 export async function createLinks(setting: LinkSetting): Promise<DockerLinks> {
   const { options, networks, machine, resources } = setting;
   const direct = (): Promise<ToxiproxyLinks> => linksThrough(setting, peerProxies(networks));
-  if (options.alone === undefined && !speaksRpc(options)) return { links: await direct() };
+  if (options.alone === undefined && !usesRpc(options)) return { links: await direct() };
 
-  // Each link leads to a port of its own on the lab's machine.
+  // Each link leads to a separate port on the lab's machine.
   const pairs = pairsOf(networks);
   const { first } = resources.use(await reservePorts(Math.max(1, pairs.length)));
   const portOf = ({ from, to }: Flow): number =>
@@ -49,10 +61,10 @@ export async function createLinks(setting: LinkSetting): Promise<DockerLinks> {
     if (reason !== undefined)
       throw new LabError(
         'environment',
-        `The node cannot reach its simulated peers: ${describeSkip({ reason, remedy })}`,
+        `The node cannot reach its fake peers: ${describeSkip({ reason, remedy })}`,
       );
-    const playedPeers = new Map(pairs.map((pair) => [pair.to, listenOf(pair)]));
-    return { links: await linksThrough(setting, toLab), playedPeers };
+    const fakePeers = new Map(pairs.map((pair) => [pair.to, listenOf(pair)]));
+    return { links: await linksThrough(setting, toLab), fakePeers };
   }
   if (reason !== undefined) return { links: await direct(), captureSkipped: { reason, remedy } };
   const beforeCapture = toLab.map((proxy): DirectedProxy => ({ ...proxy, hop: 'before-capture' }));
@@ -65,7 +77,7 @@ function linksThrough(
   betweenNodes: readonly DirectedProxy[],
   ...others: readonly ProxyServer[]
 ): Promise<ToxiproxyLinks> {
-  const proxies = [...betweenNodes, ...clientProxies(networks), ...waysIn(networks)];
+  const proxies = [...betweenNodes, ...clientProxies(networks), ...peerPortProxies(networks)];
   return ToxiproxyLinks.create({ toxiproxy, proxies }, ...others);
 }
 
@@ -76,7 +88,9 @@ async function startCapture(setting: LinkSetting, listenOf: (pair: Flow) => stri
   watchdog.guard({ kind: 'process-group', ...processGroupOf(proxy.pid) });
   const proxies = returnProxies(networks).map(({ from, to, listen }): DirectedProxy => {
     const pair = { from, to };
-    const upstream = machine.isNeighbour ? listen : new URL(server.urlOf(returnPortOf(networks, pair))).host;
+    const upstream = machine.reachesContainers
+      ? listen
+      : new URL(server.urlOf(returnPortOf(networks, pair))).host;
     return { ...pair, hop: 'capture', listen: listenOf(pair), upstream };
   });
   return proxy.recording(options, proxies);

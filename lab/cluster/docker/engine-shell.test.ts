@@ -7,7 +7,7 @@ import { removeLabelled } from './remove-labelled.ts';
 import { describeWithEngine } from './testing/test-engine.ts';
 
 (await describeWithEngine())('a lab that is not root', () => {
-  test('mounts disks over volumes by way of a container', async () => {
+  test('mounts disks over volumes through a helper container', async () => {
     const runId = `shell-${process.pid}`;
     const labels = { [runLabel]: runId };
     const engine = await requireEngine();
@@ -17,11 +17,11 @@ import { describeWithEngine } from './testing/test-engine.ts';
       const { Mountpoint: directory } = await engine.getVolume(name).inspect();
       const shell = await containerShell(engine, labels);
       const disk = new LoopDisk(shell, directory, join(dirname(directory), 'disk'));
-      await disk.insert();
+      await disk.mount();
       await shell('echo flushed >"$1/kept" && sync "$1/kept" && echo written >"$1/lost"', directory);
       await disk.losePower();
       await shell('[ "$(cat "$1/kept")" = flushed ] && [ ! -e "$1/lost" ]', directory);
-      // A disk that refuses writes may be asked to stall as well.
+      // Stalling a read-only disk must not fail.
       await disk.fail('read-only');
       await disk.stall();
       await disk.remove();

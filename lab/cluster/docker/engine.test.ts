@@ -16,21 +16,21 @@ afterEach(async () => {
   await rm(directory, { recursive: true });
 });
 
-async function withEngineAt<Result>(answer: string, ask: () => Promise<Result>): Promise<Result> {
+async function withEngineAt<Result>(response: string, action: () => Promise<Result>): Promise<Result> {
   const server: Server = createServer((socket) => {
     socket.on('error', () => undefined).resume();
-    if (answer !== '') socket.end(answer);
+    if (response !== '') socket.end(response);
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   process.env.DOCKER_HOST = `tcp://127.0.0.1:${(server.address() as AddressInfo).port}`;
   try {
-    return await ask();
+    return await action();
   } finally {
     await new Promise((resolve) => server.close(resolve));
   }
 }
 
-test('no socket: names it, and requireEngine says what to do', async () => {
+test('names a missing socket, and requireEngine adds the fix', async () => {
   process.env.DOCKER_HOST = `unix://${directory}/none.sock`;
   const reason = await whyNoEngine();
   expect(reason).toContain(`DOCKER_HOST=unix://${directory}/none.sock`);
@@ -41,16 +41,16 @@ test('no socket: names it, and requireEngine says what to do', async () => {
   });
 });
 
-test('an address that is none', async () => {
+test('reports an invalid DOCKER_HOST', async () => {
   process.env.DOCKER_HOST = 'tcp://[';
   expect(await whyNoEngine()).toMatch(/DOCKER_HOST.*"tcp:\/\/\["/);
 });
 
-test('an engine that accepts and stays silent is not waited for', async () => {
+test('times out if the engine accepts the connection but does not respond', async () => {
   expect(await withEngineAt('', whyNoEngine)).toMatch(/\b2 s\b/);
 });
 
-test('an engine that answers is available', async () => {
+test('reports no problem if the engine responds', async () => {
   const reason = await withEngineAt(
     'HTTP/1.1 200 OK\r\ncontent-length: 2\r\nconnection: close\r\n\r\nOK',
     whyNoEngine,

@@ -1,15 +1,15 @@
-/** The container engine: whether one answers, and the one client through which this folder speaks to it. */
+/** Detects the container engine and creates the dockerode client for it. */
 import { promisify } from 'node:util';
 import Docker from 'dockerode';
 import { LabError } from '../../support/lab-error.ts';
 
-/** An engine on this machine answers within milliseconds; one behind `DOCKER_HOST` gets two seconds. */
-const answerLimitMs = 2_000;
+/** A local engine responds within milliseconds. Two seconds leave room for a remote `DOCKER_HOST`. */
+const pingTimeoutMs = 2_000;
 
-/** Everything a run creates in the engine carries this label, by which it is found again and removed. */
+/** The label on everything that a run creates in the engine. Cleanup finds resources by this label. */
 export const runLabel = 'raft-lab.run';
 
-/** A client of the engine that `DOCKER_HOST` names, or of the usual sockets. Connects to nothing yet. */
+/** Returns a client for `DOCKER_HOST` or the default socket. It does not connect yet. */
 export function openEngine(options: Docker.DockerOptions = {}): Docker {
   try {
     return new Docker(options);
@@ -22,10 +22,13 @@ export function openEngine(options: Docker.DockerOptions = {}): Docker {
   }
 }
 
-/** Why no container engine answers within two seconds, in a sentence; undefined if one does. Never rejects. */
+/**
+ * Returns a sentence that explains why no engine responds within two seconds, or undefined if one does. Never
+ * rejects.
+ */
 export async function whyNoEngine(): Promise<string | undefined> {
   try {
-    await openEngine({ timeout: answerLimitMs }).ping();
+    await openEngine({ timeout: pingTimeoutMs }).ping();
     return undefined;
   } catch (error) {
     return explain(error);
@@ -33,10 +36,10 @@ export async function whyNoEngine(): Promise<string | undefined> {
 }
 
 const startOnLinux =
-  'Start a container engine (on Debian, as root: .ci/engine.sh), or run processes without one: --cluster process, and a node of yours by --cmd alone.';
+  'Start a container engine (on Debian, as root: .ci/engine.sh), or run the nodes as processes: use --cluster process, and --cmd without --image for your own node.';
 const startElsewhere = 'Start one, such as Docker Desktop or Colima.';
 
-/** The engine's client. Rejects with a `LabError('engine')` that gives the reason and the remedy. */
+/** Returns the engine's client. Rejects with a `LabError('engine')` that gives the cause and the fix. */
 export async function requireEngine(): Promise<Docker> {
   const reason = await whyNoEngine();
   if (reason === undefined) return openEngine();
@@ -45,18 +48,21 @@ export async function requireEngine(): Promise<Docker> {
 
 type DialOptions = Parameters<Docker['modem']['dial']>[0];
 
-/** For the calls that the engine's client lacks, or does not make as the lab needs them. */
+/** Sends a raw request to the engine, for calls that dockerode does not support or handles unsuitably. */
 export function dial({ modem }: Pick<Docker, 'modem'>, call: DialOptions): Promise<unknown> {
   return promisify(modem.dial.bind(modem))(call);
 }
 
-/** The HTTP status of the engine's refusal; undefined for other errors. */
+/** Returns the HTTP status of an error response from the engine, or undefined for other errors. */
 export function engineStatus(error: unknown): number | undefined {
   const status = fieldOf(error, 'statusCode');
   return typeof status === 'number' ? status : undefined;
 }
 
-/** Waits for `call`. These answers count as success: 304 and 409 say "is so already", 404 "is gone". */
+/**
+ * Waits for `call` and treats `statuses` as success. 304 and 409 mean "already in that state", and 404 means
+ * "already gone".
+ */
 export async function tolerate(call: Promise<unknown>, ...statuses: readonly number[]): Promise<void> {
   try {
     await call;
@@ -65,9 +71,9 @@ export async function tolerate(call: Promise<unknown>, ...statuses: readonly num
   }
 }
 
-/** Of Colima, of Docker without root's rights and of machines of Podman: Docker's contexts know them. */
+/** A hint for Colima, rootless Docker and Podman machines, whose sockets are listed in Docker's contexts. */
 const otherSockets =
-  "One that `docker ps` finds may have another socket: `export DOCKER_HOST=$(docker context inspect -f '{{.Endpoints.docker.Host}}')`.";
+  "If `docker ps` works, the engine uses a different socket: `export DOCKER_HOST=$(docker context inspect -f '{{.Endpoints.docker.Host}}')`.";
 
 function explain(error: unknown): string {
   if (error instanceof LabError) return error.message;
@@ -78,18 +84,18 @@ function explain(error: unknown): string {
     case 'ENOENT':
     case 'ECONNREFUSED':
     case 'ENOTFOUND':
-      return `No container engine answers at ${where} (${code}). ${otherSockets}`;
+      return `No container engine responds at ${where} (${code}). ${otherSockets}`;
     case 'EACCES':
     case 'EPERM':
-      return `This user may not use the container engine at ${where} (${code}); add it to the group docker.`;
+      return `This user may not use the container engine at ${where} (${code}); add the user to the group docker.`;
     case 'ECONNRESET':
-      return `The container engine at ${where} did not answer within ${answerLimitMs / 1000} s.`;
+      return `The container engine at ${where} did not respond within ${pingTimeoutMs / 1000} s.`;
     default:
       return `The container engine at ${where} does not work: ${String(fieldOf(error, 'message'))}.`;
   }
 }
 
-/** Errors of Node itself are no instances of a test's own `Error`, so they are known by their fields. */
+/** Reads a field of an error. `instanceof Error` is false under Jest for errors that Node itself creates. */
 function fieldOf(error: unknown, name: string): unknown {
   return typeof error === 'object' && error !== null ? Reflect.get(error, name) : undefined;
 }

@@ -1,7 +1,4 @@
-/**
- * Nothing gets past the links: a node's container reaches Toxiproxy's listeners for that node, and nothing
- * else.
- */
+/** Network isolation: a node's container can reach Toxiproxy's listeners for that node, and nothing else. */
 import { connect, createServer, type AddressInfo, type Server } from 'node:net';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { networkInterfaces, tmpdir } from 'node:os';
@@ -53,7 +50,7 @@ describeContainers('from inside a node', (echoImage) => {
       logDirectory,
     });
     await Promise.all(cluster.nodes.map((node) => cluster.start(node)));
-    // Something on every address of the host that would answer, if a node's packets came there.
+    // Listen on every host address, so that a connection would succeed if a node could reach the host.
     listener = createServer((socket) => socket.destroy());
     await new Promise<void>((resolve) => listener.listen(0, '0.0.0.0', resolve));
   }, setUpLimitMs);
@@ -64,7 +61,7 @@ describeContainers('from inside a node', (echoImage) => {
     await rm(logDirectory, { recursive: true });
   }, setUpLimitMs);
 
-  test.each(['', '0:0'])('only its own links can be reached (user %p)', async (user) => {
+  test.each(['', '0:0'])('reaches only its own links (user %p)', async (user) => {
     const [own, other, front, published] = await Promise.all([
       addressesOf('n1'),
       addressesOf('n2'),
@@ -88,12 +85,12 @@ describeContainers('from inside a node', (echoImage) => {
       ownAdminPort,
       { name: "Toxiproxy's admin port on the front", host: front.toxiproxy, port: adminPort },
       { name: "Toxiproxy's admin port on the other network", host: other.toxiproxy, port: adminPort },
-      { name: 'its own entrance', host: front.toxiproxy, port: 9001 },
+      { name: 'its own client link', host: front.toxiproxy, port: 9001 },
       { name: "the other node's peer port", host: other.node, port: peerPort },
       { name: "the other node's client port", host: other.node, port: clientPort },
       { name: "the other node's links", host: other.toxiproxy, port: 7001 },
       // An address reserved for documentation. Docker's default route for a node leads to an unused address.
-      { name: 'the world', host: '203.0.113.1', port: 80 },
+      { name: 'the internet', host: '203.0.113.1', port: 80 },
     ];
     const link: Target = { name: 'its link to n2', host: own.toxiproxy, port: 7002 };
 
@@ -102,7 +99,7 @@ describeContainers('from inside a node', (echoImage) => {
     expect(report.dials[link.name]).toBe('connected');
     const reached = forbidden.filter(({ name }) => report.dials[name] === 'connected');
     expect(reached).toEqual([]);
-    // A refusal comes from somebody: only Toxiproxy on its own network may be there to refuse.
+    // ECONNREFUSED proves that the address is reachable. Only Toxiproxy on the node's own network may be.
     const refused = forbidden.filter(({ name }) => report.dials[name] === 'ECONNREFUSED');
     expect(refused).toEqual([ownAdminPort]);
     expect(report.interfaces).toEqual([own.node]);
@@ -110,7 +107,7 @@ describeContainers('from inside a node', (echoImage) => {
     expect(report.engineSocket).toBe(false);
   });
 
-  test('the listener and the admin port that a node cannot reach are there', async () => {
+  test('the host listener and the admin port are reachable from the host', async () => {
     const listening = (listener.address() as AddressInfo).port;
     for (const host of Object.values(hostAddresses()))
       expect(await probeFromHere(host, listening)).toBe('connected');
@@ -119,7 +116,7 @@ describeContainers('from inside a node', (echoImage) => {
   });
 
   test.each(['', '0:0'])(
-    'it holds no privilege and may write where the contract says (user %p)',
+    'has no privileges and can write only where the contract allows (user %p)',
     async (user) => {
       const report = await probe(user, [], containerName('n2'));
       expect(report).toMatchObject({ capabilities: '0000000000000000', noNewPrivileges: '1' });
@@ -127,7 +124,7 @@ describeContainers('from inside a node', (echoImage) => {
     },
   );
 
-  test('memory, processes and processor time are bounded', async () => {
+  test('memory, processes and CPU time are limited', async () => {
     const { HostConfig: limits } = await engine.getContainer(containerName('n1')).inspect();
     expect(limits).toMatchObject({ Memory: 512 * 1024 * 1024, PidsLimit: 512, ReadonlyRootfs: true });
     expect(limits.NanoCpus).toBeGreaterThan(0);
@@ -150,9 +147,9 @@ describeContainers('from inside a node', (echoImage) => {
       stdout.end();
       stderr.end();
     });
-    const [printed, complaints] = await Promise.all([stdout, stderr].map((output) => output.toArray()));
+    const [printed, errorOutput] = await Promise.all([stdout, stderr].map((output) => output.toArray()));
     const text = Buffer.concat((printed ?? []) as Buffer[]).toString();
-    if (text === '') throw new Error(Buffer.concat((complaints ?? []) as Buffer[]).toString());
+    if (text === '') throw new Error(Buffer.concat((errorOutput ?? []) as Buffer[]).toString());
     return reportSchema.parse(JSON.parse(text));
   }
 
@@ -185,7 +182,9 @@ describeContainers('from inside a node', (echoImage) => {
   }
 });
 
-/** Every IPv4 address of this machine but the loopback's, which is the container's own there. */
+/**
+ * Returns this machine's IPv4 addresses except loopback, which inside a container refers to the container.
+ */
 function hostAddresses(): Record<string, string> {
   const entries = Object.entries(networkInterfaces()).flatMap(([name, addresses]) =>
     (addresses ?? [])
@@ -204,6 +203,6 @@ async function probeFromHere(host: string, port: number): Promise<string> {
     };
     socket.once('connect', () => settle('connected'));
     socket.once('error', (error) => settle(error.message));
-    socket.setTimeout(60_000, () => settle('no answer'));
+    socket.setTimeout(60_000, () => settle('timeout'));
   });
 }

@@ -6,7 +6,10 @@ import { hardened } from './limits.ts';
 import type { MountedFolder } from './mounted-folder.ts';
 import type { LabNetwork } from './networks.ts';
 
-/** Does not wait. A wait strategy that fails removes the container, and with it the exit code that a report needs. */
+/**
+ * A wait strategy that does not wait. A strategy that fails would remove the container, and with it the exit
+ * code that the report needs.
+ */
 class NoWait extends StartupCheckStrategy {
   override checkStartupState(): Promise<StartupStatus> {
     return Promise.resolve('SUCCESS');
@@ -14,12 +17,12 @@ class NoWait extends StartupCheckStrategy {
 }
 
 /**
- * The Testcontainers container behind nodes, Toxiproxy and builds (docs/adr/0007). It has the limits of `limits.ts`
- * and no network unless it is given one. The engine must hold the image already.
+ * The Testcontainers container for nodes, Toxiproxy and builds (docs/adr/0007). It has the limits of
+ * `limits.ts` and no network by default. The engine must already have the image.
  */
 export class LabContainer extends GenericContainer {
   readonly #engine: Docker;
-  /** Run after the container is created and before it starts. */
+  /** Hooks that run after the container is created and before it starts. */
   readonly #preparations: ((container: Docker.Container) => Promise<unknown>)[] = [];
   #created: Docker.Container | undefined;
   #waitForEnd: (() => Promise<ContainerEnd>) | undefined;
@@ -40,7 +43,7 @@ export class LabContainer extends GenericContainer {
       );
   }
 
-  /** dockerode's handle, as soon as the container exists; also if `start` then failed. */
+  /** dockerode's handle. It is set as soon as the container exists, even if `start` then fails. */
   get created(): Docker.Container | undefined {
     return this.#created;
   }
@@ -51,7 +54,9 @@ export class LabContainer extends GenericContainer {
     return this.#waitForEnd();
   }
 
-  /** For settings that Testcontainers has no method for. Each replaces an earlier setting of the same name. */
+  /**
+   * Sets options that Testcontainers has no method for. Each replaces an earlier setting of the same name.
+   */
   withHostConfig(hostConfig: HostConfig): this {
     Object.assign(this.hostConfig, hostConfig);
     return this;
@@ -83,7 +88,10 @@ export class LabContainer extends GenericContainer {
     );
   }
 
-  /** Like `withExposedPorts`, which publishes on every interface of the engine's machine, but on one only. */
+  /**
+   * Like `withExposedPorts`, but publishes on one address instead of on every interface of the engine's
+   * machine.
+   */
   withExposedPortsOn(hostAddress: string, ports: readonly number[]): this {
     const bindings = ports.map((port) => [`${port}/tcp`, [{ HostIp: hostAddress, HostPort: '' }]] as const);
     return this.withExposedPorts(...ports).withHostConfig({ PortBindings: Object.fromEntries(bindings) });

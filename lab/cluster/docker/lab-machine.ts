@@ -3,10 +3,13 @@ import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import { messageOf } from '../../support/lab-error.ts';
 import type { LabNetworks } from './networks.ts';
-import { trialPort } from './ports.ts';
+import { probePort } from './ports.ts';
 import type { StartedToxiproxy } from './toxiproxy-container.ts';
 
-/** A connection within one machine takes a millisecond, and seconds under load. A firewall lets none through. */
+/**
+ * A local connection takes a millisecond, or seconds under load. If none arrives in this time, a firewall is
+ * likely.
+ */
 const probeTimeoutMs = 5_000;
 
 /** From an engine's `/info`. */
@@ -17,24 +20,25 @@ export interface EngineSystem {
 export interface LabMachine {
   /** The address at which the lab listens for connections from Toxiproxy. */
   readonly host: string;
-  /** Toxiproxy's name for this address. */
+  /** The host name or address that Toxiproxy dials to reach `host`. */
   readonly name: string;
-  /** Whether the lab in turn reaches Toxiproxy's own addresses, and not only its published ports. */
-  readonly isNeighbour: boolean;
+  /** Whether the lab can reach Toxiproxy's container addresses directly, and not only its published ports. */
+  readonly reachesContainers: boolean;
 }
 
 /**
- * With a native engine on Linux, this machine is the gateway of the front network. Docker Desktop, also on Linux and
- * WSL 2, and all engines on other systems run in a virtual machine, which knows the lab's machine by a name.
+ * With a native engine on Linux, this machine is the gateway of the front network. Docker Desktop (also on
+ * Linux and WSL 2) and all engines on other systems run in a virtual machine, which reaches this machine as
+ * `host.docker.internal`.
  */
 export function labMachineOf(
   { OperatingSystem: system = '' }: EngineSystem,
   { front }: Pick<LabNetworks, 'front'>,
 ): LabMachine {
   if (process.platform !== 'linux' || system.includes('Docker Desktop'))
-    return { host: '127.0.0.1', name: 'host.docker.internal', isNeighbour: false };
+    return { host: '127.0.0.1', name: 'host.docker.internal', reachesContainers: false };
   const { gateway } = front.subnet;
-  return { host: gateway, name: gateway, isNeighbour: true };
+  return { host: gateway, name: gateway, reachesContainers: true };
 }
 
 export interface Route {
@@ -59,19 +63,19 @@ export async function whyUnreachable(
     return `the lab cannot listen on the containers' network (${messageOf(error)}), as with rootless Docker or a remote engine`;
   }
   await using _ = listener;
-  const listen = `${networks.front.subnet.proxy}:${trialPort}`;
+  const listen = `${networks.front.subnet.proxy}:${probePort}`;
   const probe = await server.toxiproxy.createProxy({
     name: 'probe',
     listen,
     upstream: `${name}:${port}`,
     enabled: true,
   });
-  const entrance = new URL(server.urlOf(trialPort));
-  const socket = connect(Number(entrance.port), entrance.hostname).on('error', () => undefined);
+  const probeAddress = new URL(server.urlOf(probePort));
+  const socket = connect(Number(probeAddress.port), probeAddress.hostname).on('error', () => undefined);
   try {
     await once(listener, 'connection', { signal: AbortSignal.timeout(timeoutMs) });
   } catch {
-    // The probe stays: Toxiproxy blocks on removing a proxy whose dial hangs.
+    // Do not remove the probe: Toxiproxy blocks on removing a proxy whose dial hangs.
     return `containers cannot connect to this machine at ${name}:${port}, probably because of a firewall`;
   } finally {
     socket.destroy();

@@ -5,7 +5,10 @@ import { LabError } from '../../support/lab-error.ts';
 import { runLabel } from './engine.ts';
 import { hasImage } from './images/pull-image.ts';
 
-/** The reaper is the backstop behind the watchdog. This is the version that Testcontainers pins; a test compares the two. */
+/**
+ * The reaper cleans up if the watchdog fails. This is the version that Testcontainers pins; a test compares
+ * the two.
+ */
 export const reaperImage = 'testcontainers/ryuk:0.14.0';
 
 /** Rejects with `LabError('engine')` if Testcontainers is configured for another engine than `engine`. */
@@ -14,9 +17,12 @@ export async function labelsOf(engine: Docker, runId: string): Promise<Record<st
   return { [runLabel]: runId, [LABEL_TESTCONTAINERS_SESSION_ID]: await reaperSession(engine) };
 }
 
-/** Otherwise Testcontainers would start containers where neither their networks are nor the cleanup looks. */
+/**
+ * Throws unless both clients use the same engine. Otherwise Testcontainers would start containers on an
+ * engine that has none of the run's networks and is never cleaned up.
+ */
 export async function requireSameEngine(ours: Docker, ofTestcontainers: Docker): Promise<void> {
-  // Not by `ID`, which Podman does not keep stable.
+  // Do not compare `ID`, because Podman's is not stable.
   const describe = async (engine: Docker): Promise<string> => {
     const info = (await engine.info()) as { readonly Name: string; readonly DockerRootDir: string };
     return `${info.Name}:${info.DockerRootDir}`;
@@ -25,15 +31,18 @@ export async function requireSameEngine(ours: Docker, ofTestcontainers: Docker):
   if (expected === actual) return;
   throw new LabError(
     'engine',
-    `Testcontainers uses the container engine at ${actual}, and the lab the one at ${expected}. Set DOCKER_HOST to the engine that ~/.testcontainers.properties names.`,
+    `Testcontainers uses the container engine at ${actual}, but the lab uses the engine at ${expected}. Set DOCKER_HOST to the engine that ~/.testcontainers.properties names.`,
   );
 }
 
-/** A run must never fail for the reaper's sake: if the engine cannot start it, nothing watches the session. */
+/**
+ * Returns the reaper's session ID. If the reaper cannot start, it is disabled, because it must never fail a
+ * run.
+ */
 async function reaperSession(engine: Docker): Promise<string> {
-  // Testcontainers would pull it now, and wait long for a registry that is out of reach.
+  // Testcontainers would try to pull the image, and would wait a long time if the registry is unreachable.
   if (!(await hasImage(engine, reaperImage))) disableReaper();
-  // The reaper outlives a killed lab, by default for ten seconds.
+  // Shorten the time for which the reaper outlives a killed lab. The default is ten seconds.
   process.env.TESTCONTAINERS_RYUK_RECONNECTION_TIMEOUT ??= '5s';
   const client = await getContainerRuntimeClient();
   try {
@@ -44,7 +53,7 @@ async function reaperSession(engine: Docker): Promise<string> {
   }
 }
 
-/** Testcontainers reads this each time it looks for its reaper. */
+/** Testcontainers reads this variable on every call of `getReaper`. */
 function disableReaper(): void {
   process.env.TESTCONTAINERS_RYUK_DISABLED = 'true';
 }

@@ -4,14 +4,22 @@ import { diskBytesMax } from '../disk-limit.ts';
 
 export const memoryMebibytes = 512;
 const memoryBytes = memoryMebibytes * 1024 * 1024;
-/** Processes and threads together: Node takes a dozen, a Java virtual machine about a hundred. */
+/**
+ * Counts processes and threads together. Node uses about a dozen, and a Java virtual machine about a hundred.
+ */
 const processesMax = 512;
-/** With one, Node's own helper threads would eat up its quota and freeze it for most of a heartbeat. */
+/**
+ * With one CPU, Node's helper threads would use up the quota, and the node would be throttled for most of a
+ * heartbeat interval.
+ */
 const cpusMax = 2;
 const openFilesMax = 4_096;
 const temporaryBytes = 64 * 1024 * 1024;
 
-/** Read-only root, no capabilities, no way to gain one, and bounds that protect the other nodes. */
+/**
+ * A read-only root, no capabilities, no privilege escalation, and resource limits that protect the other
+ * nodes.
+ */
 export const hardened: HostConfig = {
   ReadonlyRootfs: true,
   CapDrop: ['ALL'],
@@ -20,28 +28,32 @@ export const hardened: HostConfig = {
   MemorySwap: memoryBytes,
   PidsLimit: processesMax,
   Ulimits: [{ Name: 'nofile', Soft: openFilesMax, Hard: openFilesMax }],
-  // `noexec` is the engine's default, and Java libraries such as RocksDB unpack their native part into /tmp.
+  // Override the default `noexec`, because Java libraries such as RocksDB unpack native code into /tmp.
   Tmpfs: { '/tmp': `rw,exec,nosuid,nodev,size=${temporaryBytes},mode=1777` },
-  // The lab reads output from the attached stream. A second copy in the engine's files would fill its disk.
+  // The lab reads output from the attached stream. A second copy in the engine's log files could fill the
+  // disk.
   LogConfig: { Type: 'none', Config: {} },
   RestartPolicy: { Name: 'no' },
 };
 
-/** A single file stops growing at once. The sum of all files is watched, and found out a little later. */
+/**
+ * The kernel limits the size of each file immediately. The total is polled, so exceeding it is detected a
+ * little later.
+ */
 export const fileLimit: HostConfig = {
   Ulimits: [...(hardened.Ulimits ?? []), { Name: 'fsize', Soft: diskBytesMax, Hard: diskBytesMax }],
 };
 
-/** The processors in an engine's `/info`. */
-export interface EngineProcessors {
+/** The CPU fields of an engine's `/info`. */
+export interface EngineCpus {
   readonly NCPU: number;
   readonly CpuCfsQuota?: boolean;
 }
 
 /**
- * A node's processor time. An engine refuses a limit above its own processors. It refuses every limit if it
- * cannot set one, as without root's rights on systems that delegate no `cpu` controller.
+ * Returns a node's CPU limit. An engine rejects a limit above its number of CPUs. It rejects any limit if it
+ * cannot set one, as with rootless Docker on a system that does not delegate the `cpu` cgroup controller.
  */
-export function processorLimit({ NCPU: cpus, CpuCfsQuota: canLimit = true }: EngineProcessors): HostConfig {
+export function cpuLimit({ NCPU: cpus, CpuCfsQuota: canLimit = true }: EngineCpus): HostConfig {
   return canLimit ? { NanoCpus: Math.min(cpusMax, cpus) * 1e9 } : {};
 }

@@ -1,4 +1,4 @@
-/** A folder of this machine in a container, with the settings for a command that runs in it. */
+/** Bind-mounts a folder of this machine into a container, as the working directory of its command. */
 import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type Docker from 'dockerode';
@@ -11,13 +11,15 @@ export interface MountedFolder {
 }
 
 /**
- * `HOME` for the folder's owner, since the image has none. Every container of the lab can write to `/tmp`.
+ * `HOME` for the folder's owner, who has no account in the image. `/tmp` is writable in all the lab's
+ * containers.
  */
 export const homeInside = '/tmp';
 
 /**
- * The command runs as the folder's owner, so that the owner can read and remove its files.
- * @param target the folder's path inside
+ * Returns the mount settings. The command runs as the folder's owner, so that the owner can read and delete
+ * the files that it creates.
+ * @param target the folder's path inside the container
  */
 export async function mountedFolder(
   engine: Docker,
@@ -32,7 +34,10 @@ export async function mountedFolder(
   };
 }
 
-/** An engine without root's rights maps its own user, the folder's owner, to root inside. */
+/**
+ * Returns the container user for the folder's owner. A rootless engine maps that owner to root inside the
+ * container.
+ */
 export function userIn(
   owner: { readonly uid: number; readonly gid: number },
   engineOptions: readonly string[],

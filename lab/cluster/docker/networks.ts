@@ -1,5 +1,5 @@
 /**
- * The networks of a run: one for each node, with Toxiproxy as the only neighbour, and a front for the lab's
+ * The networks of a run: one per node, shared only with Toxiproxy, and a front network for the lab's
  * requests.
  */
 import { readFile } from 'node:fs/promises';
@@ -10,7 +10,7 @@ import type { ClusterOptions } from '../cluster.ts';
 import { runningNodes } from '../launch.ts';
 import { freeSubnets, parseCidr, parseRoutes, type AddressRange, type Subnet } from './subnets.ts';
 
-/** Another run may take a free subnet before this one creates its network; then the next one is tried. */
+/** How many subnets to try. A concurrent run may take a free subnet before this run creates its network. */
 const attemptsMax = 100;
 
 export interface LabNetwork {
@@ -19,10 +19,10 @@ export interface LabNetwork {
 }
 
 export interface LabNetworks {
-  /** All nodes of the cluster, also those that the lab plays. */
+  /** All nodes of the cluster, including fake peers. */
   readonly nodes: readonly NodeId[];
   readonly front: LabNetwork;
-  /** Of the nodes that run. */
+  /** The network of each real node. */
   readonly ofNode: ReadonlyMap<NodeId, LabNetwork>;
 }
 
@@ -42,7 +42,10 @@ export async function createNetworks(
   return { nodes: options.nodes, front, ofNode: new Map(ofNode) };
 }
 
-/** Published ports work on the front; without masquerading nothing on it gets further than the host. */
+/**
+ * The front network is not internal, so that ports can be published. Without masquerading, its traffic cannot
+ * leave the host.
+ */
 const frontOptions = {
   Internal: false,
   Options: { 'com.docker.network.bridge.enable_ip_masquerade': 'false' },
@@ -85,7 +88,7 @@ async function takenRanges(engine: Docker): Promise<AddressRange[]> {
     .map((config) => config.Subnet ?? '')
     .filter((cidr) => cidr.includes('.'))
     .map(parseCidr);
-  // The routes of this machine; an engine elsewhere has others, which nobody can ask for.
+  // Also avoid this machine's routes. The routes of a remote engine's machine cannot be queried.
   const routes = await readFile('/proc/net/route', 'utf8').then(parseRoutes, () => []);
   return [...ofEngine, ...routes];
 }

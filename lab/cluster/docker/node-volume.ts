@@ -1,25 +1,27 @@
-/** A node's disk: a volume, and in it a directory that any user of the container may write. */
+/** A node's disk: a volume with a data directory that any user in the container can write to. */
 import type Docker from 'dockerode';
 
 const mountPoint = '/data';
 
 /**
- * `RAFT_DATA`. The volume's own directory belongs to root, and a node without capabilities may run as any
- * user.
+ * `RAFT_DATA`. It is a subdirectory because the volume's top directory belongs to root, and a node may run as
+ * any user and has no capabilities.
  */
 export const dataDirectory = `${mountPoint}/node`;
 
-/** Mounts `volume` for `HostConfig.Binds`, not filled from the image. */
+/**
+ * Returns the entry of `HostConfig.Binds` for `volume`. `nocopy` keeps the image's files out of the volume.
+ */
 export function bindOf(volume: string): string {
   return `${volume}:${mountPoint}:rw,nocopy`;
 }
 
-/** Makes `dataDirectory`, with mode 0777, in an existing container, and keeps its files. */
+/** Creates `dataDirectory` with mode 0777 in an existing container. Files that are already in it stay. */
 export async function makeDataDirectory(container: Docker.Container): Promise<void> {
   await container.putArchive(directoryArchive('node/'), { path: mountPoint });
 }
 
-/** Makes the same directory in a volume's own, `$1`, as the engine's machine sees it. */
+/** Creates the same directory from the engine's machine. `$1` is the volume's directory there. */
 export const makeDirectoryScript = 'mkdir -p -m 0777 "$1/node"';
 
 /** The names of all volumes of a container: the node's disk, and those that its image declares. */
@@ -30,7 +32,10 @@ export async function volumesOf(container: Docker.Container): Promise<string[]> 
 
 const blockBytes = 512;
 
-/** A tar with one directory of mode 0777: a header with its checksum, and two empty blocks for the end. */
+/**
+ * Returns a tar archive of one directory with mode 0777: a header with its checksum, and two empty end
+ * blocks.
+ */
 function directoryArchive(name: string): Buffer {
   const archive = Buffer.alloc(3 * blockBytes);
   const put = (offset: number, text: string): number => archive.write(text, offset, 'latin1');

@@ -56,7 +56,7 @@ describeContainers('a cluster whose messages are captured', (image) => {
     expect([...started.keys()].map((name) => `container ${name}`)).toEqual(expect.arrayContaining(running));
   });
 
-  test('the proxy is the Toxiproxy that the cluster names', async () => {
+  test('cluster.proxy reports the version of the running Toxiproxy', async () => {
     const { api, host } = toxiproxy();
     const { data } = await api.get<{ version: string }>(`${host}/version`);
     expect(cluster.proxy).toMatchObject({ name: 'toxiproxy', version: data.version });

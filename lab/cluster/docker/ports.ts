@@ -1,6 +1,6 @@
 /**
- * The ports of all listeners. Each is on an address of its own network, so the numbers can be the same
- * everywhere.
+ * The ports of all listeners. Every network has its own addresses, so all runs and nodes can use the same
+ * port numbers.
  */
 import type { Flow } from '../network/links.ts';
 import type { NodeId } from '../../formats/history/history.ts';
@@ -8,28 +8,34 @@ import type { DirectedProxy } from '../network/toxics-of.ts';
 import type { Entrance } from '../cluster.ts';
 import type { LabNetworks } from './networks.ts';
 
-/** Of Toxiproxy's API, on the front's address only. */
+/** The port of Toxiproxy's API. It listens only on the front network. */
 export const adminPort = 8474;
 /** `RAFT_LISTEN_PEER` and `RAFT_LISTEN_CLIENT` of every node. */
 export const peerPort = 7001;
 export const clientPort = 8080;
 
-/** On Toxiproxy's address on a node's network: the way to the node with this index. */
+/** On a node's network, Toxiproxy forwards this port plus i to the node with index i. */
 const firstLinkPort = 7001;
-/** On Toxiproxy's address on the front, published on the lab's side: the ways to a node. */
+/**
+ * On the front network, Toxiproxy forwards each of these ports plus i to the node with index i. They are
+ * published.
+ */
 const firstPortTo: Readonly<Record<Entrance | 'peers', number>> = {
   clients: 9001,
   observer: 9501,
   peers: 8701,
 };
-/** There too: for a trial whether Toxiproxy reaches the lab's machine. */
-export const trialPort = 8601;
-/** There too: one port for each pair of nodes, at which captured messages come back from the lab's machine. */
+/** A port on the front network for probing whether Toxiproxy can reach the lab's machine. */
+export const probePort = 8601;
+/**
+ * The first of the front network's ports on which captured messages return from the lab's machine, one per
+ * pair of nodes.
+ */
 const firstReturnPort = 10_001;
 
-/** The published port that leads to a node; with `peers` to the port at which it hears other nodes. */
-export function portOf({ nodes }: LabNetworks, node: NodeId, entrance: Entrance | 'peers'): number {
-  return firstPortTo[entrance] + nodes.indexOf(node);
+/** Returns the published port that leads to a node's client port or, with `peers`, to its peer port. */
+export function portOf({ nodes }: LabNetworks, node: NodeId, via: Entrance | 'peers'): number {
+  return firstPortTo[via] + nodes.indexOf(node);
 }
 
 /** @param withReturnPorts whether messages are captured on a machine that reaches only published ports */
@@ -37,10 +43,10 @@ export function publishedPorts(networks: LabNetworks, withReturnPorts: boolean):
   const { nodes } = networks;
   const ofNodes = Object.values(firstPortTo).flatMap((first) => nodes.map((_, index) => first + index));
   const ofPairs = withReturnPorts ? pairsOf(networks).map((pair) => returnPortOf(networks, pair)) : [];
-  return [adminPort, trialPort, ...ofNodes, ...ofPairs];
+  return [adminPort, probePort, ...ofNodes, ...ofPairs];
 }
 
-/** Each node that runs, with each other node. */
+/** Returns a directed pair from each real node to every other node. */
 export function pairsOf({ nodes, ofNode }: LabNetworks): Flow[] {
   return [...ofNode.keys()].flatMap((from) => nodes.filter((to) => to !== from).map((to) => ({ from, to })));
 }
@@ -49,7 +55,7 @@ export function returnPortOf({ nodes }: LabNetworks, { from, to }: Flow): number
   return firstReturnPort + nodes.indexOf(from) * nodes.length + nodes.indexOf(to);
 }
 
-/** The address at which a node dials another: Toxiproxy's on its network. */
+/** Returns the address that `from` dials to reach `to`: a Toxiproxy port on the network of `from`. */
 function linkAt({ nodes, ofNode }: LabNetworks, from: NodeId, to: NodeId): string {
   return `${ofNode.get(from)?.subnet.proxy}:${firstLinkPort + nodes.indexOf(to)}`;
 }
@@ -59,8 +65,7 @@ function peerAddressOf(networks: LabNetworks, node: NodeId): string {
 }
 
 /**
- * The addresses at which one node dials each of them: Toxiproxy for its peers, and its own address for
- * itself.
+ * Returns a node's address for every node: a Toxiproxy port for each peer, and its own address for itself.
  */
 export function peersOf(networks: LabNetworks, node: NodeId): Map<NodeId, string> {
   const addressOf = (peer: NodeId): string =>
@@ -69,8 +74,8 @@ export function peersOf(networks: LabNetworks, node: NodeId): Map<NodeId, string
 }
 
 /**
- * The proxies that the nodes dial for their peers.
- * @param upstreamOf where each leads; to the peer by default
+ * Returns the proxies that the nodes dial to reach their peers.
+ * @param upstreamOf returns the address to which a proxy forwards; by default, that of the peer
  */
 export function peerProxies(
   networks: LabNetworks,
@@ -93,7 +98,7 @@ export function returnProxies(networks: LabNetworks): DirectedProxy[] {
   }));
 }
 
-/** The two entrances to the HTTP API of each node that runs. */
+/** Returns the `clients` and `observer` proxies to each real node's HTTP API. */
 export function clientProxies(networks: LabNetworks): DirectedProxy[] {
   return [...networks.ofNode].flatMap(([to, { subnet }]) =>
     (['clients', 'observer'] as const).map((from) => {
@@ -103,15 +108,15 @@ export function clientProxies(networks: LabNetworks): DirectedProxy[] {
   );
 }
 
-/** The lab's own ways to the port at which each node hears the others. */
-export function waysIn(networks: LabNetworks): DirectedProxy[] {
+/** Returns the proxies through which the lab reaches each real node's peer port. */
+export function peerPortProxies(networks: LabNetworks): DirectedProxy[] {
   return [...networks.ofNode.keys()].map((to) => {
     const listen = frontAddressOf(networks, to, 'peers');
     return { from: ':', to, listen, upstream: peerAddressOf(networks, to) };
   });
 }
 
-/** Toxiproxy's own address behind a published port. */
-function frontAddressOf(networks: LabNetworks, node: NodeId, entrance: Entrance | 'peers'): string {
-  return `${networks.front.subnet.proxy}:${portOf(networks, node, entrance)}`;
+/** Returns Toxiproxy's container address behind a published port. */
+function frontAddressOf(networks: LabNetworks, node: NodeId, via: Entrance | 'peers'): string {
+  return `${networks.front.subnet.proxy}:${portOf(networks, node, via)}`;
 }

@@ -1,19 +1,22 @@
 /**
- * Removes everything that a run left in the engine. The cluster calls it when it is disposed of. After the
- * lab was killed, the watchdog runs this file with the run's id as its argument.
+ * Removes everything that a run created in the engine. The cluster calls this when it is disposed of. If the
+ * lab is killed, the watchdog runs this file with the run ID as its argument.
  */
 import type Docker from 'dockerode';
 import { openEngine, runLabel, tolerate } from './engine.ts';
 import { unmountDisks } from './volume-disks.ts';
 
-/** A call that was under way when the lab died may still create something. So look until nothing is found. */
+/**
+ * Cleanup runs in rounds until it finds nothing, because a request that was in flight when the lab died may
+ * still create a resource.
+ */
 const roundsMax = 20;
 const roundMs = 250;
 
 /**
- * Removes the containers, networks and volumes that carry the run's label. Resolves when none is left, and
- * rejects when something could not be removed.
- * @param quietRounds how many looks in a row must find nothing
+ * Removes the containers, networks and volumes with the run's label. Rejects if something could not be
+ * removed.
+ * @param quietRounds how many consecutive rounds must find nothing
  */
 export async function removeLabelled(runId: string, quietRounds = 1): Promise<void> {
   const engine = openEngine();
@@ -24,7 +27,7 @@ export async function removeLabelled(runId: string, quietRounds = 1): Promise<vo
       quiet = (await removeOnce(engine, runId)) ? 0 : quiet + 1;
       problem = undefined;
     } catch (error) {
-      // A network is busy while a container leaves it; the next round meets it free.
+      // A network is busy while a container is detaching from it. The next round tries again.
       problem = error;
     }
     if (quiet >= quietRounds) return;
@@ -58,7 +61,7 @@ async function find(engine: Docker, runId: string) {
 
 async function removeOnce(engine: Docker, runId: string): Promise<boolean> {
   const { containers, networks, volumes } = await find(engine, runId);
-  // A volume that is still mounted cannot be removed, and that will be said.
+  // If unmounting fails, removing the volume fails too and reports the error.
   await unmountDisks(engine, volumes).catch(() => undefined);
   await Promise.all(
     containers.map(({ Id }) => tolerate(engine.getContainer(Id).remove({ force: true, v: true }), 404, 409)),

@@ -8,27 +8,27 @@ function take(count: number, taken: Parameters<typeof freeSubnets>[0], random = 
 }
 
 describe('freeSubnets', () => {
-  test('gives places to gateway, proxy and node', () => {
+  test('assigns addresses to the gateway, the proxy and the node', () => {
     expect(take(2, [])).toEqual([
       { cidr: '10.213.0.0/29', gateway: '10.213.0.1', proxy: '10.213.0.2', node: '10.213.0.3' },
       { cidr: '10.213.0.8/29', gateway: '10.213.0.9', proxy: '10.213.0.10', node: '10.213.0.11' },
     ]);
   });
 
-  test('begins where the draw says, and comes round to the beginning of the pool', () => {
+  test('starts at a random offset and wraps around to the start of the pool', () => {
     const cidrs = take(2, [], 0.999_99).map((subnet) => subnet.cidr);
     expect(cidrs).toEqual(['10.213.255.248/29', '10.213.0.0/29']);
   });
 
-  test('leaves out what is taken, though it be one address of a subnet', () => {
+  test('skips a subnet even if only one of its addresses is taken', () => {
     expect(take(1, [parseCidr('10.213.0.7/32')])[0]?.cidr).toBe('10.213.0.8/29');
   });
 
-  test('goes to the next pool when a route covers the whole of one', () => {
+  test('moves on to the next pool if a route covers the whole pool', () => {
     expect(take(1, [parseCidr('10.0.0.0/8')])[0]?.cidr).toBe('172.29.0.0/29');
   });
 
-  test('sees what the caller adds meanwhile', () => {
+  test('skips ranges that the caller adds during the iteration', () => {
     const taken = [parseCidr('10.213.0.0/29')];
     const subnets = freeSubnets(taken, () => 0);
     expect(subnets.next().value).toMatchObject({ cidr: '10.213.0.8/29' });
@@ -36,7 +36,7 @@ describe('freeSubnets', () => {
     expect(subnets.next().value).toMatchObject({ cidr: '10.213.0.32/29' });
   });
 
-  test('ends when everything is taken', () => {
+  test('yields nothing if all addresses are taken', () => {
     expect(take(1, [parseCidr('0.0.0.0/0')])).toEqual([]);
   });
 });

@@ -1,4 +1,7 @@
-/** Small IPv4 subnets for a run's networks, apart from the engine's other networks and the host's routes. */
+/**
+ * Finds small IPv4 subnets for a run's networks that overlap neither the engine's other networks nor the
+ * host's routes.
+ */
 
 /** First and last address, as unsigned 32-bit numbers. */
 export interface AddressRange {
@@ -6,7 +9,7 @@ export interface AddressRange {
   readonly last: number;
 }
 
-/** A /29: the gateway's place stays empty on a node's network, and two addresses are taken. */
+/** A /29 subnet and the addresses in it. On a node's network, the gateway address is unused. */
 export interface Subnet {
   readonly cidr: string;
   readonly gateway: string;
@@ -15,15 +18,15 @@ export interface Subnet {
 }
 
 /**
- * The pools, in the order of trying: private blocks that home and office networks seldom use, then the block
- * for benchmarks (RFC 2544). A virtual private network that routes all of 10/8 leaves the second.
+ * The address pools, in order of preference: private blocks that home and office networks rarely use, then
+ * the benchmarking block (RFC 2544). If a VPN routes all of 10/8, the second pool is still free.
  */
 const pools = ['10.213.0.0/16', '172.29.0.0/16', '192.168.213.0/24', '198.18.0.0/16'] as const;
 const subnetSize = 8;
 
 /**
- * The free subnets, pool by pool. In each pool it begins at a place drawn by `random` (in [0, 1)), so that
- * concurrent runs seldom ask for the same ones. A range of `taken` may be added meanwhile.
+ * Yields the free subnets, pool by pool. Each pool is searched from an offset chosen by `random` (in [0, 1)),
+ * so that concurrent runs rarely collide. The caller may add to `taken` during the iteration.
  */
 export function* freeSubnets(taken: readonly AddressRange[], random: () => number): Generator<Subnet> {
   for (const pool of pools) {
@@ -47,12 +50,12 @@ export function parseCidr(cidr: string): AddressRange {
   return { first, last: first + size - 1 };
 }
 
-/** The interface by which Linux reaches a range. */
+/** An address range and the interface through which Linux routes it. */
 export interface Route extends AddressRange {
   readonly interface: string;
 }
 
-/** The networks that Linux routes elsewhere than by the default route, from the text of `/proc/net/route`. */
+/** Parses the text of `/proc/net/route` and returns all routes except the default route. */
 export function parseRoutes(table: string): Route[] {
   const routes: Route[] = [];
   for (const line of table.split('\n').slice(1)) {
@@ -84,7 +87,7 @@ function formatAddress(address: number): string {
   return [24, 16, 8, 0].map((shift) => (address >>> shift) & 255).join('.');
 }
 
-/** The kernel prints addresses as the bytes lie in memory. */
+/** `/proc/net/route` prints addresses in the machine's byte order. */
 function littleEndian(hexadecimal: string): number {
   return Buffer.from(hexadecimal, 'hex').readUInt32LE();
 }

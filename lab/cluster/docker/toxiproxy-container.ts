@@ -27,7 +27,7 @@ export interface ToxiproxyOptions {
   readonly labels: Record<string, string>;
   readonly image: string;
   readonly networks: LabNetworks;
-  /** The ports to publish, the API's among them. */
+  /** The ports to publish, including the API's. */
   readonly ports: readonly number[];
   /** For Toxiproxy's output; it prints only errors. */
   readonly log: OutputSink;

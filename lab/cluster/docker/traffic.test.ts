@@ -27,7 +27,7 @@ function networksFor(...nodes: readonly string[]): Map<string, LabNetwork> {
   );
 }
 
-test('a node has sent what the interface on its subnet has received, whatever its name', () => {
+test('attributes to a node the bytes received by the interface on its subnet', () => {
   const traffic = receivedByNetwork(routes, counters, networksFor('n1', 'n2'));
   expect([...traffic]).toEqual([
     ['n1', 4242],
@@ -35,7 +35,7 @@ test('a node has sent what the interface on its subnet has received, whatever it
   ]);
 });
 
-test('a subnet without an interface has no count, rather than a count of nothing', () => {
+test('omits a node whose subnet has no interface, instead of reporting 0', () => {
   const traffic = receivedByNetwork(routes, counters, networksFor('n1', 'n2', 'n3'));
   expect(traffic.has('n3')).toBe(false);
 });

@@ -1,7 +1,6 @@
 /**
- * Counts the bytes that nodes have sent at Toxiproxy's interface on each node's network, since a restart of
- * the node does not reset that. The engine's own statistics take a second a call, and begin anew with each
- * incarnation.
+ * Counts the bytes that each node has sent, at Toxiproxy's interface on the node's network. These counters
+ * survive a restart of the node. The engine's statistics do not, and take a second per call.
  */
 import { readFile } from 'node:fs/promises';
 import type Docker from 'dockerode';
@@ -10,8 +9,8 @@ import type { LabNetwork } from './networks.ts';
 import { parseCidr, parseRoutes } from './subnets.ts';
 
 /**
- * The bytes that each node has sent on its network since Toxiproxy started, answers to clients included.
- * Empty if this machine does not show the engine's processes, as with an engine elsewhere.
+ * Returns the bytes that each node has sent since Toxiproxy started, including responses to clients. Empty if
+ * the engine's processes are not visible in `/proc`, as with a remote engine.
  */
 export async function readTraffic(
   toxiproxy: Docker.Container,
@@ -29,7 +28,7 @@ export async function readTraffic(
   }
 }
 
-/** Joins two tables of the kernel: the subnet of each interface, and the bytes that it has received. */
+/** Joins two kernel tables: the subnet of each interface, and the bytes that the interface has received. */
 export function receivedByNetwork(
   routes: string,
   counters: string,

@@ -1,16 +1,16 @@
-/** Disks that can lose their power, mounted over the directories of the nodes' volumes. */
+/** Mounts disks that support power cuts over the directories of the nodes' volumes. */
 import { dirname, join } from 'node:path';
 import type Docker from 'dockerode';
 import { messageOf } from '../../support/lab-error.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import { insertDisks, LoopDisk, noDisks, type NodeDisks } from '../loop-disk.ts';
+import { mountDisks, LoopDisk, noDisks, type NodeDisks } from '../loop-disk.ts';
 import { openEngineShell } from './engine-shell.ts';
 import { makeDirectoryScript } from './node-volume.ts';
 
 /** Volumes with this label have to be unmounted before they can be removed. */
 const diskLabel = 'raft-lab.disk';
 
-/** @param volumes of the nodes, by name; they are created here. */
+/** @param volumes the name of each node's volume, which this function creates */
 export async function volumeDisks(
   engine: Docker,
   labels: Record<string, string>,
@@ -26,8 +26,8 @@ export async function volumeDisks(
     const [[, first] = ['', '']] = created;
     const shell = await openEngineShell(engine, labels, first);
     await Promise.all(created.map(([, directory]) => shell(makeDirectoryScript, directory)));
-    // The image lies beside the volume's directory, and the engine removes it with the volume.
-    return await insertDisks(
+    // The image file is next to the volume's directory, so the engine removes it with the volume.
+    return await mountDisks(
       new Map(
         created.map(([node, directory]) => [
           node,
@@ -36,11 +36,14 @@ export async function volumeDisks(
       ),
     );
   } catch (error) {
-    return noDisks(`the engine does not let the lab mount the disks for it (${messageOf(error)})`);
+    return noDisks(`the engine does not let the lab mount loop disks (${messageOf(error)})`);
   }
 }
 
-/** Unmounts the disks over these volumes. Nodes that still run keep their disks until they end. */
+/**
+ * Unmounts the disks over these volumes. The unmount is lazy, so a running node keeps its disk until it
+ * exits.
+ */
 export async function unmountDisks(
   engine: Docker,
   volumes: readonly Docker.VolumeInspectInfo[],

@@ -8,38 +8,40 @@ const listed = (sizes: Sizes) =>
 const older = (sizes: Sizes) => ({ LayersSize: 7, Volumes: listed(sizes) });
 const newer = (sizes: Sizes) => ({ VolumeUsage: { TotalVolumes: 2, Items: listed(sizes) } });
 
-/** An engine that refuses to add up while it is at it already, as some do. */
+/**
+ * Returns an engine that rejects the first `refusals` requests, as some do while they are already measuring.
+ */
 async function engineWith(usage: object, refusals = 0) {
   let refused = 0;
   const mock = await mockEngine(() => (refused++ < refusals ? undefined : usage));
   return { mock, volumes: new VolumeSizes(mock.engine) };
 }
 
-test('all who ask at the same time share one look', async () => {
+test('concurrent callers share one request', async () => {
   const { mock, volumes } = await engineWith(older({ a: 10, b: 3 }));
   await using _ = mock;
   expect(await Promise.all([volumes.sumOf(['a']), volumes.sumOf(['a', 'b']), volumes.sumOf([])])).toEqual([
     10, 13, 0,
   ]);
-  expect(mock.asked).toHaveLength(1);
+  expect(mock.requests).toHaveLength(1);
   await volumes.sumOf(['a']);
-  expect(mock.asked).toHaveLength(2);
+  expect(mock.requests).toHaveLength(2);
 });
 
-test('newer engines tell the sizes in another place, and only when asked for them', async () => {
+test('reads the format of newer engines, which list sizes only in verbose mode', async () => {
   const { mock, volumes } = await engineWith(newer({ a: 10, b: 3 }));
   await using _ = mock;
   expect(await volumes.sumOf(['a', 'b'])).toBe(13);
-  expect(mock.asked).toEqual(['/system/df?type=volume&verbose=true']);
+  expect(mock.requests).toEqual(['/system/df?type=volume&verbose=true']);
 });
 
-test('an engine that is busy is asked again', async () => {
+test('retries if the engine is busy', async () => {
   const { mock, volumes } = await engineWith(older({ a: 10 }), 2);
   await using _ = mock;
   expect(await volumes.sumOf(['a'])).toBe(10);
 });
 
-test('a size that the engine does not know is unknown, and not nothing', async () => {
+test('returns undefined, not 0, if the engine does not know a size', async () => {
   const { mock, volumes } = await engineWith(older({ a: 10, b: -1 }));
   await using _ = mock;
   expect(await volumes.sumOf(['a', 'b'])).toBeUndefined();
@@ -48,11 +50,11 @@ test('a size that the engine does not know is unknown, and not nothing', async (
 
 test.each([
   ['that lists volumes', older({}), true],
-  ['that lists them in the newer way', { VolumeUsage: {} }, true],
-  ['that answers in a way which the lab does not know', { Storage: { Volumes: [] } }, false],
-  ['that never adds up', undefined, false],
-])('an engine %s', async (_name, usage, tells) => {
+  ['that lists them in the newer format', { VolumeUsage: {} }, true],
+  ['that uses an unknown format', { Storage: { Volumes: [] } }, false],
+  ['that always fails', undefined, false],
+])('detects whether sizes are available from an engine %s', async (_name, usage, isAvailable) => {
   const { mock, volumes } = await engineWith(usage ?? {}, usage === undefined ? Infinity : 0);
   await using _ = mock;
-  expect(await volumes.areTold()).toBe(tells);
+  expect(await volumes.areAvailable()).toBe(isAvailable);
 });

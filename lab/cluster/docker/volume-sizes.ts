@@ -1,65 +1,71 @@
-/** The sizes of volumes, as the engine adds them up: the one way that works with every engine. */
+/** Reads volume sizes from the engine's API, which is the only method that works with every engine. */
 import type Docker from 'dockerode';
 import * as z from 'zod';
 import { retry } from '../../support/retry.ts';
 import { dial } from './engine.ts';
 
-/** Some engines refuse to add up for two callers at a time. The other caller is soon done. */
+/** Some engines reject a request for sizes while another is in progress, so it is retried briefly. */
 const triesMax = 20;
 const busyMs = 50;
-/** An engine's answer for the size of a volume that it cannot read. */
+/** The size that the engine reports for a volume that it cannot read. */
 const unknown = -1;
 
 const volumesSchema = z
   .array(z.object({ Name: z.string(), UsageData: z.object({ Size: z.number() }).nullish() }))
   .nullish();
 /**
- * From version 1.52 of the engine's API on, `VolumeUsage` has the sizes, and its `Items` only in the answer to
- * a `verbose` question. Older versions have `Volumes` (api/docs/CHANGELOG.md of moby/moby).
+ * Since API version 1.52, the sizes are in `VolumeUsage.Items`, and only for a `verbose` request. Older
+ * versions have `Volumes` (api/docs/CHANGELOG.md of moby/moby).
  */
 const usageSchema = z
   .object({ VolumeUsage: z.object({ Items: volumesSchema }).nullish(), Volumes: volumesSchema })
-  .refine((usage) => usage.VolumeUsage != null || usage.Volumes !== undefined, 'it tells of no volumes');
+  .refine(
+    (usage) => usage.VolumeUsage != null || usage.Volumes !== undefined,
+    'the response lists no volumes',
+  );
 
 export class VolumeSizes {
   readonly #engine: Docker;
-  #look: Promise<ReadonlyMap<string, number> | undefined> | undefined;
+  #pending: Promise<ReadonlyMap<string, number> | undefined> | undefined;
 
   constructor(engine: Docker) {
     this.#engine = engine;
   }
 
   /**
-   * The lengths of all files in these volumes together; undefined if the engine does not tell them.
-   * Concurrent callers share one look.
+   * Returns the total size of the files in these volumes, or undefined if the engine does not report it.
+   * Concurrent callers share one request.
    */
   async sumOf(volumes: readonly string[]): Promise<number | undefined> {
-    this.#look ??= this.#ask().finally(() => (this.#look = undefined));
-    const sizesByVolume = await this.#look;
+    this.#pending ??= this.#fetchSizes().finally(() => (this.#pending = undefined));
+    const sizesByVolume = await this.#pending;
     const sizes = volumes.map((volume) => sizesByVolume?.get(volume) ?? unknown);
     return sizes.includes(unknown) ? undefined : sizes.reduce((sum, size) => sum + size, 0);
   }
 
-  /** Whether the engine tells sizes. Without them a node's disk has no limit. */
-  async areTold(): Promise<boolean> {
-    return (await this.#ask()) !== undefined;
+  /** Whether the engine reports volume sizes. Without them, a node's disk usage cannot be limited. */
+  async areAvailable(): Promise<boolean> {
+    return (await this.#fetchSizes()) !== undefined;
   }
 
-  #ask(): Promise<ReadonlyMap<string, number> | undefined> {
+  #fetchSizes(): Promise<ReadonlyMap<string, number> | undefined> {
     const mayRepeat = (_error: unknown, tries: number): boolean => tries < triesMax;
-    return retry(() => askSizes(this.#engine), mayRepeat, busyMs).catch(() => undefined);
+    return retry(() => requestSizes(this.#engine), mayRepeat, busyMs).catch(() => undefined);
   }
 }
 
-/** `df` of the engine's client takes no parameters. Older engines ignore these, and tell of everything. */
-async function askSizes(engine: Docker): Promise<Map<string, number>> {
-  const answer = await dial(engine, {
+/**
+ * Sends a raw request, because dockerode's `df` accepts no parameters. Older engines ignore them and report
+ * everything.
+ */
+async function requestSizes(engine: Docker): Promise<Map<string, number>> {
+  const response = await dial(engine, {
     path: '/system/df?',
     method: 'GET',
     options: { type: 'volume', verbose: 'true' },
     statusCodes: { 200: true, 500: 'server error' },
   });
-  const usage = usageSchema.parse(answer);
+  const usage = usageSchema.parse(response);
   const volumes = usage.VolumeUsage?.Items ?? usage.Volumes ?? [];
   return new Map(volumes.map(({ Name, UsageData }) => [Name, UsageData?.Size ?? unknown]));
 }

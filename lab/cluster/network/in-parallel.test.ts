@@ -3,7 +3,7 @@ import { inParallel } from './in-parallel.ts';
 
 const turn = () => new Promise((resolve) => setImmediate(resolve));
 
-test('runs so many at a time, and gives the results in order', async () => {
+test('limits the concurrency and returns the results in order', async () => {
   let running = 0;
   let most = 0;
   const tasks = Array.from({ length: 10 }, (_, index) => async () => {
@@ -17,7 +17,7 @@ test('runs so many at a time, and gives the results in order', async () => {
   expect(most).toBe(3);
 });
 
-test('begins nothing after a failure, and waits for what is under way', async () => {
+test('starts no task after a failure, and waits for the running ones', async () => {
   const begun: number[] = [];
   const ended: number[] = [];
   const tasks = Array.from({ length: 10 }, (_, index) => async () => {

@@ -1,6 +1,6 @@
 /**
- * Runs `tasks`, at most `limit` at a time, and resolves with their results in order. After a failure no
- * further one begins; rejects with its error once those under way are done.
+ * Runs `tasks`, at most `limit` at a time, and resolves with their results in order. After a failure it
+ * starts no further task, waits for the running ones, and rejects with the first error.
  */
 export async function inParallel<Result>(
   limit: number,

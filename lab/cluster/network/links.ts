@@ -3,7 +3,7 @@ import type { LinkRule } from '../../formats/history/history.ts';
 
 export type { LinkRule };
 
-/** One end of a link: a node by its name, or `clients`, the lab's clients taken together. */
+/** One end of a link: a node's name, or `clients` for all the lab's clients. */
 export type LinkEnd = string;
 
 /** The bytes that travel from `from` to `to`, whichever side dialled the connection. */
@@ -13,32 +13,35 @@ export interface Flow {
 }
 
 /**
- * The three kinds of a cut. `close` ends connections. `black-hole` loses the bytes sent while it lasts.
- * `hold` keeps them back and delivers them, late and in order, when it is lifted: the only way for a stale
- * RPC to arrive over TCP.
+ * The three ways to cut a link. `close` closes connections. `black-hole` drops all bytes while the cut lasts.
+ * `hold` buffers the bytes and delivers them in order when the cut is lifted, which is the only way for a
+ * stale RPC to arrive over TCP.
  */
 export type CutKind = 'close' | 'black-hole' | 'hold';
 
 export type LinkEffect = LinkRule['effect'];
-/** Strikes one message, of all that pass on the flows of its imposition. */
+/** A fault that targets a single message on any of the fault's flows. */
 export type MessageEffect = Extract<LinkEffect, { kind: 'message' }>;
 
 /**
- * The links of a cluster. Rules under different names add up; lifting one name leaves the others in force.
+ * Injects faults into the links of a cluster. Faults with different names add up, and lifting one leaves the
+ * others active.
  */
 export interface Links {
-  /** Puts `rules` in force under `name`; resolves when all of them are. */
+  /** Injects `rules` as the fault `name`. Resolves when all of them are active. */
   impose(name: string, rules: readonly LinkRule[]): Promise<void>;
   /**
-   * Moves the fault `name` to other flows: first it strikes the new ones, then it leaves the others. Flows
-   * that are in both are left alone.
+   * Moves the fault `name` to other flows. It is added to the new flows before it is removed from the old
+   * ones. Flows in both sets are not touched.
    */
   move(name: string, rules: readonly LinkRule[]): Promise<void>;
-  /** Lifts the rules of `name`; resolves when none of them is in force. Unknown names are an error. */
+  /**
+   * Lifts the fault `name`, and resolves when none of its rules is active. Rejects if the name is unknown.
+   */
   lift(name: string): Promise<void>;
   /**
-   * Whether the message came that is to be struck under `name`. Links that cannot tell messages apart lack this, and refuse
-   * to have any struck.
+   * Whether the message fault `name` has hit its target message. Links that cannot parse messages omit this
+   * method and reject message faults.
    */
   hasMet?(name: string): Promise<boolean>;
   reset(): Promise<void>;

@@ -2,22 +2,22 @@ import type { Toxiproxy } from 'toxiproxy-node-client';
 import { LabError } from '../../support/lab-error.ts';
 import type { LinkRule } from './links.ts';
 
-/** Has the proxy that listens between the nodes strike single messages. */
+/** Injects faults on single messages through the API of the capture proxy. */
 export class MessageFaults {
   readonly #proxy: Toxiproxy | undefined;
-  readonly #inForce = new Set<string>();
+  readonly #active = new Set<string>();
 
-  /** @param proxy undefined if none reads the messages */
+  /** @param proxy the capture proxy, or undefined if messages are not captured */
   constructor(proxy: Toxiproxy | undefined) {
     this.#proxy = proxy;
   }
 
-  /** Does nothing without a rule on messages. */
+  /** Does nothing unless one of the rules is a message fault. */
   async impose(name: string, rules: readonly LinkRule[]): Promise<void> {
     const effect = rules.map((rule) => rule.effect).find(({ kind }) => kind === 'message');
     if (effect === undefined) return;
     const { host, api } = this.#listening();
-    this.#inForce.add(name);
+    this.#active.add(name);
     await api.post(`${host}/message-faults`, { name, flows: rules.map(({ flow }) => flow), effect });
   }
 
@@ -30,7 +30,7 @@ export class MessageFaults {
   }
 
   async lift(name: string): Promise<void> {
-    if (!this.#inForce.delete(name)) return;
+    if (!this.#active.delete(name)) return;
     const { host, api } = this.#listening();
     await api.delete(`${host}/message-faults/${encodeURIComponent(name)}`);
   }
@@ -39,7 +39,7 @@ export class MessageFaults {
     if (this.#proxy !== undefined) return this.#proxy;
     throw new LabError(
       'environment',
-      'The links of this cluster do not tell messages apart, so the fault "message" cannot be had; use --cluster process.',
+      'This cluster does not capture messages, so it cannot inject the fault "message". Use --cluster process.',
     );
   }
 }

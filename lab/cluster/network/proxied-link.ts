@@ -4,43 +4,45 @@ import { retry } from '../../support/retry.ts';
 import { ProxyCallError } from './toxiproxy-client.ts';
 import type { ToxicBody } from './toxics-of.ts';
 
-/** A toxic with its name and place on one proxy. */
+/** A toxic with its name and its stream on one proxy. */
 export interface NamedToxic extends ToxicBody {
   readonly name: string;
   readonly stream: 'upstream' | 'downstream';
 }
 
-/** Called after the proxy has begun to drop all bytes, and before it stops: it never claims a drop that did not occur. */
+/**
+ * Called after the proxy starts dropping all bytes and before it stops, so a delivered message is never
+ * reported as dropped.
+ */
 export type DropListener = (isDropped: boolean) => Promise<unknown>;
 
-/** By type, attributes that let everything through. Other toxics never hold bytes back. */
+/** For each toxic type that can buffer bytes, the attributes that let everything through. */
 const relaxed: Partial<Record<ToxicBody['type'], ToxicBody['attributes']>> = {
   latency: { latency: 0, jitter: 0 },
   bandwidth: { rate: 1_000_000 },
   slicer: { average_size: 65_536, size_variation: 0, delay: 0 },
 };
-/** The bytes that a relaxed toxic held back leave within this time. */
+/** The time that a relaxed toxic needs to release its buffered bytes. */
 const relaxMs = 40;
 
 /**
- * One directed link: a proxy on the server, its wanted state, and the calls that bring it about, one at a
- * time.
+ * One directed link: a proxy on the server and its desired state. API calls for it run one at a time.
  *
- * Toxiproxy holds the proxy's lock while it removes a toxic and pushes the held bytes on. If the receiving
- * node has given up the connection, as nodes do during a long `hold`, it does not take those bytes, and the
- * proxy answers no call for many seconds, or ever. So a toxic that holds bytes is first relaxed, which
- * releases them without the lock. A proxy that is stuck all the same is made anew in its wanted state.
+ * When Toxiproxy removes a toxic, it flushes the toxic's buffered bytes while holding the proxy's lock. If
+ * the receiving node has abandoned the connection, as nodes do during a long `hold`, the flush blocks, and so
+ * does every API call on the proxy, possibly forever. So a buffering toxic is first relaxed, which releases
+ * the bytes without the lock. If the proxy still gets stuck, it is recreated in its desired state.
  */
 export class ProxiedLink {
   readonly #proxy: Proxy;
-  /** In force, or to be: in the order in which they were added. */
+  /** The desired toxics, in the order in which they were added. */
   readonly #toxics = new Map<string, NamedToxic>();
   readonly #onDrop: DropListener | undefined;
   #isDropping = false;
   #enabled = false;
   #turn: Promise<void> = Promise.resolve();
 
-  /** @param proxy as the server made it, disabled and without toxics */
+  /** @param proxy a newly created proxy, disabled and without toxics */
   constructor(proxy: Proxy, onDrop?: DropListener) {
     this.#onDrop = onDrop;
     this.#proxy = proxy;
@@ -48,9 +50,9 @@ export class ProxiedLink {
 
   async add(toxics: readonly NamedToxic[]): Promise<void> {
     await this.#inTurn(async () => {
-      // Noted before the calls, so that the toxics of a failed call can still be removed.
+      // Record the toxics before the calls, so that they can still be removed if a call fails.
       for (const toxic of toxics) this.#toxics.set(toxic.name, toxic);
-      await this.#orAnew(() => this.#addToxics(toxics));
+      await this.#orRecreate(() => this.#addToxics(toxics));
       await this.#reportDrops();
     });
   }
@@ -62,16 +64,16 @@ export class ProxiedLink {
       const isOvertaken = hasLater(inOrder, new Set(names));
       for (const { name } of leaving) this.#toxics.delete(name);
       await this.#reportDrops();
-      if (resetsBehind(inOrder)) return this.#makeAnew();
-      await this.#orAnew(async () => {
+      if (resetsBehind(inOrder)) return this.#recreate();
+      await this.#orRecreate(async () => {
         const holding = leaving.filter(({ type }) => type in relaxed);
         const { api } = this.#proxy;
         const path = `${this.#proxy.getPath()}/toxics`;
         for (const { name, type } of holding)
           await unlessGone(api.post(`${path}/${name}`, { attributes: relaxed[type], toxicity: 1 }));
         if (holding.length > 0) await sleep(relaxMs);
-        if (isOvertaken) await this.#makeAnew();
-        // The last that was added goes first.
+        if (isOvertaken) await this.#recreate();
+        // Remove the toxics in reverse order of addition.
         else for (const { name } of leaving.toReversed()) await unlessGone(api.delete(`${path}/${name}`));
       });
     });
@@ -81,14 +83,11 @@ export class ProxiedLink {
     await this.#inTurn(async () => {
       this.#enabled = enabled;
       const { listen, upstream } = this.#proxy;
-      await patiently(() => this.#proxy.update({ listen, upstream, enabled }));
+      await retryOnTimeout(() => this.#proxy.update({ listen, upstream, enabled }));
     });
   }
 
-  /**
-   * Calls on one proxy are made one after the other, so that a proxy made anew has the state that all of them
-   * want.
-   */
+  /** Serializes the tasks on this proxy, so that a recreated proxy reflects all earlier changes. */
   async #inTurn(task: () => Promise<void>): Promise<void> {
     const mine = this.#turn.then(task);
     this.#turn = mine.catch(() => undefined);
@@ -101,19 +100,19 @@ export class ProxiedLink {
     this.#isDropping = isDropping;
   }
 
-  async #orAnew(calls: () => Promise<void>): Promise<void> {
+  async #orRecreate(calls: () => Promise<void>): Promise<void> {
     try {
       await calls();
     } catch (error) {
       if (!isTimeout(error)) throw error;
-      await this.#makeAnew();
+      await this.#recreate();
     }
   }
 
-  /** This ends its connections, also stuck ones. */
-  async #makeAnew(): Promise<void> {
+  /** Deletes and recreates the proxy. This closes its connections, including stuck ones. */
+  async #recreate(): Promise<void> {
     const { name, listen, upstream } = this.#proxy;
-    await patiently(() => unlessGone(this.#proxy.remove()));
+    await retryOnTimeout(() => unlessGone(this.#proxy.remove()));
     await this.#proxy.toxiproxy.createProxy({ name, listen, upstream, enabled: false });
     // Enabled last, so that no byte crosses a partition while its toxics are missing.
     await this.#addToxics(this.#toxics.values());
@@ -130,7 +129,7 @@ function dropsAll([first]: Iterable<NamedToxic>): boolean {
   return first?.type === 'timeout' || (first?.type === 'reset_peer' && first.stream === 'upstream');
 }
 
-/** A toxic that is gone, or was never added, needs no removal. */
+/** Ignores a 404: a toxic or proxy that does not exist need not be removed. */
 async function unlessGone(call: Promise<unknown>): Promise<void> {
   try {
     await call;
@@ -139,18 +138,22 @@ async function unlessGone(call: Promise<unknown>): Promise<void> {
   }
 }
 
-/** Toxiproxy stops a proxy only when its dial to a dead node has failed, which takes three seconds. */
+/**
+ * Calls that time out are retried, because Toxiproxy stops a proxy only after its dial to a dead node has
+ * failed, which takes three seconds.
+ */
 const attemptsMax = 4;
 
-function patiently(call: () => Promise<unknown>): Promise<unknown> {
+function retryOnTimeout(call: () => Promise<unknown>): Promise<unknown> {
   return retry(call, (error, attempts) => isTimeout(error) && attempts < attemptsMax);
 }
 
 const isTimeout = (error: unknown): boolean => error instanceof ProxyCallError && error.timedOut;
 
 /**
- * Whether connections are reset behind another toxic of the same stream. While one ends, that toxic waits for
- * a reader that is gone; a call that asks it to let go would wait with it.
+ * Whether a `reset_peer` toxic comes after another toxic on the same stream. While a connection is being
+ * reset, the earlier toxic blocks on a reader that is gone, and so would an API call that updates or removes
+ * that toxic.
  */
 function resetsBehind(inOrder: readonly NamedToxic[]): boolean {
   return inOrder.some(
@@ -160,10 +163,10 @@ function resetsBehind(inOrder: readonly NamedToxic[]): boolean {
 }
 
 /**
- * Whether a toxic that stays was added after one that leaves, on the same stream. Toxiproxy 2.12 leaves the
- * stub of a removed toxic in the chain of a connection whose beginning has closed. If a later toxic still
- * holds bytes, the connection keeps wrong positions, and the next toxic that is added to it ends the server
- * (index out of range in `AddToxic`).
+ * Whether a remaining toxic was added after a removed one on the same stream. Toxiproxy 2.12 leaves the stub
+ * of a removed toxic in the chain of a connection whose source has closed. If a later toxic still buffers
+ * bytes, the chain's indexes are wrong, and adding the next toxic crashes the server (index out of range in
+ * `AddToxic`).
  */
 function hasLater(inOrder: readonly NamedToxic[], leaving: ReadonlySet<string>): boolean {
   return inOrder.some(

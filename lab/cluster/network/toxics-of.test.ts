@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import type { LinkEffect } from './links.ts';
 import { toxicsOf } from './toxics-of.ts';
 
-/** `from~to stream type attributes`, a line for each toxic, in the order of adding. */
+/** Returns one line `from~to stream type attributes` per toxic, in the order of addition. */
 function lines(from: string, to: string, effect: LinkEffect): string[] {
   return toxicsOf({ flow: { from, to }, effect }).flatMap((placement) =>
     placement.toxics.map(
@@ -12,7 +12,7 @@ function lines(from: string, to: string, effect: LinkEffect): string[] {
   );
 }
 
-describe('a rule between two nodes is two toxics', () => {
+describe('a rule between two nodes puts toxics on both proxies', () => {
   test.each<[LinkEffect, string[]]>([
     [{ kind: 'close' }, ['i~j upstream reset_peer 0', 'j~i downstream timeout 0']],
     [{ kind: 'black-hole' }, ['i~j upstream timeout 0', 'j~i downstream timeout 0']],
@@ -44,7 +44,7 @@ describe('a rule between two nodes is two toxics', () => {
   });
 });
 
-describe('a rule between clients and a node is one, for clients are never dialled', () => {
+describe('a rule between clients and a node uses one proxy, because nodes never dial clients', () => {
   test.each<[LinkEffect, string]>([
     [{ kind: 'close' }, 'reset_peer 0'],
     [{ kind: 'black-hole' }, 'timeout 0'],

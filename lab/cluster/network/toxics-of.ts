@@ -1,7 +1,10 @@
-/** How rules on flows become toxics on directed proxies. Pure. */
+/** Pure functions that translate link rules into toxics on directed proxies. */
 import type { Flow, LinkEffect, LinkRule } from './links.ts';
 
-/** A proxy through which `from` dials the node `to`. `from` is a node, `clients`, or a side without rules. */
+/**
+ * A proxy through which `from` dials the node `to`. `from` is a node, `clients`, or a fault-free source such
+ * as `observer`.
+ */
 export interface DirectedProxy extends Flow {
   readonly listen: string;
   readonly upstream: string;
@@ -18,26 +21,26 @@ export function takesToxics({ hop }: DirectedProxy, stream: ToxicPlacement['stre
   return hop === undefined || hop === (stream === 'upstream' ? 'after-capture' : 'before-capture');
 }
 
-/** One toxic, without its name and place. */
+/** A toxic without its name and stream. */
 export interface ToxicBody {
   readonly type: 'latency' | 'bandwidth' | 'timeout' | 'reset_peer' | 'slicer';
   readonly attributes: Readonly<Record<string, number>>;
 }
 
-/** The toxics for one stream of one proxy, in the order of adding. */
+/** The toxics for one stream of one proxy, in the order of addition. */
 export interface ToxicPlacement extends Flow {
   readonly stream: 'upstream' | 'downstream';
   readonly toxics: readonly ToxicBody[];
 }
 
-/** The effects of toxics. Single messages are struck by the proxy that reads them. */
+/** The effects that toxics implement. Faults on single messages are injected by the capture proxy. */
 type ToxicEffect = Exclude<LinkEffect, { readonly kind: 'message' }>;
 
-/** The latency of a `hold`: longer than any cut (11 days), yet a time that every timer can wait. */
+/** The latency that implements `hold`: 11 days is longer than any cut, but still fits in every timer. */
 const holdMs = 1_000_000_000;
 /**
- * A delayed reset has a latency before it instead of a `timeout` of its own. Toxiproxy cannot break that off:
- * it would answer no removal and accept no connection until the time is over.
+ * An immediate reset. A delayed reset uses a latency toxic in front of it instead of the `timeout` attribute,
+ * which Toxiproxy cannot interrupt: removals and new connections would block until it expired.
  */
 const reset: ToxicBody = { type: 'reset_peer', attributes: { timeout: 0 } };
 const blackHole: ToxicBody = { type: 'timeout', attributes: { timeout: 0 } };
@@ -47,20 +50,22 @@ function latency(latencyMs: number, jitterMs = 0): ToxicBody {
 }
 
 /**
- * The bytes of a flow travel upstream on connections that its beginning dialled, and downstream on those that
- * its end dialled. So a rule is two toxics, one on each of the two proxies between the ends. Clients are
- * never dialled: there it is one.
+ * Returns the toxics for a rule. A flow's bytes travel upstream on connections that `from` dialled, and
+ * downstream on connections that `to` dialled. So a rule needs toxics on both proxies between two nodes.
+ * Nodes never dial clients, so a client flow has only one proxy.
  */
 export function toxicsOf({ flow, effect }: LinkRule): ToxicPlacement[] {
   if (effect.kind === 'message') return [];
   const { from, to } = flow;
   const toxics = toxicsFor(effect);
-  // A one-way `close` between nodes must not end the connections that the flow's end dialled, or it would cut
-  // the end's own requests as well. It loses the answers instead.
-  const onAnswers = effect.kind === 'close' && to !== 'clients' ? [blackHole] : toxics;
+  // A one-way `close` must not close the connections that `to` dialled, because that would also cut the
+  // requests of `to`. It drops the responses on them instead.
+  const responseToxics = effect.kind === 'close' && to !== 'clients' ? [blackHole] : toxics;
   return [
     ...(to === 'clients' ? [] : [{ from, to, stream: 'upstream', toxics } as const]),
-    ...(from === 'clients' ? [] : [{ from: to, to: from, stream: 'downstream', toxics: onAnswers } as const]),
+    ...(from === 'clients'
+      ? []
+      : [{ from: to, to: from, stream: 'downstream', toxics: responseToxics } as const]),
   ];
 }
 

@@ -1,13 +1,15 @@
 /**
- * toxiproxy-node-client with three additions: a limit for every call, without which a stuck proxy would stop
- * a run for good, the server's own words in errors, and the status as a number.
+ * toxiproxy-node-client with three additions: a timeout on every call, so that a stuck proxy cannot hang a
+ * run; the server's error text in errors; and the HTTP status as a number.
  */
 import { Toxiproxy } from 'toxiproxy-node-client';
 import type { HttpClient, HttpResponse } from 'toxiproxy-node-client/dist/HttpClient.js';
 import { Agent, fetch, type Response } from 'undici';
 import { LabError } from '../../support/lab-error.ts';
 
-/** How long one call to the proxy's API may take: it takes milliseconds, and seconds on a busy machine. */
+/**
+ * The timeout for one API call. A call normally takes milliseconds, but can take seconds on a busy machine.
+ */
 const callTimeoutMs = 10_000;
 
 /** The global `fetch` may use the machine's HTTP proxy (`NODE_USE_ENV_PROXY`), which cannot reach our loopback. */
@@ -16,9 +18,9 @@ const dispatcher = new Agent();
 type CallFailure = ErrorOptions & { readonly status?: number; readonly timedOut?: boolean };
 
 export class ProxyCallError extends LabError {
-  /** The HTTP status of the refusal; undefined without an answer. */
+  /** The HTTP status of the error response. Undefined if there was no response. */
   readonly status: number | undefined;
-  /** No answer came in time, so the call may yet take effect. */
+  /** Whether the call timed out. If so, it may still take effect. */
   readonly timedOut: boolean;
 
   constructor(message: string, { status, timedOut = false, ...options }: CallFailure) {
@@ -29,8 +31,8 @@ export class ProxyCallError extends LabError {
 }
 
 /**
- * @param baseUrl of the API, such as `http://127.0.0.1:8474`.
- * @param timeoutMs for each call
+ * @param baseUrl the URL of the API, such as `http://127.0.0.1:8474`
+ * @param timeoutMs the timeout for each call
  */
 export function connectToxiproxy(baseUrl: string, timeoutMs = callTimeoutMs): Toxiproxy {
   const toxiproxy = new Toxiproxy(baseUrl);
@@ -47,15 +49,15 @@ export function connectToxiproxy(baseUrl: string, timeoutMs = callTimeoutMs): To
 
 function parse<Data>(url: string, text: string): HttpResponse<Data> {
   try {
-    // The client trusts its own types for answers; so do we.
+    // The response is not validated, just as in toxiproxy-node-client.
     return { data: (text === '' ? undefined : JSON.parse(text)) as Data };
   } catch (cause) {
-    throw new ProxyCallError(`${url} answered something that is not JSON: ${text.slice(0, 200)}`, { cause });
+    throw new ProxyCallError(`${url} returned invalid JSON: ${text.slice(0, 200)}`, { cause });
   }
 }
 
 async function call(timeoutMs: number, method: string, url: string, body?: unknown): Promise<string> {
-  const label = `${method} ${url} on the links' proxy`;
+  const label = `${method} ${url} on the network proxy`;
   const signal = AbortSignal.timeout(timeoutMs);
   const json = { body: JSON.stringify(body), headers: { 'content-type': 'application/json' } };
   let response: Response;
@@ -65,7 +67,7 @@ async function call(timeoutMs: number, method: string, url: string, body?: unkno
     text = await response.text();
   } catch (cause) {
     const timedOut = signal.aborted;
-    const reason = timedOut ? `no answer within ${timeoutMs} ms` : describe(cause);
+    const reason = timedOut ? `no response within ${timeoutMs} ms` : describe(cause);
     throw new ProxyCallError(`${label} failed: ${reason}`, { cause, timedOut });
   }
   if (response.ok) return text;
@@ -73,7 +75,7 @@ async function call(timeoutMs: number, method: string, url: string, body?: unkno
   throw new ProxyCallError(`${label} was refused with ${status}: ${text.trim().slice(0, 500)}`, { status });
 }
 
-/** The message of `fetch` ("fetch failed") hides the reason; the cause has it. */
+/** Prefers the message of the error's cause, because `fetch` itself only reports "fetch failed". */
 function describe(error: unknown): string {
   const { message, cause } = error as Partial<Error> & { readonly cause?: Partial<Error> };
   return cause?.message ?? message ?? String(error);

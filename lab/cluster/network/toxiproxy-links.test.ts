@@ -49,7 +49,7 @@ describe('links', () => {
   const toxics = async (): Promise<string[]> =>
     Object.values(await proxies()).flatMap(({ name, toxics: of }) => of.map(() => name));
 
-  test('to a node are closed until it is there, and while it is not', async () => {
+  test('to a node are enabled only while the node is up', async () => {
     expect(await enabled()).toEqual([]);
     await links.resume('n1');
     expect(await enabled()).toEqual(['clients~n1', 'n2~n1', 'observer~n1']);
@@ -58,7 +58,7 @@ describe('links', () => {
     expect(await enabled()).toEqual(['clients~n2', 'n1~n2']);
   });
 
-  test('stay closed to a node that is not there, whatever is lifted meanwhile', async () => {
+  test('to a suspended node stay disabled when faults are lifted', async () => {
     await links.resume('n2');
     await links.impose('cut', cut);
     await links.suspend('n2');
@@ -67,7 +67,7 @@ describe('links', () => {
     expect(await enabled()).toEqual([]);
   });
 
-  test('keep their faults while a node is away', async () => {
+  test('keep their faults while a node is down', async () => {
     await links.impose('cut', cut);
     await links.suspend('n2');
     await links.resume('n2');
@@ -76,7 +76,7 @@ describe('links', () => {
     expect(await toxics()).toEqual([]);
   });
 
-  test('count the same fault twice when it is imposed twice', async () => {
+  test('add separate toxics when the same fault is injected twice', async () => {
     await links.impose('one', [...cut, ...cut]);
     await links.impose('two', cut);
     expect(await toxics()).toHaveLength(6);
@@ -84,7 +84,7 @@ describe('links', () => {
     expect(await toxics()).toHaveLength(2);
   });
 
-  test('move from flow to flow, and those that stay cut are left alone', async () => {
+  test('move a fault to other flows without touching the flows that stay cut', async () => {
     const back: LinkRule = { flow: { from: 'n2', to: 'n1' }, effect: { kind: 'black-hole' } };
     const streams = async (): Promise<string[]> =>
       Object.values(await proxies())
@@ -112,8 +112,8 @@ describe('links', () => {
     });
   });
 
-  // Toxiproxy answers no call about a toxic before a reset while a connection ends, and then none at all.
-  test('whose connections are reset behind a toxic are made anew', async () => {
+  // Toxiproxy would block on an API call for a toxic in front of a `reset_peer`, and then on all later calls.
+  test('are recreated if a reset comes after another toxic', async () => {
     const changed = jest.spyOn(toxiproxy.api, 'post');
     const removed = jest.spyOn(toxiproxy.api, 'delete');
     const slow: LinkRule[] = [
@@ -130,14 +130,14 @@ describe('links', () => {
     expect(paths.filter((path) => /toxics\/./.test(path))).toEqual([]);
   });
 
-  test('that do not exist cannot be cut, and nothing is', async () => {
+  test('reject a fault on an unknown link, and inject none of its rules', async () => {
     const rules: LinkRule[] = [...cut, { flow: { from: 'n1', to: 'n9' }, effect: { kind: 'close' } }];
     await expect(links.impose('cut', rules)).rejects.toMatchObject({
       code: 'links',
       message: expect.stringMatching(/n1.*n9/),
     });
     expect(await toxics()).toEqual([]);
-    // The name is free: nothing was imposed under it.
+    // The rejected fault did not take the name.
     await links.impose('cut', cut);
   });
 
@@ -153,7 +153,7 @@ describe('links', () => {
     expect(await toxics()).toEqual([]);
   });
 
-  test('say so when their proxy is gone', async () => {
+  test('report a links error if the proxy is gone', async () => {
     await proxy[Symbol.asyncDispose]();
     await expect(links.impose('cut', cut)).rejects.toMatchObject({
       code: 'links',
@@ -162,7 +162,7 @@ describe('links', () => {
   });
 });
 
-test('a proxy that does not answer holds nobody up for long', async () => {
+test('an API call times out if the proxy does not respond', async () => {
   const silent: Server = createServer(() => undefined).listen(0, '127.0.0.1');
   await once(silent, 'listening');
   const url = `http://127.0.0.1:${(silent.address() as AddressInfo).port}`;
@@ -175,7 +175,7 @@ test('a proxy that does not answer holds nobody up for long', async () => {
   silent.close();
 });
 
-test('the proxy announces no time after which it closes an idle connection', async () => {
+test('the proxy announces no keep-alive timeout', async () => {
   await using proxy = await ProxyProcess.start();
   const { headers } = await fetch(`${proxy.url}/version`);
   expect(headers.get('connection')).toBe('keep-alive');

@@ -7,7 +7,7 @@ import { MessageFaults } from './message-faults.ts';
 import { ProxiedLink, type DropListener, type NamedToxic } from './proxied-link.ts';
 import { takesToxics, toxicsOf, type DirectedProxy, type ToxicPlacement } from './toxics-of.ts';
 
-/** Links on which calls are under way at the same time. */
+/** The maximum number of links with concurrent API calls. */
 const linksMax = 16;
 
 interface LinkToxics {
@@ -15,20 +15,20 @@ interface LinkToxics {
   readonly toxics: readonly NamedToxic[];
 }
 
-/** A server and the proxies that it is to have. */
+/** A server and the proxies to create on it. */
 export interface ProxyServer {
   readonly toxiproxy: Toxiproxy;
   readonly proxies: readonly DirectedProxy[];
-  /** Whether it reads the messages between nodes. */
-  readonly listens?: boolean;
+  /** Whether this server is the capture proxy, which parses the messages between nodes. */
+  readonly isCapturing?: boolean;
 }
 
 /**
- * `Links` over any servers with Toxiproxy's API. Toxics carry the number of their imposition, so that
- * overlapping faults add up and lifting one leaves the others.
+ * Implements `Links` on servers with Toxiproxy's API. A toxic's name includes the number of its fault, so
+ * that overlapping faults add up and lifting one leaves the others.
  */
 export class ToxiproxyLinks implements Links {
-  /** By the ends of each. */
+  /** Each link with the description of its proxy. */
   readonly #links: readonly (readonly [DirectedProxy, ProxiedLink])[];
   readonly #messageFaults: MessageFaults;
   readonly #imposed = new Map<string, readonly LinkToxics[]>();
@@ -39,15 +39,16 @@ export class ToxiproxyLinks implements Links {
     links: readonly (readonly [DirectedProxy, ProxiedLink])[],
   ) {
     this.#links = links;
-    this.#messageFaults = new MessageFaults(servers.find(({ listens }) => listens)?.toxiproxy);
+    this.#messageFaults = new MessageFaults(servers.find(({ isCapturing }) => isCapturing)?.toxiproxy);
   }
 
   /**
-   * Makes the proxies on their servers. They are disabled, as their nodes are not up yet: `resume` enables those
-   * that lead to a node. Rejects with a `LabError('links')` when a server does not answer or cannot listen.
+   * Creates the proxies on their servers. They start disabled, because the nodes are not up yet; `resume`
+   * enables the proxies to a node. Rejects with `LabError('links')` if a server does not respond or cannot
+   * listen.
    */
   static async create(...servers: readonly ProxyServer[]): Promise<ToxiproxyLinks> {
-    const capture = servers.find(({ listens }) => listens)?.toxiproxy;
+    const capture = servers.find(({ isCapturing }) => isCapturing)?.toxiproxy;
     const links = await Promise.all(
       servers.map(async ({ toxiproxy, proxies }) => {
         const byName = await toxiproxy.populate(
@@ -61,7 +62,7 @@ export class ToxiproxyLinks implements Links {
         return proxies.map((ends) => {
           const proxy = byName[proxyNameOf(ends)];
           if (proxy === undefined)
-            throw new LabError('links', `the links' proxy did not make ${proxyNameOf(ends)}`);
+            throw new LabError('links', `the network proxy did not create ${proxyNameOf(ends)}`);
           return [ends, new ProxiedLink(proxy, capture && dropListenerOf(capture, ends))] as const;
         });
       }),
@@ -70,9 +71,9 @@ export class ToxiproxyLinks implements Links {
   }
 
   async impose(name: string, rules: readonly LinkRule[]): Promise<void> {
-    if (this.#imposed.has(name)) throw new LabError('links', `a fault named ${name} is in force already`);
-    const placements = this.#place(rules);
-    // Noted before the calls, so that a failed imposition can still be lifted.
+    if (this.#imposed.has(name)) throw new LabError('links', `a fault named ${name} is already active`);
+    const placements = this.#index(rules);
+    // Record the fault before the calls, so that it can still be lifted if a call fails.
     this.#imposed.set(name, placements);
     await this.#messageFaults.impose(name, rules);
     await this.#add(placements);
@@ -83,13 +84,13 @@ export class ToxiproxyLinks implements Links {
   }
 
   async move(name: string, rules: readonly LinkRule[]): Promise<void> {
-    const before = this.#inForce(name);
-    const wanted = this.#place(rules);
-    const isIn = (all: readonly LinkToxics[], one: LinkToxics): boolean =>
-      all.some((other) => isSamePlace(one, other));
-    const added = wanted.filter((one) => !isIn(before, one));
-    const kept = before.filter((one) => isIn(wanted, one));
-    const gone = before.filter((one) => !isIn(wanted, one));
+    const before = this.#active(name);
+    const wanted = this.#index(rules);
+    const isIn = (all: readonly LinkToxics[], placement: LinkToxics): boolean =>
+      all.some((other) => isSamePlace(placement, other));
+    const added = wanted.filter((placement) => !isIn(before, placement));
+    const kept = before.filter((placement) => isIn(wanted, placement));
+    const gone = before.filter((placement) => !isIn(wanted, placement));
     this.#imposed.set(name, [...before, ...added]);
     await this.#add(added);
     await this.#remove(gone);
@@ -97,13 +98,16 @@ export class ToxiproxyLinks implements Links {
   }
 
   async lift(name: string): Promise<void> {
-    const placements = this.#inForce(name);
+    const placements = this.#active(name);
     await this.#messageFaults.lift(name);
     await this.#remove(placements);
     this.#imposed.delete(name);
   }
 
-  /** Lifts every name. Suspended nodes stay so: the server's own reset would enable their proxies. */
+  /**
+   * Lifts all faults. It does not use the server's own reset, which would also enable the links to suspended
+   * nodes.
+   */
   async reset(): Promise<void> {
     for (const name of this.#imposed.keys()) await this.#messageFaults.lift(name);
     await this.#remove([...this.#imposed.values()].flat());
@@ -111,15 +115,15 @@ export class ToxiproxyLinks implements Links {
   }
 
   /**
-   * Closes all links that lead to a node, before it is killed. Dials are refused until it is resumed.
-   * Toxiproxy dials one connection after the other and without a limit, so a dead container would block its
-   * links for seconds after the restart. Faults stay imposed.
+   * Closes all links to a node before it is killed, and refuses connections until `resume`. Toxiproxy dials
+   * sequentially and without a timeout, so dials to a dead container would block its links for seconds after
+   * the restart. Faults stay active.
    */
   async suspend(node: NodeId): Promise<void> {
     await this.#enable(node, false);
   }
 
-  /** Opens everything that leads to a node, once it listens, with the faults that are imposed at the time. */
+  /** Opens all links to a node, with the faults that are currently active. */
   async resume(node: NodeId): Promise<void> {
     await this.#enable(node, true);
   }
@@ -129,30 +133,30 @@ export class ToxiproxyLinks implements Links {
     await inParallel(linksMax, calls);
   }
 
-  #inForce(name: string): readonly LinkToxics[] {
+  #active(name: string): readonly LinkToxics[] {
     const placements = this.#imposed.get(name);
-    if (placements === undefined) throw new LabError('links', `no fault named ${name} is in force`);
+    if (placements === undefined) throw new LabError('links', `no fault named ${name} is active`);
     return placements;
   }
 
-  #place(rules: readonly LinkRule[]): LinkToxics[] {
+  #index(rules: readonly LinkRule[]): LinkToxics[] {
     const imposition = ++this.#impositions;
-    return rules.flatMap(toxicsOf).map(({ toxics, stream, ...pair }, place): LinkToxics => ({
+    return rules.flatMap(toxicsOf).map(({ toxics, stream, ...pair }, index): LinkToxics => ({
       link: this.#link(pair, stream),
       toxics: toxics.map((body, position) => ({
         ...body,
         stream,
-        name: `fault-${imposition}-${place}-${position}`,
+        name: `fault-${imposition}-${index}-${position}`,
       })),
     }));
   }
 
   async #add(placements: readonly LinkToxics[]): Promise<void> {
-    const calls = placements.map((one) => () => one.link.add(one.toxics));
+    const calls = placements.map((placement) => () => placement.link.add(placement.toxics));
     await inParallel(linksMax, calls);
   }
 
-  /** All toxics of a link at once, so that each link waits only once for held bytes. */
+  /** Removes all toxics of a link in one step, so that each link waits only once for its buffered bytes. */
   async #remove(placements: readonly LinkToxics[]): Promise<void> {
     const byLink = Map.groupBy(placements, ({ link }) => link);
     const calls = [...byLink].map(([link, parts]) => {
@@ -170,7 +174,10 @@ export class ToxiproxyLinks implements Links {
   }
 }
 
-/** Tells the capture proxy when Toxiproxy drops what it forwards, so that it records those messages as lost. */
+/**
+ * Returns a listener that notifies the capture proxy while Toxiproxy drops a stream, so that its messages are
+ * recorded as lost.
+ */
 function dropListenerOf({ host, api }: Toxiproxy, ends: DirectedProxy): DropListener | undefined {
   if (ends.hop === undefined) return undefined;
   const link = proxyNameOf({ from: ends.from, to: ends.to });
@@ -178,14 +185,14 @@ function dropListenerOf({ host, api }: Toxiproxy, ends: DirectedProxy): DropList
   return (isDropped) => api.post(`${host}/dropped`, { link, side, isDropped });
 }
 
-/** Whether two impositions strike the same stream of the same link. */
-function isSamePlace(one: LinkToxics, other: LinkToxics): boolean {
-  return one.link === other.link && one.toxics[0]?.stream === other.toxics[0]?.stream;
+/** Whether both target the same stream of the same link. */
+function isSamePlace(placement: LinkToxics, other: LinkToxics): boolean {
+  return placement.link === other.link && placement.toxics[0]?.stream === other.toxics[0]?.stream;
 }
 
 /**
- * The name of the proxy between two ends. Node names cannot hold the separator, and URLs, into which
- * toxiproxy-node-client puts names, take it as it is.
+ * Returns the name of the proxy between two ends. The separator `~` cannot occur in node names, and needs no
+ * escaping in the URLs that toxiproxy-node-client builds.
  */
 export function proxyNameOf({ from, to, hop }: Flow & Pick<DirectedProxy, 'hop'>): string {
   return hop === 'after-capture' ? `${from}~${to}~return` : `${from}~${to}`;

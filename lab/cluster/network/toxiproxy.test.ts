@@ -8,13 +8,13 @@ import { eventually } from '../testdata/eventually.ts';
 import { ProxyProcess } from '../proxy/proxy-process.ts';
 import { describeToxiproxy, type RunningProxy } from './testing/toxiproxy.conformance.ts';
 
-describeToxiproxy('our own proxy', () => ProxyProcess.start(), { letsGoOfHead: false });
+describeToxiproxy('the built-in proxy', () => ProxyProcess.start(), { releasesFirstChunkEarly: false });
 
-/** `make toxiproxy` puts it there. */
+/** The path at which `make toxiproxy` puts the binary. */
 const built = fileURLToPath(new URL('../../../.cache/bin/toxiproxy-server', import.meta.url));
 const binary = process.env.RAFT_LAB_TOXIPROXY ?? built;
 if (existsSync(binary)) {
-  describeToxiproxy('Toxiproxy itself', () => startToxiproxy(binary), { letsGoOfHead: true });
+  describeToxiproxy('Toxiproxy itself', () => startToxiproxy(binary), { releasesFirstChunkEarly: true });
 } else {
   const reason = `there is no server at ${binary}; \`make toxiproxy\` builds one where Go is installed`;
   process.stderr.write(`SKIPPED: the conformance cases on the real Toxiproxy: ${reason}\n`);
@@ -40,7 +40,7 @@ async function startToxiproxy(path: string): Promise<RunningProxy> {
   };
 }
 
-/** Nothing else of the test dials meanwhile, so that the port stays free for the moment. */
+/** Returns a free port. The test opens no other connection before using it, so it stays free. */
 async function freePort(): Promise<number> {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { diskUseOf } from './disk-bytes.ts';
 
-test('counts files at any depth, in what they take on disk', async () => {
+test('counts the allocated size of files at any depth', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'raft-lab-disk-test-'));
   try {
     expect((await diskUseOf(directory)).bytes).toBe(0);
@@ -13,7 +13,7 @@ test('counts files at any depth, in what they take on disk', async () => {
     await writeFile(join(directory, 'snapshots', '1'), Buffer.alloc(50_000, 1));
     const { bytes } = await diskUseOf(directory);
     expect(bytes).toBeGreaterThanOrEqual(150_000);
-    // Whole blocks of at most 64 KiB.
+    // Each file is rounded up to whole blocks of at most 64 KiB.
     expect(bytes).toBeLessThan(150_000 + 2 * 65_536);
   } finally {
     await rm(directory, { recursive: true });
@@ -21,7 +21,7 @@ test('counts files at any depth, in what they take on disk', async () => {
   expect((await diskUseOf(directory)).bytes).toBe(0);
 });
 
-test('counts a link, and does not follow it out of the directory', async () => {
+test('counts a symlink without following it', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'raft-lab-disk-test-'));
   try {
     await mkdir(join(directory, 'data'));

@@ -12,8 +12,9 @@ export interface DiskUse {
 }
 
 /**
- * The files in a directory, at any depth. Links are counted and not followed: they may lead out of it. Files
- * that vanish meanwhile count nothing, and a folder that is closed to the lab counts as endless.
+ * Returns the disk usage of a directory, recursively. Symlinks are counted but not followed, because they may
+ * lead outside. A file that vanishes meanwhile counts as 0 bytes, and an unreadable folder as infinitely
+ * large.
  */
 export async function diskUseOf(directory: string): Promise<DiskUse> {
   let bytes = 0;

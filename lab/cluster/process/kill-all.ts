@@ -3,22 +3,25 @@ import { LabError } from '../../support/lab-error.ts';
 import { hasInEnvironment, programNameOf, signalTo, type ProcessStat } from './proc.ts';
 import { ProcessSearch } from './process-search.ts';
 
-/** How long the kernel may take to carry out a signal that cannot be caught. */
+/** How long to wait for SIGKILL or SIGSTOP to take effect. */
 export const signalTimeoutMs = 10_000;
 const pollIntervalMs = 2;
 const namedMax = 3;
 
-/** Kills all processes with this `NAME=value` in their environment, also those that left their group. */
+/**
+ * Kills all processes with this `NAME=value` in their environment, including those that left their process
+ * group.
+ */
 export async function killMarked(variable: string): Promise<void> {
   const search = new ProcessSearch(({ pid }) => pid !== process.pid && hasInEnvironment(pid, variable));
   await killAll('processes of the run', search);
 }
 
 /**
- * Kills all processes that `search` finds, and resolves when none lives. All are stopped before any is killed. A
- * stopped process keeps its place among those that its user may have, so that processes which start each other anew
- * run out of places.
- * @param name of these processes, for the error
+ * Kills all processes that `search` finds, and resolves when none is left. All are stopped before any is
+ * killed. A stopped process still counts towards its user's process limit, so processes that keep respawning
+ * each other run into that limit.
+ * @param name describes the processes in the error message
  * @throws LabError `environment` if some cannot be killed
  */
 export async function killAll(name: string, search: ProcessSearch): Promise<void> {
@@ -32,7 +35,7 @@ export async function killAll(name: string, search: ProcessSearch): Promise<void
   }
 }
 
-/** Whether a process lives, and the lab may not signal it. */
+/** Whether a process is alive but the lab has no permission to signal it. */
 export function isForeign({ pid }: ProcessStat): boolean {
   return !signalTo(pid, 0) && programNameOf(pid) !== '';
 }

@@ -5,8 +5,8 @@ import type { ProcessStat } from './proc.ts';
 const listenState = '0A';
 
 /**
- * Who listens on a port: some of `processes`, only an outsider, or nobody. `unknown` if one of the processes hides its
- * files.
+ * Returns those of `processes` that listen on a port. Otherwise returns `outsider` if another process
+ * listens, `nobody` if none does, or `unknown` if the open files of one of the processes are unreadable.
  */
 export async function listenersOn(
   port: number,
@@ -18,7 +18,7 @@ export async function listenersOn(
   const listeners = processes.filter((_, at) => files[at]?.some((file) => sockets.includes(file)));
   if (listeners.length > 0) return listeners;
   if (files.includes(undefined)) return 'unknown';
-  // The listener may have been one of them, and have ended meanwhile.
+  // Check again, because the listener may have been one of `processes` and have exited meanwhile.
   return (await socketsOn(port)).length > 0 ? 'outsider' : 'nobody';
 }
 
@@ -33,14 +33,18 @@ async function socketsIn(table: string, port: number): Promise<string[]> {
   for await (const line of file?.readLines() ?? []) {
     const [slot, local = '', , state, , , , , , inode] = line.trim().split(/ +/);
     if (slot === 'sl') continue;
-    // Listeners come first. Tens of thousands of closed connections may follow.
+    // The kernel lists listeners first. Stop here, because tens of thousands of closed connections may
+    // follow.
     if (state !== listenState) break;
     if (Number.parseInt(local.slice(local.indexOf(':') + 1), 16) === port) sockets.push(`socket:[${inode}]`);
   }
   return sockets;
 }
 
-/** Undefined if the process hides them, as one with file capabilities does. */
+/**
+ * Returns a process's open files, or undefined if they are unreadable, as for a program with file
+ * capabilities.
+ */
 async function openFilesOf(pid: number): Promise<string[] | undefined> {
   const emptyIfGone = (error: NodeJS.ErrnoException): never[] => {
     if (error.code === 'ENOENT' || error.code === 'ESRCH') return [];

@@ -22,12 +22,12 @@ import { createProcessCluster } from './process-cluster.ts';
 import { livingProcesses, realUserOf } from './proc.ts';
 import { optionsOf } from '../testdata/options.ts';
 
-test('what others run is not killed', async () => {
+test('refuses to kill the processes of a real user', async () => {
   await expect(killUser({ uid: 0 })).rejects.toThrow('refused to kill');
 });
 
-describeAsRoot('a user of its own', () => {
-  test('has its folder, and not what a link in it leads to', async () => {
+describeAsRoot('a sandbox user', () => {
+  test('owns the folder, but not the targets of its symlinks', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'raft-lab-user-test-'));
     try {
       const folder = join(directory, 'copy');
@@ -46,14 +46,14 @@ describeAsRoot('a user of its own', () => {
     }
   });
 
-  test('loses all that it runs, also what hides from its parents and starts itself anew', async () => {
+  test('has all its processes killed, including detached ones that keep respawning', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'raft-lab-user-test-'));
     try {
       const user = await giveToOwnUser(directory);
-      const anew = 'i=0; while [ $i -lt 2000 ]; do i=$((i+1)); (sleep 0.01; : > alive) & wait; done';
+      const respawn = 'i=0; while [ $i -lt 2000 ]; do i=$((i+1)); (sleep 0.01; : > alive) & wait; done';
       await writeFile(
         join(directory, 'hide.sh'),
-        `env -i /usr/bin/setsid /bin/sh -c '${anew}' &\nsleep 600 &\n`,
+        `env -i /usr/bin/setsid /bin/sh -c '${respawn}' &\nsleep 600 &\n`,
       );
       const [shell, ...args] = boundedCommand(['/bin/sh', 'hide.sh']);
       spawn(shell, args, { cwd: directory, stdio: 'ignore', ...user });
@@ -67,14 +67,14 @@ describeAsRoot('a user of its own', () => {
     }
   });
 
-  test('runs the nodes that lie in its folder, each with a disk of its own, and nothing of them is left', async () => {
+  test('runs the nodes in its folder, owns their data directories, and leaves no process behind', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'raft-lab-user-test-'));
     try {
       await chmod(directory, 0o711);
       const folder = join(directory, 'copy');
-      await layEchoNode(folder);
+      await copyEchoNode(folder);
       const hide =
-        'env -i setsid sleep 600 & : > "$RAFT_DATA/mine"; echo "$HOME" > home; echo > ../stranger; exec ./node echo.mjs';
+        'env -i setsid sleep 600 & : > "$RAFT_DATA/mine"; echo "$HOME" > home; echo > ../outside; exec ./node echo.mjs';
       const user = await giveToOwnUser(folder);
       const running = () => livingProcesses().filter(({ pid }) => realUserOf(pid) === user.uid);
       {
@@ -88,7 +88,7 @@ describeAsRoot('a user of its own', () => {
         const { RAFT_DATA: data = '' } = await new EchoClient(cluster).environment('n1');
         expect(await readFile(join(folder, 'home'), 'utf8')).toBe(`${folder}\n`);
         expect(await stat(join(data, 'mine'))).toMatchObject(user);
-        expect(await readdir(directory)).not.toContain('stranger');
+        expect(await readdir(directory)).not.toContain('outside');
         expect(running()).toHaveLength(2);
         await cluster.kill('n1');
         expect(running()).toEqual([]);
@@ -101,12 +101,12 @@ describeAsRoot('a user of its own', () => {
     }
   });
 
-  test('keeps the nodes of one cluster when another of the same folder is disposed of', async () => {
+  test('keeps the nodes of one cluster running when another cluster in the same folder is disposed of', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'raft-lab-user-test-'));
     try {
       await chmod(directory, 0o711);
       const folder = join(directory, 'copy');
-      await layEchoNode(folder);
+      await copyEchoNode(folder);
       const user = await giveToOwnUser(folder);
       const open = (name: string) =>
         createProcessCluster({
@@ -130,8 +130,11 @@ describeAsRoot('a user of its own', () => {
   });
 });
 
-/** A submission's user cannot enter the folder of the lab's own Node. */
-async function layEchoNode(folder: string): Promise<void> {
+/**
+ * Copies the echo node and the Node binary, because a sandbox user cannot access the folder of the lab's
+ * Node.
+ */
+async function copyEchoNode(folder: string): Promise<void> {
   await mkdir(folder);
   await copyFile(process.execPath, join(folder, 'node'));
   await copyFile(join(import.meta.dirname, '../testdata/echo-node.mjs'), join(folder, 'echo.mjs'));

@@ -1,7 +1,7 @@
 /**
- * If root grades, each submission runs as a user of its own: a number without an account, which runs nothing
- * else. So it can write only to its own folder, and all its processes are found afterwards. The owner of the
- * folder is the only record of that user.
+ * When root grades, each submission runs as a sandbox user: a random user ID that has no account and runs
+ * nothing else. The submission can then write only to its own folder, and all its processes can be found
+ * afterwards. The ID is recorded only as the owner of the folder.
  */
 import { randomInt } from 'node:crypto';
 import { chmod, lchown, readdir, stat } from 'node:fs/promises';
@@ -11,17 +11,17 @@ import { realUserOf } from './proc.ts';
 import { ProcessSearch } from './process-search.ts';
 
 /**
- * Above the numbers of accounts, containers and directory services, and below 2^31, the limit of container
- * engines.
+ * The range of sandbox user IDs. It is above the IDs of accounts, containers and directory services, and
+ * below 2^31, the limit of container engines.
  */
 const firstUser = 2_010_000_000;
 const lastUser = 2_140_000_000;
 
-/** Processes and threads of one user: five Java virtual machines have about 500. */
+/** The limit on one user's processes and threads. Five Java virtual machines use about 500. */
 const processesMax = 2_048;
 
-/** As `spawn` takes it. */
-export interface OwnUser {
+/** A user in the form that `spawn` accepts. */
+export interface SandboxUser {
   readonly uid: number;
   readonly gid: number;
 }
@@ -30,13 +30,16 @@ export function isRoot(): boolean {
   return process.getuid?.() === 0;
 }
 
-export function newOwnUser(): OwnUser {
+export function newOwnUser(): SandboxUser {
   const id = randomInt(firstUser, lastUser);
   return { uid: id, gid: id };
 }
 
-/** Gives a folder and everything in it to a new user, and closes it to all others. Links are not followed. */
-export async function giveToOwnUser(directory: string): Promise<OwnUser> {
+/**
+ * Makes a new sandbox user the owner of a folder and its contents, and denies access to all others. Symlinks
+ * are not followed.
+ */
+export async function giveToOwnUser(directory: string): Promise<SandboxUser> {
   const user = newOwnUser();
   const entries = await readdir(directory, { recursive: true, withFileTypes: true });
   for (const { parentPath, name } of entries) await lchown(join(parentPath, name), user.uid, user.gid);
@@ -45,52 +48,55 @@ export async function giveToOwnUser(directory: string): Promise<OwnUser> {
   return user;
 }
 
-/** The user for all programs in this folder; undefined for the lab's own user. */
-export async function ownUserOf(directory: string): Promise<OwnUser | undefined> {
+/** Returns the sandbox user who owns this folder, or undefined if its programs run as the lab's user. */
+export async function ownUserOf(directory: string): Promise<SandboxUser | undefined> {
   const folder = isRoot() ? await stat(directory).catch(() => undefined) : undefined;
-  return folder !== undefined && isOwnUser(folder.uid) ? { uid: folder.uid, gid: folder.uid } : undefined;
+  return folder !== undefined && isSandboxUser(folder.uid) ? { uid: folder.uid, gid: folder.uid } : undefined;
 }
 
-/** The environment of this user's programs. Their home is the folder, since they can write nowhere else. */
-export function environmentFor(user: OwnUser | undefined, directory: string): NodeJS.ProcessEnv {
+/**
+ * Returns the environment for the user's programs. A sandbox user's `HOME` is the folder, because nothing
+ * else is writable.
+ */
+export function environmentFor(user: SandboxUser | undefined, directory: string): NodeJS.ProcessEnv {
   return user === undefined ? process.env : { ...process.env, HOME: resolve(directory) };
 }
 
 /**
- * The command in a shell that limits the number of its user's processes. Shells name this limit by one of two
- * letters.
+ * Wraps a command in a shell that limits its user's number of processes. The `ulimit` flag is `-u` or `-p`,
+ * depending on the shell.
  */
 export function boundedCommand(argv: readonly [string, ...string[]]): readonly [string, ...string[]] {
   const shell = `ulimit -u ${processesMax} 2>/dev/null || ulimit -p ${processesMax} 2>/dev/null; exec "$@"`;
   return ['/bin/sh', '-c', shell, 'sh', ...argv];
 }
 
-/** Kills all processes of a user, and resolves when none lives. */
-export async function killUser({ uid }: Pick<OwnUser, 'uid'>): Promise<void> {
-  if (!isOwnUser(uid))
-    throw new Error(`refused to kill the processes of user ${uid}, which is none of the lab's own`);
+/** Kills all processes of a sandbox user, and resolves when none is left. */
+export async function killUser({ uid }: Pick<SandboxUser, 'uid'>): Promise<void> {
+  if (!isSandboxUser(uid))
+    throw new Error(`refused to kill the processes of user ${uid}, which is not a sandbox user`);
   await killAll(`processes of user ${uid}`, new ProcessSearch(({ pid }) => realUserOf(pid) === uid));
 }
 
-/** By user, the number of clusters and builds that run as that user. */
-const tenants = new Map<number, number>();
+/** The number of clusters and builds that currently run as each user. */
+const holders = new Map<number, number>();
 
 /**
- * Something begins to run as this user. Several clusters of one submission may do so at a time: when the last is
- * disposed of, all that still runs as the user is killed.
+ * Registers a cluster or build that runs as this user. Several may do so at once. When the last one is
+ * disposed of, all remaining processes of the user are killed.
  */
-export function runAs(user: OwnUser): AsyncDisposable {
+export function runAs(user: SandboxUser): AsyncDisposable {
   const { uid } = user;
-  tenants.set(uid, (tenants.get(uid) ?? 0) + 1);
+  holders.set(uid, (holders.get(uid) ?? 0) + 1);
   return {
     async [Symbol.asyncDispose]() {
-      const left = (tenants.get(uid) ?? 1) - 1;
-      tenants.set(uid, left);
+      const left = (holders.get(uid) ?? 1) - 1;
+      holders.set(uid, left);
       if (left === 0) await killUser(user);
     },
   };
 }
 
-function isOwnUser(uid: number): boolean {
+function isSandboxUser(uid: number): boolean {
   return uid >= firstUser && uid < lastUser;
 }

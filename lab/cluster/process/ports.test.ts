@@ -1,15 +1,15 @@
 import { describe, expect, test } from '@jest/globals';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
-import { outgoingPorts } from './proc.ts';
+import { ephemeralPorts } from './proc.ts';
 import { reservePorts } from './ports.ts';
 
 const random = () => 0.5;
 
 describe('ports', () => {
-  test('lie outside the range for outgoing connections, and are free', async () => {
+  test('are free and outside the ephemeral port range', async () => {
     using range = await reservePorts(36, undefined, random);
-    const [first, last] = outgoingPorts().range;
+    const [first, last] = ephemeralPorts().range;
     expect(range.first + range.count - 1 < first || range.first > last).toBe(true);
     const servers = Array.from({ length: range.count }, (_, index) =>
       createServer().listen(range.first + index, '127.0.0.1'),
@@ -18,7 +18,7 @@ describe('ports', () => {
     for (const server of servers) server.close();
   });
 
-  test('are nobody else’s until they are given back', async () => {
+  test('stay reserved until they are released', async () => {
     const first = await reservePorts(36, undefined, random);
     using second = await reservePorts(100, undefined, random);
     expect(second.first >= first.first + 36 || second.first + 100 <= first.first).toBe(true);
@@ -31,7 +31,7 @@ describe('ports', () => {
     expect(again.first).toBe(first.first);
   });
 
-  test('avoid one that is taken, and name it when it was asked for', async () => {
+  test('avoid a port that is in use, and name it if it was requested', async () => {
     const free = await reservePorts(36, undefined, random);
     free[Symbol.dispose]();
     const server = createServer().listen(free.first + 7, '127.0.0.1');
@@ -48,24 +48,24 @@ describe('ports', () => {
     }
   });
 
-  test('are those that a system keeps, where it gives all others to outgoing connections', async () => {
+  test('come from the reserved ports if all others are ephemeral', async () => {
     const range = [1_024, 65_535] as const;
-    const kept = [[15_000, 15_299]] as const;
-    using found = await reservePorts(36, undefined, random, { range, kept });
+    const reserved = [[15_000, 15_299]] as const;
+    using found = await reservePorts(36, undefined, random, { range, reserved });
     expect(found.first).toBeGreaterThanOrEqual(15_000);
     expect(found.first + 36).toBeLessThanOrEqual(15_300);
     expect(found.host).toBe('127.0.0.1');
   });
 
-  test('lie at another address, where the system keeps none', async () => {
-    const outgoing = { range: [1_024, 65_535], kept: [] } as const;
+  test('are on 127.0.0.2 if all ports are ephemeral', async () => {
+    const outgoing = { range: [1_024, 65_535], reserved: [] } as const;
     using found = await reservePorts(36, undefined, random, outgoing);
     expect(found.host).toBe('127.0.0.2');
-    using asked = await reservePorts(36, 15_290, random, outgoing);
-    expect(asked).toMatchObject({ host: '127.0.0.2', first: 15_290 });
+    using requested = await reservePorts(36, 15_290, random, outgoing);
+    expect(requested).toMatchObject({ host: '127.0.0.2', first: 15_290 });
   });
 
-  test.each([0, 1000, 65_530])('are refused from %d on', async (first) => {
+  test.each([0, 1000, 65_530])('cannot start at %d', async (first) => {
     await expect(reservePorts(36, first, random)).rejects.toMatchObject({ name: 'LabError', code: 'port' });
   });
 });

@@ -1,4 +1,4 @@
-/** Processes and ports as Linux shows them in /proc; nothing without /proc. */
+/** Reads process and port information from Linux's /proc. Without /proc, the results are empty. */
 import { readFileSync, readdirSync } from 'node:fs';
 import { constants } from 'node:os';
 
@@ -10,11 +10,14 @@ export interface ProcessStat {
   readonly processGroup: number;
   readonly session: number;
   readonly threads: number;
-  /** In clock ticks since boot: with the pid it identifies a process for good, as a pid alone does not. */
+  /**
+   * In clock ticks since boot. Together with the pid it identifies a process uniquely, even if the pid is
+   * reused.
+   */
   readonly startTime: number;
 }
 
-/** A file below /proc; empty if it is not there, or is another user's. */
+/** Reads a file below /proc. Returns an empty string if it is missing or unreadable. */
 function readProc(path: string): string {
   try {
     // Node reads UTF-8 twice as fast as other encodings.
@@ -24,7 +27,7 @@ function readProc(path: string): string {
   }
 }
 
-/** Undefined without such a process. */
+/** Returns undefined if the process does not exist. */
 export function readStat(pid: number): ProcessStat | undefined {
   const fields = statFields(`${pid}/stat`);
   if (fields === undefined) return undefined;
@@ -40,13 +43,16 @@ export function readStat(pid: number): ProcessStat | undefined {
   };
 }
 
-/** The fields from the state on. The command before it is in parentheses, and may hold anything. */
+/**
+ * Returns the fields of a `stat` file from the state on. The command name before it is in parentheses and may
+ * contain any character.
+ */
 function statFields(path: string): string[] | undefined {
   const line = readProc(path);
   return line === '' ? undefined : line.slice(line.lastIndexOf(')') + 2).split(' ');
 }
 
-/** The numeric entries of a directory below /proc; none if it is not there. */
+/** Returns the numeric entries of a directory below /proc, or none if the directory is missing. */
 function idsIn(path: string): number[] {
   try {
     return readdirSync(`/proc/${path}`).map(Number).filter(Number.isInteger);
@@ -59,7 +65,7 @@ export function processIds(): number[] {
   return idsIn('');
 }
 
-/** A process whose main thread is a zombie keeps its files and ports until its last thread has ended. */
+/** A process whose main thread is a zombie keeps its files and ports until its last thread has exited. */
 export function isAlive({ state, threads }: ProcessStat): boolean {
   return !'ZX'.includes(state) || threads > 1;
 }
@@ -75,7 +81,7 @@ export function isStopped({ pid, state }: ProcessStat): boolean {
   );
 }
 
-/** Every process whose life is not over: zombies, which only wait for their parent, are left out. */
+/** Returns all processes except zombies. */
 export function livingProcesses(): ProcessStat[] {
   return processIds()
     .map(readStat)
@@ -99,23 +105,23 @@ export function hasInEnvironment(pid: number, variable: string): boolean {
 }
 
 /**
- * The user that started a process, also if the program changes its user later. Undefined without that
- * process.
+ * Returns the real user ID of a process, which a setuid program does not change. Undefined if the process
+ * does not exist.
  */
 export function realUserOf(pid: number): number | undefined {
   const user = /^Uid:\s+(\d+)/m.exec(readProc(`${pid}/status`))?.[1];
   return user === undefined ? undefined : Number(user);
 }
 
-/** Whether a program has an answer of its own to a signal. */
+/** Whether the process has installed a handler for the signal. */
 export function catchesSignal(pid: number, signal: NodeJS.Signals): boolean {
   const caught = /^SigCgt:\s+([\da-f]+)/m.exec(readProc(`${pid}/status`))?.[1] ?? '0';
   return ((BigInt(`0x${caught}`) >> BigInt(constants.signals[signal] - 1)) & 1n) === 1n;
 }
 
 /**
- * Sends a signal; false if the process is gone, or is another user's. A negative number stands for a process group,
- * and signal 0 only tests.
+ * Sends a signal, and returns false if the process is gone or belongs to another user. A negative pid means a
+ * process group, and signal 0 only tests for permission.
  */
 export function signalTo(pid: number, signal: NodeJS.Signals | 0): boolean {
   try {
@@ -127,15 +133,15 @@ export function signalTo(pid: number, signal: NodeJS.Signals | 0): boolean {
 
 type Range = readonly [first: number, last: number];
 
-/** The ports that the system gives to outgoing connections, both ends included, without those that are kept. */
-export interface OutgoingPorts {
+/** The ephemeral port range (inclusive), and the reserved ports that the kernel excludes from it. */
+export interface EphemeralPorts {
   readonly range: Range;
-  readonly kept: readonly Range[];
+  readonly reserved: readonly Range[];
 }
 
-export function outgoingPorts(): OutgoingPorts {
+export function ephemeralPorts(): EphemeralPorts {
   const [range = [32_768, 60_999] as const] = rangesIn('ip_local_port_range', /(\d+)\s+(\d+)/g);
-  return { range, kept: rangesIn('ip_local_reserved_ports', /(\d+)(?:-(\d+))?/g) };
+  return { range, reserved: rangesIn('ip_local_reserved_ports', /(\d+)(?:-(\d+))?/g) };
 }
 
 function rangesIn(setting: string, pattern: RegExp): Range[] {
@@ -144,8 +150,8 @@ function rangesIn(setting: string, pattern: RegExp): Range[] {
 }
 
 /**
- * For how long, in all, something on this machine has waited for a processor. Linux tells it in microseconds;
- * elsewhere nothing is known of it.
+ * Returns the total time for which some process on this machine has waited for a CPU, from Linux's pressure
+ * stall information. Returns 0 where that is unavailable.
  */
 export function processorWaitMs(): number {
   return Number(/^some .*total=(\d+)/.exec(readProc('pressure/cpu'))?.[1] ?? 0) / 1e3;

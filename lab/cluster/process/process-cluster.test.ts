@@ -20,10 +20,10 @@ describeCluster('process', {
   hasPowerCuts: hasLoopDevices(),
 });
 
-/** Time enough for a program to begin on a busy machine. */
+/** Long enough for a program to start on a busy machine. */
 const readyTimeoutMs = 3_000;
 
-describe('a node that does not come up', () => {
+describe('a node that fails to start', () => {
   const runId = `bad-start-${process.pid}`;
   let logDirectory: string;
   beforeEach(async () => {
@@ -42,7 +42,7 @@ describe('a node that does not come up', () => {
     ...changes,
   });
 
-  /** The error of creating the cluster or starting its node. */
+  /** Returns the error from creating the cluster or starting its node. */
   const startError = async (of: ClusterOptions): Promise<unknown> => {
     const exits: unknown[] = [];
     try {
@@ -53,17 +53,17 @@ describe('a node that does not come up', () => {
       expect(exits).toEqual([]);
       return error;
     }
-    throw new Error('the node came up');
+    throw new Error('the node started unexpectedly');
   };
 
-  test('because it ends: says how, and what it printed', async () => {
+  test('because it exits is reported with its exit code and output', async () => {
     const error = await startError(options('console.error("no such quorum"); process.exit(7)'));
     expect(error).toBeInstanceOf(NodeStartError);
     expect(error).toMatchObject({ node: 'n1', reason: 'exited', output: 'no such quorum\n' });
     expect((error as Error).message).toContain('exit code 7');
   });
 
-  test('because it never answers: says what was seen last', async () => {
+  test('because it never responds is reported with the last connection error', async () => {
     const error = await startError(
       options('', {
         source: { kind: 'command', argv: ['sh', '-c', 'echo thinking; exec sleep 3600'] },
@@ -74,19 +74,19 @@ describe('a node that does not come up', () => {
     expect((error as Error).message).toMatch(/3000 ms.*ECONNREFUSED/s);
   });
 
-  test('because it answers anything but 200', async () => {
+  test('because its status code is not 200 is reported with the response', async () => {
     const error = await startError(options(serving(503, '"warming up"'), { readyTimeoutMs }));
     expect(error).toMatchObject({ reason: 'not-ready' });
     expect((error as Error).message).toMatch(/503.*warming up/);
   });
 
-  test('because its status is no JSON', async () => {
+  test('because its status is not JSON is reported with the body', async () => {
     const error = await startError(options(serving(200, '"fine, thanks"')));
     expect(error).toMatchObject({ reason: 'bad-status' });
     expect((error as Error).message).toContain('fine, thanks');
   });
 
-  test('because there is no such program, which is the caller’s to mend', async () => {
+  test('because the program does not exist is a usage error', async () => {
     const error = await startError(
       options('', { source: { kind: 'command', argv: ['./no-such-node', 'serve'] } }),
     );
@@ -94,13 +94,13 @@ describe('a node that does not come up', () => {
     expect((error as Error).message).toContain('./no-such-node');
   });
 
-  test('because it is an image', async () => {
+  test('because the source is an image is a usage error', async () => {
     const error = await startError(options('', { source: { kind: 'image', image: 'raft:latest' } }));
     expect(error).toMatchObject({ name: 'LabError', code: 'usage' });
     expect((error as Error).message).toContain('raft:latest');
   });
 
-  test('because the port it was promised is taken', async () => {
+  test('because its requested port is in use is a port error', async () => {
     await using taken = await beforeTakenPort();
     const { firstPort } = taken;
     const error = await startError(options('', { firstPort }));
@@ -109,10 +109,10 @@ describe('a node that does not come up', () => {
   });
 });
 
-describe('a node that stood still', () => {
+describe('a stalled node', () => {
   const status = '\'{"id":"n1","role":"follower","term":0,"leader":null,"features":[]}\'';
   const runId = `still-${process.pid}`;
-  /** The node's log after its end, and the exits that were blamed on it. */
+  /** Starts the node and calls `quit`. Returns its log and the number of reported exits. */
   const endOf = async (argv: readonly [string, ...string[]]): Promise<{ log: string; exits: number }> => {
     const logDirectory = await mkdtemp(join(tmpdir(), 'raft-lab-logs-'));
     try {
@@ -131,7 +131,7 @@ describe('a node that stood still', () => {
   };
   const printing = `process.on('SIGQUIT', () => process.stdout.write('goroutine 1', () => process.exit(2)));`;
 
-  test('prints its stacks, also below a shell, and is not blamed for its end', async () => {
+  test('dumps its stack traces, even under a shell, and its exit is not reported', async () => {
     const script = `${printing}${serving(200, status)}`;
     for (const argv of [
       [process.execPath, '-e', script],
@@ -143,9 +143,9 @@ describe('a node that stood still', () => {
     }
   });
 
-  test('is killed if it goes on after its stacks, or knows no SIGQUIT', async () => {
-    const goesOn = printing.replace('process.exit(2)', 'undefined');
-    expect((await endOf([process.execPath, '-e', goesOn + serving(200, status)])).log).toContain(
+  test('is killed if it keeps running after the dump, or has no SIGQUIT handler', async () => {
+    const keepsRunning = printing.replace('process.exit(2)', 'undefined');
+    expect((await endOf([process.execPath, '-e', keepsRunning + serving(200, status)])).log).toContain(
       'goroutine 1',
     );
     const { log } = await endOf([process.execPath, '-e', serving(200, status)]);
@@ -153,7 +153,9 @@ describe('a node that stood still', () => {
   });
 });
 
-/** A program that answers every request with this status and the value of this expression. */
+/**
+ * Returns a script that responds to every request with this status and the value of the expression `body`.
+ */
 function serving(status: number, body: string): string {
   return `
     const [host, port] = process.env.RAFT_LISTEN_CLIENT.split(':');

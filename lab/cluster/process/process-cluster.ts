@@ -6,10 +6,10 @@ import { ProxyProcess } from '../proxy/proxy-process.ts';
 import type { Traffic } from '../proxy/toxic.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { proxyNameOf, ToxiproxyLinks } from '../network/toxiproxy-links.ts';
-import { undisturbedLinks } from '../network/undisturbed-links.ts';
+import { directLinks } from '../network/undisturbed-links.ts';
 import type { ClusterOptions, Entrance } from '../cluster.ts';
 import { runningNodes } from '../launch.ts';
-import { insertDisks, LoopDisk, noDisks, ownShell, type NodeDisks } from '../loop-disk.ts';
+import { mountDisks, LoopDisk, noDisks, localShell, type NodeDisks } from '../loop-disk.ts';
 import { SupervisedCluster } from '../supervised-cluster.ts';
 import { Watchdog } from '../watchdog/watchdog.ts';
 import { killMarked } from './kill-all.ts';
@@ -19,17 +19,17 @@ import { processGroupOf } from './process-group.ts';
 import { processHost } from './process-host.ts';
 import { requireOwnHosts } from './spawn-command.ts';
 import { imagesOf, removeOldImages, removeRunDirectory, runDirectoryOf } from './run-directory.ts';
-import { layOut, peersOf, portsNeeded, type Topology } from './topology.ts';
+import { createTopology, peersOf, portsNeeded, type Topology } from './topology.ts';
 
 /**
- * Nodes as child processes on loopback, each in a session of its own, joined by directed links through
- * a proxy in another process. Rejects with a `LabError`: `usage` for a source that is not a command, `port`,
- * `links`, or `environment`.
+ * Creates a cluster of child processes on loopback. Each node has its own session, and its links go through a
+ * proxy in a separate process. Rejects with a `LabError`: `port`, `links`, `environment`, or `usage` if the
+ * source is not a command.
  */
 export const createProcessCluster = async (options: ClusterOptions): Promise<SupervisedCluster> => {
   if (options.source.kind !== 'command') {
     throw usage(
-      `the process cluster runs a command, not the image ${options.source.image}; give a command, or choose the docker cluster`,
+      `the process cluster needs a command, but was given the image ${options.source.image}; specify a command, or use the docker cluster`,
     );
   }
   const { argv, directory = process.cwd() } = options.source;
@@ -37,18 +37,20 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
   if (options.adapter !== undefined) await requireOwnHosts(user);
   await using building = new AsyncDisposableStack();
 
-  // Nodes get the contract's variables and nothing else; the lab's own helpers say whose they are.
+  // Marks the proxy and the watchdog with their run. Nodes do not get this variable.
   const mark = { RAFT_LAB_RUN: options.runId };
   const ports = building.use(await reservePorts(portsNeeded(options.nodes.length), options.firstPort));
-  const topology = layOut(options.nodes, ports, { isDirect: options.alone !== undefined });
-  // Until the watchdog knows of it, the proxy's own standard input ties it to the lab.
+  const topology = createTopology(options.nodes, ports, { isDirect: options.alone !== undefined });
+  // Until the watchdog guards the proxy, the proxy still exits with the lab, because its standard input
+  // closes.
   const starts = [
     Watchdog.start(mark).then((started) => building.use(started)),
     options.alone === undefined
       ? ProxyProcess.start(topology.proxyAddress, mark).then((started) => building.use(started))
       : Promise.resolve(undefined),
   ] as const;
-  // If one fails, the other must have started by then, or it would not be disposed of.
+  // Wait for both to settle. If one fails while the other is still starting, the other would never be
+  // disposed of.
   await Promise.allSettled(starts);
   const [watchdog, proxy] = await Promise.all(starts);
   if (proxy !== undefined) watchdog.guard({ kind: 'process-group', ...processGroupOf(proxy.pid) });
@@ -56,7 +58,7 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
   const token = randomBytes(16).toString('hex');
   watchdog.guard({ kind: 'directory', path: runDirectory });
   watchdog.guard({ kind: 'environment', variable: `RAFT_CLUSTER_TOKEN=${token}` });
-  // Other clusters may run as the same user when this one is disposed of. Then the watchdog must leave them alone.
+  // Release this guard on disposal, because other clusters may still be running as the same user.
   if (user !== undefined) building.defer(watchdog.guard({ kind: 'user', uid: user.uid }));
   building.defer(() => removeRunDirectory(runDirectory));
   if (user !== undefined) building.use(runAs(user));
@@ -70,7 +72,7 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
 
   const links =
     proxy === undefined
-      ? undisturbedLinks
+      ? directLinks
       : await ToxiproxyLinks.create(await proxy.recording(options, topology.proxies));
   return new SupervisedCluster({
     kind: 'process',
@@ -80,47 +82,47 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
     proxy: proxy === undefined ? undefined : { name: 'built-in' },
     disks: await disksFor(options, runDirectory),
     inherited: environmentFor(user, directory),
-    placeOf: (id) => ({
+    addressesOf: (id) => ({
       peers: peersOf(id, topology),
       listenPeer: addressIn(topology.peerAddresses, id),
       listenClient: addressIn(topology.clientAddresses, id),
       data: dataDirectoryOf(id),
     }),
-    hostOf: (guest) =>
+    hostOf: (hosted) =>
       processHost({
-        ...{ ...guest, command: argv, directory, user, watchdog },
-        dataDirectory: dataDirectoryOf(guest.id),
-        clientAddress: addressIn(topology.clientAddresses, guest.id),
-        hostsFile: join(runDirectory, guest.id, 'hosts'),
+        ...{ ...hosted, command: argv, directory, user, watchdog },
+        dataDirectory: dataDirectoryOf(hosted.id),
+        clientAddress: addressIn(topology.clientAddresses, hosted.id),
+        hostsFile: join(runDirectory, hosted.id, 'hosts'),
       }),
-    originOf: (node, entrance) => `http://${addressOf(node, entrance, topology)}`,
+    originOf: (node, via) => `http://${addressOf(node, via, topology)}`,
     peerBytesSent: async () => sentBytes(options.nodes, topology, (await proxy?.traffic()) ?? new Map()),
-    playedPeersOf: (node) => new Map([...topology.peerAddresses].filter(([peer]) => peer !== node)),
+    fakePeersOf: (node) => new Map([...topology.peerAddresses].filter(([peer]) => peer !== node)),
     async remove(supervisors) {
       const kills = await Promise.allSettled(supervisors.map((supervisor) => supervisor.kill()));
-      // A second error for the same node would hide the one from its start. The watchdog tries once more.
+      // Do not throw: a second error for this node would hide its start error. The watchdog tries again.
       if (kills.some(({ status }) => status === 'rejected')) return;
-      // Also those that a service started with a node's environment.
+      // Also kill processes that an external service started with a node's environment.
       await killMarked(`RAFT_CLUSTER_TOKEN=${token}`);
     },
     resources: building,
   });
 };
 
-/** Puts a disk that can lose its power over each node's directory, or over none. */
+/** Mounts a disk that supports power cuts over every node's directory, or over none. */
 async function disksFor(options: ClusterOptions, runDirectory: string): Promise<NodeDisks> {
   if (options.powerCuts !== true) return noDisks('no power cut was planned');
-  if (!isRoot()) return noDisks('only root can mount the disks for it, and the lab does not run as root');
+  if (!isRoot()) return noDisks('only root can mount loop disks, and the lab does not run as root');
   await removeOldImages();
   const images = imagesOf(runDirectory);
   await mkdir(images);
-  const diskOf = (node: NodeId) => new LoopDisk(ownShell, join(runDirectory, node), join(images, node));
-  return insertDisks(new Map(runningNodes(options).map((node) => [node, diskOf(node)])));
+  const diskOf = (node: NodeId) => new LoopDisk(localShell, join(runDirectory, node), join(images, node));
+  return mountDisks(new Map(runningNodes(options).map((node) => [node, diskOf(node)])));
 }
 
 /**
- * The proxy counts a node's bytes upstream on connections that the node dialled, and downstream on those that
- * it accepted.
+ * Returns the bytes that each node sent: upstream on connections that it dialled, and downstream on those
+ * that it accepted.
  */
 function sentBytes(
   nodes: readonly NodeId[],
@@ -140,12 +142,12 @@ function sentBytes(
 
 function addressOf(
   node: NodeId,
-  entrance: Entrance | 'peers',
+  via: Entrance | 'peers',
   { proxies, clientAddresses, peerAddresses }: Topology,
 ): string {
-  if (entrance === 'peers') return addressIn(peerAddresses, node);
+  if (via === 'peers') return addressIn(peerAddresses, node);
   const link = proxies.find(({ from, to }) => from === 'clients' && to === node);
-  return (entrance === 'clients' ? link?.listen : undefined) ?? addressIn(clientAddresses, node);
+  return (via === 'clients' ? link?.listen : undefined) ?? addressIn(clientAddresses, node);
 }
 
 function addressIn(addresses: ReadonlyMap<NodeId, string>, node: NodeId): string {

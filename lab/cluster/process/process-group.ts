@@ -3,28 +3,29 @@ import { signalTimeoutMs } from './kill-all.ts';
 import { livingProcesses, readStat, signalTo } from './proc.ts';
 
 const pollIntervalMs = 5;
-const signalsBeforeLook = 3;
+const signalsBeforeScan = 3;
 
-/** A process that leads a group of its own, and everything it started that stayed in the group. */
+/** A process group, identified by its leader. */
 export interface ProcessGroup {
   readonly pid: number;
   readonly startTime: number;
 }
 
-/** @param pid of a child that was just spawned detached. */
+/** @param pid a child that was just spawned with `detached` */
 export function processGroupOf(pid: number): ProcessGroup {
   return { pid, startTime: readStat(pid)?.startTime ?? 0 };
 }
 
-/** SIGKILL; resolves when no process of the group lives any more. Works on a stopped group too. */
+/** Sends SIGKILL to the group, even if it is stopped, and resolves when all its processes have exited. */
 export async function killGroup({ pid }: ProcessGroup): Promise<void> {
   const deadline = performance.now() + signalTimeoutMs;
-  // Most groups are gone in a moment. To tell those that live from zombies takes a look at every process.
+  // Most groups exit at once. Scan /proc only after a few tries, because telling zombies from live members
+  // means reading every process.
   for (let signals = 1; signalTo(-pid, 'SIGKILL'); signals++) {
-    if (signals > signalsBeforeLook && !livingProcesses().some(({ processGroup }) => processGroup === pid))
+    if (signals > signalsBeforeScan && !livingProcesses().some(({ processGroup }) => processGroup === pid))
       return;
     if (performance.now() > deadline)
-      throw new Error(`process group ${pid} still ran ${signalTimeoutMs} ms after SIGKILL`);
+      throw new Error(`process group ${pid} was still running ${signalTimeoutMs} ms after SIGKILL`);
     await sleep(pollIntervalMs);
   }
 }

@@ -4,7 +4,7 @@ import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { EchoClient } from '../testdata/echo-client.ts';
 import { eventually } from '../testdata/eventually.ts';
-import { echoCommand, loneNode, type LoneNode } from '../testdata/lone-node.ts';
+import { echoCommand, singleNode, type SingleNode } from '../testdata/lone-node.ts';
 import { livingProcesses } from './proc.ts';
 
 /** Ways in which a wrapper script's child leaves its process group. */
@@ -19,7 +19,7 @@ const child = '#!/bin/sh\necho $$ >> pids\nexec /bin/sleep 120\n';
 const wrapper = `#!/bin/sh\n${escapes.join('\n')}\ntimeout 120 ${echoCommand}\nexit $?\n`;
 
 /** Starts the node, and returns the pids of the escaped children. */
-async function start({ cluster, directory }: LoneNode, count = escapes.length): Promise<number[]> {
+async function start({ cluster, directory }: SingleNode, count = escapes.length): Promise<number[]> {
   await rm(join(directory, 'pids'), { force: true });
   await cluster.start('n1');
   return eventually(async () => {
@@ -34,8 +34,8 @@ const statesOf = (pids: readonly number[]): string[] =>
 
 describe('descendants that leave the process group', () => {
   test('are paused and resumed with their node, and with no other', async () => {
-    await using node = await loneNode(['./wrapper'], { wrapper, child });
-    await using other = await loneNode(['./wrapper'], { wrapper, child });
+    await using node = await singleNode(['./wrapper'], { wrapper, child });
+    await using other = await singleNode(['./wrapper'], { wrapper, child });
     const [pids, others] = await Promise.all([start(node), start(other)]);
     const echo = new EchoClient(node.cluster);
     await node.cluster.pause('n1');
@@ -50,8 +50,8 @@ describe('descendants that leave the process group', () => {
     expect([...node.exits, ...other.exits]).toEqual([]);
   });
 
-  test('end with their node, however it ends', async () => {
-    await using node = await loneNode(['./wrapper'], { wrapper, child });
+  test('exit with their node, however it is terminated', async () => {
+    await using node = await singleNode(['./wrapper'], { wrapper, child });
     const { cluster, exits } = node;
     for (const end of ['kill', 'stop', 'quit', 'cutPower'] as const) {
       const pids = await start(node);
@@ -64,9 +64,9 @@ describe('descendants that leave the process group', () => {
     expect(statesOf(pids)).toEqual([]);
   });
 
-  test('get their grace period after SIGTERM, although the wrapper ends at once', async () => {
+  test('get their grace period after SIGTERM, although the wrapper exits at once', async () => {
     const slow = `#!/bin/sh\ntrap 'sleep 0.2; echo flushed; exit' TERM\necho $$ >> pids\nsleep 120 & wait\n`;
-    await using node = await loneNode(['sh', '-c', `setsid ./slow & ${echoCommand}; :`], { slow });
+    await using node = await singleNode(['sh', '-c', `setsid ./slow & ${echoCommand}; :`], { slow });
     await start(node, 1);
     await node.cluster.stop('n1');
     expect(await node.cluster.output('n1')).toContain('flushed');
@@ -74,7 +74,7 @@ describe('descendants that leave the process group', () => {
 });
 
 test('a shell with job control does not notice that its job was paused', async () => {
-  await using node = await loneNode(['bash', '-mc', `${echoCommand}; exit 9`]);
+  await using node = await singleNode(['bash', '-mc', `${echoCommand}; exit 9`]);
   await node.cluster.start('n1');
   for (let round = 0; round < 10; round++) {
     await node.cluster.pause('n1');
@@ -84,8 +84,8 @@ test('a shell with job control does not notice that its job was paused', async (
   expect(node.exits).toEqual([]);
 });
 
-test('a node that runs in the background outlives its command, and its end is still reported', async () => {
-  await using node = await loneNode(['sh', '-c', `(sleep 0.1; exec setsid ${echoCommand}) &`]);
+test('a node that runs in the background outlives its command, and its exit is still reported', async () => {
+  await using node = await singleNode(['sh', '-c', `(sleep 0.1; exec setsid ${echoCommand}) &`]);
   const { cluster, exits } = node;
   await cluster.start('n1');
   await cluster.kill('n1');
@@ -95,17 +95,17 @@ test('a node that runs in the background outlives its command, and its end is st
   await eventually(() => expect(exits).toHaveLength(1));
 });
 
-test('a node that exits with 0 has ended, although a helper of it still runs', async () => {
-  await using node = await loneNode(['sh', '-c', `setsid ./child & ${echoCommand}; exit 0`], { child });
+test('reports a node that exits with 0, although a helper process is still running', async () => {
+  await using node = await singleNode(['sh', '-c', `setsid ./child & ${echoCommand}; exit 0`], { child });
   const pids = await start(node, 1);
   await new EchoClient(node.cluster).exit('n1');
   await eventually(() => expect(node.exits).toMatchObject([{ code: 0 }]));
   expect(statesOf(pids)).toEqual([]);
 });
 
-test('a node that its command only asks a service to start is refused: signals would miss it', async () => {
+test('rejects a node that an external service starts, because signals would miss it', async () => {
   const request = 'echo "$RAFT_LISTEN_CLIENT" > half; mv half address; exec sleep 120';
-  await using node = await loneNode(['sh', '-c', request]);
+  await using node = await singleNode(['sh', '-c', request]);
   const started = node.cluster.start('n1').catch((error: unknown) => error);
   const address = await eventually(() => readFile(join(node.directory, 'address'), 'utf8'));
   const [host, port] = address.trim().split(':');
@@ -120,8 +120,8 @@ test('a node that its command only asks a service to start is refused: signals w
   }
 });
 
-test('a node that may not be signalled fails its start, and not the disposal as well', async () => {
-  const node = await loneNode(['sh', '-c', `echo $$ > pids; exec ${echoCommand}`]);
+test('a node that cannot be signalled fails to start, but does not also fail the disposal', async () => {
+  const node = await singleNode(['sh', '-c', `echo $$ > pids; exec ${echoCommand}`]);
   const kill = jest.spyOn(process, 'kill').mockImplementation(() => {
     throw Object.assign(new Error('kill EPERM'), { code: 'EPERM' });
   });
@@ -129,7 +129,7 @@ test('a node that may not be signalled fails its start, and not the disposal as 
     await expect(node.cluster.start('n1')).rejects.toMatchObject({ code: 'environment' });
     const pid = Number(await readFile(join(node.directory, 'pids'), 'utf8'));
     await node[Symbol.asyncDispose]();
-    // The watchdog has no mock.
+    // The watchdog is a separate process with a real `kill`, so it still cleans up.
     expect(statesOf([pid])).toEqual([]);
   } finally {
     kill.mockRestore();
@@ -139,7 +139,7 @@ test('a node that may not be signalled fails its start, and not the disposal as 
 test('the node gets variables whose names a shell would drop', async () => {
   const env = { 'RAFT_log.level': 'a b' };
   const argv = [process.execPath, join(import.meta.dirname, '../testdata/echo-node.mjs')] as const;
-  await using node = await loneNode(argv, {}, { env });
+  await using node = await singleNode(argv, {}, { env });
   await node.cluster.start('n1');
   expect(await new EchoClient(node.cluster).environment('n1')).toMatchObject(env);
 });

@@ -4,26 +4,26 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { stacksMark } from '../../formats/history/stacks.ts';
 import { LabError, messageOf, usage } from '../../support/lab-error.ts';
 import { stopLimitMs, type Incarnation, type NodeEnd, type NodeHost } from '../node-host.ts';
-import type { Guest } from '../supervised-cluster.ts';
+import type { HostedNode } from '../supervised-cluster.ts';
 import type { Watchdog } from '../watchdog/watchdog.ts';
 import { diskUseOf } from './disk-bytes.ts';
 import { isForeign, notControlled } from './kill-all.ts';
 import { listenersOn } from './listeners.ts';
-import type { OwnUser } from './own-user.ts';
+import type { SandboxUser } from './own-user.ts';
 import { catchesSignal, isAlive, readStat, signalTo, type ProcessStat } from './proc.ts';
 import type { ProcessTree } from './process-tree.ts';
 import { spawnCommand, type Command, type SpawnedCommand } from './spawn-command.ts';
 import { whyNotEnterable, whyNotRunnable } from './why-not-runnable.ts';
 
-/** Go ends after its stacks. Java goes on, and has printed them by then. */
+/** How long to wait for stack traces after SIGQUIT. Go exits after printing them; Java keeps running. */
 const stacksTimeoutMs = 2_000;
 const pollIntervalMs = 10;
 
-export interface ProcessHostOptions extends Guest {
+export interface ProcessHostOptions extends HostedNode {
   readonly command: readonly [string, ...string[]];
   readonly directory: string;
-  /** The user that runs the node, if not the lab's own. */
-  readonly user: OwnUser | undefined;
+  /** The sandbox user that runs the node, or undefined for the lab's user. */
+  readonly user: SandboxUser | undefined;
   readonly dataDirectory: string;
   /** Where the node listens for clients, such as `127.0.0.1:7001`. */
   readonly clientAddress: string;
@@ -32,7 +32,7 @@ export interface ProcessHostOptions extends Guest {
   readonly watchdog: Watchdog;
 }
 
-/** Runs a node as a tree of processes: its command, and all that this starts. */
+/** Runs a node as a process tree: its command and all descendants. */
 export function processHost(options: ProcessHostOptions): NodeHost {
   const { dataDirectory, disk } = options;
   const node = { hasServed: false };
@@ -79,7 +79,10 @@ class ProcessIncarnation implements Incarnation {
     this.ended = this.#end(command, spawned, release);
   }
 
-  /** A fault that misses the node would make a correct one look wrong. */
+  /**
+   * Checks that the lab can signal the process that listens. A fault that misses the node would make a
+   * correct node look faulty.
+   */
   async onReady(): Promise<void> {
     this.#isReady = true;
     if (this.#node.hasServed) return;
@@ -90,7 +93,7 @@ class ProcessIncarnation implements Incarnation {
     if ((await listenersOn(this.#port, processes)) !== 'outsider') return;
     throw new LabError(
       'environment',
-      `The lab cannot pause or kill ${id}: the process that listens at ${clientAddress} is no descendant of its command. Start the node directly, not through a service such as docker, systemd-run or tmux. For a container, use --image.`,
+      `The lab cannot pause or kill ${id}: the process that listens at ${clientAddress} is not a descendant of its command. Start the node directly, not through a service such as docker, systemd-run or tmux. For a container, use --image.`,
     );
   }
 
@@ -100,7 +103,7 @@ class ProcessIncarnation implements Incarnation {
 
   async stop(): Promise<void> {
     this.#tree.signal('SIGTERM');
-    // A paused node takes SIGTERM only when it runs again.
+    // A paused node handles SIGTERM only after it is resumed.
     this.#tree.signal('SIGCONT');
     const search = this.#tree.search();
     await (this.#gracePeriod = waitWhile(() => search.find().length > 0, stopLimitMs));
@@ -108,12 +111,12 @@ class ProcessIncarnation implements Incarnation {
   }
 
   async quit(): Promise<void> {
-    // It would end any other process at once, such as a shell with the node below it.
+    // Signal only processes with a SIGQUIT handler. Any other, such as a wrapper shell, would die at once.
     const processes = this.#tree.search().find();
     const catchers = processes.filter(({ pid }) => catchesSignal(pid, 'SIGQUIT'));
     if (catchers.length > 0) this.#options.log.note(stacksMark);
     for (const { pid } of catchers) signalTo(pid, 'SIGQUIT');
-    await (this.#gracePeriod = waitWhile(() => catchers.some(stillLives), stacksTimeoutMs));
+    await (this.#gracePeriod = waitWhile(() => catchers.some(isStillAlive), stacksTimeoutMs));
     await this.kill();
   }
 
@@ -132,7 +135,7 @@ class ProcessIncarnation implements Incarnation {
       if (end.code === 0 && !this.#isEnding()) await this.#followBackground();
       const isOwnEnd = !this.#isEnding();
       await this.#gracePeriod;
-      // Other processes would hold the node's ports and pipes.
+      // Kill leftover descendants, which would keep the node's ports and pipes open.
       await this.kill();
       release();
       const { output, wasExecuted } = await finish();
@@ -148,14 +151,17 @@ class ProcessIncarnation implements Incarnation {
     }
   }
 
-  /** A command may start the node in the background and exit, as `setsid` does. Resolves when that node has ended. */
+  /**
+   * A command may start the node in the background and exit, as `setsid` does. Resolves when that node has
+   * exited.
+   */
   async #followBackground(): Promise<void> {
     const search = this.#tree.search();
     await waitWhile(() => !this.#isReady && search.find().length > 0);
     const processes = search.find();
     const listeners = await listenersOn(this.#port, processes);
     if (listeners === 'nobody' || listeners === 'outsider') return;
-    await waitWhile(() => (listeners === 'unknown' ? processes : listeners).some(stillLives));
+    await waitWhile(() => (listeners === 'unknown' ? processes : listeners).some(isStillAlive));
     if (this.#isEnding()) return;
     this.#options.log.write(
       Buffer.from('[raft-lab] the node ran in the background, so its own exit code is unknown\n'),
@@ -167,7 +173,10 @@ class ProcessIncarnation implements Incarnation {
   }
 }
 
-/** Members of one cluster tell each other names, and each reaches the others over links of its own: hence a hosts file. */
+/**
+ * Builds the node's command. With an adapter, each node gets its own hosts file, because all members
+ * advertise the same host names but must reach each other through separate links.
+ */
 async function commandOf(options: ProcessHostOptions): Promise<Command> {
   const { command, launch, hosts, hostsFile, directory, user, log } = options;
   const { arguments: more, environment } = launch();
@@ -189,7 +198,7 @@ function cannotRun({ argv: [program], directory }: Command, problem: string): La
   return usage(`cannot run ${JSON.stringify(program)} in ${directory}: ${problem}`);
 }
 
-function stillLives({ pid, startTime }: ProcessStat): boolean {
+function isStillAlive({ pid, startTime }: ProcessStat): boolean {
   const now = readStat(pid);
   return now?.startTime === startTime && isAlive(now);
 }

@@ -1,12 +1,12 @@
 import { isAlive, processIds, readStat, type ProcessStat } from './proc.ts';
 
-/** Bounds a search on a machine on which processes end faster than they can be read. */
+/** Bounds a search on a machine on which processes exit faster than they can be read. */
 const listingsMax = 100;
 
 /**
- * Finds the living processes that match a condition. Only the first `find` reads every process (14 µs each); later
- * ones read the matches and what is new. Keep a search only while polling it: a pid that is reused between two calls
- * is taken for the process that did not match.
+ * Finds the live processes that match a condition. Only the first `find` reads every process (14 µs each);
+ * later calls read only the matches and new pids. Keep a search only while polling it: if a pid that did not
+ * match is reused between two calls, the new process is missed.
  */
 export class ProcessSearch {
   readonly #matches: (stat: ProcessStat, found: ReadonlyMap<number, ProcessStat>) => boolean;
@@ -17,7 +17,7 @@ export class ProcessSearch {
     this.#matches = matches;
   }
 
-  /** Parents come before their children. */
+  /** Returns the matches, with parents before their children. */
   find(): ProcessStat[] {
     const found = new Map<number, ProcessStat>();
     for (let listings = 0; listings < listingsMax; listings++) {
@@ -30,7 +30,8 @@ export class ProcessSearch {
         .toSorted((a, b) => a.startTime - b.startTime);
       for (const stat of living) if (this.#matches(stat, found)) found.set(stat.pid, stat);
       this.#others = new Set(listed.filter((pid) => !found.has(pid)));
-      // A process that ended before it was read may have left a child that the listing missed.
+      // List again if a process exited before it was read, because it may have left a child that the listing
+      // missed.
       if (living.length === unread.length) break;
     }
     return [...found.values()];

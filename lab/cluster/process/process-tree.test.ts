@@ -48,7 +48,7 @@ test('signals reach a process that keeps replacing itself with an orphan in a ne
   await expectNoHops();
 });
 
-test('a process that has only got the root’s pid is left alone', async () => {
+test('does not signal a process that has reused the root’s pid', async () => {
   const { root, tree } = await run('exec sleep 120');
   const former = new ProcessTree({ ...root, startTime: root.startTime - 1, tag: root.tag + 1 });
   await former.pause();
@@ -56,7 +56,7 @@ test('a process that has only got the root’s pid is left alone', async () => {
   expect(tree.search().find()).toMatchObject([{ pid: root.pid, state: expect.not.stringMatching('T') }]);
 });
 
-test('a process that may not be signalled is a failure of the environment, and is named', async () => {
+test('reports an environment error that names a process that cannot be signalled', async () => {
   const { root, tree } = await run('exec sleep 120');
   jest.spyOn(process, 'kill').mockImplementation(() => {
     throw Object.assign(new Error('kill EPERM'), { code: 'EPERM' });

@@ -1,8 +1,9 @@
 /**
- * A command and all its descendants. Process groups, sessions, parents and the environment can all be left behind
- * (`timeout`, `setsid`, a double fork, `env -i`), and an ordinary user gets no cgroup. So each command is tagged with a
- * random RLIMIT_LOCKS: Linux has not enforced that limit since 2.4.25, every descendant inherits it, and anybody can read
- * it in /proc. Where the tag is lost (`su` resets limits), the session and the parent still count.
+ * A command and all its descendants. A descendant can escape its process group, session, parent and
+ * environment (`timeout`, `setsid`, a double fork, `env -i`), and an unprivileged user cannot create a
+ * cgroup. So each command is tagged with a random RLIMIT_LOCKS: Linux has not enforced that limit since
+ * 2.4.25, every descendant inherits it, and any user can read it in /proc. If the tag is lost (`su` resets
+ * limits), the session and the parent still identify the process.
  */
 import { randomInt } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -13,7 +14,7 @@ import { ProcessSearch } from './process-search.ts';
 
 const pollIntervalMs = 1;
 
-/** The command's process, which leads a session of its own. */
+/** The command's process, which is the leader of a new session. */
 export interface TreeRoot extends ProcessGroup {
   readonly tag: number;
 }
@@ -29,7 +30,10 @@ export function tagCommand(tag: number): string {
 
 export class ProcessTree {
   readonly #root: TreeRoot;
-  /** By pid, the start time of each process that was found: it stays in the tree when its parent ends. */
+  /**
+   * The start time of each process found so far, by pid. Such a process stays in the tree when its parent
+   * exits.
+   */
   readonly #known: Map<number, number>;
 
   constructor(root: TreeRoot) {
@@ -60,11 +64,11 @@ export class ProcessTree {
   }
 
   /**
-   * Sends SIGKILL before it returns, and resolves when no process lives.
+   * Sends SIGKILL synchronously, and resolves when all processes have exited.
    * @throws LabError `environment` if one survives
    */
   async kill(): Promise<void> {
-    // The search takes milliseconds, in which the node must not go on to flush its disk.
+    // Stop the node first. The search takes milliseconds, during which the node must not flush its disk.
     if (readStat(this.#root.pid)?.startTime === this.#root.startTime) signalTo(-this.#root.pid, 'SIGSTOP');
     const search = this.search();
     signalGroups(search.find(), 'SIGKILL');
@@ -72,14 +76,15 @@ export class ProcessTree {
   }
 
   /**
-   * SIGSTOP; resolves when no process runs. A shell with job control would take a stopped job for a finished one, so
-   * a process group is stopped only after its parent.
+   * Sends SIGSTOP, and resolves when all processes have stopped. A shell with job control would treat a
+   * stopped job as finished, so a process group is stopped only after its parent.
    * @throws LabError `environment` if one keeps running
    */
   async pause(): Promise<void> {
     const search = this.search();
     const deadline = performance.now() + signalTimeoutMs;
-    // By pid, the group that got the signal. A process that has left it since may have missed the signal.
+    // Each pid's process group at the time of the signal. A process that has changed groups since may have
+    // missed the signal.
     const signalled = new Map<number, number>();
     let stoppedBefore = new Set<number>();
     for (;;) {
@@ -88,10 +93,12 @@ export class ProcessTree {
       if (all.every(({ pid }) => stoppedBefore.has(pid))) return;
       stoppedBefore = new Set(
         all
-          .filter((one) => signalled.get(one.pid) === one.processGroup && isStopped(one))
+          .filter((stat) => signalled.get(stat.pid) === stat.processGroup && isStopped(stat))
           .map(({ pid }) => pid),
       );
-      const running = new Map(all.filter(({ pid }) => !stoppedBefore.has(pid)).map((one) => [one.pid, one]));
+      const running = new Map(
+        all.filter(({ pid }) => !stoppedBefore.has(pid)).map((stat) => [stat.pid, stat]),
+      );
       if (running.size === 0) continue;
       if (all.some(isForeign) || performance.now() > deadline)
         throw notControlled('pause the node', [...running.values()]);
@@ -106,11 +113,12 @@ export class ProcessTree {
 }
 
 /**
- * A signal to a group also reaches a child that is being forked. These groups hold no outsiders: a process can only
- * join a group of its own session, and every session here was started within the tree.
+ * Signals the processes' groups, which also reaches a child that is being forked. The groups contain no
+ * unrelated processes: a process can only join a group of its own session, and every session here was started
+ * within the tree.
  */
 function signalGroups(processes: readonly ProcessStat[], signal: NodeJS.Signals): ReadonlySet<number> {
-  // A process that is being reaped shows group 0, which `kill` takes for the lab's own.
+  // A process that is being reaped shows group 0, which `kill` would interpret as the lab's own group.
   const groups = new Set(processes.map(({ processGroup }) => processGroup).filter((group) => group > 1));
   for (const group of groups) signalTo(-group, signal);
   return groups;

@@ -14,7 +14,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(top, { recursive: true }));
 
-test('scripts and binaries from a zip file made on Windows run', async () => {
+test('makes scripts and binaries from a Windows zip file runnable', async () => {
   await writeFile(join(copy, 'run'), '\uFEFF#!/usr/bin/env bash\r\nset -e\r\nsh bin/inner.sh\r\n', {
     mode: 0o444,
   });
@@ -24,7 +24,7 @@ test('scripts and binaries from a zip file made on Windows run', async () => {
   expect(execFileSync(join(copy, 'run'), { cwd: copy, encoding: 'utf8' })).toBe('é ok\n');
 });
 
-test('data, the body of other scripts, and the targets of links stay as they are', async () => {
+test('leaves data files, the body of non-shell scripts, and symlink targets unchanged', async () => {
   const kept = { 'copy/data.txt': 'a\r\n', 'copy/main.rs': '#![no_std]\r\n', 'outside.sh': '#!/bin/sh\r\n' };
   for (const [name, text] of Object.entries(kept)) await writeFile(join(top, name), text);
   await symlink('../outside.sh', join(copy, 'link.sh'));

@@ -8,7 +8,7 @@ const directory = runDirectoryOf(`directory-test-${process.pid}`);
 
 afterEach(() => rm(directory, { recursive: true, force: true }));
 
-test('images of an earlier boot are removed, and nothing else of their run', async () => {
+test('removes the disk images of an earlier boot, and nothing else of that run', async () => {
   const now = imagesOf(directory);
   const earlier = join(dirname(now), 'disks-of-another-boot');
   const data = join(directory, 'n1');

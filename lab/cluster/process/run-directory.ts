@@ -1,7 +1,4 @@
-/**
- * The directory of a run in processes, below the system's temporary one: the nodes' data, and the images of
- * their disks.
- */
+/** The temporary directory of a process cluster. It contains the nodes' data and their disk images. */
 import { execFile } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
@@ -19,14 +16,14 @@ export function runDirectoryOf(runId: string): string {
 }
 
 /**
- * The folder for the images of a run's disks. It has the name of the machine's boot, since they are mounted
- * until the next one.
+ * Returns the folder for a run's disk images. Its name includes the boot ID, because images of an earlier
+ * boot are no longer mounted and can be deleted.
  */
 export function imagesOf(runDirectory: string): string {
   return join(runDirectory, imagesPrefix + bootId());
 }
 
-/** Removes images of runs that ended with their machine, so that no watchdog could do it. */
+/** Removes the disk images of runs that a reboot interrupted, which no watchdog could clean up. */
 export async function removeOldImages(): Promise<void> {
   const runs = (await readdir(tmpdir())).filter((name) => name.startsWith(directoryPrefix));
   for (const directory of runs.map((name) => join(tmpdir(), name))) {
@@ -36,20 +33,20 @@ export async function removeOldImages(): Promise<void> {
   }
 }
 
-/** Removes the directory of a run whose processes have ended, with the disks that are mounted in it. */
+/** Unmounts the disks of a run whose processes have exited, and removes its directory. */
 export async function removeRunDirectory(directory: string): Promise<void> {
   const mounted = mountPoints().filter((path) => path.startsWith(`${directory}/`));
-  // Lazily: a loop device is free when the last process has let go of the disk.
+  // Unmount lazily. The loop device is freed when the last process has closed its files.
   if (mounted.length > 0) await run('umount', ['-l', ...mounted]);
   await rm(directory, { recursive: true, force: true, maxRetries: 5 });
 }
 
-/** Of all file systems that this process sees; none except on Linux. */
+/** Returns all mount points that this process sees. Empty on systems other than Linux. */
 function mountPoints(): string[] {
   if (!existsSync(mountTable)) return [];
   const lines = readFileSync(mountTable, 'utf8').trim().split('\n');
   return lines.map((line) =>
-    // Spaces and the like are written as octal numbers.
+    // The mount table escapes spaces and similar characters in octal.
     (line.split(' ')[1] ?? '').replace(/\\([0-7]{3})/g, (_, code: string) =>
       String.fromCharCode(Number.parseInt(code, 8)),
     ),

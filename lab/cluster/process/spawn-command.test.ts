@@ -3,11 +3,11 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { etcd } from '../adapters/etcd.ts';
-import { loneNode } from '../testdata/lone-node.ts';
+import { singleNode } from '../testdata/lone-node.ts';
 
 describe('a command that cannot start', () => {
   test('is a usage error that names the cause', async () => {
-    await using node = await loneNode(['./run']);
+    await using node = await singleNode(['./run']);
     const file = join(node.directory, 'run');
     const binary = await readFile('/bin/true');
     const withBytes = (at: number, bytes: string) =>
@@ -43,12 +43,12 @@ describe('a command that cannot start', () => {
     [['sh', '-e', 'run'], /CR LF/],
     [['run'], /write \.\/run/],
   ] as const)('%j', async (argv, cause) => {
-    await using node = await loneNode(argv, { run: 'cd /\r\n' });
+    await using node = await singleNode(argv, { run: 'cd /\r\n' });
     await expect(node.cluster.start('n1')).rejects.toThrow(cause);
   });
 
-  test('is not confused with one that exits with a shell’s code for that', async () => {
-    await using node = await loneNode(['./run'], { run: '#!/bin/sh\nexit 127\n' });
+  test('is not confused with a program that itself exits with 127', async () => {
+    await using node = await singleNode(['./run'], { run: '#!/bin/sh\nexit 127\n' });
     await expect(node.cluster.start('n1')).rejects.toMatchObject({
       name: 'NodeStartError',
       reason: 'exited',
@@ -56,7 +56,7 @@ describe('a command that cannot start', () => {
   });
 });
 
-describe('a refused namespace', () => {
+describe('a failure to create the mount namespace', () => {
   const { PATH } = process.env;
   let mocks: string;
   afterEach(async () => {
@@ -84,12 +84,12 @@ describe('a refused namespace', () => {
     ['ENOENT', {}],
   ])('fails the cluster before a node starts: %s', async (cause, programs) => {
     await mock(programs);
-    await expect(loneNode(['/bin/true'], {}, { adapter: etcd })).rejects.toMatchObject(refusal(cause));
+    await expect(singleNode(['/bin/true'], {}, { adapter: etcd })).rejects.toMatchObject(refusal(cause));
   });
 
-  test('is not the node’s exit if it comes later', async () => {
+  test('is not blamed on the node if it happens at the node’s start', async () => {
     await mock({ unshare: passOn, mount: '[ -z "$RAFT_TRACE" ] || { echo "No space left" >&2; exit 1; }' });
-    await using node = await loneNode(['/bin/true'], {}, { adapter: etcd });
+    await using node = await singleNode(['/bin/true'], {}, { adapter: etcd });
     await expect(node.cluster.start('n1')).rejects.toMatchObject(refusal('No space left'));
   });
 });

@@ -1,21 +1,25 @@
 /**
- * Starts a node's command through a shell that prepares its process and then becomes the command. The shell reports its
- * progress on descriptor 3, so that a failure of its own is never taken for the node's exit.
+ * Starts a node's command through a shell that prepares the process and then calls `exec`. The shell reports
+ * its progress on file descriptor 3, so that a failure of the shell is never confused with an exit of the
+ * node.
  */
 import { spawn } from 'node:child_process';
 import { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LabError, messageOf } from '../../support/lab-error.ts';
 import type { NodeEnd } from '../node-host.ts';
-import { boundedCommand, isRoot, type OwnUser } from './own-user.ts';
+import { boundedCommand, isRoot, type SandboxUser } from './own-user.ts';
 import { processGroupOf } from './process-group.ts';
 import { newTag, ProcessTree, tagCommand, type TreeRoot } from './process-tree.ts';
 
 type Argv = readonly [string, ...string[]];
 
-/** A busy machine takes its time to start a process. */
+/** Generous, because starting a process can be very slow on a busy machine. */
 const prepareTimeoutMs = 60_000;
-/** The last output comes after the end; a process that still holds the pipe must not hold up the news. */
+/**
+ * How long to wait for the last output after the exit. A process that keeps the pipe open must not delay
+ * reporting the exit.
+ */
 const lastOutputTimeoutMs = 500;
 const outputKeptCharacters = 1_000;
 
@@ -23,8 +27,8 @@ export interface Command {
   readonly argv: Argv;
   readonly directory: string;
   readonly environment: NodeJS.ProcessEnv;
-  /** The user that runs it, if not the lab's own. */
-  readonly user: OwnUser | undefined;
+  /** The sandbox user that runs the command, or undefined for the lab's user. */
+  readonly user: SandboxUser | undefined;
   /** A file that the command sees as `/etc/hosts`. */
   readonly hostsFile?: string | undefined;
   readonly onOutput?: (chunk: Buffer) => void;
@@ -33,9 +37,11 @@ export interface Command {
 export interface SpawnedCommand {
   readonly root: TreeRoot;
   readonly tree: ProcessTree;
-  /** Resolves when the command's own process has ended. */
+  /** Resolves when the command's own process has exited. */
   readonly exited: Promise<NodeEnd>;
-  /** Call it when the tree has ended. Resolves with the end of the output, and whether the program was executed. */
+  /**
+   * Call this after the whole tree has exited. Resolves with the last output, and whether `exec` succeeded.
+   */
   readonly finish: () => Promise<{ readonly output: string; readonly wasExecuted: boolean }>;
 }
 
@@ -85,14 +91,14 @@ export async function spawnCommand(command: Command): Promise<SpawnedCommand> {
   if (progress !== '') return { root, tree, exited, finish };
   await tree.kill();
   const { code, signal } = await exited;
-  throw notPrepared(command, output.trim() || `its launcher ended with ${signal ?? `exit code ${code}`}`);
+  throw notPrepared(command, output.trim() || `its launcher exited with ${signal ?? `exit code ${code}`}`);
 }
 
 /**
  * Checks that nodes can get hosts files of their own, before any is started.
  * @throws LabError `environment`
  */
-export async function requireOwnHosts(user: OwnUser | undefined): Promise<void> {
+export async function requireOwnHosts(user: SandboxUser | undefined): Promise<void> {
   const probe = { argv: ['/bin/sh', '-c', ':'], directory: '/', hostsFile: '/etc/hosts' } as const;
   await (
     await spawnCommand({ ...probe, environment: process.env, user })
@@ -104,7 +110,7 @@ function wrap({ argv, environment, user, hostsFile }: Command, tag: number): Arg
     tagCommand(tag),
     ...(hostsFile === undefined ? [] : ['mount --bind "$1" /etc/hosts || exit', 'shift']),
     'echo prepared >&3',
-    // The trap runs only if `exec` fails. Bash has to be told to get that far.
+    // The trap runs only if `exec` fails. Bash needs `execfail` for that.
     `trap 'echo failed >&3' EXIT`,
     '[ -z "$BASH_VERSION" ] || shopt -s execfail',
     '{ exec "$@"; } 3>&-',
@@ -113,12 +119,13 @@ function wrap({ argv, environment, user, hostsFile }: Command, tag: number): Arg
   const dropped = Object.entries(environment).filter(([name]) => !/^[a-z_]\w*$/i.test(name));
   const restore = dropped.length === 0 ? [] : ['/usr/bin/env', ...dropped.map((entry) => entry.join('='))];
   const shell = ['/bin/sh', '-c', script, 'sh'] as const;
-  // Only root may mount. Others do it as the root of a user namespace, in which they keep their rights.
+  // Only root may mount. Other users do so as root of a user namespace, which keeps their own file
+  // permissions.
   const asRoot = isRoot() && user === undefined ? [] : ['--map-root-user'];
   const whole: Argv =
     hostsFile === undefined
       ? [...shell, ...restore, ...argv]
-      : // A disk that the lab takes away must not stay mounted here.
+      : // With slave propagation, a disk that the lab unmounts is also unmounted in this namespace.
         ['unshare', '--mount', '--propagation=slave', ...asRoot, ...shell, hostsFile, ...restore, ...argv];
   return user === undefined ? whole : boundedCommand(whole);
 }
@@ -135,7 +142,7 @@ function notPrepared({ hostsFile }: Command, cause: string): LabError {
       `With an adapter (--adapter) each node needs a namespace for its own /etc/hosts, and this machine refused one (${cause}).`,
       'Run the nodes in containers (--image), or allow namespaces.',
       'On Ubuntu 23.10 and newer: "sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0".',
-      'Where they are turned off: "sudo sysctl user.max_user_namespaces=15000".',
+      'If user namespaces are disabled: "sudo sysctl user.max_user_namespaces=15000".',
       'Inside a container: start it with "--cap-add SYS_ADMIN --security-opt apparmor=unconfined".',
       'If unshare is missing: install util-linux (docs/trouble.md).',
     ].join(' '),

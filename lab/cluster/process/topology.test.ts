@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals';
 import { namesIn } from '../launch.ts';
-import { layOut, peersOf, portsNeeded } from './topology.ts';
+import { createTopology, peersOf, portsNeeded } from './topology.ts';
 
 const nodes = ['n1', 'n2', 'n3'];
-const topology = layOut(nodes, { host: '127.0.0.1', first: 20_000 });
+const topology = createTopology(nodes, { host: '127.0.0.1', first: 20_000 });
 
-test('every address has one use, and all links to a node the same port', () => {
+test('all addresses are distinct, and all links to a node share one port', () => {
   const { proxyAddress, peerAddresses, clientAddresses, proxies } = topology;
   const listening = proxies.map(({ listen }) => listen);
   const all = [proxyAddress, ...peerAddresses.values(), ...clientAddresses.values(), ...listening];
@@ -17,7 +17,7 @@ test('every address has one use, and all links to a node the same port', () => {
     for (const { to, listen } of proxies) expect(portOf(listen) === portOf(name)).toBe(to === node);
 });
 
-test('each node dials each other one through a link of its own, and itself directly', () => {
+test('each node dials each peer through a separate link, and itself directly', () => {
   expect([...peersOf('n2', topology)]).toEqual([
     ['n1', topology.proxies.find(({ from, to }) => from === 'n2' && to === 'n1')?.listen],
     ['n2', topology.peerAddresses.get('n2')],

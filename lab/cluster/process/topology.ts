@@ -2,32 +2,32 @@ import type { NodeId } from '../../formats/history/history.ts';
 import type { DirectedProxy } from '../network/toxics-of.ts';
 import type { PortRange } from './ports.ts';
 
-/** The addresses of a cluster of processes. Pure. */
+/** All addresses of a process cluster. */
 export interface Topology {
   readonly proxyAddress: string;
-  /** Each node's own address for its peers. */
+  /** The address on which each node listens for peers. */
   readonly peerAddresses: ReadonlyMap<NodeId, string>;
-  /** Each node's own address for clients. */
+  /** The address on which each node listens for clients. */
   readonly clientAddresses: ReadonlyMap<NodeId, string>;
   /** One for each ordered pair of nodes, and one from `clients` to each node. */
   readonly proxies: readonly DirectedProxy[];
 }
 
-/** Ports that `nodes` nodes take: three each, and one for the links' proxy itself. */
+/** Returns the number of ports that a cluster needs: three per node, and one for the proxy's API. */
 export function portsNeeded(nodes: number): number {
   return 1 + 3 * nodes;
 }
 
-/** The place of `clients` among the nodes, which are sixteen at most. */
+/** The third octet of the client links' addresses. Nodes use 1 to 16. */
 const clientsAt = 100;
 
 /**
- * All links to a node have the same port, each at an address of its own on loopback: so a node can tell others the
- * port at which it is reached, and each of them looks its name up for itself.
- * @param ports `portsNeeded` consecutive ones.
- * @param isDirect whether nodes and clients dial the nodes themselves, and no proxy between them
+ * Assigns all addresses. The links to a node share one port but have different loopback addresses. So a node
+ * can advertise a single `name:port`, and each peer resolves the name to its own link.
+ * @param ports a range of `portsNeeded` consecutive ports
+ * @param isDirect whether nodes and clients dial the nodes directly, without a proxy
  */
-export function layOut(
+export function createTopology(
   nodes: readonly NodeId[],
   ports: Pick<PortRange, 'host' | 'first'>,
   { isDirect = false } = {},
@@ -52,8 +52,7 @@ export function layOut(
 }
 
 /**
- * The addresses at which one node dials each of them: the near end of its link, and its own address for
- * itself.
+ * Returns a node's address for every node: the link's proxy for each peer, and its own address for itself.
  */
 export function peersOf(node: NodeId, { peerAddresses, proxies }: Topology): Map<NodeId, string> {
   return new Map(

@@ -1,4 +1,7 @@
-/** Explains why a command did not start. The kernel says only ENOENT or EACCES, each for several causes. */
+/**
+ * Explains why a command did not start. The kernel reports only ENOENT or EACCES, and each has several
+ * causes.
+ */
 import { access, constants, open, stat } from 'node:fs/promises';
 import { basename, delimiter, resolve } from 'node:path';
 import { shellWord } from '../../support/shell-word.ts';
@@ -17,21 +20,23 @@ const architectures: Readonly<Record<number, NodeJS.Architecture>> = {
   243: 'riscv64',
 };
 
-/** The cause and the fix, as a clause; undefined if the directory can be a command's working directory. */
+/**
+ * Returns the cause and the fix as a clause, or undefined if the directory is usable as a working directory.
+ */
 export async function whyNotEnterable(directory: string): Promise<string | undefined> {
   const found = await stat(directory).catch((error: unknown) => (error as NodeJS.ErrnoException).code);
   if (found === 'ENOENT' || found === 'ENOTDIR')
     return `the working directory ${directory} does not exist; run the command from a directory that does`;
   if (typeof found === 'object' && !found.isDirectory())
-    return `the working directory ${directory} is a file; name the directory that holds it`;
+    return `the working directory ${directory} is a file; specify the directory that contains it`;
   return (await isExecutable(directory))
     ? undefined
     : `this user may not enter the working directory ${directory}; check its permissions`;
 }
 
 /**
- * The cause and the fix, as a clause; undefined if nothing is wrong with the files. Ask only about a command that has
- * failed: some start despite a defect, for example under an emulator.
+ * Returns the cause and the fix as a clause, or undefined if nothing is wrong with the files. Call this only
+ * for a command that has failed: some start despite a defect, for example under an emulator.
  * @param path the command's `PATH`
  */
 export async function whyNotRunnable(
@@ -47,7 +52,7 @@ export async function whyNotRunnable(
     if (isHere) return `it is not in PATH; write ./${program} for the file in the working directory`;
     return `there is no such ${program.includes('/') ? 'file' : 'program in PATH'}; check the command and its path`;
   }
-  if (!(await isFile(file))) return 'it is a directory, not a program; name the program in it';
+  if (!(await isFile(file))) return 'it is a directory, not a program; specify the program inside it';
   const name = shellWord(program.includes('/') ? program : file);
   if (!(await isExecutable(file)))
     return ((await stat(file)).mode & 0o111) === 0
@@ -63,20 +68,23 @@ export async function whyNotRunnable(
   if (defect !== undefined || interpreter === '') return defect;
   const needed =
     basename(interpreter) === 'env' && /^\w[^=]*$/.test(argument) ? [interpreter, argument] : [interpreter];
-  for (const one of needed)
-    if ((await locate(one, directory, path)) === undefined)
-      return `its first line names the interpreter ${one}, which is not installed; install it, or correct that line`;
+  for (const dependency of needed)
+    if ((await locate(dependency, directory, path)) === undefined)
+      return `its first line names the interpreter ${dependency}, which is not installed; install it, or correct that line`;
   return undefined;
 }
 
-/** Only the shebang line must end with LF, unless a shell reads the script: other interpreters accept CR LF. */
+/**
+ * Returns the length of the script's part that must have LF line endings: all of a shell script, but only the
+ * shebang line for other interpreters, which accept CR LF.
+ */
 export function lineEndingsMatterUntil(script: string): number {
   const words = shebangOf(script.replaceAll('\r', ''));
   const isShell = words[0] === '' || words.some((word) => shells.test(basename(word)));
   return isShell ? script.length : script.indexOf('\n') + 1;
 }
 
-/** Both are empty without a shebang line. */
+/** Returns the interpreter and its first argument. Both are empty if there is no shebang line. */
 function shebangOf(script: string): [interpreter: string, argument: string] {
   const [, interpreter = '', argument = ''] =
     /^(?:\xEF\xBB\xBF)?#![ \t]*([^ \t\n]+)[ \t]*([^ \t\n]*)/.exec(script) ?? [];
@@ -106,13 +114,13 @@ async function whyNotBinary(head: string): Promise<string | undefined> {
   const bytes = Buffer.from(head, 'latin1');
   const architecture = architectures[bytes[5] === 2 ? bytes.readUInt16BE(18) : bytes.readUInt16LE(18)];
   if (architecture !== process.arch && `${architecture} on ${process.arch}` !== 'ia32 on x64')
-    return `it is built for ${architecture ?? 'another'} processors; ${rebuild}`;
+    return `it is built for another CPU architecture (${architecture ?? 'unknown'}); ${rebuild}`;
   const loader = /(?:\/[\w.+-]+)+\/ld[\w.-]*\.so[\d.]*/.exec(head)?.[0];
   if (loader === undefined || (await isFile(loader))) return undefined;
   return `it needs the loader ${loader}, which is not installed; build it on this system, or link it statically`;
 }
 
-/** Finds a program as `execvp` does; if no match is executable, the first. */
+/** Finds a program as `execvp` does. If no match is executable, returns the first match. */
 async function locate(program: string, directory: string, path: string): Promise<string | undefined> {
   if (program.includes('/')) {
     const file = resolve(directory, program);
@@ -127,7 +135,7 @@ async function locate(program: string, directory: string, path: string): Promise
   return first;
 }
 
-/** The first bytes, one character each; empty for anything but a readable file. */
+/** Returns the first bytes of a file as latin1, or an empty string if it is not a readable file. */
 export async function headOf(file: string): Promise<string> {
   await using handle = (await isFile(file)) ? await open(file).catch(() => undefined) : undefined;
   if (handle === undefined) return '';

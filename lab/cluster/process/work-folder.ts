@@ -1,4 +1,4 @@
-/** Folders from which programs are started that other users must not change. */
+/** Folders for programs that other users must not be able to modify. */
 import { lstat, mkdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,22 +6,22 @@ import { usage } from '../../support/lab-error.ts';
 import { isRoot } from './own-user.ts';
 
 /**
- * Makes the folder of the copies. It is closed to other accounts, since a build could leave a program there
- * that has its user's rights. If root grades, each copy's own user must get through.
+ * Creates the folder for copies of submissions. Other accounts cannot read it, because a build could leave a
+ * setuid program there. When root grades, it is traversable, so that each sandbox user can reach its copy.
  */
 export async function makeWorkFolder(path: string): Promise<void> {
   await mkdir(path, { recursive: true, mode: isRoot() ? 0o711 : 0o700 });
 }
 
 /**
- * A folder with this name among the temporary files, the same each time.
- * @throws LabError `usage` if somebody else has made it
+ * Returns the folder with this name in the temporary directory, and creates it if necessary.
+ * @throws LabError `usage` if another user owns it
  */
 export async function ownTemporaryFolder(name: string): Promise<string> {
   const folder = join(tmpdir(), name);
   await makeWorkFolder(folder).catch(() => undefined);
   const found = await lstat(folder);
   if (!found.isDirectory() || found.uid !== process.getuid?.())
-    throw usage(`${folder} is not a folder of this user's. Remove it, and try again.`);
+    throw usage(`${folder} is not a folder owned by this user. Remove it, and try again.`);
   return folder;
 }

@@ -1,39 +1,39 @@
-/** The most that `docs/rpc.md` allows in a line. */
+/** The maximum line length in `docs/rpc.md`. */
 export const lineBytesMax = 2 ** 24;
 export const newline = '\n'.charCodeAt(0);
-/** With which every line begins. */
+/** The first byte of every line, which is a JSON object. */
 export const brace = '{'.charCodeAt(0);
 
-/** Takes a stream of bytes apart into lines. Its pieces may begin and end anywhere. */
+/** Splits a byte stream into lines, regardless of chunk boundaries. */
 export class LineSplitter {
-  #begun: Buffer[] = [];
-  #begunBytes = 0;
+  #partial: Buffer[] = [];
+  #partialBytes = 0;
 
-  /** The lines that end in `bytes`, each with its end. */
+  /** Returns the lines that `bytes` completes, each including its newline. */
   push(bytes: Buffer): Buffer[] {
     const lines: Buffer[] = [];
     let from = 0;
     for (let end = bytes.indexOf(newline); end >= 0; end = bytes.indexOf(newline, from)) {
       const last = bytes.subarray(from, end + 1);
       from = end + 1;
-      lines.push(this.#begunBytes === 0 ? last : Buffer.concat([this.takeBegun(), last]));
+      lines.push(this.#partialBytes === 0 ? last : Buffer.concat([this.takePartial(), last]));
     }
     if (from < bytes.length) {
-      this.#begun.push(bytes.subarray(from));
-      this.#begunBytes += bytes.length - from;
+      this.#partial.push(bytes.subarray(from));
+      this.#partialBytes += bytes.length - from;
     }
     return lines;
   }
 
-  get begunBytes(): number {
-    return this.#begunBytes;
+  get partialBytes(): number {
+    return this.#partialBytes;
   }
 
-  /** Returns the bytes of the unfinished line, and forgets them. */
-  takeBegun(): Buffer {
-    const begun = Buffer.concat(this.#begun);
-    this.#begun = [];
-    this.#begunBytes = 0;
-    return begun;
+  /** Returns and clears the bytes of the incomplete line. */
+  takePartial(): Buffer {
+    const partial = Buffer.concat(this.#partial);
+    this.#partial = [];
+    this.#partialBytes = 0;
+    return partial;
   }
 }

@@ -1,34 +1,37 @@
 import type { NodeId } from '../../formats/history/history.ts';
 import { hashicorpRaft, type HashicorpRaft } from './hashicorp-raft/hashicorp-raft.ts';
 import { rpcLines } from './rpc-lines.ts';
-import type { Wire } from './wire.ts';
+import type { PeerProtocol } from './wire.ts';
 
-/** The protocols between nodes that the lab knows; `rpc` is that of `docs/rpc.md`. */
-export type KnownWire = 'rpc' | 'etcd' | HashicorpRaft['library'] | HashicorpRaft;
+/** The peer protocols that the lab supports. `rpc` is the protocol of `docs/rpc.md`. */
+export type KnownProtocol = 'rpc' | 'etcd' | HashicorpRaft['library'] | HashicorpRaft;
 
-export const libraries: readonly string[] = ['rpc', 'etcd', 'hashicorp-raft'] satisfies KnownWire[];
+export const protocolNames: readonly string[] = ['rpc', 'etcd', 'hashicorp-raft'] satisfies KnownProtocol[];
 
-/** The protocol on single connections. That of etcd goes over HTTP, and has peers of its own. */
-export function wireFor(
-  wire: Exclude<KnownWire, 'etcd'> | undefined,
+/** Returns the codec for a connection-oriented protocol. etcd uses HTTP and has separate fake peers. */
+export function protocolFor(
+  protocol: Exclude<KnownProtocol, 'etcd'> | undefined,
   names: ReadonlyMap<NodeId, string>,
-): Wire {
-  if (wire === undefined || wire === 'rpc') return rpcLines;
-  return hashicorpRaft(names, typeof wire === 'string' ? { library: wire } : wire);
+): PeerProtocol {
+  if (protocol === undefined || protocol === 'rpc') return rpcLines;
+  return hashicorpRaft(names, typeof protocol === 'string' ? { library: protocol } : protocol);
 }
 
-/** Whether the lab can read the messages between real nodes. */
-export function isReadable(wire: KnownWire | undefined): boolean {
-  return wire === 'rpc' || spokenOnLinks(wire) !== undefined;
+/** Whether the lab can capture the messages between real nodes. */
+export function isReadable(protocol: KnownProtocol | undefined): boolean {
+  return protocol === 'rpc' || captureSettingsOf(protocol) !== undefined;
 }
 
-/** The part of a library's protocol that the lab has to know to read it. */
-export function spokenOnLinks(
-  wire: KnownWire | undefined,
+/**
+ * Returns the settings that the capture proxy needs for a library's protocol. Undefined for `docs/rpc.md`,
+ * which needs none, and for TLS, which cannot be captured.
+ */
+export function captureSettingsOf(
+  protocol: KnownProtocol | undefined,
 ): 'etcd' | Pick<HashicorpRaft, 'library' | 'firstByte'> | undefined {
-  if (wire === undefined || wire === 'rpc') return undefined;
-  if (wire === 'etcd') return wire;
-  if (typeof wire === 'string') return { library: wire };
-  const { library, firstByte, tls } = wire;
+  if (protocol === undefined || protocol === 'rpc') return undefined;
+  if (protocol === 'etcd') return protocol;
+  if (typeof protocol === 'string') return { library: protocol };
+  const { library, firstByte, tls } = protocol;
   return tls === undefined ? { library, ...(firstByte !== undefined && { firstByte }) } : undefined;
 }

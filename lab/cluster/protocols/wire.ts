@@ -1,54 +1,57 @@
 /**
- * The interface of a translator of a library's messages; `wire-for.ts` lists the translators. They know nothing of the
- * questions that are asked with these messages.
+ * The interface of a codec for a library's peer messages. `known-protocols.ts` lists the implementations.
+ * Codecs are independent of the test cases that use them.
  */
 import type { SecureContextOptions } from 'node:tls';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Answer, Call } from '../../formats/history/rpc.ts';
 
-export interface Wire {
-  /** With these the connections are encrypted. */
+export interface PeerProtocol {
+  /** The TLS settings, if connections are encrypted. */
   readonly tls?: SecureContextOptions | undefined;
-  /** Whether a connection answers its calls one after another, so that a message is lost only together with it. */
-  readonly answersInOrder: boolean;
-  /** The bytes with which each connection begins. */
+  /**
+   * Whether responses are matched to RPCs by order. If so, a message can be lost only together with its
+   * connection.
+   */
+  readonly respondsInOrder: boolean;
+  /** The bytes that start each connection. */
   readonly greeting: Buffer;
-  /** @param hasBegun whether the first bytes have passed already */
-  open(ends: Ends, hasBegun?: boolean): WireConnection;
+  /** @param hasBegun whether the greeting has already passed */
+  open(ends: Ends, hasBegun?: boolean): ConnectionCodec;
 }
 
-/** `from` has dialled and calls, `to` answers. */
+/** `from` has dialled and sends RPCs. `to` responds. */
 export interface Ends {
   readonly from: NodeId;
   readonly to: NodeId;
 }
 
 /**
- * One connection. Its readers take bytes as they come, and return the messages that are whole. They throw an error
- * that names what is wrong with the others.
+ * The codec for one connection. Its read methods accept arbitrary chunks and return the complete messages.
+ * They throw a descriptive error on invalid data.
  */
-export interface WireConnection {
-  readCalls(bytes: Buffer): readonly WireCall[];
-  readAnswers(bytes: Buffer): readonly WireAnswer[];
+export interface ConnectionCodec {
+  readCalls(bytes: Buffer): readonly ParsedCall[];
+  readResponses(bytes: Buffer): readonly ParsedResponse[];
   /**
-   * Returns undefined for a call that the protocol does not have.
-   * @param isHeartbeat whether the leader only shows that it is there, which some libraries say in another way
+   * Returns undefined if the protocol does not have this RPC.
+   * @param isHeartbeat whether the RPC is a pure heartbeat, which some libraries encode differently
    */
   writeCall(id: number, call: Call, isHeartbeat: boolean): Buffer | undefined;
-  writeAnswer(re: number, answer: Answer): Buffer;
+  writeResponse(re: number, response: Answer): Buffer;
 }
 
-export interface WireCall {
+export interface ParsedCall {
   readonly id: number;
-  /** As it came. */
+  /** The RPC's original bytes. */
   readonly bytes: Buffer;
   readonly call: Call;
 }
 
-export interface WireAnswer {
-  /** The `id` of the call. */
+export interface ParsedResponse {
+  /** The `id` of the RPC. */
   readonly re: number;
-  readonly answer: Answer;
+  readonly response: Answer;
 }
 
 type UntranslatableCode = 'snapshot-members' | 'joint-change' | 'self-removal' | 'demotion';

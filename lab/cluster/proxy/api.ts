@@ -1,9 +1,12 @@
-/** That part of Toxiproxy's HTTP API which the lab uses, and beyond it `/traffic`, `/listening`, `/dropped` and `/message-faults`. */
+/**
+ * The subset of Toxiproxy's HTTP API that the lab uses, plus `/traffic`, `/listening`, `/dropped` and
+ * `/message-faults`.
+ */
 import express, { type ErrorRequestHandler, type Express, type Request } from 'express';
 import * as z from 'zod';
 import { messageOf } from '../../support/lab-error.ts';
 import { ApiError, type ProxyCollection } from './collection.ts';
-import { droppedSchema, wiretapSchema, Wiretap } from './messages/wiretap.ts';
+import { droppedSchema, captureSchema, MessageCapture } from './messages/wiretap.ts';
 import { messageFaultSchema } from './messages/message-fault.ts';
 import { proxySchema, type Proxy } from './proxy.ts';
 import { toxicSchema, type Toxic } from './toxic.ts';
@@ -15,7 +18,7 @@ export function createApi(collection: ProxyCollection): Express {
   const app = express();
   app.disable('x-powered-by');
   app.disable('etag');
-  // A web page must not be able to drive the proxy through its reader's browser.
+  // Reject browsers, so that a web page cannot control the proxy.
   app.use((request, response, next) => {
     if (request.get('user-agent')?.startsWith('Mozilla/') === true)
       response.status(403).type('text').send('User agent not allowed\n');
@@ -65,34 +68,34 @@ export function createApi(collection: ProxyCollection): Express {
   });
 
   app.post('/listening', (request, response) => {
-    collection.wiretap = new Wiretap(wiretapSchema.parse(request.body));
+    collection.messageCapture = new MessageCapture(captureSchema.parse(request.body));
     response.status(204).end();
   });
   app.post('/dropped', (request, response) => {
-    wiretapOf(collection).setDropped(droppedSchema.parse(request.body));
+    captureOf(collection).setDropped(droppedSchema.parse(request.body));
     response.status(204).end();
   });
   app.post('/message-faults', (request, response) => {
-    wiretapOf(collection).impose(messageFaultSchema.parse(request.body));
+    captureOf(collection).impose(messageFaultSchema.parse(request.body));
     response.status(204).end();
   });
   app.get('/message-faults/:name', (request, response) => {
-    const fault = wiretapOf(collection).fault(request.params.name);
+    const fault = captureOf(collection).fault(request.params.name);
     if (fault === undefined) throw new ApiError(404, 'fault not found');
     response.json({ hasMet: fault.hasMet });
   });
   app.delete('/message-faults/:name', (request, response) => {
-    wiretapOf(collection).lift(request.params.name);
+    captureOf(collection).lift(request.params.name);
     response.status(204).end();
   });
 
-  app.use(answerError);
+  app.use(sendError);
   return app;
 }
 
-function wiretapOf({ wiretap }: ProxyCollection): Wiretap {
-  if (wiretap === undefined) throw new ApiError(409, 'the proxy listens to no messages');
-  return wiretap;
+function captureOf({ messageCapture }: ProxyCollection): MessageCapture {
+  if (messageCapture === undefined) throw new ApiError(409, 'message capture is not enabled');
+  return messageCapture;
 }
 
 function toxicOf(
@@ -105,7 +108,7 @@ function toxicOf(
   return { proxy, toxic };
 }
 
-const answerError: ErrorRequestHandler = (error: unknown, _request, response, _next) => {
+const sendError: ErrorRequestHandler = (error: unknown, _request, response, _next) => {
   const isOfBody = error instanceof z.ZodError || (error instanceof Error && 'body' in error);
   const status = error instanceof ApiError ? error.status : isOfBody ? 400 : 500;
   const message = error instanceof z.ZodError ? z.prettifyError(error) : messageOf(error);

@@ -4,7 +4,7 @@ import { connect, createServer, type AddressInfo } from 'node:net';
 import { eventually } from '../../cluster/testdata/eventually.ts';
 import { ProxyCollection } from './collection.ts';
 
-test('a proxy that is made anew counts on, and its bytes are told while it is gone', async () => {
+test('traffic counters survive removing and recreating a proxy', async () => {
   const upstream = createServer((socket) => socket.resume()).listen(0, '127.0.0.1');
   await once(upstream, 'listening');
   const { port } = upstream.address() as AddressInfo;

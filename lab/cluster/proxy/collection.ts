@@ -1,8 +1,8 @@
-import type { Wiretap } from './messages/wiretap.ts';
+import type { MessageCapture } from './messages/wiretap.ts';
 import { Proxy, type ProxySettings } from './proxy.ts';
 import type { Traffic } from './toxic.ts';
 
-/** A refusal, answered in Toxiproxy's shape: `{"error": message, "status": status}` with that HTTP status. */
+/** An error response in Toxiproxy's format: `{"error": message, "status": status}` with that HTTP status. */
 export class ApiError extends Error {
   readonly status: number;
 
@@ -14,10 +14,10 @@ export class ApiError extends Error {
 
 export class ProxyCollection {
   readonly proxies = new Map<string, Proxy>();
-  /** Of every name that a proxy ever had: one that is made anew counts on. */
+  /** The byte counters by proxy name. They survive removal, so a recreated proxy continues counting. */
   readonly traffic = new Map<string, Traffic>();
-  /** Concerns the proxies that are made from then on. */
-  wiretap: Wiretap | undefined;
+  /** Applies to the proxies that are created after it is set. */
+  messageCapture: MessageCapture | undefined;
 
   get(name: string): Proxy {
     const proxy = this.proxies.get(name);
@@ -30,7 +30,7 @@ export class ProxyCollection {
     const { name, enabled } = settings;
     if (this.proxies.has(name)) throw new ApiError(409, 'proxy already exists');
     const traffic = this.traffic.get(name) ?? { upstream: 0, downstream: 0 };
-    const proxy = new Proxy(settings, traffic, this.wiretap);
+    const proxy = new Proxy(settings, traffic, this.messageCapture);
     this.proxies.set(name, proxy);
     this.traffic.set(name, traffic);
     try {

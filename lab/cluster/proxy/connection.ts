@@ -1,41 +1,43 @@
 import type { Socket } from 'node:net';
-import { Ear } from './messages/ear.ts';
-import { InOrderEar } from './messages/in-order-ear.ts';
-import { LetterEar } from './messages/letter-ear.ts';
-import type { EarOptions } from './messages/striking-ear.ts';
-import type { HeardConnection } from './messages/wiretap.ts';
+import { LineInterceptor } from './messages/ear.ts';
+import { InOrderInterceptor } from './messages/in-order-ear.ts';
+import { EtcdInterceptor } from './messages/letter-ear.ts';
+import type { InterceptorOptions } from './messages/striking-ear.ts';
+import type { CapturedConnection } from './messages/wiretap.ts';
 import { ToxicChain } from './toxic-chain.ts';
 import type { Stream, Toxic } from './toxic.ts';
 
-/** A client's connection joined with the one that was dialled for it. */
+/** A client's connection, paired with its upstream connection. */
 export class Connection {
   readonly #sockets: readonly Socket[];
   readonly #chains: Readonly<Record<Stream, ToxicChain>>;
 
   /**
-   * @param heard records the messages, if the connection is between nodes
-   * @param whenGone is called once both sockets are closed.
+   * @param captured captures the messages, if the connection is between nodes
+   * @param whenGone called once both sockets are closed
    */
   constructor(
     client: Socket,
     upstream: Socket,
     toxics: readonly Toxic[],
-    heard: HeardConnection | undefined,
+    captured: CapturedConnection | undefined,
     whenGone: () => void,
   ) {
     this.#sockets = [client, upstream];
     const reset = (): void => this.end((socket) => socket.resetAndDestroy());
-    const earFor = (side: EarOptions['side']) =>
-      heard &&
-      ((place: Omit<EarOptions, 'connection' | 'side'>) => {
-        const options = { ...place, connection: heard, side };
-        const { wire } = heard;
-        if (wire === undefined) return new LetterEar(options);
-        return wire.answersInOrder ? new InOrderEar(options, wire) : new Ear(options);
+    const interceptorFor = (side: InterceptorOptions['side']) =>
+      captured &&
+      ((place: Omit<InterceptorOptions, 'connection' | 'side'>) => {
+        const options = { ...place, connection: captured, side };
+        const { protocol } = captured;
+        if (protocol === undefined) return new EtcdInterceptor(options);
+        return protocol.respondsInOrder
+          ? new InOrderInterceptor(options, protocol)
+          : new LineInterceptor(options);
       });
     this.#chains = {
-      upstream: new ToxicChain(client, upstream, reset, earFor('request')),
-      downstream: new ToxicChain(upstream, client, reset, earFor('answer')),
+      upstream: new ToxicChain(client, upstream, reset, interceptorFor('request')),
+      downstream: new ToxicChain(upstream, client, reset, interceptorFor('response')),
     };
     for (const toxic of toxics) this.chain(toxic).add(toxic);
     for (const socket of this.#sockets)
@@ -51,7 +53,7 @@ export class Connection {
     return this.#chains[stream];
   }
 
-  /** Ends both sides at once; bytes under way are lost. */
+  /** Closes both sides immediately. Bytes in flight are lost. */
   end(how: (socket: Socket) => void = (socket) => void socket.destroy()): void {
     this.#dispose();
     this.#sockets.forEach(how);

@@ -4,7 +4,7 @@ import { slice } from './delaying-stage.ts';
 
 const fraction = fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true });
 
-test('the pieces are the whole, and none is empty', () => {
+test('the chunks concatenate to the input, and none is empty', () => {
   fc.assert(
     fc.property(
       fc.uint8Array({ minLength: 1, maxLength: 2000 }),
@@ -13,15 +13,15 @@ test('the pieces are the whole, and none is empty', () => {
       fc.infiniteStream(fraction),
       (content, averageBytes, variationBytes, fractions) => {
         const bytes = Buffer.from(content);
-        const pieces = slice(bytes, averageBytes, variationBytes, () => fractions.next().value as number);
-        expect(Buffer.concat(pieces).equals(bytes)).toBe(true);
-        for (const piece of pieces) expect(piece.length).toBeGreaterThan(0);
+        const chunks = slice(bytes, averageBytes, variationBytes, () => fractions.next().value as number);
+        expect(Buffer.concat(chunks).equals(bytes)).toBe(true);
+        for (const chunk of chunks) expect(chunk.length).toBeGreaterThan(0);
       },
     ),
   );
 });
 
-test('no piece exceeds the average by more than the variation', () => {
+test('no chunk exceeds the average by more than the variation', () => {
   fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 5000 }),
@@ -29,14 +29,14 @@ test('no piece exceeds the average by more than the variation', () => {
       fc.nat(99),
       fc.infiniteStream(fraction),
       (length, averageBytes, variationBytes, fractions) => {
-        const pieces = slice(
+        const chunks = slice(
           Buffer.alloc(length),
           averageBytes,
           variationBytes,
           () => fractions.next().value as number,
         );
-        for (const piece of pieces) {
-          expect(piece.length).toBeLessThanOrEqual(averageBytes + variationBytes);
+        for (const chunk of chunks) {
+          expect(chunk.length).toBeLessThanOrEqual(averageBytes + variationBytes);
         }
       },
     ),

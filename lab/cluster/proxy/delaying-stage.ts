@@ -1,39 +1,39 @@
 import type { Outlet, ToxicStage } from './toxic-stage.ts';
 import type { DelayingToxic } from './toxic.ts';
 
-/** Bytes of a limited bandwidth that pass together are those of this time. */
-const bandwidthPieceMs = 100;
-/** A timer of Node cannot wait longer (it fires at once instead): 24 days. */
+/** With limited bandwidth, each chunk contains the bytes for this much time. */
+const bandwidthChunkMs = 100;
+/** The longest delay of a Node timer, 24 days. A longer one would fire at once. */
 const longestTimerMs = 2 ** 31 - 1;
 
-interface Piece {
-  /** Undefined stands for the end of the stream, which waits its turn like bytes do. */
+interface Chunk {
+  /** Undefined marks the end of the stream, which is queued behind the bytes. */
   readonly bytes: Buffer | undefined;
   readonly arrivedMs: number;
 }
 
 /**
- * Hands pieces on in their order, each when it is due: `latency`, `bandwidth` and `slicer`. Removing
- * the toxic hands on everything at once.
+ * Implements `latency`, `bandwidth` and `slicer`: forwards chunks in order, each when it is due. Removing the
+ * toxic forwards everything at once.
  */
 export class DelayingStage implements ToxicStage {
   readonly #toxic: DelayingToxic;
   readonly #next: Outlet;
-  readonly #keep: (bytes: number) => void;
-  readonly #waiting: Piece[] = [];
+  readonly #addBuffered: (bytes: number) => void;
+  readonly #waiting: Chunk[] = [];
   #cancel: (() => void) | undefined;
   #previousDueMs = Number.NEGATIVE_INFINITY;
 
-  constructor(toxic: DelayingToxic, next: Outlet, keep: (bytes: number) => void) {
+  constructor(toxic: DelayingToxic, next: Outlet, addBuffered: (bytes: number) => void) {
     this.#toxic = toxic;
     this.#next = next;
-    this.#keep = keep;
+    this.#addBuffered = addBuffered;
   }
 
   write(bytes: Buffer): void {
-    this.#keep(bytes.length);
+    this.#addBuffered(bytes.length);
     const arrivedMs = performance.now();
-    this.#waiting.push(...piecesOf(bytes, this.#toxic).map((piece) => ({ bytes: piece, arrivedMs })));
+    this.#waiting.push(...chunksOf(bytes, this.#toxic).map((chunk) => ({ bytes: chunk, arrivedMs })));
     this.#schedule();
   }
 
@@ -49,12 +49,12 @@ export class DelayingStage implements ToxicStage {
 
   release(): void {
     this.#stop();
-    for (const { bytes } of this.#waiting.splice(0)) this.#handOn(bytes);
+    for (const { bytes } of this.#waiting.splice(0)) this.#forward(bytes);
   }
 
   dispose(): void {
     this.#stop();
-    for (const { bytes } of this.#waiting.splice(0)) this.#keep(-(bytes?.length ?? 0));
+    for (const { bytes } of this.#waiting.splice(0)) this.#addBuffered(-(bytes?.length ?? 0));
   }
 
   #stop(): void {
@@ -62,22 +62,22 @@ export class DelayingStage implements ToxicStage {
     this.#cancel = undefined;
   }
 
-  /** Sets the timer for the first piece, unless it is set. */
+  /** Sets the timer for the first chunk, unless it is already set. */
   #schedule(): void {
     const [first] = this.#waiting;
     if (first === undefined || this.#cancel !== undefined) return;
     const { bytes, arrivedMs } = first;
-    // Toxiproxy closes as soon as the bytes before are through, without a delay for the end itself.
+    // Like Toxiproxy, close as soon as the preceding bytes are delivered, without a further delay.
     const dueMs = bytes === undefined ? 0 : dueOf(bytes, arrivedMs, this.#previousDueMs, this.#toxic);
     const pass = (): void => {
       this.#cancel = undefined;
       this.#previousDueMs = dueMs;
       this.#waiting.shift();
-      this.#handOn(bytes);
+      this.#forward(bytes);
       this.#schedule();
     };
-    // A piece leaves in a turn of its own, so that the kernel is given each by itself. A delay of less
-    // than the millisecond that a timer takes is saved up until it is worth one.
+    // Write each chunk in its own turn of the event loop, so that it is a separate write to the kernel.
+    // Delays below the timer resolution of 1 ms accumulate until they reach it.
     const waitMs = dueMs - performance.now();
     if (waitMs < 1) {
       const turn = setImmediate(pass);
@@ -88,31 +88,31 @@ export class DelayingStage implements ToxicStage {
     }
   }
 
-  #handOn(bytes: Buffer | undefined): void {
+  #forward(bytes: Buffer | undefined): void {
     if (bytes === undefined) {
       this.#next.end();
       return;
     }
-    this.#keep(-bytes.length);
+    this.#addBuffered(-bytes.length);
     this.#next.write(bytes);
   }
 }
 
-function piecesOf(bytes: Buffer, { type, attributes }: DelayingToxic): Buffer[] {
+function chunksOf(bytes: Buffer, { type, attributes }: DelayingToxic): Buffer[] {
   switch (type) {
     case 'latency':
       return [bytes];
     case 'bandwidth': {
-      const pieceBytes = attributes.rate * bandwidthPieceMs;
-      const count = Math.ceil(bytes.length / pieceBytes);
-      return Array.from({ length: count }, (_, i) => bytes.subarray(i * pieceBytes, (i + 1) * pieceBytes));
+      const chunkBytes = attributes.rate * bandwidthChunkMs;
+      const count = Math.ceil(bytes.length / chunkBytes);
+      return Array.from({ length: count }, (_, i) => bytes.subarray(i * chunkBytes, (i + 1) * chunkBytes));
     }
     case 'slicer':
       return slice(bytes, attributes.average_size, attributes.size_variation, Math.random);
   }
 }
 
-/** When a piece may pass, given when it arrived and when the one before it was due. */
+/** Returns the time at which a chunk is due, given its arrival and the due time of the previous chunk. */
 function dueOf(
   bytes: Buffer,
   arrivedMs: number,
@@ -129,10 +129,7 @@ function dueOf(
   }
 }
 
-/**
- * Halves `bytes`, each time a little off the middle, until every piece is about `averageBytes` long.
- * Their concatenation is `bytes`.
- */
+/** Splits `bytes` recursively near the middle until every chunk is about `averageBytes` long. */
 export function slice(
   bytes: Buffer,
   averageBytes: number,
@@ -141,8 +138,8 @@ export function slice(
 ): Buffer[] {
   if (bytes.length <= 1 || bytes.length - averageBytes <= variationBytes) return [bytes];
   const offset = variationBytes > 0 ? Math.floor(random() * variationBytes * 2) - variationBytes : 0;
-  // Toxiproxy cuts outside the chunk, and crashes, if the variation exceeds the average. Here both halves
-  // keep a byte.
+  // Keep at least one byte in each half. Toxiproxy does not, and crashes if the variation exceeds the
+  // average.
   const middle = Math.min(Math.max(Math.floor(bytes.length / 2) + offset, 1), bytes.length - 1);
   return [
     ...slice(bytes.subarray(0, middle), averageBytes, variationBytes, random),

@@ -1,7 +1,7 @@
 /**
- * The proxy as a process of its own: `node main.ts HOST:PORT`. It prints one line, `{"listening":
- * "HOST:PORT"}`, once its API answers. It ends when its standard input does, and so never outlives the lab; in a container
- * that is a device (`/dev/null`), and the proxy ends with the container.
+ * Runs the built-in proxy as a process: `node main.ts HOST:PORT`. Once its API is ready, it prints the line
+ * `{"listening": "HOST:PORT"}`. It exits when its standard input closes, so it never outlives the lab. In a
+ * container, standard input is `/dev/null`, and the proxy runs until the container stops.
  */
 import { fstatSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -10,8 +10,8 @@ import { createApi } from './api.ts';
 import { ProxyCollection } from './collection.ts';
 
 const [, , address = '127.0.0.1:0'] = process.argv;
-// An idle connection that is closed after a while may be closed under a call that has just begun.
 const proxies = new ProxyCollection();
+// No keep-alive timeout: closing an idle connection could race with a new API call on it.
 const server = createServer({ keepAliveTimeout: 0 }, createApi(proxies));
 server.on('error', (error) => {
   process.stderr.write(`the proxy cannot listen at ${address}: ${error.message}\n`);
@@ -20,7 +20,7 @@ server.on('error', (error) => {
 server.listen({ ...parseAddress(address), exclusive: true }, () => {
   process.stdout.write(`${JSON.stringify({ listening: addressOf(server) })}\n`);
 });
-process.on('exit', () => proxies.wiretap?.[Symbol.dispose]());
+process.on('exit', () => proxies.messageCapture?.[Symbol.dispose]());
 if (!fstatSync(0).isCharacterDevice())
   process.stdin
     .on('end', () => process.exit(0))

@@ -6,30 +6,33 @@ import type { NodeId } from '../../formats/history/history.ts';
 import { messagesFile } from '../../formats/history/messages.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { moduleBeside } from '../../support/module-beside.ts';
-import { spokenOnLinks, type KnownWire } from '../protocols/wire-for.ts';
+import { captureSettingsOf, type KnownProtocol } from '../protocols/wire-for.ts';
 import { connectToxiproxy } from '../network/toxiproxy-client.ts';
 import type { DirectedProxy } from '../network/toxics-of.ts';
 import { proxyNameOf, type ProxyServer } from '../network/toxiproxy-links.ts';
 import type { Traffic } from './toxic.ts';
 
-/** A busy machine takes its time to start a process. */
+/** Generous, because starting a process can be very slow on a busy machine. */
 const startTimeoutMs = 120_000;
 
-/** In the end it writes the record of messages, which takes seconds after a long run. */
+/** The proxy writes the captured messages on exit, which takes seconds after a long run. */
 const endTimeoutMs = 120_000;
 
 interface RecordOptions {
   readonly voters: readonly NodeId[];
-  /** Names the protocol between the nodes: that of `docs/rpc.md` by default. */
-  readonly adapter?: { readonly wire?: KnownWire } | undefined;
-  /** For the record of the messages. */
+  /** Supplies the peer protocol. Defaults to that of `docs/rpc.md`. */
+  readonly adapter?: { readonly wire?: KnownProtocol } | undefined;
+  /** The directory for `messages.jsonl`. */
   readonly logDirectory: string;
   readonly timeNs?: () => number;
   /** The value of `process.hrtime.bigint()` at which `timeNs` was 0. */
   readonly originNs?: bigint | undefined;
 }
 
-/** Our proxy, in a process and a process group of its own, so that a busy lab slows no link down. */
+/**
+ * The built-in proxy. It runs in its own process and process group, so that a busy lab does not slow down the
+ * links.
+ */
 export class ProxyProcess implements AsyncDisposable {
   readonly url: string;
   readonly pid: number;
@@ -45,8 +48,9 @@ export class ProxyProcess implements AsyncDisposable {
   }
 
   /**
-   * Resolves when the API answers at this address; port 0 means any. Rejects with a `LabError('links')`.
-   * @param environment is added to the process's own, to identify its run
+   * Starts the proxy, and resolves when its API is ready at `address`. Port 0 picks a free port. Rejects with
+   * `LabError('links')`.
+   * @param environment additional variables that identify the proxy's run
    */
   static async start(
     address = '127.0.0.1:0',
@@ -58,15 +62,15 @@ export class ProxyProcess implements AsyncDisposable {
       stdio: ['pipe', 'pipe', 'pipe'],
       env: { ...inherited, ...environment },
     });
-    let complaints = '';
+    let errorOutput = '';
     child.stderr.on('data', (chunk: Buffer) => {
-      complaints = `${complaints}${chunk.toString('utf8')}`.slice(-2000);
+      errorOutput = `${errorOutput}${chunk.toString('utf8')}`.slice(-2000);
     });
     child.stdin.on('error', () => undefined);
     try {
       const limit = AbortSignal.timeout(startTimeoutMs);
       const ended = once(child, 'exit', { signal: limit }).then(() => {
-        throw new Error('it ended');
+        throw new Error('it exited');
       });
       const lines = createInterface({ input: child.stdout });
       const [line] = (await Promise.race([once(lines, 'line', { signal: limit }), ended])) as [string];
@@ -74,13 +78,13 @@ export class ProxyProcess implements AsyncDisposable {
       return new ProxyProcess(child, child.pid ?? 0, `http://${listening}`);
     } catch (error) {
       child.kill('SIGKILL');
-      throw new LabError('links', `the links' proxy did not come up: ${String(error)} ${complaints}`.trim(), {
+      throw new LabError('links', `the network proxy did not start: ${String(error)} ${errorOutput}`.trim(), {
         cause: error,
       });
     }
   }
 
-  /** Has it record the messages between nodes, and returns it as the server that is to have these proxies. */
+  /** Enables message capture, and returns this process as the server for `proxies`. */
   async recording(options: RecordOptions, proxies: readonly DirectedProxy[]): Promise<ProxyServer> {
     const { logDirectory, timeNs, voters, adapter } = options;
     const originNs = options.originNs ?? process.hrtime.bigint() - BigInt(Math.round(timeNs?.() ?? 0));
@@ -91,20 +95,20 @@ export class ProxyProcess implements AsyncDisposable {
       beganNs: String(originNs),
       links: Object.fromEntries(between.map(({ from, to }) => [proxyNameOf({ from, to }), { from, to }])),
       voters,
-      wire: spokenOnLinks(adapter?.wire),
+      wire: captureSettingsOf(adapter?.wire),
     });
-    return { toxiproxy, proxies, listens: true };
+    return { toxiproxy, proxies, isCapturing: true };
   }
 
-  /** By the name of each proxy. */
+  /** Returns the byte counters by proxy name. */
   async traffic(): Promise<ReadonlyMap<string, Traffic>> {
     const { data } = await connectToxiproxy(this.url).api.get<Record<string, Traffic>>(`${this.url}/traffic`);
     return new Map(Object.entries(data));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    // The proxy ends with its standard input, and then writes the record of messages. SIGKILL needs nothing
-    // of it.
+    // Closing standard input makes the proxy write the captured messages and exit. SIGKILL is the fallback if
+    // it hangs.
     this.#child.stdin?.end();
     const limit = setTimeout(() => this.#child.kill('SIGKILL'), endTimeoutMs);
     await this.#ended;

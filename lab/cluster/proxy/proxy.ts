@@ -3,10 +3,10 @@ import { connect, createServer, type Server, type Socket } from 'node:net';
 import * as z from 'zod';
 import { addressOf, parseAddress } from './address.ts';
 import { Connection } from './connection.ts';
-import type { Wiretap } from './messages/wiretap.ts';
+import type { MessageCapture } from './messages/wiretap.ts';
 import type { Toxic, Traffic } from './toxic.ts';
 
-/** More connections than this through one proxy are closed as they come. */
+/** Connections to one proxy beyond this number are closed immediately. */
 const connectionsMax = 4096;
 const dialTimeoutMs = 10_000;
 
@@ -20,15 +20,14 @@ export const proxySchema = z.object({
 export type ProxySettings = z.infer<typeof proxySchema>;
 
 /**
- * One listening address, joined to one upstream address through toxics. A proxy that is not enabled
- * does not listen.
+ * Forwards one listening address to one upstream address through toxics. A disabled proxy does not listen.
  */
 export class Proxy {
   readonly name: string;
   readonly toxics = new Map<string, Toxic>();
   readonly #upstream: string;
   readonly #traffic: Traffic;
-  readonly #wiretap: Wiretap | undefined;
+  readonly #messageCapture: MessageCapture | undefined;
   readonly #connections = new Set<Connection>();
   readonly #dialling = new Set<Socket>();
   #listen: string;
@@ -36,18 +35,18 @@ export class Proxy {
   #turn: Promise<unknown> = Promise.resolve();
 
   /**
-   * @param traffic is counted on.
-   * @param wiretap records messages between nodes
+   * @param traffic the byte counters to add to
+   * @param messageCapture captures the messages between nodes
    */
-  constructor({ name, listen, upstream }: ProxySettings, traffic: Traffic, wiretap?: Wiretap) {
+  constructor({ name, listen, upstream }: ProxySettings, traffic: Traffic, messageCapture?: MessageCapture) {
     this.name = name;
     this.#listen = listen;
     this.#upstream = upstream;
     this.#traffic = traffic;
-    this.#wiretap = wiretap;
+    this.#messageCapture = messageCapture;
   }
 
-  /** Listens or refuses, one change after the other. */
+  /** Starts or stops listening. Concurrent calls are applied in order. */
   enable(enabled: boolean): Promise<void> {
     const change = this.#turn.then(() => (enabled ? this.#start() : this.#stop()));
     this.#turn = change.catch(() => undefined);
@@ -81,20 +80,20 @@ export class Proxy {
 
   async #start(): Promise<void> {
     if (this.#server !== undefined) return;
-    // Half-open sockets, so that the end of one direction waits its turn behind the bytes that toxics keep.
+    // Allow half-open sockets, so that a close is queued behind the bytes that toxics buffer.
     const server = createServer({ allowHalfOpen: true, pauseOnConnect: true, noDelay: true }, (client) =>
       this.#accept(client),
     );
     server.maxConnections = connectionsMax;
     server.listen({ ...parseAddress(this.#listen), exclusive: true });
     await once(server, 'listening');
-    // Errors of accepting (too many open files) close nothing that lives.
+    // An error in accepting, such as too many open files, must not affect existing connections.
     server.on('error', () => undefined);
     this.#listen = addressOf(server);
     this.#server = server;
   }
 
-  /** The address is free at once. Nobody waits until the last connection is gone, which may be caught in its end. */
+  /** Frees the address at once. It does not wait for the connections to close, because one may be stuck. */
   #stop(): void {
     this.#server?.close();
     this.#server = undefined;
@@ -102,7 +101,7 @@ export class Proxy {
     for (const connection of this.#connections) connection.end();
   }
 
-  /** Each client is dialled for by itself: an upstream that does not answer holds up no other connection. */
+  /** Dials the upstream for each client concurrently, so that a hanging dial blocks no other connection. */
   #accept(client: Socket): void {
     const target = parseAddress(this.#upstream);
     const upstream = connect({ ...target, allowHalfOpen: true, noDelay: true, timeout: dialTimeoutMs });
@@ -126,7 +125,7 @@ export class Proxy {
       }
       client.on('data', (bytes) => (this.#traffic.upstream += bytes.length));
       upstream.on('data', (bytes) => (this.#traffic.downstream += bytes.length));
-      const tap = this.#wiretap?.connection(this.name, this.#upstream);
+      const tap = this.#messageCapture?.connection(this.name, this.#upstream);
       const connection = new Connection(client, upstream, [...this.toxics.values()], tap, () =>
         this.#connections.delete(connection),
       );

@@ -1,14 +1,14 @@
 import type { Socket } from 'node:net';
 import { DelayingStage } from './delaying-stage.ts';
-import type { EarOptions } from './messages/striking-ear.ts';
+import type { InterceptorOptions } from './messages/striking-ear.ts';
 import type { Outlet, ToxicStage } from './toxic-stage.ts';
 import type { Toxic } from './toxic.ts';
 
 /**
- * While the stages of a chain keep more than this, its source is not read: the sender feels it as it
- * would feel a slow receiver.
+ * While a chain buffers more than this, it stops reading its source. The sender sees backpressure, as from a
+ * slow receiver.
  */
-const keptBytesMax = 4 * 1024 * 1024;
+const bufferedBytesMax = 4 * 1024 * 1024;
 
 /**
  * One direction of one connection: sends the bytes from `source` through a stage for each toxic to
@@ -17,22 +17,22 @@ const keptBytesMax = 4 * 1024 * 1024;
 export class ToxicChain {
   readonly #source: Socket;
   readonly #destination: Socket;
-  /** Ends the whole connection at once, with a TCP reset. */
+  /** Closes the whole connection immediately with a TCP reset. */
   readonly #reset: () => void;
-  /** Before the toxics: an ear, or the first of them. */
-  readonly #entrance: Outlet;
+  /** The first outlet: the interceptor if there is one, otherwise the first toxic. */
+  readonly #inlet: Outlet;
   #stages: { readonly toxic: Toxic; readonly stage: ToxicStage }[] = [];
-  #keptBytes = 0;
+  #bufferedBytes = 0;
   #isDestinationFull = false;
   #hasSourceEnded = false;
   #hasEnded = false;
 
-  /** @param earOn makes an ear for the messages in this direction */
+  /** @param createInterceptor creates the interceptor for this direction */
   constructor(
     source: Socket,
     destination: Socket,
     reset: () => void,
-    earOn?: (place: Pick<EarOptions, 'next' | 'isLost' | 'keep'>) => Outlet,
+    createInterceptor?: (place: Pick<InterceptorOptions, 'next' | 'isLost' | 'addBuffered'>) => Outlet,
   ) {
     this.#source = source;
     this.#destination = destination;
@@ -42,30 +42,30 @@ export class ToxicChain {
       end: () => this.#outletAt(0).end(),
     };
     const isLost = (): boolean => losing.has(this.#stages[0]?.toxic.type);
-    this.#entrance = earOn?.({ next, isLost, keep: this.#keep }) ?? next;
+    this.#inlet = createInterceptor?.({ next, isLost, addBuffered: this.#addBuffered }) ?? next;
     destination.on('drain', () => {
       this.#isDestinationFull = false;
       this.#throttle();
     });
-    source.on('data', (bytes: Buffer) => this.#entrance.write(bytes));
-    // If a source breaks, its earlier bytes are still delivered, as if it had closed.
+    source.on('data', (bytes: Buffer) => this.#inlet.write(bytes));
+    // If the source breaks, its earlier bytes are still delivered, as after a normal close.
     for (const event of ['end', 'close'] as const) source.on(event, () => this.#end());
   }
 
   add(toxic: Toxic): void {
-    const next = (): Outlet => this.#outletAt(this.#stages.findIndex((one) => one.stage === stage) + 1);
+    const next = (): Outlet => this.#outletAt(this.#stages.findIndex((entry) => entry.stage === stage) + 1);
     const stage = this.#stageOf(toxic, { write: (bytes) => next().write(bytes), end: () => next().end() });
     this.#stages.push({ toxic, stage });
   }
 
   update(toxic: Toxic): void {
-    this.#stages.find((one) => one.toxic === toxic)?.stage.update();
+    this.#stages.find((entry) => entry.toxic === toxic)?.stage.update();
   }
 
   remove(toxic: Toxic): void {
-    const leaving = this.#stages.find((one) => one.toxic === toxic);
+    const leaving = this.#stages.find((entry) => entry.toxic === toxic);
     leaving?.stage.release();
-    this.#stages = this.#stages.filter((one) => one !== leaving);
+    this.#stages = this.#stages.filter((entry) => entry !== leaving);
   }
 
   dispose(): void {
@@ -80,7 +80,7 @@ export class ToxicChain {
       case 'latency':
       case 'bandwidth':
       case 'slicer':
-        return new DelayingStage(toxic, next, this.#keep);
+        return new DelayingStage(toxic, next, this.#addBuffered);
       case 'timeout':
         return { write: nothing, end, update: nothing, release: end, dispose: nothing };
       case 'reset_peer':
@@ -92,9 +92,9 @@ export class ToxicChain {
     return this.#stages[place]?.stage ?? this.#toDestination;
   }
 
-  /** Counts bytes that are kept back, and with a negative number those that no longer are. */
-  readonly #keep = (bytes: number): void => {
-    this.#keptBytes += bytes;
+  /** Adjusts the count of buffered bytes. The argument is negative when bytes are released. */
+  readonly #addBuffered = (bytes: number): void => {
+    this.#bufferedBytes += bytes;
     this.#throttle();
   };
 
@@ -114,14 +114,14 @@ export class ToxicChain {
   #end(): void {
     if (this.#hasSourceEnded) return;
     this.#hasSourceEnded = true;
-    this.#entrance.end();
+    this.#inlet.end();
   }
 
   #throttle(): void {
-    if (this.#isDestinationFull || this.#keptBytes >= keptBytesMax) this.#source.pause();
+    if (this.#isDestinationFull || this.#bufferedBytes >= bufferedBytesMax) this.#source.pause();
     else if (this.#source.isPaused()) this.#source.resume();
   }
 }
 
-/** Toxics through which nothing comes. */
+/** The toxic types that drop all bytes. */
 const losing: ReadonlySet<Toxic['type'] | undefined> = new Set(['timeout', 'reset_peer'] as const);

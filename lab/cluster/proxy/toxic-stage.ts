@@ -1,16 +1,19 @@
-/** Takes the bytes of one direction of a connection: the stage of a toxic, or the destination. */
+/** Receives the bytes of one direction of a connection. It is a toxic's stage or the destination. */
 export interface Outlet {
   write(bytes: Buffer): void;
-  /** No more bytes will come: the destination is closed once everything before has been delivered. */
+  /** Ends the stream. The destination is closed once all earlier bytes have been delivered. */
   end(): void;
 }
 
 /** The effect of one toxic on one direction of one connection. */
 export interface ToxicStage extends Outlet {
-  /** The attributes of the toxic have changed. */
+  /** Called when the toxic's attributes have changed. */
   update(): void;
-  /** The toxic was removed: hands on the bytes that it kept, or ends a connection whose bytes were lost. */
+  /**
+   * Called when the toxic is removed. Forwards the buffered bytes, or closes a connection whose bytes were
+   * dropped.
+   */
   release(): void;
-  /** The connection is gone: drops everything and stops all timers. */
+  /** Called when the connection is gone. Discards the buffer and stops all timers. */
   dispose(): void;
 }

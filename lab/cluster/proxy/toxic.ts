@@ -1,4 +1,4 @@
-/** The toxics that the lab imposes, as Toxiproxy words them. All others are refused. */
+/** The toxics that the lab uses, in Toxiproxy's format. All others are rejected. */
 import * as z from 'zod';
 
 const stream = z.enum(['upstream', 'downstream']);
@@ -10,7 +10,7 @@ const whole = z.int().min(0);
 const about = { name: z.string().min(1), stream };
 
 export const toxicSchema = z.discriminatedUnion('type', [
-  /** Each piece is handed on `latency ± jitter` milliseconds after it arrived. */
+  /** Each chunk is forwarded `latency ± jitter` milliseconds after it arrived. */
   z.object({
     ...about,
     type: z.literal('latency'),
@@ -18,7 +18,7 @@ export const toxicSchema = z.discriminatedUnion('type', [
   }),
   /** At most `rate` kilobytes (of 1,000 bytes) pass in a second. */
   z.object({ ...about, type: z.literal('bandwidth'), attributes: z.object({ rate: whole.min(1) }) }),
-  /** Bytes pass in pieces of about `average_size`, with `delay` microseconds between them. */
+  /** Bytes pass in chunks of about `average_size`, with `delay` microseconds between them. */
   z.object({
     ...about,
     type: z.literal('slicer'),
@@ -26,10 +26,10 @@ export const toxicSchema = z.discriminatedUnion('type', [
   }),
   /** Every byte is lost, and the connection is closed when the toxic is removed. */
   z.object({ ...about, type: z.literal('timeout'), attributes: z.object({ timeout: z.literal(0) }) }),
-  /** The connection is reset at the next byte. An idle connection stays. */
+  /** The connection is reset at the next byte. An idle connection stays open. */
   z.object({ ...about, type: z.literal('reset_peer'), attributes: z.object({ timeout: z.literal(0) }) }),
 ]);
 
-/** Stages read `attributes` afresh for every piece, so that a change reaches live connections. */
+/** Stages reread `attributes` for every chunk, so that an update also affects open connections. */
 export type Toxic = z.infer<typeof toxicSchema>;
 export type DelayingToxic = Extract<Toxic, { type: 'latency' | 'bandwidth' | 'slicer' }>;

@@ -1,7 +1,7 @@
 import { describe } from '@jest/globals';
 import { isRoot } from '../process/own-user.ts';
 
-/** A `describe` for cases that need root. Without root's rights they are skipped, with a message. */
+/** A `describe` for tests that need root. For other users they are skipped with a message. */
 export function describeAsRoot(name: string, cases: () => void): void {
   if (isRoot()) {
     describe(name, cases);

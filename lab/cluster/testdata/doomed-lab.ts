@@ -1,12 +1,13 @@
-// A lab that is about to be killed: starts a cluster of echo nodes, a daemon that leaves its node's process
-// group among them, prints a line, and waits.
+// Starts a cluster of echo nodes, prints a line, and waits to be killed by the test. Each node also starts a
+// daemon that leaves its process group.
 import { fileURLToPath } from 'node:url';
 import { createProcessCluster } from '../process/process-cluster.ts';
 import { optionsOf } from './options.ts';
 
 const [runId = '', logDirectory = ''] = process.argv.slice(2);
 const node = fileURLToPath(new URL('./echo-node.mjs', import.meta.url));
-// RAFT_DATA is left for the test to find the daemon by; the lab does not look at it.
+// The daemon keeps RAFT_DATA only so that the test can find it. The lab does not use the variable for
+// cleanup.
 const daemon = '(env -i RAFT_DATA="$RAFT_DATA" setsid sleep 600 &)';
 const cluster = await createProcessCluster({
   runId,

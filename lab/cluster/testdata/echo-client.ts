@@ -3,16 +3,16 @@ import type { NodeId } from '../../formats/history/history.ts';
 import type { Cluster, Entrance, NodeExit } from '../cluster.ts';
 import { eventually } from './eventually.ts';
 
-/** A peer is cut off if nothing came from it for this long: twelve hellos of an echo node were lost. */
+/** A peer counts as cut off after this much silence, which is twelve lost hellos. */
 export const silenceMs = 600;
-/** A request that is meant to be lost waits this long. */
+/** The timeout for a request that the test expects to be lost. */
 export const lostRequestTimeoutMs = 400;
 
-/** A cluster of echo nodes, on which several cases run in turn. */
-export interface Trial {
+/** A cluster of echo nodes that several tests share, one after the other. */
+export interface Fixture {
   readonly cluster: Cluster;
   readonly echo: EchoClient;
-  /** All so far. */
+  /** All exits reported so far. */
   readonly exits: readonly NodeExit[];
 }
 
@@ -20,23 +20,23 @@ export interface Trial {
 export interface Tally {
   readonly count: number;
   readonly lastNumber: number;
-  /** Numbers that were skipped: messages that were lost. */
+  /** The number of sequence numbers that were skipped, that is, of lost messages. */
   readonly missing: number;
-  /** Numbers that came after a higher one, or twice. */
+  /** The number of messages that arrived out of order or twice. */
   readonly disordered: number;
-  /** Since the last one came, or null when none ever did. */
+  /** The time since the last message, or null if none has arrived. */
   readonly agoMs: number | null;
 }
 
-export interface Hearing {
+export interface Inbound {
   readonly hello: Tally;
-  readonly answer: Tally;
+  readonly response: Tally;
   /** Connections that this node made to the peer, and dials that were refused. */
   readonly connections: number;
   readonly refused: number;
 }
 
-/** Speaks to the nodes of `echo-node.mjs`. */
+/** A client for the HTTP API of `echo-node.mjs`. */
 export class EchoClient {
   readonly #cluster: Cluster;
 
@@ -44,31 +44,31 @@ export class EchoClient {
     this.#cluster = cluster;
   }
 
-  /** The messages that `at` has received from `from`. */
-  async hearing(at: NodeId, from: NodeId): Promise<Hearing> {
+  /** Returns the counts of the messages that `at` has received from `from`. */
+  async inbound(at: NodeId, from: NodeId): Promise<Inbound> {
     const status = (await this.#call(at, 'observer', 'GET', '/status')) as {
-      readonly hearing: Readonly<Record<NodeId, Hearing>>;
+      readonly inbound: Readonly<Record<NodeId, Inbound>>;
     };
-    const hearing = status.hearing[from];
-    if (hearing === undefined) throw new Error(`${at} does not know ${from}`);
-    return hearing;
+    const inbound = status.inbound[from];
+    if (inbound === undefined) throw new Error(`${at} does not know ${from}`);
+    return inbound;
   }
 
-  /** Resolves when `at` hears `from`, both on connections of its own and on those of the other. */
-  async hears(at: NodeId, from: NodeId): Promise<void> {
+  /** Waits until `at` receives both hellos and responses from `from`. */
+  async receivesFrom(at: NodeId, from: NodeId): Promise<void> {
     await eventually(async () => {
-      const { hello, answer } = await this.hearing(at, from);
+      const { hello, response } = await this.inbound(at, from);
       expect(hello.agoMs ?? Infinity).toBeLessThan(silenceMs);
-      expect(answer.agoMs ?? Infinity).toBeLessThan(silenceMs);
+      expect(response.agoMs ?? Infinity).toBeLessThan(silenceMs);
     });
   }
 
-  /** Resolves when nothing has come from `from` for a while, neither on its own connections nor in answers. */
-  async deafTo(at: NodeId, from: NodeId): Promise<void> {
+  /** Waits until `at` has received neither hellos nor responses from `from` for `silenceMs`. */
+  async isCutOffFrom(at: NodeId, from: NodeId): Promise<void> {
     await eventually(async () => {
-      const { hello, answer } = await this.hearing(at, from);
+      const { hello, response } = await this.inbound(at, from);
       expect(hello.agoMs).toBeGreaterThan(silenceMs);
-      expect(answer.agoMs).toBeGreaterThan(silenceMs);
+      expect(response.agoMs).toBeGreaterThan(silenceMs);
     });
   }
 
@@ -81,34 +81,34 @@ export class EchoClient {
     return counter;
   }
 
-  async increment(at: NodeId, entrance: Entrance, timeoutMs?: number): Promise<void> {
-    await this.#call(at, entrance, 'POST', '/counter', timeoutMs);
+  async increment(at: NodeId, via: Entrance, timeoutMs?: number): Promise<void> {
+    await this.#call(at, via, 'POST', '/counter', timeoutMs);
   }
 
-  /** The node flushes its counter to its disk. */
+  /** Makes the node flush its counter to disk. */
   async flush(at: NodeId): Promise<void> {
     await this.#call(at, 'observer', 'POST', '/flush');
   }
 
-  /** The node writes another file of this size to its disk. */
+  /** Makes the node write a new file of this size. */
   async fill(at: NodeId, bytes: number): Promise<void> {
     await this.#call(at, 'observer', 'POST', `/fill/${bytes}`);
   }
 
-  /** The node ends by itself, with exit code 3. */
+  /** Makes the node exit with code 3. */
   async exit(at: NodeId): Promise<void> {
     await this.#call(at, 'observer', 'POST', '/exit');
   }
 
   async #call(
     node: NodeId,
-    entrance: Entrance,
+    via: Entrance,
     method: 'GET' | 'POST',
     path: string,
     timeoutMs = 5000,
   ): Promise<unknown> {
-    const answer = await this.#cluster.endpoint(node, entrance).send({ method, path, timeoutMs });
-    if (answer.status !== 200) throw new Error(`${method} ${path} at ${node} answered ${answer.status}`);
-    return JSON.parse(answer.body);
+    const response = await this.#cluster.endpoint(node, via).send({ method, path, timeoutMs });
+    if (response.status !== 200) throw new Error(`${method} ${path} at ${node} returned ${response.status}`);
+    return JSON.parse(response.body);
   }
 }

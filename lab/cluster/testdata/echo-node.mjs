@@ -1,6 +1,6 @@
-// A node without consensus, for the tests of clusters: it obeys the contract's section on starting, says
-// hello to every peer twenty times a second, answers the hellos that it hears, and tells over HTTP whom it
-// heard. Plain Node, without dependencies, so that it runs as a process and in any image with Node.
+// A node without consensus, for testing clusters. It starts as the contract requires, sends a numbered hello
+// to every peer twenty times a second, responds to hellos, and reports over HTTP what it has received. It has
+// no dependencies, so it runs as a process and in any image with Node.
 import { closeSync, existsSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createServer as createHttpServer } from 'node:http';
 import { connect, createServer } from 'node:net';
@@ -12,10 +12,11 @@ const { RAFT_ID: id, RAFT_DATA: dataDirectory } = process.env;
 const peers = process.env.RAFT_PEERS.split(',').map((entry) => entry.split('='));
 
 /**
- * What came from one peer: `hello` on connections that it dialled, `answer` on those that this node dialled.
+ * The counts for each peer: `hello` on connections that the peer dialled, `response` on those that this node
+ * dialled.
  */
-const hearing = Object.fromEntries(
-  peers.map(([peer]) => [peer, { hello: newTally(), answer: newTally(), connections: 0, refused: 0 }]),
+const inbound = Object.fromEntries(
+  peers.map(([peer]) => [peer, { hello: newTally(), response: newTally(), connections: 0, refused: 0 }]),
 );
 
 function newTally() {
@@ -25,7 +26,7 @@ function newTally() {
 function note(tally, number) {
   tally.count += 1;
   if (number > tally.lastNumber) {
-    // The first that a life hears may have any number.
+    // The first message after a restart may have any number.
     if (tally.lastNumber > 0) tally.missing += number - tally.lastNumber - 1;
     tally.lastNumber = number;
   } else tally.disordered += 1;
@@ -46,7 +47,7 @@ function dial(peer, address) {
   const socket = connect({ host, port: Number(port), noDelay: true });
   let timer;
   socket.once('connect', () => {
-    hearing[peer].connections += 1;
+    inbound[peer].connections += 1;
     timer = setInterval(() => {
       numbers[peer] += 1;
       socket.write(`hello ${id} ${numbers[peer]}\n`);
@@ -54,10 +55,10 @@ function dial(peer, address) {
   });
   readLines(socket, (line) => {
     const [, from, number] = line.split(' ');
-    note(hearing[from].answer, Number(number));
+    note(inbound[from].response, Number(number));
   });
   socket.on('error', (error) => {
-    if (error.code === 'ECONNREFUSED') hearing[peer].refused += 1;
+    if (error.code === 'ECONNREFUSED') inbound[peer].refused += 1;
   });
   socket.once('close', () => {
     clearInterval(timer);
@@ -65,7 +66,7 @@ function dial(peer, address) {
   });
 }
 
-// Numbers go on across connections, so that what was lost between two of them shows.
+// Sequence numbers continue across connections, so that messages lost during a reconnect are detected.
 const numbers = Object.fromEntries(peers.map(([peer]) => [peer, 0]));
 
 const [peerHost, peerPort] = process.env.RAFT_LISTEN_PEER.split(':');
@@ -73,8 +74,8 @@ createServer({ noDelay: true }, (socket) => {
   socket.on('error', () => socket.destroy());
   readLines(socket, (line) => {
     const [, from, number] = line.split(' ');
-    note(hearing[from].hello, Number(number));
-    socket.write(`answer ${id} ${number}\n`);
+    note(inbound[from].hello, Number(number));
+    socket.write(`response ${id} ${number}\n`);
   });
 }).listen(Number(peerPort), peerHost, () => {
   for (const [peer, address] of peers) if (peer !== id) dial(peer, address);
@@ -84,7 +85,7 @@ const counterFile = join(dataDirectory, 'counter');
 const readCounter = () => (existsSync(counterFile) ? Number(readFileSync(counterFile, 'utf8')) : 0);
 
 const routes = {
-  'GET /status': () => ({ id, role: 'follower', term: 0, leader: null, features: [], hearing: report() }),
+  'GET /status': () => ({ id, role: 'follower', term: 0, leader: null, features: [], inbound: report() }),
   'GET /environment': () =>
     Object.fromEntries(Object.entries(process.env).filter(([name]) => name.startsWith('RAFT_'))),
   'GET /counter': () => ({ counter: readCounter() }),
@@ -113,10 +114,10 @@ const routes = {
 
 function report() {
   const now = performance.now();
-  for (const { hello, answer } of Object.values(hearing)) {
-    for (const tally of [hello, answer]) tally.agoMs = tally.lastAt === null ? null : now - tally.lastAt;
+  for (const { hello, response } of Object.values(inbound)) {
+    for (const tally of [hello, response]) tally.agoMs = tally.lastAt === null ? null : now - tally.lastAt;
   }
-  return hearing;
+  return inbound;
 }
 
 const [clientHost, clientPort] = process.env.RAFT_LISTEN_CLIENT.split(':');

@@ -3,8 +3,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 const pollIntervalMs = 20;
 
 /**
- * Polls until `check` neither throws nor rejects, and resolves with its result; after `limitMs` it rejects
- * with the last failure. The limit is generous: it bounds a broken test, it times nothing.
+ * Polls until `check` neither throws nor rejects, and resolves with its result. After `limitMs` it rejects
+ * with the last error. The limit is generous, because it only keeps a failing test from hanging.
  */
 export async function eventually<Result>(
   check: () => Result | Promise<Result>,

@@ -1,4 +1,7 @@
-/** Writes line after line into the file that it is given, each flushed, until it cannot; and prints how many it could. */
+/**
+ * Appends and flushes lines to the given file until a write fails. Then sends the number of flushed lines to
+ * its parent.
+ */
 import { fdatasyncSync, openSync, writeSync } from 'node:fs';
 
 const file = openSync(process.argv[2], 'a');

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { livingProcesses } from '../process/proc.ts';
 
 /**
- * All that a run in processes has on this machine: its directory, its nodes (told by their data directory),
- * the lab's helpers for it, and the loop devices of its disks.
+ * Returns everything that a process cluster's run has on this machine: its directory, its nodes (identified
+ * by `RAFT_DATA`), its proxy and watchdog, and its loop devices.
  */
 export function leftoversOf(runId: string): string[] {
   const directory = join(tmpdir(), `raft-lab-${runId}`);
@@ -22,7 +22,7 @@ export function leftoversOf(runId: string): string[] {
   ];
 }
 
-/** Those in use, each with the path of its image. */
+/** Returns the loop devices in use, each with the path of its image. */
 function loopDevices(): { readonly device: string; readonly image: string }[] {
   const names = readdirSync('/sys/block').filter((name) => name.startsWith('loop'));
   return names.flatMap((device) => {

@@ -8,7 +8,7 @@ import { optionsOf } from './options.ts';
 /** A shell command that runs `echo-node.mjs`. */
 export const echoCommand = `"${process.execPath}" "${join(import.meta.dirname, 'echo-node.mjs')}"`;
 
-export interface LoneNode extends AsyncDisposable {
+export interface SingleNode extends AsyncDisposable {
   readonly cluster: Cluster;
   /** The command's working directory. */
   readonly directory: string;
@@ -19,13 +19,13 @@ export interface LoneNode extends AsyncDisposable {
  * A process cluster of the single node n1, not yet started.
  * @param files executable files to create in the command's working directory
  */
-export async function loneNode(
+export async function singleNode(
   argv: readonly [string, ...string[]],
   files: Readonly<Record<string, string>> = {},
   changes: Partial<ClusterOptions> = {},
-): Promise<LoneNode> {
+): Promise<SingleNode> {
   await using stack = new AsyncDisposableStack();
-  const logDirectory = await mkdtemp(join(tmpdir(), 'lone-node-'));
+  const logDirectory = await mkdtemp(join(tmpdir(), 'single-node-'));
   stack.defer(() => rm(logDirectory, { recursive: true }));
   const directory = join(logDirectory, 'work');
   await mkdir(directory);

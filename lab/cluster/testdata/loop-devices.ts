@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { isRoot } from '../process/own-user.ts';
 
-/** Whether the lab can mount disks on this machine that lose their power. */
+/** Whether the lab can mount loop disks on this machine, which power cuts need. */
 export function hasLoopDevices(): boolean {
   return isRoot() && existsSync('/dev/loop-control');
 }

@@ -2,7 +2,7 @@ import type { ClusterOptions } from '../cluster.ts';
 
 type Own = 'runId' | 'source' | 'logDirectory';
 
-/** The options that clusters under test have in common. All nodes vote. */
+/** Returns the cluster options that most tests share. All nodes are voters. */
 export function optionsOf(...nodes: readonly string[]): Omit<ClusterOptions, Own> {
   return {
     nodes,

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { reservePorts } from '../process/ports.ts';
 
-/** The first of four ports that nodes may have, of which the third is in use until this is disposed of. */
+/** Returns the first of four consecutive ports. The third is in use until the result is disposed of. */
 export async function beforeTakenPort(): Promise<{ readonly firstPort: number } & AsyncDisposable> {
   const range = await reservePorts(4, undefined, Math.random);
   const server = createServer().listen(range.first + 2, '127.0.0.1');

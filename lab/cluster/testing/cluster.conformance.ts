@@ -1,4 +1,6 @@
-/** The cases that every implementation of `Cluster` passes, on nodes of `testdata/echo-node.mjs`. */
+/**
+ * The tests that every implementation of `Cluster` must pass. They run `testdata/echo-node.mjs` as the node.
+ */
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -7,20 +9,20 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cluster, CreateCluster, NodeExit, NodeSource } from '../cluster.ts';
 import { testDisks } from './disks.conformance.ts';
 import { testLinks } from './links.conformance.ts';
-import { EchoClient, lostRequestTimeoutMs, type Trial } from '../testdata/echo-client.ts';
+import { EchoClient, lostRequestTimeoutMs, type Fixture } from '../testdata/echo-client.ts';
 import { eventually } from '../testdata/eventually.ts';
 
 export interface ClusterSubject {
   readonly create: CreateCluster;
   /** Runs `testdata/echo-node.mjs`. */
   readonly source: NodeSource;
-  /** Everything that is left of a run on the host, named so that a failure explains itself. */
+  /** Returns a readable name for everything that a run has left on the host. */
   readonly leftovers: (runId: string) => Promise<readonly string[]>;
-  /** Whether this machine has disks that can lose their power. */
+  /** Whether this machine supports power cuts. */
   readonly hasPowerCuts: boolean;
 }
 
-/** Far above a counter, and soon written. */
+/** A disk limit that is far above the size of the counter file, but quick to exceed. */
 const diskBytesMax = 8 * 2 ** 20;
 
 export function describeCluster(name: string, subject: ClusterSubject): void {
@@ -52,7 +54,7 @@ export function describeCluster(name: string, subject: ClusterSubject): void {
       cluster = await create(runId);
       cluster.onExit((exit) => exits.push(exit));
       echo = new EchoClient(cluster);
-      // n4 may join and is never started by default: the names of RAFT_PEERS are more than those that run.
+      // n4 is a spare that is not started here. RAFT_PEERS lists it all the same.
       await Promise.all(['n1', 'n2', 'n3'].map((node) => cluster.start(node)));
     });
 
@@ -74,34 +76,38 @@ export function describeCluster(name: string, subject: ClusterSubject): void {
       expect(cluster.token).toMatch(/^[0-9a-f]{32}$/);
       const peers = environment.RAFT_PEERS?.split(',').map((entry) => entry.split('=')) ?? [];
       expect(peers.map(([peer]) => peer).sort()).toEqual(['n1', 'n2', 'n3', 'n4']);
-      // Each address is a link of its own.
+      // Every link has its own address.
       const others = await echo.environment('n1');
       const addresses = [...peers, ...(others.RAFT_PEERS?.split(',').map((entry) => entry.split('=')) ?? [])];
       expect(new Set(addresses.map(([, address]) => address)).size).toBe(8);
     });
 
-    test('joins the nodes and counts what they send', async () => {
-      await Promise.all([echo.hears('n1', 'n2'), echo.hears('n2', 'n1'), echo.hears('n3', 'n1')]);
+    test('connects the nodes and counts the bytes that they send', async () => {
+      await Promise.all([
+        echo.receivesFrom('n1', 'n2'),
+        echo.receivesFrom('n2', 'n1'),
+        echo.receivesFrom('n3', 'n1'),
+      ]);
       await eventually(async () => {
         const sent = await cluster.peerBytesSent();
         for (const node of ['n1', 'n2', 'n3']) expect(sent.get(node)).toBeGreaterThan(100);
       });
     });
 
-    const trial = (): Trial => ({ cluster, echo, exits });
-    testDisks(trial, subject.hasPowerCuts);
-    testLinks(trial);
+    const fixture = (): Fixture => ({ cluster, echo, exits });
+    testDisks(fixture, subject.hasPowerCuts);
+    testLinks(fixture);
 
-    test('refuses to wipe or to start a node that runs', async () => {
+    test('refuses to wipe or start a running node', async () => {
       await expect(cluster.wipe('n1')).rejects.toThrow(/^n1 .*\brun/);
       await expect(cluster.start('n1')).rejects.toThrow(/^n1 .*\brun/);
     });
 
-    test('stops a node gently and keeps what it printed, with its time, and where a new life begins', async () => {
+    test('stops a node gracefully, and logs its output with timestamps and incarnation markers', async () => {
       await cluster.stop('n3');
       expect(await cluster.output('n3')).toContain('n3 stops');
       await cluster.start('n3');
-      await echo.hears('n1', 'n3');
+      await echo.receivesFrom('n1', 'n3');
       await eventually(async () => {
         expect(await readFile(join(logDirectory, 'n3.log'), 'utf8')).toMatch(
           /^ *\d+\.\d{3} s {2}n3 stops\n *\d+\.\d{3} s {2}--- life \d+ of n3 begins ---$/m,
@@ -111,35 +117,35 @@ export function describeCluster(name: string, subject: ClusterSubject): void {
       expect(exits).toEqual([]);
     });
 
-    test('pauses a node and resumes it where it was', async () => {
+    test('pauses and resumes a node', async () => {
       await cluster.pause('n2');
       await expect(echo.increment('n2', 'observer', lostRequestTimeoutMs)).rejects.toMatchObject({
         code: 'timeout',
       });
-      await echo.deafTo('n1', 'n2');
+      await echo.isCutOffFrom('n1', 'n2');
       await cluster.resume('n2');
-      await echo.hears('n1', 'n2');
+      await echo.receivesFrom('n1', 'n2');
       expect(exits).toEqual([]);
-      // Killed while it is paused, it is gone as well.
+      // A paused node can also be killed.
       await cluster.pause('n2');
       await cluster.kill('n2');
       await cluster.start('n2');
-      await echo.hears('n1', 'n2');
+      await echo.receivesFrom('n1', 'n2');
     });
 
-    test('reports a node that ends by itself, once, with its last words', async () => {
+    test('reports an unexpected exit once, with the node’s last output', async () => {
       await echo.exit('n2');
       await eventually(() => expect(exits).toHaveLength(1));
       expect(exits[0]).toMatchObject({ node: 'n2', code: 3, signal: null });
       expect(exits[0]?.output).toContain('n2 exits');
-      // Nothing more comes of it, and the node can be started again.
+      // No second exit is reported, and the node can be restarted.
       await cluster.kill('n2');
       await cluster.start('n2');
-      await echo.hears('n1', 'n2');
+      await echo.receivesFrom('n1', 'n2');
       expect(exits).toHaveLength(1);
     });
 
-    test('ends a node that keeps more on its disk than it may, and says why', async () => {
+    test('kills a node that exceeds the disk limit, and reports the limit', async () => {
       const before = exits.length;
       await echo.fill('n2', diskBytesMax / 2);
       await eventually(async () =>
@@ -152,17 +158,17 @@ export function describeCluster(name: string, subject: ClusterSubject): void {
       expect(exits.at(-1)?.output).toMatch(/\[raft-lab\] .*\b8 MiB.*RAFT_DATA/);
       await cluster.wipe('n2');
       await cluster.start('n2');
-      await echo.hears('n1', 'n2');
+      await echo.receivesFrom('n1', 'n2');
       expect(exits).toHaveLength(before + 1);
     });
 
-    test('starts a node that was not there from the beginning', async () => {
+    test('starts a node outside the initial configuration', async () => {
       await cluster.start('n4');
       expect((await echo.environment('n4')).RAFT_VOTERS).toBe('');
-      await Promise.all([echo.hears('n4', 'n1'), echo.hears('n1', 'n4')]);
+      await Promise.all([echo.receivesFrom('n4', 'n1'), echo.receivesFrom('n1', 'n4')]);
     });
 
-    test('has a clock that only goes forward, and a sleep that can be broken off', async () => {
+    test('has a monotonic clock whose sleep can be aborted', async () => {
       const before = cluster.clock.nowNs();
       await cluster.clock.sleep(5);
       expect(cluster.clock.nowNs()).toBeGreaterThan(before);
@@ -174,7 +180,7 @@ export function describeCluster(name: string, subject: ClusterSubject): void {
       const other = `${runId}-gone`;
       const gone = await create(other);
       await Promise.all([gone.start('n1'), gone.start('n2')]);
-      // The check that nothing is left could find something.
+      // First show that the check for leftovers can find something.
       expect(await subject.leftovers(other)).not.toEqual([]);
       await gone.pause('n2');
       await gone[Symbol.asyncDispose]();

@@ -1,34 +1,34 @@
-/** The cases of `cluster.conformance.ts` on the nodes' disks. */
+/** The disk tests of `cluster.conformance.ts`. */
 import { expect, test } from '@jest/globals';
 import { EndpointError } from '../adapters/endpoint.ts';
-import { lostRequestTimeoutMs, type Trial } from '../testdata/echo-client.ts';
+import { lostRequestTimeoutMs, type Fixture } from '../testdata/echo-client.ts';
 import { eventually } from '../testdata/eventually.ts';
 
-/** @param hasPowerCuts whether this machine has disks that can lose their power */
-export function testDisks(trial: () => Trial, hasPowerCuts: boolean): void {
-  test('keeps the disk over a kill, and empties it when wiped', async () => {
-    const { cluster, echo, exits } = trial();
+/** @param hasPowerCuts whether this machine supports power cuts */
+export function testDisks(fixture: () => Fixture, hasPowerCuts: boolean): void {
+  test('keeps a node’s data across a kill, and deletes it on a wipe', async () => {
+    const { cluster, echo, exits } = fixture();
     await echo.increment('n3', 'clients');
     await echo.increment('n3', 'clients');
     await cluster.kill('n3');
     await expect(echo.counter('n3')).rejects.toBeInstanceOf(EndpointError);
-    // A dead peer disturbs no other; dials to it are refused or closed, and do not hang.
-    await echo.hears('n1', 'n2');
-    await echo.deafTo('n1', 'n3');
+    // A dead node does not affect the others: dials to it are refused or closed, and do not hang.
+    await echo.receivesFrom('n1', 'n2');
+    await echo.isCutOffFrom('n1', 'n3');
     await cluster.start('n3');
     expect(await echo.counter('n3')).toBe(2);
-    await Promise.all([echo.hears('n3', 'n1'), echo.hears('n1', 'n3')]);
+    await Promise.all([echo.receivesFrom('n3', 'n1'), echo.receivesFrom('n1', 'n3')]);
 
     await cluster.kill('n3');
     await cluster.wipe('n3');
     await cluster.start('n3');
     expect(await echo.counter('n3')).toBe(0);
-    await echo.hears('n1', 'n3');
+    await echo.receivesFrom('n1', 'n3');
     expect(exits).toEqual([]);
   });
 
-  test('cuts the power: only flushed data is left', async () => {
-    const { cluster, echo, exits } = trial();
+  test('keeps only flushed data after a power cut', async () => {
+    const { cluster, echo, exits } = fixture();
     expect(cluster.steadyPower === undefined).toBe(hasPowerCuts);
     const lost = hasPowerCuts ? 1 : 0;
     await echo.increment('n3', 'observer');
@@ -38,7 +38,7 @@ export function testDisks(trial: () => Trial, hasPowerCuts: boolean): void {
     await expect(echo.counter('n3')).rejects.toBeInstanceOf(EndpointError);
     await cluster.start('n3');
     expect(await echo.counter('n3')).toBe(2 - lost);
-    // Data that survived a kill may still be lost.
+    // Unflushed data that survived a kill is still lost in a later power cut.
     await echo.increment('n3', 'observer');
     await cluster.kill('n3');
     await cluster.start('n3');
@@ -53,17 +53,17 @@ export function testDisks(trial: () => Trial, hasPowerCuts: boolean): void {
     await cluster.cutPower('n3');
     await cluster.start('n3');
     expect(await echo.counter('n3')).toBe(0);
-    await echo.hears('n1', 'n3');
+    await echo.receivesFrom('n1', 'n3');
     expect(exits).toEqual([]);
   });
 
-  test('stalls a disk: writers wait until it goes on by command, by itself, or with the end of the node', async () => {
-    const { cluster, echo, exits } = trial();
+  test('blocks writers on a stalled disk until it is resumed, the stall expires, or the node is killed', async () => {
+    const { cluster, echo, exits } = fixture();
     const before = await echo.counter('n3');
     const write = (): Promise<void> => echo.increment('n3', 'observer', lostRequestTimeoutMs);
     const isStalled = async (): Promise<void> => {
       await cluster.stallDisk('n3');
-      // Another step may want the same.
+      // Two overlapping faults may stall the same disk.
       await cluster.stallDisk('n3');
       if (hasPowerCuts) await expect(write()).rejects.toMatchObject({ code: 'timeout' });
       else await echo.increment('n3', 'observer');
@@ -72,20 +72,20 @@ export function testDisks(trial: () => Trial, hasPowerCuts: boolean): void {
     await cluster.resumeDisk('n3');
     await eventually(async () => expect(await echo.counter('n3')).toBe(before + 1));
     await isStalled();
-    // Nobody resumes it here.
+    // This stall is not resumed, so it must expire.
     await eventually(async () => expect(await echo.counter('n3')).toBe(before + 2));
     await isStalled();
     await cluster.kill('n3');
     await cluster.start('n3');
     await echo.increment('n3', 'observer');
-    await echo.hears('n1', 'n3');
+    await echo.receivesFrom('n1', 'n3');
     expect(exits).toEqual([]);
   });
 
   test.each(['full', 'read-only'] as const)(
-    'has a disk fail: %s. The node may end, and is started on a disk that works',
+    'makes a disk fail as %s, tolerates the node’s exit, and restarts it on a working disk',
     async (how) => {
-      const { cluster, echo, exits } = trial();
+      const { cluster, echo, exits } = fixture();
       await echo.increment('n3', 'observer');
       await echo.flush('n3');
       const flushed = await echo.counter('n3');
@@ -95,7 +95,7 @@ export function testDisks(trial: () => Trial, hasPowerCuts: boolean): void {
       await cluster.start('n3');
       await echo.increment('n3', 'observer');
       expect(await echo.counter('n3')).toBe(flushed + 1);
-      await echo.hears('n1', 'n3');
+      await echo.receivesFrom('n1', 'n3');
       expect(exits).toEqual([]);
     },
   );

@@ -1,4 +1,4 @@
-/** The links of a cluster listen, and strike the message that a fault names. */
+/** Tests that a cluster's links capture messages and inject faults on single messages. */
 import { expect, test } from '@jest/globals';
 import { mkdtemp, mkdtempDisposable, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -12,9 +12,9 @@ import { optionsOf } from '../testdata/options.ts';
 const nodes = ['n1', 'n2', 'n3'];
 const flows = nodes.flatMap((from) => nodes.filter((to) => to !== from).map((to) => ({ from, to })));
 
-/** @param source of the reference node */
+/** @param source returns the source of the reference node */
 export function testMessages(create: CreateCluster, source: () => Promise<NodeSource>): void {
-  test('one message between nodes is lost, and the record has it and what the others say', async () => {
+  test('drops one message between nodes, and captures it together with the others', async () => {
     const logDirectory = await mkdtemp(join(tmpdir(), 'raft-lab-logs-'));
     try {
       {
@@ -25,7 +25,7 @@ export function testMessages(create: CreateCluster, source: () => Promise<NodeSo
           logDirectory,
           strikesMessages: true,
         });
-        const strike = async (name: string, of: MessageEffect['of'], how: MessageEffect['how']) => {
+        const inject = async (name: string, of: MessageEffect['of'], how: MessageEffect['how']) => {
           const effect = { kind: 'message', of, answer: true, how } as const;
           await cluster.links.impose(
             name,
@@ -34,21 +34,23 @@ export function testMessages(create: CreateCluster, source: () => Promise<NodeSo
         };
         const isMet = (name: string): Promise<void> =>
           eventually(async () => expect(await cluster.links.hasMet?.(name)).toBe(true));
-        await strike('a vote', 'RequestVote', 'lose');
+        await inject('a vote', 'RequestVote', 'lose');
         await Promise.all(nodes.map((node) => cluster.start(node)));
         await isMet('a vote');
-        // Somebody leads all the same.
-        await strike('an acknowledgement', 'AppendEntries', 'hold');
+        // A leader is elected despite the lost vote.
+        await inject('an acknowledgement', 'AppendEntries', 'hold');
         await isMet('an acknowledgement');
         await cluster.links.reset();
       }
-      const { passed: heard } = readMessages(await readFile(join(logDirectory, messagesFile), 'utf8'));
-      const lost = heard.filter((passed) => 'lost' in passed);
+      const { passed: captured } = readMessages(await readFile(join(logDirectory, messagesFile), 'utf8'));
+      const lost = captured.filter((passed) => 'lost' in passed);
       expect(lost).toHaveLength(1);
       expect(lost[0]).toHaveProperty('answer.voteGranted');
-      expect(heard.filter((passed) => 'unheard' in passed)).toEqual([]);
-      // The last messages are written when the links end.
-      expect(heard.map(({ time }) => time)).toEqual(heard.map(({ time }) => time).toSorted((a, b) => a - b));
+      expect(captured.filter((passed) => 'unheard' in passed)).toEqual([]);
+      // The captured messages are in time order.
+      expect(captured.map(({ time }) => time)).toEqual(
+        captured.map(({ time }) => time).toSorted((a, b) => a - b),
+      );
     } finally {
       await rm(logDirectory, { recursive: true });
     }
@@ -79,12 +81,12 @@ export function testMessages(create: CreateCluster, source: () => Promise<NodeSo
     }
     const { passed } = readMessages(await readFile(join(logs.path, messagesFile), 'utf8'));
     const calls = passed.filter((line) => 'call' in line);
-    const answers = passed.filter((line) => 'answer' in line);
+    const responses = passed.filter((line) => 'answer' in line);
     const senders = [
       ...calls.map(({ from, lost }) => ({ sender: from, lost })),
-      ...answers.map(({ re, lost }) => ({ sender: calls.find(({ id }) => id === re)?.to, lost })),
+      ...responses.map(({ re, lost }) => ({ sender: calls.find(({ id }) => id === re)?.to, lost })),
     ];
-    expect(answers.filter(({ lost }) => lost)).not.toEqual([]);
+    expect(responses.filter(({ lost }) => lost)).not.toEqual([]);
     expect(senders.filter(({ sender, lost }) => (sender === 'n1') !== (lost === true))).toEqual([]);
   });
 }

@@ -9,19 +9,21 @@ import { ProcessTree, type TreeRoot } from '../process/process-tree.ts';
 import { readStat } from '../process/proc.ts';
 import { removeRunDirectory } from '../process/run-directory.ts';
 
-/** One thing that the watchdog clears away when the lab is gone. */
+/** A resource that the watchdog cleans up when the lab is gone. */
 export type Leftover =
-  /** Every process of the group, if its leader is still the process that it was. */
+  /** Every process of the group, unless the leader's pid has been reused. */
   | { readonly kind: 'process-group'; readonly pid: number; readonly startTime: number }
   /** A node's command and all its descendants. */
   | ({ readonly kind: 'process-tree' } & TreeRoot)
-  /** Every process with this `NAME=value` in its environment, also outside its first group. */
+  /** Every process with this `NAME=value` in its environment, even if it left its process group. */
   | { readonly kind: 'environment'; readonly variable: string }
-  /** Everything that one of the lab's own users runs. */
+  /** Every process of a sandbox user. */
   | { readonly kind: 'user'; readonly uid: number }
-  /** A directory of the run below the system's temporary one. */
+  /** A run's directory below the system's temporary directory. */
   | { readonly kind: 'directory'; readonly path: string }
-  /** A program to run, with a time limit, which removes containers, networks and volumes. */
+  /**
+   * A cleanup program, such as the one that removes containers, networks and volumes. It runs with a timeout.
+   */
   | { readonly kind: 'command'; readonly argv: readonly [string, ...string[]] };
 
 /** One line of the pipe from the lab to its watchdog. */
@@ -32,8 +34,8 @@ const run = promisify(execFile);
 const commandTimeoutMs = 30_000;
 
 /**
- * Clears everything away: first processes, then the directories to which they might still write. One failure
- * does not hold up the rest. Resolves with the failures.
+ * Cleans up all leftovers: first processes, then the directories to which they might still write. A failure
+ * does not stop the rest. Resolves with the errors.
  */
 export async function clear(leftovers: readonly Leftover[]): Promise<Error[]> {
   const directories = leftovers.filter(({ kind }) => kind === 'directory');
@@ -48,7 +50,7 @@ export async function clear(leftovers: readonly Leftover[]): Promise<Error[]> {
 async function clearOne(leftover: Leftover): Promise<void> {
   switch (leftover.kind) {
     case 'process-group':
-      // A pid alone is not enough: it may have been given to a stranger since.
+      // Compare the start time too, because the pid may have been reused.
       if (readStat(leftover.pid)?.startTime === leftover.startTime) await killGroup(leftover);
       return;
     case 'process-tree':
@@ -71,7 +73,7 @@ async function clearOne(leftover: Leftover): Promise<void> {
 async function removeDirectory(path: string): Promise<void> {
   const absolute = resolve(path);
   if (!absolute.startsWith(tmpdir() + sep) || !basename(absolute).startsWith('raft-lab-')) {
-    throw new Error(`refused to remove ${path}: it is no directory of a run below ${tmpdir()}`);
+    throw new Error(`refused to remove ${path}: it is not a run's directory below ${tmpdir()}`);
   }
   await removeRunDirectory(absolute);
 }

@@ -1,13 +1,12 @@
 /**
- * The watchdog's process. It reads leftovers from the lab, a JSON line each. When the pipe breaks it clears
- * away those that were not released, and ends. It lives in a session of its own and ignores a terminal's
- * signals.
+ * The watchdog process. It reads leftovers from the lab as JSON lines. When the pipe closes, it cleans up
+ * those that were not released, and exits. It runs in its own session and ignores terminal signals.
  */
 import { createInterface } from 'node:readline';
 import { parseJson } from '../../support/parse-json.ts';
 import { clear, type Leftover, type WatchdogMessage } from './clear.ts';
 
-/** The watchdog ends after this time, even if it has not finished. */
+/** The watchdog exits after this time, even if the cleanup has not finished. */
 const clearTimeoutMs = 60_000;
 
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const) process.on(signal, () => undefined);
@@ -16,7 +15,7 @@ const leftovers = new Map<number, Leftover>();
 const lines = createInterface({ input: process.stdin });
 lines.on('line', (line) => {
   const message = parseJson(line) as WatchdogMessage | undefined;
-  // The lab died within a line: nothing behind it was promised.
+  // The lab died in the middle of this line, so its `guard` call never returned.
   if (message === undefined) return;
   if ('release' in message) leftovers.delete(message.release);
   else leftovers.set(message.id, message.guard);

@@ -14,7 +14,7 @@ import { hasLoopDevices } from '../testdata/loop-devices.ts';
 import { clear } from './clear.ts';
 import { Watchdog } from './watchdog.ts';
 
-const doomedLab = fileURLToPath(new URL('../testdata/doomed-lab.ts', import.meta.url));
+const labScript = fileURLToPath(new URL('../testdata/doomed-lab.ts', import.meta.url));
 
 let scratch: string;
 beforeEach(async () => {
@@ -25,36 +25,37 @@ afterEach(async () => {
 });
 
 describe('when the lab is killed', () => {
-  const runId = `doomed-${process.pid}`;
+  const runId = `killed-${process.pid}`;
 
-  const startDoomedLab = async (): Promise<ChildProcess & { pid: number }> => {
-    const lab = spawn(process.execPath, [doomedLab, runId, scratch], {
+  const startLab = async (): Promise<ChildProcess & { pid: number }> => {
+    const lab = spawn(process.execPath, [labScript, runId, scratch], {
       detached: true,
       stdio: ['ignore', 'pipe', 'inherit'],
       env: { PATH: process.env.PATH },
     });
     await once(lab.stdout, 'data');
-    // Two nodes, two that left their groups, the proxy, the watchdog, and the directory; and two disks.
+    // Two nodes, their two daemons, the proxy, the watchdog and the directory, plus two loop devices if
+    // available.
     expect(leftoversOf(runId)).toHaveLength(hasLoopDevices() ? 9 : 7);
-    if (lab.pid === undefined) throw new Error('the doomed lab was not started');
+    if (lab.pid === undefined) throw new Error('the lab was not started');
     return Object.assign(lab, { pid: lab.pid });
   };
 
-  test('by kill -9, nothing of it is left', async () => {
-    const { pid } = await startDoomedLab();
+  test('by kill -9, nothing is left behind', async () => {
+    const { pid } = await startLab();
     process.kill(pid, 'SIGKILL');
     await eventually(() => expect(leftoversOf(runId)).toEqual([]));
   });
 
-  test('with its whole process group, nothing of it is left', async () => {
-    const { pid } = await startDoomedLab();
+  test('with its whole process group, nothing is left behind', async () => {
+    const { pid } = await startLab();
     process.kill(-pid, 'SIGKILL');
     await eventually(() => expect(leftoversOf(runId)).toEqual([]));
   });
 });
 
 describe('a watchdog', () => {
-  test('clears away what was guarded and not released, when the pipe closes', async () => {
+  test('cleans up what was guarded and not released when the pipe closes', async () => {
     const kept = join(scratch, 'raft-lab-kept');
     const removed = join(scratch, 'raft-lab-removed');
     const trace = join(scratch, 'trace');
@@ -72,7 +73,7 @@ describe('a watchdog', () => {
     expect(await readFile(trace, 'utf8')).toBe('ran\n');
   });
 
-  test.each(['SIGINT', 'SIGTERM', 'SIGHUP'] as const)('lives on after %s', async (signal) => {
+  test.each(['SIGINT', 'SIGTERM', 'SIGHUP'] as const)('survives %s', async (signal) => {
     const directory = join(scratch, 'raft-lab-signalled');
     await mkdir(directory);
     const watchdog = await Watchdog.start();
@@ -80,7 +81,7 @@ describe('a watchdog', () => {
     const { pid } = watchdog;
     if (pid === undefined) throw new Error('the watchdog was not started');
     await eventually(async () => {
-      // Its handlers are in place: the kernel lists the signals that a process catches.
+      // Wait until the handler is installed. `SigCgt` lists the signals that a process catches.
       const status = await readFile(`/proc/${pid}/status`, 'utf8');
       const caught = BigInt(`0x${/SigCgt:\s*(\w+)/.exec(status)?.[1] ?? '0'}`);
       const number = { SIGHUP: 1n, SIGINT: 2n, SIGTERM: 15n }[signal];
@@ -93,7 +94,7 @@ describe('a watchdog', () => {
   });
 });
 
-describe('clearing away', () => {
+describe('cleanup', () => {
   const sleeper = async (variable?: string): Promise<number> => {
     const [name = '', value = ''] = variable?.split('=') ?? [];
     const env = variable === undefined ? {} : { [name]: value };
@@ -101,27 +102,27 @@ describe('clearing away', () => {
     await once(child, 'spawn');
     return child.pid ?? 0;
   };
-  const lives = (pid: number) => livingProcesses().some((process) => process.pid === pid);
+  const isRunning = (pid: number) => livingProcesses().some((process) => process.pid === pid);
 
-  test('kills a process group, and not one that has only got its number', async () => {
+  test('kills a process group, but not one that has reused its pid', async () => {
     const pid = await sleeper();
     const group = processGroupOf(pid);
-    const stranger = { kind: 'process-group', ...group, startTime: group.startTime - 1 } as const;
-    expect(await clear([stranger])).toEqual([]);
-    expect(lives(pid)).toBe(true);
+    const reusedPid = { kind: 'process-group', ...group, startTime: group.startTime - 1 } as const;
+    expect(await clear([reusedPid])).toEqual([]);
+    expect(isRunning(pid)).toBe(true);
     expect(await clear([{ kind: 'process-group', ...group }])).toEqual([]);
-    expect(lives(pid)).toBe(false);
+    expect(isRunning(pid)).toBe(false);
   });
 
-  test('kills what carries the mark, and nothing else', async () => {
+  test('kills only the processes with the given environment variable', async () => {
     const marked = await sleeper('RAFT_LAB_MARK=mine');
     const other = await sleeper('RAFT_LAB_MARK=mine-not');
     await clear([{ kind: 'environment', variable: 'RAFT_LAB_MARK=mine' }]);
-    expect([lives(marked), lives(other)]).toEqual([false, true]);
+    expect([isRunning(marked), isRunning(other)]).toEqual([false, true]);
     await clear([{ kind: 'process-group', pid: other, startTime: readStat(other)?.startTime ?? 0 }]);
   });
 
-  test('refuses directories that are not a run’s, and goes on', async () => {
+  test('refuses to remove directories that are not a run’s, and continues after errors', async () => {
     const precious = join(scratch, 'precious');
     const own = join(scratch, 'raft-lab-own');
     await mkdir(precious);

@@ -4,15 +4,15 @@ import { LabError } from '../../support/lab-error.ts';
 import { moduleBeside } from '../../support/module-beside.ts';
 import type { Leftover, WatchdogMessage } from './clear.ts';
 
-/** A busy machine takes its time to start a process. */
+/** Generous, because starting a process can be very slow on a busy machine. */
 const startTimeoutMs = 120_000;
 
-/** Tells the watchdog that a leftover is gone. */
+/** Notifies the watchdog that a leftover no longer needs cleanup. */
 export type Release = () => void;
 
 /**
- * A child that outlives the lab for as long as it takes to clear away the lab's remains. Even `kill -9`
- * closes the pipe between them. Disposing of it clears away everything that was not released, and ends it.
+ * A child process that outlives the lab just long enough to clean up after it. It waits for the pipe between
+ * them to close, which happens even on `kill -9`. Disposing of it cleans up everything that was not released.
  */
 export class Watchdog implements AsyncDisposable {
   readonly #child: ChildProcess;
@@ -22,21 +22,21 @@ export class Watchdog implements AsyncDisposable {
   private constructor(child: ChildProcess) {
     this.#child = child;
     this.#ended = new Promise((resolve) => child.once('exit', resolve));
-    // A watchdog that was killed leaves the run unguarded, which is no reason to end it.
+    // If the watchdog is killed, the run continues without it.
     child.stdin?.on('error', () => undefined);
   }
 
   /**
-   * Resolves once it watches, and ignores signals. Rejects with a `LabError('environment')`.
-   *
-   * @param environment is added to the watchdog's own, so that its run can be told.
+   * Starts the watchdog, and resolves once it is ready and ignores signals. Rejects with
+   * `LabError('environment')`.
+   * @param environment additional variables that identify the watchdog's run
    */
   static async start(environment: Readonly<Record<string, string>> = {}): Promise<Watchdog> {
     // Options that were meant for the lab's own process (a test runner's, a debugger's) are not passed on.
     const { NODE_OPTIONS: _, ...inherited } = process.env;
     const child = spawn(process.execPath, [moduleBeside(import.meta.url, './main')], {
-      // In a session of its own, neither the terminal's Ctrl-C nor the end of the lab's process group reaches
-      // it.
+      // A separate session protects it from the terminal's Ctrl-C and from signals to the lab's process
+      // group.
       detached: true,
       stdio: ['pipe', 'pipe', 'ignore'],
       env: { ...inherited, ...environment },
@@ -58,7 +58,7 @@ export class Watchdog implements AsyncDisposable {
     return this.#child.pid;
   }
 
-  /** From now on `leftover` is cleared away when the lab ends. The line is in the pipe when this returns. */
+  /** Registers `leftover` for cleanup when the lab exits. The message is in the pipe when this returns. */
   guard(leftover: Leftover): Release {
     const id = ++this.#leftovers;
     this.#send({ guard: leftover, id });

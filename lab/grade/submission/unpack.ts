@@ -5,7 +5,7 @@
 import { spawn } from 'node:child_process';
 import { mkdir, open } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { buildLimits, BuildWatch } from '../../cluster/build-watch.ts';
+import { buildLimits, BuildWatch, isBuildTimeout } from '../../cluster/build-watch.ts';
 import { diskUseOf } from '../../cluster/process/disk-bytes.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { FolderError, type FolderEntry } from '../../support/read-folder.ts';
@@ -53,12 +53,8 @@ const magicBytes = 262;
 const unsupportedMagic = /^(?:Rar!|7z\xBC\xAF)/;
 /** `unzip`'s exit code for an unsupported compression or encryption method. */
 const unsupportedMethod = 81;
-/**
- * Errors for which the machine is at fault: a full disk, a missing decompressor, missing permissions, or a
- * timeout.
- */
-const machineFailure =
-  /No space left|disk full|quota exceeded|Cannot exec|Permission denied|did not end within/i;
+/** Errors for which the machine is at fault: a full disk, a missing decompressor, or missing permissions. */
+const machineFailure = /No space left|disk full|quota exceeded|Cannot exec|Permission denied/i;
 
 const limits = {
   ...buildLimits,
@@ -136,7 +132,8 @@ async function run(
     const [line = problem] = problem.split('\n');
     if (child.exitCode === unsupportedMethod)
       throw cannotUnpackHere(name, 'unzip does not support its compression method');
-    throw machineFailure.test(problem) ? cannotUnpackHere(name, line) : new FolderError(line);
+    const isMachineFailure = isBuildTimeout(problem) || machineFailure.test(problem);
+    throw isMachineFailure ? cannotUnpackHere(name, line) : new FolderError(line);
   } finally {
     child.kill('SIGKILL');
   }

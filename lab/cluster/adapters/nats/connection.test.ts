@@ -3,7 +3,10 @@ import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { NatsConnection } from './connection.ts';
 
-/** Answers each request with its payload, and hands the answer to everybody who listens, as a cluster does. */
+/**
+ * The fake server echoes each request's payload to every subscriber of the reply subject, as a NATS cluster
+ * does.
+ */
 const listeners = new Map<Socket, string>();
 const server = createServer((socket) => {
   socket.write('INFO {}\r\n');
@@ -12,9 +15,11 @@ const server = createServer((socket) => {
     const text = chunk.toString();
     const [, inbox] = /SUB (\S+)\.\*/.exec(text) ?? [];
     if (inbox !== undefined) listeners.set(socket, inbox);
-    for (const [, reply = '', said = ''] of text.matchAll(/HPUB \S+ (\S+) .*\r\nNATS\/1\.0\r\n\r\n(.*)\r\n/g))
+    for (const [, reply = '', payload = ''] of text.matchAll(
+      /HPUB \S+ (\S+) .*\r\nNATS\/1\.0\r\n\r\n(.*)\r\n/g,
+    ))
       for (const [other, at] of listeners)
-        if (reply.startsWith(`${at}.`)) other.write(`MSG ${reply} 1 ${said.length}\r\n${said}\r\n`);
+        if (reply.startsWith(`${at}.`)) other.write(`MSG ${reply} 1 ${payload.length}\r\n${payload}\r\n`);
   });
 });
 beforeAll(async () => {
@@ -26,11 +31,12 @@ afterAll(() => {
   server.close();
 });
 
-test('two connections get each its own answers', async () => {
+test('two connections each receive only their own responses', async () => {
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   const connections = await Promise.all([1, 2].map(() => NatsConnection.open(address, 1_000)));
-  const ask = () => Promise.all(connections.map((one, at) => one.request('x', String(at), 1_000)));
-  // By then both listen.
-  await ask();
-  expect((await ask()).map(({ json }) => json)).toEqual([0, 1]);
+  const sendAll = () =>
+    Promise.all(connections.map((connection, at) => connection.request('x', String(at), 1_000)));
+  // After the first round, both connections have subscribed.
+  await sendAll();
+  expect((await sendAll()).map(({ json }) => json)).toEqual([0, 1]);
 });

@@ -1,6 +1,6 @@
 /**
- * One connection to a NATS server, for requests and their answers. Its client libraries connect again and send
- * again by themselves, and then nobody can say whether a request was sent.
+ * A minimal NATS client for request and reply. The official clients reconnect and resend automatically, which
+ * makes it impossible to know whether a request was sent.
  * https://docs.nats.io/reference/reference-protocols/nats-protocol
  */
 import { randomUUID } from 'node:crypto';
@@ -8,7 +8,7 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 
 export interface NatsReply {
-  /** 503 if no server answers requests of this subject; undefined for an ordinary answer. */
+  /** 503 if no server subscribes to the subject. Undefined for a normal response. */
   readonly status: number | undefined;
   readonly json: unknown;
 }
@@ -25,7 +25,7 @@ const hello = {
 
 export class NatsConnection {
   readonly #socket: Socket;
-  /** Its own: a cluster hands each answer to everybody who listens there. */
+  /** Unique to this connection, because NATS delivers a response to every subscriber of the reply subject. */
   readonly #inbox = `_INBOX.${randomUUID()}`;
   readonly #waiting = new Map<string, PromiseWithResolvers<NatsReply>>();
   #received = Buffer.alloc(0);
@@ -33,18 +33,18 @@ export class NatsConnection {
 
   private constructor(socket: Socket) {
     this.#socket = socket;
-    // An open connection keeps no program running.
+    // An open connection must not keep the process alive.
     socket.unref().setNoDelay(true);
     socket.on('data', (chunk: Buffer) => this.#take(chunk));
     socket.on('error', () => undefined);
     socket.on('close', () => {
-      for (const { reject } of this.#waiting.values()) reject(new Error('the connection ended'));
+      for (const { reject } of this.#waiting.values()) reject(new Error('the connection was closed'));
       this.#waiting.clear();
     });
     socket.write(`CONNECT ${JSON.stringify(hello)}${crlf}SUB ${this.#inbox}.* 1${crlf}`);
   }
 
-  /** Rejects if the server greets nobody in time. */
+  /** Connects and waits for the server's greeting. Rejects on timeout. */
   static async open(address: string, timeoutMs: number): Promise<NatsConnection> {
     const [host = '', port] = address.split(':');
     const socket = connect(Number(port), host);
@@ -62,7 +62,7 @@ export class NatsConnection {
     return !this.#socket.destroyed;
   }
 
-  /** Rejects when the connection ends, or when the time is over. */
+  /** Sends a request and returns the reply. Rejects if the connection closes or the request times out. */
   async request(
     subject: string,
     payload: string,
@@ -71,16 +71,19 @@ export class NatsConnection {
   ): Promise<NatsReply> {
     this.#requests += 1;
     const reply = `${this.#inbox}.${this.#requests}`;
-    const answer = Promise.withResolvers<NatsReply>();
-    this.#waiting.set(reply, answer);
-    const timer = setTimeout(() => answer.reject(new Error(`no answer to ${subject} in time`)), timeoutMs);
+    const response = Promise.withResolvers<NatsReply>();
+    this.#waiting.set(reply, response);
+    const timer = setTimeout(
+      () => response.reject(new Error(`the request to ${subject} timed out`)),
+      timeoutMs,
+    );
     const lines = Object.entries(headers).map(([name, value]) => `${name}: ${value}${crlf}`);
     const head = `NATS/1.0${crlf}${lines.join('')}${crlf}`;
     const body = Buffer.from(payload);
     this.#socket.write(`HPUB ${subject} ${reply} ${head.length} ${head.length + body.length}${crlf}${head}`);
     this.#socket.write(Buffer.concat([body, Buffer.from(crlf)]));
     try {
-      return await answer.promise;
+      return await response.promise;
     } finally {
       clearTimeout(timer);
       this.#waiting.delete(reply);

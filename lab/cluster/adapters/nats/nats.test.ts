@@ -5,16 +5,16 @@ import type { NodeHandle } from '../adapter.ts';
 import { Refusal } from '../refusal.ts';
 import { nats } from './nats.ts';
 
-/** The answers of a JetStream to the next requests, in turn. */
-let answers: object[] = [];
+/** The responses that the fake JetStream server gives to the next requests, in order. */
+let responses: object[] = [];
 const open = new Set<Socket>();
 const server = createServer((socket) => {
   open.add(socket);
   socket.write('INFO {}\r\n');
   socket.on('data', (chunk) => {
     for (const [, reply = ''] of chunk.toString().matchAll(/HPUB \S+ (\S+) /g)) {
-      const answer = JSON.stringify(answers.shift());
-      socket.write(`MSG ${reply} 1 ${answer.length}\r\n${answer}\r\n`);
+      const response = JSON.stringify(responses.shift());
+      socket.write(`MSG ${reply} 1 ${response.length}\r\n${response}\r\n`);
     }
   });
 });
@@ -39,24 +39,24 @@ const message = (value: string | null, seq: number) => ({
 const error = (err_code: number, code = 400) => ({ error: { code, err_code, description: 'no' } });
 const stored = { seq: 9 };
 
-test('a read counts once the same value could be written again, so a leader that was cut off cannot answer it', async () => {
-  answers = [message('old', 1), error(10_071), message('new', 2), stored];
+test('a read writes the value back, so that a partitioned leader cannot serve a stale value', async () => {
+  responses = [message('old', 1), error(10_071), message('new', 2), stored];
   expect(await nats.read(node, 'x')).toBe('new');
 });
 
-test('so does the value for which a swap is refused', async () => {
-  answers = [message('old', 1), error(10_071), message('new', 2), stored];
+test('a failed compare-and-set also writes back the value that it found', async () => {
+  responses = [message('old', 1), error(10_071), message('new', 2), stored];
   expect(await nats.compareAndSet(node, 'x', 'one', 'two')).toEqual({ found: 'new' });
 });
 
-test('a lost race is a lost race under both of its numbers', async () => {
-  answers = [message('one', 1), error(10_164), message('two', 2), stored];
+test('retries after a concurrent write, also with the newer error code 10164', async () => {
+  responses = [message('one', 1), error(10_164), message('two', 2), stored];
   expect(await nats.compareAndSet(node, 'x', 'one', 'three')).toEqual({ found: 'two' });
 });
 
-test('only a subject without a message was never written: a new leader may not know the stream yet', async () => {
-  answers = [error(10_037, 404), stored];
+test('returns null only for "no message", not for "no stream", which a new leader may report', async () => {
+  responses = [error(10_037, 404), stored];
   expect(await nats.read(node, 'x')).toBeNull();
-  answers = [error(10_059, 404), stored];
+  responses = [error(10_059, 404), stored];
   await expect(nats.read(node, 'x')).rejects.toThrow('no');
 });

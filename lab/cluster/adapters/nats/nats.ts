@@ -1,18 +1,24 @@
-/** NATS JetStream: a stream of which each subject keeps its last message is a map, and sequences are versions. */
+/**
+ * The adapter for NATS JetStream. A stream that retains the last message of each subject serves as the
+ * key-value store, and sequence numbers serve as versions.
+ */
 import type { NodeId } from '../../../formats/history/history.ts';
-import type { Adapter, NodeHandle, OwnStatus } from '../adapter.ts';
+import type { Adapter, NodeHandle, AdapterStatus } from '../adapter.ts';
 import { NatsConnection, type NatsReply } from './connection.ts';
 
 const stream = 'registers';
-/** More copies of a stream it does not keep. */
+/** JetStream's maximum number of replicas of a stream. */
 const replicasMax = 5;
 const statusMs = 300;
-/** The errors of JetStream, as its `server/errors.json` numbers them. */
+/** JetStream's error codes are listed in `server/errors.json` of nats-server. */
 const noMessage = 10_037;
-/** Another message came first: it is stored, or (from 2.11 on) still on its way. */
+/**
+ * Errors for a conditional write that lost a race: the other message is stored, or (since 2.11) still in
+ * flight.
+ */
 const wrongSequences: readonly unknown[] = [10_071, 10_164];
 
-interface ApiAnswer {
+interface ApiResponse {
   readonly error?: { readonly code: number; readonly err_code?: number; readonly description?: string };
   /** `data` is in base64. */
   readonly message?: { readonly seq: number; readonly data: string };
@@ -27,12 +33,12 @@ interface Leadership {
 
 interface Cluster {
   readonly replicas: number;
-  /** JetStream tells nobody its terms: a leadership is known by being another one than the last. */
+  /** A synthetic term, incremented at each change of leader, because JetStream does not report terms. */
   term: number;
   leader: NodeId | null;
   /**
-   * The last leader that each node named, with the term that it got. A leader that was cut off goes on saying
-   * the same.
+   * The last leader that each node reported, with the term assigned to it. A partitioned leader keeps
+   * reporting itself, and so keeps its old term.
    */
   readonly leaderships: Map<NodeId, Leadership>;
 }
@@ -41,13 +47,13 @@ const clusters = new Map<string, Cluster>();
 const connections = new Map<string, Promise<NatsConnection>>();
 
 export const nats: Adapter = {
-  // The times of NATS, which cannot be set.
+  // The timeouts of NATS are fixed.
   times: { heartbeatMs: 1_000, electionMs: [4_000, 9_000] },
-  // It flushes every two minutes: https://docs.nats.io/reference/config/jetstream/sync_interval
+  // NATS flushes only every two minutes: https://docs.nats.io/reference/config/jetstream/sync_interval
   acknowledgesUnflushed: true,
 
   launch({ id, names, members, listenPeer, listenClient, data, token }) {
-    // A node that starts again finds the terms that were counted: two leaders never get the same.
+    // The term counter survives restarts, so that two leaders never get the same term.
     if (!clusters.has(token)) {
       const replicas = Math.min(replicasMax, members.length);
       clusters.set(token, { replicas, term: 0, leader: null, leaderships: new Map() });
@@ -81,13 +87,13 @@ export const nats: Adapter = {
     const info = await connection
       .request(`$JS.API.STREAM.INFO.${stream}`, '', statusMs)
       .catch(() => undefined);
-    const { error, cluster, state } = (info?.json ?? {}) as ApiAnswer;
+    const { error, cluster, state } = (info?.json ?? {}) as ApiResponse;
     if (error?.code === 404) void create(node, connection).catch(() => undefined);
-    return standing(node, cluster?.leader ?? null, state?.last_seq);
+    return statusOf(node, cluster?.leader ?? null, state?.last_seq);
   },
 };
 
-function standing(node: NodeHandle, leader: NodeId | null, lastIndex: number | undefined): OwnStatus {
+function statusOf(node: NodeHandle, leader: NodeId | null, lastIndex: number | undefined): AdapterStatus {
   const cluster = clusters.get(node.token);
   if (cluster === undefined || leader === null) return { role: 'follower', leader: null };
   const before = cluster.leaderships.get(node.id);
@@ -102,8 +108,9 @@ function standing(node: NodeHandle, leader: NodeId | null, lastIndex: number | u
 }
 
 /**
- * Writes the value that `next` makes of the latest one, and returns the latest one. A read writes the same value
- * again: NATS promises linearizable writes alone, and a leader that is cut off answers reads for seconds.
+ * Atomically replaces the value with `next(value)` and returns the old value. Even a read writes the value
+ * back, because NATS guarantees linearizability only for writes, and a partitioned leader serves reads for
+ * seconds.
  * https://docs.nats.io/nats-concepts/jetstream#persistent-and-consistent-distributed-storage
  */
 async function exchange(
@@ -114,7 +121,7 @@ async function exchange(
   for (;;) {
     const { value, sequence } = await last(node, key);
     const headers = { 'Nats-Expected-Last-Subject-Sequence': String(sequence) };
-    // Somebody wrote in between: look again.
+    // If another client wrote in between, the write fails and the loop retries.
     if (await publish(node, key, next(value), headers)) return value;
   }
 }
@@ -124,37 +131,37 @@ async function last(
   key: string,
 ): Promise<{ readonly value: string | null; readonly sequence: number }> {
   const wanted = JSON.stringify({ last_by_subj: subjectOf(key) });
-  const { error, message } = await ask(node, `$JS.API.STREAM.MSG.GET.${stream}`, wanted);
-  // Other errors with the code 404 say nothing of the key: a new leader may not know the stream yet.
+  const { error, message } = await request(node, `$JS.API.STREAM.MSG.GET.${stream}`, wanted);
+  // Other 404 errors do not mean that the key is absent: a new leader may not know the stream yet.
   if (error?.err_code === noMessage) return { value: null, sequence: 0 };
-  if (message === undefined) throw new Error(error?.description ?? 'an answer without a message');
+  if (message === undefined) throw new Error(error?.description ?? 'the response contains no message');
   const value = JSON.parse(Buffer.from(message.data, 'base64').toString()) as string | null;
   return { value, sequence: message.seq };
 }
 
-/** Returns whether the last message had the sequence that the headers name, if they do. */
+/** Returns false if the headers require a last sequence number and it does not match. */
 async function publish(
   node: NodeHandle,
   key: string,
   value: string | null,
   headers?: Readonly<Record<string, string>>,
 ): Promise<boolean> {
-  const { error } = await ask(node, subjectOf(key), JSON.stringify(value), headers);
+  const { error } = await request(node, subjectOf(key), JSON.stringify(value), headers);
   if (error === undefined) return true;
   if (wrongSequences.includes(error.err_code)) return false;
   throw new Error(error.description);
 }
 
-async function ask(
+async function request(
   node: NodeHandle,
   subject: string,
   payload: string,
   headers?: Readonly<Record<string, string>>,
-): Promise<ApiAnswer> {
+): Promise<ApiResponse> {
   const connection = await connected(node);
   const { status, json }: NatsReply = await connection.request(subject, payload, node.leftMs, headers);
-  if (status === 503) node.refuse('no-leader', 'nobody serves the stream');
-  return json as ApiAnswer;
+  if (status === 503) node.refuse('no-leader', 'no server hosts the stream');
+  return json as ApiResponse;
 }
 
 async function create(node: NodeHandle, connection: NatsConnection): Promise<void> {
@@ -165,12 +172,12 @@ async function create(node: NodeHandle, connection: NatsConnection): Promise<voi
   await connection.request(`$JS.API.STREAM.CREATE.${stream}`, JSON.stringify(wanted), 5_000);
 }
 
-/** Points divide subjects. */
+/** Escapes dots in the key, because NATS uses them to separate the tokens of a subject. */
 function subjectOf(key: string): string {
   return `${stream}.${key.replaceAll('.', '%2E')}`;
 }
 
-/** Connections are kept: each takes some milliseconds. */
+/** Returns a cached connection, because opening one takes several milliseconds. */
 async function connected(node: NodeHandle): Promise<NatsConnection> {
   const { address } = node;
   const kept = await connections.get(address)?.catch(() => undefined);

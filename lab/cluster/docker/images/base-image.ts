@@ -1,5 +1,6 @@
 /**
- * The base of images that run on Node: pulled from a registry, or made of the host's own files without one.
+ * The base for images that run Node. It is pulled, or built from the host's files if no registry is
+ * reachable.
  */
 import { execFile } from 'node:child_process';
 import { hash } from 'node:crypto';
@@ -16,12 +17,12 @@ import { hasImage, pullImage, type ShowLine } from './pull-image.ts';
 const run = promisify(execFile);
 const rootBytesMax = 2 ** 30;
 const pulledBase = 'node:24-bookworm-slim';
-/** A checkout is not nested deeper than this. */
+/** How many parent directories to search for the root of the checkout. */
 const levelsMax = 8;
 
 /**
- * The checkout that holds `docker/`. An installed lab has none.
- * @param whyNeeded the message of the `LabError('image')` that is thrown then
+ * Returns the root of the checkout, which contains `docker/`. An installed lab has none.
+ * @param whyNeeded the message of the `LabError('image')` that is thrown in that case
  */
 export function requireWorkspace(whyNeeded: string, from: string = import.meta.dirname): string {
   let directory = from;
@@ -32,7 +33,7 @@ export function requireWorkspace(whyNeeded: string, from: string = import.meta.d
   throw new LabError('image', whyNeeded);
 }
 
-/** The name of a base image that the engine holds when this resolves. Rejects with `LabError('image')`. */
+/** Makes sure that the engine has a base image, and returns its name. Rejects with `LabError('image')`. */
 export async function prepareBaseImage(
   engine: Docker,
   workspace: string,
@@ -40,7 +41,7 @@ export async function prepareBaseImage(
 ): Promise<string> {
   if (await hasImage(engine, pulledBase)) return pulledBase;
   const script = join(workspace, 'docker', 'offline', 'base-root.sh');
-  // The tag changes with the contents of the image: this Node, and the script.
+  // The tag depends on everything that determines the image's contents: the Node version and the script.
   const scriptHash = hash('sha256', await readFile(script)).slice(0, 12);
   const offlineBase = `raft-lab/offline-base:${process.versions.node}-${process.arch}-${scriptHash}`;
   if (await hasImage(engine, offlineBase)) return offlineBase;
@@ -52,17 +53,17 @@ export async function prepareBaseImage(
     if (process.platform !== 'linux')
       throw new LabError(
         'image',
-        `${pulledBase} cannot be pulled (${messageOf(error)}), and a base image can be made offline on Linux only. Make a registry reachable, or use --cluster process.`,
+        `${pulledBase} cannot be pulled (${messageOf(error)}), and a base image can be built offline only on Linux. Make a registry reachable, or use --cluster process.`,
       );
     progress?.(
-      `${pulledBase} cannot be pulled; making a base image of this machine's Node ${process.version}`,
+      `${pulledBase} cannot be pulled; building a base image from this machine's Node ${process.version}`,
     );
     await importRoot(engine, offlineBase, script, process.execPath);
     return offlineBase;
   }
 }
 
-/** Makes an image of the root file system that a program writes to its standard output, as a tar. */
+/** Imports an image from the tar archive of a root file system that `program` writes to standard output. */
 export async function importRoot(
   engine: Docker,
   image: string,
@@ -74,6 +75,6 @@ export async function importRoot(
     const { stdout } = await run(program, parameters, { encoding: 'buffer', maxBuffer: rootBytesMax });
     await followImage(engine, await engine.importImage(Readable.from([stdout]), { repo, tag }));
   } catch (error) {
-    throw new LabError('image', `${image} could not be made: ${messageOf(error)}`, { cause: error });
+    throw new LabError('image', `${image} could not be created: ${messageOf(error)}`, { cause: error });
   }
 }

@@ -4,14 +4,14 @@ import { followImage } from './image-stream.ts';
 
 export interface Build {
   readonly tag: string;
-  /** The directory of `dockerfile` and `files`. No other file of it is sent. */
+  /** The directory that contains `dockerfile` and `files`. Only those files are sent to the engine. */
   readonly context: string;
   readonly dockerfile: string;
   readonly files: readonly string[];
   readonly buildArguments?: Readonly<Record<string, string>>;
 }
 
-/** For a Dockerfile that somebody else wrote. */
+/** Limits and monitoring for an untrusted Dockerfile. */
 export interface Supervision {
   readonly memoryBytes: number;
   readonly onEvent: (event: unknown) => void;

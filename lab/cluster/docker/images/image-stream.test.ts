@@ -7,14 +7,14 @@ const following = (...events: readonly object[]) =>
   followImage(new Docker(), Readable.from(events.map((event) => `${JSON.stringify(event)}\n`)));
 
 test.each([
-  ['as older engines word it', { error: 'no such tag', errorDetail: { message: 'no such tag' } }, 'no such tag'],
-  ['as newer ones do', { errorDetail: { message: 'no such tag' } }, 'no such tag'],
-  ['beside an empty field of old', { error: '', errorDetail: { message: 'no such tag' } }, 'no such tag'],
+  ['in the format of older engines', { error: 'no such tag', errorDetail: { message: 'no such tag' } }, 'no such tag'],
+  ['in the format of newer engines', { errorDetail: { message: 'no such tag' } }, 'no such tag'],
+  ['with an empty legacy field', { error: '', errorDetail: { message: 'no such tag' } }, 'no such tag'],
 ['without a message', { errorDetail: { code: 1 } }, /engine/],
-])('a failure is one, %s', async (_name, event, reason) => {
+])('rejects on an error event %s', async (_name, event, reason) => {
   await expect(following({ status: 'Pulling' }, event)).rejects.toThrow(reason);
 }); // prettier-ignore
 
-test('what an engine tells on its way is no failure', async () => {
+test('does not treat progress events as errors', async () => {
   await following({ status: 'Pulling' }, { error: '', errorDetail: null }, { status: 'Done' });
 });

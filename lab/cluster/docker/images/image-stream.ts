@@ -5,13 +5,13 @@ import type Docker from 'dockerode';
 export interface Following {
   readonly onEvent?: (event: unknown) => void;
   /**
-   * The engine's client heeds a signal only until the answer begins. Afterwards this signal ends the stream,
-   * and the engine gives up.
+   * Aborts the stream, which makes the engine cancel the operation. dockerode honours its own abort signal
+   * only until the response starts.
    */
   readonly signal?: AbortSignal;
 }
 
-/** Resolves when the engine has finished the image; rejects with the engine's own words when it could not. */
+/** Resolves when the engine has finished the image. Rejects with the engine's error message if it fails. */
 export async function followImage(
   engine: Docker,
   stream: NodeJS.ReadableStream,
@@ -32,12 +32,12 @@ export async function followImage(
 }
 
 /**
- * Why the engine gave up, if this event says so. It stands in `errorDetail`; from version 1.48 of the API on
- * `error` may be missing or empty (api/docs/CHANGELOG.md of moby/moby).
+ * Returns the error message of a progress event, if it has one. `errorDetail` is preferred, because `error`
+ * may be missing or empty since API version 1.48 (api/docs/CHANGELOG.md of moby/moby).
  */
 export function problemOf(event: unknown): string | undefined {
   if (typeof event !== 'object' || event === null) return undefined;
   const { error, errorDetail } = event as { error?: string; errorDetail?: { message?: string } | null };
   if (errorDetail == null && (error ?? '') === '') return undefined;
-  return errorDetail?.message ?? error ?? 'the engine does not say why';
+  return errorDetail?.message ?? error ?? 'the engine gave no reason';
 }

@@ -12,14 +12,14 @@ import { referenceNodeDirectory } from '../../reference-node.ts';
 const imagesKept = 4;
 
 /**
- * The name of the reference node's image, which the engine holds when this resolves. The node's programs are
- * in `/app/node`, so that a mutant can be run with another command. Rejects with `LabError('image')`.
+ * Builds the reference node's image if necessary, and returns its name. The programs are in `/app/node`, so a
+ * mutant only needs a different command. Rejects with `LabError('image')`.
  */
 export async function prepareNodeImage(engine: Docker, progress: ShowLine): Promise<string> {
   const programs = await referenceNodeDirectory();
-  // The node's own checkout: the lab's modules may lie in another one, and be linked here.
+  // Search from the node's programs, because the lab's modules may be symlinked from another checkout.
   const workspace = requireWorkspace(
-    "The reference node's image is built from a checkout of Raft Lab, and this is none. Name a node of your own with --image.",
+    "The reference node's image can be built only in a checkout of Raft Lab. Specify your own node with --image.",
     programs,
   );
   const folder = relative(workspace, programs);
@@ -29,7 +29,10 @@ export async function prepareNodeImage(engine: Docker, progress: ShowLine): Prom
   return prepareCheckoutImage(engine, image, progress);
 }
 
-/** An image of files of this checkout, on the base for Node. It is named after its content, and so built once. */
+/**
+ * An image with files of this checkout on the Node base image. Its tag is a hash of the files, so it is built
+ * only once.
+ */
 interface CheckoutImage {
   /** Such as `raft-lab/node`. */
   readonly repository: string;
@@ -38,7 +41,7 @@ interface CheckoutImage {
   readonly files: readonly string[];
 }
 
-/** The name of the image, which the engine holds when this resolves. Rejects with `LabError('image')`. */
+/** Builds the image if necessary, and returns its name. Rejects with `LabError('image')`. */
 export async function prepareCheckoutImage(
   engine: Docker,
   { repository, workspace, dockerfile, files }: CheckoutImage,
@@ -56,12 +59,15 @@ export async function prepareCheckoutImage(
   return tag;
 }
 
-/** Every change of the files leaves an image behind. A concurrent run may need one of the last few. */
+/**
+ * Removes all but the newest images, which a concurrent run may still need. Every source change creates a new
+ * image.
+ */
 async function removeOldImages(engine: Docker, repository: string): Promise<void> {
   const images = await engine.listImages({ filters: { reference: [repository] } });
   const old = images.toSorted((one, other) => other.Created - one.Created).slice(imagesKept);
   for (const { Id } of old) {
-    // The engine keeps those that a container still uses.
+    // The engine refuses (409) to remove an image that a container still uses.
     await tolerate(engine.getImage(Id).remove(), 404, 409);
   }
 }

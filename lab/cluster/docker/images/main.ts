@@ -1,5 +1,5 @@
 /**
- * Prepares every image of a run in containers, so that later runs need neither a registry nor Go:
+ * Prepares all images for a container run, so that later runs need neither a registry nor Go:
  * `node --conditions=raft-lab:source lab/cluster/docker/images/main.ts`
  */
 import { LabError } from '../../../support/lab-error.ts';
@@ -11,8 +11,11 @@ const labFailed = 4;
 
 try {
   const engine = await requireEngine();
-  const say = (line: string): void => console.error(line);
-  const [proxy, node] = await Promise.all([prepareProxyImage(engine, say), prepareNodeImage(engine, say)]);
+  const progress = (line: string): void => console.error(line);
+  const [proxy, node] = await Promise.all([
+    prepareProxyImage(engine, progress),
+    prepareNodeImage(engine, progress),
+  ]);
   console.log(`${proxy.image}\n${node}`);
 } catch (error) {
   if (!(error instanceof LabError)) throw error;

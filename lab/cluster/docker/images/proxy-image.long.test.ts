@@ -12,7 +12,7 @@ import { proxySources } from './proxy-image.ts';
 const describeContainers = await describeWithEngine();
 
 describeContainers('the image of the built-in proxy', (echoImage) => {
-  test('starts in the place of Toxiproxy', async () => {
+  test('works as a replacement for Toxiproxy', async () => {
     const engine = await requireEngine();
     const image = await proxySources(engine, () => undefined).builtIn();
     const runId = `built-in-${process.pid}`;

@@ -12,7 +12,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(checkout, { recursive: true }));
 
-/** An engine without images, on a machine that has neither a registry nor Go until the test says so. */
+/** Returns a fake engine without images. Pulls and builds fail until the test enables them in `can`. */
 function machine() {
   const can = { pull: false, build: false };
   const attempts: string[] = [];
@@ -58,7 +58,7 @@ test('without a registry, Toxiproxy is built once', async () => {
   expect(attempts).toEqual(['pull', 'build']);
 });
 
-test('the built-in proxy is the last resort, with both reasons, and the next cluster does not wait again', async () => {
+test('falls back to the built-in proxy with both reasons, and does not retry for the next cluster', async () => {
   const { attempts, choose } = machine();
   const first = await choose();
   expect(first).toMatchObject({
@@ -86,7 +86,7 @@ test('`make toxiproxy` takes effect at once', async () => {
   expect(await choose()).toMatchObject({ name: 'toxiproxy' });
 });
 
-test('an installed lab cannot build a substitute, and says why the pull failed', async () => {
+test('an installed lab cannot build a substitute, and reports why the pull failed', async () => {
   const workspace = (message: string): string => {
     throw new LabError('image', message);
   };

@@ -28,7 +28,10 @@ const programFolder = '.cache/bin';
 const program = `${programFolder}/toxiproxy-server`;
 const goBuildTimeoutMs = 300_000;
 
-/** Holds the reason of the last failure to get Toxiproxy. An attempt can take minutes, so not every cluster makes one. */
+/**
+ * Caches the reason why Toxiproxy was last unavailable. An attempt can take minutes, so it is not repeated
+ * for every cluster.
+ */
 const failureFile = '.cache/toxiproxy-unavailable';
 const retryAfterMs = 15 * 60_000;
 
@@ -41,11 +44,13 @@ export interface ProxySources {
   build(image: string): Promise<void>;
   /** Resolves with the image's name. */
   builtIn(): Promise<string>;
-  /** The checkout. An installed lab has none, and throws a `LabError('image')` with this message. */
+  /**
+   * Returns the root of the checkout. In an installed lab, throws a `LabError('image')` with this message.
+   */
   workspace(whyNeeded: string): string;
 }
 
-/** The engine holds the image when this resolves. Rejects with `LabError('image')`. */
+/** Pulls or builds the proxy's image if necessary. Rejects with `LabError('image')`. */
 export function prepareProxyImage(engine: Docker, progress: ShowLine = () => undefined): Promise<ProxyImage> {
   return chooseProxyImage(proxySources(engine, progress), progress);
 }
@@ -90,7 +95,10 @@ async function recentFailure(sources: ProxySources): Promise<string | undefined>
   }
 }
 
-/** The last line of the error, where Go and the engine state the cause. */
+/**
+ * Returns the last line of the attempt's error, where Go and the engine state the cause. Undefined on
+ * success.
+ */
 function problemOf(attempt: Promise<void>): Promise<string | undefined> {
   return attempt.then(
     () => undefined,
@@ -112,7 +120,7 @@ export function proxySources(engine: Docker, progress: ShowLine): ProxySources {
       await reaper;
     },
     async build(tag) {
-      if (process.platform !== 'linux') throw new Error('that works on Linux only');
+      if (process.platform !== 'linux') throw new Error('building it requires Linux');
       const context = checkout();
       if (!existsSync(join(context, program))) {
         const script = join(context, 'docker/offline/build-toxiproxy.sh');

@@ -3,33 +3,33 @@ import { engineStatus } from '../engine.ts';
 import { followImage } from './image-stream.ts';
 import { LabError, messageOf } from '../../../support/lab-error.ts';
 
-/** Shows the user a line while images are prepared. */
+/** Shows a progress message to the user while images are prepared. */
 export type ShowLine = (line: string) => void;
 
-const patience = {
+const defaultTimeouts = {
   /**
-   * A registry that has not answered by now counts as unreachable. A machine without one must not wait long.
+   * A registry that has not responded by then counts as unreachable. This is short so that offline machines
+   * do not wait long.
    */
-  firstSignMs: 15_000,
-  standstillMs: 60_000,
+  firstResponseMs: 15_000,
+  stallMs: 60_000,
 };
 
 /**
- * Pulls an image. Rejects with the engine's reason, or when the registry is silent for too long. A slow line
- * is waited for.
+ * Pulls an image. Rejects with the engine's error, or if the download stalls. A slow download is not aborted.
  */
-export async function pullImage(engine: Docker, image: string, limits = patience): Promise<void> {
+export async function pullImage(engine: Docker, image: string, limits = defaultTimeouts): Promise<void> {
   const abort = new AbortController();
   const giveUp = (limitMs: number): void =>
-    abort.abort(new Error(`the registry was silent for ${limitMs / 1000} s`));
-  let timer = setTimeout(giveUp, limits.firstSignMs, limits.firstSignMs);
-  const signOfLife = (): void => {
+    abort.abort(new Error(`the registry sent nothing for ${limitMs / 1000} s`));
+  let timer = setTimeout(giveUp, limits.firstResponseMs, limits.firstResponseMs);
+  const onProgress = (): void => {
     clearTimeout(timer);
-    timer = setTimeout(giveUp, limits.standstillMs, limits.standstillMs);
+    timer = setTimeout(giveUp, limits.stallMs, limits.stallMs);
   };
   try {
     const stream = await engine.pull(image, { abortSignal: abort.signal });
-    await followImage(engine, stream, { onEvent: signOfLife, signal: abort.signal });
+    await followImage(engine, stream, { onEvent: onProgress, signal: abort.signal });
   } catch (error) {
     throw abort.signal.aborted ? abort.signal.reason : error;
   } finally {
@@ -47,7 +47,7 @@ export async function hasImage(engine: Docker, image: string): Promise<boolean> 
   }
 }
 
-/** Pulls the image unless the engine holds it. Rejects with `LabError('image')`. */
+/** Pulls the image unless the engine already has it. Rejects with `LabError('image')`. */
 export async function requireImage(engine: Docker, image: string, progress?: ShowLine): Promise<void> {
   try {
     if (await hasImage(engine, image)) return;
@@ -56,7 +56,7 @@ export async function requireImage(engine: Docker, image: string, progress?: Sho
   } catch (error) {
     throw new LabError(
       'image',
-      `The image ${image} is not in the engine and cannot be pulled (${messageOf(error)}). Build it first: docker build -t ${image} .`,
+      `The image ${image} does not exist locally and cannot be pulled (${messageOf(error)}). Build it first: docker build -t ${image} .`,
       { cause: error },
     );
   }

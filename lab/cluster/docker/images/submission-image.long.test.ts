@@ -41,7 +41,7 @@ containerCases('the image of a submission', (echoImage) => {
     return { tag, ...end };
   }
 
-  test('is built from its folder, and is there', async () => {
+  test('is built from the submission’s folder', async () => {
     const { tag, problem, output } = await build(`FROM ${echoImage}\nCOPY node.txt /node.txt\n`);
     expect(problem).toBeUndefined();
     made.push(tag);
@@ -49,14 +49,14 @@ containerCases('the image of a submission', (echoImage) => {
     expect(await hasImage(openEngine(), tag)).toBe(true);
   });
 
-  test('that cannot be built is told with what the builder said', async () => {
+  test('reports the builder’s error if the build fails', async () => {
     const { tag, problem, output } = await build(`FROM ${echoImage}\nCOPY missing.txt /node.txt\n`);
     expect(problem).toContain('missing.txt');
     expect(output).toContain('COPY missing.txt');
     expect(await hasImage(openEngine(), tag)).toBe(false);
   });
 
-  test('is given up when grading is interrupted', async () => {
+  test('is aborted when grading is interrupted', async () => {
     const interrupt = new AbortController();
     interrupt.abort();
     const { problem } = await build(`FROM ${echoImage}\nCOPY node.txt /other.txt\n`, {
@@ -71,7 +71,7 @@ containerCases('the image of a submission', (echoImage) => {
     expect(output).toMatch(/Running in \w+\s+lo\s/);
   });
 
-  test('is given up where its commands do not know their limits', async () => {
+  test('is aborted when a command exceeds a limit', async () => {
     const run = (command: string) => `FROM ${echoImage}\nRUN ${command}\n`;
     const flood = await build(run('while :; do echo more and more and more; done'), { outputBytes: 2 ** 17 });
     expect(flood.problem).toMatch(/\b0\.125 MiB/);
@@ -86,14 +86,14 @@ containerCases('the image of a submission', (echoImage) => {
       { processes: 8 },
     );
     expect(many.output).toMatch(/cannot fork/i);
-    // Nothing of their commands is left.
+    // No container of these builds is left.
     await eventually(async () => {
       const containers = await openEngine().listContainers({ all: true });
       expect(containers.filter(({ Command }) => /sleep 600|more and more/.test(Command))).toEqual([]);
     });
   });
 
-  test('holds a link as a link, and is built without odd files', async () => {
+  test('keeps symlinks as symlinks, and skips pipes and names that are not UTF-8', async () => {
     await symlink('/etc/hostname', join(directory, 'leads-out'));
     await symlink('/dev/zero', join(directory, '.dockerignore'));
     execFileSync('/bin/sh', ['-c', 'mkfifo "$1"', 'sh', join(directory, 'pipe')]);
@@ -104,11 +104,11 @@ containerCases('the image of a submission', (echoImage) => {
     expect(problem).toBeUndefined();
     made.push(tag);
     expect(output).toContain('leads-out -> /etc/hostname');
-    // At the start of a line: the name of a layer may hold "caf", too.
+    // Match only at the start of a line, because a layer's hash may contain "caf".
     expect(output).not.toMatch(/^(pipe|caf)/m);
   });
 
-  test('needs a Dockerfile of its own', async () => {
+  test('requires the Dockerfile to be inside the folder', async () => {
     const outside = { directory, dockerfile: '../Dockerfile', tag: 'raft-lab/submission-test:none' };
     const end = await buildSubmissionImage({
       ...outside,

@@ -14,7 +14,7 @@ const ignoreFile = '.dockerignore';
 const ignoreFileBytesMax = 65_536;
 
 interface SubmissionImage {
-  /** A copy of the submission, in which nothing runs any more. */
+  /** A copy of the submission that no running process uses any more. */
   readonly directory: string;
   readonly dockerfile: string;
   readonly tag: string;
@@ -22,7 +22,7 @@ interface SubmissionImage {
   readonly signal: AbortSignal;
 }
 
-/** Rejects with `LabError('engine')` without an engine. */
+/** Rejects with `LabError('engine')` if no engine is available. */
 export async function buildSubmissionImage(image: SubmissionImage): Promise<BuildEnd> {
   const { directory, dockerfile, tag, limits, signal } = image;
   const engine = await requireEngine();
@@ -46,7 +46,10 @@ export async function buildSubmissionImage(image: SubmissionImage): Promise<Buil
   return { problem: await watch.until(problem), output: watch.output };
 }
 
-/** Files and links, none of which is followed. Pipes, sockets and names that are not UTF-8 cannot be sent. */
+/**
+ * Lists files and symlinks without following them. Pipes, sockets and names that are not UTF-8 cannot be sent
+ * to the engine.
+ */
 async function filesIn(directory: string): Promise<string[]> {
   const entries = await readdir(directory, { recursive: true, withFileTypes: true });
   return entries
@@ -55,7 +58,10 @@ async function filesIn(directory: string): Promise<string[]> {
     .filter((path) => !path.includes('\ufffd'));
 }
 
-/** This machine reads the file, so it must be neither a link nor too long. */
+/**
+ * Deletes `.dockerignore` if it is a symlink or too large, because it is read on this machine, outside the
+ * container.
+ */
 async function dropOddIgnoreFile(directory: string): Promise<void> {
   const path = join(directory, ignoreFile);
   const file = await lstat(path).catch(() => undefined);
@@ -68,21 +74,22 @@ function textOf(event: unknown): string {
   return 'stream' in event ? String(event.stream) : (problemOf(event) ?? '');
 }
 
-/** The engine's words, which its client's types do not know. */
+/** An option of the engine's `inspect` that is missing from dockerode's types. */
 const withSize: object = { size: true };
 interface ContainerSize {
   readonly SizeRootFs?: number;
 }
 
 /**
- * The container in which a Dockerfile's command runs. The builder limits neither its processes nor its disk.
- * But it names each container before it starts it, and the engine can limit and measure that container.
+ * Tracks the container of the current Dockerfile command. The builder limits neither its processes nor its
+ * disk. But it prints each container's ID before starting it, so the lab can limit and measure that
+ * container.
  */
 class BuildStep {
   readonly #engine: Docker;
   readonly #processes: number;
   #container: Docker.Container | undefined;
-  /** The size of all files at the first look, those of the base image included. */
+  /** The total size at the first measurement, including the base image. */
   #firstBytes: number | undefined;
   #lastBytes = 0;
 
@@ -91,16 +98,16 @@ class BuildStep {
     this.#processes = processes;
   }
 
-  /** @param text a piece of the builder's output */
+  /** @param text a chunk of the builder's output */
   read(text: string): void {
     const id = /^ ---> Running in ([0-9a-f]+)\s*$/.exec(text)?.[1];
     if (id === undefined) return;
     this.#container = this.#engine.getContainer(id);
-    // The update fails if the command has ended already, and then no limit is needed.
+    // The update fails if the command has already exited, in which case no limit is needed.
     this.#container.update({ PidsLimit: this.#processes }).catch(() => undefined);
   }
 
-  /** The bytes that the commands have written so far, finished layers included. */
+  /** Returns the bytes that the commands have written so far, including finished layers. */
   async diskUse(): Promise<DiskUse> {
     try {
       const { SizeRootFs: bytes } = ((await this.#container?.inspect(withSize)) ?? {}) as ContainerSize;
@@ -109,7 +116,7 @@ class BuildStep {
         this.#lastBytes = bytes;
       }
     } catch {
-      // The command is over. The next one's image has its files.
+      // The command has exited. Its files are counted in the next command's container.
     }
     return { bytes: this.#lastBytes - (this.#firstBytes ?? 0), files: 0 };
   }

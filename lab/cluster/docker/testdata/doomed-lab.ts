@@ -1,4 +1,4 @@
-/** A lab that starts a cluster and then waits for its death. Arguments: run id, image, directory for logs. */
+/** Starts a cluster and waits to be killed by the test. Arguments: run ID, image, log directory. */
 import { createDockerCluster } from '../docker-cluster.ts';
 import { optionsOf } from '../../testdata/options.ts';
 

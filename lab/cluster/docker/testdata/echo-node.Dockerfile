@@ -1,4 +1,4 @@
-# The node of the clusters' tests. It runs as nobody in particular, as a student's may.
+# The node for the cluster tests. It runs under an arbitrary user ID, as a student's image may.
 ARG BASE=node:24-bookworm-slim
 FROM ${BASE}
 COPY lab/cluster/testdata/echo-node.mjs /echo-node.mjs

@@ -1,4 +1,4 @@
-/** An engine that gives the answers of a test, for those that no engine here gives. */
+/** A mock of the engine's API, for responses that the installed engine never gives. */
 import { once } from 'node:events';
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -8,20 +8,20 @@ export interface EngineMock extends AsyncDisposable {
   readonly engine: Docker;
   readonly address: string;
   /** The path and the query of each request so far. */
-  readonly asked: readonly string[];
+  readonly requests: readonly string[];
 }
 
 /**
- * @param answer gives the body of an answer, or undefined for an error of the engine's; it may begin the answer
- * itself, and then ends it as well
+ * @param respond returns the response body, or undefined for a 500 error. If it sends the headers itself, it
+ * must also end the response.
  */
 export async function mockEngine(
-  answer: (path: string, response: ServerResponse) => unknown,
+  respond: (path: string, response: ServerResponse) => unknown,
 ): Promise<EngineMock> {
-  const asked: string[] = [];
+  const requests: string[] = [];
   const server = createServer(({ url = '' }, response) => {
-    asked.push(url);
-    const body = answer(url.replace(/\?.*/, ''), response);
+    requests.push(url);
+    const body = respond(url.replace(/\?.*/, ''), response);
     if (response.headersSent) return;
     response.writeHead(body === undefined ? 500 : 200, { 'content-type': 'application/json' });
     response.end(typeof body === 'string' ? body : JSON.stringify(body ?? { message: 'it is busy' }));
@@ -31,7 +31,7 @@ export async function mockEngine(
   return {
     engine: new Docker({ protocol: 'http', host: '127.0.0.1', port }),
     address: `tcp://127.0.0.1:${port}`,
-    asked,
+    requests,
     async [Symbol.asyncDispose]() {
       server.closeAllConnections();
       await new Promise((resolve) => server.close(resolve));

@@ -1,11 +1,11 @@
-// Runs inside a node's container and tells, as JSON, what can be reached from there and what it may do.
-// Argument: a JSON list of {"name", "host", "port"}.
+// Runs inside a node's container, and prints as JSON which targets it can reach and which privileges it has.
+// Argument: JSON with a list of {"name", "host", "port"} and a host name to resolve.
 import { lookup } from 'node:dns/promises';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { networkInterfaces } from 'node:os';
 
-// Long enough for an answer on a busy machine.
+// Long enough for a connection on a busy machine.
 const dialLimitMs = 10_000;
 
 function dial({ host, port }) {
@@ -17,7 +17,7 @@ function dial({ host, port }) {
     };
     socket.once('connect', () => settle('connected'));
     socket.once('error', (error) => settle(error.code));
-    socket.setTimeout(dialLimitMs, () => settle('no answer'));
+    socket.setTimeout(dialLimitMs, () => settle('timeout'));
   });
 }
 

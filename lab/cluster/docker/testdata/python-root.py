@@ -1,4 +1,4 @@
-"""Writes this machine's Python as the root of an image, a tar on standard output: without a registry there is no other."""
+"""Writes this machine's Python to standard output as a root tar archive, for offline tests."""
 
 import os
 import subprocess
@@ -13,9 +13,9 @@ library = sysconfig.get_path("stdlib")
 
 
 def shared_objects(path):
-    """The files that the loader brings along with a program or a module."""
-    said = subprocess.run(["ldd", path], capture_output=True, text=True).stdout
-    return [word for word in said.split() if word.startswith("/")]
+    """Returns the shared libraries that a program or an extension module needs."""
+    output = subprocess.run(["ldd", path], capture_output=True, text=True).stdout
+    return [word for word in output.split() if word.startswith("/")]
 
 
 def wanted(member):

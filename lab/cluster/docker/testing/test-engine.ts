@@ -1,4 +1,4 @@
-/** For tests that need a container engine. Without one they are skipped, and say so aloud. */
+/** Support for tests that need a container engine. Without one, they are skipped with a message. */
 import { describe } from '@jest/globals';
 import type Docker from 'dockerode';
 import { LabError } from '../../../support/lab-error.ts';
@@ -7,15 +7,18 @@ import { prepareCheckoutImage } from '../images/lab-images.ts';
 import { prepareProxyImage } from '../images/proxy-image.ts';
 import { requireWorkspace } from '../images/base-image.ts';
 
-/** Set to `required`, it makes a missing engine or Toxiproxy image fail the tests instead of skipping them. */
+/**
+ * If this variable is `required`, a missing engine or Toxiproxy image fails the tests instead of skipping
+ * them.
+ */
 const modeVariable = 'RAFT_LAB_ENGINE_TESTS';
 
-/** Tells the cases the image of the node that cluster tests use, `testdata/echo-node.mjs`. */
+/** Defines tests, given the image of the test node `testdata/echo-node.mjs`. */
 export type ContainerCases = (echoImage: string) => void;
 
 /**
- * A `describe` for container tests, to be awaited at the top of a test file. It looks for the engine and
- * prepares the images, which takes long only the first time.
+ * Returns a `describe` for container tests. Await it at the top of the test file. It checks for the engine
+ * and prepares the images, which is slow only the first time.
  */
 export async function describeWithEngine(): Promise<(name: string, cases: ContainerCases) => void> {
   try {

@@ -1,7 +1,7 @@
-/** Speaks to a Toxiproxy API without a client library, since the answers themselves are tested. */
-export interface ApiAnswer {
+/** Calls Toxiproxy's API without a client library, so that tests can check the raw responses. */
+export interface ApiResponse {
   readonly status: number;
-  /** Parsed if it is JSON, else the text. */
+  /** The parsed JSON, or the text if the body is not JSON. */
   readonly body: unknown;
 }
 
@@ -25,7 +25,7 @@ export class Api {
     path: string,
     body?: unknown,
     headers: Record<string, string> = {},
-  ): Promise<ApiAnswer> {
+  ): Promise<ApiResponse> {
     const response = await fetch(`${this.#url}${path}`, {
       method,
       headers,
@@ -39,7 +39,7 @@ export class Api {
     }
   }
 
-  /** A new proxy to `upstream` at a free port of loopback. */
+  /** Creates a proxy to `upstream` on a free loopback port. */
   async proxyTo(upstream: string, name: string): Promise<ProxyBody> {
     const { body } = await this.expect(201, 'POST', '/proxies', { name, listen: '127.0.0.1:0', upstream });
     return body as ProxyBody;
@@ -53,11 +53,11 @@ export class Api {
     await this.expect(204, 'DELETE', `/proxies/${proxy}/toxics/${toxic}`);
   }
 
-  async expect(status: number, method: string, path: string, body?: unknown): Promise<ApiAnswer> {
-    const answer = await this.call(method, path, body);
-    if (answer.status !== status) {
-      throw new Error(`${method} ${path} answered ${answer.status}, not ${status}: ${JSON.stringify(answer.body)}`);
+  async expect(status: number, method: string, path: string, body?: unknown): Promise<ApiResponse> {
+    const response = await this.call(method, path, body);
+    if (response.status !== status) {
+      throw new Error(`${method} ${path} returned ${response.status}, not ${status}: ${JSON.stringify(response.body)}`);
     }
-    return answer;
+    return response;
   }
 }

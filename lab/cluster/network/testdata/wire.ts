@@ -4,11 +4,11 @@ import { connect, createServer, type AddressInfo, type Server, type Socket } fro
 /** How a connection ended, as this side saw it. */
 export type Ending = 'closed' | 'reset';
 
-/** One side of a TCP connection, which keeps all received bytes. */
-export class Wire {
+/** One side of a TCP connection, which records all received bytes. */
+export class TestSocket {
   readonly socket: Socket;
   readonly ended: Promise<Ending>;
-  /** Resolves when the other side has finished sending; this side may go on. */
+  /** Resolves when the other side has finished sending. This side may still send. */
   readonly peerFinished: Promise<void>;
   #chunks: Buffer[] = [];
   #bytes = 0;
@@ -30,18 +30,18 @@ export class Wire {
     this.ended = new Promise((resolve) => socket.once('close', () => resolve(ending)));
   }
 
-  static async dial(address: string): Promise<Wire> {
+  static async dial(address: string): Promise<TestSocket> {
     const [host = '', port] = address.split(':');
     const socket = connect({ host, port: Number(port), noDelay: true });
     await once(socket, 'connect');
-    return new Wire(socket);
+    return new TestSocket(socket);
   }
 
   get receivedBytes(): number {
     return this.#bytes;
   }
 
-  /** The size of each received piece. */
+  /** The size of each received chunk. */
   get chunkSizes(): readonly number[] {
     return this.#chunks.map(({ length }) => length);
   }
@@ -61,13 +61,13 @@ export class Wire {
   }
 }
 
-/** A server at loopback that keeps the connections it accepts. */
+/** A loopback server that collects the connections it accepts. */
 export class Upstream implements AsyncDisposable {
-  readonly wires: Wire[] = [];
+  readonly connections: TestSocket[] = [];
   readonly #server: Server;
 
   private constructor() {
-    this.#server = createServer({ noDelay: true }, (socket) => this.wires.push(new Wire(socket)));
+    this.#server = createServer({ noDelay: true }, (socket) => this.connections.push(new TestSocket(socket)));
   }
 
   static async listen(): Promise<Upstream> {
@@ -82,7 +82,7 @@ export class Upstream implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    for (const { socket } of this.wires) socket.destroy();
+    for (const { socket } of this.connections) socket.destroy();
     await new Promise((resolve) => this.#server.close(resolve));
   }
 }

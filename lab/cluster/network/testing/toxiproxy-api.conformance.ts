@@ -1,4 +1,4 @@
-/** The API of every server like Toxiproxy, call by call, as far as the lab uses it. */
+/** Tests the part of Toxiproxy's API that the lab uses, on any server that implements it. */
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
@@ -21,7 +21,7 @@ export function describeApi(api: () => Api): void {
   describe('proxies', () => {
     test('are created, listed and deleted', async () => {
       const created = await call('POST', '/proxies', { name: 'a~b', listen, upstream });
-      // Toxiproxy lets a field of its own insides through beside these.
+      // Match only these fields, because Toxiproxy also returns an internal one.
       expect(created).toMatchObject({
         status: 201,
         body: {
@@ -51,7 +51,7 @@ export function describeApi(api: () => Api): void {
         });
     });
 
-    test('are refused without a name or an upstream, twice, or where the port is taken', async () => {
+    test('are rejected if the name or upstream is missing, the name exists, or the port is in use', async () => {
       expect(await call('POST', '/proxies', { listen, upstream })).toMatchObject({ status: 400 });
       expect(await call('POST', '/proxies', { name: 'a', listen })).toMatchObject({ status: 400 });
       await create('a');
@@ -69,7 +69,7 @@ export function describeApi(api: () => Api): void {
       expect((await call('DELETE', '/proxies/b')).status).toBe(404);
     });
 
-    test('that do not exist are not found', async () => {
+    test('return 404 if they do not exist', async () => {
       for (const [method, path] of [
         ['POST', '/proxies/none'],
         ['DELETE', '/proxies/none'],
@@ -82,7 +82,7 @@ export function describeApi(api: () => Api): void {
     });
 
     test.each(['{', '[]', '{"name": 7}', '{"name":"a","upstream":"b:1","enabled":"yes"}'])(
-      'are not made from %s',
+      'are not created from the invalid body %s',
       async (body) => {
         expect(await call('POST', '/proxies', body)).toMatchObject({
           status: 400,
@@ -108,7 +108,7 @@ export function describeApi(api: () => Api): void {
       expect(await call('GET', '/proxies')).toMatchObject({ body: { a: { toxics: [] } } });
     });
 
-    test('change attribute by attribute', async () => {
+    test('can be updated one attribute at a time', async () => {
       await create('a');
       await api().addToxic('a', {
         name: 't',
@@ -122,14 +122,14 @@ export function describeApi(api: () => Api): void {
       });
     });
 
-    test('are refused when they make no sense', async () => {
+    test('are rejected if they are invalid', async () => {
       await create('a');
       const latency = { name: 't', stream: 'upstream', type: 'latency', attributes: { latency: 1 } };
       const add = (changed: object) => call('POST', '/proxies/a/toxics', { ...latency, ...changed });
       expect(await add({ type: 'plague' })).toMatchObject({ status: 400 });
       expect(await add({ stream: 'sideways' })).toMatchObject({ status: 400 });
       await add({});
-      // A name is the proxy's, whichever the stream.
+      // A toxic's name must be unique in the proxy, across both streams.
       expect(await add({ stream: 'downstream' })).toEqual(refusal(409, 'toxic already exists'));
       for (const attributes of [{ latency: 'long' }, { latency: 1.5 }, 7]) {
         expect(await add({ name: 'u', attributes })).toMatchObject({
@@ -142,7 +142,7 @@ export function describeApi(api: () => Api): void {
     });
   });
 
-  test('a list of proxies is made whole, or not at all where it has a gap', async () => {
+  test('/populate creates all proxies, or none if one is invalid', async () => {
     expect(await call('POST', '/populate', [{ name: 'a', upstream, listen }, { name: 'b' }])).toMatchObject({
       status: 400,
     });
@@ -163,7 +163,7 @@ export function describeApi(api: () => Api): void {
     });
   });
 
-  test('browsers are turned away, and unknown paths not found', async () => {
+  test('browsers get 403, and unknown paths get 404', async () => {
     expect((await call('GET', '/proxies', undefined, { 'user-agent': 'Mozilla/5.0' })).status).toBe(403);
     expect((await call('GET', '/nowhere')).status).toBe(404);
   });

@@ -1,47 +1,49 @@
-/** The treatment of bytes by every server with Toxiproxy's API. */
+/** Tests how a server with Toxiproxy's API forwards, delays and drops bytes. */
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { createHash, randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually } from '../../testdata/eventually.ts';
 import type { Api, ProxyBody } from '../testdata/api.ts';
-import { Upstream, Wire } from '../testdata/wire.ts';
+import { Upstream, TestSocket } from '../testdata/wire.ts';
 
-/** Bytes that are not stopped would have arrived by then: the same test shows them arriving otherwise. */
+/**
+ * How long to wait before asserting that nothing has arrived. Each test also shows that the bytes can arrive.
+ */
 const quietMs = 150;
 const latencyMs = 120;
-/** Toxiproxy and Node measure time on clocks of their own, in whole milliseconds. */
+/** Toxiproxy and Node measure time on separate clocks, in whole milliseconds. */
 const clockErrorMs = 3;
 const hourMs = 3_600_000;
 
-/** Known oddities of the original. */
+/** Known quirks of the real Toxiproxy. */
 export interface Quirks {
-  /** A latency lets go of its first chunk too early when its neighbour in the chain comes or goes. */
-  readonly letsGoOfHead: boolean;
+  /** A latency toxic releases its first chunk early when an adjacent toxic is added or removed. */
+  readonly releasesFirstChunkEarly: boolean;
 }
 
 export function describeStreams(api: () => Api, quirks: Quirks): void {
   let upstream: Upstream;
   let proxy: ProxyBody;
-  const wires: Wire[] = [];
+  const connections: TestSocket[] = [];
 
   beforeEach(async () => {
     upstream = await Upstream.listen();
     proxy = await api().proxyTo(upstream.address, 'p');
   });
   afterEach(async () => {
-    for (const { socket } of wires.splice(0)) socket.destroy();
+    for (const { socket } of connections.splice(0)) socket.destroy();
     await api().call('DELETE', '/proxies/p');
     await upstream[Symbol.asyncDispose]();
   });
 
-  /** A connection through the proxy: the side that dialled, and the one that accepted. */
-  const join = async (): Promise<{ client: Wire; server: Wire }> => {
-    const before = upstream.wires.length;
-    const client = await Wire.dial(proxy.listen);
-    wires.push(client);
+  /** Opens a connection through the proxy and returns both ends. */
+  const join = async (): Promise<{ client: TestSocket; server: TestSocket }> => {
+    const before = upstream.connections.length;
+    const client = await TestSocket.dial(proxy.listen);
+    connections.push(client);
     const server = await eventually(() => {
-      const accepted = upstream.wires[before];
+      const accepted = upstream.connections[before];
       if (accepted === undefined) throw new Error('the proxy did not dial');
       return accepted;
     });
@@ -50,8 +52,8 @@ export function describeStreams(api: () => Api, quirks: Quirks): void {
   const add = (name: string, type: string, attributes: object, more: object = {}): Promise<void> =>
     api().addToxic('p', { name, type, stream: 'upstream', attributes, ...more });
   const remove = (name: string): Promise<void> => api().removeToxic('p', name);
-  const receives = (wire: Wire, text: string): Promise<void> =>
-    eventually(() => expect(wire.text).toBe(text));
+  const receives = (connection: TestSocket, text: string): Promise<void> =>
+    eventually(() => expect(connection.text).toBe(text));
 
   describe('a connection', () => {
     test('carries bytes both ways', async () => {
@@ -62,36 +64,36 @@ export function describeStreams(api: () => Api, quirks: Quirks): void {
       await receives(client, 'to the client');
     });
 
-    test('ends at the other side when it ends at one, after the bytes', async () => {
+    test('delivers the remaining bytes and then closes when one side closes', async () => {
       const { client, server } = await join();
       client.socket.end('last words');
       await server.peerFinished;
       expect(server.text).toBe('last words');
-      // Toxiproxy knows no half-open connections: the other direction ends too.
+      // Toxiproxy does not support half-open connections, so the other direction closes too.
       await client.ended;
     });
 
-    test('is closed when nobody listens upstream', async () => {
+    test('is closed if the upstream refuses it', async () => {
       const { listen } = await api().proxyTo('127.0.0.1:9', 'to-nobody');
-      const client = await Wire.dial(listen);
-      wires.push(client);
+      const client = await TestSocket.dial(listen);
+      connections.push(client);
       await client.ended;
       await api().expect(204, 'DELETE', '/proxies/to-nobody');
     });
 
-    test('ends when the proxy is disabled; new ones are refused until it is enabled', async () => {
+    test('is closed when the proxy is disabled, and new ones are refused until it is enabled', async () => {
       const { client, server } = await join();
       await api().expect(200, 'POST', '/proxies/p', { enabled: false });
       await Promise.all([client.ended, server.peerFinished]);
-      await expect(Wire.dial(proxy.listen)).rejects.toMatchObject({ code: 'ECONNREFUSED' });
+      await expect(TestSocket.dial(proxy.listen)).rejects.toMatchObject({ code: 'ECONNREFUSED' });
       await api().expect(200, 'POST', '/proxies/p', { enabled: true });
       const again = await join();
       again.client.send('again');
       await receives(again.server, 'again');
     });
 
-    test.each(['a reader that is slow', 'a toxic that holds'])(
-      'holds the sender up for %s, and loses nothing',
+    test.each(['a slow reader', 'a buffering toxic'])(
+      'applies backpressure for %s, and loses nothing',
       async (what) => {
         const isToxic = what.includes('toxic');
         const { client, server } = await join();
@@ -100,7 +102,7 @@ export function describeStreams(api: () => Api, quirks: Quirks): void {
         const bytes = randomBytes(1024 * 1024);
         const megabytes = 64;
         for (let sent = 0; sent < megabytes; sent++) client.send(bytes);
-        // The kernel and the proxy keep a bounded number of bytes; the rest stays here.
+        // The kernel and the proxy buffer a bounded number of bytes. The rest stays in the sender's buffer.
         let left = client.socket.writableLength;
         await eventually(async () => {
           await sleep(quietMs);
@@ -132,7 +134,7 @@ export function describeStreams(api: () => Api, quirks: Quirks): void {
       await receives(server, 'late');
     });
 
-    test('lasts at least as long as it says, and adds up', async () => {
+    test('delays by at least the configured time, and adds up over several toxics', async () => {
       await add('one', 'latency', { latency: latencyMs });
       await add('two', 'latency', { latency: latencyMs });
       const { client, server } = await join();
@@ -142,7 +144,7 @@ export function describeStreams(api: () => Api, quirks: Quirks): void {
       expect(performance.now() - sentMs).toBeGreaterThan(2 * latencyMs - clockErrorMs);
     });
 
-    test('takes hold of connections that live, and gives back what it held, in order', async () => {
+    test('applies to existing connections, and releases buffered bytes in order when removed', async () => {
       const { client, server } = await join();
       client.send('before;');
       await receives(server, 'before;');
@@ -160,7 +162,7 @@ export function describeStreams(api: () => Api, quirks: Quirks): void {
       await receives(server, `${sent}after`);
     });
 
-    test('holds the end back behind the bytes', async () => {
+    test('delays the close until the buffered bytes are delivered', async () => {
       await add('t', 'latency', { latency: hourMs });
       const { client, server } = await join();
       client.socket.end('held');
@@ -171,7 +173,7 @@ export function describeStreams(api: () => Api, quirks: Quirks): void {
       expect(server.text).toBe('held');
     });
 
-    test('can be shortened while it lasts', async () => {
+    test('can be shortened while it is active', async () => {
       await add('t', 'latency', { latency: hourMs });
       const { client, server } = await join();
       client.send('first;');
@@ -195,7 +197,7 @@ export function describeStreams(api: () => Api, quirks: Quirks): void {
   });
 
   describe('timeout', () => {
-    test('of 0 loses bytes and keeps the connection, which ends when it is removed', async () => {
+    test('of 0 drops bytes and keeps the connection open until the toxic is removed', async () => {
       const { client, server } = await join();
       await add('t', 'timeout', { timeout: 0 });
       client.send('lost');
@@ -207,8 +209,8 @@ export function describeStreams(api: () => Api, quirks: Quirks): void {
       await Promise.all([client.ended, server.peerFinished]);
       expect(server.receivedBytes).toBe(0);
       const next = await join();
-      next.client.send('heard');
-      await receives(next.server, 'heard');
+      next.client.send('delivered');
+      await receives(next.server, 'delivered');
     });
   });
 
@@ -224,7 +226,7 @@ export function describeStreams(api: () => Api, quirks: Quirks): void {
       expect(server.receivedBytes).toBe(0);
     });
 
-    test('ends connections that were there before', async () => {
+    test('resets existing connections', async () => {
       const { client, server } = await join();
       await add('t', 'reset_peer', { timeout: 0 });
       client.send('fatal');
@@ -234,7 +236,7 @@ export function describeStreams(api: () => Api, quirks: Quirks): void {
   });
 
   describe('other toxics', () => {
-    test('bandwidth lets through so much and no more', async () => {
+    test('bandwidth limits the throughput', async () => {
       const rate = 200;
       await add('t', 'bandwidth', { rate });
       const { client, server } = await join();
@@ -242,12 +244,12 @@ export function describeStreams(api: () => Api, quirks: Quirks): void {
       const sentMs = performance.now();
       client.send(bytes);
       await eventually(() => expect(server.receivedBytes).toBe(bytes.length));
-      // Toxiproxy sends the last piece up to an interval of 100 ms early.
+      // Toxiproxy may send the last chunk up to 100 ms early.
       expect(performance.now() - sentMs).toBeGreaterThan(bytes.length / rate - 100 - clockErrorMs);
       expect(server.received().equals(bytes)).toBe(true);
     });
 
-    test('bandwidth gives back what waited when it is removed', async () => {
+    test('bandwidth releases buffered bytes when it is removed', async () => {
       await add('t', 'bandwidth', { rate: 1 });
       const { client, server } = await join();
       const bytes = randomBytes(100_000);
@@ -259,7 +261,7 @@ export function describeStreams(api: () => Api, quirks: Quirks): void {
       expect(server.received().equals(bytes)).toBe(true);
     });
 
-    test('slicer cuts into small pieces', async () => {
+    test('slicer splits the data into small chunks', async () => {
       await add('t', 'slicer', { average_size: 10, size_variation: 3, delay: 20_000 });
       const { client, server } = await join();
       const bytes = randomBytes(200);
@@ -269,7 +271,7 @@ export function describeStreams(api: () => Api, quirks: Quirks): void {
       expect(server.received().equals(bytes)).toBe(true);
     });
 
-    test('form a chain, from which each can be taken', async () => {
+    test('form a chain from which any toxic can be removed', async () => {
       await add('first', 'latency', { latency: hourMs });
       await add('second', 'latency', { latency: hourMs });
       await add('third', 'latency', { latency: 0 });
@@ -279,12 +281,12 @@ export function describeStreams(api: () => Api, quirks: Quirks): void {
       await remove('second');
       client.send('two;');
       await sleep(quietMs);
-      await receives(server, quirks.letsGoOfHead ? 'one;' : '');
+      await receives(server, quirks.releasesFirstChunkEarly ? 'one;' : '');
       await add('fourth', 'latency', { latency: hourMs });
       await remove('first');
       client.send('three;');
       await sleep(quietMs);
-      await receives(server, quirks.letsGoOfHead ? 'one;' : '');
+      await receives(server, quirks.releasesFirstChunkEarly ? 'one;' : '');
       await remove('third');
       await remove('fourth');
       client.send('four;');
@@ -294,17 +296,17 @@ export function describeStreams(api: () => Api, quirks: Quirks): void {
     test('work downstream as they do upstream', async () => {
       await add('t', 'latency', { latency: hourMs }, { stream: 'downstream' });
       const { client, server } = await join();
-      client.send('question');
-      await receives(server, 'question');
-      server.send('answer');
+      client.send('request');
+      await receives(server, 'request');
+      server.send('response');
       await sleep(quietMs);
       expect(client.receivedBytes).toBe(0);
       await remove('t');
-      await receives(client, 'answer');
+      await receives(client, 'response');
     });
   });
 
-  test('every byte arrives once and in order, whatever lossless toxics come and go', async () => {
+  test('every byte arrives once and in order while lossless toxics are added and removed', async () => {
     const toxic = fc.oneof(
       fc.record({
         type: fc.constant('latency'),

@@ -1,6 +1,4 @@
-/**
- * The same cases for our proxy and for Toxiproxy itself: the answers of the API, and the treatment of bytes.
- */
+/** Runs the same API and stream tests on the built-in proxy and on the real Toxiproxy. */
 import { afterAll, beforeAll, describe } from '@jest/globals';
 import { Api } from '../testdata/api.ts';
 import { describeApi } from './toxiproxy-api.conformance.ts';

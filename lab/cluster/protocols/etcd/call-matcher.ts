@@ -1,11 +1,11 @@
 /**
- * Members of etcd send messages one way, and on several connections. This tells which of them are calls, and which call
- * each of the others answers.
+ * etcd members send one-way messages on several connections. This classifies each message as an RPC or a
+ * response, and matches each response to its RPC.
  */
 import type { NodeId } from '../../../formats/history/history.ts';
 import type { Answer, Call, LogEntry } from '../../../formats/history/rpc.ts';
 import { EtcdConfigurations } from './configurations.ts';
-import { readAnswer, readCall, types } from './messages.ts';
+import { readResponse, readCall, types } from './messages.ts';
 import type { Message } from './raftpb.ts';
 
 interface SentCall {
@@ -14,33 +14,33 @@ interface SentCall {
   readonly isHeartbeat: boolean;
 }
 
-export type CallOrAnswer =
-  { readonly id: number; readonly call: Call } | { readonly re: number; readonly answer: Answer };
+export type CallOrResponse =
+  { readonly id: number; readonly call: Call } | { readonly re: number; readonly response: Answer };
 
-/** More than a leader sends before it waits for answers. */
+/** How many RPCs to remember per link. This is more than a leader sends before it waits for responses. */
 const sentMax = 4_096;
 
 export class CallMatcher {
-  /** The last calls of each member to each other one. */
+  /** The most recent RPCs on each directed link. */
   readonly #sent = new Map<string, SentCall[]>();
-  /** By member, the latest term in which it certainly was. */
+  /** The highest term that each member is known to have reached. */
   readonly #terms = new Map<NodeId, number>();
   readonly #configurations: EtcdConfigurations;
   #calls = 0;
 
-  /** @param voters those of the beginning */
+  /** @param voters the voters of the initial configuration */
   constructor(voters: readonly NodeId[]) {
     this.#configurations = new EtcdConfigurations(voters);
   }
 
-  /** @returns undefined for a message that says nothing of what the paper has */
-  hear(from: NodeId, to: NodeId, message: Message): CallOrAnswer | undefined {
-    this.#configurations.knows(message.from, from);
-    this.#configurations.knows(message.to, to);
+  /** Returns the message as an RPC or a response, or undefined if it has no equivalent in the Raft paper. */
+  match(from: NodeId, to: NodeId, message: Message): CallOrResponse | undefined {
+    this.#configurations.setName(message.from, from);
+    this.#configurations.setName(message.to, to);
     const call = this.#callIn(message);
-    // A question for a read index names no term.
+    // Skip ReadIndex requests, because they carry no term.
     if (call?.type === 'ReadIndex') return undefined;
-    if (call === undefined) return this.#answerIn(from, to, message);
+    if (call === undefined) return this.#responseIn(from, to, message);
     if (call.type !== 'RequestVote' || call.preVote !== true) this.#noteTerm(from, call.term);
     const id = ++this.#calls;
     const sent = this.#sentBy(from, to);
@@ -57,33 +57,35 @@ export class CallMatcher {
     return { ...whole, entries: whole.entries.map(readable) };
   }
 
-  #answerIn(from: NodeId, to: NodeId, message: Message): CallOrAnswer | undefined {
+  #responseIn(from: NodeId, to: NodeId, message: Message): CallOrResponse | undefined {
     const sent = this.#sentBy(to, from);
-    const answerTo = ({ call, isHeartbeat }: SentCall): Answer | undefined =>
+    const responseTo = ({ call, isHeartbeat }: SentCall): Answer | undefined =>
       call.type === 'InstallSnapshot' && message.index < call.lastIncludedIndex
         ? undefined
-        : readAnswer(message, call, isHeartbeat);
-    // An answer tells how far both logs agree. It may be to an earlier append, and says the same of a later one.
-    const isExact = (one: SentCall): boolean => {
-      const { call } = one;
+        : readResponse(message, call, isHeartbeat);
+    // A response carries only the match index. Prefer the append that ends exactly there. Otherwise use the
+    // latest RPC that fits, for which the response is equally true.
+    const isExact = (candidate: SentCall): boolean => {
+      const { call } = candidate;
       const end = call.type === 'AppendEntries' ? call.prevLogIndex + call.entries.length : undefined;
-      return end === message.index && answerTo(one) !== undefined;
+      return end === message.index && responseTo(candidate) !== undefined;
     };
-    const request = sent.findLast(isExact) ?? sent.findLast((one) => answerTo(one) !== undefined);
-    const answer = request && answerTo(request);
-    if (request === undefined || answer === undefined) return undefined;
+    const request =
+      sent.findLast(isExact) ?? sent.findLast((candidate) => responseTo(candidate) !== undefined);
+    const response = request && responseTo(request);
+    if (request === undefined || response === undefined) return undefined;
     const { id: re, call } = request;
-    // A member that would vote names the term that it was asked about, and stays in its own.
-    if (answer.voteGranted === true && call.type === 'RequestVote' && call.preVote === true)
-      return { re, answer: { ...answer, term: this.#terms.get(from) ?? 0 } };
-    this.#noteTerm(from, answer.term);
-    return { re, answer };
+    // A granted pre-vote carries the proposed term, but the voter stays in its current term.
+    if (response.voteGranted === true && call.type === 'RequestVote' && call.preVote === true)
+      return { re, response: { ...response, term: this.#terms.get(from) ?? 0 } };
+    this.#noteTerm(from, response.term);
+    return { re, response };
   }
 
   #sentBy(from: NodeId, to: NodeId): SentCall[] {
-    const way = `${from} ${to}`;
-    const sent = this.#sent.get(way) ?? [];
-    this.#sent.set(way, sent);
+    const link = `${from} ${to}`;
+    const sent = this.#sent.get(link) ?? [];
+    this.#sent.set(link, sent);
     return sent;
   }
 
@@ -92,7 +94,7 @@ export class CallMatcher {
   }
 }
 
-/** The texts in a command, such as a key and its value, without the bytes that keep them apart. */
+/** Reduces a command to its printable text, such as a key and a value. Runs of other bytes become spaces. */
 function readable(entry: LogEntry): LogEntry {
   const { command } = entry;
   if (command === null || command === undefined) return entry;

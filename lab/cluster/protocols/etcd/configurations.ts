@@ -1,6 +1,6 @@
 /**
- * An entry of etcd tells how the next configuration differs from the one before. This tells the whole one, by its place in
- * the log.
+ * An etcd configuration entry contains only the change from the previous configuration. This reconstructs the
+ * whole configuration at each log position.
  */
 import type {
   AppendEntries,
@@ -12,15 +12,18 @@ import type { NodeId } from '../../../formats/history/history.ts';
 import { parseJson } from '../../../support/parse-json.ts';
 import { readConfChange, readConfState, type ConfChange } from './raftpb.ts';
 
-/** The numbers of `ConfChangeType`. */
+/** The values of etcd's `ConfChangeType`. */
 export const changes = { addVoter: 0, remove: 1, addLearner: 3 };
-/** Nobody leads this term: its entries are in every log from the beginning. */
+/** The bootstrap term. It has no leader, and every log starts with its entries. */
 const firstTerm = 1;
 
 export class EtcdConfigurations {
-  /** By the place of each entry that was heard. Those that follow on an unheard one say nothing. */
+  /**
+   * The configuration at each captured entry, by index and term. It is unknown after an entry that was not
+   * captured.
+   */
   readonly #at = new Map<string, Configuration>();
-  /** By their numbers. */
+  /** Node names by member ID. */
   readonly #names = new Map<string, NodeId>();
   readonly #first: Configuration;
 
@@ -28,22 +31,22 @@ export class EtcdConfigurations {
     this.#first = { voters: [...voters], learners: [] };
   }
 
-  /** Some changes name a member by its number alone. */
-  knows(id: string, name: NodeId): void {
+  /** Records the name for a member ID. Some changes identify a member only by its ID. */
+  setName(id: string, name: NodeId): void {
     this.#names.set(id, name);
   }
 
-  /** The number that a member got last. */
+  /** Returns the most recent member ID of a node. */
   idOf(name: NodeId): string | undefined {
-    return [...this.#names].findLast(([, one]) => one === name)?.[0];
+    return [...this.#names].findLast(([, other]) => other === name)?.[0];
   }
 
   /** The configuration of a log that ends with this entry. */
   at(index: number, term: number): Configuration | undefined {
-    return term <= firstTerm ? this.#first : this.#at.get(placeOf(index, term));
+    return term <= firstTerm ? this.#first : this.#at.get(positionKey(index, term));
   }
 
-  /** Tells the configurations among the entries of an append. */
+  /** Returns the append with the whole configuration added to each configuration entry. */
   ofEntries(call: AppendEntries): AppendEntries {
     const { prevLogIndex, prevLogTerm } = call;
     let present = this.at(prevLogIndex, prevLogTerm);
@@ -51,7 +54,7 @@ export class EtcdConfigurations {
       const change = entry.term === firstTerm ? undefined : changeIn(entry);
       if (present === undefined) return entry;
       if (change !== undefined) present = this.#after(present, change);
-      this.#at.set(placeOf(prevLogIndex + 1 + at, entry.term), present);
+      this.#at.set(positionKey(prevLogIndex + 1 + at, entry.term), present);
       return change === undefined ? entry : { ...entry, configuration: present };
     });
     return { ...call, entries };
@@ -62,16 +65,16 @@ export class EtcdConfigurations {
     const { voters, learners } = readConfState(Buffer.from(String(confState), 'latin1'));
     const named = (ids: readonly string[]): NodeId[] => ids.map((id) => this.#names.get(id) ?? id);
     const configuration = { voters: named(voters), learners: named(learners) };
-    this.#at.set(placeOf(index, term), configuration);
+    this.#at.set(positionKey(index, term), configuration);
     return { ...call, configuration: { ...configuration, index } };
   }
 
   #after({ voters, learners }: Configuration, { type, nodeId, context }: ConfChange): Configuration {
     const member = parseJson(context.toString()) as { peerURLs?: readonly string[] | null } | undefined;
     const [url] = member?.peerURLs ?? [];
-    if (url !== undefined) this.knows(nodeId, new URL(url).hostname);
+    if (url !== undefined) this.setName(nodeId, new URL(url).hostname);
     const name = this.#names.get(nodeId) ?? nodeId;
-    const others = (all: readonly NodeId[]): NodeId[] => all.filter((one) => one !== name);
+    const others = (all: readonly NodeId[]): NodeId[] => all.filter((other) => other !== name);
     if (type === changes.addVoter) return { voters: [...others(voters), name], learners: others(learners) };
     if (type === changes.addLearner) return { voters: others(voters), learners: [...others(learners), name] };
     return type === changes.remove
@@ -80,9 +83,9 @@ export class EtcdConfigurations {
   }
 }
 
-const placeOf = (index: number, term: number): string => `${index} ${term}`;
+const positionKey = (index: number, term: number): string => `${index} ${term}`;
 
-/** The number of `EntryConfChange`. */
+/** The value of etcd's `EntryConfChange`. */
 export const changeKind = 1;
 
 function changeIn({ kind, own }: LogEntry): ConfChange | undefined {

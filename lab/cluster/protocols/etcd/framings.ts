@@ -1,23 +1,26 @@
-/** The forms in which a body has messages of etcd, one behind another. */
+/** The ways in which etcd frames consecutive messages in an HTTP body. */
 import { types } from './messages.ts';
 import { readEntry, readMessage, type Message } from './raftpb.ts';
 
 const lengthBytes = 8;
-/** The sender of messages that only keep a stream open. */
-export const nobody = '0';
+/** The sender ID of keep-alive messages on a stream. */
+export const keepAliveSender = '0';
 
-/** Takes the first message from `bytes`; undefined unless it is whole. Some bytes are none, and only keep a stream open. */
+/**
+ * Parses the first frame of `bytes`. Returns undefined if it is incomplete, and no `message` for a
+ * keep-alive.
+ */
 export type Framing = (bytes: Buffer) => { readonly message?: Message; readonly size: number } | undefined;
 
-/** Each message behind its length. */
-export const afterLength: Framing = (bytes) => {
+/** Each message is prefixed with its length. */
+export const lengthPrefixed: Framing = (bytes) => {
   const frame = frameAt(bytes, 0);
   if (frame === undefined) return undefined;
   const message = readMessage(frame.content);
-  return message.from === nobody ? { size: frame.end } : { message, size: frame.end };
+  return message.from === keepAliveSender ? { size: frame.end } : { message, size: frame.end };
 };
 
-/** A frame is a length and so many bytes. Undefined unless the one that begins at `from` is whole. */
+/** Returns the length-prefixed frame that starts at `from`, or undefined if it is incomplete. */
 export function frameAt(bytes: Buffer, from: number): { content: Buffer; end: number } | undefined {
   if (bytes.length < from + lengthBytes) return undefined;
   const end = from + lengthBytes + Number(bytes.readBigUInt64BE(from));
@@ -33,8 +36,8 @@ export function frameOf(content: Buffer): Buffer {
 const kinds = { alive: 0, entries: 1, whole: 2 };
 
 /**
- * The stream that has nothing but appends. One that follows on the append before has only its entries and the commit
- * index (`msgappv2_codec.go` of etcd).
+ * Returns the framing of the `msgapp` stream, which carries only appends. An append that directly continues
+ * the previous one is encoded as just its entries and the commit index (`msgappv2_codec.go` of etcd).
  */
 export function appendsOnly(): Framing {
   let [term, last] = [0, 0];
@@ -43,13 +46,13 @@ export function appendsOnly(): Framing {
     const kind = bytes[0];
     if (kind === kinds.alive) return { size: 1 };
     if (kind === kinds.whole) {
-      const read = afterLength(bytes.subarray(1));
+      const read = lengthPrefixed(bytes.subarray(1));
       if (read?.message === undefined) return undefined;
       ({ term } = read.message);
       last = read.message.index + read.message.entries.length;
       return { message: read.message, size: 1 + read.size };
     }
-    if (kind !== kinds.entries) throw new Error('a stream of appends has something else');
+    if (kind !== kinds.entries) throw new Error('the msgapp stream contains an unknown frame type');
     let end = 1 + lengthBytes;
     if (bytes.length < end) return undefined;
     const contents: Buffer[] = [];
@@ -61,7 +64,7 @@ export function appendsOnly(): Framing {
     }
     if (bytes.length < end + lengthBytes) return undefined;
     const entries = contents.map(readEntry);
-    // A reader that comes in the middle of the stream learns its place from the entries.
+    // Take the position from the entries, because the reader may have started in the middle of the stream.
     const [first] = entries;
     if (first !== undefined) [term, last] = [first.term, first.index - 1];
     const fields = { type: types.app, term, logTerm: term, index: last, entries };

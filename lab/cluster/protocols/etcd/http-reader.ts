@@ -1,13 +1,13 @@
-/** Takes one direction of an HTTP/1.1 connection apart, in whatever pieces it comes (RFC 9112). */
+/** An incremental parser for one direction of an HTTP/1.1 connection (RFC 9112). */
 const lineEnd = '\r\n';
 const headEnd = '\r\n\r\n';
-/** A head, or the length of a chunk, that is longer than this is something else. */
+/** If a message head or a chunk-size line is longer than this, the stream is not HTTP. */
 const headBytesMax = 64 * 1024;
-/** Answers of these kinds have no body, whatever their heads say. */
+/** Responses with these status codes have no body, regardless of their headers. */
 const bodiless = /^HTTP\/1\.1 (1\d\d|204|304) /;
 
-/** Takes the bytes of one message's body as they come. */
-export type BodyReader = (piece: Buffer) => void;
+/** Receives the bytes of one message's body as they arrive. */
+export type BodyReader = (chunk: Buffer) => void;
 
 export class HttpReader {
   readonly #bodyReaderFor: (head: string) => BodyReader | undefined;
@@ -15,7 +15,7 @@ export class HttpReader {
   #rest: Buffer = Buffer.of();
   #state: 'head' | 'body' | 'chunk' | 'end of chunk' | 'end' = 'head';
   #isChunked = false;
-  /** Bytes of the body, or of the chunk, that are still to come. */
+  /** The remaining bytes of the body or of the current chunk. */
   #left = 0;
 
   /** @param bodyReaderFor is called with each message's head; undefined skips the body */
@@ -44,7 +44,7 @@ export class HttpReader {
         const length = this.#upTo(lineEnd);
         if (length === undefined) return false;
         this.#left = Number.parseInt(length, 16);
-        if (Number.isNaN(this.#left)) throw new Error('a body is not as HTTP has it');
+        if (Number.isNaN(this.#left)) throw new Error('an HTTP body has an invalid chunk size');
         this.#state = this.#left === 0 ? 'end' : 'body';
         return true;
       }
@@ -64,10 +64,10 @@ export class HttpReader {
     }
   }
 
-  /** Takes the text before `end`, and `end` with it. */
+  /** Consumes the input up to and including `end`, and returns the text before `end`. */
   #upTo(end: string): string | undefined {
     const at = this.#rest.indexOf(end);
-    if (at < 0 && this.#rest.length > headBytesMax) throw new Error('the connection does not speak HTTP');
+    if (at < 0 && this.#rest.length > headBytesMax) throw new Error('the connection does not use HTTP');
     if (at < 0) return undefined;
     const text = this.#rest.toString('latin1', 0, at);
     this.#rest = this.#rest.subarray(at + end.length);

@@ -1,4 +1,4 @@
-/** The bytes between two members of etcd, in whatever pieces they come. */
+/** Parses the traffic between two etcd members, split into chunks of various sizes. */
 import { expect, test } from '@jest/globals';
 import { CallMatcher } from './call-matcher.ts';
 import { MemberConnection } from './member-connection.ts';
@@ -9,7 +9,7 @@ const number = (value: number): Buffer => {
   bytes.writeBigUInt64BE(BigInt(value));
   return bytes;
 };
-const behindLength = (bytes: Buffer): Buffer => Buffer.concat([number(bytes.length), bytes]);
+const withLength = (bytes: Buffer): Buffer => Buffer.concat([number(bytes.length), bytes]);
 const entry = (term: number, index: number, data: string): Buffer =>
   Buffer.concat([Buffer.from([0x10, term, 0x18, index, 0x22, data.length]), Buffer.from(data)]);
 const chunk = (bytes: Buffer): Buffer =>
@@ -17,10 +17,10 @@ const chunk = (bytes: Buffer): Buffer =>
 const ends = { from: '7', to: '8' };
 const streaming = 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n';
 
-/** All messages in one direction, if it comes in pieces of so many bytes. */
+/** Feeds `bytes` to one direction in chunks of `size`, and returns all parsed messages. */
 function read(
   connection: MemberConnection,
-  side: 'request' | 'answer',
+  side: 'request' | 'response',
   bytes: Buffer,
   size: number,
 ): Message[] {
@@ -30,24 +30,24 @@ function read(
   return pieces.flatMap((piece) => connection.read(side, piece));
 }
 
-test.each([1, 7, 10_000])('a stream of appends, in pieces of %i bytes', (size) => {
+test.each([1, 7, 10_000])('parses a stream of appends in chunks of %i bytes', (size) => {
   const whole = writeMessage({ type: 3, ...ends, term: 2, logTerm: 1, index: 3, commit: 3 });
   const following = [entry(2, 4, 'a'), entry(2, 5, 'b')];
   const stream = Buffer.concat([
     Buffer.from(streaming),
-    chunk(Buffer.concat([Buffer.of(2), behindLength(whole)])),
-    chunk(Buffer.concat([Buffer.of(0, 1), number(2), ...following.map(behindLength)])),
+    chunk(Buffer.concat([Buffer.of(2), withLength(whole)])),
+    chunk(Buffer.concat([Buffer.of(0, 1), number(2), ...following.map(withLength)])),
     chunk(number(4)),
   ]);
   const connection = new MemberConnection();
   connection.read('request', Buffer.from('GET /raft/stream/msgapp/8 HTTP/1.1\r\nX-Raft-To: 7\r\n\r\n'));
-  expect(read(connection, 'answer', stream, size)).toMatchObject([
+  expect(read(connection, 'response', stream, size)).toMatchObject([
     { type: 3, term: 2, logTerm: 1, index: 3, commit: 3, entries: [] },
     { type: 3, term: 2, logTerm: 2, index: 3, commit: 4, entries: [{ index: 4 }, { index: 5 }] },
   ]);
 });
 
-test('messages in requests, with answers that say nothing', () => {
+test('parses messages in POST requests, whose responses contain none', () => {
   const vote = writeMessage({ type: 5, ...ends, term: 2, index: 3, logTerm: 1 });
   const posted = Buffer.concat([
     Buffer.from(`POST /raft HTTP/1.1\r\nContent-Length: ${vote.length}\r\n\r\n`),
@@ -58,13 +58,13 @@ test('messages in requests, with answers that say nothing', () => {
     { term: 2 },
     { term: 2 },
   ]);
-  expect(connection.read('answer', Buffer.from('HTTP/1.1 204 No Content\r\n\r\n'))).toEqual([]);
+  expect(connection.read('response', Buffer.from('HTTP/1.1 204 No Content\r\n\r\n'))).toEqual([]);
 });
 
-test('an answer finds its call, and changes of members become whole configurations', () => {
-  const said = new CallMatcher(['n1', 'n2', 'n3']);
+test('matches each response to its RPC, and expands membership changes to whole configurations', () => {
+  const matcher = new CallMatcher(['n1', 'n2', 'n3']);
   const from = (name: string, to: string, message: object) =>
-    said.hear(name, to, { ...blank, ...(name === 'n1' ? ends : { from: '8', to: '7' }), ...message });
+    matcher.match(name, to, { ...blank, ...(name === 'n1' ? ends : { from: '8', to: '7' }), ...message });
   const removal = { type: 1, term: 2, index: 5, data: Buffer.from([0x10, 1, 0x18, 8]) };
   const append = { type: 3, term: 2, logTerm: 2, index: 4, entries: [removal] };
   from('n1', 'n2', { type: 3, term: 2, logTerm: 1, index: 3, entries: [{ ...removal, type: 0, index: 4 }] });
@@ -74,11 +74,11 @@ test('an answer finds its call, and changes of members become whole configuratio
   });
   expect(from('n2', 'n1', { type: 4, term: 2, index: 4 })).toMatchObject({
     re: 1,
-    answer: { matchIndex: 4 },
+    response: { matchIndex: 4 },
   });
   expect(from('n2', 'n1', { type: 4, term: 2, index: 5 })).toMatchObject({
     re: 2,
-    answer: { matchIndex: 5 },
+    response: { matchIndex: 5 },
   });
 });
 

@@ -1,29 +1,29 @@
 /**
- * One connection between two members of etcd. The one that dialled asks for a stream, on which the other sends messages as
- * long as it lasts, or sends messages of its own, each in a request.
+ * Parses one connection between two etcd members. The dialling member either requests a long-lived stream on
+ * which the other member sends messages, or sends its own messages as one POST request each.
  */
-import { afterLength, appendsOnly, type Framing } from './framings.ts';
+import { lengthPrefixed, appendsOnly, type Framing } from './framings.ts';
 import { HttpReader, type BodyReader } from './http-reader.ts';
 import { readMessage, type Message } from './raftpb.ts';
 
 export class MemberConnection {
-  /** The forms of the answers that are still to come; undefined for one without messages. */
-  readonly #answerFramings: (Framing | undefined)[] = [];
+  /** The framing of each pending HTTP response. Undefined for a response that contains no messages. */
+  readonly #responseFramings: (Framing | undefined)[] = [];
   readonly #readers = {
     request: new HttpReader((head) => {
-      this.#answerFramings.push(streamOf(head));
+      this.#responseFramings.push(streamOf(head));
       const framing = framingOf(head);
       return framing && this.#bodyReader(framing);
     }),
-    answer: new HttpReader((head) => {
-      const framing = this.#answerFramings.shift();
+    response: new HttpReader((head) => {
+      const framing = this.#responseFramings.shift();
       return framing && head.startsWith('HTTP/1.1 200 ') ? this.#bodyReader(framing) : undefined;
     }),
   };
   #messages: Message[] = [];
 
-  /** @returns the messages that end in these bytes */
-  read(side: 'request' | 'answer', bytes: Buffer): readonly Message[] {
+  /** Returns the messages that these bytes complete. */
+  read(side: 'request' | 'response', bytes: Buffer): readonly Message[] {
     this.#messages = [];
     this.#readers[side].push(bytes);
     return this.#messages;
@@ -31,8 +31,8 @@ export class MemberConnection {
 
   #bodyReader(framing: Framing): BodyReader {
     let rest = Buffer.of();
-    return (piece) => {
-      rest = Buffer.concat([rest, piece]);
+    return (chunk) => {
+      rest = Buffer.concat([rest, chunk]);
       while (rest.length > 0) {
         const first = framing(rest);
         if (first === undefined) return;
@@ -45,7 +45,7 @@ export class MemberConnection {
 
 function streamOf(head: string): Framing | undefined {
   const [, stream] = /^GET \/raft\/stream\/(message|msgapp)\//.exec(head) ?? [];
-  return stream === undefined ? undefined : stream === 'message' ? afterLength : appendsOnly();
+  return stream === undefined ? undefined : stream === 'message' ? lengthPrefixed : appendsOnly();
 }
 
 function framingOf(head: string): Framing | undefined {
@@ -54,10 +54,10 @@ function framingOf(head: string): Framing | undefined {
     return (bytes) => (bytes.length < size ? undefined : { message: readMessage(bytes), size });
   }
   if (!head.startsWith('POST /raft/snapshot ')) return undefined;
-  // The database follows the message, and is not read.
+  // The database file follows the message and is skipped.
   let isRead = false;
   return (bytes) => {
-    const read = isRead ? { size: bytes.length } : afterLength(bytes);
+    const read = isRead ? { size: bytes.length } : lengthPrefixed(bytes);
     isRead ||= read !== undefined;
     return read;
   };

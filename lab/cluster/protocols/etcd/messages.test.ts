@@ -1,12 +1,12 @@
 import { expect, test } from '@jest/globals';
 import type { Answer, Call } from '../../../formats/history/rpc.ts';
-import { readAnswer, readCall, writeAnswer, writeCall } from './messages.ts';
+import { readResponse, readCall, writeResponse, writeCall } from './messages.ts';
 import { readMessage, writeMessage, type Message } from './raftpb.ts';
 
 const sent = (message: Partial<Message> | undefined) => readMessage(writeMessage(message ?? {}));
-const place = { prevLogIndex: 5, prevLogTerm: 2, leaderCommit: 4 };
+const position = { prevLogIndex: 5, prevLogTerm: 2, leaderCommit: 4 };
 const append: Call = {
-  ...{ type: 'AppendEntries', term: 3, ...place },
+  ...{ type: 'AppendEntries', term: 3, ...position },
   entries: [
     { term: 2, command: null, kind: 1, own: 'n6\xff' },
     { term: 3, command: { data: 'x = one\xff' } },
@@ -18,25 +18,25 @@ const preVote: Call = { type: 'RequestVote', term: 3, lastLogIndex: 7, lastLogTe
 test.each<[string, Call, Answer]>([
   ['a vote', vote, { term: 3, voteGranted: true }],
   ['a pre-vote', preVote, { term: 3, voteGranted: true }],
-  ['a pre-vote that is refused', preVote, { term: 5, voteGranted: false }],
+  ['a rejected pre-vote', preVote, { term: 5, voteGranted: false }],
   ['entries', append, { term: 3, success: true, matchIndex: 7 }],
-  ['entries that are refused', append, { term: 3, success: false }],
-])('%s and its answer come through whole', (_, call, answer) => {
-  const asked = sent(writeCall(call, false));
-  expect(readCall(asked)).toEqual(call);
-  expect(readAnswer(sent(writeAnswer(asked, answer)), call, false)).toEqual(answer);
+  ['rejected entries', append, { term: 3, success: false }],
+])('round-trips the RPC and the response for %s', (_, call, response) => {
+  const request = sent(writeCall(call, false));
+  expect(readCall(request)).toEqual(call);
+  expect(readResponse(sent(writeResponse(request, response)), call, false)).toEqual(response);
 });
 
-test('an answer belongs to the call of its term and its place', () => {
-  const answer = sent(writeAnswer(sent(writeCall(append, false)), { term: 3, success: false }));
-  expect(readAnswer(answer, { ...append, prevLogIndex: 6 }, false)).toBeUndefined();
-  expect(readAnswer(answer, { ...append, term: 4 }, false)).toBeUndefined();
-  const voted = sent(writeAnswer(sent(writeCall(vote, false)), { term: 3, voteGranted: true }));
-  expect(readAnswer(voted, { ...vote, term: 2 }, false)).toBeUndefined();
+test('a response matches only an RPC with the same term and log position', () => {
+  const response = sent(writeResponse(sent(writeCall(append, false)), { term: 3, success: false }));
+  expect(readResponse(response, { ...append, prevLogIndex: 6 }, false)).toBeUndefined();
+  expect(readResponse(response, { ...append, term: 4 }, false)).toBeUndefined();
+  const voted = sent(writeResponse(sent(writeCall(vote, false)), { term: 3, voteGranted: true }));
+  expect(readResponse(voted, { ...vote, term: 2 }, false)).toBeUndefined();
 });
 
-test('a member that is ahead says so to a heartbeat, too', () => {
+test('a member with a higher term rejects a heartbeat with an append response', () => {
   const heartbeat: Call = { ...append, entries: [] };
   const ahead = sent({ type: 4, term: 8 });
-  expect(readAnswer(ahead, heartbeat, true)).toEqual({ term: 8, success: false });
+  expect(readResponse(ahead, heartbeat, true)).toEqual({ term: 8, success: false });
 });

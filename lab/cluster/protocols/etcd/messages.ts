@@ -1,21 +1,21 @@
 /**
- * The calls of `docs/rpc.md` as messages of etcd, and back. Members send messages one way, so an answer belongs to a
- * call by its type and its place in the log.
+ * Translates between the RPCs of `docs/rpc.md` and etcd's messages. etcd's messages are one-way, so a
+ * response is matched to an RPC by its type and log position.
  */
 import type { Answer, Call, InstallSnapshot, LogEntry } from '../../../formats/history/rpc.ts';
 import type { Entry, Message } from './raftpb.ts';
 
-/** The numbers of `MessageType`. */
+/** The values of etcd's `MessageType`. */
 export const types = {
   ...{ app: 3, appResp: 4, vote: 5, voteResp: 6, snap: 7, heartbeat: 8, heartbeatResp: 9 },
   ...{ timeoutNow: 14, readIndex: 15, readIndexResp: 16, preVote: 17, preVoteResp: 18 },
 };
-/** With this a candidate says that its leader has chosen it. */
+/** The context that marks a vote request as part of a leadership transfer. */
 const transfer = Buffer.from('CampaignTransfer');
 const logBeginning = { prevLogIndex: 0, prevLogTerm: 0 };
 
-/** As much of the call that a message answers as the answer alone tells. */
-export function callAnsweredBy({ type, term }: Message): Call | undefined {
+/** Reconstructs as much of the original RPC as a response alone reveals. */
+export function callInferredFrom({ type, term }: Message): Call | undefined {
   switch (type) {
     case types.voteResp:
       return { type: 'RequestVote', term, lastLogIndex: 0, lastLogTerm: 0 };
@@ -28,13 +28,13 @@ export function callAnsweredBy({ type, term }: Message): Call | undefined {
   }
 }
 
-/** @param isHeartbeat whether the leader only shows that it is there */
+/** @param isHeartbeat whether to send an AppendEntries as etcd's separate heartbeat message */
 export function writeCall(call: Call, isHeartbeat: boolean): Partial<Message> {
   const { term } = call;
   switch (call.type) {
     case 'RequestVote': {
       const last = { index: call.lastLogIndex, logTerm: call.lastLogTerm };
-      // A pre-vote names the term that it would like to begin.
+      // A pre-vote carries the term that the candidate would start.
       if (call.preVote === true) return { type: types.preVote, term: term + 1, ...last };
       return { type: types.vote, term, ...last, ...(call.transfer === true && { context: transfer }) };
     }
@@ -62,8 +62,8 @@ export function writeCall(call: Call, isHeartbeat: boolean): Partial<Message> {
 }
 
 /**
- * @param database the file that follows a snapshot
- * @returns undefined for a message that answers another one, or that the paper does not have
+ * Returns the message as an RPC, or undefined for a response or a message that the Raft paper does not have.
+ * @param database the file that follows a snapshot message
  */
 export function readCall(message: Message, database = ''): Call | undefined {
   const { type, term, index, logTerm, commit, snapshot, context } = message;
@@ -74,8 +74,8 @@ export function readCall(message: Message, database = ''): Call | undefined {
     case types.preVote:
       return { type: 'RequestVote', term: term - 1, ...last, preVote: true };
     case types.app: {
-      const place = { prevLogIndex: index, prevLogTerm: logTerm, leaderCommit: commit };
-      return { type: 'AppendEntries', term, ...place, entries: message.entries.map(readEntry) };
+      const position = { prevLogIndex: index, prevLogTerm: logTerm, leaderCommit: commit };
+      return { type: 'AppendEntries', term, ...position, entries: message.entries.map(readEntry) };
     }
     case types.heartbeat:
       return { type: 'AppendEntries', term, ...logBeginning, entries: [], leaderCommit: commit };
@@ -97,10 +97,10 @@ export function readCall(message: Message, database = ''): Call | undefined {
   }
 }
 
-/** @param request the message with the call */
-export function writeAnswer(request: Message, answer: Answer): Partial<Message> | undefined {
+/** @param request the message to respond to */
+export function writeResponse(request: Message, response: Answer): Partial<Message> | undefined {
   const { type, index, entries, context, snapshot } = request;
-  const { term, success, voteGranted, index: readable } = answer;
+  const { term, success, voteGranted, index: readable } = response;
   const reject = voteGranted !== true;
   switch (type) {
     case types.vote:
@@ -123,26 +123,27 @@ export function writeAnswer(request: Message, answer: Answer): Partial<Message> 
   }
 }
 
-/** Returns undefined if the message is no answer to this call. */
-export function readAnswer(message: Message, call: Call, isHeartbeat: boolean): Answer | undefined {
+/** Returns undefined if the message is not a response to this RPC. */
+export function readResponse(message: Message, call: Call, isHeartbeat: boolean): Answer | undefined {
   const { type, term, index, reject } = message;
   switch (call.type) {
     case 'RequestVote': {
       const isPreVote = call.preVote === true;
       if (type !== (isPreVote ? types.preVoteResp : types.voteResp)) return undefined;
-      // etcd says nothing to a candidate of an earlier term.
+      // etcd ignores vote requests of an earlier term, so a response with another term belongs to another
+      // request.
       if (!isPreVote && term !== call.term) return undefined;
       return { term: isPreVote && !reject ? call.term : term, voteGranted: !reject };
     }
     case 'AppendEntries': {
-      // A member that is ahead tells so by an empty answer, also to a heartbeat.
+      // A member with a higher term sends an empty append response, even to a heartbeat.
       if (type === types.appResp && term > call.term) return { term, success: false };
       if (term < call.term) return undefined;
       if (isHeartbeat)
         return type === types.heartbeatResp ? { term, success: term === call.term } : undefined;
       if (type !== types.appResp || (reject ? index !== call.prevLogIndex : index < call.prevLogIndex))
         return undefined;
-      // It takes nothing of an append that begins before its commit index, and names that index.
+      // If an append starts before the commit index, etcd ignores its entries and returns the commit index.
       return reject ? { term, success: false } : { term, success: true, matchIndex: index };
     }
     case 'InstallSnapshot':
@@ -160,7 +161,7 @@ interface Own {
   readonly state: string;
 }
 
-/** Changes of the configuration tell the difference only, and stay as they are. */
+/** Configuration changes contain only the difference, and are kept as opaque bytes in `own`. */
 function readEntry({ type, term, data }: Entry): LogEntry {
   if (type === 0 && data.length > 0) return { term, command: { data: text(data) } };
   return { term, command: null, kind: type, own: text(data) };

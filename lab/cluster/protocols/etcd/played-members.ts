@@ -1,6 +1,6 @@
 /**
- * The members of a cluster of which the lab plays all but one. The lab thinks in whole configurations, and etcd in
- * changes of one member.
+ * The membership of an etcd cluster in which all members but one are fake peers. It translates between the
+ * lab's whole configurations and etcd's single-member changes.
  */
 import { hash } from 'node:crypto';
 import type { NodeId } from '../../../formats/history/history.ts';
@@ -9,16 +9,16 @@ import { Untranslatable } from '../wire.ts';
 import { changeKind, changes, EtcdConfigurations } from './configurations.ts';
 import { writeConfChange } from './raftpb.ts';
 
-export class PlayedMembers {
-  /** The number of the cluster, in hexadecimal digits. */
+export class FakeMembers {
+  /** The cluster ID in hexadecimal. */
   readonly cluster: string;
   readonly #node: NodeId;
   readonly #addresses: ReadonlyMap<NodeId, string>;
   readonly #configurations: EtcdConfigurations;
 
   /**
-   * @param node the real one
-   * @param addresses by which the members know each other
+   * @param node the real member
+   * @param addresses each member's advertised address
    */
   constructor(
     node: NodeId,
@@ -31,27 +31,30 @@ export class PlayedMembers {
     this.#node = node;
     this.#addresses = addresses;
     this.#configurations = new EtcdConfigurations(voters);
-    for (const [name, id] of ids) this.#configurations.knows(String(id), name);
+    for (const [name, id] of ids) this.#configurations.setName(String(id), name);
   }
 
-  /** The real member gives a new number to each one that it adds. */
+  /** Returns a peer's current member ID. The real member assigns a new ID whenever it adds a peer. */
   idOf(name: NodeId): string {
     return this.#configurations.idOf(name) ?? '';
   }
 
-  /** A peer is called by this number. The only voter adds a member with an entry that nobody has heard. */
-  isCalled(name: NodeId, id: string): void {
-    this.#configurations.knows(id, name);
+  /**
+   * Records the ID by which the real member addresses a peer. A sole voter can add a member without sending
+   * the entry to any peer.
+   */
+  setId(name: NodeId, id: string): void {
+    this.#configurations.setName(id, name);
   }
 
-  /** A call of the real member, with the whole configuration beside each change. */
+  /** Returns an RPC from the real member with the whole configuration added to each change. */
   read(call: Call): Call {
     return call.type === 'AppendEntries' ? this.#configurations.ofEntries(call) : call;
   }
 
   /**
-   * A call of a peer, with a change in the place of each configuration.
-   * @throws Untranslatable if no change of etcd leads to one of them
+   * Returns a fake peer's RPC with each configuration replaced by an etcd change.
+   * @throws Untranslatable if no single etcd change produces one of the configurations
    */
   write(call: Call): Call {
     if (call.type === 'InstallSnapshot' && call.configuration !== undefined)
@@ -87,7 +90,7 @@ export class PlayedMembers {
     if (was === 'voter' && is === 'learner')
       throw new Untranslatable('demotion', 'etcd cannot demote a voter to a learner');
     const nodeId = this.idOf(name);
-    // The number is too large for one of JavaScript.
+    // Build the JSON manually, because the 64-bit ID does not fit in a JavaScript number.
     const member = `{"id":${nodeId},"peerURLs":["http://${this.#addresses.get(name)}"],"isLearner":${is === 'learner'},"isPromote":${was === 'learner'}}`;
     const type = { voter: changes.addVoter, learner: changes.addLearner, none: changes.remove }[is];
     const own = writeConfChange({ type, nodeId, context: Buffer.from(member) }).toString('latin1');
@@ -95,10 +98,10 @@ export class PlayedMembers {
   }
 }
 
-/** etcd numbers a member by a hash of its address and the cluster's token. */
+/** etcd derives a member ID from a hash of the member's URL and the cluster token. */
 const idFrom = (content: string | Buffer): bigint => hash('sha1', content, 'buffer').readBigUInt64BE();
 
-/** etcd numbers a cluster by a hash of the numbers of its first members, in their order. */
+/** etcd derives the cluster ID from a hash of the sorted IDs of the initial members. */
 function clusterIdOf(members: readonly bigint[]): string {
   const all = Buffer.alloc(8 * members.length);
   members

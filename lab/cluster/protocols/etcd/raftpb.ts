@@ -1,4 +1,4 @@
-/** The messages between members of etcd, as far as the lab needs their fields (`raft.proto` of etcd-io/raft). */
+/** The fields of etcd's peer messages that the lab needs (`raft.proto` of etcd-io/raft). */
 import protobuf from 'protobufjs';
 
 const { root } = protobuf.parse(`
@@ -42,7 +42,9 @@ const { root } = protobuf.parse(`
     optional bytes context = 12;
   }`);
 
-/** Numbers that nobody counted up in a test are texts: those of members are hashes of 64 bits. */
+/**
+ * Member IDs are strings, because they are 64-bit hashes. Terms and indexes stay small enough for numbers.
+ */
 export interface Message {
   readonly type: number;
   readonly to: string;
@@ -70,7 +72,7 @@ export interface Snapshot {
   readonly metadata: { readonly confState: Buffer; readonly index: number; readonly term: number };
 }
 
-/** The next configuration, as its difference from the one before. */
+/** A configuration change for one member. */
 export interface ConfChange {
   readonly type: number;
   readonly nodeId: string;
@@ -78,7 +80,7 @@ export interface ConfChange {
   readonly context: Buffer;
 }
 
-/** The configuration in a snapshot, by the numbers of its members. */
+/** The configuration in a snapshot, as member IDs. */
 export interface ConfState {
   readonly voters: readonly string[];
   readonly learners: readonly string[];

@@ -1,25 +1,31 @@
-/** The protocol of hashicorp/raft: each connection answers its calls one after another. */
+/** The peer protocol of hashicorp/raft. On each connection, responses come in the order of the RPCs. */
 import type { SecureContextOptions } from 'node:tls';
 import type { NodeId } from '../../../formats/history/history.ts';
 import type { Answer, Call } from '../../../formats/history/rpc.ts';
-import type { WireAnswer, WireCall, Ends, Wire, WireConnection } from '../wire.ts';
+import type { ParsedResponse, ParsedCall, Ends, PeerProtocol, ConnectionCodec } from '../wire.ts';
 import { Messages } from './messages.ts';
 import { UnfinishedMessage, Unpacker } from './msgpack.ts';
 
-/** The nodes' messages are those of hashicorp/raft, over its own transport. The server IDs are the nodes' names. */
+/** Selects hashicorp/raft's own TCP transport as the peer protocol. The server IDs must be the node names. */
 export interface HashicorpRaft {
   readonly library: 'hashicorp-raft';
-  /** The byte with which each connection begins, as in Consul and rqlite, which share one port among protocols. */
+  /**
+   * The byte that starts each connection, as in Consul and rqlite, which multiplex several protocols on one
+   * port.
+   */
   readonly firstByte?: number | undefined;
-  /** The certificates with which the lab plays the other nodes, if their connections are encrypted. */
+  /** The certificates for the fake peers, if the connections are encrypted. */
   readonly tls?: Pick<SecureContextOptions, 'ca' | 'cert' | 'key'>;
 }
 
-/** @param names the addresses by which the nodes know each other */
-export function hashicorpRaft(names: ReadonlyMap<NodeId, string>, { firstByte, tls }: HashicorpRaft): Wire {
+/** @param names each node's advertised address */
+export function hashicorpRaft(
+  names: ReadonlyMap<NodeId, string>,
+  { firstByte, tls }: HashicorpRaft,
+): PeerProtocol {
   const messages = new Messages(names);
   return {
-    ...{ answersInOrder: true, tls },
+    ...{ respondsInOrder: true, tls },
     greeting: firstByte === undefined ? Buffer.of() : Buffer.of(firstByte),
     open: (ends, hasBegun = false) => new Connection(ends, messages, hasBegun ? undefined : firstByte),
   };
@@ -28,18 +34,18 @@ export function hashicorpRaft(names: ReadonlyMap<NodeId, string>, { firstByte, t
 interface OpenCall {
   readonly id: number;
   readonly call: Call;
-  answer?: Buffer;
+  response?: Buffer;
 }
 
-class Connection implements WireConnection {
+class Connection implements ConnectionCodec {
   readonly #ends: Ends;
   readonly #messages: Messages;
-  /** The calls that have no answer yet, the oldest first. */
+  /** The RPCs that have no response yet, oldest first. */
   readonly #open: OpenCall[] = [];
-  /** To be sent, or read, before the first call. */
+  /** The byte to send or expect before the first RPC. */
   #firstByte: number | undefined;
-  /** The calls and the answers that have not come whole yet. */
-  readonly #begun = { calls: Buffer.of(), answers: Buffer.of() };
+  /** The buffered bytes of an incomplete RPC and of an incomplete response. */
+  readonly #partial = { calls: Buffer.of(), responses: Buffer.of() };
   #calls = 0;
 
   constructor(ends: Ends, messages: Messages, firstByte: number | undefined) {
@@ -48,11 +54,11 @@ class Connection implements WireConnection {
     this.#firstByte = firstByte;
   }
 
-  readCalls(bytes: Buffer): WireCall[] {
+  readCalls(bytes: Buffer): ParsedCall[] {
     return this.#read('calls', bytes, (from) => {
       if (this.#firstByte !== undefined && from.natural(1) !== this.#firstByte)
         throw new Error(
-          `a connection does not begin with the byte ${this.#firstByte}, which the adapter names`,
+          `a connection does not start with the byte ${this.#firstByte}, which is the adapter's firstByte`,
         );
       const call = this.#messages.readCall(from, this.#ends.from);
       this.#firstByte = undefined;
@@ -62,13 +68,13 @@ class Connection implements WireConnection {
     });
   }
 
-  readAnswers(bytes: Buffer): WireAnswer[] {
-    return this.#read('answers', bytes, (from) => {
+  readResponses(bytes: Buffer): ParsedResponse[] {
+    return this.#read('responses', bytes, (from) => {
       const [oldest] = this.#open;
-      if (oldest === undefined) throw new Error('an answer came to no call');
-      const answer = this.#messages.readAnswer(from, oldest.call, this.#ends.to);
+      if (oldest === undefined) throw new Error('a response arrived without a pending RPC');
+      const response = this.#messages.readResponse(from, oldest.call, this.#ends.to);
       this.#open.shift();
-      return { re: oldest.id, answer };
+      return { re: oldest.id, response };
     });
   }
 
@@ -81,24 +87,27 @@ class Connection implements WireConnection {
     return first === undefined ? written : Buffer.concat([Buffer.of(first), written]);
   }
 
-  /** Returns nothing while an earlier call has no answer. */
-  writeAnswer(re: number, answer: Answer): Buffer {
+  /**
+   * Returns an empty buffer while an earlier RPC has no response. The response is then written together with
+   * that one.
+   */
+  writeResponse(re: number, response: Answer): Buffer {
     const open = this.#open.find(({ id }) => id === re);
-    if (open !== undefined) open.answer = this.#messages.writeAnswer(this.#ends.to, open.call, answer);
-    const waiting = this.#open.findIndex((one) => one.answer === undefined);
+    if (open !== undefined) open.response = this.#messages.writeResponse(this.#ends.to, open.call, response);
+    const waiting = this.#open.findIndex((pending) => pending.response === undefined);
     const due = this.#open.splice(0, waiting < 0 ? this.#open.length : waiting);
-    return Buffer.concat(due.flatMap((one) => one.answer ?? []));
+    return Buffer.concat(due.flatMap((pending) => pending.response ?? []));
   }
 
-  #read<Message>(which: 'calls' | 'answers', bytes: Buffer, next: (from: Unpacker) => Message) {
+  #read<Message>(which: 'calls' | 'responses', bytes: Buffer, next: (from: Unpacker) => Message) {
     const messages: (Message & { readonly bytes: Buffer })[] = [];
-    const begun = this.#begun;
-    begun[which] = Buffer.concat([begun[which], bytes]);
+    const partial = this.#partial;
+    partial[which] = Buffer.concat([partial[which], bytes]);
     try {
-      while (begun[which].length > 0) {
-        const from = new Unpacker(begun[which]);
-        messages.push({ ...next(from), bytes: begun[which].subarray(0, from.at) });
-        begun[which] = begun[which].subarray(from.at);
+      while (partial[which].length > 0) {
+        const from = new Unpacker(partial[which]);
+        messages.push({ ...next(from), bytes: partial[which].subarray(0, from.at) });
+        partial[which] = partial[which].subarray(from.at);
       }
     } catch (error) {
       if (!(error instanceof UnfinishedMessage)) throw error;

@@ -1,12 +1,13 @@
 /**
- * The calls of `docs/rpc.md` as those of hashicorp/raft, protocol version 3, and back (`commands.go` and
- * `net_transport.go` of the library). Its answers do not always tell a term, so the last one is kept here.
+ * Translates between the RPCs of `docs/rpc.md` and those of hashicorp/raft, protocol version 3 (`commands.go`
+ * and `net_transport.go` of the library). Some of its messages carry no term, so each node's last term is
+ * tracked here.
  */
 import type { Answer, Call, Configuration, LogEntry } from '../../../formats/history/rpc.ts';
 import type { NodeId } from '../../../formats/history/history.ts';
 import { pack, Unpacker, type Fields, type PackedValue } from './msgpack.ts';
 
-/** By the byte with which a call begins. */
+/** The RPC types, indexed by the byte that starts an RPC. */
 const types = ['AppendEntries', 'RequestVote', 'InstallSnapshot', 'TimeoutNow', 'RequestPreVote'] as const;
 const entryTypes = { command: 0, noOp: 1, configuration: 5 };
 const protocolVersion = 3;
@@ -14,18 +15,19 @@ const none = Buffer.of();
 
 export class Messages {
   readonly #addresses: ReadonlyMap<NodeId, string>;
-  /** By node, the latest term in which it certainly was. */
+  /** The highest term that each node is known to have reached. */
   readonly #terms = new Map<NodeId, number>();
 
-  /** @param addresses those by which the nodes know each other */
+  /** @param addresses each node's advertised address */
   constructor(addresses: ReadonlyMap<NodeId, string>) {
     this.#addresses = addresses;
   }
 
-  /** @param node the one that calls */
+  /** @param node the sender of the RPC */
   readCall(from: Unpacker, node: NodeId): Call {
     const type = types[from.natural(1)];
-    if (type === undefined) throw new Error('a call begins with a byte that hashicorp/raft does not have');
+    if (type === undefined)
+      throw new Error('an RPC starts with a type byte that hashicorp/raft does not define');
     const fields = from.fields();
     const term = number(fields.Term);
     const last = { lastLogIndex: number(fields.LastLogIndex), lastLogTerm: number(fields.LastLogTerm) };
@@ -34,12 +36,15 @@ export class Messages {
         this.#noteTerm(node, term);
         return { type, term, ...last, transfer: fields.LeadershipTransfer === true };
       case 'RequestPreVote':
-        // A pre-vote names the term that it would like to begin.
+        // A pre-vote carries the term that the candidate would start.
         return { type: 'RequestVote', term: term - 1, ...last, preVote: true };
       case 'AppendEntries': {
         const entries = ((fields.Entries ?? []) as readonly Fields[]).map(readEntry);
-        const place = { prevLogIndex: number(fields.PrevLogEntry), prevLogTerm: number(fields.PrevLogTerm) };
-        return { type, term, ...place, entries, leaderCommit: number(fields.LeaderCommitIndex) };
+        const position = {
+          prevLogIndex: number(fields.PrevLogEntry),
+          prevLogTerm: number(fields.PrevLogTerm),
+        };
+        return { type, term, ...position, entries, leaderCommit: number(fields.LeaderCommitIndex) };
       }
       case 'InstallSnapshot': {
         const { voters, learners } = readConfiguration(fields.Configuration);
@@ -56,8 +61,8 @@ export class Messages {
     }
   }
 
-  writeAnswer(from: NodeId, call: Call, answer: Answer): Buffer {
-    return Buffer.concat([pack(none), pack({ ...this.#header(from), ...answerFields(call, answer) })]);
+  writeResponse(from: NodeId, call: Call, response: Answer): Buffer {
+    return Buffer.concat([pack(none), pack({ ...this.#header(from), ...responseFields(call, response) })]);
   }
 
   writeCall(from: NodeId, call: Call, isHeartbeat: boolean): Buffer {
@@ -73,7 +78,7 @@ export class Messages {
         return written('RequestVote', { Term, Candidate: Leader, ...last, LeadershipTransfer });
       }
       case 'AppendEntries': {
-        // A heartbeat says nothing of the log, and the library takes it outside of its main loop.
+        // A heartbeat carries no log position, and the library handles it outside its main loop.
         const { prevLogIndex, prevLogTerm, leaderCommit, entries } = isHeartbeat ? heartbeat : call;
         return written('AppendEntries', {
           ...{ Term, Leader, PrevLogEntry: prevLogIndex, PrevLogTerm: prevLogTerm },
@@ -95,27 +100,29 @@ export class Messages {
       case 'TimeoutNow':
         return written('TimeoutNow');
       case 'ReadIndex':
-        throw new Error('hashicorp/raft has no call for reads');
+        throw new Error('hashicorp/raft has no ReadIndex RPC');
     }
   }
 
-  /** @param node the one that answers */
-  readAnswer(from: Unpacker, call: Call, node: NodeId): Answer {
+  /** @param node the sender of the response */
+  readResponse(from: Unpacker, call: Call, node: NodeId): Answer {
     const problem = from.text();
     const fields = from.fields();
     const statedTerm = number(fields.Term ?? this.#termOf(node));
     const voteGranted = fields.Granted === true;
-    // To a pre-vote for a later term a node answers with that term, and not with its own.
+    // The response to a pre-vote for a later term carries that term, not the voter's current term.
     if (call.type === 'RequestVote' && call.preVote === true) {
       const term = statedTerm === call.term + 1 ? Math.min(this.#termOf(node), statedTerm) : statedTerm;
       return { term, voteGranted };
     }
     this.#noteTerm(node, statedTerm);
-    const answer = { term: statedTerm, ...(problem !== '' && { problem }) };
-    if (call.type === 'RequestVote') return { ...answer, voteGranted };
-    if (call.type === 'AppendEntries') return { ...answer, success: fields.Success === true };
-    // A refused snapshot is to be sent again from its beginning.
-    return call.type === 'InstallSnapshot' && fields.Success !== true ? { ...answer, nextOffset: 0 } : answer;
+    const response = { term: statedTerm, ...(problem !== '' && { problem }) };
+    if (call.type === 'RequestVote') return { ...response, voteGranted };
+    if (call.type === 'AppendEntries') return { ...response, success: fields.Success === true };
+    // A rejected snapshot must be resent from the start.
+    return call.type === 'InstallSnapshot' && fields.Success !== true
+      ? { ...response, nextOffset: 0 }
+      : response;
   }
 
   #termOf(node: NodeId): number {
@@ -154,13 +161,13 @@ export class Messages {
 
 const heartbeat = { prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 };
 
-function answerFields(call: Call, answer: Answer): Fields {
-  const { term: Term, success: Success = false, voteGranted: Granted = false } = answer;
+function responseFields(call: Call, response: Answer): Fields {
+  const { term: Term, success: Success = false, voteGranted: Granted = false } = response;
   switch (call.type) {
     case 'RequestVote':
       return { Term: call.preVote === true ? Math.max(Term, call.term + 1) : Term, Granted };
     case 'AppendEntries': {
-      // The leader goes on behind this entry.
+      // The leader resumes replication after this index.
       const LastLog = Success ? call.prevLogIndex + call.entries.length : Math.max(0, call.prevLogIndex - 1);
       return { Term, Success, LastLog, NoRetryBackoff: !Success };
     }

@@ -1,6 +1,7 @@
 /**
- * As much of MessagePack as hashicorp/raft sends. It writes texts and bytes in one form, from before the two were
- * told apart: packages for MessagePack would read its entries as text, and spoil them.
+ * The subset of MessagePack that hashicorp/raft sends. The library uses the old format, which does not
+ * distinguish strings from binary data, so MessagePack packages would decode log entries as text and corrupt
+ * them.
  * https://github.com/msgpack/msgpack/blob/master/spec.md
  */
 
@@ -10,7 +11,7 @@ export interface Fields {
   readonly [name: string]: PackedValue;
 }
 
-/** Thrown where the rest of a message is still on its way. */
+/** Thrown if the input ends in the middle of a message. */
 export class UnfinishedMessage extends Error {
   override readonly name = 'UnfinishedMessage';
 }
@@ -51,7 +52,7 @@ export class Unpacker {
     if (head < 0xa0) return this.#list(head - 0x90);
     if (head < 0xc0) return this.bytes(head - 0xa0);
     if (head >= 0xe0) return head - 0x100;
-    // Each kind has its forms in a row, with a length or a value of 1, 2, 4 and 8 bytes.
+    // Each type has consecutive codes, for a length or value of 1, 2, 4 and 8 bytes.
     if (head >= 0xde) return this.#fields(this.natural(2 << (head - 0xde)));
     if (head >= 0xdc) return this.#list(this.natural(2 << (head - 0xdc)));
     if (head >= 0xd9) return this.bytes(this.natural(1 << (head - 0xd9)));
@@ -78,7 +79,7 @@ export class Unpacker {
     return length === 4 ? bytes.readFloatBE() : bytes.readDoubleBE();
   }
 
-  /** For example a time, behind a byte for its type. Nobody asks for it. */
+  /** Skips an extension value, such as a timestamp, and its type byte. The lab needs none of them. */
   #extension(length: number): null {
     this.bytes(1 + length);
     return null;
@@ -108,7 +109,7 @@ export function pack(value: PackedValue): Buffer {
 const isList = (value: readonly PackedValue[] | Fields): value is readonly PackedValue[] =>
   Array.isArray(value);
 
-/** The longest form is valid for every length. */
+/** Returns a type byte and a 32-bit length. This longest form is valid for every length. */
 function head(kind: number, length: number): Buffer {
   const bytes = Buffer.alloc(5, kind);
   bytes.writeUInt32BE(length, 1);

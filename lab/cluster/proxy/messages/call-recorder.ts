@@ -2,21 +2,21 @@ import type { NodeId } from '../../../formats/history/history.ts';
 import { compactResponse, shortCall } from '../../../formats/history/messages.ts';
 import type { Answer, Call } from '../../../formats/history/rpc.ts';
 import type { MessageRecord } from './message-record.ts';
-import type { Piece } from './spool.ts';
+import type { Chunk } from './spool.ts';
 
-/** Only the last requests may still be answered. Answers to older ones are ignored. */
+/** How many recent RPCs to remember. Responses to older ones are ignored. */
 const callsMax = 2 ** 16;
 
-/** The last heartbeat that was kept, and the last answer to one like it. */
+/** The last recorded heartbeat, and the last response to an identical one. */
 interface Beat {
-  /** As JSON, to be compared. */
+  /** The heartbeat as JSON, for comparison. */
   readonly call: string;
   readonly id: number;
-  answer?: string;
+  response?: string;
 }
 
-/** The way from one node to another, over all its connections. */
-export interface Way {
+/** The directed link from one node to another, over all its connections. */
+export interface NodeLink {
   readonly from: NodeId;
   readonly to: NodeId;
   beat?: Beat;
@@ -27,7 +27,7 @@ interface RecordedCall {
   readonly beat: Beat | undefined;
 }
 
-/** Records calls with the answers to them. Heartbeats that say nothing new are only counted. */
+/** Records RPCs and their responses. Repeated identical heartbeats are only counted. */
 export class CallRecorder {
   readonly #record: MessageRecord;
   readonly #calls = new Map<number, RecordedCall>();
@@ -36,36 +36,39 @@ export class CallRecorder {
     this.#record = record;
   }
 
-  /** @param id by which `answers` finds the call */
-  asks(way: Way, id: number, call: Call, piece: Piece): void {
+  /** @param id the ID by which `addResponse` finds the RPC */
+  addCall(link: NodeLink, id: number, call: Call, chunk: Chunk): void {
     this.#calls.delete(id);
-    this.#calls.set(id, this.#idOf(way, call, piece));
+    this.#calls.set(id, this.#idOf(link, call, chunk));
     const [oldest] = this.#calls.keys();
     if (this.#calls.size > callsMax && oldest !== undefined) this.#calls.delete(oldest);
   }
 
-  answers(re: number, answer: Answer, piece: Piece): void {
-    // Nothing is known of the calls that only these nodes know.
+  addResponse(re: number, response: Answer, chunk: Chunk): void {
+    // Ignore responses to RPCs that were not recorded, such as an implementation's custom RPCs.
     const request = this.#calls.get(re);
     if (request === undefined) return;
-    if (request.beat !== undefined && !isNews(request.beat, answer)) this.#record.beat();
-    else this.#record.answer(request.id, answer, piece);
+    if (request.beat !== undefined && !differsFromLast(request.beat, response)) this.#record.beat();
+    else this.#record.response(request.id, response, chunk);
   }
 
-  /** A heartbeat that is like the last one is counted, and that one stands for it. */
-  #idOf(way: Way, call: Call, piece: Piece): RecordedCall {
+  /**
+   * Records an RPC and returns its ID in the record. A heartbeat identical to the previous one is only
+   * counted, and shares its ID.
+   */
+  #idOf(link: NodeLink, call: Call, chunk: Chunk): RecordedCall {
     if (call.type !== 'AppendEntries' || call.entries.length > 0)
-      return { id: this.#record.call(way.from, way.to, call, piece), beat: undefined };
-    const json = JSON.stringify([piece.lost, shortCall(call)]);
-    if (way.beat?.call === json) this.#record.beat();
-    else way.beat = { call: json, id: this.#record.call(way.from, way.to, call, piece) };
-    return { id: way.beat.id, beat: way.beat };
+      return { id: this.#record.call(link.from, link.to, call, chunk), beat: undefined };
+    const json = JSON.stringify([chunk.lost, shortCall(call)]);
+    if (link.beat?.call === json) this.#record.beat();
+    else link.beat = { call: json, id: this.#record.call(link.from, link.to, call, chunk) };
+    return { id: link.beat.id, beat: link.beat };
   }
 }
 
-function isNews(beat: Beat, answer: Answer): boolean {
-  const json = JSON.stringify(compactResponse(answer));
-  if (beat.answer === json) return false;
-  beat.answer = json;
+function differsFromLast(beat: Beat, response: Answer): boolean {
+  const json = JSON.stringify(compactResponse(response));
+  if (beat.response === json) return false;
+  beat.response = json;
   return true;
 }

@@ -5,52 +5,62 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readMessages } from '../../../formats/history/messages.ts';
 import type { MessageEffect } from '../../network/links.ts';
-import { Ear } from './ear.ts';
+import { LineInterceptor } from './ear.ts';
 import { lineBytesMax } from '../../protocols/line-splitter.ts';
-import { Wiretap } from './wiretap.ts';
+import { MessageCapture } from './wiretap.ts';
 
 const links = { 'n1~n2': { from: 'n1', to: 'n2' } };
 let directory: string;
 let path: string;
-let wiretap: Wiretap;
+let messageCapture: MessageCapture;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'raft-lab-ear-'));
+  directory = mkdtempSync(join(tmpdir(), 'raft-lab-capture-'));
   path = join(directory, 'messages.jsonl');
-  wiretap = new Wiretap({ path, beganNs: '0', links });
+  messageCapture = new MessageCapture({ path, beganNs: '0', links });
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
-/** The finished record, without times. */
+/** Finishes the capture and returns its lines without timestamps. */
 function recorded(): unknown[] {
-  wiretap[Symbol.dispose]();
+  messageCapture[Symbol.dispose]();
   return readMessages(readFileSync(path, 'utf8')).passed.map(({ time: _, ...passed }) => passed);
 }
 
 /** Both directions of a connection from n1 to n2, and their output. */
 function connection() {
-  const heard = wiretap.connection('n1~n2', '127.0.0.1:9');
-  if (heard === undefined) throw new Error('the lab does not listen');
-  const direction = (side: 'request' | 'answer') => {
+  const captured = messageCapture.connection('n1~n2', '127.0.0.1:9');
+  if (captured === undefined) throw new Error('the link is not captured');
+  const direction = (side: 'request' | 'response') => {
     const out = { text: '', hasEnded: false };
-    const pieces: Buffer[] = [];
+    const chunks: Buffer[] = [];
     const next = {
       write(bytes: Buffer) {
-        pieces.push(Buffer.from(bytes));
-        out.text = Buffer.concat(pieces).toString('latin1');
+        chunks.push(Buffer.from(bytes));
+        out.text = Buffer.concat(chunks).toString('latin1');
       },
       end: () => void (out.hasEnded = true),
     };
-    const ear = new Ear({ connection: heard, side, next, isLost: () => false, keep: () => undefined });
-    return { out, ear, say: (...lines: readonly object[]) => ear.write(Buffer.from(textOf(lines))) };
+    const interceptor = new LineInterceptor({
+      connection: captured,
+      side,
+      next,
+      isLost: () => false,
+      addBuffered: () => undefined,
+    });
+    return {
+      out,
+      interceptor,
+      send: (...lines: readonly object[]) => interceptor.write(Buffer.from(textOf(lines))),
+    };
   };
-  return { requests: direction('request'), answers: direction('answer') };
+  return { requests: direction('request'), responses: direction('response') };
 }
 
 const textOf = (lines: readonly object[]): string =>
   lines.map((line) => `${JSON.stringify(line)}\n`).join('');
-const place = { prevLogIndex: 3, prevLogTerm: 1, leaderCommit: 3 };
+const position = { prevLogIndex: 3, prevLogTerm: 1, leaderCommit: 3 };
 const append = (id: number, ...commands: readonly string[]) => ({
-  ...{ type: 'AppendEntries', id, from: 'n1', term: 2, ...place },
+  ...{ type: 'AppendEntries', id, from: 'n1', term: 2, ...position },
   entries: commands.map((command) => ({ term: 2, command })),
 });
 const vote = (id: number) => ({
@@ -62,8 +72,8 @@ const vote = (id: number) => ({
   lastLogTerm: 1,
 });
 
-describe('an ear', () => {
-  test('hands on what it hears as it came, wherever lines are cut', () => {
+describe('the line interceptor', () => {
+  test('forwards bytes unchanged, regardless of chunk boundaries', () => {
     const lines = [
       vote(1),
       append(2, 'größer 🙂\u2028', 'b'),
@@ -75,43 +85,47 @@ describe('an ear', () => {
     let connections = 0;
     fc.assert(
       fc.property(cuts, fc.boolean(), (between, isWaiting) => {
-        // A fault that strikes nothing has whole lines wait.
+        // A fault that matches nothing still makes the interceptor buffer whole lines.
         if (isWaiting) impose({ of: 'TimeoutNow', how: 'lose' });
         const { requests } = connection();
-        const places = [0, ...between.toSorted((one, other) => one - other), bytes.length];
-        places.slice(1).forEach((to, at) => requests.ear.write(bytes.subarray(places[at], to)));
+        const offsets = [0, ...between.toSorted((one, other) => one - other), bytes.length];
+        offsets.slice(1).forEach((to, at) => requests.interceptor.write(bytes.subarray(offsets[at], to)));
         expect(requests.out.text).toBe(bytes.toString('latin1'));
-        wiretap.lift('f');
+        messageCapture.lift('f');
         connections += 1;
       }),
     );
-    const heard = recorded();
-    expect(heard).toHaveLength(3 * connections);
-    for (let at = 0; at < heard.length; at += 3)
-      expect(heard.slice(at, at + 3)).toMatchObject([
+    const captured = recorded();
+    expect(captured).toHaveLength(3 * connections);
+    for (let at = 0; at < captured.length; at += 3)
+      expect(captured.slice(at, at + 3)).toMatchObject([
         { from: 'n1', to: 'n2', call: { type: 'RequestVote', lastLogIndex: 3 } },
         { call: { entries: [{ command: '"größer 🙂\u2028"' }, { command: '"b"' }] } },
         { call: { entries: [{ command: '"c"' }] } },
       ]);
   });
 
-  test('tells which call an answer is to, and nothing of calls that only the nodes know', () => {
-    const { requests, answers } = connection();
-    requests.say(vote(7), { type: 'Forward', id: 8, from: 'n1' }, append(9, 'a'));
-    answers.say({ re: 9, term: 2, success: true }, { re: 8, term: 2 }, { re: 7, term: 2, voteGranted: true });
+  test('matches responses to their RPCs, and ignores custom RPCs', () => {
+    const { requests, responses } = connection();
+    requests.send(vote(7), { type: 'Forward', id: 8, from: 'n1' }, append(9, 'a'));
+    responses.send(
+      { re: 9, term: 2, success: true },
+      { re: 8, term: 2 },
+      { re: 7, term: 2, voteGranted: true },
+    );
     expect(recorded().slice(2)).toEqual([
       { re: 2, answer: { term: 2, success: true } },
       { re: 1, answer: { term: 2, voteGranted: true } },
     ]);
   });
 
-  test('counts heartbeats that say nothing new, and keeps an answer that does', () => {
-    const { requests, answers } = connection();
+  test('only counts repeated heartbeats, but records a response that differs', () => {
+    const { requests, responses } = connection();
     for (const id of [1, 2, 3, 4]) {
-      requests.say(append(id));
-      answers.say({ re: id, term: 2, success: true, matchIndex: id < 4 ? 3 : 5 });
+      requests.send(append(id));
+      responses.send({ re: id, term: 2, success: true, matchIndex: id < 4 ? 3 : 5 });
     }
-    requests.say(vote(5));
+    requests.send(vote(5));
     expect(recorded()).toMatchObject([
       { id: 1 },
       { re: 1, answer: { matchIndex: 3 } },
@@ -122,16 +136,16 @@ describe('an ear', () => {
   });
 
   test.each([
-    ['no JSON', '{"type":\n'],
-    ['a field that is not as it should be', textOf([{ ...vote(2), term: -1 }])],
-    ['an answer where requests belong', textOf([{ re: 1, term: 2 }])],
-    ['a line without end', `{"a":"${'x'.repeat(lineBytesMax)}`],
-  ])('hands on %s, and says that it does not understand', (_, text) => {
+    ['invalid JSON', '{"type":\n'],
+    ['an invalid field', textOf([{ ...vote(2), term: -1 }])],
+    ['a response among the requests', textOf([{ re: 1, term: 2 }])],
+    ['an overlong line', `{"a":"${'x'.repeat(lineBytesMax)}`],
+  ])('forwards %s, and records a gap', (_, text) => {
     const { requests } = connection();
-    requests.say(vote(1));
-    requests.ear.write(Buffer.from(text));
-    requests.say(vote(3));
-    requests.ear.end();
+    requests.send(vote(1));
+    requests.interceptor.write(Buffer.from(text));
+    requests.send(vote(3));
+    requests.interceptor.end();
     expect(requests.out).toEqual({ text: `${textOf([vote(1)])}${text}${textOf([vote(3)])}`, hasEnded: true });
     expect(recorded()).toEqual([
       expect.objectContaining({ id: 1 }),
@@ -139,37 +153,41 @@ describe('an ear', () => {
     ]);
   });
 
-  test('hands on another protocol, and leaves no record of it alone', () => {
+  test('forwards an unknown protocol, and records nothing if no connection is parseable', () => {
     const bytes = Buffer.from([0, 1, 255, 10, 123, 10]);
     const { requests } = connection();
-    requests.ear.write(bytes);
-    requests.ear.write(bytes);
+    requests.interceptor.write(bytes);
+    requests.interceptor.write(bytes);
     expect(requests.out.text).toBe(Buffer.concat([bytes, bytes]).toString('latin1'));
     expect(recorded()).toEqual([]);
   });
 
-  test('says so where another connection speaks another protocol', () => {
-    connection().requests.ear.write(Buffer.from('hello'));
-    connection().requests.say(vote(1));
+  test('records a gap if only one connection uses an unknown protocol', () => {
+    connection().requests.interceptor.write(Buffer.from('hello'));
+    connection().requests.send(vote(1));
     expect(recorded()).toMatchObject([{ unheard: expect.stringContaining('docs/rpc.md') }, { id: 1 }]);
   });
 
-  test('hands on what it cannot keep', () => {
-    wiretap[Symbol.dispose]();
-    wiretap = new Wiretap({ path: join(directory, 'missing', 'messages.jsonl'), beganNs: '0', links });
+  test('still forwards if the capture file cannot be created', () => {
+    messageCapture[Symbol.dispose]();
+    messageCapture = new MessageCapture({
+      path: join(directory, 'missing', 'messages.jsonl'),
+      beganNs: '0',
+      links,
+    });
     const { requests } = connection();
-    requests.say(vote(1));
+    requests.send(vote(1));
     expect(requests.out.text).toBe(textOf([vote(1)]));
   });
 
-  test('keeps no more than it may, and says so', () => {
-    wiretap[Symbol.dispose]();
-    wiretap = new Wiretap({ path, beganNs: '0', links }, 600_000);
+  test('stops capturing at the size limit, and records a gap', () => {
+    messageCapture[Symbol.dispose]();
+    messageCapture = new MessageCapture({ path, beganNs: '0', links }, 600_000);
     const { requests } = connection();
-    for (const id of Array(10).keys()) requests.say(append(id, 'x'.repeat(100_000)));
-    const heard = recorded();
-    expect(heard.length).toBeLessThan(10);
-    expect(heard.at(-1)).toEqual({ unheard: expect.stringContaining('600000 bytes') });
+    for (const id of Array(10).keys()) requests.send(append(id, 'x'.repeat(100_000)));
+    const captured = recorded();
+    expect(captured.length).toBeLessThan(10);
+    expect(captured.at(-1)).toEqual({ unheard: expect.stringContaining('600000 bytes') });
   });
 });
 
@@ -178,17 +196,17 @@ function impose(effect: Omit<MessageEffect, 'kind'>, name = 'f'): void {
     { from: 'n1', to: 'n2' },
     { from: 'n2', to: 'n1' },
   ];
-  wiretap.impose({ name, flows, effect: { kind: 'message', ...effect } });
+  messageCapture.impose({ name, flows, effect: { kind: 'message', ...effect } });
 }
 
 describe('a fault on a message', () => {
-  test('loses the second request with entries, and the connection with it', () => {
+  test('drops the second request with entries, and closes its connection', () => {
     const { requests } = connection();
     impose({ of: 'AppendEntries', entries: true, nth: 2, how: 'lose' });
-    requests.say(append(1, 'a'), append(2), append(3, 'b'), append(4, 'c'));
-    requests.say(append(5, 'd'));
+    requests.send(append(1, 'a'), append(2), append(3, 'b'), append(4, 'c'));
+    requests.send(append(5, 'd'));
     expect(requests.out).toEqual({ text: textOf([append(1, 'a'), append(2)]), hasEnded: true });
-    expect(wiretap.fault('f')?.hasMet).toBe(true);
+    expect(messageCapture.fault('f')?.hasMet).toBe(true);
     expect(recorded()).toMatchObject([
       { id: 1 },
       { id: 2 },
@@ -198,39 +216,39 @@ describe('a fault on a message', () => {
     ]);
   });
 
-  test('loses one answer, and the connection goes on', () => {
-    const { requests, answers } = connection();
+  test('drops one response, and keeps the connection open', () => {
+    const { requests, responses } = connection();
     impose({ of: 'AppendEntries', answer: true, how: 'lose' });
-    requests.say(vote(1), append(2, 'a'), append(3, 'b'));
-    const said = [1, 2, 3].map((re) => ({ re, term: 2, success: true }));
-    answers.say(...said);
-    expect(answers.out).toEqual({ text: textOf([said[0] ?? {}, said[2] ?? {}]), hasEnded: false });
+    requests.send(vote(1), append(2, 'a'), append(3, 'b'));
+    const lines = [1, 2, 3].map((re) => ({ re, term: 2, success: true }));
+    responses.send(...lines);
+    expect(responses.out).toEqual({ text: textOf([lines[0] ?? {}, lines[2] ?? {}]), hasEnded: false });
     expect(recorded().slice(3)).toMatchObject([{ re: 1 }, { re: 2, lost: true }, { re: 3 }]);
   });
 
-  test('holds a request and what follows it, or an answer alone, until the step ends', () => {
-    const { requests, answers } = connection();
+  test('holds a request with everything after it, or a single response, until the fault is lifted', () => {
+    const { requests, responses } = connection();
     impose({ of: 'AppendEntries', how: 'hold' }, 'of a request');
-    impose({ of: 'RequestVote', answer: true, how: 'hold' }, 'of an answer');
-    requests.say(vote(1), append(2, 'a'), vote(3));
-    requests.ear.end();
-    const said = [1, 3].map((re) => ({ re, term: 2, voteGranted: true }));
-    answers.say(...said);
+    impose({ of: 'RequestVote', answer: true, how: 'hold' }, 'of a response');
+    requests.send(vote(1), append(2, 'a'), vote(3));
+    requests.interceptor.end();
+    const lines = [1, 3].map((re) => ({ re, term: 2, voteGranted: true }));
+    responses.send(...lines);
     expect(requests.out).toEqual({ text: textOf([vote(1)]), hasEnded: false });
-    expect(answers.out.text).toBe(textOf(said.slice(1)));
-    wiretap.lift('of a request');
-    wiretap.lift('of an answer');
+    expect(responses.out.text).toBe(textOf(lines.slice(1)));
+    messageCapture.lift('of a request');
+    messageCapture.lift('of a response');
     expect(requests.out).toEqual({ text: textOf([vote(1), append(2, 'a'), vote(3)]), hasEnded: true });
-    expect(answers.out.text).toBe(textOf(said.toReversed()));
+    expect(responses.out.text).toBe(textOf(lines.toReversed()));
   });
 
-  test('does not count a line that had begun before it, nor a vote that is asked for in advance', () => {
+  test('matches neither a pre-vote nor a line that started before the fault', () => {
     const { requests } = connection();
     const bytes = Buffer.from(textOf([vote(1)]));
-    requests.ear.write(bytes.subarray(0, 20));
+    requests.interceptor.write(bytes.subarray(0, 20));
     impose({ of: 'RequestVote', how: 'lose' });
-    requests.ear.write(bytes.subarray(20));
-    requests.say({ ...vote(2), preVote: true }, vote(3));
+    requests.interceptor.write(bytes.subarray(20));
+    requests.send({ ...vote(2), preVote: true }, vote(3));
     expect(requests.out).toEqual({ text: textOf([vote(1), { ...vote(2), preVote: true }]), hasEnded: true });
   });
 });

@@ -1,17 +1,20 @@
 import { readRpcLine, type Call } from '../../../formats/history/rpc.ts';
 import { brace, lineBytesMax, LineSplitter, newline } from '../../protocols/line-splitter.ts';
 import { faultOn } from './message-fault.ts';
-import { StrikingEar } from './striking-ear.ts';
+import { Interceptor } from './striking-ear.ts';
 
 /**
- * One direction of a connection between two nodes. It records all bytes and hands them on at once. While
- * faults on messages are in force it hands on whole lines, and loses, holds or repeats single ones.
+ * Intercepts one direction of a connection that uses `docs/rpc.md`. Normally it captures all bytes and
+ * forwards them at once. While message faults are active, it forwards whole lines, and drops, holds or
+ * repeats single ones.
  */
-export class Ear extends StrikingEar {
+export class LineInterceptor extends Interceptor {
   readonly #lines = new LineSplitter();
-  /** Undefined until the first byte tells. */
+  /** Whether the connection uses another protocol. Undefined until the first byte arrives. */
   #isForeign: boolean | undefined;
-  /** The end of a line that had begun before the faults is still to come. */
+  /**
+   * Whether the last forwarded byte was in the middle of a line. The rest of that line is exempt from faults.
+   */
   #isInsideLine = false;
 
   write(bytes: Buffer): void {
@@ -22,45 +25,48 @@ export class Ear extends StrikingEar {
     this.#isForeign ??= bytes[0] !== brace;
     const { faults } = this.options.connection;
     if (faults.size === 0 || this.#isForeign) {
-      if (this.#lines.begunBytes > 0) this.handOn(this.#lines.takeBegun());
-      this.handOn(bytes);
+      if (this.#lines.partialBytes > 0) this.forward(this.#lines.takePartial());
+      this.forward(bytes);
       return;
     }
     const begins = this.#isInsideLine ? bytes.indexOf(newline) + 1 || bytes.length : 0;
-    this.handOn(bytes.subarray(0, begins));
+    this.forward(bytes.subarray(0, begins));
     for (const line of this.#lines.push(bytes.subarray(begins))) this.#pass(line);
-    // This is no line of docs/rpc.md, and need not wait.
-    if (this.#lines.begunBytes > lineBytesMax) this.handOn(this.#lines.takeBegun());
+    // A line this long is invalid in docs/rpc.md, so stop buffering it.
+    if (this.#lines.partialBytes > lineBytesMax) this.forward(this.#lines.takePartial());
   }
 
   override end(): void {
-    this.handOn(this.#lines.takeBegun());
+    this.forward(this.#lines.takePartial());
     super.end();
   }
 
-  protected override handOn(bytes: Buffer): void {
+  protected override forward(bytes: Buffer): void {
     if (bytes.length > 0) this.#isInsideLine = bytes.at(-1) !== newline;
-    super.handOn(bytes);
+    super.forward(bytes);
   }
 
   #pass(line: Buffer): void {
     const { connection, side, next, isLost } = this.options;
     const call = this.#callOf(line);
-    const fault = call && faultOn(connection.faults, this.flow, call, side === 'answer');
+    const fault = call && faultOn(connection.faults, this.flow, call, side === 'response');
     if (fault === undefined || fault.how === 'repeat') {
-      this.handOn(line);
-      fault?.whenOver(() => this.sendAgain(line));
+      this.forward(line);
+      fault?.onLifted(() => this.sendAgain(line));
     } else if (side === 'request') {
-      this.strike(fault);
-      this.handOn(line);
+      this.inject(fault);
+      this.forward(line);
     } else {
-      // Answers name their calls, so later ones may overtake this one.
-      connection.hear(side, line, fault.how === 'lose' || isLost());
-      if (fault.how === 'hold') fault.whenOver(() => next.write(line));
+      // Responses carry their RPC's ID, so later responses may overtake this one.
+      connection.capture(side, line, fault.how === 'lose' || isLost());
+      if (fault.how === 'hold') fault.onLifted(() => next.write(line));
     }
   }
 
-  /** The call that a line is, or answers; undefined for anything else, and for answers to calls from before the faults. */
+  /**
+   * Returns the RPC that a line contains or responds to. Undefined for other lines, and for responses to RPCs
+   * that were sent before the fault.
+   */
   #callOf(line: Buffer): Call | undefined {
     const { openCalls } = this.options.connection;
     try {

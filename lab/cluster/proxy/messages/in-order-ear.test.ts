@@ -1,4 +1,4 @@
-/** Faults on the messages of hashicorp/raft, whose connections answer their calls one after another. */
+/** Message faults for hashicorp/raft, whose responses come in the order of the RPCs. */
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,16 +6,16 @@ import { join } from 'node:path';
 import { readMessages } from '../../../formats/history/messages.ts';
 import type { Answer, Call } from '../../../formats/history/rpc.ts';
 import type { MessageEffect } from '../../network/links.ts';
-import { InOrderEar } from './in-order-ear.ts';
-import { Wiretap } from './wiretap.ts';
+import { InOrderInterceptor } from './in-order-ear.ts';
+import { MessageCapture } from './wiretap.ts';
 
 let directory: string;
-let wiretap: Wiretap;
+let messageCapture: MessageCapture;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'raft-lab-ear-'));
+  directory = mkdtempSync(join(tmpdir(), 'raft-lab-capture-'));
   const links = { 'n1~n2': { from: 'n1', to: 'n2' } };
   const wire = { library: 'hashicorp-raft', firstByte: 1 } as const;
-  wiretap = new Wiretap({ path: join(directory, 'messages.jsonl'), beganNs: '0', links, wire });
+  messageCapture = new MessageCapture({ path: join(directory, 'messages.jsonl'), beganNs: '0', links, wire });
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
@@ -25,31 +25,39 @@ const append = (index: number): Call => ({
 });
 const success: Answer = { term: 2, success: true };
 
-/** A connection from n1 to n2. Its ends write and read as the library does. */
+/** Returns a connection from n1 to n2 whose ends use the library's encoding. */
 function connection() {
-  const heard = wiretap.connection('n1~n2', '127.0.0.1:9');
-  if (heard?.wire === undefined) throw new Error('the lab does not listen');
-  const { wire } = heard;
-  const [caller, callee] = [wire.open(heard), wire.open(heard)];
+  const captured = messageCapture.connection('n1~n2', '127.0.0.1:9');
+  if (captured?.protocol === undefined) throw new Error('the link is not captured');
+  const { protocol } = captured;
+  const [caller, callee] = [protocol.open(captured), protocol.open(captured)];
   const calls: Call[] = [];
-  const answers: number[] = [];
+  const responses: number[] = [];
   const ended: string[] = [];
-  const ear = (side: 'request' | 'answer', write: (bytes: Buffer) => void) => {
+  const interceptor = (side: 'request' | 'response', write: (bytes: Buffer) => void) => {
     const next = { write, end: () => void ended.push(side) };
-    return new InOrderEar(
-      { connection: heard, side, next, isLost: () => false, keep: () => undefined },
-      wire,
+    return new InOrderInterceptor(
+      { connection: captured, side, next, isLost: () => false, addBuffered: () => undefined },
+      protocol,
     );
   };
-  const back = ear('answer', (bytes) => answers.push(...caller.readAnswers(bytes).map(({ re }) => re)));
-  const there = ear('request', (bytes) => {
+  const back = interceptor('response', (bytes) =>
+    responses.push(...caller.readResponses(bytes).map(({ re }) => re)),
+  );
+  const there = interceptor('request', (bytes) => {
     for (const { id, call } of callee.readCalls(bytes)) {
       calls.push(call);
-      back.write(callee.writeAnswer(id, success));
+      back.write(callee.writeResponse(id, success));
     }
   });
   const written = (index: number): Buffer => caller.writeCall(index, append(index), false) ?? Buffer.of();
-  return { calls, answers, ended, written, send: (...bytes: Buffer[]) => there.write(Buffer.concat(bytes)) };
+  return {
+    calls,
+    responses,
+    ended,
+    written,
+    send: (...bytes: Buffer[]) => there.write(Buffer.concat(bytes)),
+  };
 }
 
 function impose(effect: Omit<MessageEffect, 'kind' | 'of'>): void {
@@ -57,52 +65,52 @@ function impose(effect: Omit<MessageEffect, 'kind' | 'of'>): void {
     { from: 'n1', to: 'n2' },
     { from: 'n2', to: 'n1' },
   ];
-  wiretap.impose({ name: 'f', flows, effect: { kind: 'message', of: 'AppendEntries', ...effect } });
+  messageCapture.impose({ name: 'f', flows, effect: { kind: 'message', of: 'AppendEntries', ...effect } });
 }
 
-/** The fate of each call in the record. */
+/** Returns for each recorded RPC whether it was delivered or lost. */
 function recorded(): string[] {
-  wiretap[Symbol.dispose]();
+  messageCapture[Symbol.dispose]();
   const { passed } = readMessages(readFileSync(join(directory, 'messages.jsonl'), 'utf8'));
-  return passed.flatMap((one) =>
-    'call' in one ? [one.lost === true ? 'lost' : 'heard'] : 'unheard' in one ? [one.unheard] : [],
+  return passed.flatMap((line) =>
+    'call' in line ? [line.lost === true ? 'lost' : 'delivered'] : 'unheard' in line ? [line.unheard] : [],
   );
 }
 
-test('the second request is lost, and its connection with it', () => {
-  const { calls, answers, ended, written, send } = connection();
+test('drops the second request, and closes its connection', () => {
+  const { calls, responses, ended, written, send } = connection();
   impose({ how: 'lose', nth: 2 });
   const [first, second] = [written(1), written(2)];
   send(first, second.subarray(0, 20));
   send(second.subarray(20), written(3));
-  expect({ calls, answers, ended }).toEqual({ calls: [append(1)], answers: [1], ended: ['request'] });
-  expect(recorded()).toEqual(['heard', 'lost', 'lost']);
+  expect({ calls, responses, ended }).toEqual({ calls: [append(1)], responses: [1], ended: ['request'] });
+  expect(recorded()).toEqual(['delivered', 'lost', 'lost']);
 });
 
-test('a request is held with all that follow it, until the step ends', () => {
-  const { answers, written, send } = connection();
+test('holds a request and everything after it until the fault is lifted', () => {
+  const { responses, written, send } = connection();
   send(written(1));
   impose({ how: 'hold' });
   send(written(2), written(3));
-  expect(answers).toEqual([1]);
-  wiretap.lift('f');
-  expect(answers).toEqual([1, 2, 3]);
-  expect(recorded()).toEqual(['heard', 'heard', 'heard']);
+  expect(responses).toEqual([1]);
+  messageCapture.lift('f');
+  expect(responses).toEqual([1, 2, 3]);
+  expect(recorded()).toEqual(['delivered', 'delivered', 'delivered']);
 });
 
-test('an answer is lost with its connection, after the node has got the request', () => {
-  const { calls, answers, ended, written, send } = connection();
+test('drops a response and closes its connection, after the node has received the request', () => {
+  const { calls, responses, ended, written, send } = connection();
   impose({ how: 'lose', answer: true });
   send(written(1));
-  expect({ calls, answers, ended }).toEqual({ calls: [append(1)], answers: [], ended: ['answer'] });
+  expect({ calls, responses, ended }).toEqual({ calls: [append(1)], responses: [], ended: ['response'] });
 });
 
-test('faults that begin in the middle of a request meet the next one', () => {
-  const { answers, written, send } = connection();
+test('a fault that starts in the middle of a request hits the next request', () => {
+  const { responses, written, send } = connection();
   const first = written(1);
   send(first.subarray(0, 20));
   impose({ how: 'hold' });
   send(first.subarray(20));
   send(written(2));
-  expect(answers).toEqual([1]);
+  expect(responses).toEqual([1]);
 });

@@ -1,71 +1,73 @@
 import type { Call } from '../../../formats/history/rpc.ts';
-import type { Wire, WireConnection } from '../../protocols/wire.ts';
+import type { PeerProtocol, ConnectionCodec } from '../../protocols/wire.ts';
 import { faultOn } from './message-fault.ts';
-import { StrikingEar, type EarOptions } from './striking-ear.ts';
+import { Interceptor, type InterceptorOptions } from './striking-ear.ts';
 
-interface CallInPiece {
+interface CallInChunk {
   readonly call: Call;
-  /** The place of the call's first byte in the piece that ends it. */
+  /** The offset of the RPC's first byte in the chunk that completes it. */
   readonly from: number;
-  /** A connection that begins with this makes the same call. */
+  /** The bytes that repeat the RPC on a new connection. */
   readonly again: Buffer;
 }
 
 /**
- * An ear on a connection that answers its calls one after another. It knows an answer only by its call, so a fault on
- * an answer begins with the call: the node gets it, and nothing that it says from then on arrives.
+ * Intercepts a connection whose responses come in the order of the RPCs. A response can be identified only
+ * through its RPC, so a fault on a response starts at the RPC: the node receives it, and all responses from
+ * then on are dropped or held.
  */
-export class InOrderEar extends StrikingEar {
-  readonly #wire: Wire;
-  /** Takes requests apart while faults are in force. */
-  #reader: WireConnection | undefined;
+export class InOrderInterceptor extends Interceptor {
+  readonly #protocol: PeerProtocol;
+  /** Parses requests while faults are active. */
+  #reader: ConnectionCodec | undefined;
   #hasBegun = false;
-  /** The bytes of a request that has not come whole. */
-  #begunBytes = 0;
+  /** The number of bytes received of an incomplete request. */
+  #partialBytes = 0;
 
-  constructor(options: EarOptions, wire: Wire) {
+  constructor(options: InterceptorOptions, protocol: PeerProtocol) {
     super(options);
-    this.#wire = wire;
-    if (options.side === 'answer') options.connection.answers = this;
+    this.#protocol = protocol;
+    if (options.side === 'response') options.connection.responseInterceptor = this;
   }
 
   write(bytes: Buffer): void {
     const { connection, side } = this.options;
     const { from, to, faults } = connection;
     let passedBytes = 0;
-    if (side === 'answer' || faults.size === 0) this.#reader = undefined;
+    if (side === 'response' || faults.size === 0) this.#reader = undefined;
     else
       for (const request of this.#callsIn(bytes)) {
         const fault = faultOn(faults, this.flow, request.call, false);
-        if (fault?.how === 'repeat') fault.whenOver(() => this.sendAgain(request.again));
+        if (fault?.how === 'repeat') fault.onLifted(() => this.sendAgain(request.again));
         else if (fault !== undefined) {
-          this.handOn(bytes.subarray(passedBytes, request.from));
+          this.forward(bytes.subarray(passedBytes, request.from));
           passedBytes = request.from;
-          this.strike(fault);
+          this.inject(fault);
         }
-        const onAnswer = faultOn(faults, { from: to, to: from }, request.call, true);
-        if (onAnswer !== undefined) connection.answers?.strike(onAnswer);
+        const responseFault = faultOn(faults, { from: to, to: from }, request.call, true);
+        if (responseFault !== undefined) connection.responseInterceptor?.inject(responseFault);
       }
-    this.handOn(bytes.subarray(passedBytes));
+    this.forward(bytes.subarray(passedBytes));
     this.#hasBegun = true;
   }
 
-  #callsIn(bytes: Buffer): CallInPiece[] {
-    const wire = this.#wire;
-    if (this.#reader === undefined) this.#begunBytes = 0;
+  #callsIn(bytes: Buffer): CallInChunk[] {
+    const protocol = this.#protocol;
+    if (this.#reader === undefined) this.#partialBytes = 0;
     try {
-      this.#reader ??= wire.open(this.options.connection, this.#hasBegun);
-      let end = -this.#begunBytes;
-      const calls = this.#reader.readCalls(bytes).map(({ call, bytes: whole }, at): CallInPiece => {
+      this.#reader ??= protocol.open(this.options.connection, this.#hasBegun);
+      let end = -this.#partialBytes;
+      const calls = this.#reader.readCalls(bytes).map(({ call, bytes: whole }, at): CallInChunk => {
         const from = Math.max(0, end);
         end += whole.length;
         const isFirst = !this.#hasBegun && at === 0;
-        return { call, from, again: isFirst ? whole : Buffer.concat([wire.greeting, whole]) };
+        return { call, from, again: isFirst ? whole : Buffer.concat([protocol.greeting, whole]) };
       });
-      this.#begunBytes = bytes.length - end;
+      this.#partialBytes = bytes.length - end;
       return calls;
     } catch {
-      // The faults have begun in the middle of a request. The next piece may begin with one.
+      // The fault started in the middle of a request. Try again with the next chunk, which may start with
+      // one.
       this.#reader = undefined;
       return [];
     }

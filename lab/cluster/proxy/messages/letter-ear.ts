@@ -1,17 +1,17 @@
 import { MemberConnection } from '../../protocols/etcd/member-connection.ts';
-import { callAnsweredBy, readCall } from '../../protocols/etcd/messages.ts';
+import { callInferredFrom, readCall } from '../../protocols/etcd/messages.ts';
 import { writeMessage, type Message } from '../../protocols/etcd/raftpb.ts';
 import { faultOn } from './message-fault.ts';
-import { StrikingEar } from './striking-ear.ts';
+import { Interceptor } from './striking-ear.ts';
 
-/** A stream that goes on, for a reader that comes in the middle. */
-const streamGoesOn = Buffer.from('HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n');
+/** A synthetic response head, for a parser that starts in the middle of a stream. */
+const streamHead = Buffer.from('HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n');
 
 /**
- * An ear between members of etcd, each of whose messages stands for itself. While faults are in force it takes apart
- * what comes, and strikes a message with its connection.
+ * Intercepts a connection between etcd members, whose messages are one-way. While faults are active, it
+ * parses the traffic, and drops or holds a message together with the rest of its connection.
  */
-export class LetterEar extends StrikingEar {
+export class EtcdInterceptor extends Interceptor {
   #reader: MemberConnection | undefined;
 
   write(bytes: Buffer): void {
@@ -20,13 +20,13 @@ export class LetterEar extends StrikingEar {
     if (side === 'request') connection.opening ??= bytes.toString('latin1');
     for (const message of this.#messagesIn(bytes)) {
       const call = readCall(message);
-      const about = call ?? callAnsweredBy(message);
+      const about = call ?? callInferredFrom(message);
       if (about === undefined) continue;
       const fault = faultOn(faults, this.flow, about, call === undefined);
-      if (fault?.how === 'repeat') fault.whenOver(() => this.#post(message));
-      else if (fault !== undefined) this.strike(fault);
+      if (fault?.how === 'repeat') fault.onLifted(() => this.#post(message));
+      else if (fault !== undefined) this.inject(fault);
     }
-    this.handOn(bytes);
+    this.forward(bytes);
   }
 
   #messagesIn(bytes: Buffer): readonly Message[] {
@@ -35,14 +35,15 @@ export class LetterEar extends StrikingEar {
     try {
       if (this.#reader === undefined) {
         this.#reader = new MemberConnection();
-        if (side === 'answer') {
+        if (side === 'response') {
           this.#reader.read('request', Buffer.from(connection.opening ?? '', 'latin1'));
-          if (!bytes.toString('latin1', 0, 5).startsWith('HTTP/')) this.#reader.read('answer', streamGoesOn);
+          if (!bytes.toString('latin1', 0, 5).startsWith('HTTP/')) this.#reader.read('response', streamHead);
         }
       }
       return this.#reader.read(side, bytes);
     } catch {
-      // The faults have begun in the middle of a message. The next piece may begin with one.
+      // The fault started in the middle of a message. Try again with the next chunk, which may start with
+      // one.
       return this.#forget();
     }
   }
@@ -52,7 +53,7 @@ export class LetterEar extends StrikingEar {
     return [];
   }
 
-  /** Repeats a message as a request of its own, which members take as well. */
+  /** Repeats a message as a separate POST request, which etcd accepts for any message. */
   #post(message: Message): void {
     const { connection, side } = this.options;
     const address = connection.addresses.get(this.flow.to);

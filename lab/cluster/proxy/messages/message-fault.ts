@@ -9,23 +9,26 @@ export const messageFaultSchema = z.object({
   effect: messageEffectSchema,
 });
 
-/** The first of the faults that is for this message. All are asked, since each counts the messages that come. */
+/**
+ * Returns the first fault that targets this message. Every fault sees the message, because each counts its
+ * matches.
+ */
 export function faultOn(
   faults: ReadonlyMap<string, MessageFault>,
   flow: Flow,
   call: Call,
-  isAnswer: boolean,
+  isResponse: boolean,
 ): MessageFault | undefined {
-  const [fault] = [...faults.values()].filter((one) => one.meets(flow, call, isAnswer));
+  const [fault] = [...faults.values()].filter((candidate) => candidate.matches(flow, call, isResponse));
   return fault;
 }
 
-/** Strikes one message, on whichever of its links that comes. */
+/** A fault that targets the nth matching message on any of its flows. */
 export class MessageFault {
   readonly #flows: ReadonlySet<string>;
   readonly #effect: z.infer<typeof messageEffectSchema>;
-  readonly #whenOver: (() => void)[] = [];
-  /** How many messages of the kind are still to come until it has met the one that it is for. */
+  readonly #onLifted: (() => void)[] = [];
+  /** The number of matching messages up to and including the target that have not arrived yet. */
   #left: number;
 
   constructor({ flows, effect }: Omit<z.infer<typeof messageFaultSchema>, 'name'>) {
@@ -42,10 +45,15 @@ export class MessageFault {
     return this.#left === 0;
   }
 
-  /** Whether this is the message. To be asked once for each that comes, since it counts them. */
-  meets({ from, to }: Flow, call: Call, isAnswer: boolean): boolean {
-    const { of, answer = false, entries } = this.#effect;
-    if (this.hasMet || call.type !== of || isAnswer !== answer || !this.#flows.has(`${from} ${to}`))
+  /** Whether this message is the target. Call it exactly once per message, because it counts the matches. */
+  matches({ from, to }: Flow, call: Call, isResponse: boolean): boolean {
+    const { of, answer: targetsResponse = false, entries } = this.#effect;
+    if (
+      this.hasMet ||
+      call.type !== of ||
+      isResponse !== targetsResponse ||
+      !this.#flows.has(`${from} ${to}`)
+    )
       return false;
     if (call.type === 'RequestVote' && call.preVote === true) return false;
     if (call.type === 'AppendEntries' && entries !== undefined && entries !== call.entries.length > 0)
@@ -54,12 +62,12 @@ export class MessageFault {
     return this.hasMet;
   }
 
-  /** Calls `then` when the step is over. */
-  whenOver(then: () => void): void {
-    this.#whenOver.push(then);
+  /** Calls `then` when the fault is lifted. */
+  onLifted(then: () => void): void {
+    this.#onLifted.push(then);
   }
 
   end(): void {
-    for (const then of this.#whenOver.splice(0)) then();
+    for (const then of this.#onLifted.splice(0)) then();
   }
 }

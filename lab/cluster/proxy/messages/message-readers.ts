@@ -1,52 +1,60 @@
 import type { NodeId } from '../../../formats/history/history.ts';
 import { CallMatcher } from '../../protocols/etcd/call-matcher.ts';
 import { MemberConnection } from '../../protocols/etcd/member-connection.ts';
-import type { Wire } from '../../protocols/wire.ts';
-import { CallRecorder, type Way } from './call-recorder.ts';
+import type { PeerProtocol } from '../../protocols/wire.ts';
+import { CallRecorder, type NodeLink } from './call-recorder.ts';
 import type { MessageRecord } from './message-record.ts';
-import type { Piece } from './spool.ts';
+import type { Chunk } from './spool.ts';
 
-/** Takes what comes on one connection, in both directions. Throws an error that names what it does not understand. */
-type Reader = (piece: Piece) => void;
+/** Parses the chunks of one connection, in both directions. Throws a descriptive error on invalid data. */
+type Reader = (chunk: Chunk) => void;
 
-/** The node that dialled calls, and the other one answers. */
-export function callsAndAnswers(wire: Wire, record: MessageRecord): (way: Way) => Reader {
-  return (way) => {
+/** Returns readers for protocols in which the dialling node sends RPCs and the other node responds. */
+export function requestResponseReaders(
+  protocol: PeerProtocol,
+  record: MessageRecord,
+): (link: NodeLink) => Reader {
+  return (link) => {
     const exchange = new CallRecorder(record);
-    const reader = wire.open(way);
-    // For answers to requests that were sent again. Nothing tells to which they belong if answers only keep an order.
-    const repeatsReader = wire.answersInOrder ? undefined : wire.open(way);
-    return (piece) => {
-      const { side, bytes } = piece;
+    const reader = protocol.open(link);
+    // Parses responses to repeated requests. They cannot be matched if the protocol matches responses by
+    // order.
+    const repeatsReader = protocol.respondsInOrder ? undefined : protocol.open(link);
+    return (chunk) => {
+      const { side, bytes } = chunk;
       if (side === 'request')
-        for (const { id, call } of reader.readCalls(bytes)) exchange.asks(way, id, call, piece);
+        for (const { id, call } of reader.readCalls(bytes)) exchange.addCall(link, id, call, chunk);
       else
-        for (const { re, answer } of (side === 'answer' ? reader : repeatsReader)?.readAnswers(bytes) ?? [])
-          exchange.answers(re, answer, piece);
+        for (const { re, response } of (side === 'response' ? reader : repeatsReader)?.readResponses(bytes) ??
+          [])
+          exchange.addResponse(re, response, chunk);
     };
   };
 }
 
-/** Both nodes of a connection send messages, and an answer may come on another connection than its call. */
-export function lettersOfMembers(
+/**
+ * Returns readers for etcd, where both ends send messages and a response may use a different connection than
+ * its RPC.
+ */
+export function etcdReaders(
   voters: readonly NodeId[],
   record: MessageRecord,
-  ways: readonly Way[],
-): (way: Way) => Reader {
+  links: readonly NodeLink[],
+): (link: NodeLink) => Reader {
   const exchange = new CallRecorder(record);
   const matcher = new CallMatcher(voters);
-  return (way) => {
+  return (link) => {
     const connection = new MemberConnection();
-    const ends = { from: way.to, to: way.from };
-    const back = ways.find(({ from, to }) => from === ends.from && to === ends.to) ?? ends;
-    return (piece) => {
-      if (piece.side === 'answer again') return;
-      const [sender, other] = piece.side === 'request' ? [way, back] : [back, way];
-      for (const message of connection.read(piece.side, piece.bytes)) {
-        const content = matcher.hear(sender.from, other.from, message);
+    const ends = { from: link.to, to: link.from };
+    const back = links.find(({ from, to }) => from === ends.from && to === ends.to) ?? ends;
+    return (chunk) => {
+      if (chunk.side === 'repeat-response') return;
+      const [sender, other] = chunk.side === 'request' ? [link, back] : [back, link];
+      for (const message of connection.read(chunk.side, chunk.bytes)) {
+        const content = matcher.match(sender.from, other.from, message);
         if (content === undefined) continue;
-        if ('call' in content) exchange.asks(sender, content.id, content.call, piece);
-        else exchange.answers(content.re, content.answer, piece);
+        if ('call' in content) exchange.addCall(sender, content.id, content.call, chunk);
+        else exchange.addResponse(content.re, content.response, chunk);
       }
     };
   };

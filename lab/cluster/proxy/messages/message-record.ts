@@ -1,21 +1,21 @@
-/** Writes the record of messages between nodes; `lab/formats/history/messages.ts` has its lines. */
+/** Writes the captured messages to `messages.jsonl`. `lab/formats/history/messages.ts` defines the format. */
 import { closeSync, openSync, writeFileSync } from 'node:fs';
 import type { NodeId } from '../../../formats/history/history.ts';
 import { compactResponse, shortCall, type MessageLine } from '../../../formats/history/messages.ts';
 import type { Answer, Call } from '../../../formats/history/rpc.ts';
-import type { Piece } from './spool.ts';
+import type { Chunk } from './spool.ts';
 
-/** Lines are written together, when they have this many characters. */
+/** Lines are buffered until they exceed this many characters. */
 const waitingMax = 256 * 1024;
 
-type When = Pick<Piece, 'time' | 'lost'>;
+type When = Pick<Chunk, 'time' | 'lost'>;
 
 export class MessageRecord implements Disposable {
   readonly #file: number;
   #waiting = '';
   #calls = 0;
   #beats = 0;
-  /** A gap before the first message. It is written with that message, if one comes. */
+  /** A gap before the first message. It is written only if a message follows. */
   #missed: MessageLine | undefined;
   #hasGap = false;
 
@@ -23,30 +23,33 @@ export class MessageRecord implements Disposable {
     this.#file = openSync(path, 'w');
   }
 
-  /** Returns the `id` of the call in the record. */
+  /** Records an RPC and returns its `id`. */
   call(from: NodeId, to: NodeId, call: Call, { time, lost }: When): number {
-    if (this.#missed !== undefined) this.#keep(this.#missed);
+    if (this.#missed !== undefined) this.#append(this.#missed);
     this.#missed = undefined;
     this.#calls += 1;
-    this.#keep({ time, from, to, id: this.#calls, call: shortCall(call), ...(lost && { lost }) });
+    this.#append({ time, from, to, id: this.#calls, call: shortCall(call), ...(lost && { lost }) });
     return this.#calls;
   }
 
-  answer(re: number, answer: Answer, { time, lost }: When): void {
-    this.#keep({ time, re, answer: compactResponse(answer), ...(lost && { lost }) });
+  response(re: number, response: Answer, { time, lost }: When): void {
+    this.#append({ time, re, answer: compactResponse(response), ...(lost && { lost }) });
   }
 
-  /** A heartbeat, or the answer to one, that says nothing new. */
+  /** Counts a heartbeat or heartbeat response that is identical to the previous one. */
   beat(): void {
     this.#beats += 1;
   }
 
-  /** From here on messages are missing, so that the rest of the record proves nothing. */
-  gap(time: number, unheard: string): void {
+  /**
+   * Records that messages are missing from this time on, so that the rest of the capture is not used as
+   * evidence.
+   */
+  gap(time: number, reason: string): void {
     if (this.#hasGap) return;
     this.#hasGap = true;
-    if (this.#calls > 0) this.#keep({ time, unheard });
-    else this.#missed = { time, unheard };
+    if (this.#calls > 0) this.#append({ time, unheard: reason });
+    else this.#missed = { time, unheard: reason };
   }
 
   [Symbol.dispose](): void {
@@ -54,7 +57,7 @@ export class MessageRecord implements Disposable {
     closeSync(this.#file);
   }
 
-  #keep(passed: MessageLine): void {
+  #append(passed: MessageLine): void {
     const { time } = passed;
     if (this.#beats > 0) this.#waiting += `${JSON.stringify({ time, beats: this.#beats })}\n`;
     this.#beats = 0;

@@ -1,33 +1,30 @@
 import { closeSync, openSync, readSync, unlinkSync, writeFileSync } from 'node:fs';
 import { messageOf } from '../../../support/lab-error.ts';
 
-/**
- * Requests on their way to the node that was dialled, answers on their way back, and the answers to requests
- * that a fault sent again.
- */
-const sides = ['request', 'answer', 'answer again'] as const;
+/** Requests to the dialled node, its responses, and its responses to requests that a fault repeated. */
+const sides = ['request', 'response', 'repeat-response'] as const;
 export type Side = (typeof sides)[number];
 
-/** Bytes that passed a link together. */
-export interface Piece {
+/** A chunk of bytes captured on a link. */
+export interface Chunk {
   /** Nanoseconds since the run began. */
   readonly time: number;
   readonly connection: number;
   readonly side: Side;
-  /** A fault keeps it from arriving. */
+  /** Whether a fault prevents its delivery. */
   readonly lost: boolean;
   readonly bytes: Buffer;
 }
 
-/** Time, connection, side, whether it is lost, length. */
+/** The header contains the time, the connection, the side, the lost flag and the length. */
 const headerBytes = 18;
 const writeEveryMs = 200;
 const waitingBytesMax = 256 * 1024;
 const blockBytes = 1024 * 1024;
 
 /**
- * Keeps all bytes between nodes until the end of the run. To take each message apart while the nodes work
- * costs them a quarter of their throughput.
+ * Stores the raw traffic between nodes in a file until the end of the run. Parsing each message during the
+ * run would cost the nodes a quarter of their throughput.
  */
 export class Spool implements Disposable {
   readonly #file: number | undefined;
@@ -36,16 +33,16 @@ export class Spool implements Disposable {
   #waiting: Buffer[] = [];
   #waitingBytes = 0;
   #bytes = 0;
-  /** Why nothing more is kept. */
+  /** Why capturing stopped early, if it did. */
   #end: string | undefined;
 
-  /** @param path of the file, which has no name any more as soon as it is open, and so never outlives this process */
+  /** @param path the spool file. It is unlinked as soon as it is open, so it never outlives this process. */
   constructor(path: string, bytesMax: number) {
     try {
       this.#file = openSync(path, 'w+');
       unlinkSync(path);
     } catch (error) {
-      this.#end = `the record cannot be written: ${messageOf(error)}`;
+      this.#end = `the capture file cannot be written: ${messageOf(error)}`;
     }
     this.#bytesMax = bytesMax;
     this.#timer = setInterval(() => this.#write(), writeEveryMs).unref();
@@ -55,7 +52,7 @@ export class Spool implements Disposable {
     return this.#end;
   }
 
-  add({ time, connection, side, lost, bytes }: Piece): void {
+  add({ time, connection, side, lost, bytes }: Chunk): void {
     if (this.#end !== undefined) return;
     const header = Buffer.allocUnsafe(headerBytes);
     header.writeDoubleLE(time, 0);
@@ -68,7 +65,7 @@ export class Spool implements Disposable {
     if (this.#waitingBytes > waitingBytesMax) this.#write();
   }
 
-  *read(): Generator<Piece> {
+  *read(): Generator<Chunk> {
     this.#write();
     if (this.#file === undefined) return;
     let rest = Buffer.alloc(0);
@@ -76,9 +73,9 @@ export class Spool implements Disposable {
       const block = Buffer.allocUnsafe(Math.min(blockBytes, this.#bytes - at));
       at += readSync(this.#file, block, 0, block.length, at);
       rest = Buffer.concat([rest, block]);
-      for (let piece = first(rest); piece !== undefined; piece = first(rest)) {
-        yield piece;
-        rest = rest.subarray(headerBytes + piece.bytes.length);
+      for (let chunk = first(rest); chunk !== undefined; chunk = first(rest)) {
+        yield chunk;
+        rest = rest.subarray(headerBytes + chunk.bytes.length);
       }
     }
   }
@@ -97,14 +94,14 @@ export class Spool implements Disposable {
       writeFileSync(this.#file, bytes);
       this.#bytes += bytes.length;
     } catch (error) {
-      this.#end = `the record cannot be written: ${messageOf(error)}`;
+      this.#end = `the capture file cannot be written: ${messageOf(error)}`;
     }
     if (this.#bytes > this.#bytesMax) this.#end = `the nodes have sent more than ${this.#bytesMax} bytes`;
   }
 }
 
-/** The first piece in `bytes`, if all of it is there. */
-function first(bytes: Buffer): Piece | undefined {
+/** Returns the first chunk in `bytes`, or undefined if it is incomplete. */
+function first(bytes: Buffer): Chunk | undefined {
   if (bytes.length < headerBytes) return undefined;
   const end = headerBytes + bytes.readUInt32LE(14);
   if (bytes.length < end) return undefined;

@@ -3,30 +3,33 @@ import type { Flow } from '../../network/links.ts';
 import { parseAddress } from '../address.ts';
 import type { Outlet } from '../toxic-stage.ts';
 import type { MessageFault } from './message-fault.ts';
-import type { HeardConnection } from './wiretap.ts';
+import type { CapturedConnection } from './wiretap.ts';
 
-/** A node that has not answered a repeated request by then will not. */
-const answerWithinMs = 5_000;
+/** How long to wait for the response to a repeated request. */
+const responseTimeoutMs = 5_000;
 
-export interface EarOptions {
-  readonly connection: HeardConnection;
-  readonly side: 'request' | 'answer';
+export interface InterceptorOptions {
+  readonly connection: CapturedConnection;
+  readonly side: 'request' | 'response';
   readonly next: Outlet;
-  /** Whether a toxic further on loses all bytes now. */
+  /** Whether a later toxic is currently dropping all bytes. */
   readonly isLost: () => boolean;
-  /** Counts bytes that are kept back, and with a negative number those that no longer are. */
-  readonly keep: (bytes: number) => void;
+  /** Adjusts the count of buffered bytes. The argument is negative when bytes are released. */
+  readonly addBuffered: (bytes: number) => void;
 }
 
-/** One direction of a connection on which a message is lost, or held, together with all that follow it. */
-export abstract class StrikingEar implements Outlet {
-  protected readonly options: EarOptions;
+/**
+ * The base class for capturing one direction of a connection. It can drop or hold a message together with
+ * everything after it.
+ */
+export abstract class Interceptor implements Outlet {
+  protected readonly options: InterceptorOptions;
   /** The sender and the receiver of this direction. */
   protected readonly flow: Flow;
   #next: Outlet;
   #isBroken = false;
 
-  constructor(options: EarOptions) {
+  constructor(options: InterceptorOptions) {
     const { from, to } = options.connection;
     this.options = options;
     this.flow = options.side === 'request' ? { from, to } : { from: to, to: from };
@@ -39,70 +42,70 @@ export abstract class StrikingEar implements Outlet {
     if (!this.#isBroken) this.#next.end();
   }
 
-  /** From now on nothing arrives, or only when the step is over. */
-  strike(fault: MessageFault): void {
+  /** Drops all further bytes and closes the connection, or holds them until the fault is lifted. */
+  inject(fault: MessageFault): void {
     if (fault.how === 'lose') {
       this.end();
       this.#isBroken = true;
       return;
     }
-    const held = new HeldOutlet(this.#next, this.options.keep);
+    const held = new HeldOutlet(this.#next, this.options.addBuffered);
     this.#next = held;
-    fault.whenOver(() => held.release());
+    fault.onLifted(() => held.release());
   }
 
-  protected handOn(bytes: Buffer): void {
+  protected forward(bytes: Buffer): void {
     if (bytes.length === 0) return;
     const { connection, side, isLost } = this.options;
-    connection.hear(side, bytes, this.#isBroken || isLost());
+    connection.capture(side, bytes, this.#isBroken || isLost());
     if (!this.#isBroken) this.#next.write(bytes);
   }
 
   /**
-   * Sends a request once more, on a connection of its own, as one arrives that was on its way for long. The
-   * answer reaches no node, and is heard all the same.
+   * Sends a request again on a new connection, like a long-delayed duplicate. The response is captured but
+   * not delivered to any node.
    */
   protected sendAgain(request: Buffer, address = this.options.connection.upstream): void {
     const socket = connect({ ...parseAddress(address), noDelay: true });
-    const limit = setTimeout(() => socket.destroy(), answerWithinMs);
+    const limit = setTimeout(() => socket.destroy(), responseTimeoutMs);
     // The node may be down by now.
     socket.on('error', () => undefined).once('close', () => clearTimeout(limit));
-    socket.on('data', (bytes) => this.options.connection.hear('answer again', bytes, true));
+    socket.on('data', (bytes) => this.options.connection.capture('repeat-response', bytes, true));
     socket.write(request);
   }
 }
 
-/** Keeps all bytes until it is released, and then lets everything through. */
+/** Buffers all bytes until it is released, and then forwards everything. */
 class HeldOutlet implements Outlet {
   readonly #next: Outlet;
-  readonly #keep: (bytes: number) => void;
-  #kept: Buffer[] | undefined = [];
+  readonly #addBuffered: (bytes: number) => void;
+  #buffered: Buffer[] | undefined = [];
   #hasEnded = false;
 
-  constructor(next: Outlet, keep: (bytes: number) => void) {
+  constructor(next: Outlet, addBuffered: (bytes: number) => void) {
     this.#next = next;
-    this.#keep = keep;
+    this.#addBuffered = addBuffered;
   }
 
   write(bytes: Buffer): void {
-    if (this.#kept === undefined) {
+    if (this.#buffered === undefined) {
       this.#next.write(bytes);
       return;
     }
-    this.#kept.push(bytes);
-    this.#keep(bytes.length);
+    this.#buffered.push(bytes);
+    this.#addBuffered(bytes.length);
   }
 
   end(): void {
     this.#hasEnded = true;
-    if (this.#kept === undefined) this.#next.end();
+    if (this.#buffered === undefined) this.#next.end();
   }
 
   release(): void {
-    const kept = this.#kept ?? [];
-    this.#kept = undefined;
-    for (const bytes of kept) {
-      this.#keep(-bytes.length);
+    const buffered = this.#buffered ?? [];
+    this.#buffered = undefined;
+    for (const bytes of buffered) {
+      this.#addBuffered(-bytes.length);
       this.#next.write(bytes);
     }
     if (this.#hasEnded) this.#next.end();

@@ -2,26 +2,26 @@ import * as z from 'zod';
 import type { NodeId } from '../../../formats/history/history.ts';
 import type { Call } from '../../../formats/history/rpc.ts';
 import { messageOf } from '../../../support/lab-error.ts';
-import { wireFor } from '../../protocols/wire-for.ts';
-import type { Wire } from '../../protocols/wire.ts';
-import { callsAndAnswers, lettersOfMembers } from './message-readers.ts';
-import type { Way } from './call-recorder.ts';
+import { protocolFor } from '../../protocols/wire-for.ts';
+import type { PeerProtocol } from '../../protocols/wire.ts';
+import { requestResponseReaders, etcdReaders } from './message-readers.ts';
+import type { NodeLink } from './call-recorder.ts';
 import { MessageFault, type messageFaultSchema } from './message-fault.ts';
 import { MessageRecord } from './message-record.ts';
 import { Spool, type Side } from './spool.ts';
 
-/** Nodes that talk without end must not fill the disk of the lab. */
-const heardBytesMax = 256 * 1024 * 1024;
+/** Limits the captured traffic, so that nodes that send endlessly cannot fill the disk. */
+const captureBytesMax = 256 * 1024 * 1024;
 
-export const wiretapSchema = z.object({
+export const captureSchema = z.object({
   path: z.string(),
   /** When the run began, on the machine's monotonic clock. */
   beganNs: z.string().regex(/^-?\d+$/),
   /** The proxies between nodes, by name, with the node that dials and the one that is dialled. */
   links: z.record(z.string(), z.object({ from: z.string(), to: z.string() })),
-  /** The voters of the first configuration, which the messages of etcd do not tell. */
+  /** The voters of the initial configuration, which cannot be derived from etcd's messages. */
   voters: z.array(z.string()).default([]),
-  /** The protocol; that of `docs/rpc.md` by default. */
+  /** The peer protocol. Defaults to that of `docs/rpc.md`. */
   wire: z
     .union([
       z.literal('etcd'),
@@ -30,78 +30,82 @@ export const wiretapSchema = z.object({
     .optional(),
 });
 
-/** The state of one direction of a link in the next proxy, which injects the faults. */
+/** Reports whether Toxiproxy, the next hop, is dropping one direction of a link. */
 export const droppedSchema = z.object({
   link: z.string(),
   side: z.enum(['request', 'answer']),
   isDropped: z.boolean(),
 });
 
-/** A connection on which one node asks another. */
-export interface HeardConnection {
+/** A captured connection that `from` has dialled to `to`. */
+export interface CapturedConnection {
   readonly from: NodeId;
   readonly to: NodeId;
   /** The address of `to`. */
   readonly upstream: string;
-  /** Undefined for that of etcd, in which each message stands for itself. */
-  readonly wire: Wire | undefined;
-  /** The faults in force, by name. */
+  /** The peer protocol. Undefined for etcd, whose messages are one-way. */
+  readonly protocol: PeerProtocol | undefined;
+  /** The active faults, by name. */
   readonly faults: ReadonlyMap<string, MessageFault>;
-  /** The calls that came while a fault was in force. */
+  /** The RPCs that were sent while a fault was active and have no response yet. */
   readonly openCalls: Map<number, Call>;
-  /** The way back, where answers only keep their order. */
-  answers?: { strike(fault: MessageFault): void };
-  /** The first request, where it tells what the connection is for. */
+  /** The interceptor for the responses, in protocols that match responses by order. */
+  responseInterceptor?: { inject(fault: MessageFault): void };
+  /** The first HTTP request of an etcd connection, which determines the kind of stream. */
   opening?: string;
   /** The address of each node that was dialled. */
   readonly addresses: ReadonlyMap<NodeId, string>;
-  hear(side: Side, bytes: Buffer, lost: boolean): void;
+  capture(side: Side, bytes: Buffer, lost: boolean): void;
 }
 
-/** Keeps the messages between nodes, strikes single ones, and in the end writes the record. */
-export class Wiretap implements Disposable {
+/**
+ * Captures the messages between nodes, injects faults on single messages, and writes `messages.jsonl` on
+ * disposal.
+ */
+export class MessageCapture implements Disposable {
   readonly #path: string;
   readonly #beganNs: bigint;
-  /** By the name of each one's proxy. */
-  readonly #ways: Readonly<Record<string, Way>>;
-  /** The voters of the first configuration. */
+  /** The links, by proxy name. */
+  readonly #nodeLinks: Readonly<Record<string, NodeLink>>;
+  /** The voters of the initial configuration. */
   readonly #voters: readonly NodeId[];
   readonly #spool: Spool;
-  readonly #wire: Wire | undefined;
+  readonly #protocol: PeerProtocol | undefined;
   readonly #faults = new Map<string, MessageFault>();
   /** The directions whose bytes the next proxy drops, as `LINK SIDE`. */
   readonly #dropped = new Set<string>();
   readonly #addresses = new Map<NodeId, string>();
-  /** The way of each connection, by the connection's number. */
-  readonly #connections: Way[] = [];
+  /** The link of each connection, indexed by connection number. */
+  readonly #connections: NodeLink[] = [];
 
-  constructor(settings: z.input<typeof wiretapSchema>, bytesMax = heardBytesMax) {
+  constructor(settings: z.input<typeof captureSchema>, bytesMax = captureBytesMax) {
     const { path, beganNs, links, voters = [], wire } = settings;
     this.#voters = voters;
     this.#path = path;
     this.#beganNs = BigInt(beganNs);
-    this.#ways = structuredClone(links);
-    this.#wire = wire === 'etcd' ? undefined : wireFor(wire, new Map());
-    this.#spool = new Spool(`${path}.heard`, bytesMax);
+    this.#nodeLinks = structuredClone(links);
+    this.#protocol = wire === 'etcd' ? undefined : protocolFor(wire, new Map());
+    this.#spool = new Spool(`${path}.spool`, bytesMax);
   }
 
-  /** A new connection through a proxy; undefined if that is not between two nodes. */
-  connection(name: string, upstream: string): HeardConnection | undefined {
-    const way = this.#ways[name];
-    if (way === undefined) return undefined;
-    const connection = this.#connections.push(way) - 1;
-    const addresses = this.#addresses.set(way.to, upstream);
-    const hear = (side: Side, bytes: Buffer, isLostHere: boolean): void => {
+  /** Registers a new connection through a proxy. Returns undefined if the proxy is not between two nodes. */
+  connection(name: string, upstream: string): CapturedConnection | undefined {
+    const nodeLink = this.#nodeLinks[name];
+    if (nodeLink === undefined) return undefined;
+    const connection = this.#connections.push(nodeLink) - 1;
+    const addresses = this.#addresses.set(nodeLink.to, upstream);
+    const capture = (side: Side, bytes: Buffer, isLostHere: boolean): void => {
       const lost = isLostHere || (this.#dropped.size > 0 && this.#dropped.has(`${name} ${side}`));
       this.#spool.add({ time: this.#timeNs(), connection, side, lost, bytes });
     };
-    const [wire, faults] = [this.#wire, this.#faults];
-    return { ...way, upstream, wire, faults, openCalls: new Map(), addresses, hear };
+    const [protocol, faults] = [this.#protocol, this.#faults];
+    return { ...nodeLink, upstream, protocol, faults, openCalls: new Map(), addresses, capture };
   }
 
   setDropped({ link, side, isDropped }: z.infer<typeof droppedSchema>): void {
-    if (isDropped) this.#dropped.add(`${link} ${side}`);
-    else this.#dropped.delete(`${link} ${side}`);
+    const key = `${link} ${side === 'request' ? 'request' : 'response'}`;
+    if (isDropped) this.#dropped.add(key);
+    else this.#dropped.delete(key);
   }
 
   impose({ name, ...fault }: z.infer<typeof messageFaultSchema>): void {
@@ -122,18 +126,20 @@ export class Wiretap implements Disposable {
     using spool = this.#spool;
     using record = new MessageRecord(this.#path);
     const readerOn =
-      this.#wire === undefined
-        ? lettersOfMembers(this.#voters, record, Object.values(this.#ways))
-        : callsAndAnswers(this.#wire, record);
-    const readers = new Map(this.#connections.map((way, connection) => [connection, readerOn(way)]));
-    for (const piece of spool.read()) {
+      this.#protocol === undefined
+        ? etcdReaders(this.#voters, record, Object.values(this.#nodeLinks))
+        : requestResponseReaders(this.#protocol, record);
+    const readers = new Map(
+      this.#connections.map((nodeLink, connection) => [connection, readerOn(nodeLink)]),
+    );
+    for (const chunk of spool.read()) {
       try {
-        readers.get(piece.connection)?.(piece);
+        readers.get(chunk.connection)?.(chunk);
       } catch (error) {
-        // The rest of a connection cannot be read after bytes that are not as its protocol says.
-        readers.delete(piece.connection);
-        const way = this.#connections[piece.connection];
-        record.gap(piece.time, `between ${way?.from} and ${way?.to}: ${messageOf(error)}`);
+        // After invalid bytes, the rest of the connection cannot be parsed.
+        readers.delete(chunk.connection);
+        const nodeLink = this.#connections[chunk.connection];
+        record.gap(chunk.time, `between ${nodeLink?.from} and ${nodeLink?.to}: ${messageOf(error)}`);
       }
     }
     if (spool.end !== undefined) record.gap(this.#timeNs(), spool.end);
