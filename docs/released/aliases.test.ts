@@ -5,7 +5,7 @@
 import { expect, jest, test } from '@jest/globals';
 import * as lab from '../../lab/index.ts';
 import * as labJest from '../../lab/jest/index.ts';
-import { ConformanceResults } from '../../lab/jest/ask-rules.ts';
+import { ConformanceResults } from '../../lab/jest/run-conformance-tests.ts';
 import { choiceFrom } from '../../lab/jest/settings.ts';
 import { TestCluster } from '../../lab/jest/test-cluster.ts';
 

@@ -14,7 +14,7 @@ const evidence = { expected: '', seen: '', transcript: [line] };
 const passed = { outcome: 'passed', examined: examinedOf({ peerMessages: 1 }) } as const;
 const skip = withoutDiskFaults('');
 
-const answers = selectCases('one-vote').flatMap((testCase): TestResult[] => {
+const results = selectCases('one-vote').flatMap((testCase): TestResult[] => {
   const { rule } = testCase;
   const about = { testCase, ms: 0, transcript: [line] };
   return [
@@ -34,7 +34,7 @@ const answers = selectCases('one-vote').flatMap((testCase): TestResult[] => {
 });
 
 export const rulesJson = JSON.parse(
-  suiteToJson(answers, {
+  suiteToJson(results, {
     ...{ passed: 1, inconclusive: [], examined: passed.examined, skipped: skip, skippedDiskSteps: skip },
     failure: { seed: 1, rule: 'one-vote-a-term', steps: [], ...evidence },
   }),

@@ -84,14 +84,14 @@ containerCases('in a container', (echoImage) => {
   test('a correct node passes and a faulty node fails', () => {
     const brief = ['--nodes', '1', '--time', '1', '--nemesis', 'none', '--rate', '200', '--out', directory];
     const runSingleNode = (...more: string[]) =>
-      raftLab(['test', '--cmd', 'node lone-node.mjs', '--image', echoImage, ...brief, ...more], {
+      raftLab(['test', '--cmd', 'node single-node.mjs', '--image', echoImage, ...brief, ...more], {
         cwd: join(home, 'lab/cli/testdata'),
       });
     const correct = runSingleNode();
     expect(correct.stdout).toContain('containers');
     expect(correct.status).toBe(0);
     // Long enough to find the violation on a busy machine. The run stops at the first violation.
-    expect(runSingleNode('--time', '20', '--env', 'LONE_NODE=reads-are-stale').status).toBe(1);
+    expect(runSingleNode('--time', '20', '--env', 'SINGLE_NODE_BUG=reads-are-stale').status).toBe(1);
   });
 
   test('a program that is missing from the image is a usage error', () => {

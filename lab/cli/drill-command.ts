@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import type { ItemStanding } from '../grade/score/item-standing.ts';
 import { describeSkip, type Skip } from '../support/check-outcome.ts';
 import { chooseNode } from '../course/choose-node.ts';
 import { diskFaultItems, diskFaultNotice } from '../grade/disk-fault-items.ts';
@@ -22,11 +23,10 @@ import {
 import { courseRubric, defaultRubric, readRubric } from '../grade/rubric/read-rubric.ts';
 import type { Item, Part, Rubric } from '../grade/rubric/rubric.ts';
 import { probeDisks } from '../grade/work/probe-disks.ts';
-import { flag, labCommand } from '../support/lab-command.ts';
+import { flag, labCommand, replayCommand } from '../support/lab-command.ts';
 import { LabError, usage } from '../support/lab-error.ts';
 import { NodeNotTestable } from '../conformance/runner/learn-from.ts';
 import type { LoneNode } from '../conformance/runner/lone-nodes.ts';
-import { shellWord } from '../support/shell-word.ts';
 import { replayReproducer } from '../conformance/reproducer/replay.ts';
 import { renderPlay, renderSteps } from '../conformance/report/render-reproducer.ts';
 import { reproducerOfRun } from '../conformance/shrink/reproducer-of-run.ts';
@@ -48,20 +48,20 @@ interface DrillOptions extends NodeOptions {
   readonly out: string;
 }
 
-const undecidedExitCode = 3;
-const dotEveryMs = 2_000;
+const inconclusiveExitCode = 3;
+const dotIntervalMs = 2_000;
 const defaultOut = 'store';
 
 export function defineDrill(command: Command, finish: (exitCode: number) => void): void {
   addNodeOptions(command, 'drill')
     .addOption(clusterOption())
-    .option('--part <name>', 'only this part, such as election')
-    .option('--from-start', 'begin anew, instead of going on where the last drill stopped', false)
+    .option('--part <name>', 'run only this part, such as election')
+    .option('--from-start', 'start over instead of resuming where the last drill stopped', false)
     .option(
       '--rubric <file>',
-      "the parts and their items (default: the lab's own, or those of the course with --course)",
+      'the rubric to drill (default: the built-in one, or the course rubric with --course)',
     )
-    .option('--out <directory>', 'where runs are kept', defaultOut)
+    .option('--out <directory>', 'where runs are stored', defaultOut)
     .action(async (options: DrillOptions) => finish(await drill(options)));
 }
 
@@ -72,20 +72,20 @@ async function drill(options: DrillOptions): Promise<number> {
   const flags = flagsOf(options);
   const node = flags.join(' ');
   const passed = fromStart ? new Set<string>() : await readPassed(out, node);
-  const goesOn = only === undefined && passed.size > 0;
+  const isResuming = only === undefined && passed.size > 0;
 
   using interrupt = interruptSignal();
   const choice = { cluster, cmd, image, mutant, course, hint };
   const chosen = await chooseNode(choice, say, interrupt.signal);
-  tell(`Drilling ${describeNode(choice, chosen.kind, 'drill')}`);
-  if (goesOn) tell('Going on where the last drill stopped; --from-start begins anew.');
+  print(`Drilling ${describeNode(choice, chosen.kind, 'drill')}`);
+  if (isResuming) print('Resuming where the last drill stopped. Use --from-start to start over.');
 
-  const again = [labCommand, 'drill', ...flags].join(' ');
+  const rerunCommand = [labCommand, 'drill', ...flags].join(' ');
   const nodeUnderTest = { ...chosen, choice, env };
   const record = nodeRecord(choice, chosen, env);
-  for (const mistake of fromStart ? [] : await mistakesOf(out, record)) {
-    if (await isMended(mistake, nodeUnderTest, interrupt.signal)) continue;
-    tell(`\nThen go on here:\n  ${again}`);
+  for (const saved of fromStart ? [] : await mistakesOf(out, record)) {
+    if (await isFixed(saved, nodeUnderTest, interrupt.signal)) continue;
+    print(`\nAfter the fix, resume with:\n  ${rerunCommand}`);
     return 1;
   }
   const trial = startDrill(nodeUnderTest, out, interrupt.signal);
@@ -115,34 +115,37 @@ async function drill(options: DrillOptions): Promise<number> {
       await keepPassed(out, node, passed);
     });
     if (exitCode === 0) continue;
-    tell(`\nThen go on here:\n  ${[again, ...flag('--part', only)].join(' ')}`);
+    print(`\nTo resume:\n  ${[rerunCommand, ...flag('--part', only)].join(' ')}`);
     return exitCode;
   }
 
   const skipped = partsNotPassed(rubric, passed);
-  if (skips.size > 0) tell(`\n${notTested(skips)}`);
+  if (skips.size > 0) print(`\n${notTested(skips)}`);
   if (only !== undefined && skipped.includes(only)) {
-    if (skips.size > 0) tell(`Nothing else in ${only} failed. The other parts:\n  ${again}`);
-    return undecidedExitCode;
+    if (skips.size > 0) print(`Nothing else in ${only} failed. To run the other parts:\n  ${rerunCommand}`);
+    return inconclusiveExitCode;
   }
   if (only === undefined) {
-    tell(`\n${everythingHasPassed(skipped, goesOn)}`);
-    tell(`Now all faults at random:\n  ${[labCommand, 'test', ...sameNode(choice, env)].join(' ')}`);
-    // The next drill begins anew.
+    print(`\n${describeSuccess(skipped, isResuming)}`);
+    print(`Next, test with random faults:\n  ${[labCommand, 'test', ...sameNode(choice, env)].join(' ')}`);
+    // Reset the progress, so that the next drill starts over.
     await keepPassed(out, node, new Set());
-  } else tell(`\nThe part ${only} has passed. The others:\n  ${again}`);
-  return skips.size === 0 ? 0 : undecidedExitCode;
+  } else print(`\nPart ${only} passed. To run the other parts:\n  ${rerunCommand}`);
+  return skips.size === 0 ? 0 : inconclusiveExitCode;
 }
 
-/** Names the items that need disk faults, if this machine has none, and returns why it has none. */
+/** If this machine cannot inject disk faults, prints the items that need them, and returns the reason. */
 async function announceSkips(parts: readonly Part[], node: LoneNode): Promise<Skip | undefined> {
   const items = diskFaultItems(parts, node.labSyncsWrites === true);
   const skip = items.length === 0 ? undefined : await probeDisks(node);
-  if (skip !== undefined) tell(diskFaultNotice(items, skip));
+  if (skip !== undefined) print(diskFaultNotice(items, skip));
   return skip;
 }
 
-/** @param skips by `part/item` */
+/**
+ * Returns one line for each reason why items were skipped.
+ * @param skips keyed by `part/item`
+ */
 function notTested(skips: ReadonlyMap<string, Skip>): string {
   const byReason = Map.groupBy(skips, ([, skip]) => describeSkip(skip));
   return [...byReason]
@@ -150,52 +153,61 @@ function notTested(skips: ReadonlyMap<string, Skip>): string {
     .join('\n');
 }
 
-/** A mistake of an earlier drill is played again, which takes a second. */
-async function isMended(mistake: FoundMistake, node: LoneNode, signal: AbortSignal): Promise<boolean> {
+/**
+ * Replays a reproducer from an earlier drill, which takes about a second, and deletes it if it passes.
+ * Returns false only if the bug is still there.
+ */
+async function isFixed(saved: FoundMistake, node: LoneNode, signal: AbortSignal): Promise<boolean> {
   const began = performance.now();
-  const play = await replayReproducer(mistake.test, node, { signal }).catch(leaveToItems);
-  if (play?.outcome === 'passed') await forgetMistake(mistake);
-  if (play?.outcome !== 'failed') return true;
-  tell(`\nA mistake of the last drill is still there:\n${renderSteps(mistake.test)}`);
-  tell(`${renderPlay(play, performance.now() - began)}\n\n  ${labCommand} replay ${shellWord(mistake.file)}`);
+  const result = await replayReproducer(saved.test, node, { signal }).catch(ignoreNodeError);
+  if (result?.outcome === 'passed') await forgetMistake(saved);
+  if (result?.outcome !== 'failed') return true;
+  print(`\nA bug from the last drill is not fixed yet:\n${renderSteps(saved.test)}`);
+  print(`${renderPlay(result, performance.now() - began)}\n\n  ${replayCommand(saved.file)}`);
   return false;
 }
 
-/** A node that does not start, or lacks a feature meanwhile, meets the items that say so. */
-function leaveToItems(error: unknown): undefined {
-  const isOfNode = error instanceof NodeNotTestable || (error instanceof LabError && error.code === 'usage');
-  if (!isOfNode) throw error;
+/**
+ * Ignores the error of a node that does not start or no longer has a needed feature. The drill's items report
+ * both.
+ */
+function ignoreNodeError(error: unknown): undefined {
+  const isNodeError =
+    error instanceof NodeNotTestable || (error instanceof LabError && error.code === 'usage');
+  if (!isNodeError) throw error;
 }
 
-function everythingHasPassed(skipped: readonly string[], goesOn: boolean): string {
-  const but = skipped.length === 0 ? '' : `, but for what was skipped in ${listed(skipped)}`;
-  const when = goesOn ? ' Some of it passed in earlier drills, with your node as it was then.' : '';
-  return `Everything has passed${but}.${when}`;
+function describeSuccess(skipped: readonly string[], isResuming: boolean): string {
+  const except = skipped.length === 0 ? '' : `, except for the skipped items in ${listed(skipped)}`;
+  const note = isResuming
+    ? ' Some items passed in earlier drills, possibly with an earlier version of your node.'
+    : '';
+  return `Everything passed${except}.${note}`;
 }
 
-/** Returns the exit code of the first item that does not hold. */
+/** Runs the items of a part until one does not pass, and returns that item's exit code, or 0. */
 async function drillPart(
   trial: Drill,
   part: Part,
-  note: (item: Item, result: ItemResult | undefined) => Promise<void>,
+  onResult: (item: Item, result: ItemResult | undefined) => Promise<void>,
 ): Promise<number> {
-  const lacking = trial.lackingFor(part);
-  if (lacking.length > 0) {
-    tell(`\n${part.name}: skipped, since your node does not list the feature ${listed(lacking)}.`);
+  const missing = trial.lackingFor(part);
+  if (missing.length > 0) {
+    print(`\n${part.name}: skipped because your node does not list the feature ${listed(missing)}.`);
     return 0;
   }
-  tell(`\n${part.name}: ${part.says}`);
+  print(`\n${part.name}: ${part.says}`);
   for (const item of trial.inOrder(part)) {
-    const result = await watched(item, trial.try(part, item));
-    await note(item, result);
+    const result = await withProgress(item, trial.try(part, item));
+    await onResult(item, result);
     if (result?.exitCode === 0) continue;
-    tell(result === undefined ? '\nInterrupted.' : drillAdvice(part, item, result.standing));
-    return result?.exitCode ?? undecidedExitCode;
+    print(result === undefined ? '\nInterrupted.' : drillAdvice(part, item, result.standing));
+    return result?.exitCode ?? inconclusiveExitCode;
   }
   return 0;
 }
 
-function tell(line: string): void {
+function print(line: string): void {
   process.stdout.write(`${wrapLines(line, process.stdout)}\n`);
 }
 
@@ -204,10 +216,10 @@ function partNamed(part: string | undefined, { parts }: Rubric): string | undefi
   const names = parts.map(({ name }) => name);
   const found = names.find((name) => name.toLowerCase() === part.toLowerCase());
   if (found !== undefined) return found;
-  throw usage(`There is no part "${part}". --part takes one of: ${names.join(', ')}.`);
+  throw usage(`Unknown part "${part}". --part takes one of: ${names.join(', ')}.`);
 }
 
-/** The options that name the same node, and the same rubric, again. */
+/** Returns the flags that select the same node and rubric again. */
 function flagsOf({ cluster, env, rubric, out, ...node }: DrillOptions): string[] {
   return [
     ...flag('--cluster', cluster === 'auto' ? undefined : cluster),
@@ -217,24 +229,24 @@ function flagsOf({ cluster, env, rubric, out, ...node }: DrillOptions): string[]
   ];
 }
 
-/** One line for an item: its sentence, a dot every other second, and the result. */
-async function watched(
+/** Prints an item's description, then a dot every two seconds while it runs, and then its result. */
+async function withProgress(
   { name, says }: Item,
-  trying: Promise<ItemResult | undefined>,
+  running: Promise<ItemResult | undefined>,
 ): Promise<ItemResult | undefined> {
   process.stdout.write(`  ${name}: ${says} `);
-  const dots = setInterval(() => process.stdout.write('.'), dotEveryMs);
+  const dots = setInterval(() => process.stdout.write('.'), dotIntervalMs);
   let result: ItemResult | undefined;
   try {
-    result = await trying;
+    result = await running;
     return result;
   } finally {
     clearInterval(dots);
-    tell(result === undefined ? '' : ` ${inWords(result.standing)}`);
+    print(result === undefined ? '' : ` ${describeStatus(result.standing)}`);
   }
 }
 
-function inWords(standing: ItemResult['standing']): string {
+function describeStatus(standing: ItemStanding): string {
   switch (standing.state) {
     case 'earned':
       return 'ok';
@@ -243,9 +255,9 @@ function inWords(standing: ItemResult['standing']): string {
     case 'skipped':
       return `skipped: ${describeSkip(standing.skipped)}`;
     case 'lost':
-      return 'NO';
+      return 'FAIL';
     case 'not-graded':
     case 'pending':
-      return 'undecided';
+      return 'inconclusive';
   }
 }

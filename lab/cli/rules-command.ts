@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { chooseNode, requireReadable } from '../course/choose-node.ts';
-import { labCommand } from '../support/lab-command.ts';
+import { labCommand, replayCommand } from '../support/lab-command.ts';
 import { LabError, usage } from '../support/lab-error.ts';
 import { openOutput } from '../support/make-folder.ts';
 import { openOutputFile } from '../support/open-output-file.ts';
@@ -25,7 +25,6 @@ import {
   renderCaseList,
   caseToJson,
 } from '../conformance/report/render-results.ts';
-import { shellWord } from '../support/shell-word.ts';
 import { fuzz, summaryOf, type FuzzResult, type FuzzOptions } from '../conformance/fuzz/fuzz.ts';
 import { writeReproducer } from '../conformance/reproducer/reproducer.ts';
 import { nodeRecord } from '../results/run-store/node-record.ts';
@@ -49,28 +48,28 @@ interface RulesOptions extends NodeOptions {
 const resultFiles = ['rules.html', 'rules.json', 'junit.xml'] as const;
 
 export function defineRules(command: Command, finish: (exitCode: number) => void): void {
-  addSpeaksOption(addNodeOptions(command, 'ask'))
-    .option('--only <which>', 'a section of the paper (5.4), a rule or a question by its name')
-    .option('--list', 'print the questions, and who made these mistakes; ask nothing', false)
+  addSpeaksOption(addNodeOptions(command, 'test'))
+    .option('--only <which>', 'run only one section of the paper (5.4), one rule or one test case')
+    .option('--list', 'list the test cases, with projects that had these bugs, and run nothing', false)
     .addOption(
       durationOption('--fuzz <time>', 'after the test cases, fuzz the node for this long: 30s, 5m, 1h'),
     )
     .addOption(
       numberOption(
         '--seed <number>',
-        'with --fuzz: begin at once, with the steps of this number (default: drawn)',
+        'with --fuzz: start fuzzing at this seed, without running the test cases first (default: random)',
         [0, seedMax],
       ),
     )
     .addOption(clusterOption())
-    .option('--out <directory>', 'where rules.html, rules.json and junit.xml are kept', 'store/rules')
-    .option('--json', 'print the answers as JSON on standard output', false)
+    .option('--out <directory>', 'where rules.html, rules.json and junit.xml are written', 'store/rules')
+    .option('--json', 'print the results as JSON on standard output', false)
     .action(async (options: RulesOptions) => finish(await rules(options)));
   addFlagAlias(command, '--fuzz', '--for');
 }
 
 async function rules(options: RulesOptions): Promise<number> {
-  const tell = options.json ? say : (line: string) => void process.stdout.write(`${line}\n`);
+  const print = options.json ? say : (line: string) => void process.stdout.write(`${line}\n`);
   if (options.list) {
     const listed = selectCases(options.only);
     const json = (): string => JSON.stringify(listed.map(caseToJson), undefined, 2);
@@ -78,12 +77,10 @@ async function rules(options: RulesOptions): Promise<number> {
     return 0;
   }
   if (options.seed !== undefined && options.fuzz === undefined)
-    throw usage(
-      '--seed draws the steps that follow the questions; say also how long they may last, as in --fuzz 30s.',
-    );
+    throw usage('--seed applies only to fuzzing. Add a duration, such as --fuzz 30s.');
   if (options.adapter !== undefined) await requireWire(options.adapter);
-  // Steps of a known number are played at once.
-  const questions = options.seed === undefined || options.only !== undefined ? selectCases(options.only) : [];
+  // With a seed, fuzzing starts at once, unless --only also selects test cases.
+  const cases = options.seed === undefined || options.only !== undefined ? selectCases(options.only) : [];
   await openOutput(options.out);
   for (const name of [...resultFiles, ...(options.fuzz === undefined ? [] : ['small-test.json'])])
     await openOutputFile(join(options.out, name), '--out');
@@ -92,71 +89,74 @@ async function rules(options: RulesOptions): Promise<number> {
   const chosen = await chooseNode(choice, say, interrupt.signal);
   requireReadable(chosen);
   const cluster = options.cluster === 'auto' ? [] : ['--cluster', options.cluster];
-  const again = [labCommand, 'rules', ...sameNode(options, options.env), ...cluster].join(' ');
+  const rerunCommand = [labCommand, 'rules', ...sameNode(options, options.env), ...cluster].join(' ');
   const began = performance.now();
   const node = { ...chosen, env: options.env };
-  const answers: TestResult[] = [];
-  let isAskable = true;
+  const results: TestResult[] = [];
+  let isTestable = true;
   try {
-    if (questions.length > 0)
-      for await (const answer of testNode(node, { cases: questions, signal: interrupt.signal })) {
-        answers.push(answer);
-        tell(renderCaseLine(answer));
+    if (cases.length > 0)
+      for await (const result of testNode(node, { cases, signal: interrupt.signal })) {
+        results.push(result);
+        print(renderCaseLine(result));
       }
   } catch (error) {
     if (!(error instanceof NodeNotTestable)) throw error;
-    tell(renderNotTestable(error));
-    // The result files of an earlier run must not stand for this one.
-    answers.push(...notRun(questions, answers, error));
-    isAskable = false;
+    print(renderNotTestable(error));
+    // Still write results, so that the files of an earlier run are not mistaken for this one's.
+    results.push(...notRun(cases, results, error));
+    isTestable = false;
   }
-  if (interrupt.signal.aborted) throw new LabError('interrupted', 'interrupted before all rules were asked');
-  // A rule that is known to be broken would only be found again.
-  const drawn =
-    options.fuzz === undefined || !isAskable || failedCases(answers).length > 0
+  if (interrupt.signal.aborted)
+    throw new LabError('interrupted', 'interrupted before all test cases had run');
+  // After a failed test case, fuzzing would only find the same bug again.
+  const fuzzed =
+    options.fuzz === undefined || !isTestable || failedCases(results).length > 0
       ? undefined
-      : await playFor(node, options.fuzz, {
+      : await fuzzFor(node, options.fuzz, {
           firstSeed: options.seed ?? randomSeed(),
           record: nodeRecord(choice, chosen, options.env),
           interrupted: interrupt.signal,
         });
-  const plays = drawn?.summary;
+  const fuzzSummary = fuzzed?.summary;
   const { cmd, course, image, mutant } = options;
   const files = {
-    'rules.html': resultsPage(answers, cmd ?? course ?? image ?? mutant ?? 'the reference node', plays),
-    'rules.json': suiteToJson(answers, plays),
-    'junit.xml': suiteToJunit(answers, performance.now() - began, plays),
+    'rules.html': resultsPage(results, cmd ?? course ?? image ?? mutant ?? 'the reference node', fuzzSummary),
+    'rules.json': suiteToJson(results, fuzzSummary),
+    'junit.xml': suiteToJunit(results, performance.now() - began, fuzzSummary),
   };
   for (const name of resultFiles) await replaceFile(join(options.out, name), files[name]);
   const reproducerFile = join(options.out, 'small-test.json');
-  if (drawn?.reproducer !== undefined) await writeReproducer(reproducerFile, drawn.reproducer);
+  if (fuzzed?.reproducer !== undefined) await writeReproducer(reproducerFile, fuzzed.reproducer);
   if (options.json) process.stdout.write(files['rules.json']);
-  else if (isAskable) {
-    if (answers.length > 0) tell(`\n${renderSuiteResult(answers, again)}`);
-    if (plays !== undefined)
-      tell(`\n${renderFuzzResult(plays, `${labCommand} replay ${shellWord(reproducerFile)}`)}`);
-    tell(`Page: ${join(options.out, 'rules.html')}`);
+  else if (isTestable) {
+    if (results.length > 0) print(`\n${renderSuiteResult(results, rerunCommand)}`);
+    if (fuzzSummary !== undefined) print(`\n${renderFuzzResult(fuzzSummary, replayCommand(reproducerFile))}`);
+    print(`Report: ${join(options.out, 'rules.html')}`);
   }
-  return exitCodeOf(answers, plays);
+  return exitCodeOf(results, fuzzSummary);
 }
 
+/**
+ * Returns an inconclusive result for each test case that did not run because the node could not be tested.
+ */
 function notRun(
-  questions: readonly TestCase[],
-  answers: readonly TestResult[],
+  cases: readonly TestCase[],
+  results: readonly TestResult[],
   { why: seen, wasOverloaded }: NodeNotTestable,
 ): TestResult[] {
   const result = { outcome: 'inconclusive', precondition: 'n1 runs', seen, wasOverloaded } as const;
-  const left = questions.filter(({ name }) => !answers.some(({ testCase }) => testCase.name === name));
+  const left = cases.filter(({ name }) => !results.some(({ testCase }) => testCase.name === name));
   return left.map((testCase) => resultWithoutRun(testCase, result));
 }
 
-/** Until the time is over, the node shows a mistake, or the user has seen enough. */
-async function playFor(
+/** Fuzzes the node until it fails, the time is up, or the user interrupts. */
+async function fuzzFor(
   node: LoneNode,
   ms: number,
   options: Omit<FuzzOptions, 'atATime' | 'signal'>,
 ): Promise<FuzzResult> {
-  say(`Drawn steps, from seed ${options.firstSeed} on, for ${ms / 1_000} s; Ctrl-C ends them.`);
+  say(`Fuzzing for ${ms / 1_000} s, starting at seed ${options.firstSeed}. Press Ctrl-C to stop.`);
   const signal = AbortSignal.any([options.interrupted, AbortSignal.timeout(ms)]);
   try {
     await using nodes = await LoneNodes.prepare(node);

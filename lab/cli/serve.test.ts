@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 
 const main = join(import.meta.dirname, 'main.ts');
-const singleNodeScript = join(import.meta.dirname, 'testdata/lone-node.mjs');
+const singleNodeScript = join(import.meta.dirname, 'testdata/single-node.mjs');
 const pollIntervalMs = 100;
 
 let store: string;

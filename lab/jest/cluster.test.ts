@@ -7,7 +7,7 @@ import { hasLoopDevices } from '../cluster/testdata/loop-devices.ts';
 import { readPlan } from '../formats/plan/read-plan.ts';
 import { runPlan, runWorkload, startCluster } from './index.ts';
 
-const singleNodeScript = join(import.meta.dirname, '../cli/testdata/lone-node.mjs');
+const singleNodeScript = join(import.meta.dirname, '../cli/testdata/single-node.mjs');
 
 let out: string;
 beforeAll(async () => {
@@ -21,7 +21,7 @@ const singleNode = (bug?: string) => ({
   command: [process.execPath, singleNodeScript] as const,
   out,
   seed: 1,
-  ...(bug === undefined ? {} : { env: { LONE_NODE: bug } }),
+  ...(bug === undefined ? {} : { env: { SINGLE_NODE_BUG: bug } }),
 });
 
 /** Matches a usage error whose message matches `data`. */

@@ -7,9 +7,13 @@ export type { HistoryEvent } from '../formats/history/history.ts';
 export { LabError, type LabErrorCode } from '../support/lab-error.ts';
 export type { Fault, Plan } from '../formats/plan/plan.ts';
 export type { PropertyResult } from '../check/property.ts';
-export { runConformanceTests, type ConformanceResults, type ConformanceSettings } from './ask-rules.ts';
-export { replayReproducer, type ReproducerResult } from './play-small-test.ts';
-export type { InForce as ActiveFault } from '../run/hand-conductor.ts';
+export {
+  runConformanceTests,
+  type ConformanceResults,
+  type ConformanceSettings,
+} from './run-conformance-tests.ts';
+export { replayReproducer, type ReproducerResult } from './replay-reproducer.ts';
+export type { ActiveFault } from '../run/hand-conductor.ts';
 export type { RunMatchers } from './matchers.ts';
 export type { RunHistory } from './run-history.ts';
 export { runPlan, type PlanSettings } from './run-plan.ts';
@@ -26,14 +30,14 @@ export {
   type ConformanceResults as RuleAnswers,
   /** @deprecated Use `ConformanceSettings`. */
   type ConformanceSettings as RulesSettings,
-} from './ask-rules.ts';
+} from './run-conformance-tests.ts';
 export {
   /** @deprecated Use `replayReproducer`. */
   replayReproducer as playSmallTest,
   /** @deprecated Use `ReproducerResult`. */
   type ReproducerResult as SmallTestResult,
-} from './play-small-test.ts';
+} from './replay-reproducer.ts';
 export type {
   /** @deprecated Use `ActiveFault`. */
-  InForce as InForce,
+  ActiveFault as InForce,
 } from '../run/hand-conductor.ts';

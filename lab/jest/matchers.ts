@@ -4,9 +4,9 @@ import { usage } from '../support/lab-error.ts';
 import { doubt, requiredProperty, type PropertyResult } from '../check/property.ts';
 import { recoversFrom } from '../check/properties/recovers.ts';
 import { twoLeaders } from '../check/properties/status/one-leader.ts';
-import { ConformanceResults } from './ask-rules.ts';
+import { ConformanceResults } from './run-conformance-tests.ts';
 import { describeFailure } from './describe-failure.ts';
-import { ReproducerResult } from './play-small-test.ts';
+import { ReproducerResult } from './replay-reproducer.ts';
 import { RunHistory } from './run-history.ts';
 
 /** Every matcher fails on an inconclusive result, also under `.not`, because such a result proves nothing. */

@@ -1,7 +1,7 @@
 import type { CutKind } from '../cluster/network/links.ts';
 import type { NodeId } from '../formats/history/history.ts';
 import type { Fault } from '../formats/plan/plan.ts';
-import type { ManualDriver, InForce } from '../run/hand-conductor.ts';
+import type { ManualDriver, ActiveFault } from '../run/hand-conductor.ts';
 import { usage } from '../support/lab-error.ts';
 
 /** A target of docs/plan.md, such as `leader`, `followers:1` or `n2`, or a list of node names. */
@@ -74,7 +74,7 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /** Isolates the target from all other nodes. */
-  partition(target: Targets, { cut = 'black-hole', direction }: PartitionOptions = {}): Promise<InForce> {
+  partition(target: Targets, { cut = 'black-hole', direction }: PartitionOptions = {}): Promise<ActiveFault> {
     const names = targetOf(target);
     return this.injectFault(
       direction === undefined
@@ -84,7 +84,7 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /** Kills the target with SIGKILL. `restart` starts it again with its data. */
-  kill(target: Targets): Promise<InForce> {
+  kill(target: Targets): Promise<ActiveFault> {
     return this.injectFault({ kind: 'kill', target: targetOf(target) });
   }
 
@@ -92,12 +92,12 @@ export class TestCluster implements AsyncDisposable {
    * Kills the target with SIGKILL, and discards all data that it had not flushed. `restart` starts it again.
    * Rejects with a `LabError` `environment` if the machine cannot inject disk faults (docs/plan.md).
    */
-  cutPower(target: Targets): Promise<InForce> {
+  cutPower(target: Targets): Promise<ActiveFault> {
     return this.injectFault({ kind: 'power-cut', target: targetOf(target) });
   }
 
   /** Pauses the target with SIGSTOP, until `resume` is called. */
-  pause(target: Targets): Promise<InForce> {
+  pause(target: Targets): Promise<ActiveFault> {
     return this.injectFault({ kind: 'pause', target: targetOf(target) });
   }
 
@@ -107,20 +107,20 @@ export class TestCluster implements AsyncDisposable {
    * target for a spare. `add` makes a spare a voter: one of the `spares` of `startCluster`, or a node that
    * was removed.
    */
-  changeMembers(change: 'remove' | 'replace' | 'demote', target: Targets): Promise<InForce>;
-  changeMembers(change: 'add'): Promise<InForce>;
-  changeMembers(change: MemberChange, target: Targets = 'spare'): Promise<InForce> {
+  changeMembers(change: 'remove' | 'replace' | 'demote', target: Targets): Promise<ActiveFault>;
+  changeMembers(change: 'add'): Promise<ActiveFault>;
+  changeMembers(change: MemberChange, target: Targets = 'spare'): Promise<ActiveFault> {
     const fault = { kind: 'membership', change, target: targetOf(target) } as const;
     return this.injectFault(change === 'demote' ? fault : { ...fault, stays: true });
   }
 
   /** Injects any fault of docs/plan.md. Resolves when the fault is active. */
-  injectFault(fault: Fault): Promise<InForce> {
+  injectFault(fault: Fault): Promise<ActiveFault> {
     return this.#driver.strike(fault);
   }
 
   /** @deprecated Use `injectFault`. */
-  inflict(fault: Fault): Promise<InForce> {
+  inflict(fault: Fault): Promise<ActiveFault> {
     return this.injectFault(fault);
   }
 
@@ -157,7 +157,7 @@ export class TestCluster implements AsyncDisposable {
     return this.stop();
   }
 
-  async #lift(which: (fault: InForce) => boolean): Promise<void> {
+  async #lift(which: (fault: ActiveFault) => boolean): Promise<void> {
     this.#driver.requireStage();
     await this.#driver.liftAll(which);
   }

@@ -32,7 +32,7 @@ interface ManualStep {
 }
 
 /** A fault that has been injected and not yet healed. */
-export type InForce = Pick<ManualStep, 'id' | 'fault' | 'nodes' | 'lift'>;
+export type ActiveFault = Pick<ManualStep, 'id' | 'fault' | 'nodes' | 'lift'>;
 
 export class ManualDriver implements RunDriver {
   readonly #plan: Plan;
@@ -117,7 +117,7 @@ export class ManualDriver implements RunDriver {
    * invalid, with a `LabError` `environment` if the cluster cannot inject it, and with a plain error if it
    * has no target.
    */
-  async strike(wanted: Fault): Promise<InForce> {
+  async strike(wanted: Fault): Promise<ActiveFault> {
     const { clock, recorder, signal } = this.stage;
     this.#injections += 1;
     const step: Step = {
@@ -162,11 +162,11 @@ export class ManualDriver implements RunDriver {
   }
 
   /** The active faults, in the order in which they were injected. */
-  get inForce(): readonly InForce[] {
+  get inForce(): readonly ActiveFault[] {
     return this.#driven.filter(({ endedNs }) => endedNs === undefined);
   }
 
-  async liftAll(which: (fault: InForce) => boolean): Promise<void> {
+  async liftAll(which: (fault: ActiveFault) => boolean): Promise<void> {
     await Promise.all(this.inForce.filter(which).map(({ lift }) => lift()));
   }
 

@@ -14,7 +14,7 @@ import { isClientEvent } from '../formats/history/operations.ts';
 const test = inTurn.concurrent;
 
 const main = join(import.meta.dirname, '../cli/main.ts');
-const singleNode = join(import.meta.dirname, '../cli/testdata/lone-node.mjs');
+const singleNode = join(import.meta.dirname, '../cli/testdata/single-node.mjs');
 
 let directory: string;
 beforeAll(async () => {
@@ -37,7 +37,7 @@ function raftLab(...args: string[]): Promise<{ readonly exitCode: number | null;
 /** Tests a node that returns null for every read after its first fifty writes. */
 const stale = (store: string, seconds: number, ...more: string[]) =>
   raftLab(
-    ...['test', '--cmd', `${process.execPath} ${singleNode}`, '--env', 'LONE_NODE=reads-are-stale'],
+    ...['test', '--cmd', `${process.execPath} ${singleNode}`, '--env', 'SINGLE_NODE_BUG=reads-are-stale'],
     ...['--nodes', '1', '--nemesis', 'none', '--rate', '200', '--seed', '1'],
     ...['--time', String(seconds), '--out', store, ...more],
   );

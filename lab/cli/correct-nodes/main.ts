@@ -1,6 +1,7 @@
 /**
- * Asks right nodes the rules of Raft, round after round, half of the rounds beside two busy loops: no rule may seem
- * broken. Keeps each round, and `--resume` goes on after the last one. `make right-nodes` calls it.
+ * Checks the conformance tests for false positives (`make correct-nodes`). It runs them repeatedly against
+ * correct nodes, in every second round under CPU load, and no test case may fail. Each round is saved, so
+ * that `--resume` can continue after the last one.
  */
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
@@ -19,28 +20,28 @@ interface Round {
   readonly node: string;
   readonly round: number;
   readonly seconds: number;
-  /** The broken rules, with what shows them; empty if none seemed broken. */
-  readonly accusation: string;
-  /** Questions that could not be set up, each with the step that failed. */
-  readonly notSetUp: readonly string[];
+  /** The report of the failed test cases; empty if none failed. */
+  readonly falsePositive: string;
+  /** The inconclusive test cases, each with its unmet precondition. */
+  readonly inconclusive: readonly string[];
 }
 
-/** Without a command or a folder of the course, the reference node. */
-interface RightNode {
+/** A correct implementation. Without `cmd` or `course`, it is the reference node. */
+interface CorrectNode {
   readonly name: string;
   readonly cmd?: string;
   readonly course?: string;
 }
 
 const root = join(import.meta.dirname, '../../..');
-const file = join(root, 'store/right-nodes.json');
+const file = join(root, 'store/correct-nodes.json');
 const busyLoops = 2;
-/** Ends by itself, also if nobody is left to end it. */
+/** A script that loads one CPU. It exits after ten minutes, in case this process dies without killing it. */
 const busyLoop = 'const end = Date.now() + 600_000; while (Date.now() < end);';
 
-const otherDesign = (habit: string): RightNode => ({
-  name: `other-design ${habit}`.trimEnd(),
-  cmd: `python3 ${join(root, 'lab/conformance/testdata/other-design.py')} ${habit}`,
+const otherDesign = (variant: string): CorrectNode => ({
+  name: `other-design ${variant}`.trimEnd(),
+  cmd: `python3 ${join(root, 'lab/conformance/testdata/other-design.py')} ${variant}`,
 });
 
 const { values } = parseArgs({
@@ -55,44 +56,44 @@ const nodes = [
 ].map((node) => ({ rounds, ...node }));
 
 using interrupt = interruptSignal();
-const isOver = (): boolean => interrupt.signal.aborted;
+const isInterrupted = (): boolean => interrupt.signal.aborted;
 const allRounds: Round[] = values.resume ? await readResults(file, []) : [];
-// All nodes come in turn, so that a part of the rounds says something of each.
+// The nodes take turns, so that an interrupted run has results for each of them.
 for (let round = 1; round <= 3 * rounds; round += 1)
   for (const node of nodes) {
-    const isMade = allRounds.some((one) => one.node === node.name && one.round === round);
-    if (round > node.rounds || isMade || isOver()) continue;
-    const latest = await ask(node, round);
-    // A round that was broken off says nothing.
-    if (isOver()) break;
+    const isDone = allRounds.some((done) => done.node === node.name && done.round === round);
+    if (round > node.rounds || isDone || isInterrupted()) continue;
+    const latest = await runRound(node, round);
+    // An interrupted round is incomplete, so it is not saved.
+    if (isInterrupted()) break;
     allRounds.push(latest);
     await replaceFile(file, `${JSON.stringify(allRounds, null, 2)}\n`);
-    const { accusation, notSetUp, seconds } = latest;
-    say([`${node.name}, round ${round}: ${seconds} s`, ...notSetUp, accusation].join('\n').trimEnd());
+    const { falsePositive, inconclusive, seconds } = latest;
+    say([`${node.name}, round ${round}: ${seconds} s`, ...inconclusive, falsePositive].join('\n').trimEnd());
   }
-const accused = allRounds.filter(({ accusation }) => accusation !== '');
-say(`${allRounds.length} rounds, ${accused.length} with an accusation; all are in ${file}`);
-process.exitCode = accused.length > 0 ? 1 : 0;
+const failed = allRounds.filter(({ falsePositive }) => falsePositive !== '');
+say(`${allRounds.length} rounds, ${failed.length} with a false positive. The results are in ${file}`);
+process.exitCode = failed.length > 0 ? 1 : 0;
 
-async function ask({ name, ...choice }: RightNode, round: number): Promise<Round> {
+async function runRound({ name, ...choice }: CorrectNode, round: number): Promise<Round> {
   const node = await chooseNode({ cluster: 'process', ...choice }, say);
   const loops = Array.from({ length: round % 2 === 0 ? busyLoops : 0 }, () =>
     spawn(process.execPath, ['-e', busyLoop]),
   );
   const began = performance.now();
-  const answers: TestResult[] = [];
+  const results: TestResult[] = [];
   try {
-    for await (const answer of testNode({ ...node, env: {} }, { signal: interrupt.signal }))
-      answers.push(answer);
+    for await (const result of testNode({ ...node, env: {} }, { signal: interrupt.signal }))
+      results.push(result);
   } finally {
     for (const loop of loops) loop.kill('SIGKILL');
   }
   return {
     ...{ node: name, round, seconds: Math.round((performance.now() - began) / 1_000) },
-    accusation: failedCases(answers).length > 0 ? renderSuiteResult(answers, name) : '',
-    notSetUp: answers.flatMap((answer) =>
-      answer.outcome === 'inconclusive'
-        ? `? ${answer.testCase.name}: ${answer.precondition}; ${answer.seen}`
+    falsePositive: failedCases(results).length > 0 ? renderSuiteResult(results, name) : '',
+    inconclusive: results.flatMap((result) =>
+      result.outcome === 'inconclusive'
+        ? `? ${result.testCase.name}: ${result.precondition}; ${result.seen}`
         : [],
     ),
   };

@@ -1,4 +1,4 @@
-/** The rules of Raft within a test: one real node is asked each of them, while the lab plays its peers. */
+/** Runs the Raft conformance tests from a Jest test, against one real node with simulated peers. */
 import type { Skip } from '../support/check-outcome.ts';
 import { chooseNode, requireReadable } from '../course/choose-node.ts';
 import { usage } from '../support/lab-error.ts';
@@ -17,18 +17,18 @@ export interface ConformanceSettings extends Pick<
   NodeSettings,
   'cluster' | 'command' | 'course' | 'hint' | 'image' | 'mutant' | 'adapter' | 'speaks' | 'env'
 > {
-  /** A section of the paper ("5.4"), a rule or a question by its name. All of them by default. */
+  /** Selects a section of the paper ("5.4"), a rule or a test case by name. By default all test cases run. */
   readonly only?: string;
 }
 
-/** A node's answers, for `toPassConformanceTests`. */
+/** The results of `runConformanceTests`, for `toPassConformanceTests`. */
 export class ConformanceResults {
-  readonly #answers: readonly StoredCaseResult[];
+  readonly #results: readonly StoredCaseResult[];
   readonly #exitCode: 0 | 1 | 3;
   readonly #report: string;
 
-  constructor(answers: readonly StoredCaseResult[], exitCode: 0 | 1 | 3, report: string) {
-    this.#answers = answers;
+  constructor(results: readonly StoredCaseResult[], exitCode: 0 | 1 | 3, report: string) {
+    this.#results = results;
     this.#exitCode = exitCode;
     this.#report = report;
   }
@@ -43,10 +43,10 @@ export class ConformanceResults {
     return ({ 0: 'kept', 1: 'broken', 3: 'undecided' } as const)[this.#exitCode];
   }
 
-  /** The test cases that did not run. They fail `toPassConformanceTests` only if no other one ran. */
+  /** The test cases that were skipped. They fail `toPassConformanceTests` only if no other test case ran. */
   get skipped(): readonly (Skip & { readonly name: string })[] {
-    return this.#answers.flatMap((answer) =>
-      answer.outcome === 'not-asked' ? { name: answer.question.name, ...answer.skipped } : [],
+    return this.#results.flatMap((caseResult) =>
+      caseResult.outcome === 'not-asked' ? { name: caseResult.question.name, ...caseResult.skipped } : [],
     );
   }
 
@@ -55,27 +55,32 @@ export class ConformanceResults {
   }
 }
 
-/** Asks the node, which has to list the feature `rpc` (docs/rpc.md). Takes half a minute for all rules. */
+/**
+ * Runs the conformance tests against the node, which must list the feature `rpc` (docs/rpc.md). The whole
+ * suite takes about half a minute.
+ */
 export async function runConformanceTests({
   only,
   ...settings
 }: ConformanceSettings = {}): Promise<ConformanceResults> {
-  const questions = selectCases(only);
-  const answers: TestResult[] = [];
-  await withLoneNode(settings, async (node, signal) => {
-    for await (const answer of testNode(node, { cases: questions, signal })) answers.push(answer);
+  const cases = selectCases(only);
+  const results: TestResult[] = [];
+  await withNode(settings, async (node, signal) => {
+    for await (const caseResult of testNode(node, { cases, signal })) results.push(caseResult);
   });
-  // Jest prints nothing for a test that passes.
-  for (const paragraph of renderSkipped(answers)) process.stderr.write(`runConformanceTests: ${paragraph}\n`);
+  // Print the skips, because Jest shows no message for a passing test.
+  for (const paragraph of renderSkipped(results)) process.stderr.write(`runConformanceTests: ${paragraph}\n`);
   return new ConformanceResults(
-    answers.map(toStoredCaseResult),
-    exitCodeOf(answers),
-    renderSuiteResult(answers, 'npx raft-lab rules'),
+    results.map(toStoredCaseResult),
+    exitCodeOf(results),
+    renderSuiteResult(results, 'npx raft-lab rules'),
   );
 }
 
-/** Builds the node for `work`, in which the lab plays its peers. The signal ends it before Jest ends the test. */
-export async function withLoneNode<Result>(
+/**
+ * Builds the node and passes it to `work`, with a signal that aborts shortly before the Jest test times out.
+ */
+export async function withNode<Result>(
   { env = {}, ...node }: Omit<ConformanceSettings, 'only'>,
   work: (node: LoneNode, signal: AbortSignal) => Promise<Result>,
 ): Promise<Result> {

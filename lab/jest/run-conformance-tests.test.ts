@@ -9,9 +9,9 @@ const limitMs = 600_000;
 test(
   'a correct node passes',
   async () => {
-    const answers = await runConformanceTests({ only: '5.4.1' });
-    expect(answers).toPassConformanceTests();
-    expect(() => expect(answers).not.toPassConformanceTests()).toThrow(
+    const results = await runConformanceTests({ only: '5.4.1' });
+    expect(results).toPassConformanceTests();
+    expect(() => expect(results).not.toPassConformanceTests()).toThrow(
       new RegExp(`\\b${selectCases('5.4.1').length}\\b`),
     );
   },
@@ -21,12 +21,12 @@ test(
 test(
   'a faulty node fails with the rule and the transcript',
   async () => {
-    const answers = await runConformanceTests({
+    const results = await runConformanceTests({
       mutant: 'compares-logs-by-length',
       only: 'newer-last-term-wins',
     });
-    expect(answers).not.toPassConformanceTests();
-    expect(() => expect(answers).toPassConformanceTests()).toThrow(/Raft §5\.4\.1.*RequestVote/s);
+    expect(results).not.toPassConformanceTests();
+    expect(() => expect(results).toPassConformanceTests()).toThrow(/Raft §5\.4\.1.*RequestVote/s);
   },
   limitMs,
 );
@@ -34,8 +34,8 @@ test(
 test(
   'a node that does not start rejects with its exit code and output',
   async () => {
-    const asked = runConformanceTests({ command: `node -e "throw new Error('no disk')"`, only: '5.4.1' });
-    await expect(asked).rejects.toThrow(/n1.*code 1\b.*no disk/s);
+    const running = runConformanceTests({ command: `node -e "throw new Error('no disk')"`, only: '5.4.1' });
+    await expect(running).rejects.toThrow(/n1.*code 1\b.*no disk/s);
   },
   limitMs,
 );
@@ -44,14 +44,14 @@ test(
   'a node that never flushes does not pass, and the skip is printed if power cuts are unavailable',
   async () => {
     const printed = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
-    const answers = await runConformanceTests({ mutant: 'never-flushes', only: 'log-survives-restart' });
+    const results = await runConformanceTests({ mutant: 'never-flushes', only: 'log-survives-restart' });
     const text = printed.mock.calls.map(([chunk]) => String(chunk)).join('');
     printed.mockRestore();
-    expect(() => expect(answers).toPassConformanceTests()).toThrow();
+    expect(() => expect(results).toPassConformanceTests()).toThrow();
     // As root the power cut is injected, and the node fails.
-    const skipped = answers.outcome === 'failed' ? [] : ['log-survives-restart'];
-    expect(answers.skipped.map(({ name }) => name)).toEqual(skipped);
-    for (const { remedy } of answers.skipped) expect(text).toContain(remedy);
+    const skipped = results.outcome === 'failed' ? [] : ['log-survives-restart'];
+    expect(results.skipped.map(({ name }) => name)).toEqual(skipped);
+    for (const { remedy } of results.skipped) expect(text).toContain(remedy);
   },
   limitMs,
 );

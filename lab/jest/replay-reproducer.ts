@@ -1,36 +1,38 @@
-/** A small test within a test: a mistake that was found once stays mended. */
+/** Replays a reproducer from a Jest test, as a regression test for a bug that was found earlier. */
 import type { Skip } from '../support/check-outcome.ts';
 import { replayReproducer as replayAgainst } from '../conformance/reproducer/replay.ts';
 import { renderPlay, renderSteps } from '../conformance/report/render-reproducer.ts';
 import { readReproducer, type Reproducer } from '../conformance/reproducer/reproducer.ts';
 import { toStoredReplayResult, type StoredReplayResult } from '../conformance/runner/stored-result.ts';
-import { withLoneNode, type ConformanceSettings } from './ask-rules.ts';
+import { withNode, type ConformanceSettings } from './run-conformance-tests.ts';
 
-/** The result of a small test, for `toPassReproducer`. */
+/** The result of `replayReproducer`, for `toPassReproducer`. */
 export class ReproducerResult {
   readonly #test: Reproducer;
-  readonly #play: StoredReplayResult;
+  readonly #result: StoredReplayResult;
   readonly #report: string;
 
-  constructor(test: Reproducer, play: StoredReplayResult, report: string) {
+  constructor(test: Reproducer, result: StoredReplayResult, report: string) {
     this.#test = test;
-    this.#play = play;
+    this.#result = result;
     this.#report = report;
   }
 
   /** `failed` if the node still has the bug, and `inconclusive` if the steps could not be run. */
   get outcome(): 'passed' | 'failed' | 'inconclusive' {
-    return ({ kept: 'passed', broken: 'failed', undecided: 'inconclusive' } as const)[this.#play.outcome];
+    return ({ kept: 'passed', broken: 'failed', undecided: 'inconclusive' } as const)[this.#result.outcome];
   }
 
   /** @deprecated Use `outcome`. */
   get verdict(): StoredReplayResult['outcome'] {
-    return this.#play.outcome;
+    return this.#result.outcome;
   }
 
-  /** Why a step could not run, if so. The verdict is then `undecided`, which fails `toPassReproducer`. */
+  /**
+   * Why a step was skipped, if one was. The outcome is then `inconclusive`, which fails `toPassReproducer`.
+   */
   get skipped(): Skip | undefined {
-    return this.#play.outcome === 'undecided' ? this.#play.skipped : undefined;
+    return this.#result.outcome === 'undecided' ? this.#result.skipped : undefined;
   }
 
   toString(): string {
@@ -39,14 +41,14 @@ export class ReproducerResult {
 }
 
 /**
- * Plays a file of `raft-lab shrink` to the node, which has to list the feature `rpc` (docs/rpc.md).
- * @throws LabError `usage` if the lab cannot read the file, or the node lacks a feature that a step needs
+ * Replays a file from `raft-lab shrink` against the node, which must list the feature `rpc` (docs/rpc.md).
+ * @throws LabError `usage` if the file is invalid or the node does not start
  */
 export async function replayReproducer(
   file: string,
   settings: Omit<ConformanceSettings, 'only'> = {},
 ): Promise<ReproducerResult> {
   const test = await readReproducer(file);
-  const play = await withLoneNode(settings, (node, signal) => replayAgainst(test, node, { signal }));
-  return new ReproducerResult(test, toStoredReplayResult(play), renderPlay(play, play.ms));
+  const result = await withNode(settings, (node, signal) => replayAgainst(test, node, { signal }));
+  return new ReproducerResult(test, toStoredReplayResult(result), renderPlay(result, result.ms));
 }

@@ -19,6 +19,8 @@ test('a correct node passes, and a faulty node fails with the steps', async () =
   expect(await replayReproducer(file)).toPassReproducer();
   const faulty = await replayReproducer(file, { mutant: 'forgets-log' });
   expect(faulty).not.toPassReproducer();
+  // `verdict` is the deprecated spelling of `outcome`.
+  expect([faulty.outcome, Reflect.get(faulty, 'verdict')]).toEqual(['failed', 'broken']);
   expect(() => expect(faulty).toPassReproducer()).toThrow(/2\. .*n1.*FAIL/s);
   await rm(folder, { recursive: true });
 }, 600_000);

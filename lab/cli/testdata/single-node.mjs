@@ -1,10 +1,10 @@
 /**
  * A node without consensus or persistence. It is correct only as a cluster of one that is never restarted.
- * The environment variable LONE_NODE selects a deliberate bug.
+ * The environment variable SINGLE_NODE_BUG selects a deliberate bug.
  */
 import { createServer } from 'node:http';
 
-const { RAFT_ID: id, RAFT_LISTEN_CLIENT: listen, LONE_NODE: bug } = process.env;
+const { RAFT_ID: id, RAFT_LISTEN_CLIENT: listen, SINGLE_NODE_BUG: bug } = process.env;
 const [host, port] = listen.split(':');
 const registers = new Map();
 let writes = 0;
