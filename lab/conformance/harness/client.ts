@@ -150,6 +150,6 @@ export function valueIn(outcome: Outcome | undefined): string | null | undefined
 
 export function describeOutcome(outcome: Outcome): string {
   if (outcome.type !== 'ok') return outcome.error;
-  const { answer } = outcome;
-  return answer.f === 'read' ? `200, ${JSON.stringify(answer.value)}` : '200';
+  const value = valueIn(outcome);
+  return value === undefined ? '200' : `200, ${JSON.stringify(value)}`;
 }

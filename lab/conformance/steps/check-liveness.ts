@@ -20,7 +20,7 @@ const keys = ['x', 'y'] as const;
 const staleCandidatesMax = 2;
 /** A leader must send a heartbeat within this many intervals. */
 const heartbeatsAwaited = 3;
-/** The one node that is never an initial voter among five. */
+/** The final membership change adds this node, or removes it if it is already a voter. */
 const newNode = 'n6';
 
 export async function checkLiveness(executor: StepExecutor): Promise<void> {

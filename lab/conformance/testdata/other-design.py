@@ -1,18 +1,21 @@
-"""A right Raft node of another design than the other nodes of this repository, to see that the lab takes no habit for a rule.
+"""A correct Raft node whose design differs from the other nodes in this repository.
 
-- No PreVote. A voter that hears a leader ignores candidates, and so does a leader (thesis 4.2.3).
-- No entry at the beginning of a term: the next request of a client brings the one that commits what is older.
-- A configuration is in force as soon as it is in the log (thesis 4.1).
-- A read is an entry of the log.
-- Requests are collected for a moment, written and sent together, with one append at a time on its way to each peer.
-- Answers to peers are late. A vote that is not given is silence, and a refused append carries no hint.
-- One file holds a line for each change. The line is on the disk before the change is made.
+It shows that the test cases require only what Raft requires. Its design choices are:
 
-Each word after its name gives it one more habit that a right node may have:
+- No PreVote. A leader, and a voter that is in contact with one, ignore vote requests (thesis 4.2.3).
+- No no-op entry at the start of a term. Older entries are committed along with the next client request.
+- A configuration takes effect as soon as it is in the log (thesis 4.1).
+- Reads go through the log.
+- Client requests are batched, and only one AppendEntries per peer is in flight.
+- Responses to peers are delayed. A vote is refused by not responding, and a rejected append has no conflict hint.
+- All state is in one file, with a line per change. The line is flushed before the change is applied.
 
-- `takes-one-entry`: it takes one entry of an append at a time, and says so.
-- `votes-in-the-old-term`: an answer names the term in which the node was when it was asked.
-- `commits-to-its-end`: it commits whatever its log has. This is harmless, since its appends name no commits beyond their own entries.
+Each command-line argument enables one more behaviour that Raft allows:
+
+- `takes-one-entry`: it accepts only one entry of each append, and reports that in `matchIndex`.
+- `votes-in-the-old-term`: a vote response carries the term that the node had before the request.
+- `commits-to-its-end`: a follower commits up to the end of its log. This is safe because, as leader, the node never
+  sends a commit index beyond the entries of the same request.
 
 "Thesis" is Ongaro's "Consensus: Bridging Theory and Practice".
 """
@@ -27,34 +30,34 @@ import sys
 import time
 import urllib.parse
 
-HABITS = set(sys.argv[1:])
-assert HABITS <= {"takes-one-entry", "votes-in-the-old-term", "commits-to-its-end"}, HABITS
+VARIANTS = set(sys.argv[1:])
+assert VARIANTS <= {"takes-one-entry", "votes-in-the-old-term", "commits-to-its-end"}, VARIANTS
 ME = os.environ["RAFT_ID"]
 ADDRESSES = dict(peer.split("=") for peer in os.environ["RAFT_PEERS"].split(","))
 TOKEN = os.environ.get("RAFT_CLUSTER_TOKEN", "")
 HEARTBEAT = int(os.environ.get("RAFT_HEARTBEAT_MS", "50")) / 1000
 ELECTION_MIN, ELECTION_MAX = (int(ms) / 1000 for ms in os.environ.get("RAFT_ELECTION_MS", "150-300").split("-"))
 SNAPSHOT_ENTRIES = int(os.environ.get("RAFT_SNAPSHOT_ENTRIES", "1000"))
-COLLECT = 0.02  # seconds for which requests are collected
-ANSWER_DELAY = 0.01, 0.03
-SILENCE = 1  # seconds without an answer after which a connection is made anew
+COLLECT = 0.02  # seconds for which client requests are batched
+RESPONSE_DELAY = 0.01, 0.03
+SILENCE = 1  # seconds without a response after which the node reconnects
 CATCH_UP = 30
 LINE = 16 << 20
-APPEND_ENTRIES = 20  # With two values of 64 KiB each, all of it escaped, they still fit into a line.
-PIECE = 1 << 20
+APPEND_ENTRIES = 20  # This many entries fit into LINE, even with two fully escaped 64 KiB values each.
+CHUNK = 1 << 20
 VALUE = 64 << 10
 BODY = 2 << 20
 
 
 class Problem(Exception):
-    """An answer that is an error. The outcomes are those of docs/contract.md."""
+    """An error response. docs/contract.md lists the kinds."""
 
     def __init__(self, status, kind, **fields):
         self.status, self.body = status, {"type": kind, "status": status, **fields}
 
 
 class Journal:
-    """A file of changes, one a line. A change that could not be written is overwritten by the next one."""
+    """A file with one change per line. A change that failed to be written is overwritten by the next one."""
 
     def __init__(self, folder):
         self.folder, self.path = os.open(folder, os.O_RDONLY), os.path.join(folder, "journal")
@@ -65,7 +68,7 @@ class Journal:
                 for line in file:
                     yield json.loads(line)
         except (FileNotFoundError, ValueError):
-            return  # Only the last line can be broken: each was on the disk before the next one was written.
+            return  # Only the last line can be torn, because each line was flushed before the next one.
 
     def rewrite(self, changes):
         file = os.open(self.path + ".new", os.O_RDWR | os.O_CREAT | os.O_TRUNC)
@@ -96,17 +99,17 @@ class Journal:
 
 
 class Peer:
-    """Another node: the connection on which it is asked, and what a leader knows about it."""
+    """The connection to another node, and the leader's replication state for it."""
 
-    def __init__(self, name, answered):
-        self.name, self.answered = name, answered
-        self.writer, self.asked, self.number = None, {}, 0
+    def __init__(self, name, on_response):
+        self.name, self.on_response = name, on_response
+        self.writer, self.pending, self.number = None, {}, 0
         self.follows_from(1)
 
     def follows_from(self, index):
         self.next, self.match, self.step = index, 0, 1
-        self.heard, self.sent = time.monotonic(), 0
-        # the entries or the piece of a snapshot that wait for an answer, and since when
+        self.last_contact, self.sent = time.monotonic(), 0
+        # the entries or the snapshot chunk in flight, and when they were sent
         self.open, self.opened = None, 0
         self.snapshot, self.offset = None, 0
 
@@ -124,35 +127,36 @@ class Peer:
             if self.writer:
                 self.writer.transport.abort()
             self.writer, self.open = None, None
-            self.asked.clear()
+            self.pending.clear()
             await asyncio.sleep(0.1)
 
     async def read(self, reader):
         try:
             line = await asyncio.wait_for(reader.readline(), SILENCE)
         except asyncio.TimeoutError:
-            return not self.asked
+            return not self.pending
         if line:
-            answer = json.loads(line)
-            request = self.asked.pop(answer["re"], None)
+            response = json.loads(line)
+            request = self.pending.pop(response["re"], None)
             if request:
-                self.answered(self, request, answer)
+                self.on_response(self, request, response)
         return line
 
     def takes_more(self):
-        return self.writer and self.writer.transport.get_write_buffer_size() < PIECE
+        return self.writer and self.writer.transport.get_write_buffer_size() < CHUNK
 
-    def ask(self, request):
+    def call(self, request):
         if self.takes_more():
             self.number += 1
-            self.asked[self.number] = request
+            self.pending[self.number] = request
             self.writer.write(json.dumps({"id": self.number, "from": ME, **request}).encode() + b"\n")
 
 
 class Node:
     def __init__(self):
-        self.role, self.leader, self.heard, self.elections, self.installed = "follower", None, -ELECTION_MAX, 0, 0
-        self.peers = {name: Peer(name, self.answered) for name in ADDRESSES if name != ME}
+        self.role, self.leader, self.last_contact = "follower", None, -ELECTION_MAX
+        self.elections, self.installed = 0, 0
+        self.peers = {name: Peer(name, self.on_response) for name in ADDRESSES if name != ME}
         self.votes, self.queue, self.waiting, self.changing, self.guest = set(), [], {}, False, None
         self.incoming = None, ""
         self.wait_for_leader()
@@ -167,7 +171,7 @@ class Node:
             self.change(change)
         self.store(self.snapshot, self.log[1:])
 
-    # The state that survives. Each change is on the disk before it is made, and so before anybody is told.
+    # Persistent state. Each change is flushed before it is applied, and so before any response depends on it.
 
     def remember(self, change):
         self.journal.append(change)
@@ -185,7 +189,7 @@ class Node:
         if "snapshot" in change:
             self.snapshot = change["snapshot"]
             self.start = self.commit = self.snapshot["lastIncludedIndex"]
-            self.log = [{"term": self.snapshot["lastIncludedTerm"]}]  # then the entries after the snapshot
+            self.log = [{"term": self.snapshot["lastIncludedTerm"]}]  # log[0] is a placeholder for the snapshot
             self.registers, self.hash = json.loads(self.snapshot["data"])
             self.configurations = [self.snapshot["configuration"]]
         if "term" in change:
@@ -213,7 +217,7 @@ class Node:
     def term_at(self, index):
         return self.log[index - self.start]["term"]
 
-    # What is committed is applied at once.
+    # Committed entries are applied immediately.
 
     def advance(self, commit):
         while self.commit < commit:
@@ -240,7 +244,7 @@ class Node:
         if open_change and self.configuration["index"] <= self.commit:
             if self.role == "leader" and ME not in self.configuration["voters"]:
                 self.follow(None)
-            # A removed node that is started again has to know that it was removed, or it would call elections.
+            # A removed node must remember its removal after a restart, or it would start elections.
             self.journal.append({"commit": self.commit})
 
     def compact(self):
@@ -257,27 +261,27 @@ class Node:
                 {**snapshot, "data": json.dumps([self.registers, self.hash])}, self.log[self.commit - self.start + 1 :]
             )
 
-    # Time
+    # Timers
 
     async def run(self):
         while True:
             before = time.monotonic()
             await asyncio.sleep(COLLECT)
             if time.monotonic() > before + ELECTION_MIN / 2:
-                self.wait_for_leader()  # This process stood still, and has not read yet what came meanwhile.
+                self.wait_for_leader()  # The process was stalled, so heartbeats may be waiting to be read.
             try:
                 self.tick()
             except OSError as error:
-                print("the disk refuses:", error, flush=True)
+                print("disk write failed:", error, flush=True)
 
     def tick(self):
         now = time.monotonic()
         if self.role == "leader":
-            if self.reached_by_majority("heard", now) < now - ELECTION_MAX:
+            if self.reached_by_majority("last_contact", now) < now - ELECTION_MAX:
                 return self.follow(None)
             self.append_requests()
             members = [name for known in self.configurations[-2:] for name in known["voters"] + known["learners"]]
-            for name in {*members, self.guest} - {ME, None}:  # A removed node is told so.
+            for name in {*members, self.guest} - {ME, None}:  # A removed node must learn of its removal.
                 self.replicate(self.peers[name], now)
         elif now > self.deadline and self.may_lead():
             self.campaign()
@@ -295,7 +299,7 @@ class Node:
     # Elections
 
     def may_lead(self):
-        """A voter may, and so may one whose removal is perhaps not committed (thesis 4.2.2)."""
+        """A voter may campaign, and so may a node whose removal might be uncommitted (thesis 4.2.2)."""
         committed = max(known["index"] for known in self.configurations if known["index"] <= self.commit)
         return any(ME in known["voters"] for known in self.configurations if known["index"] >= committed)
 
@@ -305,7 +309,7 @@ class Node:
         self.elections += 1
         self.wait_for_leader()
         for name in set(self.configuration["voters"]) - {ME}:
-            self.peers[name].ask(
+            self.peers[name].call(
                 {
                     "type": "RequestVote",
                     "term": self.term,
@@ -319,7 +323,7 @@ class Node:
         voters = set(self.configuration["voters"])
         if len(self.votes & voters) > len(voters) // 2:
             self.role, self.leader = "leader", ME
-            print(f"leads in term {self.term}", flush=True)
+            print(f"became leader of term {self.term}", flush=True)
             for peer in self.peers.values():
                 peer.follows_from(self.last + 1)
 
@@ -335,17 +339,17 @@ class Node:
             self.queue, self.waiting = [], {}
 
     def not_leader(self):
-        return Problem(503, "not-leader", title=f"{ME} does not lead", leader=self.leader)
+        return Problem(503, "not-leader", title=f"{ME} is not the leader", leader=self.leader)
 
     def newer_term(self, term, vote=None):
         self.remember({"term": term, "vote": vote})
         self.follow(None)
 
-    # Requests of peers. None is silence.
+    # RPC handlers. Returning None sends no response.
 
     def vote_for(self, request):
-        hears = self.role == "leader" or time.monotonic() < self.heard + ELECTION_MIN
-        if request["term"] < self.term or (hears and not request.get("transfer")):
+        has_leader = self.role == "leader" or time.monotonic() < self.last_contact + ELECTION_MIN
+        if request["term"] < self.term or (has_leader and not request.get("transfer")):
             return None
         candidate, vote = request["from"], self.vote if request["term"] == self.term else None
         up_to_date = (request["lastLogTerm"], request["lastLogIndex"]) >= (self.term_at(self.last), self.last)
@@ -363,13 +367,13 @@ class Node:
             self.newer_term(request["term"])
         self.follow(request["from"])
         self.wait_for_leader()
-        self.heard = time.monotonic()
+        self.last_contact = time.monotonic()
 
     def append(self, request):
         if request["term"] < self.term:
             return {"success": False}
         self.hear(request)
-        before, entries = request["prevLogIndex"], request["entries"][: 1 if "takes-one-entry" in HABITS else None]
+        before, entries = request["prevLogIndex"], request["entries"][: 1 if "takes-one-entry" in VARIANTS else None]
         end = before + len(entries)
         if before > self.last or (before >= self.start and self.term_at(before) != request["prevLogTerm"]):
             return {"success": False}
@@ -381,7 +385,7 @@ class Node:
         if new:
             assert new[0] > self.commit, "a committed entry is never replaced"
             self.remember({"after": new[0] - 1, "entries": entries[new[0] - before - 1 :]})
-        self.learn_commit(min(request["leaderCommit"], self.last if "commits-to-its-end" in HABITS else end))
+        self.learn_commit(min(request["leaderCommit"], self.last if "commits-to-its-end" in VARIANTS else end))
         return {"success": True, "matchIndex": end}
 
     def install(self, request):
@@ -407,28 +411,28 @@ class Node:
     async def serve_peer(self, reader, writer):
         handlers = {"RequestVote": self.vote_for, "AppendEntries": self.append, "InstallSnapshot": self.install}
 
-        def send(answer):
+        def send(response):
             if not writer.is_closing():
-                writer.write(json.dumps(answer).encode() + b"\n")
+                writer.write(json.dumps(response).encode() + b"\n")
 
         try:
             while line := await reader.readline():
                 request, term = json.loads(line), self.term
                 try:
-                    answer = handlers.get(request["type"], lambda _: None)(request)
+                    response = handlers.get(request["type"], lambda _: None)(request)
                 except OSError as error:
-                    print("the disk refuses:", error, flush=True)
+                    print("disk write failed:", error, flush=True)
                     continue
-                if answer is not None:
-                    old = request["type"] == "RequestVote" and "votes-in-the-old-term" in HABITS
-                    line = {"re": request["id"], "term": term if old else self.term, **answer}
-                    asyncio.get_running_loop().call_later(random.uniform(*ANSWER_DELAY), send, line)
+                if response is not None:
+                    old = request["type"] == "RequestVote" and "votes-in-the-old-term" in VARIANTS
+                    line = {"re": request["id"], "term": term if old else self.term, **response}
+                    asyncio.get_running_loop().call_later(random.uniform(*RESPONSE_DELAY), send, line)
         except (ConnectionError, ValueError):
             pass
         finally:
             writer.close()
 
-    # A leader and its followers
+    # Replication
 
     def append_requests(self):
         if self.queue:
@@ -437,7 +441,7 @@ class Node:
                 self.remember({"after": self.last, "entries": [{"term": self.term, **entry} for entry, _ in requests]})
             except OSError as error:
                 for _, request in requests:
-                    settle(request, Problem(504, "maybe", title=f"the disk refuses: {error}"))
+                    settle(request, Problem(504, "maybe", title=f"disk write failed: {error}"))
                 return
             self.waiting.update(enumerate((request for _, request in requests), self.last - len(requests) + 1))
             self.count_copies()
@@ -449,42 +453,42 @@ class Node:
             return
         if news and peer.next <= self.start:
             peer.snapshot = peer.snapshot or self.snapshot
-            data, end = peer.snapshot["data"], peer.offset + PIECE
-            piece = {"offset": peer.offset, "data": data[peer.offset : end], "done": end >= len(data)}
-            request = {"type": "InstallSnapshot", "term": self.term, **peer.snapshot, **piece}
+            data, end = peer.snapshot["data"], peer.offset + CHUNK
+            chunk = {"offset": peer.offset, "data": data[peer.offset : end], "done": end >= len(data)}
+            request = {"type": "InstallSnapshot", "term": self.term, **peer.snapshot, **chunk}
         else:
             before = max(peer.next - 1, self.start)
             entries = self.log[before - self.start + 1 :][:APPEND_ENTRIES] if news else []
             place = {"prevLogIndex": before, "prevLogTerm": self.term_at(before)}
-            commit = min(self.commit, before + len(entries)) if "commits-to-its-end" in HABITS else self.commit
+            commit = min(self.commit, before + len(entries)) if "commits-to-its-end" in VARIANTS else self.commit
             request = {"type": "AppendEntries", "term": self.term, **place, "entries": entries, "leaderCommit": commit}
-        peer.ask(request)
+        peer.call(request)
         peer.sent = now
         if news:
             peer.open, peer.opened = request, now
 
-    def answered(self, peer, request, answer):
-        """Takes an answer. One to a request of an earlier term tells nothing but its own term."""
-        if answer["term"] > self.term:
-            self.newer_term(answer["term"])
-        elif request["term"] == self.term and self.role == "candidate" and answer.get("voteGranted"):
+    def on_response(self, peer, request, response):
+        """Handles a response. If the request was from an earlier term, only the response's term matters."""
+        if response["term"] > self.term:
+            self.newer_term(response["term"])
+        elif request["term"] == self.term and self.role == "candidate" and response.get("voteGranted"):
             self.votes.add(peer.name)
             self.count_votes()
         elif request["term"] == self.term and self.role == "leader" and request["type"] != "RequestVote":
-            peer.heard = time.monotonic()
+            peer.last_contact = time.monotonic()
             if request is peer.open:
                 peer.open = None
             if request["type"] == "InstallSnapshot":
-                self.piece_taken(peer, request, answer)
-            elif answer["success"]:
-                self.has_entries(peer, answer.get("matchIndex", request["prevLogIndex"] + len(request["entries"])))
+                self.chunk_taken(peer, request, response)
+            elif response["success"]:
+                self.has_entries(peer, response.get("matchIndex", request["prevLogIndex"] + len(request["entries"])))
             elif request["prevLogIndex"] == peer.next - 1 > peer.match:
-                # Twice as far back each time: what the follower has already does no harm.
+                # Back off twice as far each time. Resending entries that the follower has is harmless.
                 peer.next, peer.step = max(peer.next - peer.step, peer.match + 1), peer.step * 2
 
-    def piece_taken(self, peer, request, answer):
-        peer.offset = answer.get("nextOffset", request["offset"] + len(request["data"]))
-        if request["done"] and "nextOffset" not in answer:
+    def chunk_taken(self, peer, request, response):
+        peer.offset = response.get("nextOffset", request["offset"] + len(request["data"]))
+        if request["done"] and "nextOffset" not in response:
             peer.snapshot, peer.offset = None, 0
             self.has_entries(peer, request["lastIncludedIndex"])
 
@@ -494,12 +498,12 @@ class Node:
         self.count_copies()
 
     def count_copies(self):
-        """Only an entry of this term is committed by counting, and with it all before (Raft 5.4.2)."""
+        """Commits by counting replicas only for entries of the current term (Raft 5.4.2)."""
         index = self.reached_by_majority("match", self.last)
         if index > self.commit and self.term_at(index) == self.term:
             self.learn_commit(index)
 
-    # Requests of clients
+    # Client requests
 
     async def propose(self, **entry):
         if self.role != "leader":
@@ -547,11 +551,11 @@ class Node:
             raise Problem(412, "stale-configuration")
         new = set(voters) - set(old["voters"])
         if len(new | (set(old["voters"]) - set(voters))) > 1:
-            raise Problem(501, "unsupported", title="one voter at a time")
+            raise Problem(501, "unsupported", title="only one voter can change at a time")
         self.changing = True
         try:
             if not new and set(voters) == set(old["voters"]) and set(learners) == set(old["learners"]):
-                await self.propose(command={"do": "read", "key": ""})  # Nothing changes, if this node still leads.
+                await self.propose(command={"do": "read", "key": ""})  # Nothing to change, so only confirm leadership.
             else:
                 for name in new:
                     await self.catch_up(self.peers[name], term)
@@ -561,11 +565,11 @@ class Node:
         return self.membership()
 
     async def catch_up(self, peer, term):
-        """A new voter has the log before it counts: rounds, until one is shorter than an election time-out (thesis 4.2.1)."""
+        """Replicates to a new voter in rounds, until one is shorter than an election timeout (thesis 4.2.1)."""
         self.guest, began, took = peer.name, time.monotonic(), ELECTION_MIN
         while took >= ELECTION_MIN:
             start, goal = time.monotonic(), self.last
-            while peer.match < goal or peer.heard < start:
+            while peer.match < goal or peer.last_contact < start:
                 await asyncio.sleep(COLLECT)
                 if self.role != "leader" or self.term != term:
                     raise self.not_leader()
@@ -586,7 +590,7 @@ def bad(title):
 
 
 def fields(headers, body, *names):
-    """The JSON object of a request, which has these fields and no others."""
+    """Parses a request body, which must be a JSON object with exactly these fields."""
     if headers.get("content-type", "").split(";")[0].strip().lower() != "application/json":
         raise Problem(415, "unsupported-media-type")
     try:
@@ -594,22 +598,22 @@ def fields(headers, body, *names):
     except (ValueError, RecursionError):
         raise bad("the body is not JSON") from None
     if not isinstance(found, dict) or set(found) != set(names):
-        raise bad(f"the body is an object with {' and '.join(names)}")
+        raise bad(f"the body must be an object with {' and '.join(names)}")
     return [found[name] for name in names]
 
 
 def check_value(value):
     if not isinstance(value, str):
-        raise bad("a value is a string")
+        raise bad("a value must be a string")
     try:
         if len(value.encode()) > VALUE:
             raise Problem(413, "too-large")
     except UnicodeEncodeError:
-        raise bad("a value is Unicode") from None
+        raise bad("a value must be valid Unicode") from None
 
 
 async def route(node, method, path, headers, body):
-    """Answers a call with a status and a body."""
+    """Handles an HTTP request, and returns the status and the body."""
     calls = {
         r"/status": {"GET"},
         r"/membership": {"GET", "PUT"},
@@ -628,7 +632,7 @@ async def route(node, method, path, headers, body):
     if path.startswith("/registers/"):
         key = urllib.parse.unquote(path.split("/")[2])
         if not re.fullmatch(r"[A-Za-z0-9._-]{1,256}", key) or key in (".", ".."):
-            raise bad("no such key")
+            raise bad("invalid key")
         if method == "GET":
             return 200, await node.propose(command={"do": "read", "key": key})
         if method == "PUT":
@@ -655,9 +659,9 @@ async def route(node, method, path, headers, body):
         isinstance(names, list) and all(isinstance(name, str) and name in ADDRESSES for name in names)
         for names in (voters, learners)
     ):
-        raise bad("voters and learners are lists of names out of RAFT_PEERS")
+        raise bad("voters and learners must be lists of names from RAFT_PEERS")
     if not voters or len({*voters, *learners}) < len(voters) + len(learners):
-        raise bad("there is a voter, and each name stands once")
+        raise bad("there must be a voter, and no name may appear twice")
     return 200, await node.change_membership(headers["if-match"], voters, learners)
 
 
@@ -672,13 +676,13 @@ async def serve_client(node, reader, writer):
             try:
                 if length > BODY:
                     raise Problem(413, "too-large")
-                status, answer = await route(
+                status, response = await route(
                     node, method, target.split("?")[0], headers, await reader.readexactly(length)
                 )
             except Problem as problem:
-                status, answer, kind = problem.status, problem.body, "application/problem+json"
-            text = json.dumps(answer).encode()
-            tag = f'etag: "{answer["index"]}"\r\n' if "index" in answer else ""
+                status, response, kind = problem.status, problem.body, "application/problem+json"
+            text = json.dumps(response).encode()
+            tag = f'etag: "{response["index"]}"\r\n' if "index" in response else ""
             writer.write(
                 f"HTTP/1.1 {status} \r\ncontent-type: {kind}\r\n{tag}content-length: {len(text)}\r\n\r\n".encode()
                 + text
