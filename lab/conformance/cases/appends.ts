@@ -9,7 +9,7 @@ import {
   getVote,
   prematureResponse,
   restartWithoutLeader,
-} from '../harness/moves.ts';
+} from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
 import { violation, noEvidence } from '../harness/outcome.ts';
 import type { FakeLeader } from '../harness/fake-leader.ts';

@@ -10,7 +10,7 @@ import {
   prematureResponse,
   waitForHeartbeats,
   prematureWaitMs,
-} from '../harness/moves.ts';
+} from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
 import { noEvidence, notApplicable } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';

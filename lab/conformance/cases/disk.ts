@@ -12,7 +12,7 @@ import {
   followLeader,
   getVote,
   prematureResponse,
-} from '../harness/moves.ts';
+} from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
 import { violation, isNoResponse } from '../harness/outcome.ts';
 import { FakeLog } from '../harness/fake-log.ts';

@@ -8,7 +8,7 @@ import {
   startCampaign,
   followLeader,
   getVote,
-} from '../harness/moves.ts';
+} from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
 import { violation, noEvidence, notApplicable, Inconclusive } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';

@@ -2,7 +2,7 @@
 import { lastIndexIn, isAppend } from '../harness/calls.ts';
 import { entryFor } from '../harness/commands.ts';
 import { allDelivered, allLost, lostTo, onlyAppendsTo } from '../harness/delivery.ts';
-import { clearLog, followLeader, waitForHeartbeats } from '../harness/moves.ts';
+import { clearLog, followLeader, waitForHeartbeats } from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
 import { violation, noEvidence } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';

@@ -18,7 +18,7 @@ import {
   getVote,
   restartWithoutLeader,
   voteRequest,
-} from '../harness/moves.ts';
+} from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
 import { violation, noEvidence, notApplicable, Inconclusive } from '../harness/outcome.ts';
 import { requiringFeatures, type CaseDefinitions } from '../harness/test-case.ts';

@@ -1,7 +1,7 @@
 /** Nodes that are not voters, or have only just become voters (thesis §4.2). */
 import { isAppend, isVoteRequest } from '../harness/calls.ts';
 import { fiveVoters, replicateConfiguration } from '../harness/members.ts';
-import { requestVote, waitOutLeader } from '../harness/moves.ts';
+import { requestVote, waitOutLeader } from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
 import { violation, notApplicable } from '../harness/outcome.ts';
 import { requiringFeatures, type CaseDefinitions } from '../harness/test-case.ts';

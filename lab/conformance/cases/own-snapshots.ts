@@ -3,7 +3,7 @@ import type { Call } from '../../formats/history/rpc.ts';
 import { takesSnapshot } from '../harness/controls.ts';
 import { allDelivered, allLost, lostTo, once } from '../harness/delivery.ts';
 import { fiveVoters } from '../harness/members.ts';
-import { clearLog, restartWithoutLeader } from '../harness/moves.ts';
+import { clearLog, restartWithoutLeader } from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
 import { violation, notApplicable } from '../harness/outcome.ts';
 import type { FakeLeader } from '../harness/fake-leader.ts';

@@ -3,7 +3,7 @@ import type { NodeId } from '../../formats/history/history.ts';
 import { carriesEntries } from '../harness/calls.ts';
 import { allDelivered, allLost } from '../harness/delivery.ts';
 import { commitChange } from '../harness/members.ts';
-import { prematureResponse } from '../harness/moves.ts';
+import { prematureResponse } from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
 import { violation, noEvidence, notApplicable } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';

@@ -5,7 +5,7 @@ import { carriesEntries, isAppend, isHeartbeat } from '../harness/calls.ts';
 import { servesReads } from '../harness/controls.ts';
 import { allDelivered, onlyAppendsTo } from '../harness/delivery.ts';
 import { replicateConfiguration } from '../harness/members.ts';
-import { followLeader, prematureResponse, waitForHeartbeats, waitForTimeoutNow } from '../harness/moves.ts';
+import { followLeader, prematureResponse, waitForHeartbeats, waitForTimeoutNow } from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
 import { violation, noEvidence, notApplicable } from '../harness/outcome.ts';
 import type { FakeLeader } from '../harness/fake-leader.ts';

@@ -15,7 +15,7 @@ import {
   type Delivery,
 } from '../harness/delivery.ts';
 import { changeMembers, fourVoters } from '../harness/members.ts';
-import { waitForElection, followLeader, getVote } from '../harness/moves.ts';
+import { waitForElection, followLeader, getVote } from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
 import { violation } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';

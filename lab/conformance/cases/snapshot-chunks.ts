@@ -1,5 +1,5 @@
 /** Snapshots that arrive in several chunks, with a fault between two chunks (Raft, figure 13). */
-import { waitOutLeader } from '../harness/moves.ts';
+import { waitOutLeader } from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
 import { violation, notApplicable, Inconclusive } from '../harness/outcome.ts';
 import { requiringFeatures, type CaseDefinitions } from '../harness/test-case.ts';

@@ -2,7 +2,7 @@
 import { isCampaign, isVoteRequest } from '../harness/calls.ts';
 import { allLost } from '../harness/delivery.ts';
 import { fourVoters } from '../harness/members.ts';
-import { requestVote, clearLog, waitOutLeader, getVote } from '../harness/moves.ts';
+import { requestVote, clearLog, waitOutLeader, getVote } from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
 import { violation, noEvidence } from '../harness/outcome.ts';
 import { requiringFeatures, type CaseDefinitions } from '../harness/test-case.ts';

@@ -5,7 +5,7 @@ import { carriesEntries, isPreVote, isVoteRequest } from '../harness/calls.ts';
 import { transfersLeadership } from '../harness/controls.ts';
 import { lostTo } from '../harness/delivery.ts';
 import { commitChange, fourVoters, retryChangeMembers } from '../harness/members.ts';
-import { requestVote, followLeader, tryTransfer, waitForTimeoutNow } from '../harness/moves.ts';
+import { requestVote, followLeader, tryTransfer, waitForTimeoutNow } from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
 import { violation, noEvidence } from '../harness/outcome.ts';
 import { requiringFeatures, type CaseDefinitions } from '../harness/test-case.ts';

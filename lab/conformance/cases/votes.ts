@@ -19,7 +19,7 @@ import {
   restartWithoutLeader,
   voteRequest,
   prematureWaitMs,
-} from '../harness/moves.ts';
+} from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
 import { violation, noEvidence, notApplicable } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';

@@ -6,7 +6,7 @@ import { statusSchema } from '../../formats/history/history.ts';
 import { parseJson } from '../../support/parse-json.ts';
 import { allDelivered } from './delivery.ts';
 import { fourVoters, retryChangeMembers } from './members.ts';
-import { tryTransfer } from './moves.ts';
+import { tryTransfer } from './actions.ts';
 import { noEvidence, notApplicable } from './outcome.ts';
 import { describeOutcome } from './client.ts';
 import type { Harness } from './harness.ts';

@@ -12,7 +12,7 @@ import { carriesEntries, isAppend, isCampaign } from './calls.ts';
 import { describeResponse } from './transcript.ts';
 import { allDelivered, onlyAppendsTo } from './delivery.ts';
 import { retryChangeMembers } from './members.ts';
-import { getVote, tryTransfer, prematureResponse, waitForHeartbeats } from './moves.ts';
+import { getVote, tryTransfer, prematureResponse, waitForHeartbeats } from './actions.ts';
 import { violation, completes, isNoResponse, notApplicable, noEvidence, Inconclusive } from './outcome.ts';
 import type { FakeLeader } from './fake-leader.ts';
 import { describeOutcome, valueIn } from './client.ts';

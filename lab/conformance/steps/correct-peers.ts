@@ -5,7 +5,7 @@
  */
 import type { Answer, Call, Configuration } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import { urgentVoteRequest } from '../harness/moves.ts';
+import { urgentVoteRequest } from '../harness/actions.ts';
 import type { FakePeers } from '../harness/peers.ts';
 import { realNode } from '../harness/settings.ts';
 import type { Harness } from '../harness/harness.ts';
