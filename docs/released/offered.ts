@@ -72,8 +72,8 @@ export async function currentNames(): Promise<readonly string[]> {
     ...of('small-test.json', reproducerFields()),
     ...of('rules.json', keysOf(rulesJson)),
     ...of(
-      'rules.json answers[].outcome =',
-      rulesJson.answers.map(({ outcome }) => outcome),
+      'rules.json',
+      rulesJson.answers.map(({ outcome }) => `answers[].outcome = ${outcome}`),
     ),
     ...of('raft-lab.json', fieldsOf(manifestSchema)),
     ...of('rubric', fieldsOf(rubricFileSchema)),

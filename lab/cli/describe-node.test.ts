@@ -1,4 +1,5 @@
 import { test } from '@jest/globals';
+import { labCommand } from '../support/lab-command.ts';
 import { expectGolden } from '../support/testing/golden.ts';
 import { describeNode } from './describe-node.ts';
 
@@ -10,5 +11,7 @@ test('describes each kind of node under test', () => {
     describeNode({}, 'docker'),
     describeNode({ mutant: 'stale-reads' }, 'process'),
   ];
-  expectGolden(`${lines.join('\n')}\n`, new URL('testdata/node-descriptions.golden.txt', import.meta.url));
+  // `labCommand` depends on how Jest was started.
+  const text = lines.join('\n').replaceAll(labCommand, 'raft-lab');
+  expectGolden(`${text}\n`, new URL('testdata/node-descriptions.golden.txt', import.meta.url));
 });
