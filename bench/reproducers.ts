@@ -1,27 +1,33 @@
 /**
- * How many failed runs become small tests: runs wrong nodes as processes, shrinks what fails, and plays each test ten
- * times to the wrong node and to right ones, half of these beside a busy loop. Goes on at the wrong node at which it
- * was broken off, since each has a folder.
+ * Measures shrinking. For each mutant it makes a run with processes, shrinks the run if it failed, and replays the
+ * reproducer ten times against the mutant and against correct nodes. Each mutant has its own folder, so an interrupted
+ * benchmark resumes where it stopped.
  *
- *     node --conditions=raft-lab:source bench/reproducers.ts [--out DIR] [--only NAMES]
+ *     node --conditions=raft-lab:source bench/reproducers.ts [OPTIONS]
+ *
+ *     --out DIR           where reproducers and results are stored
+ *     --runs DIR          where runs are stored, and reused if present (default: --out)
+ *     --only NAMES        the mutants, separated by commas
+ *     --time-limit TIME   passed to `raft-lab shrink`
+ *     --no-correct-nodes  skips the replays against correct nodes
  */
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import type { NodeChoice } from '../lab/cluster/choose-cluster.ts';
-import { chooseNode } from '../lab/course/choose-node.ts';
-import { LoneNodes } from '../lab/conformance/runner/lone-nodes.ts';
 import { testCaseOf } from '../lab/conformance/reproducer/replay.ts';
 import { readReproducer, type Reproducer } from '../lab/conformance/reproducer/reproducer.ts';
-import type { CheckName } from '../lab/conformance/harness/outcome.ts';
-import type { TestResult } from '../lab/conformance/runner/test-result.ts';
+import { LoneNodes } from '../lab/conformance/runner/lone-nodes.ts';
 import { TestRunner } from '../lab/conformance/runner/test-runner.ts';
+import { chooseNode } from '../lab/course/choose-node.ts';
 import { home, median, writeResults } from './session.ts';
 
-/** A default run may catch them (docs/power.md), and the search was not made with them, but for the last five. */
-const wrongNodes = [
+/**
+ * Mutants that a default run may catch (docs/power.md). Only the last five were used while developing the search.
+ */
+const mutants = [
   ...['empty-is-null', 'outlives-its-lease', 'tells-read-index-as-follower'],
   ...['commits-with-those-who-answer', 'appends-as-follower', 'forgets-sessions'],
   ...['answers-repetitions-anew', 'snapshots-without-sessions', 'reads-before-applying'],
@@ -37,123 +43,137 @@ const wrongNodes = [
   ...['snapshot-cut-short', 'swaps-voters-at-once'],
   ...['answers-before-applying', 'says-done-early', 'ignores-refused-writes'],
 ];
-const times = 10;
-const atATime = 5;
-const stepsMax = 6;
+const replays = 10;
+const parallelReplays = 5;
+/** A reproducer with at most this many steps counts as short. */
+const shortStepsMax = 6;
 
-const { values } = parseArgs({
+const { values: options } = parseArgs({
+  allowNegative: true,
   options: {
-    out: { type: 'string', default: 'store/small-tests' },
-    only: { type: 'string', default: wrongNodes.join() },
+    out: { type: 'string', default: 'store/reproducers' },
+    runs: { type: 'string' },
+    only: { type: 'string', default: mutants.join() },
+    'time-limit': { type: 'string', default: '2m' },
+    'correct-nodes': { type: 'boolean', default: true },
   },
 });
 
-/** The result for one wrong node. It has no test if its run passed, or could not be shrunk. */
-interface Result {
-  readonly name: string;
-  readonly hasRunFailed: boolean;
-  readonly shrinkSeconds?: number;
-  readonly test?: Awaited<ReturnType<typeof measureTest>>;
-}
-
-function lab(...argv: readonly string[]): void {
-  spawnSync(join(home, 'raft-lab'), argv, { stdio: 'ignore' });
-}
-
 type Choice = Omit<NodeChoice, 'cluster'>;
 
-/** No plays for a node that lacks the feature for a step. */
-async function playTimes(test: Reproducer, of: Choice): Promise<readonly TestResult<CheckName>[]> {
-  const isRight = of.mutant === undefined;
-  const chosen = await chooseNode({ cluster: 'process', ...of }, () => undefined);
-  const node = { ...chosen, env: {} };
-  await using nodes = await LoneNodes.prepare(node);
+/** Correct nodes in TypeScript, Python and Go. */
+const correctNodes: readonly Choice[] = [
+  {},
+  { cmd: `python3 ${join(home, 'examples/python/node.py')}` },
+  { cmd: `python3 ${join(home, 'lab/conformance/testdata/other-design.py')}` },
+  { course: join(home, 'examples/mit') },
+  { course: join(home, 'examples/tinykv') },
+];
+
+/** The result for one mutant. It has only a name if the run did not fail. */
+interface Result {
+  readonly name: string;
+  /** The duration of the whole `shrink` command. */
+  readonly shrinkSeconds?: number;
+  /** What `shrink` printed, if it wrote no reproducer. */
+  readonly noReproducer?: string;
+  readonly reproducer?: Awaited<ReturnType<typeof measureReproducer>>;
+}
+
+/** Runs the command line and returns its stderr. Throws unless it exits with a verdict, from 0 to 3. */
+function raftLab(...argv: readonly string[]): string {
+  const { status, stderr } = spawnSync(join(home, 'raft-lab'), argv, { encoding: 'utf8' });
+  if (status === null || status > 3)
+    throw new Error(`raft-lab ${argv.join(' ')} exited with ${status}:\n${stderr}`);
+  return stderr;
+}
+
+/** Returns the outcome of each replay. For a correct node, a busy loop runs during half of them to provoke false alarms. */
+async function replayOutcomes(reproducer: Reproducer, choice: Choice): Promise<readonly string[]> {
+  const node = await chooseNode({ cluster: 'process', ...choice }, () => undefined);
+  await using nodes = await LoneNodes.prepare({ ...node, env: {} });
   await using runner = new TestRunner(nodes);
-  const [first] = test.steps;
-  const play = (): Promise<TestResult<CheckName>> =>
-    runner.run(testCaseOf(test), { confirms: first?.do === 'question' });
-  const plays: TestResult<CheckName>[] = [];
-  while (plays.length < times) {
-    const busy = isRight && plays.length > 0 ? new Worker('for (;;);', { eval: true }) : undefined;
-    const ended = await Promise.allSettled(Array.from({ length: atATime }, play));
-    await busy?.terminate();
-    for (const one of ended) {
-      if (one.status === 'rejected') throw one.reason;
-      if (one.value.outcome === 'skipped' && one.value.skipCause === 'node') return [];
-      plays.push(one.value);
-    }
+  // The same as `raft-lab replay --times 1`.
+  const replay = () =>
+    runner.run(testCaseOf(reproducer), { confirms: reproducer.steps[0]?.do === 'question' });
+  const outcomes: string[] = [];
+  while (outcomes.length < replays) {
+    const isLoaded = choice.mutant === undefined && outcomes.length > 0;
+    const busyLoop = isLoaded ? new Worker('for (;;);', { eval: true }) : undefined;
+    const batch = Array.from({ length: parallelReplays }, replay);
+    const results = await Promise.all(batch).finally(() => busyLoop?.terminate());
+    outcomes.push(...results.map(({ outcome }) => outcome));
   }
-  return plays;
+  return outcomes;
 }
 
-/** In TypeScript, Python and Go. */
-const rightNodes: Readonly<Record<string, Choice>> = {
-  reference: {},
-  python: { cmd: `python3 ${join(home, 'examples/python/node.py')}` },
-  'other-design': { cmd: `python3 ${join(home, 'lab/conformance/testdata/other-design.py')}` },
-  mit: { course: join(home, 'examples/mit') },
-  tinykv: { course: join(home, 'examples/tinykv') },
-};
-
-async function measureTest(test: Reproducer, mutant: string) {
-  const wrongPlays = await playTimes(test, { mutant });
-  const rightOutcomes: Record<string, readonly TestResult['outcome'][]> = {};
-  for (const [name, node] of Object.entries(rightNodes)) {
-    rightOutcomes[name] = (await playTimes(test, node)).map(({ outcome }) => outcome);
-  }
-  return {
-    steps: test.steps.length,
-    mistake: test.mistake,
-    isQuestion: test.steps[0]?.do === 'question',
-    playMs: median(wrongPlays.map(({ ms }) => ms)),
-    wrongOutcomes: wrongPlays.map(({ outcome }) => outcome),
-    rightOutcomes,
-  };
+async function measureReproducer(reproducer: Reproducer, mutant: string) {
+  const mutantOutcomes = await replayOutcomes(reproducer, { mutant });
+  const correctOutcomes: string[] = [];
+  if (options['correct-nodes'])
+    for (const node of correctNodes) correctOutcomes.push(...(await replayOutcomes(reproducer, node)));
+  const { steps, mistake: violation } = reproducer;
+  const isTestCase = steps[0]?.do === 'question';
+  return { steps: steps.length, violation, isTestCase, mutantOutcomes, correctOutcomes };
 }
 
-async function measure(name: string, folder: string): Promise<Result> {
-  const node = ['--mutant', name, '--env', 'RAFT_RPC=on'];
-  const [results, file] = [join(folder, 'latest/results.json'), join(folder, 'small.json')];
-  mkdirSync(folder, { recursive: true });
-  if (!existsSync(results))
-    lab('test', '--cluster', 'process', ...node, '--rate', '150', '--no-shrink', '--out', folder);
-  const { exitCode } = JSON.parse(readFileSync(results, 'utf8')) as { exitCode: number };
-  if (exitCode !== 1 && exitCode !== 2) return { name, hasRunFailed: false };
-  const beginMs = performance.now();
-  lab('shrink', join(folder, 'latest'), '--out', file, '--for', '3m');
-  const result = {
-    name,
-    hasRunFailed: true,
-    shrinkSeconds: Math.round((performance.now() - beginMs) / 100) / 10,
-  };
-  return existsSync(file) ? { ...result, test: await measureTest(await readReproducer(file), name) } : result;
+async function measure(name: string): Promise<Result> {
+  const store = join(options.runs ?? options.out, name);
+  const runResults = join(store, 'latest/results.json');
+  const node = ['--cluster', 'process', '--mutant', name, '--env', 'RAFT_RPC=on'];
+  if (!existsSync(runResults)) raftLab('test', ...node, '--rate', '150', '--no-shrink', '--out', store);
+  const { exitCode } = JSON.parse(readFileSync(runResults, 'utf8')) as { exitCode: number };
+  if (exitCode !== 1 && exitCode !== 2) return { name };
+  mkdirSync(join(options.out, name), { recursive: true });
+  const file = join(options.out, name, 'reproducer.json');
+  rmSync(file, { force: true });
+  const startMs = performance.now();
+  const stderr = raftLab(
+    'shrink',
+    join(store, 'latest'),
+    ...node,
+    '--out',
+    file,
+    '--time-limit',
+    options['time-limit'],
+  );
+  const shrinkSeconds = Math.round((performance.now() - startMs) / 100) / 10;
+  if (!existsSync(file)) return { name, shrinkSeconds, noReproducer: stderr };
+  return { name, shrinkSeconds, reproducer: await measureReproducer(await readReproducer(file), name) };
 }
 
-const all: Result[] = [];
-for (const name of values.only.split(',')) {
-  const file = join(values.out, name, 'result.json');
-  if (!existsSync(file)) writeResults(file, await measure(name, dirname(file)));
+const results: Result[] = [];
+for (const name of options.only.split(',')) {
+  const file = join(options.out, name, 'result.json');
+  if (!existsSync(file)) writeResults(file, await measure(name));
   const result = JSON.parse(readFileSync(file, 'utf8')) as Result;
   console.log(JSON.stringify(result));
-  all.push(result);
+  results.push(result);
 }
 
-const tests = all.flatMap(({ test, shrinkSeconds = 0 }) => (test ? { ...test, shrinkSeconds } : []));
-const failures = (outcomes: readonly TestResult['outcome'][]) =>
-  outcomes.filter((each) => each === 'failed').length;
-const sure = tests.filter(
-  ({ steps, wrongOutcomes }) => steps <= stepsMax && failures(wrongOutcomes) === times,
-);
-const rightOutcomes = tests.flatMap((test) => Object.values(test.rightOutcomes).flat());
+const count = (outcomes: readonly string[], wanted: string) =>
+  outcomes.filter((outcome) => outcome === wanted).length;
+const shrinkSeconds = results.flatMap((result) => result.shrinkSeconds ?? []);
+const reproducers = results.flatMap((result) => result.reproducer ?? []);
+const correctOutcomes = reproducers.flatMap((reproducer) => reproducer.correctOutcomes);
 console.table({
-  'runs that failed': all.filter(({ hasRunFailed }) => hasRunFailed).length,
-  'small tests': tests.length,
-  [`of at most ${stepsMax} steps that fail each time`]: sure.length,
-  'of these a question': sure.filter(({ isQuestion }) => isQuestion).length,
-  'seconds to shrink, median': median(tests.map(({ shrinkSeconds }) => shrinkSeconds)),
-  'ms of one play, median': median(tests.map(({ playMs }) => playMs)),
-  'plays of right nodes': rightOutcomes.length,
-  'of these failed': failures(rightOutcomes),
-  'of these undecided': rightOutcomes.filter((outcome) => outcome === 'inconclusive' || outcome === 'skipped')
-    .length,
+  'failed runs': shrinkSeconds.length,
+  'median seconds to shrink, of all failed runs': median(shrinkSeconds),
+  'reproducers written': reproducers.length,
+  [`reproducers that failed ${replays} of ${replays} replays`]: reproducers.filter(
+    ({ mutantOutcomes }) => count(mutantOutcomes, 'failed') === replays,
+  ).length,
+  [`reproducers with at most ${shortStepsMax} steps`]: reproducers.filter(
+    ({ steps }) => steps <= shortStepsMax,
+  ).length,
+  'reproducers that are a test case': reproducers.filter(({ isTestCase }) => isTestCase).length,
+  ...(correctOutcomes.length > 0 && {
+    'replays against correct nodes': correctOutcomes.length,
+    ...Object.fromEntries(
+      ['failed', 'inconclusive', 'skipped'].map((outcome) => [
+        `of these, ${outcome}`,
+        count(correctOutcomes, outcome),
+      ]),
+    ),
+  }),
 });

@@ -1,4 +1,4 @@
-/** The small tests on the page show their mistake, and a right node passes them. */
+/** Each reproducer on the page fails against a mutant with its bug, and passes against the other nodes. */
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,18 +14,19 @@ beforeAll(async () => {
 });
 afterAll(() => rm(folder, { recursive: true }));
 
-test('the small tests in the examples of issues', async () => {
+test('each example reproduces its own violation and no other', async () => {
   const page = await readFile(join(import.meta.dirname, 'reproducer-examples.md'), 'utf8');
   const files = [...page.replaceAll(/^> ?/gm, '').matchAll(/^```json\n(.*?)^```/gms)].map(([, text]) => text);
   const found: string[] = [];
   for (const text of files) {
-    const file = join(folder, 'small.json');
+    const file = join(folder, 'reproducer.json');
     await writeFile(file, text ?? '');
-    const small = await readReproducer(file);
+    const reproducer = await readReproducer(file);
     for (const mutant of ['always-truncates', 'stale-reads', 'never-truncates', undefined]) {
       const node = { seed: 1, mutant: mutant === undefined ? undefined : mutantNamed(mutant) };
-      const play = await replayOn({ open: loneSimulatedNode(node) }, small, { times: 1 });
-      if (play.outcome !== 'passed') found.push(`${mutant}: ${'rule' in play ? play.rule : play.outcome}`);
+      const result = await replayOn({ open: loneSimulatedNode(node) }, reproducer, { times: 1 });
+      if (result.outcome !== 'passed')
+        found.push(`${mutant}: ${'rule' in result ? result.rule : result.outcome}`);
     }
   }
   expect(found).toEqual([

@@ -48,7 +48,7 @@ describe.each(forms)('the form of %i', (form) => {
     expect(await runUntil(0, '--course', folder, '--time', '20')).toMatchObject({ code: 0 });
     const asked = await raftLab('rules', '--course', folder);
     expect(asked).toMatchObject({ code: 0 });
-    expect(Number(/(\d+) rules kept/.exec(asked.stdout)?.[1])).toBeGreaterThan(95);
+    expect(Number(/^(\d+) passed, /m.exec(asked.stdout)?.[1])).toBeGreaterThan(95);
   });
 });
 

@@ -35,7 +35,7 @@ testWithGo(
   async () => {
     const answers = await runConformanceTests({ course });
     expect(answers).toPassConformanceTests();
-    expect(Number(/(\d+) rules kept/.exec(String(answers))?.[1])).toBeGreaterThan(95);
+    expect(Number(/^(\d+) passed, /m.exec(String(answers))?.[1])).toBeGreaterThan(95);
   },
   timeoutMs,
 );

@@ -15,7 +15,7 @@ import {
   playsToJunit,
   renderPlay,
   renderSteps,
-  type PlayedFile,
+  type ReplayedFile,
 } from '../conformance/report/render-reproducer.ts';
 import { readReproducer, type Reproducer } from '../conformance/reproducer/reproducer.ts';
 import type { CheckName } from '../conformance/harness/outcome.ts';
@@ -57,41 +57,41 @@ export async function replayReproducers(
   options: ReproducerOptions,
 ): Promise<number> {
   // Validate all files first, so that an error in the last one is reported before any node starts.
-  const tests = await Promise.all(files.map((file) => prepare(file, options)));
+  const prepared = await Promise.all(files.map((file) => prepare(file, options)));
   const { junit } = options;
   if (junit !== undefined && files.some((file) => resolve(file) === resolve(junit)))
-    throw usage(`--junit would overwrite the reproducer ${junit}. Name another file.`);
+    throw usage(`--junit would overwrite the reproducer ${junit}. Choose another path.`);
   if (junit !== undefined) await openOutputFile(junit, '--junit');
   using interrupt = interruptSignal();
-  const played: PlayedFile[] = [];
-  for (const { file, test, node } of tests) {
-    process.stdout.write(`${file}\n${renderSteps(test)}\n`);
-    for (const { message } of absentPeers(test.voters, test.steps)) say(`Note: ${message}.`);
+  const replays: ReplayedFile[] = [];
+  for (const { file, reproducer, node } of prepared) {
+    process.stdout.write(`${file}\n${renderSteps(reproducer)}\n`);
+    for (const { message } of absentPeers(reproducer.voters, reproducer.steps)) say(`Note: ${message}.`);
     if (node.notice !== undefined) say(node.notice);
-    const began = performance.now();
-    const play = await playFile(test, node, options, interrupt.signal);
-    const ms = performance.now() - began;
-    played.push({ file, play, ms });
-    process.stdout.write(`${renderPlay(play, ms)}\n`);
+    const startMs = performance.now();
+    const result = await replayFile(reproducer, node, options, interrupt.signal);
+    const ms = performance.now() - startMs;
+    replays.push({ file, result, ms });
+    process.stdout.write(`${renderPlay(result, ms)}\n`);
     if (interrupt.signal.aborted) break;
   }
   if (junit !== undefined)
     await replaceFile(
       junit,
-      playsToJunit(played),
+      playsToJunit(replays),
       'Free some disk space, or choose another path with --junit.',
     );
-  return exitCodeOfPlays(played);
+  return exitCodeOfPlays(replays);
 }
 
 async function prepare(file: string, options: ReproducerOptions) {
-  const test = await readReproducer(file);
-  for (const step of test.steps) if (step.do === 'question') caseNamed(step.name);
-  return { file, test, node: chosenNode(file, test.node, options) };
+  const reproducer = await readReproducer(file);
+  for (const step of reproducer.steps) if (step.do === 'question') caseNamed(step.name);
+  return { file, reproducer, node: chosenNode(file, reproducer.node, options) };
 }
 
-async function playFile(
-  test: Reproducer,
+async function replayFile(
+  reproducer: Reproducer,
   { choice, env }: NamedNode,
   { times, cluster }: ReproducerOptions,
   signal: AbortSignal,
@@ -103,10 +103,10 @@ async function playFile(
   );
   requireReadable(node);
   try {
-    return await replayReproducer(test, { ...node, env }, { times, signal });
+    return await replayReproducer(reproducer, { ...node, env }, { times, signal });
   } catch (error) {
     if (!(error instanceof NodeNotTestable)) throw error;
-    return resultWithoutRun(testCaseOf(test), {
+    return resultWithoutRun(testCaseOf(reproducer), {
       outcome: 'inconclusive',
       precondition: 'n1 runs',
       seen: renderNotTestable(error),

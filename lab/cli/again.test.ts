@@ -1,16 +1,16 @@
-/** Small tests from the command line, played to real processes. */
+/** Replays reproducers from the command line, against real processes. */
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { expect, test as inTurn } from '@jest/globals';
+import { expect, test as jestTest } from '@jest/globals';
 import { renderSteps } from '../conformance/report/render-reproducer.ts';
 import { smallTest, writeReproducer } from '../conformance/reproducer/reproducer.ts';
 import { nodeRecord } from '../results/run-store/node-record.ts';
 import { brief, directory, folder, latest, raftLab } from './testdata/command-line.ts';
 
-const test = inTurn.concurrent;
-const limitMs = 240_000;
+const test = jestTest.concurrent;
+const timeoutMs = 240_000;
 
-const forgotten = smallTest({
+const lostLog = smallTest({
   mistake: 'log-remembered',
   seen: 'n1 refuses what follows entry 1',
   voters: 5,
@@ -20,39 +20,43 @@ const forgotten = smallTest({
 });
 
 test(
-  'a small test fails while the mistake is there, and passes when it is mended',
+  'a reproducer fails against a node with the bug, and passes against one without it',
   async () => {
-    const file = join(directory, 'forgotten.json');
-    const junit = join(directory, 'forgotten.xml');
-    await writeReproducer(file, forgotten);
-    const wrong = await raftLab(['again', file, '--mutant', 'forgets-log', '--junit', junit]);
-    expect(wrong).toMatchObject({ exitCode: 1 });
-    expect(wrong.stdout).toContain(`${renderSteps(forgotten)}\nFAIL  `);
+    const file = join(directory, 'lostLog.json');
+    const junit = join(directory, 'lostLog.xml');
+    await writeReproducer(file, lostLog);
+    const faulty = await raftLab(['replay', file, '--mutant', 'forgets-log', '--junit', junit]);
+    expect(faulty).toMatchObject({ exitCode: 1 });
+    expect(faulty.stdout).toContain(`${renderSteps(lostLog)}\nFAIL  `);
     expect(await readFile(junit, 'utf8')).toMatch(/failures="1".*type="log-/s);
-    const right = await raftLab(['again', file, '--mutant', 'stale-reads', '--junit', junit]);
-    expect(right).toMatchObject({ exitCode: 0 });
+    const unaffected = await raftLab(['replay', file, '--mutant', 'stale-reads', '--junit', junit]);
+    expect(unaffected).toMatchObject({ exitCode: 0 });
     expect(await readFile(junit, 'utf8')).toContain('failures="0" errors="0"');
   },
-  limitMs,
+  timeoutMs,
 );
 
-test('a file that names no node, and one of another format, are refused', async () => {
+test('rejects a file that names no node, and a file in another format', async () => {
   const file = join(directory, 'nameless.json');
-  await writeReproducer(file, forgotten);
-  const nameless = await raftLab(['again', file]);
+  await writeReproducer(file, lostLog);
+  const nameless = await raftLab(['replay', file]);
   expect(nameless).toMatchObject({ exitCode: 64, stderr: expect.stringContaining('--cmd') });
   const other = join(directory, 'other.json');
   await writeFile(other, '{}');
-  const refused = await raftLab(['again', other]);
-  expect(refused).toMatchObject({ exitCode: 64, stderr: expect.stringContaining(forgotten.format) });
+  const rejected = await raftLab(['replay', other]);
+  expect(rejected).toMatchObject({ exitCode: 64, stderr: expect.stringContaining(lostLog.format) });
 });
 
-test('a file from another machine is refused with the way out, and its command is shown before it runs', async () => {
-  const withNodeIn = async (name: string, place: string): ReturnType<typeof raftLab> => {
+test('asks for --cmd if the recorded folder is missing, and otherwise prints the recorded command', async () => {
+  const withNodeIn = async (name: string, nodeFolder: string): ReturnType<typeof raftLab> => {
     const file = join(directory, name);
-    const node = nodeRecord({ cmd: 'no-such-program --flag', directory: place }, { kind: 'process' }, {});
-    await writeReproducer(file, { ...forgotten, node });
-    return raftLab(['again', file]);
+    const node = nodeRecord(
+      { cmd: 'no-such-program --flag', directory: nodeFolder },
+      { kind: 'process' },
+      {},
+    );
+    await writeReproducer(file, { ...lostLog, node });
+    return raftLab(['replay', file]);
   };
   const elsewhere = join(directory, 'elsewhere');
   expect(await withNodeIn('foreign.json', elsewhere)).toMatchObject({
@@ -62,18 +66,18 @@ test('a file from another machine is refused with the way out, and its command i
   expect((await withNodeIn('local.json', directory)).stderr).toContain('no-such-program --flag');
 });
 
-test('a place that cannot take the results is refused before any node starts', async () => {
+test('rejects an unwritable output path before any node starts', async () => {
   const cwd = await folder();
   await writeFile(join(cwd, 'file'), '');
   await mkdir(join(cwd, 'out/rules.json'), { recursive: true });
-  await writeReproducer(join(cwd, 'test.json'), forgotten);
+  await writeReproducer(join(cwd, 'test.json'), lostLog);
   const failed = { name: 'one-vote', outcome: 'broken', isAdvice: false };
   await writeFile(join(cwd, 'rules.json'), JSON.stringify({ answers: [failed] }));
   for (const args of [
     ['rules', '--out', 'file'],
     ['rules', '--out', 'out'],
-    ['again', 'test.json', '--junit', 'file/junit.xml'],
-    ['again', 'test.json', '--junit', 'out'],
+    ['replay', 'test.json', '--junit', 'file/junit.xml'],
+    ['replay', 'test.json', '--junit', 'out'],
     ['shrink', '.', '--out', 'out'],
   ])
     expect(await raftLab([...args, '--cmd', 'no-such-program'], cwd)).toMatchObject({
@@ -83,7 +87,7 @@ test('a place that cannot take the results is refused before any node starts', a
     });
 });
 
-test('the results of a node that does not start replace those of the run before', async () => {
+test('overwrites earlier results even if the node does not start', async () => {
   const cwd = await folder();
   await writeFile(join(cwd, 'junit.xml'), 'an earlier pass');
   const { exitCode } = await raftLab(['rules', '--only', 'one-vote', '--cmd', 'false', '--out', '.'], cwd);
@@ -92,11 +96,11 @@ test('the results of a node that does not start replace those of the run before'
 });
 
 test(
-  'Ctrl-C ends the search for a small test, and keeps the verdict',
+  'Ctrl-C ends the search for a reproducer without changing the verdict',
   async () => {
     const cwd = await folder();
     let isInterrupted = false;
-    const said = await raftLab(
+    const result = await raftLab(
       ['test', '--cluster', 'process', '--mutant', 'elected-by-half', ...brief, '--nodes', '3'],
       cwd,
       (pid, _, stderr) => {
@@ -105,13 +109,13 @@ test(
         process.kill(pid, 'SIGINT');
       },
     );
-    expect(said).toMatchObject({
+    expect(result).toMatchObject({
       exitCode: 1,
       stderr: expect.stringContaining('SIGINT'),
     });
-    expect(said.stdout).toMatch(/^FAIL /m);
+    expect(result.stdout).toMatch(/^FAIL /m);
     expect(JSON.parse(await latest(cwd, 'results.json'))).toMatchObject({ exitCode: 1 });
     await expect(latest(cwd, 'small-test.json')).rejects.toThrow('ENOENT');
   },
-  limitMs,
+  timeoutMs,
 );

@@ -2,23 +2,32 @@ import { existsSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import * as z from 'zod';
+import { renderSteps } from '../conformance/report/render-reproducer.ts';
+import { renderNotTestable } from '../conformance/report/render-results.ts';
+import { caseNamed } from '../conformance/reproducer/replay-case.ts';
+import { checkNameSchema, scenarioOfCase, writeReproducer } from '../conformance/reproducer/reproducer.ts';
+import type { LoneNode } from '../conformance/runner/lone-nodes.ts';
+import { NodeNotTestable } from '../conformance/runner/learn-from.ts';
+import { clusterKindForSuite } from '../conformance/runner/test-node.ts';
+import { describeNoReproducer, type NoReproducer } from '../conformance/shrink/no-reproducer.ts';
+import {
+  reproducerOfCase,
+  shrinkCandidates,
+  shrinkRun,
+  type Shrunk,
+  type ShrinkRunOptions,
+} from '../conformance/shrink/shrink-run.ts';
 import { chooseNode, requireReadable } from '../course/choose-node.ts';
 import { readHistory } from '../formats/history/read-history.ts';
-import { againCommand, labCommand } from '../support/lab-command.ts';
+import { readStoredPlan } from '../formats/plan/read-plan-file.ts';
+import { nodeRecord, readNodeRecord } from '../results/run-store/node-record.ts';
+import { judgeStored } from '../results/run-store/stored-run.ts';
+import { replayCommand, labCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
 import { openOutputFile } from '../support/open-output-file.ts';
 import { parseJson } from '../support/parse-json.ts';
 import { readText } from '../support/read-text.ts';
-import { readStoredPlan } from '../formats/plan/read-plan-file.ts';
-import { NodeNotTestable } from '../conformance/runner/learn-from.ts';
-import { clusterKindForSuite } from '../conformance/runner/test-node.ts';
-import { renderNotTestable } from '../conformance/report/render-results.ts';
-import { renderSteps } from '../conformance/report/render-reproducer.ts';
-import { reproducerOfCase, shrinkRun } from '../conformance/shrink/shrink-run.ts';
-import { writeReproducer, type Reproducer } from '../conformance/reproducer/reproducer.ts';
-import { nodeRecord, readNodeRecord } from '../results/run-store/node-record.ts';
-import { judgeStored } from '../results/run-store/stored-run.ts';
-import { chosenNode } from './chosen-node.ts';
+import { chosenNode, type NamedNode } from './chosen-node.ts';
 import { addFlagAlias } from './flag-alias.ts';
 import { interruptSignal } from './interrupt.ts';
 import { clusterOption, durationOption } from './option-values.ts';
@@ -31,100 +40,120 @@ interface ShrinkOptions extends NodeOptions {
   readonly timeLimit: number;
 }
 
-const undecidedExitCode = 3;
-const answersFile = 'rules.json';
-const answersMebibytesMax = 64;
+const noReproducerExitCode = 3;
+const suiteFile = 'rules.json';
+const suiteMebibytesMax = 64;
 
 export function defineShrink(command: Command, finish: (exitCode: number) => void): void {
-  addSpeaksOption(
-    addNodeOptions(
-      command.argument('<run>', 'the directory of a failed run, such as store/latest, or of failed rules'),
-      'shrink it with',
-    ),
-  )
+  command.argument(
+    '<run>',
+    'the folder of a failed run, such as store/latest, or of failed conformance tests',
+  );
+  addSpeaksOption(addNodeOptions(command, 'shrink it with'))
     .addOption(clusterOption())
-    .option('--out <file>', 'the small test', 'my-bug.json')
+    .option('--out <file>', 'where to write the reproducer', 'my-bug.json')
     .addOption(
       durationOption('--time-limit <time>', 'stop searching after this time, such as 30s or 5m').default(
         120_000,
         '2m',
       ),
     )
-    .action(async (run: string, options: ShrinkOptions) => finish(await shrink(run, options)));
+    .action(async (run: string, options: ShrinkOptions) => {
+      const shrink = existsSync(join(run, suiteFile)) ? shrinkSuite : shrinkStoredRun;
+      finish(await shrink(run, options));
+    });
   addFlagAlias(command, '--time-limit', '--for');
 }
 
-async function shrink(run: string, options: ShrinkOptions): Promise<number> {
-  if (existsSync(join(run, answersFile))) return shrinkAnswers(run, options);
+async function shrinkStoredRun(run: string, options: ShrinkOptions): Promise<number> {
   const plan = await readStoredPlan(join(run, 'plan.json'));
-  // Resolve `latest`: the next run will point it elsewhere.
+  // Resolve `latest` now, because the next run will point it elsewhere.
   const folder = realpathSync(run);
   const { events: history } = await readHistory(join(folder, 'history.jsonl'));
-  const { choice, env, notice } = chosenNode(run, await readNodeRecord(folder), options);
-  await openOutputFile(options.out, '--out');
-  if (notice !== undefined) say(notice);
-  using interrupt = interruptSignal();
-  const node = await chooseNode(
-    { ...choice, cluster: clusterKindForSuite(choice.image, options.cluster) },
-    say,
-    interrupt.signal,
+  return searchWith(chosenNode(run, await readNodeRecord(folder), options), options, async (node, limits) =>
+    shrinkRun(await judgeStored({ plan, history }, folder), node, limits),
   );
-  requireReadable(node);
-  const judgement = await judgeStored({ plan, history }, folder);
-  try {
-    const record = nodeRecord(choice, node, env);
-    const shrunk = await shrinkRun(
-      judgement,
-      { ...node, env },
-      { record, signal: interrupt.signal, searchMs: options.timeLimit },
-    );
-    if ('whyNot' in shrunk) {
-      say(`No small test was made: ${shrunk.whyNot}.`);
-      return undecidedExitCode;
-    }
-    const { test, whole } = shrunk;
-    await keep(
-      test,
-      whole === 0
-        ? 'No steps of the run show it, but a question does:'
-        : `${whole} steps became ${test.steps.length}:`,
-      options,
-    );
-    return 0;
-  } catch (error) {
-    if (!(error instanceof NodeNotTestable)) throw error;
-    say(renderNotTestable(error));
-    return undecidedExitCode;
-  }
 }
 
-async function keep(test: Reproducer, how: string, { out }: ShrinkOptions): Promise<void> {
-  await writeReproducer(out, test);
-  process.stdout.write(`${how}\n${renderSteps(test)}\n${test.seen}\n\n  ${againCommand(out)}\n`);
-}
-
-const answersSchema = z.object({
+const suiteSchema = z.object({
   answers: z.array(
-    z.object({ name: z.string(), outcome: z.string(), isAdvice: z.boolean(), seen: z.string().optional() }),
+    z.object({
+      name: z.string(),
+      outcome: z.string(),
+      isAdvice: z.boolean(),
+      rule: checkNameSchema.optional(),
+      seen: z.string().default(''),
+    }),
   ),
 });
 
-/** A failed question needs no shrinking. */
-async function shrinkAnswers(folder: string, options: ShrinkOptions): Promise<number> {
-  const file = join(folder, answersFile);
-  const read = answersSchema.safeParse(parseJson(await readText(file, 'the answers', answersMebibytesMax)));
-  if (!read.success) throw usage(`${file} is not as "${labCommand} rules" writes it.`);
-  const failed = read.data.answers.find(({ outcome, isAdvice }) => outcome === 'broken' && !isAdvice);
-  if (failed === undefined) {
-    say('No small test was made: no question failed.');
-    return undecidedExitCode;
-  }
+/** Turns a failed test case in the results of `raft-lab rules` into a reproducer. */
+async function shrinkSuite(folder: string, options: ShrinkOptions): Promise<number> {
+  const file = join(folder, suiteFile);
+  const suite = suiteSchema.safeParse(parseJson(await readText(file, 'the test results', suiteMebibytesMax)));
+  if (!suite.success) throw usage(`${file} is not a result file of "${labCommand} rules".`);
+  const failed = suite.data.answers.filter(({ outcome, isAdvice }) => outcome === 'broken' && !isAdvice);
+  const [first] = failed;
+  if (first === undefined) return report({ reason: 'not-failed' }, options);
   await openOutputFile(options.out, '--out');
-  const { cmd, course, image, mutant, env } = options;
-  const isNamed = (cmd ?? course ?? image ?? mutant) !== undefined;
-  const record = isNamed
-    ? nodeRecord(options, { kind: clusterKindForSuite(image, options.cluster) }, env)
-    : undefined;
-  await keep(reproducerOfCase(failed.name, failed.seen ?? '', record), 'A failed question:', options);
+  const { cmd, course, image, mutant } = options;
+  if ((cmd ?? course ?? image ?? mutant) === undefined) {
+    say(
+      'Warning: this reproducer was not replayed. To confirm it, name the node with --cmd, --course or --image.',
+    );
+    return report(
+      { reproducer: reproducerOfCase(first.name, first.seen, undefined), runSteps: undefined },
+      options,
+    );
+  }
+  // One group per test case, so that the first one that fails reliably is chosen.
+  const groups = failed.map(({ name }) => [scenarioOfCase(caseNamed(name))]);
+  const violations = failed.map(({ name, rule }) => rule ?? caseNamed(name).rule);
+  return searchWith(chosenNode(folder, undefined, options), options, (node, limits) =>
+    shrinkCandidates(groups, violations, node, limits),
+  );
+}
+
+/** Prepares the node, runs the search, and reports its outcome. Returns the exit code. */
+async function searchWith(
+  { choice, env, notice }: NamedNode,
+  options: ShrinkOptions,
+  search: (node: LoneNode, limits: ShrinkRunOptions) => Promise<Shrunk | NoReproducer>,
+): Promise<number> {
+  await openOutputFile(options.out, '--out');
+  if (notice !== undefined) say(notice);
+  using interrupt = interruptSignal();
+  const { signal } = interrupt;
+  const cluster = clusterKindForSuite(choice.image, options.cluster);
+  const node = await chooseNode({ ...choice, cluster }, say, signal);
+  requireReadable(node);
+  const record = nodeRecord(choice, node, env);
+  try {
+    return await report(
+      await search({ ...node, env }, { record, signal, timeLimitMs: options.timeLimit }),
+      options,
+    );
+  } catch (error) {
+    if (!(error instanceof NodeNotTestable)) throw error;
+    say(renderNotTestable(error));
+    return noReproducerExitCode;
+  }
+}
+
+/** Writes and prints the reproducer, or prints why there is none. Returns the exit code. */
+async function report(outcome: Shrunk | NoReproducer, { out }: ShrinkOptions): Promise<number> {
+  if ('reason' in outcome) {
+    say(describeNoReproducer(outcome));
+    return noReproducerExitCode;
+  }
+  const { reproducer, runSteps } = outcome;
+  await writeReproducer(out, reproducer);
+  const title =
+    runSteps === undefined
+      ? 'A conformance test case reproduces the failure:'
+      : `Shrunk from ${runSteps} steps to ${reproducer.steps.length}:`;
+  process.stdout.write(
+    `${title}\n${renderSteps(reproducer)}\n${reproducer.seen}\n\n  ${replayCommand(out)}\n`,
+  );
   return 0;
 }

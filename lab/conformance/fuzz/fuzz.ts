@@ -9,6 +9,8 @@ import { smallTest, type Reproducer } from '../reproducer/reproducer.ts';
 import type { FuzzSummary } from '../runner/suite-result.ts';
 import type { FailedResult, TestResult } from '../runner/test-result.ts';
 import { TestRunner, type TestTarget } from '../runner/test-runner.ts';
+import { replayWith } from '../shrink/replay-with.ts';
+import { withCauses } from '../shrink/same-violation.ts';
 import { shrink } from '../shrink/shrink.ts';
 import { stepsCase } from '../steps/steps-case.ts';
 import type { Scenario } from '../steps/steps.ts';
@@ -57,15 +59,15 @@ export async function fuzz(target: TestTarget, options: FuzzOptions): Promise<Fu
   const summary = { ...summaryOf(counts), skippedDiskSteps };
   if (failing === undefined) return { summary, reproducer: undefined };
   const { seed, voters } = failing;
-  const enough = AbortSignal.any([interrupted, AbortSignal.timeout(shrinkMs)]);
-  const play = (steps: Scenario['steps']): Promise<TestResult<CheckName>> =>
-    runner.run(stepsCase({ voters, snapshotEntries, steps }, supply), {
-      signal: interrupted,
-      confirms: false,
-    });
+  const first = { scenario: failing, result: failing.result };
+  const shrunk = await shrink(first, {
+    ...replayWith(runner, withCauses(failing.result.rule), supply),
+    concurrency: atATime,
+    stop: AbortSignal.any([interrupted, AbortSignal.timeout(shrinkMs)]),
+  });
   // A failure that does not reproduce reliably is still a failure, so it is reported unshrunk.
-  const first = { steps: failing.steps, play: failing.result };
-  const { steps, play: result } = (await shrink(first, { play, atATime, enough })) ?? first;
+  const { scenario, result } = shrunk ?? first;
+  const { steps } = scenario;
   const { rule, expected, seen, transcript } = result;
   const failure = { seed, rule: raftRuleOf(failing.result.rule), expected, seen, transcript };
   return {

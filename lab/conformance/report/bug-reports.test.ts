@@ -6,34 +6,34 @@ import { reportsInMarkdown, describeReports, reportsOf, reportsOfRule } from './
 
 const reports = ['etcd-io/etcd#13951, 2022', 'hashicorp/raft#94, 2016'];
 
-test('a mistake is told with the projects that made it', () => {
-  expect(describeReports(reports)).toBe(
-    'etcd had this in 2022 (etcd-io/etcd#13951), hashicorp/raft in 2016 (hashicorp/raft#94)',
+test('names and links each project that had the bug', () => {
+  expect(describeReports(reports)).toMatch(
+    /^etcd .*2022 \(etcd-io\/etcd#13951\), hashicorp\/raft .*2016 \(hashicorp\/raft#94\)$/,
   );
   expect(reportsInMarkdown(reports)).toBe(
     '[etcd 2022](https://github.com/etcd-io/etcd/issues/13951), [hashicorp/raft 2016](https://github.com/hashicorp/raft/issues/94)',
   );
 });
 
-test('another rule that was broken by the way has its own reports', () => {
-  const [question] = selectCases('one-vote');
-  if (question === undefined) throw new Error('no such question');
-  expect(reportsOf(question, question.rule)).toEqual(question.reports);
-  expect(reportsOf(question, 'clients-answered')).toEqual(raftRules['clients-answered'].reports);
-  expect(reportsOf(question, 'equal-applied-hash')).toEqual([]);
+test('a test case that violates another rule gets the bug reports of that rule', () => {
+  const [testCase] = selectCases('one-vote');
+  if (testCase === undefined) throw new Error('no such test case');
+  expect(reportsOf(testCase, testCase.rule)).toEqual(testCase.reports);
+  expect(reportsOf(testCase, 'clients-answered')).toEqual(raftRules['clients-answered'].reports);
+  expect(reportsOf(testCase, 'equal-applied-hash')).toEqual([]);
 });
 
-test('a rule has the reports of its questions, one of each project', () => {
+test('a rule gets the bug reports of its test cases, one per project', () => {
   const projects = reportsOfRule('reads-need-round').map((report) => report.split('#')[0]);
   expect(projects).toHaveLength(3);
   expect(new Set(projects).size).toBe(3);
 });
 
-test('the list has every question, and most of them a report', () => {
+test('the list has every test case, and most have a bug report', () => {
   const lines = renderCaseList(questions).split('\n');
-  const known = questions.filter((question) => question.reports !== undefined);
-  expect(lines).toHaveLength(questions.length + known.length);
-  expect(known.length / questions.length).toBeGreaterThan(0.8);
-  for (const report of known.flatMap((question) => question.reports ?? []))
+  const withReports = questions.filter((testCase) => testCase.reports !== undefined);
+  expect(lines).toHaveLength(questions.length + withReports.length);
+  expect(withReports.length / questions.length).toBeGreaterThan(0.8);
+  for (const report of withReports.flatMap((testCase) => testCase.reports ?? []))
     expect(report).toMatch(/^[\w.-]+\/[\w.-]+#\d+, 20[12]\d$/);
 });

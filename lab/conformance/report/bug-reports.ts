@@ -1,34 +1,41 @@
-/** Public reports of a mistake in other implementations, each in the form "etcd-io/etcd#13951, 2022". */
+/** Public bug reports of other Raft implementations, each in the form "etcd-io/etcd#13951, 2022". */
 import { raftRules, type RaftRuleName } from '../../check/invariants/catalogue.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import { questions } from '../cases/all-cases.ts';
 
-/** Those of the rule that was broken, which need not be the one that the question is about. */
-export function reportsOf(question: TestCase, rule: RaftRuleName): readonly string[] {
-  return rule === question.rule ? (question.reports ?? []) : reportsOfRule(rule);
+/**
+ * Returns the bug reports for the violated rule, which may differ from the rule that the test case is about.
+ */
+export function reportsOf(testCase: TestCase, rule: RaftRuleName): readonly string[] {
+  return rule === testCase.rule ? (testCase.reports ?? []) : reportsOfRule(rule);
 }
 
 const reportsMax = 3;
 
-/** Some of different projects: the rule's own, or those of the questions about it. */
+/**
+ * Returns a few bug reports, each from a different project: the rule's own, or else those of its test cases.
+ */
 export function reportsOfRule(rule: RaftRuleName): readonly string[] {
   const { reports: own }: { readonly reports?: readonly string[] } = raftRules[rule];
-  const reports = own ?? questions.filter((one) => one.rule === rule).flatMap((one) => one.reports ?? []);
-  const ofProjects = new Map(reports.toReversed().map((report) => [partsOf(report).project, report]));
-  return [...ofProjects.values()].toReversed().slice(0, reportsMax);
+  const reports = own ?? questions.filter((each) => each.rule === rule).flatMap((each) => each.reports ?? []);
+  const byProject = new Map(reports.toReversed().map((report) => [partsOf(report).project, report]));
+  return [...byProject.values()].toReversed().slice(0, reportsMax);
 }
 
-/** As in "etcd had this in 2022 (etcd-io/etcd#13951), hashicorp/raft in 2016 (hashicorp/raft#94)". */
+/**
+ * Returns text such as "etcd had this bug in 2022 (etcd-io/etcd#13951), hashicorp/raft in 2016
+ * (hashicorp/raft#94)".
+ */
 export function describeReports(reports: readonly string[]): string {
   return reports
     .map((report, at) => {
       const { issue, project, year } = partsOf(report);
-      return `${project}${at === 0 ? ' had this' : ''} in ${year} (${issue})`;
+      return `${project}${at === 0 ? ' had this bug' : ''} in ${year} (${issue})`;
     })
     .join(', ');
 }
 
-/** Links for a page in Markdown. */
+/** Returns the bug reports as Markdown links. */
 export function reportsInMarkdown(reports: readonly string[]): string {
   return reports
     .map((report) => {
@@ -42,6 +49,6 @@ function partsOf(report: string): Record<'issue' | 'project' | 'year', string> {
   const [issue = '', year = ''] = report.split(', ');
   const [repository = ''] = issue.split('#');
   const [, name = ''] = repository.split('/');
-  // Many are called "raft".
+  // Many repositories are named "raft", so those keep their owner's name.
   return { issue, project: name === 'raft' ? repository : name, year };
 }

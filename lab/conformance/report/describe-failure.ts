@@ -5,9 +5,15 @@ import type { FuzzFailure } from '../runner/suite-result.ts';
 import type { FailedResult } from '../runner/test-result.ts';
 import { describeReports, reportsOf } from './bug-reports.ts';
 
+/** The names under which reports list the fuzzing phase. CI systems track JUnit results by these names. */
+export const fuzzCaseName = 'drawn-steps';
+export const diskFuzzCaseName = 'drawn-steps-with-disk-faults';
+
 export interface FailureDescription {
+  /** The name of the test case. */
   readonly name: string;
-  readonly says: string;
+  /** The violated rule, as a sentence. */
+  readonly title: string;
   /** Pairs of a label and a short text. */
   readonly rows: readonly (readonly [string, string])[];
   readonly transcript: readonly TranscriptEntry[];
@@ -20,10 +26,10 @@ export function describeCaseFailure({
   seen,
   transcript,
 }: FailedResult): FailureDescription {
-  const rows = Object.entries({ asked: testCase.says, expected, seen });
+  const rows = Object.entries({ test: testCase.says, expected, seen });
   const reports = reportsOf(testCase, rule);
-  if (reports.length > 0) rows.push(['known', describeReports(reports)]);
-  return { name: testCase.name, says: describeRule(rule), rows, transcript };
+  if (reports.length > 0) rows.push(['similar', describeReports(reports)]);
+  return { name: testCase.name, title: describeRule(rule), rows, transcript };
 }
 
 export function describeFuzzFailure({
@@ -33,7 +39,8 @@ export function describeFuzzFailure({
   seen,
   transcript,
 }: FuzzFailure): FailureDescription {
-  const says = rule === undefined ? 'The node misleads its clients or its peers.' : describeRule(rule);
-  const rows = Object.entries({ asked: steps.join(' '), expected, seen });
-  return { name: 'drawn-steps', says, rows, transcript };
+  const title =
+    rule === undefined ? 'The node crashed, or sent an invalid response or message.' : describeRule(rule);
+  const rows = Object.entries({ steps: steps.join(' '), expected, seen });
+  return { name: fuzzCaseName, title, rows, transcript };
 }

@@ -1,4 +1,4 @@
-/** All answers as a page: for each broken rule the conversation that shows it, drawn and in words. */
+/** Renders the conformance results as an HTML page. Each failure has its transcript, as a diagram and as text. */
 import { describeExamined } from '../../support/check-outcome.ts';
 import { diagramCss } from '../../results/diagram/colours.ts';
 import { renderKey, keyCss } from '../../results/diagram/key.ts';
@@ -6,10 +6,16 @@ import { escaped } from '../../support/escape.ts';
 import { htmlPage } from '../../results/report/html-page.ts';
 import { failedCases, exitCodeOf, type FuzzSummary } from '../runner/suite-result.ts';
 import { describeInconclusive } from '../harness/outcome.ts';
-import { describeCaseFailure, describeFuzzFailure, type FailureDescription } from './describe-failure.ts';
+import {
+  describeCaseFailure,
+  describeFuzzFailure,
+  diskFuzzCaseName,
+  fuzzCaseName,
+  type FailureDescription,
+} from './describe-failure.ts';
 import type { TestResult } from '../runner/test-result.ts';
 import { renderSequenceDiagram } from './sequence-diagram.ts';
-import { diskStepsName, renderConversation, stepsName } from './render-results.ts';
+import { renderConversation } from './render-results.ts';
 import { skippedCases, type SkippedCases } from '../runner/skipped-cases.ts';
 
 const css = [
@@ -19,58 +25,59 @@ const css = [
   'dl{display:grid;grid-template-columns:max-content 1fr;gap:.2rem 1rem}dt{color:var(--soft)}dd{margin:0}',
   'pre{font-size:12px;overflow-x:auto}table{border-collapse:collapse;width:100%}td{padding:.15rem .6rem .15rem 0;vertical-align:top}',
   'section.skip{border-left-color:var(--undecided)}.open{color:var(--undecided);font-weight:600;white-space:nowrap}',
-  '.broken{color:var(--failed)}svg{max-width:100%;height:auto}',
+  '.failed{color:var(--failed)}svg{max-width:100%;height:auto}',
 ].join('\n');
 
-export function resultsPage(answers: readonly TestResult[], node: string, drawn?: FuzzSummary): string {
-  const broken = failedCases(answers);
-  const failure = drawn?.failure;
-  const mistakes = [
-    ...broken.map(describeCaseFailure),
+export function resultsPage(results: readonly TestResult[], node: string, fuzz?: FuzzSummary): string {
+  const failed = failedCases(results);
+  const failure = fuzz?.failure;
+  const failures = [
+    ...failed.map(describeCaseFailure),
     ...(failure === undefined ? [] : [describeFuzzFailure(failure)]),
   ];
-  const kept = answers.filter(({ outcome }) => outcome === 'passed').length;
-  const skips = [...skippedCases(answers), ...skippedSteps(drawn)];
-  return htmlPage(`Rules of Raft: ${node}`, [diagramCss, keyCss, css].join('\n'), [
+  const passed = results.filter(({ outcome }) => outcome === 'passed').length;
+  const skips = [...skippedCases(results), ...fuzzSkips(fuzz)];
+  return htmlPage(`Raft conformance tests: ${node}`, [diagramCss, keyCss, css].join('\n'), [
     '<main>',
-    `<h1>${headlineOf(answers, drawn, skips)}</h1>`,
-    `<p class="soft">${escaped(node)}: one real node, whose peers the lab played. ${kept} of ${answers.length} test cases passed.</p>`,
-    ...(drawn !== undefined && 'examined' in drawn
+    `<h1>${headlineOf(results, fuzz, skips)}</h1>`,
+    `<p class="soft">${escaped(node)}: one real node with simulated peers. ${passed} of ${results.length} test cases passed.</p>`,
+    ...(fuzz !== undefined && 'examined' in fuzz
       ? [
-          `<p class="soft">Drawn steps showed no mistake ${drawn.passed} times (${describeExamined(drawn.examined)}).</p>`,
+          `<p class="soft">Fuzzing: ${fuzz.passed} generated scenarios passed (${describeExamined(fuzz.examined)}).</p>`,
         ]
       : []),
-    ...(mistakes.length === 0 ? [] : [renderKey('en', ['messages'])]),
-    ...mistakes.map(section),
+    ...(failures.length === 0 ? [] : [renderKey('en', ['messages'])]),
+    ...failures.map(failureSection),
     ...skips.map(skipSection),
     '<table>',
-    ...answers.map(row),
+    ...results.map(row),
     '</table>',
     '</main>',
   ]);
 }
 
-function skippedSteps(drawn: FuzzSummary | undefined): readonly SkippedCases[] {
-  if (drawn === undefined || drawn.failure !== undefined) return [];
+function fuzzSkips(fuzz: FuzzSummary | undefined): readonly SkippedCases[] {
+  if (fuzz === undefined || fuzz.failure !== undefined) return [];
   return [
-    ...('skipped' in drawn ? [{ names: [stepsName], skipped: drawn.skipped }] : []),
-    ...(drawn.skippedDiskSteps === undefined
+    ...('skipped' in fuzz ? [{ names: [fuzzCaseName], skipped: fuzz.skipped }] : []),
+    ...(fuzz.skippedDiskSteps === undefined
       ? []
-      : [{ names: [diskStepsName], skipped: drawn.skippedDiskSteps }]),
+      : [{ names: [diskFuzzCaseName], skipped: fuzz.skippedDiskSteps }]),
   ];
 }
 
 function headlineOf(
-  answers: readonly TestResult[],
-  drawn: FuzzSummary | undefined,
+  results: readonly TestResult[],
+  fuzz: FuzzSummary | undefined,
   skips: readonly SkippedCases[],
 ): string {
-  const broken = failedCases(answers).length;
-  if (broken > 0) return `${broken} ${broken === 1 ? 'question shows' : 'questions show'} a broken rule`;
-  if (drawn?.failure !== undefined) return 'Drawn steps show a mistake';
-  if (exitCodeOf(answers, drawn) !== 0) return 'Undecided: no violation was seen, but test cases did not run';
+  const failed = failedCases(results).length;
+  if (failed > 0) return `${failed} ${failed === 1 ? 'test case' : 'test cases'} failed`;
+  if (fuzz?.failure !== undefined) return 'Fuzzing found a violation';
+  if (exitCodeOf(results, fuzz) !== 0)
+    return 'Inconclusive: no violation was found, but some test cases did not complete';
   const skipped = skips.flatMap(({ names }) => names).length;
-  return skipped === 0 ? 'Every rule that was asked is kept' : `No violation was seen; ${skipped} skipped`;
+  return skipped === 0 ? 'All test cases passed' : `No violation was found; ${skipped} skipped`;
 }
 
 function skipSection({ names, skipped: { reason, remedy } }: SkippedCases): string {
@@ -82,28 +89,28 @@ function definitions(rows: FailureDescription['rows']): string {
   return `<dl>${rows.map(([label, text]) => `<dt>${label}</dt><dd>${escaped(text)}</dd>`).join('')}</dl>`;
 }
 
-function row(answer: TestResult): string {
-  const { name, source, says } = answer.testCase;
-  const [style, word, detail] = cellsOf(answer);
-  return `<tr><td class="${style}">${word}</td><td class="soft">${escaped(source)}</td><td>${escaped(says)}<br><small class="soft">${escaped(`${name}: ${detail}`)}</small></td></tr>`;
+function row(result: TestResult): string {
+  const { name, source, says: description } = result.testCase;
+  const [style, label, detail] = cellsOf(result);
+  return `<tr><td class="${style}">${label}</td><td class="soft">${escaped(source)}</td><td>${escaped(description)}<br><small class="soft">${escaped(`${name}: ${detail}`)}</small></td></tr>`;
 }
 
-function cellsOf(answer: TestResult): readonly [style: string, word: string, detail: string] {
-  switch (answer.outcome) {
+function cellsOf(result: TestResult): readonly [style: string, label: string, detail: string] {
+  switch (result.outcome) {
     case 'passed':
-      return ['soft', 'ok', `examined ${describeExamined(answer.examined)}`];
+      return ['soft', 'ok', `examined ${describeExamined(result.examined)}`];
     case 'failed':
-      return ['broken', answer.testCase.isAdvice === true ? 'hint' : 'failed', answer.seen];
+      return ['failed', result.testCase.isAdvice === true ? 'hint' : 'failed', result.seen];
     case 'inconclusive':
-      return ['open', 'not set up', describeInconclusive(answer)];
+      return ['open', 'inconclusive', describeInconclusive(result)];
     case 'skipped':
-      return ['open', 'skipped', answer.skipped.reason];
+      return ['open', 'skipped', result.skipped.reason];
   }
 }
 
-function section({ name, says, rows, transcript }: FailureDescription): string {
+function failureSection({ name, title, rows, transcript }: FailureDescription): string {
   return [
-    `<section id="${name}"><h2>${escaped(says)}</h2>`,
+    `<section id="${name}"><h2>${escaped(title)}</h2>`,
     definitions(rows),
     renderSequenceDiagram(transcript, 'failed'),
     `<pre>${escaped(renderConversation(transcript).join('\n'))}</pre></section>`,

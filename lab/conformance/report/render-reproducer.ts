@@ -1,4 +1,4 @@
-/** A small test and its result as text for a terminal, and as JUnit. Pure. */
+/** Renders a reproducer and the result of its replay for the terminal, and as JUnit XML. */
 import { describeExamined, describeSkip } from '../../support/check-outcome.ts';
 import { junitXml, type JunitCase } from '../../results/report/junit-xml.ts';
 import { renderConversation, renderSkip } from './render-results.ts';
@@ -16,49 +16,53 @@ export function renderSteps({ steps }: Pick<Scenario, 'steps'>): string {
     .join('\n');
 }
 
-/** The result, after the steps. */
-export function renderPlay(play: TestResult<CheckName>, ms: number): string {
-  const took = `(${(ms / msPerSecond).toFixed(1)} s)`;
-  switch (play.outcome) {
+/** Returns the result of a replay, which is printed below the steps. */
+export function renderPlay(result: TestResult<CheckName>, ms: number): string {
+  const duration = `(${(ms / msPerSecond).toFixed(1)} s)`;
+  switch (result.outcome) {
     case 'passed':
-      return `ok    n1 did what a right node does ${took}\n      examined ${describeExamined(play.examined)}`;
+      return `ok    no violation ${duration}\n      examined ${describeExamined(result.examined)}`;
     case 'failed': {
-      const rule = raftRuleOf(play.rule);
+      const rule = raftRuleOf(result.rule);
       return [
-        `FAIL  ${play.seen} ${took}`,
+        `FAIL  ${result.seen} ${duration}`,
         ...(rule === undefined ? [] : [`      ${describeRule(rule)}`]),
-        ...renderConversation(play.transcript).map((line) => `      ${line}`),
+        ...renderConversation(result.transcript).map((line) => `      ${line}`),
       ].join('\n');
     }
     case 'skipped':
-      return renderSkip(`no violation was seen, but this is no pass ${took}`, play.skipped);
+      return renderSkip(
+        `no violation was found, but part of the reproducer could not run ${duration}`,
+        result.skipped,
+      );
     case 'inconclusive':
-      return `?     ${describeInconclusive(play)} ${took}`;
+      return `?     ${describeInconclusive(result)} ${duration}`;
   }
 }
 
-export interface PlayedFile {
+export interface ReplayedFile {
   readonly file: string;
-  readonly play: TestResult<CheckName>;
+  readonly result: TestResult<CheckName>;
   readonly ms: number;
 }
 
-/** As in docs/results.md. */
-export function exitCodeOfPlays(played: readonly PlayedFile[]): 0 | 1 | 3 {
-  const having = (outcome: TestResult['outcome']): boolean =>
-    played.some(({ play }) => play.outcome === outcome);
-  return having('failed') ? 1 : having('inconclusive') || having('skipped') ? 3 : 0;
+/** Returns the exit code as docs/results.md defines it: 1 for a failure, 3 for a skipped or inconclusive replay. */
+export function exitCodeOfPlays(replays: readonly ReplayedFile[]): 0 | 1 | 3 {
+  const has = (outcome: TestResult['outcome']): boolean =>
+    replays.some(({ result }) => result.outcome === outcome);
+  return has('failed') ? 1 : has('inconclusive') || has('skipped') ? 3 : 0;
 }
 
-export function playsToJunit(played: readonly PlayedFile[]): string {
-  const ms = played.reduce((sum, one) => sum + one.ms, 0);
-  const cases = played.map(({ file: name, play }): JunitCase => {
-    if (play.outcome === 'passed') return { name, outcome: 'passed' };
-    if (play.outcome === 'skipped') return { name, outcome: 'skipped', message: describeSkip(play.skipped) };
-    if (play.outcome === 'inconclusive')
-      return { name, outcome: 'error', type: 'undecided', message: describeInconclusive(play) };
-    const text = renderConversation(play.transcript).join('\n');
-    return { name, outcome: 'failure', type: play.rule, message: play.seen, text };
+export function playsToJunit(replays: readonly ReplayedFile[]): string {
+  const ms = replays.reduce((sum, replay) => sum + replay.ms, 0);
+  const cases = replays.map(({ file: name, result }): JunitCase => {
+    if (result.outcome === 'passed') return { name, outcome: 'passed' };
+    if (result.outcome === 'skipped')
+      return { name, outcome: 'skipped', message: describeSkip(result.skipped) };
+    if (result.outcome === 'inconclusive')
+      return { name, outcome: 'error', type: 'undecided', message: describeInconclusive(result) };
+    const text = renderConversation(result.transcript).join('\n');
+    return { name, outcome: 'failure', type: result.rule, message: result.seen, text };
   });
   return junitXml('raft-lab again', ms, [{ name: 'raft-lab again', ms, cases }]);
 }

@@ -1,26 +1,36 @@
 /** Every output shows what a passed test case examined, and why a skipped one did not run. */
 import { expect, test } from '@jest/globals';
+import { expectGolden } from '../../support/testing/golden.ts';
+import { renderPlay } from './render-reproducer.ts';
 import { withoutDiskFaults } from '../../support/check-outcome.ts';
 import { resultsPage } from './html.ts';
 import { exitCodeOf, type FuzzSummary } from '../runner/suite-result.ts';
 import type { PassedOrSkipped, TestResult } from '../runner/test-result.ts';
+import type { TestCase } from '../harness/test-case.ts';
+import type { TranscriptEntry } from '../harness/transcript.ts';
 import { selectCases } from '../cases/all-cases.ts';
-import { suiteToJson, suiteToJunit, renderSuiteResult, renderFuzzResult } from './render-results.ts';
+import {
+  suiteToJson,
+  suiteToJunit,
+  renderCaseLine,
+  renderSuiteResult,
+  renderFuzzResult,
+} from './render-results.ts';
 import { examinedOf } from '../testdata/examined.ts';
 
-const answersOf = (name: string, result: PassedOrSkipped): TestResult[] =>
+const resultsOf = (name: string, result: PassedOrSkipped): TestResult[] =>
   selectCases(name).map((testCase) => ({ testCase, ms: 1, transcript: [], ...result }));
 
 const skip = withoutDiskFaults('no root');
 const examined = examinedOf({ peerMessages: 42 });
-const passed = answersOf('one-vote', { outcome: 'passed', examined });
-const skipped = answersOf('log-survives-restart', {
+const passed = resultsOf('one-vote', { outcome: 'passed', examined });
+const skipped = resultsOf('log-survives-restart', {
   outcome: 'skipped',
   skipped: skip,
   skipCause: 'disk-faults',
 });
 const both = [...passed, ...skipped];
-const drawn: FuzzSummary = {
+const fuzz: FuzzSummary = {
   passed: 1,
   inconclusive: [],
   failure: undefined,
@@ -33,14 +43,14 @@ test.each([
   ['the page', resultsPage(both, 'a node'), 'log-survives-restart'],
   ['JUnit', suiteToJunit(both, 1), 'skipped="1"'],
   ['JSON', suiteToJson(both), '"skipCause": "disk-faults"'],
-  ['the terminal after fuzzing', renderFuzzResult(drawn, 'raft-lab again'), 'with-disk-faults'],
-  ['the page after fuzzing', resultsPage(passed, 'a node', drawn), 'with-disk-faults'],
-  ['JUnit after fuzzing', suiteToJunit(passed, 1, drawn), 'skipped="1"'],
-])('%s has the reason and the remedy of a skip', (_, output, mark) => {
+  ['the terminal after fuzzing', renderFuzzResult(fuzz, 'raft-lab replay'), 'with-disk-faults'],
+  ['the page after fuzzing', resultsPage(passed, 'a node', fuzz), 'with-disk-faults'],
+  ['JUnit after fuzzing', suiteToJunit(passed, 1, fuzz), 'skipped="1"'],
+])('%s shows the reason and the remedy of a skip', (_, output, mark) => {
   for (const part of [mark, skip.reason, skip.remedy]) expect(output).toContain(part);
 });
 
-test('JSON keeps the released fields of a skipped case, and has the evidence of a passed one', () => {
+test('JSON keeps the released fields of a skipped case, and includes what a passed one examined', () => {
   expect(JSON.parse(suiteToJson(both))).toMatchObject({
     exitCode: 0,
     answers: [
@@ -50,10 +60,54 @@ test('JSON keeps the released fields of a skipped case, and has the evidence of 
   });
 });
 
-test('a run in which nothing passed is undecided', () => {
-  const noPlay: FuzzSummary = { passed: 0, inconclusive: [], failure: undefined, skipped: skip };
-  expect([exitCodeOf(skipped), exitCodeOf(skipped, drawn), exitCodeOf([])]).toEqual([3, 3, 3]);
-  expect(exitCodeOf(passed, noPlay)).toBe(3);
-  expect([exitCodeOf(both), exitCodeOf([], drawn)]).toEqual([0, 0]);
-  expect(resultsPage(skipped, 'a node')).toContain('<h1>Undecided');
+test('a run in which nothing passed is inconclusive', () => {
+  const noScenario: FuzzSummary = { passed: 0, inconclusive: [], failure: undefined, skipped: skip };
+  expect([exitCodeOf(skipped), exitCodeOf(skipped, fuzz), exitCodeOf([])]).toEqual([3, 3, 3]);
+  expect(exitCodeOf(passed, noScenario)).toBe(3);
+  expect([exitCodeOf(both), exitCodeOf([], fuzz)]).toEqual([0, 0]);
+  expect(resultsPage(skipped, 'a node')).toContain('<h1>Inconclusive');
+});
+
+test('the wording of the terminal output', () => {
+  const testCase = (name: string, fields: Partial<TestCase> = {}): TestCase => ({
+    ...{ name, rule: 'one-vote-a-term', source: 'Raft §5.2', says: `<description of ${name}>` },
+    ...{ run: () => Promise.resolve(), ...fields },
+  });
+  const vote = { kind: 'call', topic: 'election', to: 'n1', says: '<request>' } as const;
+  const transcript: TranscriptEntry[] = [
+    { ...vote, from: 'n2', atMs: 10 },
+    { ...vote, from: 'n3', atMs: 11 },
+    { ...vote, from: 'n4', atMs: 20, isLost: true },
+    { ...vote, from: 'n1', atMs: 30, kind: 'event', says: '<event>' },
+  ];
+  const common = { ms: 1, transcript };
+  const violation = { rule: 'one-vote-a-term', expected: '<expected>', seen: '<seen>' } as const;
+  const failure = {
+    ...common,
+    ...violation,
+    outcome: 'failed',
+    isTimingIndependent: true,
+    stepsRun: 1,
+  } as const;
+  const skipped = { reason: '<reason>', remedy: '<remedy>' };
+  const unmet = { precondition: '<precondition>', seen: '<seen>', wasOverloaded: false };
+  const results: TestResult[] = [
+    { ...common, testCase: testCase('a'), outcome: 'passed', examined },
+    {
+      ...failure,
+      testCase: testCase('b', { reports: ['etcd-io/etcd#13951, 2022', 'hashicorp/raft#94, 2016'] }),
+    },
+    { ...common, testCase: testCase('c'), outcome: 'inconclusive', ...unmet },
+    { ...common, testCase: testCase('d'), outcome: 'skipped', skipped, skipCause: 'node' },
+    { ...failure, testCase: testCase('e', { isAdvice: true }) },
+  ];
+  const fuzzFailure = { ...violation, rule: undefined, seed: 1, steps: ['<step>'], transcript: [] };
+  const sections = [
+    results.map(renderCaseLine).join('\n'),
+    renderSuiteResult(results, 'raft-lab rules'),
+    renderFuzzResult({ ...fuzz, inconclusive: ['<why>'], skippedDiskSteps: skipped }, '<command>'),
+    renderFuzzResult({ ...fuzz, failure: fuzzFailure }, '<command>'),
+    ...results.slice(0, 4).map((result) => renderPlay(result, 1_200)),
+  ];
+  expectGolden(`${sections.join('\n---\n')}\n`, new URL('testdata/terminal.txt', import.meta.url));
 });

@@ -1,11 +1,17 @@
-/** Answers as text for a terminal, as JSON, and as JUnit. Pure. */
+/** Renders conformance results for the terminal, as JSON, and as JUnit XML. */
 import { describeExamined, describeSkip, type Skip } from '../../support/check-outcome.ts';
 import { junitXml, type JunitCase } from '../../results/report/junit-xml.ts';
 import { describeRule } from '../../check/invariants/catalogue.ts';
 import { failedCases, exitCodeOf, type FuzzSummary } from '../runner/suite-result.ts';
 import { toStoredCaseResult, toStoredFuzzSummary } from '../runner/stored-result.ts';
 import { describeInconclusive } from '../harness/outcome.ts';
-import { describeCaseFailure, describeFuzzFailure, type FailureDescription } from './describe-failure.ts';
+import {
+  describeCaseFailure,
+  describeFuzzFailure,
+  diskFuzzCaseName,
+  fuzzCaseName,
+  type FailureDescription,
+} from './describe-failure.ts';
 import type { TestResult } from '../runner/test-result.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
 import type { NodeNotTestable } from '../runner/learn-from.ts';
@@ -14,22 +20,23 @@ import { describeReports } from './bug-reports.ts';
 import { skippedCases } from '../runner/skipped-cases.ts';
 
 const linesShown = 14;
+const timeWidth = 9;
 const msPerSecond = 1_000;
 
-/** The list of all questions, which needs no node. */
-export function renderCaseList(questions: readonly TestCase[]): string {
-  return questions
-    .flatMap(({ name, source, says, reports = [] }) => [
-      `${name}: ${says} (${source})`,
+/** Lists the test cases with their sources and related bug reports. */
+export function renderCaseList(testCases: readonly TestCase[]): string {
+  return testCases
+    .flatMap(({ name, source, says: description, reports = [] }) => [
+      `${name}: ${description} (${source})`,
       ...(reports.length > 0 ? [`    ${describeReports(reports)}`] : []),
     ])
     .join('\n');
 }
 
-/** One line for each question, as it is answered. */
+/** Returns the progress line for a finished test case. */
 export function renderCaseLine({ outcome, testCase }: TestResult): string {
-  const isAdvised = outcome === 'failed' && testCase.isAdvice === true;
-  const mark = isAdvised ? 'hint' : marks[outcome];
+  const isHint = outcome === 'failed' && testCase.isAdvice === true;
+  const mark = isHint ? 'hint' : marks[outcome];
   return `${mark}  ${testCase.source.padEnd(sourceWidth)}  ${testCase.says}`;
 }
 
@@ -37,85 +44,82 @@ const marks = { passed: 'ok  ', failed: 'FAIL', inconclusive: '?   ', skipped: '
 const sourceWidth = 24;
 
 /**
- * The end: each broken rule once, the first with the conversation that shows it.
- * @param command asks the same node again, as in "raft-lab rules --cmd './my-node'"
+ * Returns the final summary. It shows each violated rule once, and the transcript of the first violation.
+ * @param command the command that reruns the tests on the same node, such as "raft-lab rules --cmd './my-node'"
  */
-export function renderSuiteResult(answers: readonly TestResult[], command: string): string {
-  const broken = failedCases(answers);
+export function renderSuiteResult(results: readonly TestResult[], command: string): string {
+  const failed = failedCases(results);
   const count = (outcome: TestResult['outcome']): number =>
-    answers.filter((answer) => answer.outcome === outcome).length;
-  const firstOfEachRule = broken.filter(
-    ({ rule }, at) => broken.findIndex((other) => other.rule === rule) === at,
+    results.filter((result) => result.outcome === outcome).length;
+  const firstOfEachRule = failed.filter(
+    ({ rule }, at) => failed.findIndex((other) => other.rule === rule) === at,
   );
-  const blocks = firstOfEachRule.map((answer, at) => {
-    const mistake = describeCaseFailure(at === 0 ? answer : { ...answer, transcript: [] });
-    return renderMistake(mistake, `${command} --only ${mistake.name}`);
+  const blocks = firstOfEachRule.map((result, at) => {
+    const failure = describeCaseFailure(at === 0 ? result : { ...result, transcript: [] });
+    return renderFailure(failure, `${command} --only ${failure.name}`);
   });
-  const advice = answers
-    .filter((answer) => answer.outcome === 'failed')
+  const advice = results
+    .filter((result) => result.outcome === 'failed')
     .filter(({ testCase }) => testCase.isAdvice === true);
-  const unclear = answers.filter((answer) => answer.outcome === 'inconclusive');
+  const inconclusive = results.filter((result) => result.outcome === 'inconclusive');
   return [
-    // Failures come last, where the terminal stops.
-    ...renderSkipped(answers),
+    // Skips come first, so that the failures stay on the screen.
+    ...renderSkipped(results),
     ...blocks,
-    ...[...Map.groupBy(unclear, describeInconclusive)].map(
-      ([why, alike]) => `?     ${alike.map(({ testCase }) => testCase.name).join(', ')}: ${why}`,
+    ...[...Map.groupBy(inconclusive, describeInconclusive)].map(
+      ([why, group]) => `?     ${group.map(({ testCase }) => testCase.name).join(', ')}: ${why}`,
     ),
     ...advice.map(({ testCase, seen }) => `hint  ${testCase.says} ${seen}.`),
-    `${count('passed')} rules kept, ${broken.length} broken, ${unclear.length} not set up, ${count('skipped')} skipped`,
+    `${count('passed')} passed, ${failed.length} failed, ${inconclusive.length} inconclusive, ${count('skipped')} skipped`,
   ].join('\n\n');
 }
 
 const labelWidth = 10;
 const namesShown = 4;
 
-/** A paragraph for each remedy, with a line for each reason. */
-export function renderSkipped(answers: readonly TestResult[]): readonly string[] {
-  return [...Map.groupBy(skippedCases(answers), ({ skipped }) => skipped.remedy)].map(([remedy, groups]) => {
+/** Returns one paragraph per remedy, with one line per reason for skipping. */
+export function renderSkipped(results: readonly TestResult[]): readonly string[] {
+  return [...Map.groupBy(skippedCases(results), ({ skipped }) => skipped.remedy)].map(([remedy, groups]) => {
     const names = groups.flatMap((group) => group.names);
     const more = names.length - namesShown;
-    const what = `${names.slice(0, namesShown).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+    const title = `${names.slice(0, namesShown).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
     const reasons = groups.map(({ skipped }) => skipped.reason);
-    return renderSkip(what, { reason: reasons.join(`\n      ${''.padEnd(labelWidth)}`), remedy });
+    return renderSkip(title, { reason: reasons.join(`\n      ${''.padEnd(labelWidth)}`), remedy });
   });
 }
 
-export function renderSkip(what: string, { reason, remedy }: Skip): string {
-  return [`skip  ${what}`, ...Object.entries({ reason, remedy }).map(renderRow)].join('\n');
+export function renderSkip(title: string, { reason, remedy }: Skip): string {
+  return [`skip  ${title}`, ...Object.entries({ reason, remedy }).map(renderRow)].join('\n');
 }
 
 function renderRow([label, text]: readonly [string, string]): string {
   return `      ${label.padEnd(labelWidth)}${text}`;
 }
 
-/** @param again the command that shows it again */
-function renderMistake({ says, rows, transcript }: FailureDescription, again: string): string {
+function renderFailure({ title, rows, transcript }: FailureDescription, command: string): string {
   return [
-    `FAIL  ${says}`,
+    `FAIL  ${title}`,
     ...rows.map(renderRow),
     ...renderConversation(transcript).map((line) => `      ${line}`),
-    `      again     ${again}`,
+    renderRow(['rerun', command]),
   ].join('\n');
 }
 
-const undecidedShown = 3;
-export const stepsName = 'drawn-steps';
-export const diskStepsName = 'drawn-steps-with-disk-faults';
+const inconclusiveShown = 3;
 
-/** @param again plays the steps that showed a mistake again */
-export function renderFuzzResult(drawn: FuzzSummary, again: string): string {
-  const { passed: held, inconclusive: undecided, failure, skippedDiskSteps } = drawn;
-  const doubts = undecided.slice(0, undecidedShown).map((why) => `?     ${why}`);
-  const count = `drawn steps: ${held} ${held === 1 ? 'play' : 'plays'} without a mistake, ${undecided.length} undecided`;
+/** @param command the command that replays the failing scenario */
+export function renderFuzzResult(fuzz: FuzzSummary, command: string): string {
+  const { passed, inconclusive, failure, skippedDiskSteps } = fuzz;
+  const inconclusiveLines = inconclusive.slice(0, inconclusiveShown).map((why) => `?     ${why}`);
+  const count = `fuzzing: ${passed} ${passed === 1 ? 'scenario' : 'scenarios'} passed, ${inconclusive.length} inconclusive`;
   if (failure !== undefined)
-    return `${renderMistake(describeFuzzFailure(failure), again)}\n\n${count}, and one that shows a mistake`;
+    return `${renderFailure(describeFuzzFailure(failure), command)}\n\n${count}, 1 failed`;
   return [
-    ...doubts,
-    ...(skippedDiskSteps === undefined ? [] : [renderSkip(diskStepsName, skippedDiskSteps)]),
-    ...('skipped' in drawn
-      ? [renderSkip(stepsName, drawn.skipped), count]
-      : [`${count} (${describeExamined(drawn.examined)})`]),
+    ...inconclusiveLines,
+    ...(skippedDiskSteps === undefined ? [] : [renderSkip(diskFuzzCaseName, skippedDiskSteps)]),
+    ...('skipped' in fuzz
+      ? [renderSkip(fuzzCaseName, fuzz.skipped), count]
+      : [`${count} (${describeExamined(fuzz.examined)})`]),
   ].join('\n');
 }
 
@@ -124,37 +128,35 @@ interface Line extends Omit<TranscriptEntry, 'from' | 'to'> {
   readonly to: Set<string>;
 }
 
-/** Words that several nodes say, or hear, so close to each other are one line. */
-const togetherMs = 2;
+/** Identical messages to or from several nodes are merged into one line if they are less than this far apart. */
+const mergeWindowMs = 2;
 
-/** The last things that were said, a line each. */
+/** Returns one line for each of the last messages and events. */
 export function renderConversation(transcript: readonly TranscriptEntry[]): readonly string[] {
   const lines: Line[] = [];
-  for (const utterance of transcript) {
-    const { from, to, kind, says, atMs } = utterance;
-    // An answer stays behind its request.
+  for (const entry of transcript) {
+    const { from, to, kind, says: text, atMs } = entry;
+    // Never merge a response into a line that precedes its request.
     const since = lines.findLastIndex((line) => line.from.has(to)) + 1;
-    const alike = lines.slice(since).findLast((line) => line.says === says && line.kind === kind);
-    const isTogether = alike !== undefined && atMs - alike.atMs < togetherMs;
-    if (isTogether && (alike.from.has(from) || alike.to.has(to))) {
-      alike.from.add(from);
-      alike.to.add(to);
-    } else lines.push({ ...utterance, from: new Set([from]), to: new Set([to]) });
+    const similar = lines.slice(since).findLast((line) => line.says === text && line.kind === kind);
+    const isClose = similar !== undefined && atMs - similar.atMs < mergeWindowMs;
+    if (isClose && (similar.from.has(from) || similar.to.has(to))) {
+      similar.from.add(from);
+      similar.to.add(to);
+    } else lines.push({ ...entry, from: new Set([from]), to: new Set([to]) });
   }
-  const before = lines.length - linesShown;
+  const omitted = lines.length - linesShown;
   return [
-    ...(before > 0 ? [`${''.padEnd(timeWidth)}  … ${before} lines before`] : []),
-    ...lines.slice(-linesShown).map(({ from, to, kind, says, atMs, isLost }) => {
+    ...(omitted > 0 ? [`${''.padEnd(timeWidth)}  … ${omitted} earlier lines`] : []),
+    ...lines.slice(-linesShown).map(({ from, to, kind, says: text, atMs, isLost }) => {
       const time = `${(atMs / msPerSecond).toFixed(3)} s`.padStart(timeWidth);
-      if (kind === 'event') return `${time}  ${says}`;
-      return `${time}  ${[...from].join(', ')} → ${[...to].join(', ')}  ${says}${isLost === true ? ' (lost)' : ''}`;
+      if (kind === 'event') return `${time}  ${text}`;
+      return `${time}  ${[...from].join(', ')} → ${[...to].join(', ')}  ${text}${isLost === true ? ' (lost)' : ''}`;
     }),
   ];
 }
 
-const timeWidth = 9;
-
-/** Why a node could be asked nothing, with all that was said. */
+/** Explains why no test case can run against the node, with the end of the transcript. */
 export function renderNotTestable({ message, transcript }: NodeNotTestable): string {
   return [message, ...renderConversation(transcript)].join('\n');
 }
@@ -164,47 +166,51 @@ export function caseToJson(testCase: TestCase): object {
   return { name, rule, source, says, reports, isAdvice };
 }
 
-export function suiteToJson(answers: readonly TestResult[], conversations?: FuzzSummary): string {
-  const records = answers
+export function suiteToJson(results: readonly TestResult[], fuzz?: FuzzSummary): string {
+  const records = results
     .map(toStoredCaseResult)
-    .map(({ question, ...rest }) => ({ ...caseToJson(question), ...rest }));
-  const exitCode = exitCodeOf(answers, conversations);
-  return `${JSON.stringify({ exitCode, answers: records, conversations: conversations && toStoredFuzzSummary(conversations) }, undefined, 2)}\n`;
+    .map(({ question: testCase, ...rest }) => ({ ...caseToJson(testCase), ...rest }));
+  const stored = {
+    exitCode: exitCodeOf(results, fuzz),
+    answers: records,
+    conversations: fuzz && toStoredFuzzSummary(fuzz),
+  };
+  return `${JSON.stringify(stored, undefined, 2)}\n`;
 }
 
-export function suiteToJunit(answers: readonly TestResult[], ms: number, drawn?: FuzzSummary): string {
-  const cases = answers.map((answer): JunitCase => {
-    const { name, isAdvice } = answer.testCase;
-    switch (answer.outcome) {
+export function suiteToJunit(results: readonly TestResult[], ms: number, fuzz?: FuzzSummary): string {
+  const cases = results.map((result): JunitCase => {
+    const { name, isAdvice } = result.testCase;
+    switch (result.outcome) {
       case 'passed':
         return { name, outcome: 'passed' };
       case 'failed': {
-        const message = `${describeRule(answer.rule)} Expected ${answer.expected}; ${answer.seen}`;
+        const message = `${describeRule(result.rule)} Expected ${result.expected}; ${result.seen}`;
         if (isAdvice === true) return { name, outcome: 'skipped', message };
-        const text = renderConversation(answer.transcript).join('\n');
-        return { name, outcome: 'failure', type: answer.rule, message, text };
+        const text = renderConversation(result.transcript).join('\n');
+        return { name, outcome: 'failure', type: result.rule, message, text };
       }
       case 'inconclusive':
-        return { name, outcome: 'error', type: 'not-set-up', message: describeInconclusive(answer) };
+        return { name, outcome: 'error', type: 'not-set-up', message: describeInconclusive(result) };
       case 'skipped':
-        return { name, outcome: 'skipped', message: describeSkip(answer.skipped) };
+        return { name, outcome: 'skipped', message: describeSkip(result.skipped) };
     }
   });
-  if (drawn !== undefined) cases.push(caseOf(drawn));
-  if (drawn?.skippedDiskSteps !== undefined)
-    cases.push({ name: diskStepsName, outcome: 'skipped', message: describeSkip(drawn.skippedDiskSteps) });
+  if (fuzz !== undefined) cases.push(fuzzToJunit(fuzz));
+  if (fuzz?.skippedDiskSteps !== undefined)
+    cases.push({ name: diskFuzzCaseName, outcome: 'skipped', message: describeSkip(fuzz.skippedDiskSteps) });
   return junitXml('raft-lab rules', ms, [{ name: 'raft-lab rules', ms, cases }]);
 }
 
-function caseOf(drawn: FuzzSummary): JunitCase {
-  const name = stepsName;
-  const { failure } = drawn;
+function fuzzToJunit(fuzz: FuzzSummary): JunitCase {
+  const name = fuzzCaseName;
+  const { failure } = fuzz;
   if (failure !== undefined) {
     const { rule, expected, seen, transcript } = failure;
-    const message = `${describeFuzzFailure(failure).says} Expected: ${expected} Seen: ${seen}`;
+    const message = `${describeFuzzFailure(failure).title} Expected: ${expected} Seen: ${seen}`;
     const text = renderConversation(transcript).join('\n');
     return { name, outcome: 'failure', type: rule ?? name, message, text };
   }
-  if ('examined' in drawn) return { name, outcome: 'passed' };
-  return { name, outcome: 'error', type: 'undecided', message: describeSkip(drawn.skipped) };
+  if ('examined' in fuzz) return { name, outcome: 'passed' };
+  return { name, outcome: 'error', type: 'undecided', message: describeSkip(fuzz.skipped) };
 }

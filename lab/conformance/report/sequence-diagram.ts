@@ -1,22 +1,22 @@
-/** The end of a conversation between the asked node and its peers, as a diagram of space and time. */
+/** Renders the end of a test case's transcript as a sequence diagram. */
 import { renderSpaceTime } from '../../results/diagram/space-time.ts';
 import type { TestResult } from '../runner/test-result.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
 
 const nsPerMs = 1e6;
-/** The diagram shows the end of the conversation, when the rule is broken. */
+/** The diagram shows only the last milliseconds of the transcript, where the violation is. */
 const shownMs = 60;
-/** Longer than a message takes on one machine, so that its arrow leans. */
-const drawnDelayMs = 0.6;
+/** The latency that every arrow is given. It exceeds the real one on loopback, so that arrows visibly slant. */
+const arrowDelayMs = 0.6;
 
-/** Marks a broken rule at the end. */
+/** Returns an SVG diagram. For a failed test case, it marks the violation at the end. */
 export function renderSequenceDiagram(
   conversation: readonly TranscriptEntry[],
   outcome: TestResult['outcome'],
 ): string {
-  const endMs = (conversation.at(-1)?.atMs ?? 0) + drawnDelayMs;
+  const endMs = (conversation.at(-1)?.atMs ?? 0) + arrowDelayMs;
   const messages = conversation.filter(({ kind, atMs }) => kind !== 'event' && atMs >= endMs - shownMs);
-  const fromNs = ((messages[0]?.atMs ?? endMs) - drawnDelayMs) * nsPerMs;
+  const fromNs = ((messages[0]?.atMs ?? endMs) - arrowDelayMs) * nsPerMs;
   const toNs = endMs * nsPerMs;
   const nodes = [...new Set(['client', 'n1', ...messages.flatMap(({ from, to }) => [from, to])])].filter(
     (name) => name !== 'client' || messages.some(({ from }) => from === 'client'),
@@ -33,7 +33,7 @@ export function renderSequenceDiagram(
       topic,
       says,
       sentNs: atMs * nsPerMs,
-      endNs: (atMs + drawnDelayMs) * nsPerMs,
+      endNs: (atMs + arrowDelayMs) * nsPerMs,
       fate: isLost === true ? 'lost' : 'arrived',
     })),
     marks: outcome === 'failed' ? [{ node: 'n1', atNs: toNs, kind: 'rule' }] : [],

@@ -1,17 +1,23 @@
-/** Finds the line and the cause of a syntax error in a JSON file that was edited by hand, or copied from a page. */
+/**
+ * Finds the line and the cause of a syntax error in a JSON file that was edited manually or copied from
+ * Markdown.
+ */
 import { messageOf } from '../../support/lab-error.ts';
 import type { Problem } from '../../formats/plan/located-document.ts';
 
-/** Matched against the text without the content of its strings. `JSON.parse` names no position for most of these. */
-const usualErrors: readonly (readonly [RegExp, string])[] = [
-  [/```|~~~/, 'this fence belongs to the page that the file was copied from; remove the line'],
-  [/(?<=^[ \t]*)>/m, '">" belongs to the page that the file was copied from; remove it from every line'],
+/**
+ * Common errors, for most of which `JSON.parse` reports no position. They are matched with all strings
+ * blanked out.
+ */
+const commonErrors: readonly (readonly [RegExp, string])[] = [
+  [/```|~~~/, 'this Markdown code fence is not part of the JSON; remove the line'],
+  [/(?<=^[ \t]*)>/m, '">" marks a Markdown quotation and is not part of the JSON; remove it from every line'],
   [/\/\/|\/\*|#/, 'JSON has no comments; remove it'],
   [/,(?=\s*[\]}])/, 'JSON allows no comma after the last item; remove it'],
   [/(?<=[,:[]\s*),|(?<=:\s*)[\]}]/, 'a value is missing'],
   [/['‘’“”]/, 'JSON needs straight double quotes (")'],
   [/[^\S \t\r\n]/, 'this line has a space that JSON does not allow, such as a no-break space'],
-  [/\b(?!(?:true|false|null)\b)[a-z_]\w*/i, 'names and text need double quotes in JSON'],
+  [/\b(?!(?:true|false|null)\b)[a-z_]\w*/i, 'keys and strings need double quotes in JSON'],
   [/[^\s\w"{}[\],:.+-]/, 'this character is not allowed outside of quotes'],
 ];
 
@@ -22,14 +28,14 @@ export function jsonProblem(text: string): Problem | undefined {
     JSON.parse(text);
     return undefined;
   } catch (error) {
-    const bare = text.replaceAll(/"(?:[^"\\\n]|\\.)*"/g, (string) => `"${' '.repeat(string.length - 2)}"`);
+    const blanked = text.replaceAll(/"(?:[^"\\\n]|\\.)*"/g, (string) => `"${' '.repeat(string.length - 2)}"`);
     const [, position] = /at position (\d+)/.exec(messageOf(error)) ?? [];
     const parsedTo = position === undefined ? text.trimEnd().length : Number(position);
-    const [usual] = usualErrors
-      .map(([pattern, message]) => ({ at: bare.search(pattern), message }))
+    const [common] = commonErrors
+      .map(([pattern, message]) => ({ at: blanked.search(pattern), message }))
       .filter(({ at }) => at >= 0 && at <= parsedTo)
-      .toSorted((one, other) => one.at - other.at);
-    const { at, message } = usual ?? {
+      .toSorted((a, b) => a.at - b.at);
+    const { at, message } = common ?? {
       at: parsedTo,
       message: messageOf(error).replace(/ at position.*/s, ''),
     };

@@ -1,4 +1,4 @@
-/** A small test: a mistake of one node, as a file that shows it again in a second (docs/reproducers.md). */
+/** The reproducer file: a short scenario in which a single node shows a violation (docs/reproducer-format.md). */
 import * as z from 'zod';
 import { usage } from '../../support/lab-error.ts';
 import { parseJson } from '../../support/parse-json.ts';
@@ -8,27 +8,33 @@ import { replaceFile } from '../../support/replace-file.ts';
 import { nodeRecordSchema } from '../../results/run-store/node-record.ts';
 import { raftRuleNames } from '../../check/invariants/catalogue.ts';
 import type { CheckName } from '../harness/outcome.ts';
+import { usualSettings } from '../harness/settings.ts';
+import type { TestCase } from '../harness/test-case.ts';
 import { absentPeers } from '../steps/absent-peers.ts';
 import { jsonProblem } from './json-problem.ts';
-import { stepSchema, type Scenario } from '../steps/steps.ts';
+import { stepSchema, type Scenario, type Step } from '../steps/steps.ts';
 
 const format = 'raft-lab small test';
 const version = 1;
 export const votersMin = 3;
 
-/** Mistakes that no rule of Raft names: a contradiction between answers to clients, and the end of the process. */
-const otherMistakes = ['answers', 'runs-on', 'messages'] as const;
-const mistakes: readonly string[] = [...otherMistakes, ...raftRuleNames];
+const checkNames: readonly string[] = [
+  'answers',
+  'runs-on',
+  'messages',
+  ...raftRuleNames,
+] satisfies CheckName[];
+export const checkNameSchema = z.custom<CheckName>(
+  (name) => typeof name === 'string' && checkNames.includes(name),
+  'is not the name of a rule',
+);
 
 export const reproducerSchema = z.strictObject({
   format: z.literal(format),
-  version: z.literal(version, `is the number ${version}, without quotes`),
-  /** The broken rule by its name in the lab. */
-  mistake: z.custom<CheckName>(
-    (name) => typeof name === 'string' && mistakes.includes(name),
-    'no known rule',
-  ),
-  /** The mistake of the node, in words. */
+  version: z.literal(version, `must be the number ${version}, without quotes`),
+  /** The name of the violated rule. */
+  mistake: checkNameSchema,
+  /** What the node did wrong. */
   seen: z.string(),
   voters: z.int().min(votersMin).max(6),
   snapshotEntries: z.int().min(1),
@@ -36,31 +42,31 @@ export const reproducerSchema = z.strictObject({
     .array(stepSchema)
     .refine(
       (steps) => steps.length < 2 || steps.every((step) => step.do !== 'question'),
-      '"question" can only be alone',
+      '`question` must be the only step',
     )
     .refine(
       (steps) => !steps.some((step, at) => step.do === 'behind' && at > 0),
-      '"behind" can only be first',
+      '`behind` must be the first step',
     ),
-  /** The node that showed it. */
+  /** The node that showed the violation. */
   node: nodeRecordSchema.optional(),
 });
 export type Reproducer = z.infer<typeof reproducerSchema>;
 
 const mebibytesMax = 1;
-const advice = 'The format of a small test is described in docs/reproducer-format.md.';
+const advice = 'The format of a reproducer is described in docs/reproducer-format.md.';
 
-/** @throws LabError `usage` that names the line and the cause if this version of the lab cannot play the file */
+/** @throws LabError `usage` with the line and the cause, if the file is invalid or has a newer format */
 export async function readReproducer(path: string): Promise<Reproducer> {
-  const text = await readText(path, 'the small test', mebibytesMax);
+  const text = await readText(path, 'the reproducer', mebibytesMax);
   const syntaxError = jsonProblem(text);
   if (syntaxError !== undefined) throw new FileError(path, [syntaxError], advice);
   requireFormat(path, parseJson(text));
-  const document = new LocatedDocument(text, 'small test');
+  const document = new LocatedDocument(text, 'reproducer');
   const read = document.parse(reproducerSchema);
   if ('problems' in read) throw new FileError(path, read.problems, advice);
   const { voters, steps, node } = read.data;
-  // The lab's own files name their node. Shrinking leaves peers in them that are no members any more.
+  // Shrinking can leave absent peers in a step. They are tolerated in generated files, which have a `node` field.
   const problems = absentPeers(voters, steps)
     .filter(({ voidsStep }) => voidsStep || node === undefined)
     .map(({ at, message }) => ({ line: document.lineOf(['steps', at]), message }));
@@ -71,34 +77,38 @@ export async function readReproducer(path: string): Promise<Reproducer> {
 function requireFormat(path: string, value: unknown): void {
   if (!z.object({ format: z.literal(format) }).safeParse(value).success)
     throw usage(
-      `${path} is no small test: such a file begins with { "format": "${format}", "version": ${version}.`,
+      `${path} is not a reproducer. A reproducer starts with { "format": "${format}", "version": ${version}.`,
     );
   const newer = z.object({ version: z.int().gt(version) }).safeParse(value).data;
   if (newer !== undefined)
     throw usage(
-      `${path} is a small test of version ${newer.version}, and this lab knows version ${version}. Use a newer lab.`,
+      `${path} has format version ${newer.version}, but this Raft Lab reads only version ${version}. Upgrade Raft Lab.`,
     );
 }
 
-export function smallTest(test: Omit<Reproducer, 'format' | 'version' | 'steps'> & Scenario): Reproducer {
-  const { mistake, seen, voters, snapshotEntries, steps, node } = test;
-  const idle = absentPeers(voters, steps).flatMap(({ at, voidsStep }) => (voidsStep ? at : []));
-  return {
-    format,
-    version,
-    mistake,
-    seen,
-    voters,
-    snapshotEntries,
-    steps: steps.filter((_, at) => !idle.includes(at)),
-    ...(node && { node }),
-  };
+export function smallTest(fields: Omit<Reproducer, 'format' | 'version' | 'steps'> & Scenario): Reproducer {
+  const { mistake, seen, voters, snapshotEntries, node } = fields;
+  const steps = withoutVoidSteps(fields);
+  return { format, version, mistake, seen, voters, snapshotEntries, steps, ...(node && { node }) };
 }
 
-export function writeReproducer(path: string, test: Reproducer): Promise<void> {
-  const text = `${JSON.stringify(test, undefined, 2)}\n`;
-  // A step is easier to read, and to change, in one line.
-  const steps = test.steps.map((step) => `    ${JSON.stringify(step)}`).join(',\n');
+/** Returns the steps without those that do nothing because their peer is not in the cluster. */
+export function withoutVoidSteps({ voters, steps }: Scenario): Step[] {
+  const voided = absentPeers(voters, steps).flatMap(({ at, voidsStep }) => (voidsStep ? at : []));
+  return steps.filter((_, at) => !voided.includes(at));
+}
+
+/** Returns the scenario whose only step runs the test case. */
+export function scenarioOfCase({ name, cluster }: TestCase): Scenario {
+  const { snapshotEntries, voters } = { ...usualSettings, ...cluster };
+  // A test case sets up its own cluster, which may be smaller than the format allows.
+  return { voters: Math.max(votersMin, voters), snapshotEntries, steps: [{ do: 'question', name }] };
+}
+
+export function writeReproducer(path: string, reproducer: Reproducer): Promise<void> {
+  const text = `${JSON.stringify(reproducer, undefined, 2)}\n`;
+  // One line per step is easier to read and to edit.
+  const steps = reproducer.steps.map((step) => `    ${JSON.stringify(step)}`).join(',\n');
   const compact = text.replace(/"steps": \[\n.*?\n {2}\]/s, () => `"steps": [\n${steps}\n  ]`);
   return replaceFile(path, compact);
 }

@@ -1,44 +1,54 @@
-/** The part of a judged run from which a small test can be made. */
-import type { NodeId } from '../../formats/history/history.ts';
+/** The part of a checked run from which a reproducer is made. */
 import type { Facts } from '../../check/facts/facts.ts';
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
 import type { Judgement } from '../../check/verdict.ts';
-import { exchangesOf, type HeardCall } from './heard-calls.ts';
+import type { NodeId } from '../../formats/history/history.ts';
+import type { CheckName } from '../harness/outcome.ts';
+import { exchangesOf } from './exchanges.ts';
+import type { CapturedExchange } from './steps-of-messages.ts';
+import { sameViolations } from './same-violation.ts';
 
 export interface FailedRun {
   readonly facts: Facts;
-  readonly exchanges: readonly HeardCall[];
-  /** The rule that was broken, if the evidence names one. */
+  readonly exchanges: readonly CapturedExchange[];
+  /** A reproducer must show one of these; see `sameViolations`. Never empty. */
+  readonly violations: readonly CheckName[];
+  /** The rule that the evidence at `untilNs` names, if any. */
   readonly rule: RaftRuleName | undefined;
-  /** When the mistake showed. */
+  /** When the violation was observed. */
   readonly untilNs: number;
-  /** The operations that prove it, by the index of their invocation. */
+  /** The client operations that prove the violation, by the history index of their invocation. */
   readonly proof: ReadonlySet<number>;
   /** The nodes that the evidence names, the most suspicious first. */
   readonly suspects: readonly NodeId[];
 }
 
-/** @returns the run, or why no small test can be made of it */
-export function failedRun({ properties, facts }: Judgement): FailedRun | string {
+/** Why it is pointless to search for a reproducer of a run. */
+export type Unshrinkable = 'not-failed' | 'no-messages' | 'needs-cluster';
+
+export function failedRun(judgement: Judgement): FailedRun | Unshrinkable {
+  const { properties, facts } = judgement;
   const allFailed = properties.filter(({ verdict, concern }) => verdict === 'fail' && concern !== 'lab');
-  // The mistake of a known node leads there sooner than its consequences.
+  // Evidence that names the faulty node is closer to the cause than evidence of its consequences.
   const failed = allFailed.find(({ evidence }) => evidence[0]?.deed !== undefined) ?? allFailed[0];
-  if (failed === undefined) return 'the run did not fail';
-  if (facts.messages === undefined || facts.messages.length === 0)
-    return 'the lab has not read the messages of its nodes (docs/rpc.md)';
+  if (failed === undefined) return 'not-failed';
+  if (facts.messages === undefined || facts.messages.length === 0) return 'no-messages';
+  const violations = sameViolations(judgement);
+  if (violations.length === 0) return 'needs-cluster';
   const [evidence] = failed.evidence;
-  const lines = (evidence?.events ?? []).flatMap((index) => facts.history[index] ?? []);
-  const { deed } = evidence ?? {};
-  const lastNs = Math.max(...lines.map(({ time }) => time));
+  const events = (evidence?.events ?? []).flatMap((index) => facts.history[index] ?? []);
+  const culprit = evidence?.deed;
+  const lastNs = Math.max(...events.map(({ time }) => time));
   return {
     facts,
     exchanges: exchangesOf(facts.messages),
+    violations,
     rule: evidence?.rule,
-    untilNs: deed?.atNs ?? (lines.length === 0 ? Infinity : lastNs),
+    untilNs: culprit?.atNs ?? (events.length === 0 ? Infinity : lastNs),
     proof: new Set(failed.name === 'linearizable' ? evidence?.events : []),
     suspects: [
-      ...(deed === undefined ? [] : [deed.node]),
-      ...lines.flatMap((line) => ('node' in line ? [line.node] : [])).toReversed(),
+      ...(culprit === undefined ? [] : [culprit.node]),
+      ...events.flatMap((event) => ('node' in event ? [event.node] : [])).toReversed(),
     ],
   };
 }

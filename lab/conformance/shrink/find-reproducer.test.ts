@@ -1,63 +1,168 @@
+/** Tests the search against fake nodes: each is a function from steps to the result of a replay. */
+import { setImmediate } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
-import type { HeardCall } from './heard-calls.ts';
-import { candidatesOf } from './find-reproducer.ts';
-import type { FailedRun } from './failed-run.ts';
+import type { CheckName } from '../harness/outcome.ts';
+import { caseNamed } from '../reproducer/replay-case.ts';
+import type { TestResult } from '../runner/test-result.ts';
+import type { Step } from '../steps/steps.ts';
+import { examinedOf } from '../testdata/examined.ts';
+import type { Candidate } from './candidates.ts';
+import { confirmingReplays } from './confirm.ts';
+import { findReproducer } from './find-reproducer.ts';
 
-const voters = ['n1', 'n2', 'n3'];
+type Result = TestResult<CheckName>;
+type FakeNode = (steps: readonly string[], cancelled: AbortSignal) => Result | Promise<Result>;
 
-test('the last steps of a leader come with its election', () => {
-  const elected = [voteFor('n1', 'n2', 1), voteFor('n1', 'n3', 1)];
-  const later = Array.from({ length: 20 }, (_, at) => voteFor(at % 2 === 0 ? 'n2' : 'n3', 'n1', 2 + at));
-  const [first] = candidatesOf(runOf([...elected, ...later]));
-  expect(first?.steps.slice(0, 3)).toEqual([
-    { do: 'elect', by: ['n2', 'n3'] },
-    { do: 'write', key: 'x' },
-    { do: 'ask', peer: 'n3' },
-  ]);
+const common = { testCase: caseNamed('one-vote'), ms: 1, transcript: [] };
+const passed: Result = { ...common, outcome: 'passed', examined: examinedOf({ peerMessages: 1 }) };
+const failed = (stepsRun: number, rule: CheckName = 'log-remembered'): Result => ({
+  ...{ ...common, outcome: 'failed', rule, stepsRun },
+  ...{ expected: '', seen: '', isTimingIndependent: true },
+});
+const inconclusive = (wasOverloaded: boolean): Result => ({
+  ...common,
+  ...{ outcome: 'inconclusive', precondition: '', seen: '', wasOverloaded },
 });
 
-test('a read that missed a write by a moment misses it for sure in the steps', () => {
-  const read = { f: 'read', key: 'x4', outcome: 'ok', startNs: 5, invoke: { index: 0, node: 'n1' } };
-  const run = runOf([voteFor('n2', 'n1', 1)]);
-  const failed = { ...run, proof: new Set([0]), facts: { ...run.facts, operations: [read] } } as unknown;
-  const [first] = candidatesOf(failed as FailedRun);
-  expect(first?.steps).toEqual([
-    { do: 'ask', peer: 'n2' },
-    { do: 'connect', to: [] },
-    { do: 'append', writes: 2, peers: 'all' },
-    { do: 'read', key: 'x' },
-  ]);
-});
+const candidateOf = (steps: readonly Step[]): Candidate => ({ voters: 3, snapshotEntries: 8, steps });
+const scenario = (...names: Step['do'][]) => candidateOf(names.map((name) => ({ do: name }) as Step));
+const testCase = (name: string) => candidateOf([{ do: 'question', name }]);
+const namesOf = (steps: readonly Step[]) =>
+  steps.map((step) => (step.do === 'question' ? step.name : step.do));
 
-test('a change of members is also tried without its second half', () => {
-  const configurations = [
-    { voters: ['n1', 'n2'], learners: [], joint: { outgoing: voters } },
-    { voters: ['n1', 'n2'], learners: [], joint: null },
-  ];
-  const changes = configurations.map((configuration, at): HeardCall => ({
-    ...{ from: 'n2', to: 'n1', atNs: at, isHeard: true, reply: undefined },
-    call: {
-      ...{ type: 'AppendEntries', term: 1, prevLogIndex: at, prevLogTerm: 1, leaderCommit: 0 },
-      entries: [{ term: 1, configuration }],
+/** Returns the names of the reproducer's steps, or the summary of a search that found none. */
+async function search(groups: Candidate[][], node: FakeNode, stop = new AbortController().signal) {
+  const outcome = await findReproducer(groups, {
+    ...{ violations: ['log-remembered'], concurrency: 4, stop },
+    async replay({ steps }, cancelled) {
+      await setImmediate();
+      return cancelled.aborted ? inconclusive(false) : node(namesOf(steps), cancelled);
     },
-  }));
-  const tried = [...candidatesOf(runOf(changes))].map(({ steps }) =>
-    steps.flatMap((step) => (step.do === 'members' ? [step.half ?? false] : [])),
-  );
-  expect(tried).toContainEqual([true, false]);
-  expect(tried).toContainEqual([true]);
+  });
+  return 'scenario' in outcome ? namesOf(outcome.scenario.steps) : outcome;
+}
+
+/** Fails at the first restart after a stall. */
+function losesLog(steps: readonly string[]): Result {
+  const restart = steps.includes('stall') ? steps.indexOf('restart', steps.indexOf('stall')) : -1;
+  return restart < 0 ? passed : failed(restart + 1);
+}
+
+/** Returns a node that fails every replay, except that every `period`-th one has the result `exception`. */
+function failsExceptEvery(period: number, exception: Result): FakeNode {
+  let replays = 0;
+  return (steps) => ((replays += 1) % period === 0 ? exception : failed(steps.length));
+}
+
+const long = scenario('wait', 'late', 'stall', 'snapshot', 'wait', 'echo', 'restart', 'late', 'wait');
+
+test('keeps only the steps that the violation needs', async () => {
+  expect(await search([[scenario('wait'), long]], losesLog)).toEqual(['stall', 'restart']);
 });
 
-function runOf(exchanges: readonly HeardCall[]): FailedRun {
-  return {
-    facts: { plan: { voters }, history: [], operations: [], features: new Set(['membership', 'joint']) },
-    exchanges,
-    ...{ untilNs: Infinity, proof: new Set(), suspects: ['n1'] },
-  } as unknown as FailedRun;
-}
+test('shrinks to no steps if the violation needs none', async () => {
+  expect(await search([[long]], (steps) => failed(steps.length))).toEqual([]);
+});
 
-function voteFor(from: string, to: string, term: number): HeardCall {
-  const reply = { atNs: term, answer: { term, voteGranted: true } };
-  const call = { type: 'RequestVote', term, lastLogIndex: 0, lastLogTerm: 0 } as const;
-  return { from, to, atNs: term, isHeard: true, reply, call };
-}
+test('removes every optional field that the violation does not need', async () => {
+  const steps: Step[] = [{ do: 'connect', to: [], beats: ['n2'], late: ['n3'], open: true }];
+  const outcome = await findReproducer([[candidateOf(steps)]], {
+    ...{ violations: ['log-remembered'], concurrency: 4, stop: new AbortController().signal },
+    replay: ({ steps: [step] }) => Promise.resolve(step?.do === 'connect' && step.open ? failed(1) : passed),
+  });
+  expect('scenario' in outcome && outcome.scenario.steps).toEqual([{ do: 'connect', to: [], open: true }]);
+});
+
+test('a failing test case is confirmed, and later groups are never replayed', async () => {
+  const replayed: string[] = [];
+  const found = await search([[testCase('a')], [long]], (steps) => {
+    replayed.push(steps.join());
+    return failed(1);
+  });
+  expect(found).toEqual(['a']);
+  expect(replayed).toEqual(Array.from({ length: 1 + confirmingReplays }, () => 'a'));
+});
+
+test('a different violation is reported, but is not a reproducer', async () => {
+  expect(await search([[testCase('a')], [long]], () => failed(1, 'one-vote-a-term'))).toMatchObject({
+    wasStopped: false,
+    tried: 2,
+    otherViolations: ['one-vote-a-term'],
+  });
+});
+
+test('does not shrink into a different violation', async () => {
+  const node: FakeNode = (steps) =>
+    steps.includes('stall') ? losesLog(steps) : failed(steps.length, 'runs-on');
+  expect(await search([[long]], node)).toEqual(['stall', 'restart']);
+});
+
+test('a failed advisory test case is not a reproducer', async () => {
+  const hint: Result = { ...failed(1), testCase: { ...common.testCase, isAdvice: true } };
+  expect(await search([[testCase('a')]], () => hint)).toMatchObject({ tried: 1, otherViolations: [] });
+});
+
+test.each([
+  ['passes', passed],
+  ['is inconclusive', inconclusive(false)],
+])('rejects a candidate that %s in one replay of ten', async (_, exception) => {
+  expect(await search([[testCase('a')]], failsExceptEvery(10, exception))).toMatchObject({ flaky: 1 });
+});
+
+test('repeats replays that overload made inconclusive, but only a few', async () => {
+  expect(await search([[testCase('a')]], failsExceptEvery(10, inconclusive(true)))).toEqual(['a']);
+  expect(await search([[testCase('a')]], failsExceptEvery(2, inconclusive(true)))).toMatchObject({
+    flaky: 1,
+  });
+});
+
+test('after a flaky candidate, continues with those that it had cancelled', async () => {
+  const flaky = failsExceptEvery(3, passed);
+  const node: FakeNode = (steps, cancelled) => (steps[0] === 'flaky' ? flaky(steps, cancelled) : failed(1));
+  expect(await search([[testCase('flaky'), testCase('reliable')]], node)).toEqual(['reliable']);
+});
+
+test('falls back to a longer scenario if the shortest one is flaky', async () => {
+  const flaky = failsExceptEvery(7, passed);
+  const node: FakeNode = (steps, cancelled) => {
+    if (!steps.includes('restart')) return passed;
+    return steps.includes('wait') ? failed(steps.length) : flaky(steps, cancelled);
+  };
+  expect(await search([[scenario('wait', 'restart')]], node)).toEqual(['wait', 'restart']);
+});
+
+test('when stopped, confirms and returns the best scenario so far', async () => {
+  const stop = new AbortController();
+  const failuresBySteps = new Map<string, number>();
+  const node: FakeNode = (steps) => {
+    const result = losesLog(steps);
+    const failures = (failuresBySteps.get(steps.join()) ?? 0) + (result.outcome === 'failed' ? 1 : 0);
+    failuresBySteps.set(steps.join(), failures);
+    if (failures === 2) stop.abort();
+    return result;
+  };
+  const found = await search([[long]], node, stop.signal);
+  if (!Array.isArray(found)) throw new Error('no reproducer');
+  expect(found.length).toBeGreaterThan(2);
+  expect(found.length).toBeLessThan(namesOf(long.steps).indexOf('restart') + 1);
+  expect(failuresBySteps.get(found.join())).toBeGreaterThanOrEqual(confirmingReplays);
+});
+
+const hangs = (cancelled: AbortSignal): Promise<Result> =>
+  new Promise((resolve) => cancelled.addEventListener('abort', () => resolve(inconclusive(false))));
+
+test('does not wait for slow candidates once another one has failed', async () => {
+  const node: FakeNode = ([name], cancelled) => (name === 'slow' ? hangs(cancelled) : failed(1));
+  expect(await search([[testCase('slow'), testCase('quick')]], node)).toEqual(['quick']);
+});
+
+test('the time limit cancels running replays', async () => {
+  const outcome = await search([[long]], (_, cancelled) => hangs(cancelled), AbortSignal.timeout(20));
+  expect(outcome).toMatchObject({ wasStopped: true, tried: 0 });
+});
+
+test('an error in one replay cancels the others and is rethrown', async () => {
+  const error = new Error('EMFILE');
+  const node: FakeNode = ([name], cancelled) => (name === 'slow' ? hangs(cancelled) : Promise.reject(error));
+  await expect(search([[testCase('slow'), testCase('a')]], node)).rejects.toBe(error);
+});

@@ -1,55 +1,59 @@
-/** After a failed run: the lab looks for a small test of it, for a while. */
-import { againCommand } from '../../support/lab-command.ts';
-import { LabError, messageOf } from '../../support/lab-error.ts';
+/** The short search for a reproducer that follows a failed run. */
+import type { Judgement } from '../../check/verdict.ts';
 import { headline } from '../../results/report/headline.ts';
 import type { ReproducerInfo } from '../../results/report/run-info.ts';
-import { NodeNotTestable } from '../runner/learn-from.ts';
-import type { LoneNode } from '../runner/lone-nodes.ts';
-import { isShrinkable, shrinkRun } from './shrink-run.ts';
-import { writeReproducer } from '../reproducer/reproducer.ts';
-import { describeSteps } from '../report/describe-steps.ts';
 import type { NodeRecord } from '../../results/run-store/node-record.ts';
-import type { Judgement } from '../../check/verdict.ts';
+import { replayCommand } from '../../support/lab-command.ts';
+import { LabError, messageOf } from '../../support/lab-error.ts';
+import { describeSteps } from '../report/describe-steps.ts';
+import { writeReproducer } from '../reproducer/reproducer.ts';
+import type { LoneNode } from '../runner/lone-nodes.ts';
+import { NodeNotTestable } from '../runner/learn-from.ts';
+import { failedRun } from './failed-run.ts';
+import { describeNoReproducer } from './no-reproducer.ts';
+import { shrinkRun } from './shrink-run.ts';
 
-const searchMs = 30_000;
+/** Shorter than the default of `raft-lab shrink`, because the user is waiting for the run's report. */
+const timeLimitMs = 30_000;
 
-export interface SmallTestWish {
-  /** For the small test. */
+interface ReproducerOfRunOptions {
+  /** Where the reproducer is written. */
   readonly file: string;
-  /** Plays it again. */
+  /** The command that replays the file, for the report. */
   readonly again?: string;
-  /** Names the node in the file. */
+  /** Identifies the node in the reproducer file. */
   readonly record: NodeRecord;
-  /** Ends the search; a run that was interrupted itself is not shrunk. */
+  /** Stops the search. If it is already aborted, there is no search. */
   readonly signal: AbortSignal;
+  /** Prints progress. */
   readonly say: (line: string) => void;
-  /** Takes the sentence that explains a search that could not be carried out. By default `say` does. */
-  readonly onError?: (sentence: string) => void;
+  /** Receives the message if the search fails with an error. Default: `say`. */
+  readonly onError?: (message: string) => void;
 }
 
-/** @returns undefined if there is none; the verdict does not depend on it */
+/** Writes a reproducer and returns its description, or returns undefined. The verdict does not depend on it. */
 export async function reproducerOfRun(
   judgement: Judgement,
   node: LoneNode,
-  { file, again = againCommand(file), record, signal, say, onError = say }: SmallTestWish,
+  { file, again = replayCommand(file), record, signal, say, onError = say }: ReproducerOfRunOptions,
 ): Promise<ReproducerInfo | undefined> {
-  if (signal.aborted || !isShrinkable(judgement)) return undefined;
+  if (signal.aborted || typeof failedRun(judgement) === 'string') return undefined;
   say(`FAIL ${headline(judgement).en}`);
   say(
-    `Making a small test of it, for ${searchMs / 1_000} s at most. Ctrl-C goes on without; so does --no-shrink.`,
+    `Searching for a reproducer for up to ${timeLimitMs / 1_000} s. Ctrl-C ends the search early; --no-shrink turns it off.`,
   );
   try {
-    const shrunk = await shrinkRun(judgement, node, { record, signal, searchMs });
-    if ('whyNot' in shrunk) {
-      say(`There is none: ${shrunk.whyNot}.`);
+    const shrunk = await shrinkRun(judgement, node, { record, signal, timeLimitMs });
+    if ('reason' in shrunk) {
+      say(describeNoReproducer(shrunk));
       return undefined;
     }
-    const { test } = shrunk;
-    await writeReproducer(file, test);
-    return { steps: describeSteps(test.steps), seen: test.seen, again };
+    const { reproducer } = shrunk;
+    await writeReproducer(file, reproducer);
+    return { steps: describeSteps(reproducer.steps), seen: reproducer.seen, again };
   } catch (error) {
-    // The run has its verdict already. An error does not show that no reproducer exists.
-    onError(`The search for a reproducer could not be carried out: ${describeError(error)}`);
+    // The run already has its verdict, so the error is reported instead of thrown.
+    onError(`The search for a reproducer failed: ${describeError(error)}`);
     return undefined;
   }
 }
@@ -57,5 +61,5 @@ export async function reproducerOfRun(
 function describeError(error: unknown): string {
   if (error instanceof LabError || error instanceof NodeNotTestable) return error.message;
   const details = (error instanceof Error ? error.stack : undefined) ?? messageOf(error);
-  return `the lab itself failed; please report this.\n${details}`;
+  return `this is a bug in the lab; please report it.\n${details}`;
 }

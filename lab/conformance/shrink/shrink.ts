@@ -1,141 +1,137 @@
-/** From many steps that show a mistake to the few that it needs. */
-import type { CheckName } from '../harness/outcome.ts';
-import type { FailedResult, TestResult } from '../runner/test-result.ts';
+/** Reduces a failing scenario to the steps that its violation needs, by delta debugging. */
+import { withoutVoidSteps } from '../reproducer/reproducer.ts';
 import type { Step, StepOf } from '../steps/steps.ts';
+import { failsReliably } from './confirm.ts';
+import { race } from './race.ts';
+import { reproduces, type FailingScenario, type SearchOptions } from './search.ts';
 
-export type BrokenPlay = FailedResult<CheckName>;
+type Steps = readonly Step[];
 
-/** Steps with the mistake that they showed when they were last played. */
-export interface FailingSteps {
-  readonly steps: readonly Step[];
-  readonly play: BrokenPlay;
+/** A smaller scenario must fail this often in a row. One lucky failure would lead the search to flaky scenarios. */
+const failuresInARow = 2;
+/** How many scenarios may still be rejected as flaky once the search has been stopped. */
+const rejectionsAfterStopMax = 2;
+/** The lengths of the suffixes that are tried first. */
+const suffixLengths = [2, 4, 8, 16, 32];
+
+/**
+ * Returns the smallest scenario found that fails reliably, or undefined if none does. If the search is stopped, that
+ * is the best one so far.
+ */
+export async function shrink(
+  first: FailingScenario,
+  options: SearchOptions,
+): Promise<FailingScenario | undefined> {
+  const shrinker = new Shrinker(first, options);
+  // A handwritten test case cannot be shrunk.
+  if (first.scenario.steps[0]?.do !== 'question') {
+    await shrinker.keepSuffix();
+    await shrinker.removeSteps();
+    await shrinker.simplifySteps();
+  }
+  let rejectionsAfterStop = 0;
+  for (const failing of shrinker.history.toReversed()) {
+    if (await failsReliably(failing.scenario, options)) return failing;
+    if (options.stop.aborted) rejectionsAfterStop += 1;
+    if (rejectionsAfterStop === rejectionsAfterStopMax) break;
+  }
+  return undefined;
 }
 
-export interface ShrinkOptions {
-  readonly play: (steps: readonly Step[]) => Promise<TestResult<CheckName>>;
-  /** The number of plays side by side. */
-  readonly atATime: number;
-  /** Given when the time is over: what is found until then has to do. */
-  readonly enough?: AbortSignal;
-}
+class Shrinker {
+  /** Every scenario that was the smallest at some time, in that order. */
+  readonly history: FailingScenario[];
+  readonly #options: SearchOptions;
+  /** The step lists that did not reproduce the violation, as JSON. They are not replayed again. */
+  readonly #rejected = new Set<string>();
+  #smallest: FailingScenario;
 
-/** Steps that fail by luck would lead astray. */
-const timesInARow = 2;
-const timesAtTheEnd = 5;
-/** After the time is over, at most so many candidates are played again to confirm that they fail. */
-const lateTries = 2;
-/** How many of the last steps are tried before all others. */
-const endings = [2, 4, 8, 16, 32];
-
-/** @returns steps that showed the mistake five times of five; undefined if no steps did */
-export async function shrink(first: FailingSteps, options: ShrinkOptions): Promise<FailingSteps | undefined> {
-  const shrinking = new Shrinking(first, options);
-  await shrinking.keepEnding();
-  await shrinking.leaveOut();
-  await shrinking.simplify();
-  return shrinking.surest();
-}
-
-class Shrinking {
-  readonly #options: ShrinkOptions;
-  /** The last one is the shortest. */
-  readonly #found: FailingSteps[];
-  #shortest: FailingSteps;
-
-  constructor(first: FailingSteps, options: ShrinkOptions) {
+  constructor(first: FailingScenario, options: SearchOptions) {
     this.#options = options;
-    this.#shortest = first;
-    this.#found = [first];
+    this.#smallest = trimmed(first);
+    this.history = [this.#smallest];
   }
 
-  /** The cause is mostly near the mistake. */
-  async keepEnding(): Promise<void> {
-    const { steps } = this.#shortest;
-    const shorter = endings.filter((length) => length < steps.length).map((length) => steps.slice(-length));
-    await this.#keepOneOf(shorter);
+  /** Tries the last few steps alone, because the cause is usually close to the violation. */
+  async keepSuffix(): Promise<void> {
+    const lengths = suffixLengths.filter((length) => length < this.#steps.length);
+    await this.#adoptFirstFailing(lengths.map((length) => this.#steps.slice(-length)));
   }
 
-  /** Leaves out halves, then quarters, and single steps until each one is needed. */
-  async leaveOut(): Promise<void> {
+  /** Removes halves, then quarters, and so on, until no single step can be removed. */
+  async removeSteps(): Promise<void> {
     const half = (length: number): number => Math.max(1, Math.ceil(length / 2));
-    let size = half(this.#shortest.steps.length);
-    while (!this.#isOver()) {
-      const before = this.#shortest.steps.length;
-      for (let from = 0; from < this.#shortest.steps.length && !this.#isOver();) {
-        const { steps } = this.#shortest;
-        const places = Array.from({ length: this.#width }, (_, lane) => from + lane * size).filter(
-          (place) => place < steps.length,
-        );
-        const at = await this.#keepOneOf(places.map((place) => steps.toSpliced(place, size)));
-        from = at === undefined ? from + places.length * size : (places[at] ?? from);
-      }
-      if (size === 1 && this.#shortest.steps.length === before) return;
-      // Some mistakes need no step at all.
-      size = size === 1 ? 1 : half(Math.min(size, this.#shortest.steps.length));
+    let size = half(this.#steps.length);
+    while (!this.#options.stop.aborted) {
+      // Smaller chunks queue up behind the larger ones, so that no worker idles while a few large ones are replayed.
+      const sizes = [size];
+      while (size > 1) sizes.push((size = half(size)));
+      const before = this.#steps;
+      const candidates = sizes.flatMap((chunkSize) => withoutEachChunk(before, chunkSize));
+      const adopted = await this.#adoptFirstFailing(candidates);
+      if (adopted === undefined) return;
+      size = Math.min(2 * (before.length - adopted.length), half(this.#steps.length));
     }
   }
 
-  /** A step that needs less is easier to understand. The last one is first, since it may need the others as they are. */
-  async simplify(): Promise<void> {
-    for (let at = this.#shortest.steps.length - 1; at >= 0 && !this.#isOver(); at -= 1) {
-      const { steps } = this.#shortest;
-      const step = steps[at];
-      if (step !== undefined)
-        await this.#keepOneOf(simplerThan(step).map((simpler) => steps.with(at, simpler)));
+  /** Replaces steps by simpler variants until none is left that still fails. */
+  async simplifySteps(): Promise<void> {
+    for (;;) {
+      const steps = this.#steps;
+      const candidates = steps.flatMap((step, at) => simplerThan(step).map((each) => steps.with(at, each)));
+      // Later steps go first, since simplifying an earlier one may change what they need.
+      if ((await this.#adoptFirstFailing(candidates.toReversed())) === undefined) return;
     }
   }
 
-  /** One that does not fail each time gives way to a longer one. */
-  async surest(): Promise<FailingSteps | undefined> {
-    for (const failing of this.#found.toReversed().slice(0, this.#isOver() ? lateTries : Infinity)) {
-      const times = Array.from({ length: timesAtTheEnd }, () => this.#once(failing.steps));
-      const plays = await Promise.all(times);
-      const [last] = plays;
-      if (last !== undefined && plays.every((play) => play !== undefined))
-        return { ...last, steps: failing.steps };
+  get #steps(): Steps {
+    return this.#smallest.scenario.steps;
+  }
+
+  /** Replays the candidates in parallel, and returns the first to fail, which becomes the smallest scenario. */
+  async #adoptFirstFailing(candidates: readonly Steps[]): Promise<Steps | undefined> {
+    const { concurrency, stop } = this.#options;
+    const distinct = new Map(candidates.map((steps) => [JSON.stringify(steps), steps]));
+    const winner = await race(
+      [...distinct].filter(([key]) => !this.#rejected.has(key)),
+      async ([key, steps], cancelled) => {
+        const failing = await this.#failsRepeatedly(steps, cancelled);
+        if (failing === undefined && !cancelled.aborted) this.#rejected.add(key);
+        return failing && { steps, failing };
+      },
+      { concurrency, signal: stop },
+    );
+    if (winner === undefined) return undefined;
+    this.#smallest = winner.failing;
+    this.history.push(winner.failing);
+    return winner.steps;
+  }
+
+  async #failsRepeatedly(steps: Steps, cancelled: AbortSignal): Promise<FailingScenario | undefined> {
+    let failing = { ...this.#smallest, scenario: { ...this.#smallest.scenario, steps } };
+    for (let failures = 0; failures < failuresInARow; failures += 1) {
+      const result = await this.#options.replay(failing.scenario, cancelled, 'search');
+      if (!reproduces(result, this.#options)) return undefined;
+      failing = trimmed({ scenario: failing.scenario, result });
     }
-    return undefined;
-  }
-
-  #isOver(): boolean {
-    return this.#options.enough?.aborted === true;
-  }
-
-  /** Each candidate is played twice, so that half as many fit side by side. */
-  get #width(): number {
-    return Math.max(1, Math.floor(this.#options.atATime / timesInARow));
-  }
-
-  /** @returns the place of the first one that shows the mistake as well */
-  async #keepOneOf(candidates: readonly (readonly Step[])[]): Promise<number | undefined> {
-    if (this.#isOver()) return undefined;
-    const failing = await Promise.all(candidates.map((steps) => this.#inARow(steps)));
-    const at = failing.findIndex((one) => one !== undefined);
-    const found = failing[at];
-    if (found === undefined) return undefined;
-    this.#shortest = found;
-    this.#found.push(found);
-    return at;
-  }
-
-  async #inARow(steps: readonly Step[]): Promise<FailingSteps | undefined> {
-    let failing: FailingSteps | undefined = { steps, play: this.#shortest.play };
-    for (let time = 0; time < timesInARow && failing !== undefined; time += 1)
-      failing = await this.#once(failing.steps);
     return failing;
   }
-
-  async #once(steps: readonly Step[]): Promise<FailingSteps | undefined> {
-    const play = await this.#options.play(steps);
-    const { rule: mistake } = this.#shortest.play;
-    // Fewer steps must show the same mistake. Only a wrong answer may give way to the broken rule that causes it.
-    if (play.outcome !== 'failed' || (play.rule !== mistake && mistake !== 'answers')) return undefined;
-    return { steps: steps.slice(0, play.stepsRun), play };
-  }
 }
 
-/** The fields that a step can do without, each by itself. */
-const extras: { readonly [Name in Step['do']]?: readonly (keyof StepOf<Name>)[] } = {
+/** Drops the steps after the violation, and those that a reproducer file omits, so that the file is what was replayed. */
+function trimmed({ scenario, result }: FailingScenario): FailingScenario {
+  const steps = withoutVoidSteps({ ...scenario, steps: scenario.steps.slice(0, result.stepsRun) });
+  return { scenario: { ...scenario, steps }, result };
+}
+
+function withoutEachChunk(steps: Steps, size: number): readonly Steps[] {
+  return Array.from({ length: Math.ceil(steps.length / size) }, (_, chunk) =>
+    steps.toSpliced(chunk * size, size),
+  );
+}
+
+/** The optional fields of each step. Shrinking tries to remove them one at a time. */
+const optionalFields: { readonly [Name in Step['do']]?: readonly (keyof StepOf<Name>)[] } = {
   ask: ['term'],
   lead: ['term'],
   restart: ['power'],
@@ -150,8 +146,8 @@ const extras: { readonly [Name in Step['do']]?: readonly (keyof StepOf<Name>)[] 
 
 function simplerThan(step: Step): readonly Step[] {
   const fields: Readonly<Record<string, unknown>> = step;
-  const present = (extras[step.do] ?? []).filter((field) => fields[field] !== undefined);
-  const plainer = present.map((field) => ({ ...step, [field]: undefined }));
+  const present = (optionalFields[step.do] ?? []).filter((field) => fields[field] !== undefined);
+  const withoutOneField = present.map((field) => ({ ...step, [field]: undefined }));
   switch (step.do) {
     case 'append':
       return [
@@ -161,10 +157,12 @@ function simplerThan(step: Step): readonly Step[] {
     case 'repeat':
       return step.back > 2 ? [{ do: 'repeat', back: 2, count: 1 }] : [];
     case 'connect':
-      return step.to.length === 0 ? plainer : [...plainer, { ...step, to: [], beats: undefined }];
+      return step.to.length === 0
+        ? withoutOneField
+        : [...withoutOneField, { ...step, to: [], beats: undefined }];
     case 'write':
       return (step.client ?? step.large ?? step.open) ? [{ do: 'write', key: step.key }] : [];
     default:
-      return plainer;
+      return withoutOneField;
   }
 }

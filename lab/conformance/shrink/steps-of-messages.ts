@@ -1,20 +1,24 @@
-/** What a node went through in a run, as its messages tell it. */
-import type { Answer } from '../../formats/history/rpc.ts';
+/** Derives the steps that one node went through from the captured messages of a run. */
+import type { Exchange } from './exchanges.ts';
 import type { NodeId } from '../../formats/history/history.ts';
+import type { Answer, AppendEntries } from '../../formats/history/rpc.ts';
 import { lastIndexIn, isPreVote, isVoteRequest } from '../harness/calls.ts';
-import { isAppending, type Append, type HeardCall } from './heard-calls.ts';
 import type { Receivers, Step } from '../steps/steps.ts';
 
-/** Steps that belong together, and when they began. */
+export type CapturedExchange = Pick<Exchange, 'from' | 'to' | 'request' | 'timeNs' | 'isLost' | 'responses'>;
+type Exchanges = readonly CapturedExchange[];
+type Append = CapturedExchange & { readonly request: AppendEntries };
+
+/** Steps that must stay together, with the time in the run at which they started. */
 export interface StepGroup {
   readonly atNs: number;
   readonly steps: readonly Step[];
 }
 
-/** The node and its peers by the names that they have in a small test. */
-export interface Cast {
+/** Maps the nodes of a run to the harness, where `node` becomes n1. */
+export interface NodeMapping {
   readonly node: NodeId;
-  /** The names of the peers there: n2, n3, … */
+  /** The other initial voters, by their names in the harness: n2, n3, … */
   readonly peers: readonly string[];
   readonly nameOf: (peer: NodeId) => string | undefined;
 }
@@ -26,188 +30,203 @@ export const twoWrites: readonly Step[] = [
   { do: 'write', key: 'x' },
 ];
 
-export function* heardSteps(exchanges: readonly HeardCall[], cast: Cast): Iterable<StepGroup> {
-  yield* elections(exchanges, cast);
-  yield* changes(exchanges, cast);
-  yield* unfoundedCommits(exchanges, cast);
-  yield* callsOfPeers(exchanges, cast);
+export function* stepsOfMessages(exchanges: Exchanges, mapping: NodeMapping): Iterable<StepGroup> {
+  yield* elections(exchanges, mapping);
+  yield* configurationChanges(exchanges, mapping);
+  yield* minorityCommits(exchanges, mapping);
+  yield* peerRequests(exchanges, mapping);
 }
 
-/** The node called an election: by whom it was elected, or refused, before it led. */
-function* elections(exchanges: readonly HeardCall[], { node, peers, nameOf }: Cast): Iterable<StepGroup> {
+const isAppend = (exchange: CapturedExchange): exchange is Append =>
+  exchange.request.type === 'AppendEntries';
+
+/** Returns the first response that reached the sender, unless it did so after `untilNs`. */
+function responseOf(exchange: CapturedExchange, untilNs = Infinity): Answer | undefined {
+  return respondedNs(exchange) <= untilNs ? firstDelivered(exchange)?.response : undefined;
+}
+
+const firstDelivered = ({ responses }: CapturedExchange) => responses.find(({ isLost }) => isLost !== true);
+const respondedNs = (exchange: CapturedExchange): number => firstDelivered(exchange)?.timeNs ?? Infinity;
+const isGranted = (exchange: CapturedExchange): boolean => responseOf(exchange)?.voteGranted === true;
+
+/** Yields a step for each election that the node started, with the votes that it got before it became leader. */
+function* elections(exchanges: Exchanges, { node, peers, nameOf }: NodeMapping): Iterable<StepGroup> {
   const byTerm = Map.groupBy(
     exchanges.filter(({ from }) => from === node),
-    ({ call }) => call.term,
+    ({ request }) => request.term,
   );
   const starts = [...byTerm].flatMap(([term, ofTerm]) => {
-    const voteRequests = ofTerm.filter(({ call }) => isVoteRequest(call));
+    const voteRequests = ofTerm.filter(({ request }) => isVoteRequest(request));
     const [first] = voteRequests;
     return first === undefined ? [] : [{ term, ofTerm, voteRequests, first }];
   });
+  const receiversOf = (some: Exchanges): string[] =>
+    [...new Set(some.flatMap(({ to }) => nameOf(to) ?? []))].toSorted();
   for (const [at, { term, ofTerm, voteRequests, first }] of starts.entries()) {
-    const ledNs = ofTerm.find(isAppending)?.atNs ?? Infinity;
-    const namesOf = (some: readonly HeardCall[]): string[] =>
-      [...new Set(some.flatMap(({ to }) => nameOf(to) ?? []))].toSorted();
-    const answering = (wants: (answer: Answer) => boolean): string[] =>
-      namesOf(voteRequests.filter(({ reply }) => reply && reply.atNs <= ledNs && wants(reply.answer)));
-    const by = answering(({ voteGranted }) => voteGranted === true);
-    const against = answering((answer) => answer.voteGranted === false && answer.term === term);
-    // Answers that a wrong node may take for votes in an election that has begun since.
-    const nextNs = starts[at + 1]?.first.atNs ?? Infinity;
-    const lateVotes = voteRequests.filter(({ reply }) => isGranted(reply) && reply.atNs > nextNs);
-    const preVotes = (byTerm.get(term - 1) ?? []).filter(({ call }) => isPreVote(call));
-    const late = namesOf([...beyondMajority(preVotes, peers.length), ...lateVotes]);
-    const isElected = ledNs < Infinity;
+    const leaderSinceNs = ofTerm.find(isAppend)?.timeNs ?? Infinity;
+    const peersResponding = (matches: (response: Answer | undefined) => boolean): string[] =>
+      receiversOf(voteRequests.filter((exchange) => matches(responseOf(exchange, leaderSinceNs))));
+    const by = peersResponding((response) => response?.voteGranted === true);
+    const against = peersResponding((response) => response?.voteGranted === false && response.term === term);
+    // A faulty node may count votes that arrive after its next election has started.
+    const nextNs = starts[at + 1]?.first.timeNs ?? Infinity;
+    const lateVotes = voteRequests.filter(
+      (exchange) => isGranted(exchange) && respondedNs(exchange) > nextNs,
+    );
+    const preVotes = (byTerm.get(term - 1) ?? []).filter(({ request }) => isPreVote(request));
+    const late = receiversOf([...beyondMajority(preVotes, peers.length), ...lateVotes]);
+    const isElected = leaderSinceNs < Infinity;
     const step: Step = {
       do: 'elect',
       by,
       ...(against.length > 0 && { against }),
-      // A node that was elected by enough needed no others.
+      // Late votes are irrelevant if the node won with a real majority.
       ...(late.length > 0 && !(isElected && by.length * 2 >= peers.length) && { late }),
     };
-    yield { atNs: first.atNs, steps: [step] };
+    yield { atNs: first.timeNs, steps: [step] };
   }
 }
 
-const isGranted = (reply: HeardCall['reply']): reply is NonNullable<HeardCall['reply']> =>
-  reply?.answer.voteGranted === true;
-
-/** The node calls its election when a majority would vote for it. Later answers to pre-votes arrive in the election. */
-function beyondMajority(preVotes: readonly HeardCall[], peers: number): readonly HeardCall[] {
-  const granted = preVotes.filter(({ reply }) => isGranted(reply));
-  return granted
-    .toSorted((one, other) => (one.reply?.atNs ?? 0) - (other.reply?.atNs ?? 0))
+/** Returns the granted pre-votes that arrived after a majority had been reached, and so during the election. */
+function beyondMajority(preVotes: Exchanges, peers: number): Exchanges {
+  return preVotes
+    .filter(isGranted)
+    .toSorted((a, b) => respondedNs(a) - respondedNs(b))
     .slice(Math.ceil(peers / 2));
 }
 
-/** The configurations that leaders sent, in the order of the log. */
-function* changes(exchanges: readonly HeardCall[], { node, nameOf }: Cast): Iterable<StepGroup> {
-  const earlierChanges = new Set<string>();
-  const named = (nodes: readonly NodeId[]): string[] =>
-    nodes.flatMap((one) => (one === node ? 'n1' : (nameOf(one) ?? []))).toSorted();
-  for (const { call, atNs } of exchanges.filter(isAppending))
-    for (const [at, { term, configuration }] of call.entries.entries()) {
-      const place = `${call.prevLogIndex + 1 + at} ${term}`;
-      if (configuration === undefined || earlierChanges.has(place)) continue;
-      earlierChanges.add(place);
-      const learners = named(configuration.learners);
+/** Yields a step for each configuration entry that a leader sent, in the order in which they were first sent. */
+function* configurationChanges(exchanges: Exchanges, { node, nameOf }: NodeMapping): Iterable<StepGroup> {
+  const seenEntries = new Set<string>();
+  const mapped = (members: readonly NodeId[]): string[] =>
+    members.flatMap((member) => (member === node ? 'n1' : (nameOf(member) ?? []))).toSorted();
+  for (const { request, timeNs } of exchanges.filter(isAppend))
+    for (const [at, { term, configuration }] of request.entries.entries()) {
+      const entryId = `${request.prevLogIndex + 1 + at} ${term}`;
+      if (configuration === undefined || seenEntries.has(entryId)) continue;
+      seenEntries.add(entryId);
+      const learners = mapped(configuration.learners);
       const isJoint = (configuration.joint ?? null) !== null;
       const extras = { ...(learners.length > 0 && { learners }), ...(isJoint && { half: true as const }) };
-      yield { atNs, steps: [{ do: 'members', voters: named(configuration.voters), ...extras }] };
+      yield { atNs: timeNs, steps: [{ do: 'members', voters: mapped(configuration.voters), ...extras }] };
     }
 }
 
-/** The node called an entry committed that only a minority had acknowledged: then nobody else hears of it. */
-function* unfoundedCommits(
-  exchanges: readonly HeardCall[],
-  { node, peers, nameOf }: Cast,
-): Iterable<StepGroup> {
-  const appends = exchanges.filter(isAppending);
-  /** One in each term tells enough. */
+/**
+ * Yields steps for each term in which the node announced a commit that only a minority had acknowledged. The steps
+ * send new writes to that minority alone.
+ */
+function* minorityCommits(exchanges: Exchanges, { node, peers, nameOf }: NodeMapping): Iterable<StepGroup> {
+  const appends = exchanges.filter(isAppend);
+  // One example per term is enough.
   const termsWithStep = new Set<number>();
   let committed = 0;
-  for (const { from, call, atNs } of appends) {
-    if (call.leaderCommit <= committed) continue;
-    committed = call.leaderCommit;
-    if (from !== node || termsWithStep.has(call.term)) continue;
-    const holders = appends.filter(
-      (one) =>
-        one.from === node &&
-        one.call.term === call.term &&
-        lastIndexIn(one.call) >= committed &&
-        (one.reply?.atNs ?? Infinity) <= atNs &&
-        one.reply?.answer.success === true,
+  for (const { from, request, timeNs } of appends) {
+    if (request.leaderCommit <= committed) continue;
+    committed = request.leaderCommit;
+    if (from !== node || termsWithStep.has(request.term)) continue;
+    const acknowledged = appends.filter(
+      (append) =>
+        append.from === node &&
+        append.request.term === request.term &&
+        lastIndexIn(append.request) >= committed &&
+        responseOf(append, timeNs)?.success === true,
     );
-    const to = [...new Set(holders.flatMap((one) => nameOf(one.to) ?? []))].toSorted();
+    const to = [...new Set(acknowledged.flatMap((append) => nameOf(append.to) ?? []))].toSorted();
     if ((to.length + 1) * 2 > peers.length + 1) continue;
-    termsWithStep.add(call.term);
+    termsWithStep.add(request.term);
     const beats = peers.filter((peer) => !to.includes(peer));
-    yield { atNs, steps: [{ do: 'connect', to, beats }, ...twoWrites] };
+    yield { atNs: timeNs, steps: [{ do: 'connect', to, beats }, ...twoWrites] };
   }
 }
 
-/** Candidates that asked for the node's vote, and leaders with their entries. */
-function* callsOfPeers(exchanges: readonly HeardCall[], cast: Cast): Iterable<StepGroup> {
-  const { node, nameOf } = cast;
-  const holders = new Holders(exchanges, cast);
+/** Yields the steps for the requests of other nodes: vote requests, appends and snapshots. */
+function* peerRequests(exchanges: Exchanges, mapping: NodeMapping): Iterable<StepGroup> {
+  const { node, nameOf } = mapping;
+  const replication = new Replication(exchanges, mapping);
   let term = 0;
-  let askedTerm = 0;
-  let leading: Append | undefined;
-  /** How much of its log the leader has sent to anybody, and to the node. */
+  let voteRequestTerm = 0;
+  let leaderAppend: Append | undefined;
+  // The highest index that the current leader has sent to any node, and the highest that has reached this node.
   let sent = 0;
-  let heard = 0;
+  let received = 0;
   for (const exchange of exchanges) {
-    const { from, to, call, atNs } = exchange;
+    const { from, to, request, timeNs: atNs } = exchange;
     const peer = nameOf(from);
-    if (from === node && isVoteRequest(call)) {
-      term = Math.max(term, call.term);
-      leading = undefined;
+    if (from === node && isVoteRequest(request)) {
+      term = Math.max(term, request.term);
+      leaderAppend = undefined;
     }
     if (peer === undefined) continue;
-    const isHeard = to === node && exchange.isHeard;
-    if (isHeard && isVoteRequest(call)) {
-      const isNew = call.term > Math.max(askedTerm, term);
-      const which = isNew ? {} : { term: call.term === askedTerm ? ('same' as const) : ('old' as const) };
-      yield { atNs, steps: [{ do: 'ask', peer, ...which }] };
-      askedTerm = Math.max(askedTerm, call.term);
-      term = Math.max(term, call.term);
+    const reachesNode = to === node && exchange.isLost !== true;
+    if (reachesNode && isVoteRequest(request)) {
+      const isNew = request.term > Math.max(voteRequestTerm, term);
+      const termField = isNew
+        ? {}
+        : { term: request.term === voteRequestTerm ? ('same' as const) : ('old' as const) };
+      yield { atNs, steps: [{ do: 'ask', peer, ...termField }] };
+      voteRequestTerm = Math.max(voteRequestTerm, request.term);
+      term = Math.max(term, request.term);
     }
-    if (isHeard && call.type === 'InstallSnapshot' && call.done)
-      yield { atNs, steps: [{ do: call.lastIncludedIndex <= heard ? 'install' : 'behind' }] };
-    if (!isAppending(exchange)) continue;
-    if (call.term < term) {
-      if (isHeard) yield { atNs, steps: [{ do: 'late' }] };
+    if (reachesNode && request.type === 'InstallSnapshot' && request.done)
+      yield { atNs, steps: [{ do: request.lastIncludedIndex <= received ? 'install' : 'behind' }] };
+    if (!isAppend(exchange)) continue;
+    if (request.term < term) {
+      if (reachesNode) yield { atNs, steps: [{ do: 'late' }] };
       continue;
     }
-    term = call.term;
-    // The node may be cut off, and hear nothing of a new leader.
-    if (leading?.from !== from || leading.call.term !== term) {
-      leading = exchange;
-      sent = heard = exchange.call.prevLogIndex;
+    term = request.term;
+    const { prevLogIndex, entries } = exchange.request;
+    // A new leader gets a step even if the node is partitioned and receives nothing from it.
+    if (leaderAppend?.from !== from || leaderAppend.request.term !== term) {
+      leaderAppend = exchange;
+      sent = received = prevLogIndex;
       yield { atNs, steps: [{ do: 'lead', peer }] };
     }
-    const { prevLogIndex, entries } = exchange.call;
-    const end = lastIndexIn(exchange.call);
-    if (isHeard && entries.length > 0 && end <= heard) {
-      const back = Math.min(repeatedMax, heard - prevLogIndex);
-      // A long one is cut at its beginning: the entries behind its end are those that may get lost.
-      const count = Math.min(entries.length, Math.max(1, back - (heard - end)));
+    const end = lastIndexIn(exchange.request);
+    if (reachesNode && entries.length > 0 && end <= received) {
+      const back = Math.min(repeatedMax, received - prevLogIndex);
+      // Shorten a long append at its start. What matters is how many entries follow it, since a faulty node deletes those.
+      const count = Math.min(entries.length, Math.max(1, back - (received - end)));
       yield { atNs, steps: [{ do: 'repeat', back, count }] };
     }
-    if (isHeard) heard = Math.max(heard, end);
+    if (reachesNode) received = Math.max(received, end);
     const fresh = entries.filter((entry, at) => entry.term === term && prevLogIndex + 1 + at > sent);
     sent = Math.max(sent, end);
     if (fresh.length === 0) continue;
     const writes = Math.min(writesMax, fresh.length);
-    yield { atNs, steps: [{ do: 'append', writes, peers: holders.of(exchange) }] };
+    yield { atNs, steps: [{ do: 'append', writes, peers: replication.receiversOf(exchange) }] };
   }
 }
 
-/** How many of the others got the entries of a leader in the end. */
-class Holders {
+/** Computes how many of the other followers eventually stored the entries of an append. */
+class Replication {
   readonly #peers: number;
-  /** By leader and term, how far each of the others has its log. */
-  readonly #upTo = new Map<string, Map<NodeId, number>>();
-  readonly #committed = new Map<string, number>();
+  /** For each term of a leader, the highest index that each other follower acknowledged. */
+  readonly #matchIndexes = new Map<string, Map<NodeId, number>>();
+  readonly #commitIndexes = new Map<string, number>();
 
-  constructor(exchanges: readonly HeardCall[], { node, peers }: Cast) {
+  constructor(exchanges: Exchanges, { node, peers }: NodeMapping) {
     this.#peers = peers.length;
-    for (const { from, to, call, reply } of exchanges.filter(isAppending)) {
-      const name = `${from} ${call.term}`;
-      this.#committed.set(name, Math.max(this.#committed.get(name) ?? 0, call.leaderCommit));
-      if (to === node || reply?.answer.success !== true) continue;
-      const ofLeader = this.#upTo.get(name) ?? new Map<NodeId, number>();
-      this.#upTo.set(name, ofLeader.set(to, Math.max(ofLeader.get(to) ?? 0, lastIndexIn(call))));
+    for (const append of exchanges.filter(isAppend)) {
+      const { from, to, request } = append;
+      const key = `${from} ${request.term}`;
+      this.#commitIndexes.set(key, Math.max(this.#commitIndexes.get(key) ?? 0, request.leaderCommit));
+      if (to === node || responseOf(append)?.success !== true) continue;
+      const matched = this.#matchIndexes.get(key) ?? new Map<NodeId, number>();
+      this.#matchIndexes.set(key, matched.set(to, Math.max(matched.get(to) ?? 0, lastIndexIn(request))));
     }
   }
 
-  of({ from, call }: Append): Receivers {
-    const name = `${from} ${call.term}`;
-    const end = lastIndexIn(call);
-    const having = [...(this.#upTo.get(name)?.values() ?? [])].filter((upTo) => upTo >= end).length;
-    if (having >= this.#peers - 1) return 'all';
-    // With the leader a majority has it, whatever the node says.
-    if ((having + 1) * 2 > this.#peers + 1) return 'most';
-    return having > 0 || end <= (this.#committed.get(name) ?? 0) ? 'one' : 'none';
+  receiversOf({ from, request }: Append): Receivers {
+    const key = `${from} ${request.term}`;
+    const end = lastIndexIn(request);
+    const followers = [...(this.#matchIndexes.get(key)?.values() ?? [])].filter(
+      (index) => index >= end,
+    ).length;
+    if (followers >= this.#peers - 1) return 'all';
+    // These followers and the leader form a majority without the node.
+    if ((followers + 1) * 2 > this.#peers + 1) return 'most';
+    return followers > 0 || end <= (this.#commitIndexes.get(key) ?? 0) ? 'one' : 'none';
   }
 }

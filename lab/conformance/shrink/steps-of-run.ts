@@ -1,45 +1,52 @@
-/** What one node of a cluster went through in a failed run, as steps of a small test. */
+/** Converts what one node went through in a failed run into the steps of a scenario. */
 import type { HistoryEvent, NodeId } from '../../formats/history/history.ts';
 import type { Operation } from '../../formats/history/operations.ts';
 import { harnessNodes } from '../harness/settings.ts';
 import type { FailedRun } from './failed-run.ts';
-import { heardSteps, twoWrites, type Cast, type StepGroup } from './steps-of-messages.ts';
+import { stepsOfMessages, twoWrites, type NodeMapping, type StepGroup } from './steps-of-messages.ts';
 import type { Step } from '../steps/steps.ts';
 
-/** The mistake may show a moment before its consequence is noted. */
+/**
+ * Steps up to 50 ms after the violation are included, because the recorded time of a violation is not exact.
+ */
 const slackNs = 5e7;
-/** So many requests between two other steps tell enough. */
+/**
+ * The maximum number of consecutive reads, and of consecutive writes. More would only slow down the replay.
+ */
 const requestsMax = 2;
 const appendedMax = 8;
-/** The others in a small test. */
-const names = harnessNodes.slice(1);
-const severing = new Set(['close', 'black-hole', 'hold']);
+/** The names of the fake peers. */
+const peerNames = harnessNodes.slice(1);
+const blockingEffects = new Set(['close', 'black-hole', 'hold']);
 
-/** @param isThin leaves out requests that prove nothing; each leadership of the node then has one write */
-export function stepsOfRun(node: NodeId, run: FailedRun, isThin = false): readonly Step[] {
+/**
+ * @param isSparse omits client requests that are not evidence of the failure, and adds one write after each
+ * election
+ */
+export function stepsOfRun(node: NodeId, run: FailedRun, isSparse = false): readonly Step[] {
   const { voters } = run.facts.plan;
   const spares = new Set(run.exchanges.map(({ to }) => to).filter((name) => !voters.includes(name)));
-  const others = [...voters, ...spares].filter((other) => other !== node).slice(0, names.length);
-  const nameOf = (peer: NodeId): string | undefined => names[others.indexOf(peer)];
-  const cast: Cast = { node, peers: names.slice(0, voters.length - 1), nameOf };
-  const moments = [
-    ...heardSteps(run.exchanges, cast),
-    ...faultSteps(run.facts.history, cast, others),
-    ...requestSteps(run, node, isThin),
-    ...(run.rule === 'answered-when-committed' ? [{ atNs: run.untilNs, steps: unheardWrites }] : []),
+  const others = [...voters, ...spares].filter((other) => other !== node).slice(0, peerNames.length);
+  const nameOf = (peer: NodeId): string | undefined => peerNames[others.indexOf(peer)];
+  const mapping: NodeMapping = { node, peers: peerNames.slice(0, voters.length - 1), nameOf };
+  const groups = [
+    ...stepsOfMessages(run.exchanges, mapping),
+    ...faultSteps(run.facts.history, mapping, others),
+    ...requestSteps(run, node, isSparse),
+    ...(run.rule === 'answered-when-committed' ? [{ atNs: run.untilNs, steps: partitionedWrites }] : []),
   ];
   const steps: Step[] = [];
-  for (const { atNs, steps: made } of moments.toSorted((one, other) => one.atNs - other.atNs)) {
+  for (const { atNs, steps: groupSteps } of groups.toSorted((a, b) => a.atNs - b.atNs)) {
     if (atNs > run.untilNs + slackNs) break;
-    for (const step of made) {
+    for (const step of groupSteps) {
       add(steps, step);
-      if (isThin && step.do === 'elect') add(steps, { do: 'write', key: 'x' });
+      if (isSparse && step.do === 'elect') add(steps, { do: 'write', key: 'x' });
     }
   }
   return steps;
 }
 
-/** Joins what says the same twice. */
+/** Appends the step, or merges it with an earlier one that has the same effect. */
 function add(steps: Step[], step: Step): void {
   const last = steps.at(-1);
   const isSame = step.do !== 'ask' && JSON.stringify(last) === JSON.stringify(step);
@@ -48,35 +55,39 @@ function add(steps: Step[], step: Step): void {
     return;
   }
   if (isSame) return;
-  // A leader that does not know its successor sends on and on, and the last time says most.
+  // A deposed leader resends until it learns of its successor, so keep only the last delayed append of each
+  // leader.
   if (step.do === 'late' || step.do === 'repeat') {
-    const since = steps.findLastIndex((one) => one.do === 'lead' || one.do === 'elect');
-    const before = steps.findLastIndex((one) => one.do === step.do);
+    const since = steps.findLastIndex((each) => each.do === 'lead' || each.do === 'elect');
+    const before = steps.findLastIndex((each) => each.do === step.do);
     if (before > since && reachesEnd(step) && !reachesEnd(steps[before])) return;
     if (before > since) steps.splice(before, 1);
   }
   if (step.do === 'connect' && last?.do === 'connect') steps.pop();
   if (step.do === 'write' || step.do === 'read') {
-    const since = steps.findLastIndex((one) => !['write', 'read', 'retry'].includes(one.do)) + 1;
-    if (steps.slice(since).filter((one) => one.do === step.do).length >= requestsMax) return;
+    const since = steps.findLastIndex((each) => !['write', 'read', 'retry'].includes(each.do)) + 1;
+    if (steps.slice(since).filter((each) => each.do === step.do).length >= requestsMax) return;
   }
   steps.push(step);
 }
 
-/** A repeated append with the last entry of the log can delete none. */
+/**
+ * Returns whether the step repeats an append up to the end of the log, which cannot make a node delete
+ * entries.
+ */
 function reachesEnd(step: Step | undefined): boolean {
   return step?.do === 'repeat' && step.count === step.back;
 }
 
-/** Restarts of the node, and its links. */
+/** Yields the steps for the node's restarts and for changes of its links. */
 function* faultSteps(
   history: readonly HistoryEvent[],
-  { node, nameOf }: Cast,
+  { node, nameOf }: NodeMapping,
   others: readonly NodeId[],
 ): Iterable<StepGroup> {
-  /** By step of the plan, the peers that cannot be reached. */
-  const lost = new Map<string, readonly NodeId[]>();
-  let losesPower = false;
+  /** The peers that each active fault makes unreachable, by the fault's step in the plan. */
+  const unreachableByFault = new Map<string, readonly NodeId[]>();
+  let isPowerCut = false;
   let connected = others.map(nameOf).join();
   for (const event of history) {
     const { time: atNs } = event;
@@ -85,24 +96,26 @@ function* faultSteps(
       if (stage === 'in-force') {
         const isDown = ['kill', 'pause', 'power-cut'].includes(fault.kind);
         const cut = rules
-          .filter(({ effect }) => severing.has(effect.kind))
+          .filter(({ effect }) => blockingEffects.has(effect.kind))
           .flatMap(({ flow: { from, to } }) => (from === node ? [to] : to === node ? [from] : []));
-        lost.set(step, [...cut, ...(isDown ? nodes : [])]);
-        if (nodes.includes(node)) losesPower = fault.kind === 'power-cut';
-      } else if (!lost.delete(step)) continue;
-      const unreached = new Set([...lost.values()].flat());
+        unreachableByFault.set(step, [...cut, ...(isDown ? nodes : [])]);
+        if (nodes.includes(node)) isPowerCut = fault.kind === 'power-cut';
+      } else if (!unreachableByFault.delete(step)) continue;
+      const unreached = new Set([...unreachableByFault.values()].flat());
       const to = others.filter((peer) => !unreached.has(peer)).flatMap((peer) => nameOf(peer) ?? []);
-      // Most faults leave the links of the node as they were.
+      // Most faults do not change the links of this node.
       if (to.join() !== connected) yield { atNs, steps: [{ do: 'connect', to }] };
       connected = to.join();
     }
     if (event.process !== 'observer' || event.f !== 'life' || event.node !== node) continue;
     if (event.value.state !== 'up' || event.value.life === 1) continue;
-    yield { atNs, steps: losesPower ? powerCut : [{ do: 'restart' }] };
+    yield { atNs, steps: isPowerCut ? powerCut : [{ do: 'restart' }] };
   }
 }
 
-/** The last words of the node before its power failed may not have been on its disk. */
+/**
+ * A power cut, preceded by an append and a vote that a faulty node acknowledges before they are on its disk.
+ */
 const powerCut: readonly Step[] = [
   { do: 'stall' },
   { do: 'append', writes: 1, peers: 'one' },
@@ -110,17 +123,20 @@ const powerCut: readonly Step[] = [
   { do: 'restart', power: true },
 ];
 
-/** Of these nobody can have acknowledged anything. */
-const unheardWrites: readonly Step[] = [{ do: 'connect', to: [] }, ...twoWrites];
+/** Writes that no follower can acknowledge, so that a correct node does not report success. */
+const partitionedWrites: readonly Step[] = [{ do: 'connect', to: [] }, ...twoWrites];
 
-/** In a run the newest write may miss the node by a moment, and here by as long as it takes. */
-const overtaken = (key: 'x' | 'y'): readonly Step[] => [
+/**
+ * Returns steps for a stale read. In the run the node may have been behind only briefly; here it is
+ * partitioned.
+ */
+const staleRead = (key: 'x' | 'y'): readonly Step[] => [
   { do: 'connect', to: [] },
   { do: 'append', writes: 2, peers: 'all' },
   { do: 'read', key },
 ];
 
-function* requestSteps({ facts, proof }: FailedRun, node: NodeId, isThin: boolean): Iterable<StepGroup> {
+function* requestSteps({ facts, proof }: FailedRun, node: NodeId, isSparse: boolean): Iterable<StepGroup> {
   for (const event of facts.history.filter((line) => line.process === 'operator'))
     if (event.f === 'take-snapshot' && event.type === 'invoke' && event.node === node)
       yield { atNs: event.time, steps: [{ do: 'snapshot' }] };
@@ -128,17 +144,20 @@ function* requestSteps({ facts, proof }: FailedRun, node: NodeId, isThin: boolea
   const keys = new Set(facts.operations.filter(isProof).map(({ key }) => key));
   for (const operation of facts.operations) {
     const { f, completion, outcome, invoke, startNs: atNs } = operation;
-    if (outcome === 'fail' || (isThin && !isProof(operation))) continue;
+    if (outcome === 'fail' || (isSparse && !isProof(operation))) continue;
     const attempts = completion?.attempts ?? [];
-    if (![invoke, ...attempts, completion].some((one) => one?.node === node)) continue;
+    if (![invoke, ...attempts, completion].some((each) => each?.node === node)) continue;
     const key = keys.size === 0 || keys.has(operation.key) ? 'x' : 'y';
-    if (f === 'read') yield { atNs, steps: isThin ? overtaken(key) : [{ do: 'read', key }] };
-    else yield { atNs, steps: attempts.length > 1 ? sentAgain(key) : [{ do: 'write', key }] };
+    if (f === 'read') yield { atNs, steps: isSparse ? staleRead(key) : [{ do: 'read', key }] };
+    else yield { atNs, steps: attempts.length > 1 ? retriedWrite(key) : [{ do: 'write', key }] };
   }
 }
 
-/** A request that comes again may do harm when others came between. */
-function sentAgain(key: 'x' | 'y'): readonly Step[] {
+/**
+ * Returns steps that retry a write, both at once and after other writes, where applying it twice becomes
+ * visible.
+ */
+function retriedWrite(key: 'x' | 'y'): readonly Step[] {
   return [
     { do: 'write', key, client: 2 },
     { do: 'retry', back: 0 },

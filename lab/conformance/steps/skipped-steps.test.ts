@@ -32,7 +32,7 @@ test.each<[string, readonly Step[]]>([
 ])('a reproducer with %s is skipped, with the remedy in every output', async (_, steps) => {
   const result = await run(steps, targetWithoutRoot('never-flushes'));
   expect(result).toMatchObject({ outcome: 'skipped', skipped: withoutDiskFaults('no root') });
-  const files = [{ file: 'a.json', play: result, ms: 1 }];
+  const files = [{ file: 'a.json', result, ms: 1 }];
   expect(exitCodeOfPlays(files)).toBe(3);
   expect(renderPlay(result, 1)).toContain('sudo');
   expect(playsToJunit(files)).toMatch(/<skipped message="[^"]*sudo/);

@@ -1,0 +1,121 @@
+/** Lists the scenarios that may reproduce a failed run, in the order in which they are tried. */
+import { questions } from '../cases/all-cases.ts';
+import type { CheckName } from '../harness/outcome.ts';
+import type { TestCase } from '../harness/test-case.ts';
+import { scenarioOfCase, votersMin } from '../reproducer/reproducer.ts';
+import { missingFeature, type Scenario, type Step } from '../steps/steps.ts';
+import type { FailedRun } from './failed-run.ts';
+import { stepsOfRun } from './steps-of-run.ts';
+
+export interface Candidate extends Scenario {
+  /** The number of steps that the node went through in the whole run. Undefined for a test case. */
+  readonly runSteps?: number;
+}
+
+/** How many test cases about secondary violations may precede the steps of the run, which need time as well. */
+const earlyCasesMax = 50;
+
+/**
+ * Returns the candidates in groups. A group is tried only if the earlier ones yield no reproducer. Test cases come
+ * first: each takes about a second, and needs no shrinking.
+ */
+export function candidatesOf(run: FailedRun): readonly (readonly Candidate[])[] {
+  const cases = questions.filter(
+    ({ isAdvice, needs = [] }) => isAdvice !== true && needs.every((need) => run.facts.features.has(need)),
+  );
+  const casesAbout = (violation: CheckName): readonly TestCase[] =>
+    cases.filter(({ rule }) => rule === violation);
+  const [main = [], ...others] = run.violations.map(casesAbout);
+  const secondary = roundRobin(others);
+  // The harness checks some rules in every test case, although no test case is about them.
+  const late = main.length + secondary.length === 0 ? cases : secondary.slice(earlyCasesMax);
+  return [
+    main.map(scenarioOfCase),
+    secondary.slice(0, earlyCasesMax).map(scenarioOfCase),
+    stepCandidatesOf(run),
+    late.map(scenarioOfCase),
+  ];
+}
+
+/** Takes the first item of every list, then the second, and so on, so that one long list does not delay the others. */
+function roundRobin<Item>(lists: readonly (readonly Item[])[]): readonly Item[] {
+  const ranked = lists.flatMap((list) => list.map((item, rank) => ({ item, rank })));
+  return ranked.toSorted((a, b) => a.rank - b.rank).map(({ item }) => item);
+}
+
+interface Round {
+  /** The number of consecutive steps of the run in one candidate. */
+  readonly length: number;
+  /** Omits client requests that are not evidence of the failure. */
+  readonly isSparse: boolean;
+  /** Some bugs need an even number of voters, and runs usually have an odd one. */
+  readonly removedVoters?: 1;
+}
+
+const rounds: readonly Round[] = [
+  { length: 15, isSparse: true },
+  { length: 40, isSparse: true },
+  { length: 15, isSparse: false },
+  { length: 40, isSparse: true, removedVoters: 1 },
+  { length: 40, isSparse: false },
+];
+/** Each round tries only the windows closest to the violation, so that a search that finds nothing ends soon. */
+const candidatesPerRoundMax = 15;
+/** The distance between two windows, as a share of their length. They overlap, since the relevant steps may be spread out. */
+const stride = 2 / 3;
+/** Small, so that the node takes a snapshot within a few steps. */
+const snapshotEntries = 8;
+
+/** Returns windows of what each node went through in the run: the latest ones first, and suspected nodes first. */
+export function stepCandidatesOf(run: FailedRun): readonly Candidate[] {
+  const { voters } = run.facts.plan;
+  const nodes = [...new Set([...run.suspects.filter((node) => voters.includes(node)), ...voters])];
+  // A step that needs a feature which the nodes do not have cannot have mattered.
+  const isSupported = (step: Step): boolean => missingFeature(step, run.facts.features) === undefined;
+  const sparse = nodes.map((node) => stepsOfRun(node, run, true).filter(isSupported));
+  const full = nodes.map((node) => stepsOfRun(node, run).filter(isSupported));
+  const seen = new Set<string>();
+  function* candidatesIn({ length, isSparse, removedVoters }: Round): Generator<Candidate> {
+    const voterCount = voters.length - (removedVoters ?? 0);
+    if (voterCount < votersMin) return;
+    const stepsByNode = isSparse ? sparse : full;
+    const longest = Math.max(...stepsByNode.map((steps) => steps.length));
+    for (let fromEnd = 0; fromEnd < longest; fromEnd += Math.ceil(stride * length))
+      for (const [at, all] of stepsByNode.entries())
+        for (const steps of variantsOfWindow(all, all.length - fromEnd, length)) {
+          const key = JSON.stringify([voterCount, steps]);
+          if (steps.length === 0 || seen.has(key)) continue;
+          seen.add(key);
+          yield { voters: voterCount, snapshotEntries, steps, runSteps: full[at]?.length ?? 0 };
+        }
+  }
+  return rounds.flatMap((round) => [...candidatesIn(round).take(candidatesPerRoundMax)]);
+}
+
+function* variantsOfWindow(steps: readonly Step[], end: number, length: number): Iterable<readonly Step[]> {
+  const start = Math.max(0, end - length);
+  const window = steps.slice(start, Math.max(0, end));
+  const plain = [...lastingSteps(steps.slice(0, start)), ...window.filter(isNotBehind)];
+  yield plain;
+  // Some bugs show only in a joint configuration.
+  const stayingJoint = plain.filter((step, at) => !endsJoint(step, plain[at - 1]));
+  if (stayingJoint.length < plain.length) yield stayingJoint;
+  // `behind` is allowed only as the first step.
+  const behind = window.findLastIndex((step) => step.do === 'behind');
+  if (behind >= 0) yield window.slice(behind).filter((step, at) => at === 0 || isNotBehind(step));
+}
+
+function endsJoint(step: Step, previous: Step | undefined): boolean {
+  return step.do === 'members' && step.half !== true && previous?.do === 'members' && previous.half === true;
+}
+
+/** Returns the steps whose effect outlasts the given ones: the configuration, the node's leadership, and its links. */
+function lastingSteps(steps: readonly Step[]): readonly Step[] {
+  const last = (...names: readonly Step['do'][]): readonly Step[] =>
+    steps.filter((step) => names.includes(step.do)).slice(-1);
+  const [role] = last('elect', 'lead', 'restart');
+  const leads: readonly Step[] = role?.do === 'elect' ? [role, { do: 'write', key: 'x' }] : [];
+  return [...last('members'), ...leads, ...last('connect')];
+}
+
+const isNotBehind = (step: Step): boolean => step.do !== 'behind';

@@ -1,0 +1,41 @@
+/** Explains why a run has no reproducer. */
+import { describeSkip } from '../../support/check-outcome.ts';
+import type { CheckName } from '../harness/outcome.ts';
+import type { Unshrinkable } from './failed-run.ts';
+import type { NotFound } from './find-reproducer.ts';
+
+export type NoReproducer =
+  | { readonly reason: Unshrinkable }
+  | {
+      readonly reason: 'interrupted' | 'time-limit' | 'not-reproduced';
+      /** The violations that the search was looking for, the main one first. */
+      readonly violations: readonly CheckName[];
+      readonly search: NotFound;
+    };
+
+const explanations: Readonly<Record<NoReproducer['reason'], string>> = {
+  'not-failed': 'the run did not fail.',
+  'no-messages': 'the run has no captured messages between its nodes (docs/rpc.md).',
+  'needs-cluster': 'the failed property concerns the whole cluster, and a reproducer runs a single node.',
+  interrupted: 'the search was interrupted.',
+  'time-limit': 'the time limit was reached. "shrink --time-limit 5m" searches for longer.',
+  'not-reproduced': 'no test case and no part of the run reliably shows the same violation on a single node.',
+};
+
+/** Returns a sentence, followed by indented lines on what the search saw. */
+export function describeNoReproducer(outcome: NoReproducer): string {
+  const details = 'search' in outcome ? detailsOf(outcome.violations, outcome.search) : [];
+  return [`No reproducer: ${explanations[outcome.reason]}`, ...details].join('\n  ');
+}
+
+function detailsOf([main]: readonly CheckName[], search: NotFound): readonly string[] {
+  const { tried, flaky, inconclusive, otherViolations, skippedDiskFaults } = search;
+  return [
+    `Candidates replayed in search of "${main}": ${tried}.`,
+    flaky > 0 && `Showed the violation, but not in every replay: ${flaky}.`,
+    inconclusive > 0 && `Inconclusive: ${inconclusive}.`,
+    otherViolations.length > 0 &&
+      `Other violations were seen, which the "rules" command may show: ${otherViolations.join(', ')}.`,
+    skippedDiskFaults !== undefined && `Some were skipped: ${describeSkip(skippedDiskFaults)}`,
+  ].filter((line) => line !== false);
+}

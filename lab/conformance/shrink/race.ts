@@ -1,0 +1,38 @@
+interface RaceOptions {
+  /** The maximum number of attempts in parallel. */
+  readonly concurrency: number;
+  /** Cancels the running attempts, and starts no more. */
+  readonly signal?: AbortSignal;
+}
+
+/**
+ * Attempts the items in order, several in parallel, and returns the first result that is not undefined. It then
+ * cancels the other attempts and waits for them, so that no node outlives the call. An error does the same, and is
+ * rethrown, even if it comes from a cancelled attempt.
+ */
+export async function race<Item, Result>(
+  items: Iterable<Item>,
+  attempt: (item: Item, cancelled: AbortSignal) => Promise<Result | undefined>,
+  { concurrency, signal }: RaceOptions,
+): Promise<Result | undefined> {
+  const queue = [...items];
+  const finished = new AbortController();
+  const cancelled = AbortSignal.any([finished.signal, ...(signal === undefined ? [] : [signal])]);
+  const results: Result[] = [];
+  const errors: unknown[] = [];
+  const work = async (): Promise<void> => {
+    for (let item = queue.shift(); item !== undefined && !cancelled.aborted; item = queue.shift()) {
+      try {
+        const result = await attempt(item, cancelled);
+        if (result === undefined) continue;
+        results.push(result);
+      } catch (error) {
+        errors.push(error);
+      }
+      finished.abort();
+    }
+  };
+  await Promise.all(Array.from({ length: concurrency }, work));
+  if (errors.length > 0) throw errors[0];
+  return results[0];
+}

@@ -1,0 +1,33 @@
+/** The types that all phases of the search for a reproducer share. */
+import type { CheckName } from '../harness/outcome.ts';
+import type { FailedResult, TestResult } from '../runner/test-result.ts';
+import type { Scenario } from '../steps/steps.ts';
+
+export interface SearchOptions {
+  /** Runs a scenario against a fresh node. Must resolve promptly once `cancelled` is aborted. */
+  readonly replay: (
+    scenario: Scenario,
+    cancelled: AbortSignal,
+    purpose: 'search' | 'confirm',
+  ) => Promise<TestResult<CheckName>>;
+  /** The violations that count as reproducing the failure; see `sameViolations`. */
+  readonly violations: readonly CheckName[];
+  /** The maximum number of replays in parallel. */
+  readonly concurrency: number;
+  /** Aborted by the time limit or by Ctrl-C. The best scenario so far is still confirmed after that. */
+  readonly stop: AbortSignal;
+}
+
+/** A scenario with the result of its latest replay. */
+export interface FailingScenario {
+  readonly scenario: Scenario;
+  readonly result: FailedResult<CheckName>;
+}
+
+/** Returns whether the replay failed with one of the violations that the search is looking for. */
+export function reproduces(
+  result: TestResult<CheckName>,
+  { violations }: Pick<SearchOptions, 'violations'>,
+): result is FailedResult<CheckName> {
+  return result.outcome === 'failed' && result.testCase.isAdvice !== true && violations.includes(result.rule);
+}
