@@ -6,7 +6,7 @@
  */
 import type { Membership, Status, NodeId } from '../../formats/history/history.ts';
 import type { Times } from '../../formats/plan/draw-plan.ts';
-import type { KnownProtocol } from '../protocols/wire-for.ts';
+import type { KnownProtocol } from '../protocols/known-protocols.ts';
 import type { EndpointRequest } from './endpoint.ts';
 import type { ProblemType } from './problem-types.ts';
 

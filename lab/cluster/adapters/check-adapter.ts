@@ -4,7 +4,7 @@
 import { inspect } from 'node:util';
 import * as z from 'zod';
 import { usage } from '../../support/lab-error.ts';
-import { protocolNames } from '../protocols/wire-for.ts';
+import { protocolNames } from '../protocols/known-protocols.ts';
 import type { Adapter } from './adapter.ts';
 
 const required = ['launch', 'read', 'write', 'compareAndSet', 'status'] as const;

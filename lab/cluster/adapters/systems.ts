@@ -4,7 +4,7 @@ import { pathToFileURL } from 'node:url';
 import { messageOf, usage } from '../../support/lab-error.ts';
 import type { PlanOptions } from '../../formats/plan/draw-plan.ts';
 import type { FaultKind } from '../../formats/plan/plan.ts';
-import { protocolNames } from '../protocols/wire-for.ts';
+import { protocolNames } from '../protocols/known-protocols.ts';
 import type { Adapter } from './adapter.ts';
 import { checkAdapter } from './check-adapter.ts';
 

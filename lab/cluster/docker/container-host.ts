@@ -1,8 +1,8 @@
 import type Docker from 'dockerode';
 import { LabError, messageOf, usage } from '../../support/lab-error.ts';
 import { NodeStartError } from '../cluster.ts';
-import type { Incarnation, NodeHost } from '../node-host.ts';
-import type { HostedNode } from '../supervised-cluster.ts';
+import type { Incarnation, NodeHost } from '../supervisor/node-host.ts';
+import type { HostedNode } from '../supervisor/supervised-cluster.ts';
 import { incarnationOf } from './container-incarnation.ts';
 import { captureOutput } from './container-output.ts';
 import { engineStatus, tolerate } from './engine.ts';

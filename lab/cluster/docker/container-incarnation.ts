@@ -4,7 +4,7 @@
 import { text } from 'node:stream/consumers';
 import type Docker from 'dockerode';
 import { LabError } from '../../support/lab-error.ts';
-import { stopLimitMs, type Incarnation } from '../node-host.ts';
+import { stopLimitMs, type Incarnation } from '../supervisor/node-host.ts';
 import type { ContainerEnd } from './container-output.ts';
 import { engineStatus, tolerate } from './engine.ts';
 import { memoryMebibytes } from './limits.ts';

@@ -4,7 +4,7 @@ import { json } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import { retry } from '../../support/retry.ts';
-import type { NodeEnd } from '../node-host.ts';
+import type { NodeEnd } from '../supervisor/node-host.ts';
 import { dial, engineStatus } from './engine.ts';
 
 /**

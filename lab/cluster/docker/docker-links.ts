@@ -10,7 +10,7 @@ import type { NodeId } from '../../formats/history/history.ts';
 import type { DirectedProxy } from '../network/toxics-of.ts';
 import { ToxiproxyLinks, type ProxyServer } from '../network/toxiproxy-links.ts';
 import type { ClusterOptions } from '../cluster.ts';
-import { usesRpc } from '../launch.ts';
+import { usesRpc } from '../supervisor/launch.ts';
 import { reservePorts } from '../process/ports.ts';
 import { processGroupOf } from '../process/process-group.ts';
 import type { Watchdog } from '../watchdog/watchdog.ts';

@@ -7,7 +7,7 @@ import type Docker from 'dockerode';
 import type { NodeId } from '../../formats/history/history.ts';
 import { LabError } from '../../support/lab-error.ts';
 import type { ClusterOptions } from '../cluster.ts';
-import { runningNodes } from '../launch.ts';
+import { runningNodes } from '../supervisor/launch.ts';
 import { freeSubnets, parseCidr, parseRoutes, type AddressRange, type Subnet } from './subnets.ts';
 
 /** How many subnets to try. A concurrent run may take a free subnet before this run creates its network. */

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import type Docker from 'dockerode';
 import { messageOf } from '../../support/lab-error.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import { mountDisks, LoopDisk, noDisks, type NodeDisks } from '../loop-disk.ts';
+import { mountDisks, LoopDisk, noDisks, type NodeDisks } from '../disks/loop-disk.ts';
 import { openEngineShell } from './engine-shell.ts';
 import { makeDirectoryScript } from './node-volume.ts';
 

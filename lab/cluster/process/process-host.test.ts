@@ -4,7 +4,7 @@ import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { EchoClient } from '../testdata/echo-client.ts';
 import { eventually } from '../testdata/eventually.ts';
-import { echoCommand, singleNode, type SingleNode } from '../testdata/lone-node.ts';
+import { echoCommand, singleNode, type SingleNode } from '../testdata/single-node.ts';
 import { livingProcesses } from './proc.ts';
 
 /** Ways in which a wrapper script's child leaves its process group. */

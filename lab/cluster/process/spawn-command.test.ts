@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { etcd } from '../adapters/etcd.ts';
-import { singleNode } from '../testdata/lone-node.ts';
+import { singleNode } from '../testdata/single-node.ts';
 
 describe('a command that cannot start', () => {
   test('is a usage error that names the cause', async () => {

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { namesIn } from '../launch.ts';
+import { namesIn } from '../supervisor/launch.ts';
 import { createTopology, peersOf, portsNeeded } from './topology.ts';
 
 const nodes = ['n1', 'n2', 'n3'];

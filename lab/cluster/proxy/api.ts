@@ -6,7 +6,7 @@ import express, { type ErrorRequestHandler, type Express, type Request } from 'e
 import * as z from 'zod';
 import { messageOf } from '../../support/lab-error.ts';
 import { ApiError, type ProxyCollection } from './collection.ts';
-import { droppedSchema, captureSchema, MessageCapture } from './messages/wiretap.ts';
+import { droppedSchema, captureSchema, MessageCapture } from './messages/message-capture.ts';
 import { messageFaultSchema } from './messages/message-fault.ts';
 import { proxySchema, type Proxy } from './proxy.ts';
 import { toxicSchema, type Toxic } from './toxic.ts';

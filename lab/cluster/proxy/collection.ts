@@ -1,4 +1,4 @@
-import type { MessageCapture } from './messages/wiretap.ts';
+import type { MessageCapture } from './messages/message-capture.ts';
 import { Proxy, type ProxySettings } from './proxy.ts';
 import type { Traffic } from './toxic.ts';
 

@@ -1,9 +1,9 @@
 import type { Socket } from 'node:net';
-import { LineInterceptor } from './messages/ear.ts';
-import { InOrderInterceptor } from './messages/in-order-ear.ts';
-import { EtcdInterceptor } from './messages/letter-ear.ts';
-import type { InterceptorOptions } from './messages/striking-ear.ts';
-import type { CapturedConnection } from './messages/wiretap.ts';
+import { LineInterceptor } from './messages/line-interceptor.ts';
+import { InOrderInterceptor } from './messages/in-order-interceptor.ts';
+import { EtcdInterceptor } from './messages/etcd-interceptor.ts';
+import type { InterceptorOptions } from './messages/interceptor.ts';
+import type { CapturedConnection } from './messages/message-capture.ts';
 import { ToxicChain } from './toxic-chain.ts';
 import type { Stream, Toxic } from './toxic.ts';
 

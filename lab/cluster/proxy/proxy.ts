@@ -3,7 +3,7 @@ import { connect, createServer, type Server, type Socket } from 'node:net';
 import * as z from 'zod';
 import { addressOf, parseAddress } from './address.ts';
 import { Connection } from './connection.ts';
-import type { MessageCapture } from './messages/wiretap.ts';
+import type { MessageCapture } from './messages/message-capture.ts';
 import type { Toxic, Traffic } from './toxic.ts';
 
 /** Connections to one proxy beyond this number are closed immediately. */

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { DelayingStage } from './delaying-stage.ts';
-import type { InterceptorOptions } from './messages/striking-ear.ts';
+import type { InterceptorOptions } from './messages/interceptor.ts';
 import type { Outlet, ToxicStage } from './toxic-stage.ts';
 import type { Toxic } from './toxic.ts';
 

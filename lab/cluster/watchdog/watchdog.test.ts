@@ -14,7 +14,7 @@ import { hasLoopDevices } from '../testdata/loop-devices.ts';
 import { clear } from './clear.ts';
 import { Watchdog } from './watchdog.ts';
 
-const labScript = fileURLToPath(new URL('../testdata/doomed-lab.ts', import.meta.url));
+const labScript = fileURLToPath(new URL('../testdata/lab-to-kill.ts', import.meta.url));
 
 let scratch: string;
 beforeEach(async () => {

@@ -5,7 +5,7 @@ import { createHash, randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually } from '../../testdata/eventually.ts';
 import type { Api, ProxyBody } from '../testdata/api.ts';
-import { Upstream, TestSocket } from '../testdata/wire.ts';
+import { Upstream, TestSocket } from '../testdata/test-socket.ts';
 
 /**
  * How long to wait before asserting that nothing has arrived. Each test also shows that the bytes can arrive.

@@ -1,0 +1,121 @@
+import { expect, test } from '@jest/globals';
+import type { Adapter } from './adapter.ts';
+import { EndpointError } from './endpoint.ts';
+import type { JoinCoordinator } from './join-coordinator.ts';
+import { AdapterEndpoint } from './adapter-endpoint.ts';
+
+const ok = { status: 200, headers: {}, body: '{"from":"the node"}' };
+
+/**
+ * Returns an endpoint for an in-memory system. `calls` overrides adapter methods, and `send` fakes the node's
+ * HTTP.
+ */
+function endpoint(calls: Partial<Adapter> = {}, send = () => Promise.resolve(ok), joins?: JoinCoordinator) {
+  const values = new Map<string, string>();
+  const adapter: Adapter = {
+    launch: () => ({}),
+    read: (_node, key) => Promise.resolve(values.get(key) ?? null),
+    write: (_node, key, value) => Promise.resolve(void values.set(key, value)),
+    compareAndSet(_node, key, from, to) {
+      const found = values.get(key) ?? null;
+      if (found !== from) return Promise.resolve({ found });
+      values.set(key, to);
+      return Promise.resolve(true);
+    },
+    status: () => Promise.resolve({ role: 'leader', leader: 'n1', term: 3 }),
+    ...calls,
+  };
+  const client = { origin: 'http://127.0.0.1:1', send };
+  return new AdapterEndpoint(adapter, { id: 'n1', token: 't', client, peer: client, joins });
+}
+
+async function call(to: AdapterEndpoint, method: 'GET' | 'PUT' | 'POST', path: string, body?: object) {
+  const response = await to.send({
+    method,
+    path,
+    timeoutMs: 200,
+    ...(body && { body: JSON.stringify(body) }),
+  });
+  return { status: response.status, ...(JSON.parse(response.body) as object) };
+}
+
+test('translates the requests of the contract into adapter calls', async () => {
+  const node = endpoint();
+  expect(await call(node, 'GET', '/registers/a%2Eb')).toEqual({ status: 200, value: null });
+  expect(await call(node, 'PUT', '/registers/a.b', { value: 'one' })).toEqual({ status: 200 });
+  const swap = { from: 'one', to: 'two' };
+  expect(await call(node, 'POST', '/registers/a.b/cas', swap)).toEqual({ status: 200, swapped: true });
+  expect(await call(node, 'POST', '/registers/a.b/cas', swap)).toEqual({
+    ...{ status: 200, swapped: false, value: 'two' },
+  });
+  expect(await call(node, 'GET', '/status')).toEqual({
+    ...{ status: 200, id: 'n1', role: 'leader', leader: 'n1', term: 3, features: [] },
+  });
+});
+
+test('reports the old term of a node that rejoins with an empty disk until it has caught up', async () => {
+  const membership = { isOutside: false, timesJoined: 0, term: 7 };
+  const joins = {
+    ...{ isOutside: () => membership.isOutside, timesJoined: () => membership.timesJoined },
+    membership: () => Promise.resolve({}),
+  } as unknown as JoinCoordinator;
+  const status = () => Promise.resolve({ role: 'follower', leader: null, term: membership.term } as const);
+  const node = endpoint({ status }, undefined, joins);
+  const termAfter = async (change: Partial<typeof membership>) => {
+    Object.assign(membership, change);
+    return call(node, 'GET', '/status');
+  };
+  expect(await termAfter({})).toMatchObject({ term: 7 });
+  expect(await termAfter({ isOutside: true, timesJoined: 1 })).toMatchObject({ term: 7 });
+  expect(await termAfter({ isOutside: false, term: 0 })).toMatchObject({ term: 7 });
+  expect(await termAfter({ term: 8 })).toMatchObject({ term: 8 });
+  // Once the node has caught up, a decreasing term is its own bug and is reported.
+  expect(await termAfter({ term: 3 })).toMatchObject({ term: 3 });
+});
+
+test('reports the last known term if the status has none', async () => {
+  const statuses = [{ term: 7 }, {}];
+  const node = endpoint({
+    status: () => Promise.resolve({ role: 'follower', leader: null, ...statuses.shift() }),
+  });
+  expect(await call(node, 'GET', '/status')).toMatchObject({ term: 7 });
+  expect(await call(node, 'GET', '/status')).toMatchObject({ term: 7 });
+});
+
+test('returns a definite error only if the adapter refuses the request', async () => {
+  const refusing = endpoint({
+    write: (node) => Promise.resolve().then(() => node.refuse('not-leader', 'try n2', 'n2')),
+  });
+  expect(await call(refusing, 'PUT', '/registers/x', { value: 'v' })).toMatchObject({
+    ...{ status: 503, type: 'not-leader', leader: 'n2' },
+  });
+  const failing = endpoint({ write: () => Promise.reject(new TypeError('no such field')) });
+  expect(await call(failing, 'PUT', '/registers/x', { value: 'v' })).toMatchObject({
+    ...{ status: 500, type: 'about:blank', title: 'no such field' },
+  });
+  expect(await call(failing, 'POST', '/snapshot')).toMatchObject({ status: 501, type: 'unsupported' });
+});
+
+test('reports `closed` instead of `not-sent` if an earlier call of the same request was sent', async () => {
+  const responses = [
+    () => Promise.resolve(ok),
+    () => Promise.reject(new EndpointError('not-sent', 'refused')),
+  ];
+  const write: Adapter['write'] = async (node) => {
+    await node.http('POST', '/lock');
+    await node.http('PUT', '/value');
+  };
+  const send = () => responses.shift()?.() ?? Promise.reject(new EndpointError('not-sent', 'refused'));
+  const node = endpoint({ write }, send);
+  const writing = () =>
+    node.send({ method: 'PUT', path: '/registers/x', body: '{"value":"v"}', timeoutMs: 200 });
+  await expect(writing()).rejects.toMatchObject({ code: 'closed' });
+  await expect(writing()).rejects.toMatchObject({ code: 'not-sent' });
+});
+
+test('times out if the adapter never returns', async () => {
+  const node = endpoint({ read: () => new Promise(() => undefined) });
+  await expect(node.send({ method: 'GET', path: '/registers/x', timeoutMs: 20 })).rejects.toMatchObject({
+    code: 'timeout',
+  });
+});

@@ -1,0 +1,175 @@
+/** Implements the contract's HTTP API for a node with a different API, by calling the node's adapter. */
+import type { Feature } from '../../formats/history/features.ts';
+import type { Membership, Status, NodeId } from '../../formats/history/history.ts';
+import { messageOf } from '../../support/lab-error.ts';
+import { parseJson } from '../../support/parse-json.ts';
+import { isReadable } from '../protocols/known-protocols.ts';
+import type { Adapter, NodeHandle, AdapterStatus } from './adapter.ts';
+import { EndpointError, type Endpoint, type EndpointResponse, type EndpointRequest } from './endpoint.ts';
+import type { JoinCoordinator } from './join-coordinator.ts';
+import { DurableTerm } from './durable-term.ts';
+import { statusOfProblem } from './problem-types.ts';
+import { Refusal } from './refusal.ts';
+
+export interface AdaptedNode {
+  readonly id: NodeId;
+  readonly token: string;
+  /** The endpoints for the node's client port and peer port. */
+  readonly client: Endpoint & { readonly origin: string };
+  readonly peer: Endpoint;
+  /** Undefined if the adapter does not support membership changes. */
+  readonly joins: JoinCoordinator | undefined;
+  /** Whether this is the only real node, and all its peers are fake. */
+  readonly isAlone?: boolean;
+}
+
+export class AdapterEndpoint implements Endpoint {
+  readonly #adapter: Adapter;
+  readonly #node: AdaptedNode;
+  readonly #durableTerm = new DurableTerm();
+  #term = 0;
+  #timesJoined = 0;
+  /**
+   * A lower bound on the reported term. A node that rejoins with an empty disk needs a moment to learn the
+   * current term.
+   */
+  #termAtLeast = 0;
+
+  constructor(adapter: Adapter, node: AdaptedNode) {
+    this.#adapter = adapter;
+    this.#node = node;
+  }
+
+  get origin(): string {
+    return this.#node.client.origin;
+  }
+
+  async send(request: EndpointRequest): Promise<EndpointResponse> {
+    const late = Promise.withResolvers<never>();
+    const timer = setTimeout(
+      () => late.reject(new EndpointError('timeout', `${this.#node.id}: the request timed out`)),
+      request.timeoutMs,
+    );
+    try {
+      const response = this.#handle(request, createHandle(this.#node, request.timeoutMs));
+      return jsonResponse(200, await Promise.race([response, late.promise]));
+    } catch (error) {
+      if (error instanceof EndpointError) throw error;
+      // After any error other than a refusal, the request may have taken effect.
+      if (!(error instanceof Refusal)) return problem(500, 'about:blank', messageOf(error));
+      return problem(statusOfProblem[error.type], error.type, error.message, error.leader);
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
+  async #handle({ method, path, body = '{}' }: EndpointRequest, node: NodeHandle): Promise<object> {
+    const adapter = this.#adapter;
+    const { joins } = this.#node;
+    const [, resource, key = '', action] = path.split('/');
+    const fields = (): Record<string, string> => JSON.parse(body) as Record<string, string>;
+    switch (`${method} ${resource}${action === undefined ? '' : `/${action}`}`) {
+      case 'GET status':
+        return this.#status(node);
+      case 'GET registers':
+        return { value: await adapter.read(node, decodeURIComponent(key)) };
+      case 'PUT registers':
+        await adapter.write(node, decodeURIComponent(key), fields().value ?? '');
+        return {};
+      case 'POST registers/cas': {
+        const { from = null, to = '' } = fields();
+        const done = await adapter.compareAndSet(node, decodeURIComponent(key), from, to);
+        return typeof done === 'boolean' ? { swapped: done } : { swapped: false, value: done.found };
+      }
+      case 'POST leader':
+        if (adapter.transfer === undefined) break;
+        await adapter.transfer(node, fields().to ?? '');
+        return {};
+      case 'POST snapshot':
+        if (adapter.snapshot === undefined) break;
+        await adapter.snapshot(node);
+        return {};
+      case 'GET membership':
+        if (joins !== undefined) return joins.configuration(node);
+        break;
+      case 'PUT membership':
+        if (joins !== undefined) return joins.change(node, JSON.parse(body) as Membership);
+        break;
+    }
+    throw new Refusal('unsupported', `the adapter does not support ${method} ${path}`);
+  }
+
+  async #status(node: NodeHandle): Promise<Status> {
+    const { id, joins, isAlone } = this.#node;
+    const can = (feature: Feature, call: 'transfer' | 'snapshot' | 'wire'): Feature[] =>
+      this.#adapter[call] === undefined ? [] : [feature];
+    const features = [
+      ...(joins === undefined ? [] : (['membership'] as const)),
+      ...can('transfer', 'transfer'),
+      ...(isAlone === true || isReadable(this.#adapter.wire) ? can('rpc', 'wire') : []),
+    ];
+    const isOutside = joins?.isOutside(id) === true;
+    // Read the count before the request, because the response may come from before the node's disk was wiped.
+    const timesJoined = joins?.timesJoined(id) ?? 0;
+    const idle: AdapterStatus = { role: 'idle', leader: null };
+    const pendingStatus = isOutside ? Promise.resolve(idle) : this.#adapter.status(node);
+    // A node whose fake peers are silent may be unable to list its members. Test cases request the list
+    // separately.
+    const membership = isAlone === true ? undefined : joins?.membership(node, pendingStatus);
+    const [own, configuration] = await Promise.all([pendingStatus, membership]);
+    if (timesJoined > this.#timesJoined) this.#termAtLeast = this.#term;
+    this.#timesJoined = timesJoined;
+    const diskTerm = this.#durableTerm.after(own);
+    this.#term = Math.max(diskTerm, this.#termAtLeast);
+    if (own.term !== undefined && diskTerm >= this.#termAtLeast) this.#termAtLeast = 0;
+    // Omit the leader if the reported term is older than the in-memory term, to which that leader belongs.
+    const leader = own.term === undefined || own.term === this.#term ? own.leader : null;
+    // Without the snapshot index, the lab cannot check that a snapshot was taken.
+    if (isAlone === true || own.snapshotIndex !== undefined) features.push(...can('snapshot', 'snapshot'));
+    return { id, features, ...own, leader, term: this.#term, ...configuration };
+  }
+}
+
+/** Returns the handle for one request. The adapter may make several HTTP calls with it. */
+function createHandle({ id, token, client, peer }: AdaptedNode, timeoutMs: number): NodeHandle {
+  const untilMs = performance.now() + timeoutMs;
+  let hasSent = false;
+  return {
+    id,
+    token,
+    get address() {
+      return new URL(client.origin).host;
+    },
+    get leftMs() {
+      return Math.max(1, Math.ceil(untilMs - performance.now()));
+    },
+    refuse(type, why, leader) {
+      throw new Refusal(type, why, leader);
+    },
+    async http(method, path, body, { headers = {}, port = 'client', withinMs = Infinity } = {}) {
+      const isJson = body !== undefined && typeof body !== 'string';
+      try {
+        const response = await { client, peer }[port].send({
+          ...{ method, path, timeoutMs: Math.min(withinMs, this.leftMs) },
+          headers: { ...(isJson && { 'content-type': 'application/json' }), ...headers },
+          ...(body !== undefined && { body: isJson ? JSON.stringify(body) : body }),
+        });
+        hasSent = true;
+        return { ...response, json: parseJson(response.body) };
+      } catch (error) {
+        // An earlier call of the same request may have taken effect.
+        if (error instanceof EndpointError && error.code === 'not-sent' && hasSent)
+          throw new EndpointError('closed', error.message);
+        throw error;
+      }
+    },
+  };
+}
+
+function jsonResponse(status: number, body: object): EndpointResponse {
+  return { status, headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) };
+}
+
+function problem(status: number, type: string, title: string, leader?: NodeId): EndpointResponse {
+  return jsonResponse(status, { type, title, status, ...(leader !== undefined && { leader }) });
+}

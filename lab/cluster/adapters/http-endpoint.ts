@@ -1,0 +1,127 @@
+import { Pool, type Dispatcher } from 'undici';
+import {
+  EndpointError,
+  type Endpoint,
+  type EndpointResponse,
+  type EndpointErrorCode,
+  type EndpointRequest,
+} from './endpoint.ts';
+
+/** The maximum number of connections to one node. Further requests wait for a free connection. */
+const connectionsMax = 256;
+/** A longer response fails the request. No valid response of the contract is this large. */
+const responseBytesMax = 1024 * 1024;
+
+/**
+ * HTTP/1.1 over a pool of keep-alive connections. undici's pool sends a request at most once as long as
+ * pipelining is off. Its retry interceptor is not used.
+ */
+export class HttpEndpoint implements Endpoint, AsyncDisposable {
+  readonly #pool: Pool;
+  readonly origin: string;
+
+  /** @param origin a URL without a path, such as `http://127.0.0.1:8080` */
+  constructor(origin: string) {
+    this.origin = origin;
+    this.#pool = new Pool(origin, {
+      connections: connectionsMax,
+      pipelining: 1,
+      allowH2: false,
+      // undici's timeouts are off, because each request has one timeout that lasts until its last byte.
+      connectTimeout: 0,
+      headersTimeout: 0,
+      bodyTimeout: 0,
+    });
+  }
+
+  /** Rejects if no complete response arrives, always with an `EndpointError`. */
+  send(request: EndpointRequest): Promise<EndpointResponse> {
+    const { method, path, headers, body = null, timeoutMs } = request;
+    const call = new Call(`${method} ${this.origin}${path}`, timeoutMs);
+    try {
+      this.#pool.dispatch({ method, path, headers: { ...headers }, body }, call);
+    } catch (error) {
+      // If undici refuses the request (a line break in the path, a closed pool), it was definitely not sent.
+      call.onResponseError(undefined, error instanceof Error ? error : new Error(String(error)));
+    }
+    return call.response.promise;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#pool.destroy();
+  }
+}
+
+/** One request in flight. Only its first outcome counts. */
+class Call implements Dispatcher.DispatchHandler {
+  readonly response = Promise.withResolvers<EndpointResponse>();
+  readonly #label: string;
+  readonly #timer: NodeJS.Timeout;
+  readonly #chunks: Buffer[] = [];
+  /** Undefined as long as no byte of the request can have been sent. */
+  #controller: Dispatcher.DispatchController | undefined;
+  #status = 0;
+  #headers: Record<string, string> = {};
+  #responseBytes = 0;
+  #hasFailed = false;
+
+  constructor(label: string, timeoutMs: number) {
+    this.#label = label;
+    this.#timer = setTimeout(() => {
+      if (this.#controller === undefined) this.#fail('not-sent', `no connection within ${timeoutMs} ms`);
+      else this.#giveUp('timeout', `no complete response within ${timeoutMs} ms`);
+    }, timeoutMs);
+  }
+
+  /** undici calls this when it has a connection, right before it writes the first byte. */
+  onRequestStart(controller: Dispatcher.DispatchController): void {
+    if (this.#hasFailed) controller.abort(new Error('the request timed out before it was sent'));
+    else this.#controller = controller;
+  }
+
+  onResponseStart(
+    _controller: Dispatcher.DispatchController,
+    status: number,
+    headers: Readonly<Record<string, string | string[] | undefined>>,
+  ): void {
+    this.#status = status;
+    this.#headers = Object.fromEntries(
+      Object.entries(headers).map(([name, value]) => [
+        name.toLowerCase(),
+        Array.isArray(value) ? value.join(', ') : (value ?? ''),
+      ]),
+    );
+  }
+
+  onResponseData(_controller: Dispatcher.DispatchController, chunk: Buffer): void {
+    this.#responseBytes += chunk.length;
+    if (this.#responseBytes <= responseBytesMax) this.#chunks.push(chunk);
+    else this.#giveUp('closed', `the response is longer than ${responseBytesMax} bytes`);
+  }
+
+  onResponseEnd(): void {
+    clearTimeout(this.#timer);
+    const body = Buffer.concat(this.#chunks).toString('utf8');
+    this.response.resolve({ status: this.#status, headers: this.#headers, body });
+  }
+
+  onResponseError(_controller: unknown, error: Error): void {
+    if (this.#controller === undefined) this.#fail('not-sent', `no connection (${reasonOf(error)})`);
+    else this.#fail('closed', `the connection was closed (${reasonOf(error)})`);
+  }
+
+  #giveUp(code: EndpointErrorCode, problem: string): void {
+    this.#fail(code, problem);
+    this.#controller?.abort(new Error(problem));
+  }
+
+  #fail(code: EndpointErrorCode, problem: string): void {
+    this.#hasFailed = true;
+    clearTimeout(this.#timer);
+    this.response.reject(new EndpointError(code, `${this.#label}: ${problem}`));
+  }
+}
+
+function reasonOf(error: Error): string {
+  return error.message === '' && 'code' in error ? String(error.code) : error.message;
+}

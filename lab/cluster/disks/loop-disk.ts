@@ -1,0 +1,236 @@
+/**
+ * A disk that supports power cuts. Killing a node does not show whether it calls `fsync`, because its writes
+ * survive in the kernel's page cache. This disk is an ext4 file system in an image file, mounted over a
+ * directory through a loop device. The image contains the flushed data, while unflushed data is only in the
+ * page cache. So a copy of the image is the disk after a power cut.
+ *
+ * Flushed data always survives. Recent unflushed data is lost, unless a `sync` flushed all file systems of
+ * the machine. Two things survive that a node must not rely on. First, ext4 commits all new file names and
+ * sizes whenever any file is flushed, so a file may exist but be empty. Second, the kernel starts writing
+ * data back after half a minute.
+ */
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
+import { messageOf } from '../../support/lab-error.ts';
+import type { NodeId } from '../../formats/history/history.ts';
+import { stallMsMax, type DiskFailure } from '../../formats/plan/plan.ts';
+import { diskBytesMax } from './disk-limit.ts';
+
+/**
+ * Runs a script with `sh` as root, on the machine that has the directory. Rejects with the script's error
+ * output.
+ * @param parameters `$1` and so on
+ */
+export type RootShell = (script: string, ...parameters: readonly string[]) => Promise<unknown>;
+
+const run = promisify(execFile);
+const shellTimeoutMs = 30_000;
+
+/** The shell of this machine, for a lab that runs as root. */
+export const localShell: RootShell = (script, ...parameters) =>
+  run('/bin/sh', ['-c', script, 'sh', ...parameters], { timeout: shellTimeoutMs, killSignal: 'SIGKILL' });
+
+/**
+ * Twice the disk limit, so that a node is killed for exceeding the limit before its disk is full. The image
+ * is sparse.
+ */
+const imageMebibytes = (2 * diskBytesMax) / 2 ** 20;
+
+/**
+ * `commit`: ext4 does not commit metadata every 5 s. `noauto_da_alloc`: a file that is renamed over another
+ * is not flushed implicitly. `nobarrier`: the image file need not reach the physical disk, because the copy
+ * reads it from the cache; waiting for that would slow down every `fsync`.
+ */
+const mountOptions =
+  'errors=remount-ro,loop,noatime,nodev,nosuid,commit=86400,noauto_da_alloc,noinit_itable,nobarrier';
+
+/**
+ * Mounts an image. It creates the loop device's file if necessary, because that may be missing inside a
+ * container.
+ */
+const mountFunction = `
+mount_image() {
+  for attempt in 1 2 3 4 5 6 7 8; do
+    mount -t ext4 -o ${mountOptions} "$1" "$2" && return
+    free=$(losetup -f) && mknod "$free" b 7 "\${free#/dev/loop}" 2>/dev/null || true
+  done
+  return 1
+}`;
+
+const preamble = `
+set -eu
+umask 077
+PATH=$PATH:/usr/sbin:/sbin`;
+
+const mountScript = `${preamble}${mountFunction}
+directory=$1 image=$2
+mke2fs -q -F -t ext4 -m 0 -J size=8 -E lazy_itable_init=1,lazy_journal_init=1,nodiscard \
+  -d "$directory" "$image" ${imageMebibytes}M
+mount_image "$image" "$directory"`;
+
+/**
+ * Replaces the disk with a copy of its image. The kernel may still be writing, for the node's last `fsync` or
+ * for a `sync`. The copy is consistent if no write was in flight before it and none completed during it.
+ */
+const powerCutScript = `${preamble}${mountFunction}
+directory=$1 image=$2 copy=$3
+device=/sys/dev/block/$(mountpoint -d "$directory")/stat
+writes() {
+  read -r _ _ _ _ done _ _ _ open _ <"$device"
+  echo "$done done, $open open"
+}
+for attempt in $(seq 100); do
+  before=$(writes)
+  cp --sparse=always "$image" "$copy"
+  case $before in *' 0 open') [ "$before" != "$(writes)" ] || break ;; esac
+  [ "$attempt" -lt 100 ] || { echo "the kernel does not stop writing to $directory" >&2; exit 1; }
+done
+umount -l "$directory"
+rm "$image"
+mount_image "$copy" "$directory"
+rm -f "$directory/lost+found/full" "$directory/lost+found/rest"`;
+
+/**
+ * Freezes the file system. It thaws automatically after `stallMsMax`, because a process that is blocked on it
+ * cannot be killed. A file next to the image identifies the current stall, so that the timer of an earlier
+ * stall does not end it.
+ */
+const stallScript = `${preamble}
+directory=$1 stalled=$2 stall=$3
+message=$(LC_ALL=C fsfreeze -f "$directory" 2>&1) || case "$message" in
+  *busy* | *'Read-only'*) exit 0 ;; # The disk is already frozen, or is read-only.
+  *) echo "$message" >&2; exit 1 ;;
+esac
+echo "$stall" >"$stalled"
+setsid sh -c 'sleep ${stallMsMax / 1_000}; [ "$(cat "$1")" != "$2" ] || fsfreeze -u "$0"' \
+  "$directory" "$stalled" "$stall" </dev/null >/dev/null 2>&1 &`;
+
+const resumeScript = `${preamble}
+directory=$1 stalled=$2
+rm -f "$stalled"
+fsfreeze -u "$directory" 2>/dev/null || true`;
+
+/** Fills the disk. The filler files are in `lost+found`, away from the node's data. */
+const fillScript = `${preamble}
+directory=$1
+room=$(df -B1 --output=avail "$directory" | tail -n 1)
+fallocate -l "$room" "$directory/lost+found/full" || true
+cat /dev/zero 2>/dev/null >"$directory/lost+found/rest" || true`;
+
+/**
+ * Makes the disk read-only by triggering an ext4 error through sysfs. The disk is frozen meanwhile. Otherwise
+ * the kernel may report success for an `fsync` in flight and still lose its data.
+ */
+const readOnlyScript = `${preamble}
+directory=$1
+device=$(readlink -f "/sys/dev/block/$(mountpoint -d "$directory")")
+thaw=true
+if fsfreeze -f "$directory" 2>/dev/null; then thaw='fsfreeze -u'; fi
+echo 'disk failure injected by raft-lab' >"/sys/fs/ext4/$(basename "$device")/trigger_fs_error"
+$thaw "$directory" 2>/dev/null || true`;
+
+const removeScript = `${preamble}
+directory=$1 image=$2
+umount -l "$directory"
+rm -f "$image" "$3"`;
+
+export class LoopDisk {
+  readonly #shell: RootShell;
+  readonly #directory: string;
+  readonly #imagePrefix: string;
+  #images = 0;
+  #stalls = 0;
+  #isStalled = false;
+
+  /**
+   * @param directory the mount point
+   * @param imagePrefix the path prefix of the disk's image files
+   */
+  constructor(shell: RootShell, directory: string, imagePrefix: string) {
+    this.#shell = shell;
+    this.#directory = directory;
+    this.#imagePrefix = imagePrefix;
+  }
+
+  /** Mounts a new disk that starts with the directory's files and their owners. */
+  async mount(): Promise<void> {
+    await this.#shell(mountScript, this.#directory, this.#nextImage());
+  }
+
+  /** Discards all unflushed data. No process may use the disk meanwhile. */
+  async losePower(): Promise<void> {
+    const image = this.#image;
+    await this.#shell(powerCutScript, this.#directory, image, this.#nextImage());
+  }
+
+  /** Blocks writers until `resume`, for at most `stallMsMax`. This flushes all earlier writes. */
+  async stall(): Promise<void> {
+    this.#isStalled = true;
+    this.#stalls += 1;
+    await this.#shell(stallScript, this.#directory, this.#stallFile, `${this.#stalls}`);
+  }
+
+  async resume(): Promise<void> {
+    if (!this.#isStalled) return;
+    this.#isStalled = false;
+    await this.#shell(resumeScript, this.#directory, this.#stallFile);
+  }
+
+  /** Makes every write fail until `losePower`. */
+  async fail(how: DiskFailure): Promise<void> {
+    await this.#shell(how === 'full' ? fillScript : readOnlyScript, this.#directory);
+  }
+
+  async renew(): Promise<void> {
+    await this.remove();
+    await this.mount();
+  }
+
+  /** Unmounts and deletes the disk. The directory has its original contents again. */
+  async remove(): Promise<void> {
+    await this.#shell(removeScript, this.#directory, this.#image, this.#stallFile);
+  }
+
+  get #image(): string {
+    return `${this.#imagePrefix}.${this.#images}`;
+  }
+
+  get #stallFile(): string {
+    return `${this.#imagePrefix}.stalled`;
+  }
+
+  /**
+   * Returns a new image path. `mount` may confuse a reused path with an image that it has already mounted.
+   */
+  #nextImage(): string {
+    this.#images += 1;
+    return this.#image;
+  }
+}
+
+export interface NodeDisks {
+  /** Empty if the machine cannot mount loop disks. */
+  readonly disks: ReadonlyMap<NodeId, LoopDisk>;
+  /** Why `disks` is empty, as a clause. */
+  readonly steadyPower: string | undefined;
+}
+
+export function noDisks(steadyPower: string): NodeDisks {
+  return { disks: new Map(), steadyPower };
+}
+
+/** Mounts all the disks, or none if one fails. */
+export async function mountDisks(disks: ReadonlyMap<NodeId, LoopDisk>): Promise<NodeDisks> {
+  const all = [...disks.values()];
+  const inserted = await Promise.allSettled(all.map((disk) => disk.mount()));
+  const failed = inserted.find((result) => result.status === 'rejected');
+  if (failed === undefined) return { disks, steadyPower: undefined };
+  await Promise.allSettled(all.map((disk) => disk.remove()));
+  return noDisks(`this machine cannot mount loop disks (${lastLineOf(failed.reason)})`);
+}
+
+/** The last line that the script printed, without its full stop. */
+function lastLineOf(error: unknown): string {
+  const lines = messageOf(error).trim().split('\n');
+  return (lines.at(-1) ?? '').trim().replace(/\.$/, '');
+}

@@ -1,0 +1,38 @@
+/** Opens fake peers that use the peer protocol of the node under test. */
+import type { Answer, Call } from '../../formats/history/rpc.ts';
+import type { NodeId } from '../../formats/history/history.ts';
+import { protocolFor, type KnownProtocol } from '../protocols/known-protocols.ts';
+import type { PeerAddresses, PeerEvents, PeersCluster, PeerSimulator } from '../played-peers.ts';
+import { openTcpPeers } from './tcp-peers.ts';
+
+export async function openPeers(
+  protocol: KnownProtocol | undefined,
+  addresses: PeerAddresses,
+  events: PeerEvents,
+  cluster: PeersCluster,
+): Promise<PeerSimulator> {
+  if (protocol === undefined || protocol === 'rpc') return openTcpPeers(addresses, events);
+  if (protocol !== 'etcd')
+    return withWholeSnapshots(await openTcpPeers(addresses, events, protocolFor(protocol, cluster.names)));
+  const { openEtcdPeers } = await import('./etcd-peers.ts');
+  return withWholeSnapshots(await openEtcdPeers(addresses, events, cluster));
+}
+
+/**
+ * etcd and hashicorp/raft send a snapshot in one message. So this buffers the chunks until the last one, and
+ * sends a heartbeat in place of each earlier chunk.
+ */
+function withWholeSnapshots(peers: PeerSimulator): PeerSimulator {
+  const partial = new Map<NodeId, string>();
+  const call = async (from: NodeId, call: Call, isHeartbeat = false): Promise<Answer | undefined> => {
+    if (call.type !== 'InstallSnapshot') return peers.call(from, call, isHeartbeat);
+    const before = call.offset === 0 ? '' : (partial.get(from) ?? '');
+    const isNext = call.offset === before.length;
+    if (isNext) partial.set(from, before + call.data);
+    if (isNext && call.done) return peers.call(from, { ...call, offset: 0, data: before + call.data });
+    const nothing = { prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 };
+    const response = await peers.call(from, { type: 'AppendEntries', term: call.term, ...nothing }, true);
+    return response && { term: response.term, ...(!isNext && { nextOffset: before.length }) };
+  };
+  return { ...peers, call };
+}

@@ -1,0 +1,72 @@
+import { MemberConnection } from '../../protocols/etcd/member-connection.ts';
+import { callInferredFrom, readCall } from '../../protocols/etcd/messages.ts';
+import { writeMessage, type Message } from '../../protocols/etcd/raftpb.ts';
+import { faultOn } from './message-fault.ts';
+import { Interceptor } from './interceptor.ts';
+
+/** A synthetic response head, for a parser that starts in the middle of a stream. */
+const streamHead = Buffer.from('HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n');
+
+/**
+ * Intercepts a connection between etcd members, whose messages are one-way. While faults are active, it
+ * parses the traffic, and drops or holds a message together with the rest of its connection.
+ */
+export class EtcdInterceptor extends Interceptor {
+  #reader: MemberConnection | undefined;
+
+  write(bytes: Buffer): void {
+    const { connection, side } = this.options;
+    const { faults } = connection;
+    if (side === 'request') connection.opening ??= bytes.toString('latin1');
+    for (const message of this.#messagesIn(bytes)) {
+      const call = readCall(message);
+      const about = call ?? callInferredFrom(message);
+      if (about === undefined) continue;
+      const fault = faultOn(faults, this.flow, about, call === undefined);
+      if (fault?.how === 'repeat') fault.onLifted(() => this.#post(message));
+      else if (fault !== undefined) this.inject(fault);
+    }
+    this.forward(bytes);
+  }
+
+  #messagesIn(bytes: Buffer): readonly Message[] {
+    const { connection, side } = this.options;
+    if (connection.faults.size === 0) return this.#forget();
+    try {
+      if (this.#reader === undefined) {
+        this.#reader = new MemberConnection();
+        if (side === 'response') {
+          this.#reader.read('request', Buffer.from(connection.opening ?? '', 'latin1'));
+          if (!bytes.toString('latin1', 0, 5).startsWith('HTTP/')) this.#reader.read('response', streamHead);
+        }
+      }
+      return this.#reader.read(side, bytes);
+    } catch {
+      // The fault started in the middle of a message. Try again with the next chunk, which may start with
+      // one.
+      return this.#forget();
+    }
+  }
+
+  #forget(): readonly Message[] {
+    this.#reader = undefined;
+    return [];
+  }
+
+  /** Repeats a message as a separate POST request, which etcd accepts for any message. */
+  #post(message: Message): void {
+    const { connection, side } = this.options;
+    const address = connection.addresses.get(this.flow.to);
+    const headers = (connection.opening ?? '').split('\r\n').filter((line) => /^x-/i.test(line));
+    const idIn = (name: string): string => {
+      const [, id = '0'] = new RegExp(`^${name}: *(\\w+)`, 'im').exec(headers.join('\n')) ?? [];
+      return BigInt(`0x${id}`).toString();
+    };
+    const [caller, other] = [idIn('x-server-from'), idIn('x-raft-to')];
+    const ends = side === 'request' ? {} : { from: other, to: caller };
+    const body = writeMessage({ ...message, ...ends });
+    const head = ['POST /raft HTTP/1.1', `Host: ${address}`, `Content-Length: ${body.length}`, ...headers];
+    const request = Buffer.concat([Buffer.from(`${head.join('\r\n')}\r\n\r\n`), body]);
+    this.sendAgain(request, address);
+  }
+}

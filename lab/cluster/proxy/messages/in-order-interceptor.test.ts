@@ -1,0 +1,116 @@
+/** Message faults for hashicorp/raft, whose responses come in the order of the RPCs. */
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { readMessages } from '../../../formats/history/messages.ts';
+import type { Answer, Call } from '../../../formats/history/rpc.ts';
+import type { MessageEffect } from '../../network/links.ts';
+import { InOrderInterceptor } from './in-order-interceptor.ts';
+import { MessageCapture } from './message-capture.ts';
+
+let directory: string;
+let messageCapture: MessageCapture;
+beforeEach(() => {
+  directory = mkdtempSync(join(tmpdir(), 'raft-lab-capture-'));
+  const links = { 'n1~n2': { from: 'n1', to: 'n2' } };
+  const wire = { library: 'hashicorp-raft', firstByte: 1 } as const;
+  messageCapture = new MessageCapture({ path: join(directory, 'messages.jsonl'), beganNs: '0', links, wire });
+});
+afterEach(() => rmSync(directory, { recursive: true }));
+
+const append = (index: number): Call => ({
+  ...{ type: 'AppendEntries', term: 2, prevLogIndex: index, prevLogTerm: 2, leaderCommit: index },
+  entries: [{ term: 2, command: { data: `x = ${index}`, extensions: '' } }],
+});
+const success: Answer = { term: 2, success: true };
+
+/** Returns a connection from n1 to n2 whose ends use the library's encoding. */
+function connection() {
+  const captured = messageCapture.connection('n1~n2', '127.0.0.1:9');
+  if (captured?.protocol === undefined) throw new Error('the link is not captured');
+  const { protocol } = captured;
+  const [caller, callee] = [protocol.open(captured), protocol.open(captured)];
+  const calls: Call[] = [];
+  const responses: number[] = [];
+  const ended: string[] = [];
+  const interceptor = (side: 'request' | 'response', write: (bytes: Buffer) => void) => {
+    const next = { write, end: () => void ended.push(side) };
+    return new InOrderInterceptor(
+      { connection: captured, side, next, isLost: () => false, addBuffered: () => undefined },
+      protocol,
+    );
+  };
+  const back = interceptor('response', (bytes) =>
+    responses.push(...caller.readResponses(bytes).map(({ re }) => re)),
+  );
+  const there = interceptor('request', (bytes) => {
+    for (const { id, call } of callee.readCalls(bytes)) {
+      calls.push(call);
+      back.write(callee.writeResponse(id, success));
+    }
+  });
+  const written = (index: number): Buffer => caller.writeCall(index, append(index), false) ?? Buffer.of();
+  return {
+    calls,
+    responses,
+    ended,
+    written,
+    send: (...bytes: Buffer[]) => there.write(Buffer.concat(bytes)),
+  };
+}
+
+function impose(effect: Omit<MessageEffect, 'kind' | 'of'>): void {
+  const flows = [
+    { from: 'n1', to: 'n2' },
+    { from: 'n2', to: 'n1' },
+  ];
+  messageCapture.impose({ name: 'f', flows, effect: { kind: 'message', of: 'AppendEntries', ...effect } });
+}
+
+/** Returns for each recorded RPC whether it was delivered or lost. */
+function recorded(): string[] {
+  messageCapture[Symbol.dispose]();
+  const { passed } = readMessages(readFileSync(join(directory, 'messages.jsonl'), 'utf8'));
+  return passed.flatMap((line) =>
+    'call' in line ? [line.lost === true ? 'lost' : 'delivered'] : 'unheard' in line ? [line.unheard] : [],
+  );
+}
+
+test('drops the second request, and closes its connection', () => {
+  const { calls, responses, ended, written, send } = connection();
+  impose({ how: 'lose', nth: 2 });
+  const [first, second] = [written(1), written(2)];
+  send(first, second.subarray(0, 20));
+  send(second.subarray(20), written(3));
+  expect({ calls, responses, ended }).toEqual({ calls: [append(1)], responses: [1], ended: ['request'] });
+  expect(recorded()).toEqual(['delivered', 'lost', 'lost']);
+});
+
+test('holds a request and everything after it until the fault is lifted', () => {
+  const { responses, written, send } = connection();
+  send(written(1));
+  impose({ how: 'hold' });
+  send(written(2), written(3));
+  expect(responses).toEqual([1]);
+  messageCapture.lift('f');
+  expect(responses).toEqual([1, 2, 3]);
+  expect(recorded()).toEqual(['delivered', 'delivered', 'delivered']);
+});
+
+test('drops a response and closes its connection, after the node has received the request', () => {
+  const { calls, responses, ended, written, send } = connection();
+  impose({ how: 'lose', answer: true });
+  send(written(1));
+  expect({ calls, responses, ended }).toEqual({ calls: [append(1)], responses: [], ended: ['response'] });
+});
+
+test('a fault that starts in the middle of a request hits the next request', () => {
+  const { responses, written, send } = connection();
+  const first = written(1);
+  send(first.subarray(0, 20));
+  impose({ how: 'hold' });
+  send(first.subarray(20));
+  send(written(2));
+  expect(responses).toEqual([1]);
+});

@@ -1,0 +1,75 @@
+import type { Call } from '../../../formats/history/rpc.ts';
+import type { PeerProtocol, ConnectionCodec } from '../../protocols/wire.ts';
+import { faultOn } from './message-fault.ts';
+import { Interceptor, type InterceptorOptions } from './interceptor.ts';
+
+interface CallInChunk {
+  readonly call: Call;
+  /** The offset of the RPC's first byte in the chunk that completes it. */
+  readonly from: number;
+  /** The bytes that repeat the RPC on a new connection. */
+  readonly again: Buffer;
+}
+
+/**
+ * Intercepts a connection whose responses come in the order of the RPCs. A response can be identified only
+ * through its RPC, so a fault on a response starts at the RPC: the node receives it, and all responses from
+ * then on are dropped or held.
+ */
+export class InOrderInterceptor extends Interceptor {
+  readonly #protocol: PeerProtocol;
+  /** Parses requests while faults are active. */
+  #reader: ConnectionCodec | undefined;
+  #hasBegun = false;
+  /** The number of bytes received of an incomplete request. */
+  #partialBytes = 0;
+
+  constructor(options: InterceptorOptions, protocol: PeerProtocol) {
+    super(options);
+    this.#protocol = protocol;
+    if (options.side === 'response') options.connection.responseInterceptor = this;
+  }
+
+  write(bytes: Buffer): void {
+    const { connection, side } = this.options;
+    const { from, to, faults } = connection;
+    let passedBytes = 0;
+    if (side === 'response' || faults.size === 0) this.#reader = undefined;
+    else
+      for (const request of this.#callsIn(bytes)) {
+        const fault = faultOn(faults, this.flow, request.call, false);
+        if (fault?.how === 'repeat') fault.onLifted(() => this.sendAgain(request.again));
+        else if (fault !== undefined) {
+          this.forward(bytes.subarray(passedBytes, request.from));
+          passedBytes = request.from;
+          this.inject(fault);
+        }
+        const responseFault = faultOn(faults, { from: to, to: from }, request.call, true);
+        if (responseFault !== undefined) connection.responseInterceptor?.inject(responseFault);
+      }
+    this.forward(bytes.subarray(passedBytes));
+    this.#hasBegun = true;
+  }
+
+  #callsIn(bytes: Buffer): CallInChunk[] {
+    const protocol = this.#protocol;
+    if (this.#reader === undefined) this.#partialBytes = 0;
+    try {
+      this.#reader ??= protocol.open(this.options.connection, this.#hasBegun);
+      let end = -this.#partialBytes;
+      const calls = this.#reader.readCalls(bytes).map(({ call, bytes: whole }, at): CallInChunk => {
+        const from = Math.max(0, end);
+        end += whole.length;
+        const isFirst = !this.#hasBegun && at === 0;
+        return { call, from, again: isFirst ? whole : Buffer.concat([protocol.greeting, whole]) };
+      });
+      this.#partialBytes = bytes.length - end;
+      return calls;
+    } catch {
+      // The fault started in the middle of a request. Try again with the next chunk, which may start with
+      // one.
+      this.#reader = undefined;
+      return [];
+    }
+  }
+}

@@ -1,0 +1,86 @@
+import { readRpcLine, type Call } from '../../../formats/history/rpc.ts';
+import { brace, lineBytesMax, LineSplitter, newline } from '../../protocols/line-splitter.ts';
+import { faultOn } from './message-fault.ts';
+import { Interceptor } from './interceptor.ts';
+
+/**
+ * Intercepts one direction of a connection that uses `docs/rpc.md`. Normally it captures all bytes and
+ * forwards them at once. While message faults are active, it forwards whole lines, and drops, holds or
+ * repeats single ones.
+ */
+export class LineInterceptor extends Interceptor {
+  readonly #lines = new LineSplitter();
+  /** Whether the connection uses another protocol. Undefined until the first byte arrives. */
+  #isForeign: boolean | undefined;
+  /**
+   * Whether the last forwarded byte was in the middle of a line. The rest of that line is exempt from faults.
+   */
+  #isInsideLine = false;
+
+  write(bytes: Buffer): void {
+    if (this.#isForeign === true) {
+      this.options.next.write(bytes);
+      return;
+    }
+    this.#isForeign ??= bytes[0] !== brace;
+    const { faults } = this.options.connection;
+    if (faults.size === 0 || this.#isForeign) {
+      if (this.#lines.partialBytes > 0) this.forward(this.#lines.takePartial());
+      this.forward(bytes);
+      return;
+    }
+    const begins = this.#isInsideLine ? bytes.indexOf(newline) + 1 || bytes.length : 0;
+    this.forward(bytes.subarray(0, begins));
+    for (const line of this.#lines.push(bytes.subarray(begins))) this.#pass(line);
+    // A line this long is invalid in docs/rpc.md, so stop buffering it.
+    if (this.#lines.partialBytes > lineBytesMax) this.forward(this.#lines.takePartial());
+  }
+
+  override end(): void {
+    this.forward(this.#lines.takePartial());
+    super.end();
+  }
+
+  protected override forward(bytes: Buffer): void {
+    if (bytes.length > 0) this.#isInsideLine = bytes.at(-1) !== newline;
+    super.forward(bytes);
+  }
+
+  #pass(line: Buffer): void {
+    const { connection, side, next, isLost } = this.options;
+    const call = this.#callOf(line);
+    const fault = call && faultOn(connection.faults, this.flow, call, side === 'response');
+    if (fault === undefined || fault.how === 'repeat') {
+      this.forward(line);
+      fault?.onLifted(() => this.sendAgain(line));
+    } else if (side === 'request') {
+      this.inject(fault);
+      this.forward(line);
+    } else {
+      // Responses carry their RPC's ID, so later responses may overtake this one.
+      connection.capture(side, line, fault.how === 'lose' || isLost());
+      if (fault.how === 'hold') fault.onLifted(() => next.write(line));
+    }
+  }
+
+  /**
+   * Returns the RPC that a line contains or responds to. Undefined for other lines, and for responses to RPCs
+   * that were sent before the fault.
+   */
+  #callOf(line: Buffer): Call | undefined {
+    const { openCalls } = this.options.connection;
+    try {
+      const message = readRpcLine(line.toString('utf8'));
+      if (message.kind === 'answer') {
+        const call = openCalls.get(message.re);
+        openCalls.delete(message.re);
+        return call;
+      }
+      if (message.kind === 'own-call') return undefined;
+      openCalls.set(message.id, message.call);
+      return message.call;
+    } catch {
+      return undefined;
+    }
+  }
+}

@@ -1,0 +1,151 @@
+import * as z from 'zod';
+import type { NodeId } from '../../../formats/history/history.ts';
+import type { Call } from '../../../formats/history/rpc.ts';
+import { messageOf } from '../../../support/lab-error.ts';
+import { protocolFor } from '../../protocols/known-protocols.ts';
+import type { PeerProtocol } from '../../protocols/wire.ts';
+import { requestResponseReaders, etcdReaders } from './message-readers.ts';
+import type { NodeLink } from './call-recorder.ts';
+import { MessageFault, type messageFaultSchema } from './message-fault.ts';
+import { MessageRecord } from './message-record.ts';
+import { Spool, type Side } from './spool.ts';
+
+/** Limits the captured traffic, so that nodes that send endlessly cannot fill the disk. */
+const captureBytesMax = 256 * 1024 * 1024;
+
+export const captureSchema = z.object({
+  path: z.string(),
+  /** When the run began, on the machine's monotonic clock. */
+  beganNs: z.string().regex(/^-?\d+$/),
+  /** The proxies between nodes, by name, with the node that dials and the one that is dialled. */
+  links: z.record(z.string(), z.object({ from: z.string(), to: z.string() })),
+  /** The voters of the initial configuration, which cannot be derived from etcd's messages. */
+  voters: z.array(z.string()).default([]),
+  /** The peer protocol. Defaults to that of `docs/rpc.md`. */
+  wire: z
+    .union([
+      z.literal('etcd'),
+      z.object({ library: z.literal('hashicorp-raft'), firstByte: z.int().optional() }),
+    ])
+    .optional(),
+});
+
+/** Reports whether Toxiproxy, the next hop, is dropping one direction of a link. */
+export const droppedSchema = z.object({
+  link: z.string(),
+  side: z.enum(['request', 'answer']),
+  isDropped: z.boolean(),
+});
+
+/** A captured connection that `from` has dialled to `to`. */
+export interface CapturedConnection {
+  readonly from: NodeId;
+  readonly to: NodeId;
+  /** The address of `to`. */
+  readonly upstream: string;
+  /** The peer protocol. Undefined for etcd, whose messages are one-way. */
+  readonly protocol: PeerProtocol | undefined;
+  /** The active faults, by name. */
+  readonly faults: ReadonlyMap<string, MessageFault>;
+  /** The RPCs that were sent while a fault was active and have no response yet. */
+  readonly openCalls: Map<number, Call>;
+  /** The interceptor for the responses, in protocols that match responses by order. */
+  responseInterceptor?: { inject(fault: MessageFault): void };
+  /** The first HTTP request of an etcd connection, which determines the kind of stream. */
+  opening?: string;
+  /** The address of each node that was dialled. */
+  readonly addresses: ReadonlyMap<NodeId, string>;
+  capture(side: Side, bytes: Buffer, lost: boolean): void;
+}
+
+/**
+ * Captures the messages between nodes, injects faults on single messages, and writes `messages.jsonl` on
+ * disposal.
+ */
+export class MessageCapture implements Disposable {
+  readonly #path: string;
+  readonly #beganNs: bigint;
+  /** The links, by proxy name. */
+  readonly #nodeLinks: Readonly<Record<string, NodeLink>>;
+  /** The voters of the initial configuration. */
+  readonly #voters: readonly NodeId[];
+  readonly #spool: Spool;
+  readonly #protocol: PeerProtocol | undefined;
+  readonly #faults = new Map<string, MessageFault>();
+  /** The directions whose bytes the next proxy drops, as `LINK SIDE`. */
+  readonly #dropped = new Set<string>();
+  readonly #addresses = new Map<NodeId, string>();
+  /** The link of each connection, indexed by connection number. */
+  readonly #connections: NodeLink[] = [];
+
+  constructor(settings: z.input<typeof captureSchema>, bytesMax = captureBytesMax) {
+    const { path, beganNs, links, voters = [], wire } = settings;
+    this.#voters = voters;
+    this.#path = path;
+    this.#beganNs = BigInt(beganNs);
+    this.#nodeLinks = structuredClone(links);
+    this.#protocol = wire === 'etcd' ? undefined : protocolFor(wire, new Map());
+    this.#spool = new Spool(`${path}.spool`, bytesMax);
+  }
+
+  /** Registers a new connection through a proxy. Returns undefined if the proxy is not between two nodes. */
+  connection(name: string, upstream: string): CapturedConnection | undefined {
+    const nodeLink = this.#nodeLinks[name];
+    if (nodeLink === undefined) return undefined;
+    const connection = this.#connections.push(nodeLink) - 1;
+    const addresses = this.#addresses.set(nodeLink.to, upstream);
+    const capture = (side: Side, bytes: Buffer, isLostHere: boolean): void => {
+      const lost = isLostHere || (this.#dropped.size > 0 && this.#dropped.has(`${name} ${side}`));
+      this.#spool.add({ time: this.#timeNs(), connection, side, lost, bytes });
+    };
+    const [protocol, faults] = [this.#protocol, this.#faults];
+    return { ...nodeLink, upstream, protocol, faults, openCalls: new Map(), addresses, capture };
+  }
+
+  setDropped({ link, side, isDropped }: z.infer<typeof droppedSchema>): void {
+    const key = `${link} ${side === 'request' ? 'request' : 'response'}`;
+    if (isDropped) this.#dropped.add(key);
+    else this.#dropped.delete(key);
+  }
+
+  impose({ name, ...fault }: z.infer<typeof messageFaultSchema>): void {
+    this.#faults.set(name, new MessageFault(fault));
+  }
+
+  fault(name: string): MessageFault | undefined {
+    return this.#faults.get(name);
+  }
+
+  lift(name: string): void {
+    const fault = this.#faults.get(name);
+    this.#faults.delete(name);
+    fault?.end();
+  }
+
+  [Symbol.dispose](): void {
+    using spool = this.#spool;
+    using record = new MessageRecord(this.#path);
+    const readerOn =
+      this.#protocol === undefined
+        ? etcdReaders(this.#voters, record, Object.values(this.#nodeLinks))
+        : requestResponseReaders(this.#protocol, record);
+    const readers = new Map(
+      this.#connections.map((nodeLink, connection) => [connection, readerOn(nodeLink)]),
+    );
+    for (const chunk of spool.read()) {
+      try {
+        readers.get(chunk.connection)?.(chunk);
+      } catch (error) {
+        // After invalid bytes, the rest of the connection cannot be parsed.
+        readers.delete(chunk.connection);
+        const nodeLink = this.#connections[chunk.connection];
+        record.gap(chunk.time, `between ${nodeLink?.from} and ${nodeLink?.to}: ${messageOf(error)}`);
+      }
+    }
+    if (spool.end !== undefined) record.gap(this.#timeNs(), spool.end);
+  }
+
+  #timeNs(): number {
+    return Number(process.hrtime.bigint() - this.#beganNs);
+  }
+}

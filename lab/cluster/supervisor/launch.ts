@@ -1,0 +1,76 @@
+import type { NodeId } from '../../formats/history/history.ts';
+import type { Launch, LaunchSettings } from '../adapters/adapter.ts';
+import { launchByContract } from '../adapters/contract.ts';
+import type { ClusterOptions } from '../cluster.ts';
+
+/** A node's own addresses and directory, and its address for each peer. */
+export type NodeAddresses = Pick<LaunchSettings, 'peers' | 'listenPeer' | 'listenClient' | 'data'>;
+
+/** The launch settings that do not come from the cluster's options. */
+type NodeSettings = NodeAddresses & Pick<LaunchSettings, 'names' | 'members' | 'joins'>;
+
+/**
+ * Variables of the lab's process that nodes do not inherit: options for Node, for test runners and for the
+ * lab.
+ */
+const notPassedOn = /^(NODE_OPTIONS|NODE_CHANNEL_.*|NODE_TEST_CONTEXT|JEST_WORKER_ID|RAFT_.*)$/;
+
+/**
+ * Returns the arguments and the environment with which a node starts.
+ * @param inherited the lab's environment variables that a process needs to run, such as `PATH`
+ */
+export function launchOf(
+  id: NodeId,
+  options: ClusterOptions,
+  token: string,
+  addresses: NodeSettings,
+  inherited: NodeJS.ProcessEnv = {},
+): Required<Launch> {
+  const { adapter, env, heartbeatMs, electionMs, snapshotEntries } = options;
+  const settings: LaunchSettings = { ...addresses, id, token, heartbeatMs, electionMs, snapshotEntries };
+  const own = adapter?.launch(settings) ?? launchByContract(settings);
+  const passedOn = Object.entries(inherited).filter(([name]) => !notPassedOn.test(name));
+  const environment = {
+    ...(Object.fromEntries(passedOn) as Record<string, string>),
+    // Tracing slows a node down, so benchmarks override this.
+    RAFT_TRACE: 'on',
+    // The user's variables come first, so that they cannot override those of the contract or the adapter.
+    ...env,
+    ...own.environment,
+    // A node may use any peer protocol, unless the lab has to parse its messages.
+    ...(usesRpc(options) && { RAFT_RPC: 'on' }),
+  };
+  return { arguments: own.arguments ?? [], environment };
+}
+
+/**
+ * Whether the nodes use the protocol of `docs/rpc.md`. The user can turn it off with `RAFT_RPC`, unless the
+ * peers are fake.
+ */
+export function usesRpc({ env, alone, strikesMessages }: ClusterOptions): boolean {
+  return alone !== undefined || (env.RAFT_RPC ?? (strikesMessages === true ? 'on' : 'off')) === 'on';
+}
+
+/** Returns the nodes that have a process or a container. The others are fake peers. */
+export const runningNodes = ({ nodes, alone }: ClusterOptions) => (alone === undefined ? nodes : [alone]);
+
+/**
+ * Returns the entries of a node's hosts file: each node's name, and the IP address at which this node reaches
+ * it.
+ */
+export function hostsOf(peers: LaunchSettings['peers']): [node: NodeId, host: string][] {
+  return [...peers].map(([node, address]) => [node, address.slice(0, address.lastIndexOf(':'))]);
+}
+
+/** Returns each node's advertised address: its name, and the port that all its peers dial. */
+export function namesIn(
+  nodes: readonly NodeId[],
+  peersOf: (node: NodeId) => LaunchSettings['peers'],
+): Map<NodeId, string> {
+  return new Map(
+    nodes.map((node) => {
+      const other = nodes.find((peer) => peer !== node) ?? node;
+      return [node, `${node}:${peersOf(other).get(node)?.split(':')[1]}`];
+    }),
+  );
+}

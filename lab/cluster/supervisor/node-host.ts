@@ -1,0 +1,39 @@
+/**
+ * The interface for running one node and managing its files. Process and container clusters each implement
+ * it.
+ */
+import type { LabError } from '../../support/lab-error.ts';
+import type { NodeExit } from '../cluster.ts';
+
+/** The contract gives a node this long between SIGTERM and SIGKILL. */
+export const stopLimitMs = 5_000;
+
+export type NodeEnd = Pick<NodeExit, 'code' | 'signal' | 'limit'> & {
+  /** Set if the infrastructure killed the node or could not run it. This is not the node's fault. */
+  readonly failure?: LabError | undefined;
+};
+
+/** One incarnation of a node, from its start to its exit. */
+export interface Incarnation {
+  /** Resolves when all its processes have exited and their output is in the log. Never rejects. */
+  readonly ended: Promise<NodeEnd>;
+  /** Called when the node has become ready. Rejects with a `LabError` if faults would not reach it. */
+  onReady?(): Promise<void>;
+  /** Sends SIGKILL. */
+  kill(): Promise<void>;
+  /** Sends SIGTERM, then SIGKILL if the node has not exited after 5 s. */
+  stop(): Promise<void>;
+  /** Sends SIGQUIT, on which Go and Java print all stack traces, and SIGKILL soon after. */
+  quit?(): Promise<void>;
+  pause(): Promise<void>;
+  resume(): Promise<void>;
+}
+
+export interface NodeHost {
+  /** Starts the node with the files that are on its disk. */
+  start(): Promise<Incarnation>;
+  /** Empties the disk of a node that is down. */
+  wipe(): Promise<void>;
+  /** Returns the node's current disk usage, or undefined if it is unknown. */
+  diskBytes(): Promise<number | undefined>;
+}

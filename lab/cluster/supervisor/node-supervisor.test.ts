@@ -1,0 +1,42 @@
+import { expect, test } from '@jest/globals';
+import { LabError } from '../../support/lab-error.ts';
+import type { NodeEnd } from './node-host.ts';
+import type { NodeLog } from './node-log.ts';
+import { NodeSupervisor } from './node-supervisor.ts';
+
+/** Returns the exits and failures that the supervisor reports when a running node ends with `end`. */
+async function reportsFor(end: NodeEnd): Promise<unknown[]> {
+  const ended = Promise.withResolvers<NodeEnd>();
+  const nothing = () => Promise.resolve();
+  const reports: unknown[] = [];
+  const supervisor = new NodeSupervisor({
+    ...{ id: 'n1', disk: undefined, readyTimeoutMs: 1_000 },
+    host: {
+      start: () =>
+        Promise.resolve({
+          ended: ended.promise,
+          kill: nothing,
+          stop: nothing,
+          pause: nothing,
+          resume: nothing,
+        }),
+      wipe: nothing,
+      diskBytes: () => Promise.resolve(0),
+    },
+    log: { startIncarnation: () => undefined, write: () => undefined, tail: () => '' } as unknown as NodeLog,
+    gate: { suspend: nothing, resume: nothing },
+    endpoint: { send: () => Promise.resolve({ status: 200, headers: {}, body: '{}' }) },
+    onExit: (exit) => reports.push(exit),
+    onFailure: (failure) => reports.push(failure),
+  });
+  await supervisor.start();
+  ended.resolve(end);
+  await new Promise((resolve) => setImmediate(resolve));
+  return reports;
+}
+
+test('reports an exit as the node’s, unless the infrastructure caused it', async () => {
+  const failure = new LabError('engine', 'The engine was stopped.');
+  expect(await reportsFor({ code: 0, signal: null, failure })).toEqual([failure]);
+  expect(await reportsFor({ code: 0, signal: null })).toMatchObject([{ node: 'n1', code: 0 }]);
+});

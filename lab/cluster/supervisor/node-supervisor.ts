@@ -1,0 +1,212 @@
+import type { LabError } from '../../support/lab-error.ts';
+import type { NodeId } from '../../formats/history/history.ts';
+import type { DiskFailure } from '../../formats/plan/plan.ts';
+import { NodeStartError, type NodeExit } from '../cluster.ts';
+import type { Endpoint } from '../adapters/endpoint.ts';
+import type { LoopDisk } from '../disks/loop-disk.ts';
+import type { Incarnation, NodeEnd, NodeHost } from './node-host.ts';
+import type { NodeLog } from './node-log.ts';
+import { untilReady } from './until-ready.ts';
+
+/** Closes the links to a node while it is down, and reopens them. */
+export interface LinkGate {
+  suspend(node: NodeId): Promise<void>;
+  resume(node: NodeId): Promise<void>;
+}
+
+export interface SupervisorOptions {
+  readonly id: NodeId;
+  readonly host: NodeHost;
+  /** Undefined if the node's disk does not support power cuts. */
+  readonly disk: LoopDisk | undefined;
+  readonly log: NodeLog;
+  readonly gate: LinkGate;
+  /** An endpoint that faults never affect. */
+  readonly endpoint: Endpoint;
+  readonly readyTimeoutMs: number;
+  readonly onExit: (exit: NodeExit) => void;
+  readonly onFailure: (error: LabError) => void;
+}
+
+interface Running {
+  readonly incarnation: Incarnation;
+  /** The lab has sent, or is about to send, the signal that terminates the node. */
+  isEndedByLab: boolean;
+  /** `GET /status` has returned 200. */
+  wasReady: boolean;
+  /** The resource limit that the node exceeded. Set before the lab kills it. */
+  exceededLimit?: string;
+}
+
+/** Starts, stops and restarts one node, and distinguishes unexpected exits from those that the lab caused. */
+export class NodeSupervisor {
+  readonly #options: SupervisorOptions;
+  #running: Running | undefined;
+  #starting: Promise<void> | undefined;
+  #isDiskFailing = false;
+
+  constructor(options: SupervisorOptions) {
+    this.#options = options;
+  }
+
+  /** Settles when the start in progress, if any, has succeeded or failed. */
+  get starting(): Promise<void> | undefined {
+    return this.#starting;
+  }
+
+  async start(): Promise<void> {
+    if (this.#running !== undefined)
+      throw new Error(`${this.#options.id} is already running; stop or kill it first`);
+    this.#starting = this.#start();
+    try {
+      await this.#starting;
+    } finally {
+      this.#starting = undefined;
+    }
+  }
+
+  async stop(): Promise<void> {
+    await this.#options.disk?.resume();
+    await this.#end((incarnation) => incarnation.stop());
+  }
+
+  async kill(): Promise<void> {
+    // A process that is blocked on a stalled disk dies only when the disk resumes. The signal is pending by
+    // then.
+    await this.#end((incarnation) => Promise.all([incarnation.kill(), this.#options.disk?.resume()]));
+  }
+
+  /** Does nothing if the host cannot make the node dump its stack traces. */
+  async quit(): Promise<void> {
+    if (this.#running?.incarnation.quit === undefined) return;
+    await this.#options.disk?.resume();
+    await this.#end(async (incarnation) => incarnation.quit?.());
+  }
+
+  async cutPower(): Promise<void> {
+    await this.kill();
+    await this.#losePower();
+  }
+
+  async stallDisk(): Promise<void> {
+    if (this.#running !== undefined) await this.#options.disk?.stall();
+  }
+
+  async resumeDisk(): Promise<void> {
+    await this.#options.disk?.resume();
+  }
+
+  async failDisk(how: DiskFailure): Promise<void> {
+    if (this.#running === undefined) return;
+    this.expectExit();
+    this.#isDiskFailing = true;
+    await this.#options.disk?.fail(how);
+  }
+
+  /** Does nothing if the node has exited. The exit is reported separately. */
+  async pause(): Promise<void> {
+    await this.#running?.incarnation.pause();
+  }
+
+  async resume(): Promise<void> {
+    await this.#running?.incarnation.resume();
+  }
+
+  async wipe(): Promise<void> {
+    const { id, host } = this.#options;
+    if (this.#running !== undefined)
+      throw new Error(`${id} is running; stop or kill it before its disk is wiped`);
+    await host.wipe();
+  }
+
+  diskBytes(): Promise<number | undefined> {
+    return this.#options.host.diskBytes();
+  }
+
+  /** Kills the node for exceeding a resource limit, and reports this as an exit. */
+  async killForLimit(limit: string): Promise<void> {
+    const running = this.#running;
+    if (running === undefined || running.isEndedByLab) return;
+    running.exceededLimit = limit;
+    await running.incarnation.kill();
+  }
+
+  /** Marks the next exit of the running node as expected, so that it is not reported. */
+  expectExit(): void {
+    if (this.#running !== undefined) this.#running.isEndedByLab = true;
+  }
+
+  /** Discards unflushed data. This also repairs a failed disk. */
+  async #losePower(): Promise<void> {
+    await this.#options.disk?.losePower();
+    this.#isDiskFailing = false;
+  }
+
+  async #start(): Promise<void> {
+    const { id, host, log, gate, endpoint, readyTimeoutMs } = this.#options;
+    if (this.#isDiskFailing) await this.#losePower();
+    log.startIncarnation();
+    const incarnation = await host.start();
+    const running: Running = { incarnation, isEndedByLab: false, wasReady: false };
+    this.#running = running;
+    const giveUp = new AbortController();
+    const ended = incarnation.ended.then((end) => {
+      const whole = { ...end, limit: running.exceededLimit ?? end.limit };
+      giveUp.abort(this.#endedEarly(whole));
+      this.#onEnd(running, whole);
+    });
+    try {
+      // Open the links now that the node has an address. Until it listens, dials are refused at once instead
+      // of hanging in Toxiproxy.
+      await gate.resume(id);
+      await untilReady({
+        node: id,
+        endpoint,
+        readyTimeoutMs,
+        signal: giveUp.signal,
+        output: () => log.tail(),
+      });
+      await incarnation.onReady?.();
+      // The node may have exited after its first response.
+      giveUp.signal.throwIfAborted();
+      running.wasReady = true;
+    } catch (error) {
+      await this.kill();
+      await ended;
+      throw error;
+    }
+  }
+
+  async #end(how: (incarnation: Incarnation) => Promise<unknown>): Promise<void> {
+    const running = this.#running;
+    if (running === undefined) return;
+    running.isEndedByLab = true;
+    await this.#options.gate.suspend(this.#options.id);
+    await how(running.incarnation);
+    await running.incarnation.ended;
+    if (this.#running === running) this.#running = undefined;
+  }
+
+  /**
+   * Reports an unexpected exit. The node's links stay open: Toxiproxy is blocked in dials to the node, and
+   * would not process a call that closes them until those dials have failed, which takes three seconds each.
+   */
+  #onEnd(running: Running, end: NodeEnd): void {
+    const { id, log, onExit, onFailure } = this.#options;
+    if (end.limit !== undefined) log.write(Buffer.from(`[raft-lab] killed because ${end.limit}\n`));
+    if (this.#running === running) this.#running = undefined;
+    if (running.isEndedByLab || !running.wasReady) return;
+    const { failure, ...exit } = end;
+    if (failure !== undefined) onFailure(failure);
+    else onExit({ node: id, ...exit, output: log.tail() });
+  }
+
+  #endedEarly({ code, signal, limit, failure }: NodeEnd): NodeStartError | LabError {
+    if (failure !== undefined) return failure;
+    const { id, log } = this.#options;
+    const how = signal === null ? `exit code ${code}` : `signal ${signal}`;
+    const why = limit === undefined ? '' : `, because ${limit},`;
+    const message = `${id} exited with ${how}${why} before GET /status returned 200. See its last output for the cause.`;
+    return new NodeStartError(id, 'exited', message, log.tail());
+  }
+}

@@ -1,0 +1,263 @@
+import type { LabError } from '../../support/lab-error.ts';
+import type { Links } from '../network/links.ts';
+import type { NodeId } from '../../formats/history/history.ts';
+import type { Launch, LaunchSettings } from '../adapters/adapter.ts';
+import type { Endpoint } from '../adapters/endpoint.ts';
+import { hasLeaderContact, JoinCoordinator, type ProcessControl } from '../adapters/join-coordinator.ts';
+import { AdapterEndpoint } from '../adapters/adapter-endpoint.ts';
+import type { DiskFailure } from '../../formats/plan/plan.ts';
+import type { Cluster, ClusterKind, ClusterOptions, Entrance, NodeExit } from '../cluster.ts';
+import { watchDisks } from '../disks/disk-limit.ts';
+import { HttpEndpoint } from '../adapters/http-endpoint.ts';
+import { MonotonicClock } from './monotonic-clock.ts';
+import { hostsOf, launchOf, namesIn, runningNodes, type NodeAddresses } from './launch.ts';
+import type { LoopDisk, NodeDisks } from '../disks/loop-disk.ts';
+import type { NodeHost } from './node-host.ts';
+import { NodeLog } from './node-log.ts';
+import { processorWaitMs } from '../process/proc.ts';
+import { NodeSupervisor, type LinkGate } from './node-supervisor.ts';
+import { openPeers } from '../peers/open-peers.ts';
+
+export interface SupervisedClusterOptions extends Pick<Cluster, 'proxy' | 'captureSkipped' | 'failure'> {
+  readonly kind: ClusterKind;
+  readonly options: ClusterOptions;
+  readonly token: string;
+  readonly disks: NodeDisks;
+  readonly links: Links & LinkGate;
+  readonly addressesOf: (node: NodeId) => NodeAddresses;
+  /** The lab's environment variables that a node needs to run, such as `PATH`. */
+  readonly inherited: NodeJS.ProcessEnv;
+  readonly hostOf: (hosted: HostedNode) => NodeHost;
+  /**
+   * Returns the lab's URL for a node, such as `http://127.0.0.1:8080`. With `peers`, it leads to the node's
+   * peer port.
+   */
+  readonly originOf: (node: NodeId, via: Entrance | 'peers') => string;
+  readonly peerBytesSent: Cluster['peerBytesSent'];
+  /**
+   * Returns the addresses on which a node's fake peers listen. Undefined if the cluster does not support fake
+   * peers.
+   */
+  readonly fakePeersOf?: ((node: NodeId) => ReadonlyMap<NodeId, string>) | undefined;
+  readonly remove: (nodes: readonly NodeSupervisor[]) => Promise<void>;
+  /** Disposed of last. The cluster adds its own resources to the stack. */
+  readonly resources: AsyncDisposableStack;
+}
+
+/** What a `NodeHost` needs to know about its node. */
+export interface HostedNode {
+  readonly id: NodeId;
+  /** Called at each start, because the membership settings may have changed. */
+  readonly launch: () => Required<Launch>;
+  /** The entries for the node's hosts file, if it finds its peers by host name. */
+  readonly hosts: readonly (readonly [node: NodeId, host: string])[] | undefined;
+  /** The disk that is mounted over the node's directory, if power cuts are supported. */
+  readonly disk: LoopDisk | undefined;
+  readonly log: NodeLog;
+}
+
+type AddressedEndpoint = Endpoint & { readonly origin: string };
+
+interface Member {
+  readonly supervisor: NodeSupervisor;
+  readonly log: NodeLog;
+  readonly endpoints: Readonly<Record<Entrance, AddressedEndpoint>>;
+}
+
+/** A cluster of processes or containers that runs in real time. */
+export class SupervisedCluster implements Cluster {
+  readonly kind: ClusterKind;
+  readonly nodes: readonly NodeId[];
+  readonly clock = new MonotonicClock();
+  readonly links: Links;
+  readonly proxy: Cluster['proxy'];
+  readonly captureSkipped: Cluster['captureSkipped'];
+  readonly token: string;
+  readonly promotesLearners: boolean;
+  readonly steadyPower: string | undefined;
+  readonly peerBytesSent: Cluster['peerBytesSent'];
+  readonly playPeers: Cluster['playPeers'];
+  readonly processorWaitMs = processorWaitMs;
+  readonly #failure = Promise.withResolvers<LabError>();
+  readonly failure = this.#failure.promise;
+  readonly #members: ReadonlyMap<NodeId, Member>;
+  readonly #exitListeners: ((exit: NodeExit) => void)[] = [];
+  readonly #emptiedListeners: ((node: NodeId) => void)[] = [];
+  readonly #resources: AsyncDisposableStack;
+  /** Set only for systems in which a node must be added before it starts. */
+  readonly #joins: JoinCoordinator | undefined;
+  readonly #isAlone: boolean;
+
+  readonly stop = async (node: NodeId): Promise<void> => this.#goingDown(node).stop();
+  readonly kill = async (node: NodeId): Promise<void> => this.#goingDown(node).kill();
+  readonly quit = async (node: NodeId): Promise<void> => this.#goingDown(node).quit();
+  readonly cutPower = async (node: NodeId): Promise<void> => this.#goingDown(node).cutPower();
+  readonly stallDisk = async (node: NodeId): Promise<void> => this.#supervisor(node).stallDisk();
+  readonly resumeDisk = async (node: NodeId): Promise<void> => this.#supervisor(node).resumeDisk();
+  readonly failDisk = async (node: NodeId, how: DiskFailure): Promise<void> =>
+    this.#supervisor(node).failDisk(how);
+  readonly pause = async (node: NodeId): Promise<void> => this.#supervisor(node).pause();
+  readonly resume = async (node: NodeId): Promise<void> => this.#supervisor(node).resume();
+  readonly wipe = async (node: NodeId): Promise<void> => {
+    await this.#supervisor(node).wipe();
+    // Reset the membership too. Otherwise a node that had been removed would not start again.
+    if (this.#isAlone) this.#joins?.reset();
+  };
+  readonly diskBytes = async (node: NodeId): Promise<number | undefined> =>
+    this.#supervisor(node).diskBytes();
+
+  constructor(parts: SupervisedClusterOptions) {
+    const { kind, options, token, links, remove, resources } = parts;
+    const { adapter, voters, alone } = options;
+    const names = namesIn(options.nodes, (node) => parts.addressesOf(node).peers);
+    this.kind = kind;
+    this.#isAlone = alone !== undefined;
+    this.nodes = options.nodes;
+    this.token = token;
+    this.steadyPower = parts.disks.steadyPower;
+    this.links = links;
+    void parts.failure?.then(this.#failure.resolve);
+    this.proxy = parts.proxy;
+    this.captureSkipped = parts.captureSkipped;
+    this.peerBytesSent = parts.peerBytesSent;
+    const { originOf, fakePeersOf } = parts;
+    this.playPeers =
+      fakePeersOf &&
+      (async (node, events) => {
+        const peers = fakePeersOf(node);
+        const addresses = { peers, name: node, node: new URL(originOf(node, 'peers')).host };
+        const fakePeers = await openPeers(adapter?.wire, addresses, events, { voters, names, token });
+        // Links to nodes that are not running are closed. Open them, now that fake peers listen behind them.
+        await Promise.all([...peers.keys()].map((peer) => links.resume(peer)));
+        return fakePeers;
+      });
+    this.#resources = resources.move();
+    this.#joins =
+      adapter?.members && new JoinCoordinator(adapter.members, voters, this.#controlWith(names, alone));
+    this.promotesLearners = this.#joins !== undefined;
+    this.#members = new Map(
+      runningNodes(options).map((node) => [node, this.#makeMember(node, parts, names)]),
+    );
+    const supervisors = [...this.#members.values()].map(({ supervisor }) => supervisor);
+    this.#resources.defer(() => remove(supervisors));
+    this.#resources.use(watchDisks(supervisors, options.diskBytesMax));
+  }
+
+  async start(node: NodeId): Promise<void> {
+    const supervisor = this.#startable(node);
+    await (this.#joins?.start(node) ?? supervisor.start());
+  }
+
+  endpoint(node: NodeId, via: Entrance): AddressedEndpoint {
+    return this.#member(node).endpoints[via];
+  }
+
+  /** @deprecated Use `endpoint`. */
+  door(node: NodeId, via: Entrance): AddressedEndpoint {
+    return this.endpoint(node, via);
+  }
+
+  onExit(listener: (exit: NodeExit) => void): void {
+    this.#exitListeners.push(listener);
+  }
+
+  onEmptied(listener: (node: NodeId) => void): void {
+    this.#emptiedListeners.push(listener);
+  }
+
+  output(node: NodeId): Promise<string> {
+    return Promise.resolve(this.#member(node).log.tail());
+  }
+
+  log(node: NodeId): Promise<string> {
+    return this.#member(node).log.whole();
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    for (const { supervisor } of this.#members.values()) supervisor.expectExit();
+    await this.#resources.disposeAsync();
+  }
+
+  #makeMember(id: NodeId, parts: SupervisedClusterOptions, names: LaunchSettings['names']): Member {
+    const { options, links, hostOf, originOf, token } = parts;
+    const { adapter, voters } = options;
+    const joins = this.#joins;
+    const httpAt = (via: Entrance | 'peers'): HttpEndpoint =>
+      this.#resources.use(new HttpEndpoint(originOf(id, via)));
+    const endpointAt = (via: Entrance): AddressedEndpoint =>
+      adapter === undefined
+        ? httpAt(via)
+        : new AdapterEndpoint(adapter, {
+            ...{ id, token, client: httpAt(via), peer: httpAt('peers'), joins },
+            isAlone: this.#isAlone,
+          });
+    const endpoints = { clients: endpointAt('clients'), observer: endpointAt('observer') };
+    const log = this.#resources.use(new NodeLog(options, id));
+    const addresses = parts.addressesOf(id);
+    const launch = (): Required<Launch> => {
+      const membership = joins?.launchMembershipOf(id) ?? initialMembership(id, voters);
+      return launchOf(id, options, token, { ...addresses, names, ...membership }, parts.inherited);
+    };
+    // Only systems with an adapter need host names, because their members exchange addresses.
+    const hosts = adapter && hostsOf(addresses.peers);
+    const disk = parts.disks.disks.get(id);
+    const supervisor = new NodeSupervisor({
+      id,
+      host: hostOf({ id, launch, hosts, disk, log }),
+      disk,
+      log,
+      gate: links,
+      endpoint: endpoints.observer,
+      readyTimeoutMs: options.readyTimeoutMs,
+      onExit: (exit) => this.#exitListeners.forEach((listener) => listener(exit)),
+      onFailure: this.#failure.resolve,
+    });
+    return { supervisor, log, endpoints };
+  }
+
+  /** @param alone the only real node, if any; its fake peers have no process to start or kill */
+  #controlWith(names: ProcessControl['names'], alone?: NodeId): ProcessControl {
+    const runs = (node: NodeId): boolean => alone === undefined || node === alone;
+    return {
+      names,
+      start: async (node) => (runs(node) ? this.#startable(node).start() : undefined),
+      wipe: async (node) => {
+        if (!runs(node)) return;
+        await this.#supervisor(node).wipe();
+        for (const listener of this.#emptiedListeners) listener(node);
+      },
+      expectExit: (node) => (runs(node) ? this.#supervisor(node).expectExit() : undefined),
+      kill: async (node) => (runs(node) ? this.#supervisor(node).kill() : undefined),
+      isReached: async (node, withinMs) =>
+        alone !== undefined || hasLeaderContact(this.#member(node).endpoints.observer, withinMs),
+    };
+  }
+
+  #supervisor(node: NodeId): NodeSupervisor {
+    return this.#member(node).supervisor;
+  }
+
+  #startable(node: NodeId): NodeSupervisor {
+    if (this.#resources.disposed) throw new Error(`the cluster is disposed of; ${node} cannot be started`);
+    return this.#supervisor(node);
+  }
+
+  #goingDown(node: NodeId): NodeSupervisor {
+    this.#joins?.onNodeDown(node);
+    return this.#supervisor(node);
+  }
+
+  #member(id: NodeId): Member {
+    const member = this.#members.get(id);
+    if (member === undefined) throw new Error(`there is no node ${id}; there are ${this.nodes.join(', ')}`);
+    return member;
+  }
+}
+
+/**
+ * Returns a node's membership settings for its first start. A node outside the initial configuration waits to
+ * be added.
+ */
+function initialMembership(id: NodeId, voters: readonly NodeId[]): Pick<LaunchSettings, 'members' | 'joins'> {
+  return { members: voters.includes(id) ? voters : [], joins: false };
+}

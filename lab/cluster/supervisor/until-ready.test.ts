@@ -1,0 +1,44 @@
+import { expect, test } from '@jest/globals';
+import { EndpointError, type Endpoint } from '../adapters/endpoint.ts';
+import { untilReady } from './until-ready.ts';
+
+test('a readiness timeout reports the last response, not the final poll that the deadline cut short', async () => {
+  let polls = 0;
+  const endpoint: Endpoint = {
+    async send({ timeoutMs }) {
+      polls += 1;
+      if (polls === 1) return { status: 503, headers: {}, body: 'warming up' };
+      await new Promise((resolve) => setTimeout(resolve, timeoutMs));
+      throw new EndpointError('timeout', `no complete response within ${timeoutMs} ms`);
+    },
+  };
+  const signal = new AbortController().signal;
+  const ready = untilReady({ node: 'n1', endpoint, readyTimeoutMs: 300, signal, output: () => '' });
+  await expect(ready).rejects.toMatchObject({
+    reason: 'not-ready',
+    message: expect.stringMatching(/503.*"warming up"/),
+  });
+  expect(polls).toBeGreaterThan(1);
+});
+
+test('CPU waits extend the readiness timeout, up to a limit', async () => {
+  const began = performance.now();
+  const ready = (readyAfterMs: number): Promise<void> =>
+    untilReady({
+      node: 'n1',
+      endpoint: {
+        send: () =>
+          Promise.resolve(
+            performance.now() - began < readyAfterMs
+              ? { status: 503, headers: {}, body: '' }
+              : { status: 200, headers: {}, body: '{}' },
+          ),
+      },
+      readyTimeoutMs: 1_000,
+      signal: new AbortController().signal,
+      output: () => '',
+      processorWaitMs: () => performance.now() - began,
+    });
+  await ready(1_500);
+  await expect(ready(Infinity)).rejects.toMatchObject({ reason: 'not-ready' });
+});
