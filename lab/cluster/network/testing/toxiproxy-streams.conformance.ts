@@ -74,11 +74,13 @@ export function describeStreams(api: () => Api, quirks: Quirks): void {
     });
 
     test('is closed if the upstream refuses it', async () => {
-      const { listen } = await api().proxyTo('127.0.0.1:9', 'to-nobody');
+      const closed = await Upstream.listen();
+      const { listen } = await api().proxyTo(closed.address, 'to-closed');
+      await closed[Symbol.asyncDispose]();
       const client = await TestSocket.dial(listen);
       connections.push(client);
       await client.ended;
-      await api().expect(204, 'DELETE', '/proxies/to-nobody');
+      await api().expect(204, 'DELETE', '/proxies/to-closed');
     });
 
     test('is closed when the proxy is disabled, and new ones are refused until it is enabled', async () => {
