@@ -20,7 +20,7 @@ export interface AdaptedNode {
   /** Undefined if the adapter does not support membership changes. */
   readonly joins: JoinCoordinator | undefined;
   /** Whether this is the only real node, and all its peers are fake. */
-  readonly isAlone?: boolean;
+  readonly hasFakePeers?: boolean;
 }
 
 export class AdapterEndpoint implements Endpoint {
@@ -100,13 +100,13 @@ export class AdapterEndpoint implements Endpoint {
   }
 
   async #status(node: NodeHandle): Promise<Status> {
-    const { id, joins, isAlone } = this.#node;
+    const { id, joins, hasFakePeers } = this.#node;
     const can = (feature: Feature, call: 'transfer' | 'snapshot' | 'wire'): Feature[] =>
       this.#adapter[call] === undefined ? [] : [feature];
     const features = [
       ...(joins === undefined ? [] : (['membership'] as const)),
       ...can('transfer', 'transfer'),
-      ...(isAlone === true || isReadable(this.#adapter.wire) ? can('rpc', 'wire') : []),
+      ...(hasFakePeers === true || isReadable(this.#adapter.wire) ? can('rpc', 'wire') : []),
     ];
     const isOutside = joins?.isOutside(id) === true;
     // Read the count before the request, because the response may come from before the node's disk was wiped.
@@ -115,7 +115,7 @@ export class AdapterEndpoint implements Endpoint {
     const pendingStatus = isOutside ? Promise.resolve(idle) : this.#adapter.status(node);
     // A node whose fake peers are silent may be unable to list its members. Test cases request the list
     // separately.
-    const membership = isAlone === true ? undefined : joins?.membership(node, pendingStatus);
+    const membership = hasFakePeers === true ? undefined : joins?.membership(node, pendingStatus);
     const [own, configuration] = await Promise.all([pendingStatus, membership]);
     if (timesJoined > this.#timesJoined) this.#termAtLeast = this.#term;
     this.#timesJoined = timesJoined;
@@ -125,7 +125,8 @@ export class AdapterEndpoint implements Endpoint {
     // Omit the leader if the reported term is older than the in-memory term, to which that leader belongs.
     const leader = own.term === undefined || own.term === this.#term ? own.leader : null;
     // Without the snapshot index, the lab cannot check that a snapshot was taken.
-    if (isAlone === true || own.snapshotIndex !== undefined) features.push(...can('snapshot', 'snapshot'));
+    if (hasFakePeers === true || own.snapshotIndex !== undefined)
+      features.push(...can('snapshot', 'snapshot'));
     return { id, features, ...own, leader, term: this.#term, ...configuration };
   }
 }

@@ -72,7 +72,7 @@ export class ToxiproxyLinks implements Links {
 
   async impose(name: string, rules: readonly LinkRule[]): Promise<void> {
     if (this.#imposed.has(name)) throw new LabError('links', `a fault named ${name} is already active`);
-    const placements = this.#index(rules);
+    const placements = this.#placementsOf(rules);
     // Record the fault before the calls, so that it can still be lifted if a call fails.
     this.#imposed.set(name, placements);
     await this.#messageFaults.impose(name, rules);
@@ -84,10 +84,10 @@ export class ToxiproxyLinks implements Links {
   }
 
   async move(name: string, rules: readonly LinkRule[]): Promise<void> {
-    const before = this.#active(name);
-    const wanted = this.#index(rules);
+    const before = this.#activePlacements(name);
+    const wanted = this.#placementsOf(rules);
     const isIn = (all: readonly LinkToxics[], placement: LinkToxics): boolean =>
-      all.some((other) => isSamePlace(placement, other));
+      all.some((other) => isSameStream(placement, other));
     const added = wanted.filter((placement) => !isIn(before, placement));
     const kept = before.filter((placement) => isIn(wanted, placement));
     const gone = before.filter((placement) => !isIn(wanted, placement));
@@ -98,7 +98,7 @@ export class ToxiproxyLinks implements Links {
   }
 
   async lift(name: string): Promise<void> {
-    const placements = this.#active(name);
+    const placements = this.#activePlacements(name);
     await this.#messageFaults.lift(name);
     await this.#remove(placements);
     this.#imposed.delete(name);
@@ -133,13 +133,13 @@ export class ToxiproxyLinks implements Links {
     await inParallel(linksMax, calls);
   }
 
-  #active(name: string): readonly LinkToxics[] {
+  #activePlacements(name: string): readonly LinkToxics[] {
     const placements = this.#imposed.get(name);
     if (placements === undefined) throw new LabError('links', `no fault named ${name} is active`);
     return placements;
   }
 
-  #index(rules: readonly LinkRule[]): LinkToxics[] {
+  #placementsOf(rules: readonly LinkRule[]): LinkToxics[] {
     const imposition = ++this.#impositions;
     return rules.flatMap(toxicsOf).map(({ toxics, stream, ...pair }, index): LinkToxics => ({
       link: this.#link(pair, stream),
@@ -186,7 +186,7 @@ function dropListenerOf({ host, api }: Toxiproxy, ends: DirectedProxy): DropList
 }
 
 /** Whether both target the same stream of the same link. */
-function isSamePlace(placement: LinkToxics, other: LinkToxics): boolean {
+function isSameStream(placement: LinkToxics, other: LinkToxics): boolean {
   return placement.link === other.link && placement.toxics[0]?.stream === other.toxics[0]?.stream;
 }
 

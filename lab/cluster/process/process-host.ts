@@ -45,7 +45,7 @@ export function processHost(options: ProcessHostOptions): NodeHost {
     },
     async wipe() {
       if (disk !== undefined) return disk.renew();
-      // The directory itself stays: the contract says that it exists.
+      // Keep the directory itself, because the contract guarantees that it exists.
       for (const name of await readdir(dataDirectory))
         await rm(join(dataDirectory, name), { recursive: true, force: true });
     },

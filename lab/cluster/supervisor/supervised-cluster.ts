@@ -86,7 +86,7 @@ export class SupervisedCluster implements Cluster {
   readonly #resources: AsyncDisposableStack;
   /** Set only for systems in which a node must be added before it starts. */
   readonly #joins: JoinCoordinator | undefined;
-  readonly #isAlone: boolean;
+  readonly #hasFakePeers: boolean;
 
   readonly stop = async (node: NodeId): Promise<void> => this.#goingDown(node).stop();
   readonly kill = async (node: NodeId): Promise<void> => this.#goingDown(node).kill();
@@ -101,7 +101,7 @@ export class SupervisedCluster implements Cluster {
   readonly wipe = async (node: NodeId): Promise<void> => {
     await this.#supervisor(node).wipe();
     // Reset the membership too. Otherwise a node that had been removed would not start again.
-    if (this.#isAlone) this.#joins?.reset();
+    if (this.#hasFakePeers) this.#joins?.reset();
   };
   readonly diskBytes = async (node: NodeId): Promise<number | undefined> =>
     this.#supervisor(node).diskBytes();
@@ -111,7 +111,7 @@ export class SupervisedCluster implements Cluster {
     const { adapter, voters, alone } = options;
     const names = namesIn(options.nodes, (node) => parts.addressesOf(node).peers);
     this.kind = kind;
-    this.#isAlone = alone !== undefined;
+    this.#hasFakePeers = alone !== undefined;
     this.nodes = options.nodes;
     this.token = token;
     this.steadyPower = parts.disks.steadyPower;
@@ -189,7 +189,7 @@ export class SupervisedCluster implements Cluster {
         ? httpAt(via)
         : new AdapterEndpoint(adapter, {
             ...{ id, token, client: httpAt(via), peer: httpAt('peers'), joins },
-            isAlone: this.#isAlone,
+            hasFakePeers: this.#hasFakePeers,
           });
     const endpoints = { clients: endpointAt('clients'), observer: endpointAt('observer') };
     const log = this.#resources.use(new NodeLog(options, id));

@@ -119,6 +119,14 @@ describe('the line interceptor', () => {
     ]);
   });
 
+  test('records responses as lost while the next proxy drops them', () => {
+    const { requests, responses } = connection();
+    messageCapture.setDropped({ link: 'n1~n2', side: 'answer', isDropped: true });
+    requests.send(vote(1));
+    responses.send({ re: 1, term: 2, voteGranted: true });
+    expect(recorded()).toMatchObject([expect.not.objectContaining({ lost: true }), { re: 1, lost: true }]);
+  });
+
   test('only counts repeated heartbeats, but records a response that differs', () => {
     const { requests, responses } = connection();
     for (const id of [1, 2, 3, 4]) {
