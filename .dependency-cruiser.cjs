@@ -44,7 +44,8 @@ module.exports = {
       name: 'checker-imports-nothing',
       from: {
         path: '^checker/',
-        pathNot: '\\.(test|property)\\.ts$|\\.test\\.ts$|^checker/(cli|workers|build\\.mjs$)',
+        pathNot:
+          '\\.(test|property)\\.ts$|\\.test\\.ts$|^checker/(cli|workers|testing/golden\\.ts$|build\\.mjs$)',
       },
       to: { pathNot: '^checker/' },
     },

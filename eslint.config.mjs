@@ -41,7 +41,13 @@ export default tseslint.config(
   },
   {
     files: ['node/core/**/*.ts', 'checker/**/*.ts', 'workloads/**/*.ts'],
-    ignores: ['**/*.test.ts', 'checker/cli/**', 'checker/workers/**', 'checker/time-limit.ts'],
+    ignores: [
+      '**/*.test.ts',
+      'checker/cli/**',
+      'checker/workers/**',
+      'checker/time-limit.ts',
+      'checker/testing/golden.ts',
+    ],
     rules: {
       'no-restricted-imports': ['error', { patterns: impureModules }],
       'no-restricted-globals': ['error', ...impureGlobals],
@@ -62,7 +68,7 @@ export default tseslint.config(
     },
   },
   {
-    // A starter has things ready for the chapters to come.
+    // Starters declare things that only later chapters use.
     files: ['examples/starters/**/*.ts'],
     rules: { '@typescript-eslint/no-unused-vars': 'off' },
   },

@@ -6,10 +6,7 @@ const environment = {
   testEnvironmentOptions: { customExportConditions: ['raft-lab:source', 'node'] },
 };
 
-/**
- * Tests that search hundreds of seeds, play the whole course or grade a hostile class take minutes: `make test-long` runs them, and so does
- * every run that names such a file.
- */
+/** Long tests take minutes each. They run only if the command line names them, as `make test-long` does. */
 const namesLongTests = process.argv.some((word) => word.includes('.long.test'));
 
 /** @type {import('jest').Config} */
@@ -30,7 +27,7 @@ export default {
     ],
   },
   testMatch: ['<rootDir>/{checker,workloads,node,lab,docker,docs,examples,bench}/**/*.test.ts'],
-  // The tests of projects of their own, which files beside these folders run as their users do.
+  // These examples are separate projects. Other tests run them the way a user would.
   testPathIgnorePatterns: [
     '/node_modules/',
     '<rootDir>/examples/ci/',
@@ -38,7 +35,7 @@ export default {
     ...(namesLongTests ? [] : ['\\.long\\.test\\.ts$']),
   ],
   modulePathIgnorePatterns: ['/dist/', '<rootDir>/store/'],
-  // Ends a test that hangs. No test is to fail because it computes on a busy machine.
+  // Only there to stop a hung test: a test must not time out because the machine is busy.
   testTimeout: 600_000,
   runner: [
     '<rootDir>/.ci/test-runner.mjs',
@@ -71,7 +68,7 @@ export default {
     },
   ],
   maxWorkers: availableParallelism(),
-  // Clusters of one file (test.concurrent) take turns: two cores serve one per worker.
+  // Concurrent tests of one file run one at a time, because two cores can serve only one cluster per worker.
   maxConcurrency: 1,
   reporters: ['default', '<rootDir>/.ci/summary-reporter.mjs'],
 };

@@ -5,7 +5,7 @@ const tests = '**/*.{test,conformance}.ts';
 
 /** @type {import('knip').KnipConfig} */
 export default {
-  // Every folder may use the tools, which one place lists.
+  // The development tools are declared once, in tools/package.json, and every workspace may use them.
   ignoreDependencies: Object.keys(devDependencies).filter((name) => name !== 'knip'),
   workspaces: {
     '.': {

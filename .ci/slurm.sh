@@ -1,19 +1,20 @@
 #!/bin/sh
-# Makes a Slurm answer. On Debian, as root, it installs and starts one for this machine alone if necessary. Ends
-# with 0 when jobs can be submitted, and otherwise says why not and ends with 1. `.ci/slurm.sh stop` ends that one.
+# Ensures that Slurm is running. On Debian, as root, it installs and starts a single-machine Slurm if
+# necessary. Exits 0 if jobs can be submitted; otherwise it prints the reason and exits 1. `.ci/slurm.sh stop`
+# stops it again.
 set -eu
 start_limit_seconds=30
 config=/etc/slurm/slurm.conf
 state=/var/lib/raft-lab-slurm
 
-say() { echo "slurm.sh: $*" >&2; }
+log() { echo "slurm.sh: $*" >&2; }
 answers() { sinfo --noheader --states=idle,mixed,allocated 2>/dev/null | grep -q .; }
 
 if [ "${1:-}" = stop ]; then
   for daemon in slurmd slurmctld munged; do
     [ ! -s "$state/$daemon.pid" ] || kill "$(cat "$state/$daemon.pid")" 2>/dev/null || true
   done
-  # They write there until they have ended.
+  # The daemons write to the state folder until they have exited.
   for _ in 1 2 3 4 5 6 7 8 9 10; do
     rm -rf "$state" 2>/dev/null && break
     sleep 1
@@ -22,26 +23,26 @@ if [ "${1:-}" = stop ]; then
   exit 0
 fi
 if answers; then
-  say "a Slurm answers already"
+  log "Slurm is already running"
   exit 0
 fi
 if [ "$(id -u)" -ne 0 ]; then
-  say "no Slurm answers, and only root may install and start one"
+  log "Slurm is not running, and installing it needs root"
   exit 1
 fi
 if [ -e "$config" ] && ! grep -q "^# Written by slurm.sh" "$config"; then
-  say "$config is there, and its Slurm does not answer; start it, or remove the file to have one made here"
+  log "$config exists, but Slurm is not running; start it, or remove the file to have a new one written"
   exit 1
 fi
 if ! command -v slurmctld >/dev/null || ! command -v slurmd >/dev/null || ! command -v munged >/dev/null; then
   if ! command -v apt-get >/dev/null; then
-    say "no Slurm is installed, and this is not Debian"
+    log "no Slurm is installed, and this is not Debian"
     exit 1
   fi
-  say "installing slurm-wlm and munge"
+  log "installing slurm-wlm and munge"
   export DEBIAN_FRONTEND=noninteractive
   if ! { apt-get update -qq && apt-get install -y -qq --no-install-recommends slurm-wlm munge; } >/dev/null; then
-    say "apt-get could not install slurm-wlm and munge"
+    log "apt-get could not install slurm-wlm and munge"
     exit 1
   fi
 fi
@@ -49,7 +50,7 @@ fi
 host=$(hostname -s)
 mkdir -p "$state" /etc/slurm
 cat >"$config" <<END
-# Written by slurm.sh: one machine, which talks to nobody but itself.
+# Written by slurm.sh: a single machine that uses only the loopback interface.
 ClusterName=raft-lab
 SlurmctldHost=$host(127.0.0.1)
 CommunicationParameters=NoCtldInAddrAny,NoInAddrAny
@@ -70,7 +71,7 @@ NodeName=$host NodeAddr=127.0.0.1 CPUs=$(nproc)
 PartitionName=all Nodes=ALL Default=YES
 END
 
-say "starting munged, slurmctld and slurmd, whose logs are in $state"
+log "starting munged, slurmctld and slurmd, whose logs are in $state"
 if ! munge --no-input >/dev/null 2>&1; then
   install -d -o munge -g munge -m 755 /run/munge
   install -o munge -g munge -m 600 /dev/null "$state/munged.pid"
@@ -82,12 +83,12 @@ slurmd
 waited=0
 while [ "$waited" -lt "$start_limit_seconds" ]; do
   if answers; then
-    say "Slurm answers"
+    log "Slurm is running"
     exit 0
   fi
   sleep 1
   waited=$((waited + 1))
 done
-say "Slurm did not answer within $waited s; its daemons last said:"
+log "Slurm was not ready within $waited s; the last log lines of its daemons:"
 tail -n 10 "$state"/*.log >&2
 exit 1

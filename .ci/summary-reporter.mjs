@@ -1,6 +1,6 @@
 import { writeSync } from 'node:fs';
 
-/** A test file that cannot run gives the reason on standard error, `SKIPPED: no …`. */
+/** A test file that cannot run on this machine prints the reason to standard error: `SKIPPED: no …`. */
 const skipLine = /SKIPPED: (.+)/g;
 /** Written by `retryTest`. */
 const retryLine = /RETRIED: (.+)/g;
@@ -26,7 +26,7 @@ export default class SummaryReporter {
     const failed = results.numFailedTests + results.numRuntimeErrorTestSuites;
     const skipped = results.numPendingTests + results.numTodoTests;
     const lines = [...this.#reasons].toSorted().map((reason) => `  ${reason}`);
-    if (lines.length > 0) lines.unshift(`${skipped} skipped, since this machine lacks what they need:`);
+    if (lines.length > 0) lines.unshift(`${skipped} skipped, because of missing prerequisites:`);
     else if (skipped > 0) lines.push(`${skipped} skipped`);
     if (this.#retries.length > 0) lines.push('Retried:', ...this.#retries.map((retry) => `  ${retry}`));
     lines.push('', `${results.numPassedTests} passed, ${failed} failed`);

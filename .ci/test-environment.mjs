@@ -2,9 +2,9 @@ import vm from 'node:vm';
 import { TestEnvironment } from 'jest-environment-node';
 
 /**
- * Jest's own environment, in a context whose global object is an ordinary one. Jest asks for an object that
- * looks up every global name in JavaScript, `Math` and `Map` included, and makes computations take two to
- * three times as long.
+ * Jest's Node environment with an ordinary global object. Jest's default is a contextified object, which
+ * intercepts every lookup of a global such as `Math` or `Map` and makes CPU-bound tests two to three times
+ * slower.
  */
 export default class FastEnvironment extends TestEnvironment {
   constructor(config, context) {

@@ -1,18 +1,15 @@
 /**
- * Runs test files of two kinds side by side. Those with real clusters mostly wait for them, and several of
- * them share the processor; the others compute, at a low priority, whenever the clusters leave it idle. So
- * neither kind has the other's time added to its own, and no cluster is slowed by a computation.
+ * Runs two pools of test files in parallel. Tests with real clusters mostly wait, so several share a core.
+ * CPU-bound tests run at a lower priority and use the idle time without slowing the clusters down.
  */
 import { existsSync } from 'node:fs';
 import { availableParallelism, getPriority, setPriority } from 'node:os';
 import { join, relative } from 'node:path';
 import TestRunner, { EmittingTestRunner } from 'jest-runner';
 
-/**
- * Files with clusters that run at a time for each core. With more, the clusters would wait for each other.
- */
+/** Concurrent test files with clusters, per core. More would make the clusters compete for the CPU. */
 const waitingFilesPerCore = 1.5;
-/** Lowers the priority of computations: they get a third of a cluster's share of the same core. */
+/** Lowers the priority of CPU-bound tests, so that each gets a third of the CPU share of a cluster test. */
 const nicer = 5;
 const nicest = 19;
 
@@ -22,15 +19,16 @@ export default class WaitingBesideComputing extends EmittingTestRunner {
   #options;
 
   /**
-   * @param options `computing` holds the beginnings of the paths, from the root, of all files that compute;
-   *   `longest` the files that take longest, which therefore start first.
+   * @param options `computing` lists the path prefixes of the CPU-bound test files. `longest` lists the
+   * slowest files, which start first.
    */
   constructor(globalConfig, context, options) {
     super(globalConfig, context, options);
     const missing = [...options.computing, ...options.longest].filter(
       (file) => !existsSync(join(globalConfig.rootDir, file)),
     );
-    if (missing.length > 0) throw new Error(`jest.config.mjs names what is not there: ${missing.join(', ')}`);
+    if (missing.length > 0)
+      throw new Error(`jest.config.mjs lists paths that do not exist: ${missing.join(', ')}`);
     this.#options = options;
     const maxWorkers = Math.ceil(waitingFilesPerCore * availableParallelism());
     this.#waiting = new TestRunner({ ...globalConfig, maxWorkers }, context);
@@ -56,7 +54,8 @@ export default class WaitingBesideComputing extends EmittingTestRunner {
       watcher,
       options,
     );
-    // Workers inherit the priority that this process has when they start: those above have theirs.
+    // Workers inherit this process's priority when they start, so the cluster workers started above are
+    // unaffected.
     setPriority(Math.min(getPriority() + nicer, nicest));
     await Promise.all([waiting, this.#computing.runTests(ordered.filter(computes), watcher, options)]);
   }

@@ -1,7 +1,6 @@
 /**
- * Compiles the published packages into `dist/`: the lab, the files that it reads, and below `node_modules`
- * the packages that it imports by name. An installation from the git address runs this with the dependencies
- * of the root alone.
+ * Compiles the published packages into `dist/`: the lab, its data files, and in `dist/node_modules` the
+ * workspace packages that it imports. Installing from git runs this script with only the root's dependencies.
  */
 import { spawnSync } from 'node:child_process';
 import { chmodSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -12,8 +11,8 @@ import { fileURLToPath } from 'node:url';
 const root = fileURLToPath(new URL('..', import.meta.url));
 const compiler = createRequire(import.meta.url).resolve('typescript/bin/tsc');
 const packages = { checker: 'porcupine-ts', workloads: '@raft-lab/workloads', node: '@raft-lab/node' };
-/** Files beside the lab's sources that are read, not imported. */
-const read = [
+/** Data files that the lab reads at run time. The compiler does not copy them. */
+const dataFiles = [
   'cli/start.cjs',
   'course/bridge',
   'grade/outputs/page',
@@ -31,15 +30,15 @@ function run(...argv) {
 
 run(compiler, '-b', 'tsconfig.build.json');
 run('checker/build.mjs');
-// The compiler leaves the name of a source in an import that stands in a function with `using`.
+// tsc does not rewrite `.ts` to `.js` in a dynamic import inside a function that has a `using` declaration.
 for (const file of readdirSync(join(root, 'dist'), { recursive: true, encoding: 'utf8' })) {
   if (!file.endsWith('.js')) continue;
   const path = join(root, 'dist', file);
   const code = readFileSync(path, 'utf8');
-  const mended = code.replaceAll(/(\bimport\('\.[^']+)\.ts'\)/g, "$1.js')");
-  if (mended !== code) writeFileSync(path, mended);
+  const fixed = code.replaceAll(/(\bimport\('\.[^']+)\.ts'\)/g, "$1.js')");
+  if (fixed !== code) writeFileSync(path, fixed);
 }
-for (const path of read) cpSync(join(root, 'lab', path), join(root, 'dist', path), { recursive: true });
+for (const path of dataFiles) cpSync(join(root, 'lab', path), join(root, 'dist', path), { recursive: true });
 cpSync(join(root, 'examples/starters'), join(root, 'dist/starters'), { recursive: true });
 const inner = join(root, 'dist/node_modules');
 rmSync(inner, { recursive: true, force: true });

@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# Makes the branch porcupine-ts of this repository, or of GIT_DIR: the packed checker and nothing else. npm installs no folder of a
-# repository, and a whole branch it does.
+# Creates the branch porcupine-ts in this repository (or GIT_DIR), containing only the packed checker. npm can
+# install a branch of a repository, but not a subfolder.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 folder="$(mktemp -d)"
 trap 'rm -rf "$folder" "$folder.index"' EXIT
 tar -xzf .cache/packs/porcupine-ts-*.tgz -C "$folder" --strip-components=1
-# It is built, and there is nothing left to do when it is installed.
+# The package is already built, so installing it needs no scripts or development dependencies.
 (cd "$folder" && npm pkg delete scripts devDependencies)
 export GIT_INDEX_FILE="$folder.index"
 git --work-tree="$folder" add --all --force

@@ -47,7 +47,7 @@ const retiredInNames = [
 
 /** Captured output, stored data of released versions, and the files that list the retired words. */
 const exempt =
-  /^(docs\/released\/(testdata\/|offered\.txt)|bench\/(results|checker\/recorded)\/|tools\/vocabulary|LICENSE)|package-lock\.json$|\.(jsonl|log|edn|sum|lock)$/;
+  /^(docs\/released\/(testdata\/|offered\.txt)|bench\/(results|checker\/recorded)\/|lab\/grade\/rubrics\/default\.yaml|tools\/vocabulary|LICENSE)|package-lock\.json$|\.(jsonl|log|edn|sum|lock)$/;
 
 const compile = (rules) => rules.map(([words, use]) => [new RegExp(`\\b(${words})\\b`, 'g'), use]);
 const everywhere = compile(retired);
@@ -74,7 +74,7 @@ function matches(text, rules) {
 function check(line) {
   const found = [];
   const sentence = line
-    .replaceAll(/https?:\/\/\S+|raft-lab small test/g, '')
+    .replaceAll(/https?:\/\/\S+|raft-lab small test|(?<=['"`])contradicting answer/g, '')
     .replaceAll(token, (name, at, text) => {
       const words = wordsOf(name);
       if (words.includes(' ')) {

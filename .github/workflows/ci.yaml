@@ -18,7 +18,7 @@ jobs:
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       # Root installs etcd, Redis, Slurm and a browser, and mounts the disks for power cuts.
       - run: sudo --preserve-env=CI env "PATH=$PATH" .ci/run
-  # As the runner's own user, which is not root.
+  # This job runs without root, as the runner's user.
   jepsen:
     runs-on: ubuntu-24.04
     timeout-minutes: 20
