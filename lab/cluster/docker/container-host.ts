@@ -70,7 +70,7 @@ export function containerHost(options: ContainerHostOptions): NodeHost {
   };
 }
 
-/** It has no wait strategy: the supervisor polls `GET /status` through Toxiproxy after every start and restart. */
+/** Configures a node's container. It needs no wait strategy, because the supervisor polls `GET /status`. */
 function nodeContainer(options: ContainerHostOptions): LabContainer {
   const { engine, image, log, name, labels, network, volume, cpus, folder, hosts = [] } = options;
   const { arguments: more, environment } = options.launch();
