@@ -229,7 +229,7 @@ describe('one node', () => {
     async () => {
       await using cluster = await TestCluster.start(2, { voters: ['n1'] });
       expect(await ending(await cluster.spawn('n2', { RAFT_DATA: cluster.dataDirectory('n1') }))).toBe(1);
-      expect(cluster.output('n2')).toMatch(/another process uses \S+\/n1\. Stop that one/);
+expect(cluster.output('n2')).toContain('"code":"in-use"'); expect(cluster.output('n2')).toContain(cluster.dataDirectory('n1'));
       await cluster.write('n1', 'x', 'undisturbed');
     },
     limitMs,
@@ -247,10 +247,10 @@ describe('one node', () => {
       damaged.writeUInt8(damaged.readUInt8(bytes.length - 40) ^ 1, bytes.length - 40);
       await writeFile(file, damaged);
       expect(await ending(await cluster.spawn('n1'))).toBe(1);
-      expect(cluster.output('n1')).toMatch(/0000000001\.log, offset \d+: the checksum/);
+expect(cluster.output('n1')).toMatch(/0000000001\.log, offset \d+:.*checksum/);
 
       expect(await ending(await cluster.spawn('n1', { RAFT_HEARTBEAT_MS: 'soon' }))).toBe(64);
-      expect(cluster.output('n1')).toContain('RAFT_HEARTBEAT_MS: expected milliseconds, saw "soon"');
+expect(cluster.output('n1')).toMatch(/RAFT_HEARTBEAT_MS:.*"soon"/);
     },
     limitMs,
   );

@@ -1,16 +1,22 @@
-/** Something that Raft promises does not hold. The node stops: going on could only spread the damage. */
+/** The safety properties of Raft (figure 3) that a single node can find violated. */
+type SafetyProperty = 'election-safety' | 'leader-completeness';
+
+/** A violated Raft invariant. The node stops, because continuing could spread the damage to other nodes. */
 export class InvariantViolation extends Error {
   override readonly name = 'InvariantViolation';
+  /** Undefined if the invariant is internal to this implementation. */
+  readonly property: SafetyProperty | undefined;
+
+  constructor(invariant: string, property?: SafetyProperty) {
+    super(`Raft invariant violated: expected that ${invariant}.`);
+    this.property = property;
+  }
 }
 
-/**
- * Whether a node looks after itself. It does, except when the lab measures how far clients notice the
- * mistakes of a node without assertions.
- */
+/** Assertions are always on, except when the lab measures which bugs clients can detect without them. */
 export const assertions = { areOn: true };
 
-/** @param sentence the condition as a statement, with the values at hand. */
-export function assert(condition: boolean, sentence: string): asserts condition {
-  if (!condition && assertions.areOn)
-    throw new InvariantViolation(`An invariant of Raft does not hold: ${sentence}.`);
+/** @param invariant the condition as a statement, including the actual values. */
+export function assert(condition: boolean, invariant: string, property?: SafetyProperty): asserts condition {
+  if (!condition && assertions.areOn) throw new InvariantViolation(invariant, property);
 }

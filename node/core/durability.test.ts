@@ -46,6 +46,6 @@ describe('what is known to be on disk', () => {
   });
 
   test('a write that was never begun cannot be done', () => {
-    expect(() => fresh().persisted(1)).toThrow(/An invariant of Raft does not hold: write 1/);
+expect(() => fresh().persisted(1)).toThrow(InvariantViolation); expect(() => fresh().persisted(7)).toThrow(/\b7\b/);
   });
 });

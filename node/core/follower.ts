@@ -63,7 +63,7 @@ function onAppend(state: State, follower: Follower, from: NodeId, append: Append
 function truncate(state: State, from: LogIndex): void {
   assert(
     from > state.commit,
-    `nothing committed is cut from the log (index ${from}, committed up to ${state.commit})`,
+`no committed entry is truncated (index ${from}, commit index ${state.commit})`, 'leader-completeness',
   );
   state.log.truncate(from);
   state.durability.truncated(from);

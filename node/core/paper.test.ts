@@ -178,7 +178,7 @@ describe('Raft §6: membership (testdata/membership-joint.txt, membership-joint-
 describe('Raft §7: snapshots (testdata/snapshot.txt)', () => {
   test('a follower whose next entry is compacted away becomes what the snapshot says', () => {
     const behind = [...three, 'cut n3 n1,n2', 'propose n1 x', 'settle', 'snapshot n1', 'heal'];
-    expect(last(...behind, 'tick n1 2', 'settle')).toContain('n3 becomes its snapshot at 2@1');
+    expect(last(...behind, 'tick n1 2', 'settle')).toContain('n3 restores snapshot 2@1');
   });
 
   test('a configuration has the same place in the log at every node, also where it came with a snapshot, or from the disk', () => {
@@ -186,7 +186,7 @@ describe('Raft §7: snapshots (testdata/snapshot.txt)', () => {
     const behind = [...changed, 'propose n1 x', 'settle', 'snapshot n1', 'heal', 'tick n1 2', 'settle'];
     const places = (told: string): string[] =>
       ['n1', 'n2', 'n3'].map((id) => /^n\d \d+/.exec(status(id, told))?.[0] ?? '');
-    expect(all(...behind)).toContain('n3 becomes its snapshot at 3@1');
+    expect(all(...behind)).toContain('n3 restores snapshot 3@1');
     expect(places(last(...behind, 'members'))).toEqual(['n1 2', 'n2 2', 'n3 2']);
     const restarted = [...behind, 'crash n3', 'restart n3', 'tick n1 2', 'settle', 'members'];
     expect(places(last(...restarted))).toEqual(['n1 2', 'n2 2', 'n3 2']);
@@ -201,8 +201,8 @@ describe('Raft §8: clients (testdata/reads.txt, reads-need-own-term.txt)', () =
     // n3 confirms that n2 leads, but does not have its entry yet.
     const confirmed = [...elected, 'read n2', 'tick n2 2', 'deliver n2>n3', 'deliver n3>n2'];
     expect(all(...confirmed)).toContain('n3 > n2 heartbeat-ack term 2 round 1');
-    expect(all(...confirmed)).not.toContain('n2 may answer read 1');
-    expect(all(...confirmed, 'settle', 'tick n2 2', 'settle')).toContain('n2 may answer read 1');
+    expect(all(...confirmed)).not.toContain('n2 serves read 1');
+    expect(all(...confirmed, 'settle', 'tick n2 2', 'settle')).toContain('n2 serves read 1');
   });
 });
 
@@ -268,13 +268,13 @@ describe('thesis §6.4: reads without the log (leases: lease.test.ts)', () => {
   test('cost a round of heartbeats and no entry; a follower asks its leader', () => {
     const told = all(...three, 'read n2', 'settle');
     expect(told).toContain('n2 > n1 read-index 1');
-    expect(told).toContain('n2 may answer read 1');
+    expect(told).toContain('n2 serves read 1');
     expect(told).not.toContain('2@1');
   });
 
   test('are not answered by a leader that has been replaced', () => {
     const told = all(...three, 'cut n1 n2,n3', 'elect n2', 'propose n2 x', 'settle', 'read n1', 'settle');
-    expect(told).not.toContain('n1 may answer read');
+    expect(told).not.toContain('n1 serves read');
   });
 });
 

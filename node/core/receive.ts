@@ -49,7 +49,7 @@ export function receive(state: State, from: NodeId, message: Message): void {
     case 'heartbeat':
     case 'snapshot-chunk':
       if (role.kind !== 'leader') followerReceives(state, from, message);
-      else assert(false, `term ${state.term} has one leader, not both ${state.id} and ${from}`);
+      else assert(false, `term ${state.term} has one leader, not both ${state.id} and ${from}`, 'election-safety');
       return;
     case 'timeout-now':
       if (role.kind !== 'leader') onTimeoutNow(state);

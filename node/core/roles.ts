@@ -19,7 +19,7 @@ export function becomeFollower(state: State, term: Term, leader: NodeId | null):
   assert(term >= state.term, `the term does not go back from ${state.term} to ${term}`);
   assert(
     term > state.term || state.leader === null || leader === null || state.leader === leader,
-    `term ${term} has one leader, not both ${state.leader ?? ''} and ${leader ?? ''}`,
+    `term ${term} has one leader, not both ${state.leader ?? ''} and ${leader ?? ''}`, 'election-safety',
   );
   dropReads(state);
   if (state.role.kind === 'leader' && state.role.change !== null) {

@@ -32,7 +32,7 @@ function play(lines: readonly string[], node: Composition): string {
   try {
     return lines.flatMap((line) => cluster.run(line)).join('\n');
   } catch (error) {
-    return String(error);
+if (!(error instanceof InvariantViolation)) throw error; return `${error.property ?? 'internal'}: ${error.message}`;
   }
 }
 
@@ -134,7 +134,7 @@ const cases: Readonly<Record<string, Case>> = {
      heal
      elect n3
      status`,
-    { broken: /nothing committed is cut/ },
+    { broken: /^leader-completeness:/ },
   ),
   // n1 and n2 both pass the pre-vote, and ask n3 in the same term.
   'votes-twice': script(
@@ -146,7 +146,7 @@ const cases: Readonly<Record<string, Case>> = {
      deliver n3>n1 n3>n2
      cut n1 n2
      settle`,
-    { broken: /term 1 has one leader/ },
+    { broken: /^election-safety:.*term 1\b/ },
   ),
   'elected-by-union': script(`${joint}\n lose n4>n1 n5>n1\n crash n1\n restart n1\n elect n4\n status`, {
     kept: 'n4 candidate term 1',
@@ -278,7 +278,7 @@ const cases: Readonly<Record<string, Case>> = {
      deliver n3>n2
      deliver n2>n3
      deliver n1>n3`,
-    { kept: 'n3 > n1 stale term 2', broken: /term 2 has one leader, not both n2 and n1/ },
+    { kept: 'n3 > n1 stale term 2', broken: /^election-safety:.*term 2\b.*n2.*n1/ },
   ),
   // n1 loses x in a crash and leads again; the answer to its read is the first that n2 hears of term 2.
   'commits-across-terms': script(
@@ -321,7 +321,7 @@ const cases: Readonly<Record<string, Case>> = {
 
   'stale-reads': golden('reads.txt', {
     kept: 'n1 refuses 4: not-leader',
-    broken: 'n1 may answer read 4',
+    broken: 'n1 serves read 4',
   }),
   // Both followers answer heartbeats, while their disks hold up the first entry of the term.
   'reads-too-early': script(
@@ -335,7 +335,7 @@ const cases: Readonly<Record<string, Case>> = {
      slow-disk n3
      read n1
      settle`,
-    { broken: 'n1 may answer read 1' },
+    { broken: 'n1 serves read 1' },
   ),
   // The answers to round 1 come when n1 does not lead any more, and has been asked for a read.
   'reads-by-earlier-round': script(
@@ -350,7 +350,7 @@ const cases: Readonly<Record<string, Case>> = {
      deliver n2>n3
      read n1
      deliver n2>n1 n3>n1`,
-    { broken: 'n1 may answer read 1' },
+    { broken: 'n1 serves read 1' },
   ),
 
   'changes-too-early': golden('membership-2015.txt', { kept: 'n2 change 3: in-progress' }),
@@ -473,7 +473,7 @@ const cases: Readonly<Record<string, Case>> = {
      add n4
      change n1 voters n1 n2 n3 learners n4
      settle`,
-    { kept: 'n4 becomes its snapshot at 3@1', broken: 'n4 becomes its snapshot at 2@1' },
+    { kept: 'n4 restores snapshot 3@1', broken: 'n4 restores snapshot 2@1' },
   ),
   'takes-chunks-in-any-order': follower(
     [chunk(0, [1, 2]), chunk(4, [5, 6], true), chunk(2, [3, 4]), chunk(4, [5, 6], true)],

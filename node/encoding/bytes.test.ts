@@ -28,8 +28,8 @@ describe('bytes', () => {
     for (let length = 0; length < bytes.length; length += 1) {
       expect(() => new ByteReader(bytes.subarray(0, length)).text()).toThrow(MalformedBytes);
     }
-    expect(() => new ByteReader(bytes).end()).toThrow(/9 bytes remain/);
-    expect(() => decode(flag, Buffer.from([2]))).toThrow(/expected 0 or 1, saw 2/);
+    expect(() => new ByteReader(bytes).end()).toThrow(/\b9 bytes/);
+    expect(() => decode(flag, Buffer.from([2]))).toThrow(/\b0\b.*\b1\b.*\b2$/);
     expect(() => decode(listOf(text, 4), Buffer.from([255, 255, 255, 255]))).toThrow(MalformedBytes);
   });
 });

@@ -52,8 +52,8 @@ test(
       .map((line) => JSON.parse(line) as Readonly<Record<string, unknown>>)
       .at(-1);
     expect(dump).toMatchObject({
-      msg: `An invariant of Raft does not hold: term ${term} has one leader, not both n2 and n3.`,
-      err: { type: 'InvariantViolation' },
+msg: expect.stringMatching(new RegExp(`${term}.*n2.*n3`)) as unknown,
+err: { type: 'InvariantViolation', property: 'election-safety' },
       status: { id: 'n1', role: 'follower', term, leader: 'n2', commitIndex: expect.any(Number) as unknown },
     });
     expect((await cluster.try('n1', 'GET', '/status')).status).toBe(0);

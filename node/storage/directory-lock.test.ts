@@ -17,12 +17,12 @@ describe('the lock of a data directory', () => {
     const first = await lockDirectory(directory);
     const again = lockDirectory(join(directory, '..', directory.split('/').at(-1) ?? ''));
     await expect(again).rejects.toMatchObject({ code: 'in-use' });
-    await expect(lockDirectory(directory)).rejects.toThrow(/another process uses .* Stop that one/);
+await expect(lockDirectory(directory)).rejects.toThrow(directory);
     await first[Symbol.asyncDispose]();
     await (await lockDirectory(directory))[Symbol.asyncDispose]();
   });
 
   test('needs a directory', async () => {
-    await expect(lockDirectory(join(directory, 'missing'))).rejects.toThrow(/expected an existing directory/);
+const missing = join(directory, 'missing'); await expect(lockDirectory(missing)).rejects.toMatchObject({ code: 'unreadable', message: expect.stringContaining(missing) });
   });
 });

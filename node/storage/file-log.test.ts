@@ -158,7 +158,7 @@ describe('the log on disk', () => {
       await writeFile(path, damaged);
       await expect(openFileLog(options())).rejects.toMatchObject({
         code: 'damaged',
-        message: expect.stringMatching(/0000000001\.log, offset \d+: the checksum of its (header|content)/),
+message: expect.stringMatching(/0000000001\.log, offset \d+:.*checksum.*(header|content)/),
       });
     }
   });
@@ -167,7 +167,7 @@ describe('the log on disk', () => {
     await recovered();
     await expect(openFileLog(options({ node: 'n2' }))).rejects.toMatchObject({
       code: 'foreign',
-      message: expect.stringContaining('this is the log of node n1, and RAFT_ID is n2'),
+message: expect.stringMatching(/\bn1\b.*RAFT_ID.*\bn2\b/),
     });
   });
 
@@ -191,7 +191,7 @@ describe('the log on disk', () => {
     await rm(join(directory, 'log', '0000000001.log'));
     await expect(openFileLog(options())).rejects.toMatchObject({
       code: 'damaged',
-      message: expect.stringContaining('A file of it is missing'),
+message: expect.stringMatching(/\/log:.*\b0\b.*\b5\b/),
     });
   });
 
@@ -228,7 +228,7 @@ describe('the log on disk', () => {
     await writeFile(path, bytes);
     await expect(openFileLog(options())).rejects.toMatchObject({
       code: 'damaged',
-      message: expect.stringMatching(/6-1\.snapshot: .* its checksum is wrong/),
+message: expect.stringMatching(/6-1\.snapshot:.*checksum/),
     });
     await rm(path);
     await expect(openFileLog(options())).rejects.toMatchObject({ code: 'damaged' });

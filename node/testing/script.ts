@@ -190,12 +190,12 @@ export class ScriptedCluster {
       node.writing.push(append);
     }
     if (effects.restore !== null) {
-      this.#tell(`${id} becomes its snapshot at ${describePosition(effects.restore.base)}`);
+      this.#tell(`${id} restores snapshot ${describePosition(effects.restore.base)}`);
       node.applied = textFrom(effects.restore.data).split(' ');
     }
     node.applied.push(...effects.apply.map(describeEntry));
     if (effects.apply.length > 0) this.#tell(`${id} applies ${describeEntries(effects.apply)}`);
-    for (const read of effects.reads) this.#tell(`${id} may answer read ${read}`);
+    for (const read of effects.reads) this.#tell(`${id} serves read ${read}`);
     for (const { request, outcome } of effects.changes) this.#tell(`${id} change ${request}: ${outcome}`);
     for (const { request, reason } of effects.refused) this.#tell(`${id} refuses ${request}: ${reason}`);
     if (!node.slowDisk && node.writing.length > 0) this.#flush(id);

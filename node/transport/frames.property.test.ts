@@ -47,11 +47,11 @@ describe('frames', () => {
     const [first, , third] = ['a', 'b', 'c'].map((text) => writer.frame(Buffer.from(text)));
     const reader = new FrameReader();
     expect(reader.push(first ?? Buffer.alloc(0))).toHaveLength(1);
-    expect(() => reader.push(third ?? Buffer.alloc(0))).toThrow('expected frame 2, saw 3');
+    expect(() => reader.push(third ?? Buffer.alloc(0))).toThrow(/frame 2\b.*\b3$/);
   });
 
   test('a frame larger than any of ours is refused by its header', () => {
     const frame = new FrameWriter().frame(Buffer.alloc(2 ** 23 + 1));
-    expect(() => new FrameReader().push(frame.subarray(0, 16))).toThrow(/at most 8388608 bytes, saw 8388609/);
+    expect(() => new FrameReader().push(frame.subarray(0, 16))).toThrow(/8388608.*8388609/);
   });
 });

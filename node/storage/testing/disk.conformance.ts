@@ -81,11 +81,11 @@ export function describeDisk(
     test(
       'a file that is made whole stays open under its name',
       onDisk(async (disk, directory) => {
-        const file = await createWhole(disk, directory, 'file', Buffer.from('begins'));
-        await file.write(Buffer.from(' and goes on'), 6);
+        const file = await createWhole(disk, directory, 'file', Buffer.from('first-'));
+        await file.write(Buffer.from('second'), 6);
         await file.close();
         expect(await disk.list(directory)).toEqual(['file']);
-        expect(await textOf(disk, `${directory}/file`)).toBe('begins and goes on');
+        expect(await textOf(disk, `${directory}/file`)).toBe('first-second');
       }),
     );
 
