@@ -1,4 +1,4 @@
-/** The reference node. */
+/** Entry point of the reference node. */
 import { referenceComposition, runNode } from './index.ts';
 
 void runNode(referenceComposition);

@@ -1,22 +1,22 @@
-/** Three real processes on loopback: the state that a crash, a pause and a restart may not change. */
+/** Tests of real node processes on loopback: crashes, pauses and restarts must not lose state. */
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test as inTurn } from '@jest/globals';
-import { ending, TestCluster, until } from './testing/processes.ts';
+import { waitForExit, TestCluster, until } from './testing/processes.ts';
 
-/** Clusters mostly wait: they live side by side, each on ports of its own. */
+/** The tests mostly wait, so they run concurrently. Each cluster has its own ports. */
 const test = inTurn.concurrent;
 
 const limitMs = 600_000;
-/** How nodes may talk to each other: in frames of their own, or in the calls of `docs/rpc.md`. */
+/** The peer protocols: the node's own binary frames, and the JSON RPCs of `docs/rpc.md`. */
 const protocols = [
-  ['in frames', 'off'],
-  ['in calls', 'on'],
+  ['binary frames', 'off'],
+  ['JSON RPCs', 'on'],
 ] as const;
 
 describe('three nodes', () => {
   test.each(protocols)(
-    'that talk %s serve at every node, survive the kill of their leader, and agree again when it is back',
+    'using %s serve requests on every node, survive a leader crash, and converge after its restart',
     async (_, RAFT_RPC) => {
       await using cluster = await TestCluster.start(3, { environment: { RAFT_RPC } });
       await cluster.write('n1', 'x', 'first');
@@ -36,7 +36,7 @@ describe('three nodes', () => {
       const other = cluster.ids.find((id) => id !== killed && id !== next) ?? '';
       expect(await cluster.read(other, 'x')).toBe('third');
       await cluster.write(other, 'x', 'fourth');
-      // Made again elsewhere, under another leader, the request is answered as before and has no effect.
+      // A retry on another node, under a new leader, gets the same response and has no effect.
       const again = await cluster.call(next, 'POST', '/registers/x/cas', request, key);
       expect(again).toEqual({ status: 200, body: { swapped: true } });
       expect(await cluster.read(next, 'x')).toBe('fourth');
@@ -44,7 +44,7 @@ describe('three nodes', () => {
       await cluster.start(killed);
       expect((await cluster.status(killed))?.term).toBeGreaterThanOrEqual(term);
       expect(await cluster.read(killed, 'x')).toBe('fourth');
-      await until('all have applied the same', async () => {
+      await until('all nodes have applied the same entries', async () => {
         const statuses = await Promise.all(cluster.ids.map((id) => cluster.status(id)));
         return new Set(statuses.map((status) => `${status?.appliedIndex} ${status?.appliedHash}`)).size === 1;
       });
@@ -53,7 +53,7 @@ describe('three nodes', () => {
   );
 
   test(
-    'that were all killed know everything they acknowledged, and one that forgets its log does not',
+    'keep acknowledged writes when all are killed, unlike the mutant forgets-log',
     async () => {
       const killAll = async (mutant?: string): Promise<unknown> => {
         await using cluster = await TestCluster.start(3, { mutant });
@@ -71,7 +71,7 @@ describe('three nodes', () => {
   );
 
   test.each(protocols)(
-    'that talk %s compact their logs; one that was away is brought back by a snapshot, and knows every client again',
+    'using %s compact their logs, and a lagging node catches up from a snapshot that includes client sessions',
     async (_, RAFT_RPC) => {
       const environment = { RAFT_SNAPSHOT_ENTRIES: '20', RAFT_RPC };
       await using cluster = await TestCluster.start(3, { environment });
@@ -82,12 +82,12 @@ describe('three nodes', () => {
       await cluster.signal(away, 'SIGKILL');
       for (let count = 1; count <= 100; count += 1) await cluster.write('n1', 'y', `value ${count}`);
       await cluster.start(away);
-      await until('it has a snapshot of the others', async () => {
+      await until('the lagging node has installed a snapshot', async () => {
         return ((await cluster.status(away))?.snapshotsInstalled ?? 0) > 0;
       });
       expect(await cluster.read(away, 'y')).toBe('value 100');
 
-      // Now everything that it installed has to be found on the disks.
+      // After all nodes restart, the installed state must be recovered from disk.
       await Promise.all(cluster.ids.map((id) => cluster.signal(id, 'SIGKILL')));
       await Promise.all(cluster.ids.map((id) => cluster.start(id)));
       expect(await cluster.read(away, 'y')).toBe('value 100');
@@ -108,7 +108,7 @@ describe('three nodes', () => {
   );
 
   test.each(protocols)(
-    'that talk %s become others, one at a time and all at once, and lose nothing on the way',
+    'using %s lose no data in single and joint membership changes',
     async (_, RAFT_RPC) => {
       const environment = { RAFT_SNAPSHOT_ENTRIES: '20', RAFT_RPC };
       await using cluster = await TestCluster.start(5, { voters: ['n1', 'n2', 'n3'], environment });
@@ -121,8 +121,8 @@ describe('three nodes', () => {
           const headers = { ...token, 'if-match': `"${String(body.index)}"` };
           const target = { voters, learners: [] };
           const leader = await cluster.leader();
-          const answer = await cluster.call(leader, 'PUT', '/membership', target, headers, 30_000);
-          return answer.status === 200 && String(answer.body.voters) === String(voters);
+          const response = await cluster.call(leader, 'PUT', '/membership', target, headers, 30_000);
+          return response.status === 200 && String(response.body.voters) === String(voters);
         });
       };
 
@@ -147,9 +147,9 @@ describe('three nodes', () => {
   );
 
   test(
-    'have a new leader when the old one is told to stop, without a time-out',
+    'transfer leadership on SIGTERM, without waiting for an election timeout',
     async () => {
-      // Longer than any request waits for a leader.
+      // The election timeout is longer than a request waits for a leader.
       await using cluster = await TestCluster.start(3, { environment: { RAFT_ELECTION_MS: '3000-4000' } });
       const leader = await cluster.leader();
       const other = cluster.ids.find((id) => id !== leader) ?? '';
@@ -158,7 +158,7 @@ describe('three nodes', () => {
       const write = await cluster.call(other, 'PUT', '/registers/x', { value: 'after' });
       expect(write.status).toBe(200);
 
-      // One that is killed cannot hand over, and then the same write finds nobody.
+      // A killed leader cannot transfer leadership, so the same write now fails.
       await cluster.start(leader);
       const next = await cluster.leader();
       await cluster.signal(next, 'SIGKILL');
@@ -170,7 +170,7 @@ describe('three nodes', () => {
   );
 
   test.each(['off', 'on'])(
-    'answer no stale read from a leader that slept, with leases %s',
+    'serve no stale read from a leader that was paused, with leases %s',
     async (leases) => {
       await using cluster = await TestCluster.start(3, { environment: { RAFT_LEASE_READS: leases } });
       await cluster.write('n1', 'x', 'old');
@@ -178,11 +178,11 @@ describe('three nodes', () => {
       await cluster.signal(sleeper, 'SIGSTOP');
       const next = await cluster.leader([sleeper]);
       await cluster.write(next, 'x', 'new');
-      // Asked before it can hear that it was replaced.
-      const asked = Array.from({ length: 20 }, () => cluster.call(sleeper, 'GET', '/registers/x'));
+      // The reads are queued before the paused leader can learn that it was deposed.
+      const pending = Array.from({ length: 20 }, () => cluster.call(sleeper, 'GET', '/registers/x'));
       await new Promise((resolve) => setTimeout(resolve, 200));
       await cluster.signal(sleeper, 'SIGCONT');
-      for (const { status, body } of await Promise.all(asked)) {
+      for (const { status, body } of await Promise.all(pending)) {
         expect([status, body.value]).toEqual(status === 200 ? [200, 'new'] : [503, undefined]);
       }
     },
@@ -190,7 +190,7 @@ describe('three nodes', () => {
   );
 
   test(
-    'promise nothing without a quorum, unless a rule is broken that is there for it',
+    'complete no read or write without a quorum, unlike the mutants stale-reads and early-ack',
     async () => {
       const alone = async (mutant?: string): Promise<{ read: number; write: number }> => {
         await using cluster = await TestCluster.start(3, { mutant });
@@ -213,7 +213,7 @@ describe('three nodes', () => {
 
 describe('one node', () => {
   test(
-    'stops when it is told to, and starts again where it was',
+    'exits cleanly on SIGTERM and recovers its state on restart',
     async () => {
       await using cluster = await TestCluster.start(1);
       await cluster.write('n1', 'x', 'kept');
@@ -225,18 +225,21 @@ describe('one node', () => {
   );
 
   test(
-    'does not start in a directory that another one uses',
+    'refuses to start in a data directory that another node uses',
     async () => {
       await using cluster = await TestCluster.start(2, { voters: ['n1'] });
-      expect(await ending(await cluster.spawn('n2', { RAFT_DATA: cluster.dataDirectory('n1') }))).toBe(1);
-expect(cluster.output('n2')).toContain('"code":"in-use"'); expect(cluster.output('n2')).toContain(cluster.dataDirectory('n1'));
-      await cluster.write('n1', 'x', 'undisturbed');
+      expect(await waitForExit(await cluster.spawn('n2', { RAFT_DATA: cluster.dataDirectory('n1') }))).toBe(
+        1,
+      );
+      expect(cluster.output('n2')).toContain('"code":"in-use"');
+      expect(cluster.output('n2')).toContain(cluster.dataDirectory('n1'));
+      await cluster.write('n1', 'x', 'unaffected');
     },
     limitMs,
   );
 
   test(
-    'does not start on what it cannot trust, or does not understand',
+    'refuses to start with a corrupt log or invalid settings',
     async () => {
       await using cluster = await TestCluster.start(1);
       await cluster.write('n1', 'x', 'acknowledged');
@@ -246,11 +249,11 @@ expect(cluster.output('n2')).toContain('"code":"in-use"'); expect(cluster.output
       const damaged = Buffer.from(bytes);
       damaged.writeUInt8(damaged.readUInt8(bytes.length - 40) ^ 1, bytes.length - 40);
       await writeFile(file, damaged);
-      expect(await ending(await cluster.spawn('n1'))).toBe(1);
-expect(cluster.output('n1')).toMatch(/0000000001\.log, offset \d+:.*checksum/);
+      expect(await waitForExit(await cluster.spawn('n1'))).toBe(1);
+      expect(cluster.output('n1')).toMatch(/0000000001\.log, offset \d+:.*checksum/);
 
-      expect(await ending(await cluster.spawn('n1', { RAFT_HEARTBEAT_MS: 'soon' }))).toBe(64);
-expect(cluster.output('n1')).toMatch(/RAFT_HEARTBEAT_MS:.*"soon"/);
+      expect(await waitForExit(await cluster.spawn('n1', { RAFT_HEARTBEAT_MS: 'soon' }))).toBe(64);
+      expect(cluster.output('n1')).toMatch(/RAFT_HEARTBEAT_MS:.*"soon"/);
     },
     limitMs,
   );

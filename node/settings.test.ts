@@ -59,13 +59,13 @@ describe('settings', () => {
     ['RAFT_TRACE', '1'],
     ['RAFT_RPC', 'yes'],
     ['RAFT_CLUSTER_TOKEN', undefined],
-  ])('%s=%s is refused by name', (name, value) => {
+  ])('%s=%s is rejected, and the error names the variable', (name, value) => {
     const read = (): unknown => readSettings({ ...good, [name]: value });
     expect(read).toThrow(SettingsError);
     expect(read).toThrow(/RAFT_[A-Z_]+: expected .+, saw /);
   });
 
-  test('every problem is told at once', () => {
+  test('all problems are reported at once', () => {
     try {
       readSettings({});
       throw new Error('expected an error');

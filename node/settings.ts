@@ -1,37 +1,37 @@
-/** The node's settings, read from the environment and validated. No other file reads the environment. */
+/** Reads and validates the node's settings. No other module parses environment variables. */
 import type { NodeId } from './core/ids.ts';
 import type { Address } from './transport/transport.ts';
 
 export interface Settings {
   readonly id: NodeId;
-  /** The addresses at which this node dials each other node that may ever join. */
+  /** The address at which this node dials each other node that may ever join the cluster. */
   readonly peers: ReadonlyMap<NodeId, Address>;
-  /** The first configuration; used only on an empty disk. */
+  /** The initial voters. Used only if the data directory is empty. */
   readonly voters: readonly NodeId[];
   readonly listenPeer: Address;
   readonly listenClient: Address;
   readonly dataDirectory: string;
   readonly heartbeatMs: number;
   readonly electionMs: readonly [min: number, max: number];
-  /** Applied entries after which the log is compacted. */
+  /** Number of applied entries between snapshots. */
   readonly snapshotEntries: number;
-  /** Whether the leader answers reads by a lease, which assumes something of clocks (`core/lease.ts`). */
+  /** Whether the leader serves reads under a lease, which assumes bounded clock drift (`core/lease.ts`). */
   readonly leaseReads: boolean;
   /** Whether the node prints its trace on standard output (`runtime/trace.ts`). */
   readonly trace: boolean;
-  /** Whether the node talks to its peers in the calls of `docs/rpc.md` (`transport/rpc/`). */
+  /** Whether the peer protocol is the JSON RPC protocol of `docs/rpc.md` (`transport/rpc/`). */
   readonly rpc: boolean;
   readonly token: string;
 }
 
-/** Every variable that is wrong, with the expected and the actual value. */
+/** Lists every invalid environment variable, with the expected and the actual value. */
 export class SettingsError extends Error {
   override readonly name = 'SettingsError';
   readonly problems: readonly string[];
 
   constructor(problems: readonly string[]) {
     super(
-      `The environment does not describe a node:\n${problems.map((problem) => `  ${problem}`).join('\n')}`,
+      `Missing or invalid environment variables:\n${problems.map((problem) => `  ${problem}`).join('\n')}`,
     );
     this.problems = problems;
   }
@@ -42,7 +42,7 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 const namePattern = /^[A-Za-z0-9._-]{1,64}$/;
 const maxMs = 3_600_000;
 
-/** @throws SettingsError naming every variable that is missing or wrong. */
+/** @throws SettingsError listing every variable that is missing or invalid. */
 export function readSettings(environment: Environment): Settings {
   const problems: string[] = [];
   const problem = (variable: string, expected: string): void => {
@@ -62,17 +62,17 @@ export function readSettings(environment: Environment): Settings {
   };
   const nodes = read(
     'RAFT_PEERS',
-    'name=host:port for every node, itself included, joined by commas',
+    'comma-separated name=host:port for every node, including this one',
     parsePeers,
   );
   const settings = {
     id: read('RAFT_ID', 'a name of 1-64 characters of A-Z a-z 0-9 . _ -', parseName),
     voters: read(
       'RAFT_VOTERS',
-      'the first voters, joined by commas, or empty for a node that waits to be added',
+      'the comma-separated initial voters, or empty for a node that will be added later',
       parseNames,
     ),
-    listenPeer: read('RAFT_LISTEN_PEER', 'host:port to hear peers on', parseAddress),
+    listenPeer: read('RAFT_LISTEN_PEER', 'host:port to listen on for peers', parseAddress),
     listenClient: read('RAFT_LISTEN_CLIENT', 'host:port to serve HTTP on', parseAddress),
     dataDirectory: read('RAFT_DATA', 'an existing, writable directory', parseText),
     heartbeatMs: read('RAFT_HEARTBEAT_MS', 'milliseconds', parseCount, '50'),
@@ -88,14 +88,14 @@ export function readSettings(environment: Environment): Settings {
     problem('RAFT_PEERS', `an address for ${id}, which is RAFT_ID`);
   }
   if (voters?.some((voter) => nodes?.has(voter) === false)) {
-    problem('RAFT_VOTERS', 'only names that RAFT_PEERS has');
+    problem('RAFT_VOTERS', 'only names from RAFT_PEERS');
   }
   if (heartbeatMs * 2 > electionMsMin) {
-    problem('RAFT_ELECTION_MS', `at least two heartbeats (of ${heartbeatMs} ms) in the shortest time-out`);
+    problem('RAFT_ELECTION_MS', `a minimum of at least two heartbeat intervals (${heartbeatMs} ms each)`);
   }
   if (problems.length > 0) throw new SettingsError(problems);
   const peers = new Map([...(nodes ?? [])].filter(([peer]) => peer !== id));
-  // Every value is there, since each that is missing is a problem.
+  // The cast is safe: any undefined value was reported as a problem above.
   return { ...settings, peers } as Settings;
 }
 
@@ -126,7 +126,7 @@ function parsePeers(text: string): ReadonlyMap<NodeId, Address> | undefined {
   return peers;
 }
 
-/** `host:port`; an IPv6 host stands in brackets. */
+/** Parses `host:port`. An IPv6 host must be in brackets. */
 function parseAddress(text: string): Address | undefined {
   const [, host = '', rest = ''] = /^(.*):(.*)$/s.exec(text) ?? [];
   const port = parseCount(rest);

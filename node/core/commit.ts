@@ -1,4 +1,4 @@
-/** The commit index: it only rises, and a configuration that it passes is in force. */
+/** Advances the commit index, which never decreases. A configuration takes effect when it is committed. */
 import { assert } from './assert.ts';
 import type { Configuration } from './configuration.ts';
 import { isVoter, members } from './configuration.ts';
@@ -8,13 +8,13 @@ import { becomeFollower } from './roles.ts';
 import type { Leader, State } from './state.ts';
 
 /**
- * Commits the entries that a quorum holds on disk; this leader's own disk counts like the others (thesis
- * §10.2.1).
+ * Commits the entries that a quorum has persisted. The leader counts toward the quorum only after its own
+ * write is durable, like any other voter (thesis §10.2.1).
  */
-export function commitWhatQuorumHolds(state: State, leader: Leader): void {
+export function maybeCommit(state: State, leader: Leader): void {
   const matchOf = (voter: NodeId): LogIndex =>
     voter === state.id ? state.durability.index : (leader.progress.get(voter)?.match ?? 0);
-  // A configuration that is committed on the way may need fewer voters for later entries.
+  // Repeat, because a newly committed configuration may need fewer voters to commit later entries.
   for (;;) {
     const index = state.rules.replicatedIndex(state.configuration, matchOf);
     if (index <= state.commit || !state.rules.mayCommit(state.log.termAt(index), state.term)) return;
@@ -22,45 +22,46 @@ export function commitWhatQuorumHolds(state: State, leader: Leader): void {
   }
 }
 
-/** Commits up to `index`. A configuration that is passed is in force before anything else is done. */
+/** Advances the commit index to `index`, and applies each configuration entry on the way immediately. */
 export function commitTo(state: State, index: LogIndex): void {
   if (index <= state.commit) return;
   assert(
     index <= state.log.lastIndex,
-    `what is committed (${index}) is in the log (which ends at ${state.log.lastIndex})`,
+    `the commit index (${index}) is at most the last index (${state.log.lastIndex})`,
   );
   while (state.commit < index) {
     state.commit += 1;
     const payload = state.log.payloadAt(state.commit);
-    if (payload?.kind === 'configuration') enter(state, { ...payload.configuration, index: state.commit });
+    if (payload?.kind === 'configuration')
+      applyConfiguration(state, { ...payload.configuration, index: state.commit });
   }
   releaseReads(state);
 }
 
 /**
- * Puts a committed configuration in force, if it is valid after the one before it. It was when it was
- * proposed, but another may have been committed since; every node decides alike.
+ * Applies a committed configuration if it is a valid successor of the current one. It was valid when it was
+ * proposed, but another configuration may have been committed since. Every node makes the same decision.
  */
-function enter(state: State, next: Configuration): void {
+function applyConfiguration(state: State, next: Configuration): void {
   const { configuration } = state;
   if (!state.rules.mayFollow(configuration, next) && members(configuration).length > 0) return;
-  assert(
-    next.index > configuration.index,
-    `configurations come into force in the order of the log (${next.index})`,
-  );
+  assert(next.index > configuration.index, `configurations take effect in log order (index ${next.index})`);
   state.configuration = next;
-  if (state.role.kind === 'leader') meetMembers(state, state.role);
+  if (state.role.kind === 'leader') updatePeers(state, state.role);
   else if (state.role.kind !== 'follower' && !isVoter(next, state.id))
     becomeFollower(state, state.term, null);
 }
 
-/** Begins with new peers, and tells those that are gone the commit index once more, so that they know why. */
-function meetMembers(state: State, leader: Leader): void {
+/**
+ * Starts tracking the progress of added peers. Removed peers get one last append with the commit index, so
+ * that they learn of their removal.
+ */
+function updatePeers(state: State, leader: Leader): void {
   const wanted = members(state.configuration).filter((peer) => peer !== state.id);
   for (const [peer, progress] of leader.progress) {
     if (wanted.includes(peer)) continue;
     leader.progress.delete(peer);
-    tellOfRemoval(state, peer, progress);
+    notifyRemovedPeer(state, peer, progress);
   }
   for (const peer of wanted) {
     if (!leader.progress.has(peer)) leader.progress.set(peer, new Progress(state.log.lastIndex + 1));
@@ -68,10 +69,10 @@ function meetMembers(state: State, leader: Leader): void {
   if (leader.transfer !== null && !isVoter(state.configuration, leader.transfer.to)) leader.transfer = null;
 }
 
-/** Entries that the last message to a removed peer may carry, by their bytes. */
-const farewellBytes = 2 ** 18;
+/** Maximum size of the entries in the last append to a removed peer. */
+const maxRemovalAppendBytes = 2 ** 18;
 
-function tellOfRemoval(state: State, peer: NodeId, progress: Progress): void {
+function notifyRemovedPeer(state: State, peer: NodeId, progress: Progress): void {
   const index = progress.next - 1;
   const term = state.log.termAt(index);
   if (term === undefined || index > state.log.lastIndex) return;
@@ -79,18 +80,20 @@ function tellOfRemoval(state: State, peer: NodeId, progress: Progress): void {
     kind: 'append',
     term: state.term,
     previous: { index, term },
-    entries: state.log.slice(progress.next, state.log.lastIndex, farewellBytes),
+    entries: state.log.slice(progress.next, state.log.lastIndex, maxRemovalAppendBytes),
     commit: state.commit,
   });
 }
 
-/** Lets reads be answered whose index is now committed, and so is applied before they are. */
+/**
+ * Releases the reads whose read index is now committed. The driver applies entries before it serves reads.
+ */
 export function releaseReads(state: State): void {
-  if (state.answered.length === 0) return;
+  if (state.awaitingCommit.length === 0) return;
   const waiting = [];
-  for (const answer of state.answered) {
-    if (answer.index <= state.commit) state.readable.push(...answer.requests);
-    else waiting.push(answer);
+  for (const read of state.awaitingCommit) {
+    if (read.index <= state.commit) state.readable.push(...read.requests);
+    else waiting.push(read);
   }
-  state.answered = waiting;
+  state.awaitingCommit = waiting;
 }

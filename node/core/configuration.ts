@@ -1,42 +1,48 @@
-/** The nodes that take part, as an immutable value. One is in force; entries and snapshots hold others. */
+/**
+ * Cluster membership as an immutable value. A node has one active configuration; log entries and snapshots
+ * carry others.
+ */
 import type { LogIndex, NodeId } from './ids.ts';
 
 export interface Configuration {
-  /** The entry that it comes from, the same at every node; 0 for the first one, and until it is in force. */
+  /**
+   * Log index of the configuration entry, the same on every node. It is 0 for the initial configuration, and
+   * until the configuration takes effect.
+   */
   readonly index: LogIndex;
-  /** Those whose majority elects and commits. Empty on a node that waits to be added. */
+  /** The nodes that form quorums. Empty on a node that is waiting to be added. */
   readonly voters: readonly NodeId[];
-  /** The voters that are being left, while two configurations are in force at once (Raft §6); else empty. */
+  /** The old voters (C_old) of a joint configuration (Raft §6). Empty if the configuration is not joint. */
   readonly outgoing: readonly NodeId[];
-  /** Nodes that receive the log and decide nothing. */
+  /** Nodes that receive the log but do not vote. */
   readonly learners: readonly NodeId[];
-  /** Outgoing voters that become learners when the joint configuration is left. */
+  /** Outgoing voters that become learners when the cluster leaves the joint configuration. */
   readonly learnersNext: readonly NodeId[];
-  /** Nodes that were removed, and may not know it. A node that is added again is not among them. */
+  /** Nodes that were removed and may not know it. A node that is added again leaves this list. */
   readonly removed: readonly NodeId[];
 }
 
-/** A configuration of voters alone. */
+/** Returns an initial configuration with these voters and no learners. */
 export function votersOnly(voters: readonly NodeId[]): Configuration {
   return { index: 0, voters: [...voters].sort(), outgoing: [], learners: [], learnersNext: [], removed: [] };
 }
 
-/** The voter sets of which each needs a majority of its own: one, or two in a joint configuration. */
+/** Returns the voter sets that each need a majority: one set, or two in a joint configuration. */
 export function halves(configuration: Configuration): readonly (readonly NodeId[])[] {
   return configuration.outgoing.length > 0
     ? [configuration.voters, configuration.outgoing]
     : [configuration.voters];
 }
 
-/** The nodes that take part, as configurations and statuses tell them. */
+/** The member lists that `Configuration` and `RaftStatus` have in common. */
 export type Participants = Pick<Configuration, 'voters' | 'outgoing' | 'learners'>;
 
-/** Whether a node's vote counts in any half. */
+/** Whether the node is a voter. In a joint configuration, both the old and the new voters count. */
 export function isVoter(configuration: Omit<Participants, 'learners'>, node: NodeId): boolean {
   return configuration.voters.includes(node) || configuration.outgoing.includes(node);
 }
 
-/** Every node that receives the log, each once. */
+/** Returns all voters and learners, without duplicates. */
 export function members(configuration: Participants): readonly NodeId[] {
   return [...new Set([...configuration.voters, ...configuration.outgoing, ...configuration.learners])];
 }
@@ -49,13 +55,13 @@ export function isMember(configuration: Participants, node: NodeId): boolean {
   return isVoter(configuration, node) || configuration.learners.includes(node);
 }
 
-/** Voters and learners as someone asks for them. */
+/** The voters and learners that a membership change requests. */
 export interface Membership {
   readonly voters: readonly NodeId[];
   readonly learners: readonly NodeId[];
 }
 
-/** Whether a configuration is settled, and has exactly these voters and learners. */
+/** Whether the configuration is not joint and has exactly these voters and learners. */
 export function isSettledAs(configuration: Configuration, { voters, learners }: Membership): boolean {
   return (
     !isJoint(configuration) &&
@@ -69,15 +75,16 @@ function sameNodes(some: readonly NodeId[], others: readonly NodeId[]): boolean 
 }
 
 /**
- * The next configuration on the way from one that is settled to `target`: the target itself if one voter at
- * most is added or removed, and otherwise a joint one (Raft §6), which `left` then turns into the target.
+ * Returns the next configuration on the way from the non-joint `current` to `target`. If at most one voter is
+ * added or removed, that is the target itself. Otherwise it is a joint configuration (Raft §6), which
+ * `leaveJoint` later turns into the target.
  */
 export function towards(current: Configuration, target: Membership): Configuration {
   const added = target.voters.filter((node) => !current.voters.includes(node));
-  const gone = current.voters.filter((node) => !target.voters.includes(node));
-  const joint = added.length + gone.length > 1;
+  const dropped = current.voters.filter((node) => !target.voters.includes(node));
+  const joint = added.length + dropped.length > 1;
   const outgoing = joint ? current.voters : [];
-  // No node is voter and learner at once: a voter that is to become a learner waits until it votes no more.
+  // A node cannot be both voter and learner, so a demoted voter waits in `learnersNext` while it still votes.
   const learnersNext = target.learners.filter((node) => outgoing.includes(node));
   return withRemoved(current, {
     voters: [...target.voters].sort(),
@@ -87,8 +94,8 @@ export function towards(current: Configuration, target: Membership): Configurati
   });
 }
 
-/** The configuration after a joint one. */
-export function left(joint: Configuration): Configuration {
+/** Returns the configuration that follows a joint configuration. */
+export function leaveJoint(joint: Configuration): Configuration {
   return withRemoved(joint, {
     voters: joint.voters,
     outgoing: [],
@@ -98,7 +105,7 @@ export function left(joint: Configuration): Configuration {
 }
 
 function withRemoved(previous: Configuration, next: Omit<Configuration, 'index' | 'removed'>): Configuration {
-  // The configuration gets its index when it comes into force.
+  // The index is assigned when the configuration takes effect.
   const configuration = { ...next, index: 0, removed: [] };
   const removed = [...new Set([...previous.removed, ...members(previous)])]
     .filter((node) => !isMember(configuration, node))
@@ -106,7 +113,10 @@ function withRemoved(previous: Configuration, next: Omit<Configuration, 'index' 
   return { ...configuration, removed };
 }
 
-/** Whether all quorums of the two have a voter in common, and no node is voter and learner at once. */
+/**
+ * Whether `next` is a safe successor of `previous`: their quorums always overlap, and no node is both voter
+ * and learner.
+ */
 export function mayFollow(previous: Configuration, next: Configuration): boolean {
   const disjoint = !next.learners.some((node) => isVoter(next, node));
   if (next.voters.length === 0 || !disjoint) return false;

@@ -1,10 +1,10 @@
-/** Messages, entries and writes in one line each: for scripts, logs and dumps. */
+/** One-line descriptions of messages, entries and writes, for test scripts, logs and dumps. */
 import type { Configuration } from './configuration.ts';
 import type { AppendEffect } from './effects.ts';
 import type { Entry, Position } from './entry.ts';
 import type { Message } from './messages.ts';
 
-/** `index@term`, as everywhere below. */
+/** Formats a log position as `index@term`. */
 export function describePosition({ index, term }: Position): string {
   return `${index}@${term}`;
 }
@@ -83,7 +83,9 @@ export function describeWrite({ base, truncateFrom, entries, hardState }: Append
   return parts.join(', ') || 'nothing new';
 }
 
-/** Commands are opaque to the core. Those of scripts are short ASCII texts, some filled up with zeros. */
+/**
+ * Commands are opaque to the core. Test scripts use short ASCII strings, sometimes padded with zero bytes.
+ */
 function textOf(command: Uint8Array): string {
   const end = command.indexOf(0);
   return String.fromCharCode(...command.subarray(0, end < 0 ? 40 : Math.min(40, end)));

@@ -1,10 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
+import { InvariantViolation } from './assert.ts';
 import { Durability } from './durability.ts';
 
 const fresh = (): Durability => new Durability({ term: 1, votedFor: null, commit: 0 }, 1);
 
-describe('what is known to be on disk', () => {
-  test('grows with the writes that are done, in order', () => {
+describe('the durable part of the log', () => {
+  test('grows as writes complete in order', () => {
     const durability = fresh();
     const first = durability.begin(1, 3);
     const second = durability.begin(2, 5);
@@ -15,7 +16,7 @@ describe('what is known to be on disk', () => {
     expect([durability.index, durability.term, durability.idle]).toEqual([5, 2, true]);
   });
 
-  test('a write in flight says nothing of entries that replaced its own, even if they are the same again', () => {
+  test('a write in flight does not cover entries that replaced its own, even identical ones', () => {
     const durability = fresh();
     const held = durability.begin(1, 2);
     durability.truncated(2);
@@ -30,7 +31,7 @@ describe('what is known to be on disk', () => {
     expect(durability.index).toBe(2);
   });
 
-  test('a snapshot is there once the write that names it is done', () => {
+  test('includes a snapshot once the write that refers to it completes', () => {
     const durability = fresh();
     const naming = durability.begin(1, 9, 7);
     expect(durability.snapshotIndex).toBe(0);
@@ -39,13 +40,14 @@ describe('what is known to be on disk', () => {
     expect(durability.snapshotIndex).toBe(7);
   });
 
-  test('a truncation takes back what was on disk', () => {
+  test('shrinks when the log is truncated', () => {
     const durability = new Durability({ term: 1, votedFor: null, commit: 0 }, 9);
     durability.truncated(4);
     expect(durability.index).toBe(3);
   });
 
-  test('a write that was never begun cannot be done', () => {
-expect(() => fresh().persisted(1)).toThrow(InvariantViolation); expect(() => fresh().persisted(7)).toThrow(/\b7\b/);
+  test('rejects the completion of a write that never started', () => {
+    expect(() => fresh().persisted(1)).toThrow(InvariantViolation);
+    expect(() => fresh().persisted(7)).toThrow(/\b7\b/);
   });
 });

@@ -1,6 +1,6 @@
 /**
- * The part of the log that is known to be on disk: the driver's answers, put in relation to the log as it is
- * now.
+ * Tracks which part of the in-memory log is durable. The driver reports completed writes, but the log may
+ * have been truncated while a write was in flight.
  */
 import { assert } from './assert.ts';
 import type { HardState } from './entry.ts';
@@ -26,29 +26,33 @@ export class Durability {
     this.#snapshotIndex = snapshotIndex;
   }
 
-  /** Up to here the log as it is now is on disk. */
+  /** The highest index up to which the current in-memory log is durable. */
   get index(): LogIndex {
     return this.#index;
   }
 
-  /** The term on disk. */
+  /** The persisted term. */
   get term(): Term {
     return this.#term;
   }
 
-  /** The index of the latest snapshot that a restart begins with: the log on disk says that it is there. */
+  /**
+   * Index of the snapshot that a restart would recover from, i.e. the latest one that the log on disk refers
+   * to.
+   */
   get snapshotIndex(): LogIndex {
     return this.#snapshotIndex;
   }
 
-  /** Whether the disk is done with everything it was given. */
+  /** Whether no write is in flight. */
   get idle(): boolean {
     return this.#inFlight.length === 0;
   }
 
   /**
-   * A write that brings the disk to `term` and `lastIndex` is about to begin; returns its sequence number.
-   * @param snapshotIndex the index of the snapshot that the write names; 0 if it names none.
+   * Registers a write that will persist `term` and the log up to `lastIndex`, and returns its sequence
+   * number.
+   * @param snapshotIndex index of the snapshot that the write refers to, or 0 if there is none.
    */
   begin(term: Term, lastIndex: LogIndex, snapshotIndex: LogIndex = 0): number {
     this.#sequence += 1;
@@ -57,8 +61,8 @@ export class Durability {
   }
 
   /**
-   * The log was cut from `from` on. A write still in flight that holds a cut entry says nothing of the entry
-   * that takes its place, even when that has the same index and term again.
+   * Records that the log was truncated at `from`. A write in flight that contains a truncated entry does not
+   * make the replacement entry durable, even if the replacement has the same index and term.
    */
   truncated(from: LogIndex): void {
     this.#index = Math.min(this.#index, from - 1);
@@ -66,16 +70,19 @@ export class Durability {
   }
 
   /**
-   * A snapshot took the place of the log. The write that says so tells, when it is done, how much is on disk.
+   * Records that a snapshot replaced the log. Nothing is durable until the write that refers to it completes.
    */
   restored(): void {
     this.#index = 0;
     for (const write of this.#inFlight) write.lastIndex = 0;
   }
 
-  /** The write with this number, and all before it, are on disk. */
+  /** Records that the write with this sequence number and all earlier writes are durable. */
   persisted(sequence: number): void {
-    assert(sequence <= this.#sequence, `write ${sequence} was begun before it was done (${this.#sequence})`);
+    assert(
+      sequence <= this.#sequence,
+      `write ${sequence} started before it completed (last write: ${this.#sequence})`,
+    );
     for (let write = this.#inFlight[0]; write !== undefined; write = this.#inFlight[0]) {
       if (write.sequence > sequence) return;
       this.#inFlight.shift();

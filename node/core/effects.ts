@@ -1,67 +1,70 @@
-/** The core's inputs, and its effects. */
+/** The inputs of the core, and the effects that it asks the driver to perform. */
 import type { Configuration, Membership } from './configuration.ts';
 import type { Entry, HardState, Position, Snapshot } from './entry.ts';
 import type { LogIndex, NodeId } from './ids.ts';
 import type { Message, Outgoing, RefusalReason } from './messages.ts';
 
-/** Names a proposal or a read of this node's own clients; never used twice in one incarnation. */
+/** Identifies a proposal or read from one of this node's clients. Unique within an incarnation. */
 export type RequestId = number;
 
 export type Input =
   /**
-   * One unit of the clock that all time-outs count in. `missed` units went by unseen because the node itself
-   * stood still: a leader's heartbeats are due by them, but nobody else's silence is judged by them.
+   * One tick of the logical clock that measures all timeouts. `missed` is the number of ticks that were
+   * skipped because this node was stalled. They count toward a leader's heartbeat interval, but not toward
+   * the timeouts that detect a silent peer.
    */
   | { readonly kind: 'tick'; readonly missed: number }
   | { readonly kind: 'message'; readonly from: NodeId; readonly message: Message }
-  /** A message, made by this core, was never given to the network. */
+  /** The transport could not send one of this core's messages. */
   | { readonly kind: 'undelivered'; readonly outgoing: Outgoing }
-  /** A peer was started again: messages on their way to it are lost. */
+  /** A peer restarted, so the messages in flight to it are lost. */
   | { readonly kind: 'peer-restarted'; readonly peer: NodeId }
   | { readonly kind: 'propose'; readonly request: RequestId; readonly command: Uint8Array }
   | { readonly kind: 'read'; readonly request: RequestId }
-  /** The write with this sequence number, and all before it, are on disk. */
+  /** The write with this sequence number and all earlier writes are durable. */
   | { readonly kind: 'persisted'; readonly sequence: number }
-  /** A snapshot of this node's own is on disk; entries up to it are no longer needed. */
+  /** A snapshot that this node took is durable, so the entries that it covers can be compacted. */
   | { readonly kind: 'snapshot-taken'; readonly snapshot: Snapshot }
-  /** The snapshot that an `install` effect asked for is on disk. */
+  /** The snapshot of an `install` effect is durable. */
   | { readonly kind: 'snapshot-stored'; readonly snapshot: Snapshot }
-  /** The snapshot could not be put on disk, and is given up. */
+  /** The snapshot of an `install` effect could not be saved and is discarded. */
   | { readonly kind: 'snapshot-failed' }
-  /** Another configuration is asked for, on top of the one at index `onTopOf`. */
+  /** Requests a membership change, provided that the current configuration has the index `onTopOf`. */
   | {
       readonly kind: 'change';
       readonly request: RequestId;
       readonly target: Membership;
       readonly onTopOf: LogIndex;
     }
-  /** `to` is to lead in this node's stead; with null, the best successor. */
+  /** Requests a leadership transfer to `to`, or to the most up-to-date voter if `to` is null. */
   | { readonly kind: 'transfer'; readonly to: NodeId | null }
-  /** Whether the disk has no room: then new commands are refused. */
+  /** Reports whether the disk is full. While it is, new commands are refused. */
   | { readonly kind: 'storage'; readonly full: boolean };
 
-/** The beginning of the log: a snapshot's place, and the configuration in it. */
+/** The start of the log: the position and the configuration of the snapshot that precedes it. */
 export interface LogBase {
   readonly position: Position;
   readonly configuration: Configuration;
 }
 
 /**
- * In this order: set `base`, cut the log from `truncateFrom`, append `entries`, set `hardState`. Nothing to do is
- * a write too: it is done when those before it are.
+ * One write to the log, applied in this order: set `base`, truncate at `truncateFrom`, append `entries`, set
+ * `hardState`. An empty write is a barrier: it completes when all earlier writes have completed.
  */
 export interface LogWrite {
-  /** A snapshot on disk now stands for the entries up to here; files that hold nothing else are removed. */
+  /**
+   * A durable snapshot now covers the entries up to this base. Log files with only such entries are deleted.
+   */
   readonly base: LogBase | null;
   readonly truncateFrom: LogIndex | null;
   readonly entries: readonly Entry[];
-  /** Null only if there is nothing else either. */
+  /** Null only in an empty write. */
   readonly hardState: HardState | null;
 }
 
 export interface AppendEffect extends LogWrite {
   readonly sequence: number;
-  /** Messages that this write makes true; they leave once it is on disk, and never before. */
+  /** Messages that depend on this write. They must not be sent before it is durable. */
   readonly then: readonly Outgoing[];
 }
 
@@ -70,7 +73,10 @@ export interface Refusal {
   readonly reason: RefusalReason;
 }
 
-/** `done`: in force. `given-up`: it may still come into force. The others: nothing has changed. */
+/**
+ * `done`: the new configuration is in effect. `given-up`: the outcome is unknown, and the change may still
+ * take effect. All other outcomes mean that nothing changed.
+ */
 export type ChangeOutcome = 'done' | 'not-leader' | 'in-progress' | 'stale' | 'not-caught-up' | 'given-up';
 
 export interface ChangeAnswer {
@@ -78,22 +84,24 @@ export interface ChangeAnswer {
   readonly outcome: ChangeOutcome;
 }
 
-/** Everything the core wants done, in this order of fields; only `append` may still be under way then. */
+/** The work for the driver, to be performed in field order. Only `append` may complete asynchronously. */
 export interface Effects {
   readonly send: readonly Outgoing[];
   readonly append: AppendEffect | null;
-  /** A snapshot from the leader is complete: save it, then step it back as `snapshot-stored`. */
+  /**
+   * A complete snapshot from the leader. The driver saves it, then passes it to `step` as `snapshot-stored`.
+   */
   readonly install: Snapshot | null;
-  /** The state machine is to take over this snapshot before anything is applied. */
+  /** A snapshot that the state machine must restore before it applies any entry. */
   readonly restore: Snapshot | null;
-  /** A peer needs a snapshot, and no snapshot would do: take one, even if the log is short. */
+  /** A peer needs a snapshot and no suitable one exists. The driver takes one, even if the log is short. */
   readonly snapshotWanted: boolean;
-  /** Newly committed entries, in order, each once in one incarnation. */
+  /** Newly committed entries in log order. Each is returned once per incarnation. */
   readonly apply: readonly Entry[];
-  /** Reads that may be answered now, after `apply`. */
+  /** Reads that may be served once the entries in `apply` have been applied. */
   readonly reads: readonly RequestId[];
-  /** Proposals and reads that certainly had no effect and can be made again. */
+  /** Proposals and reads that definitely had no effect and can be retried. */
   readonly refused: readonly Refusal[];
-  /** The outcomes of changes of the configuration. */
+  /** The outcomes of membership changes. */
   readonly changes: readonly ChangeAnswer[];
 }

@@ -1,4 +1,4 @@
-/** How a node becomes leader (Raft §5.2): time-out, pre-vote (thesis §9.6), election. */
+/** Leader election (Raft §5.2): election timeout, pre-vote (thesis §9.6), then the real vote. */
 import { assert } from './assert.ts';
 import { isVoter, members } from './configuration.ts';
 import type { VoteRequest } from './messages.ts';
@@ -7,13 +7,13 @@ import { becomeFollower, dropReads, resetElectionTimer } from './roles.ts';
 import type { Candidate, State } from './state.ts';
 import { committedPosition } from './voting.ts';
 
-/** One tick without a leader's message, at a node that does not lead. */
+/** Advances the election timer of a non-leader by one tick. */
 export function tickElection(state: State): void {
   state.leaderSilence += 1;
   state.electionElapsed += 1;
   if (state.electionElapsed < state.electionTimeout) return;
   if (mayCampaign(state)) beginPreVote(state);
-  // A node that may not campaign knows at least that it has no leader to pass anything on to.
+  // A node that may not campaign still forgets its silent leader, so that it stops forwarding requests to it.
   else if (state.leader !== null) becomeFollower(state, state.term, null);
 }
 
@@ -21,22 +21,25 @@ function mayCampaign({ rules, configuration, id, incoming }: State): boolean {
   return rules.mayCampaign(configuration, id, incoming?.installing === true);
 }
 
-/** Asks whether an election could be won before it disturbs anyone: the term does not change yet. */
+/** Starts a pre-vote, which checks whether this node could win an election without incrementing the term. */
 function beginPreVote(state: State): void {
   dropReads(state);
   state.leader = null;
   state.role = { kind: 'pre-candidate', votes: new Map([[state.id, true]]) };
   resetElectionTimer(state);
-  askForVotes(state, true, false);
+  requestVotes(state, true, false);
   countVotes(state, state.role);
 }
 
-/** The leader asked this node to take over, and not to wait for a time-out (thesis §3.10). */
+/** Handles TimeoutNow: the leader is transferring leadership, so campaign immediately (thesis §3.10). */
 export function onTimeoutNow(state: State): void {
   if (mayCampaign(state)) beginElection(state, true);
 }
 
-/** @param transfer the leader asked for it, so that voters grant it although they hear the leader. */
+/**
+ * @param transfer whether this is a leadership transfer, in which voters vote even if they have a live
+ * leader.
+ */
 function beginElection(state: State, transfer: boolean): void {
   dropReads(state);
   state.leader = null;
@@ -45,10 +48,10 @@ function beginElection(state: State, transfer: boolean): void {
   state.electionsStarted += 1;
   state.role = { kind: 'candidate', votes: new Map() };
   resetElectionTimer(state);
-  askForVotes(state, false, transfer);
+  requestVotes(state, false, transfer);
 }
 
-function askForVotes(state: State, pre: boolean, transfer: boolean): void {
+function requestVotes(state: State, pre: boolean, transfer: boolean): void {
   const request: VoteRequest = {
     kind: 'vote-request',
     term: pre ? state.term + 1 : state.term,
@@ -64,14 +67,14 @@ function askForVotes(state: State, pre: boolean, transfer: boolean): void {
   }
 }
 
-/** A candidate's vote for itself counts when it is on disk, like every vote (Raft, figure 2). */
+/** Counts the candidate's own vote once it is persisted, as for any other vote (Raft, figure 2). */
 export function countOwnVote(state: State): void {
   if (state.role.kind !== 'candidate' || state.durability.term !== state.term) return;
   state.role.votes.set(state.id, true);
   countVotes(state, state.role);
 }
 
-/** Ends the campaign when it is won or lost. */
+/** Tallies the votes, and ends the campaign if it is won or lost. */
 export function countVotes(state: State, candidate: Candidate): void {
   switch (state.rules.countVotes(state.configuration, (voter) => candidate.votes.get(voter))) {
     case 'won':
@@ -87,26 +90,26 @@ export function countVotes(state: State, candidate: Candidate): void {
 }
 
 function becomeLeader(state: State): void {
-  assert(state.durability.term === state.term, `the leader's own vote in term ${state.term} is on disk`);
+  assert(state.durability.term === state.term, `the leader's own vote in term ${state.term} is persisted`);
   const next = state.log.lastIndex + 1;
   const peers = members(state.configuration).filter((peer) => peer !== state.id);
   state.role = {
     kind: 'leader',
     progress: new Map(peers.map((peer) => [peer, new Progress(next)])),
     round: 0,
-    // Due at once: the others are to know.
+    // Send heartbeats on the next tick, so that the peers learn of the new leader.
     heartbeatElapsed: state.timing.heartbeatTicks,
     quorumElapsed: 0,
     readers: [],
     rounds: [],
     roundsBegun: [],
     hasHandedOver: false,
-    // Before this entry is committed, the log may hold a configuration of which nobody knows whether it is.
+    // Until the no-op entry is committed, the log may contain a configuration entry that is still pending.
     lastChange: state.rules.firstChangeAfter(next),
     change: null,
     transfer: null,
   };
   state.leader = state.id;
-  // An entry of its own term lets a leader commit those of earlier terms (Raft §5.4.2, §8).
+  // Committing an entry of its own term also commits the entries of earlier terms (Raft §5.4.2, §8).
   state.log.append({ index: next, term: state.term, payload: { kind: 'no-op' } });
 }

@@ -1,8 +1,10 @@
-/** The entries of the log. */
+/** Log entries, hard state and snapshots. */
 import type { Configuration } from './configuration.ts';
 import type { LogIndex, NodeId, Term } from './ids.ts';
 
-/** An entry carries nothing (each leader's first), a command of the state machine, or a configuration. */
+/**
+ * The content of an entry: a no-op (each leader's first entry), a state machine command, or a configuration.
+ */
 export type Payload =
   | { readonly kind: 'no-op' }
   | { readonly kind: 'command'; readonly command: Uint8Array }
@@ -14,31 +16,31 @@ export interface Entry {
   readonly payload: Payload;
 }
 
-/** Index and term identify an entry and everything before it (the Log Matching property, Raft §5.3). */
+/** An index and a term identify an entry and all entries before it (Log Matching Property, Raft §5.3). */
 export interface Position {
   readonly index: LogIndex;
   readonly term: Term;
 }
 
-/** The state that survives a restart beside the log (Raft, figure 2), and the commit index. */
+/** The state that is persisted along with the log: term and vote (Raft, figure 2), plus the commit index. */
 export interface HardState {
   readonly term: Term;
   readonly votedFor: NodeId | null;
   readonly commit: LogIndex;
 }
 
-/** The state machine after the entry at `base`, with the configuration in force there (Raft §7). */
+/** The state machine and the configuration as of the entry at `base` (Raft §7). */
 export interface Snapshot {
   readonly base: Position;
   readonly configuration: Configuration;
-  /** The state machine's own encoding, clients' sessions included. */
+  /** The serialized state machine, including client sessions. */
   readonly data: Uint8Array;
 }
 
-/** About the size of an entry without its command: it bounds batches, and is not the size of any encoding. */
+/** Estimated size of an entry without its command. Used only to limit batch sizes. */
 const entryOverheadBytes = 32;
 
-/** About how many bytes an entry takes in a message. */
+/** Returns the approximate size of an entry in a message. */
 export function entryBytes(entry: Entry): number {
   return entryOverheadBytes + (entry.payload.kind === 'command' ? entry.payload.command.length : 0);
 }

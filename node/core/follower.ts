@@ -1,4 +1,4 @@
-/** The messages of its leader that a follower handles (Raft §5.3, §7). */
+/** How a follower handles messages from its leader (Raft §5.3, §7). */
 import { assert } from './assert.ts';
 import { commitTo } from './commit.ts';
 import type { LogIndex, NodeId } from './ids.ts';
@@ -7,9 +7,9 @@ import { becomeFollower, resetElectionTimer } from './roles.ts';
 import { onSnapshotChunk } from './snapshots.ts';
 import type { Follower, State } from './state.ts';
 
-/** The leader of this term says something. A candidate follows it from here on. */
+/** Handles a message from the leader of the current term. A candidate reverts to follower. */
 export function followerReceives(state: State, from: NodeId, message: LeaderMessage): void {
-  const follower = hear(state, from);
+  const follower = recordLeaderContact(state, from);
   switch (message.kind) {
     case 'append':
       onAppend(state, follower, from, message);
@@ -23,7 +23,7 @@ export function followerReceives(state: State, from: NodeId, message: LeaderMess
   }
 }
 
-function hear(state: State, leader: NodeId): Follower {
+function recordLeaderContact(state: State, leader: NodeId): Follower {
   state.leaderSilence = 0;
   if (state.role.kind !== 'follower' || state.leader !== leader) {
     return becomeFollower(state, state.term, leader);
@@ -34,12 +34,11 @@ function hear(state: State, leader: NodeId): Follower {
 
 function onAppend(state: State, follower: Follower, from: NodeId, append: Append): void {
   const { previous, entries } = append;
-  // The leader's log holds every entry that is committed here, so that the logs can disagree after those
-  // only.
+  // The leader has every entry that is committed here, so the logs can differ only after the commit index.
   const agrees =
     previous.index < state.commit || state.rules.agrees(state.log.termAt(previous.index), previous.term);
   if (!agrees) {
-    // `agreesAtMost` has an example of how both logs find their common part.
+    // See `agreesAtMost` for an example of how the hint leads to the common prefix of the two logs.
     const index = state.log.agreesAtMost(previous);
     const hint = { index, term: state.log.termAt(index) ?? 0 };
     state.outbox.send(from, { kind: 'append-reject', term: state.term, rejected: previous.index, hint });
@@ -54,7 +53,8 @@ function onAppend(state: State, follower: Follower, from: NodeId, append: Append
     }
     state.log.append(entry);
   }
-  // An append that only moves the commit index over known ground needs no answer.
+  // An empty append that verifies no new entries only advances the commit index, and needs no
+  // acknowledgement.
   if (entries.length > 0 || previous.index > follower.verified) follower.owesAck = true;
   follower.verified = Math.max(follower.verified, state.commit, previous.index + entries.length);
   commitFrom(state, follower, append.commit);
@@ -63,7 +63,8 @@ function onAppend(state: State, follower: Follower, from: NodeId, append: Append
 function truncate(state: State, from: LogIndex): void {
   assert(
     from > state.commit,
-`no committed entry is truncated (index ${from}, commit index ${state.commit})`, 'leader-completeness',
+    `no committed entry is truncated (index ${from}, commit index ${state.commit})`,
+    'leader-completeness',
   );
   state.log.truncate(from);
   state.durability.truncated(from);
@@ -80,12 +81,12 @@ function onHeartbeat(state: State, follower: Follower, from: NodeId, heartbeat: 
   });
 }
 
-/** Beyond the verified part, the log may still be that of another leader. */
+/** Advances the commit index, but not past the verified prefix: later entries may be from another leader. */
 function commitFrom(state: State, follower: Follower, leaderCommit: LogIndex): void {
   commitTo(state, state.rules.followerCommit(leaderCommit, follower.verified, state.log.lastIndex));
 }
 
-/** Acknowledges all appends of a turn at once, when the disk has them. */
+/** Sends one acknowledgement for all appends of this turn, after their entries are persisted. */
 export function acknowledge(state: State, follower: Follower): void {
   if (!follower.owesAck || state.leader === null) return;
   follower.owesAck = false;

@@ -1,7 +1,7 @@
 /**
- * The scripts in `testdata/`: commands begin with `>`, the actions of the cluster follow them, other lines
- * are prose. A change of the protocol shows as a change of these texts; `GOLDEN=rewrite` writes them anew.
- * Commit the result only when every changed line is understood.
+ * Runs the scripts in `testdata/`. A line that starts with `>` is a command, the indented lines after it are
+ * the expected output, and all other lines are commentary. A protocol change shows up as a diff in these
+ * files. `GOLDEN=rewrite` regenerates them; commit the result only if you understand every changed line.
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,7 +16,7 @@ function replay(script: string): string {
   for (const line of script.split('\n')) {
     if (line.startsWith('  ')) continue;
     output.push(line);
-    if (line.startsWith('> ')) output.push(...cluster.run(line.slice(2)).map((told) => `  ${told}`));
+    if (line.startsWith('> ')) output.push(...cluster.run(line.slice(2)).map((event) => `  ${event}`));
   }
   return output.join('\n');
 }

@@ -1,8 +1,8 @@
-/** The names of nodes, terms and places in the log. */
+/** Identifiers of nodes, terms and log entries. */
 
-/** A node's name, as in `RAFT_ID`. */
+/** A node's name, as set in `RAFT_ID`. */
 export type NodeId = string;
-/** A term: 0 before the first election, and never lower again. */
+/** A Raft term. It is 0 before the first election and never decreases. */
 export type Term = number;
-/** A place in the log, from 1; 0 is the place before the first entry. */
+/** A log index. The first entry has index 1. */
 export type LogIndex = number;

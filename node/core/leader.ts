@@ -1,17 +1,17 @@
-/** The answers that a leader gets from its peers, and its ticks (Raft §5.3, thesis §6.2). */
+/** How a leader handles ticks and the responses of its peers (Raft §5.3, thesis §6.2). */
 import { assert } from './assert.ts';
-import { commitWhatQuorumHolds } from './commit.ts';
+import { maybeCommit } from './commit.ts';
 import type { LogIndex, NodeId } from './ids.ts';
-import type { AppendReject, HeartbeatAck, PeerAnswer, SnapshotAck } from './messages.ts';
+import type { AppendReject, HeartbeatAck, PeerResponse, SnapshotAck } from './messages.ts';
 import type { Progress } from './progress.ts';
 import { countVotes } from './quorum.ts';
 import { becomeFollower } from './roles.ts';
 import { broadcastHeartbeat } from './sending.ts';
 import type { Leader, State } from './state.ts';
 
-export function leaderReceives(state: State, leader: Leader, from: NodeId, message: PeerAnswer): void {
+export function leaderReceives(state: State, leader: Leader, from: NodeId, message: PeerResponse): void {
   const progress = leader.progress.get(from);
-  // A node that was removed is a peer no more.
+  // Ignore responses from a node that was removed.
   if (progress === undefined) return;
   progress.active = true;
   switch (message.kind) {
@@ -30,27 +30,28 @@ export function leaderReceives(state: State, leader: Leader, from: NodeId, messa
   }
 }
 
-/** The peer's log is the leader's up to `matched`, and that is on the peer's disk. */
+/** Handles an acknowledgement that the peer's log matches the leader's up to `matched`, and is persisted. */
 function onMatched(state: State, leader: Leader, progress: Progress, matched: LogIndex): void {
   assert(
     matched <= state.log.lastIndex,
-    `a peer holds no more of the leader's log than there is (${matched})`,
+    `a peer's match index (${matched}) is at most the leader's last index`,
   );
-  const isNews = progress.matched(matched);
+  const advanced = progress.matched(matched);
   if (progress.state !== 'replicate' && matched >= progress.match && matched >= state.log.base.index) {
-    // The logs agree at `matched`, so the pipeline may start from there.
+    // The logs match at `matched`, so pipelined replication can start from there.
     progress.replicate();
   } else if (progress.sending !== null && matched >= progress.sending.snapshot.base.index) {
-    // The peer has the snapshot, and the log has been compacted past it meanwhile: the next one follows.
+    // The peer has the snapshot, but the log was compacted past it in the meantime. It needs a newer
+    // snapshot.
     progress.probe(matched + 1);
   }
-  if (isNews) commitWhatQuorumHolds(state, leader);
+  if (advanced) maybeCommit(state, leader);
 }
 
-/** Goes back to the last place at which the logs may agree (`agreesAtMost` has an example). */
+/** Lowers the next index to just after the last entry that may match (`agreesAtMost` has an example). */
 function onAppendReject(state: State, progress: Progress, { rejected, hint }: AppendReject): void {
   if (progress.state === 'snapshot' || rejected <= progress.match) return;
-  // A probe waits for the answer to its own append, and this is another's.
+  // While probing, ignore the rejection of any append other than the current probe.
   if (progress.state === 'probe' && rejected !== progress.next - 1) return;
   progress.probe(Math.min(rejected, state.log.agreesAtMost(hint) + 1));
 }
@@ -62,7 +63,8 @@ function onHeartbeatAck(state: State, leader: Leader, progress: Progress, ack: H
   if (progress.state === 'replicate') {
     if (ack.missing) progress.probe(progress.match + 1);
   } else if (progress.awaiting !== null && ack.round > progress.awaiting) {
-    // The round began after the awaited message was sent: its answer has arrived already, or it is lost.
+    // This heartbeat was sent after the outstanding probe or chunk, so that message has been acknowledged
+    // already or was lost. Sending may resume.
     progress.awaiting = null;
   }
 }
@@ -70,19 +72,22 @@ function onHeartbeatAck(state: State, leader: Leader, progress: Progress, ack: H
 function onSnapshotAck(progress: Progress, { index, stored }: SnapshotAck): void {
   const { sending } = progress;
   if (sending?.snapshot.base.index !== index) return;
-  const isNews = stored !== sending.stored;
+  const advanced = stored !== sending.stored;
   sending.stored = Math.min(stored, sending.snapshot.data.length);
-  // Once the peer has all of it, its next message is the acknowledgement that it is installed.
-  if (isNews && sending.stored < sending.snapshot.data.length) progress.awaiting = null;
+  // After the last chunk, stay paused until the peer acknowledges that it has installed the snapshot.
+  if (advanced && sending.stored < sending.snapshot.data.length) progress.awaiting = null;
 }
 
-/** One tick. `missed` ticks make heartbeats due, but prove nobody's silence. */
+/**
+ * Advances the leader's timers by one tick. `missed` ticks count toward the heartbeat interval, but not
+ * toward the quorum check.
+ */
 export function tickLeader(state: State, leader: Leader, missed: number): void {
   leader.heartbeatElapsed += 1 + missed;
   leader.quorumElapsed += 1;
   if (leader.quorumElapsed >= state.timing.electionTicksMax) {
     leader.quorumElapsed = 0;
-    if (!state.rules.mayLeadOn(quorumAnswers(state, leader))) {
+    if (!state.rules.mayLeadOn(checkQuorum(state, leader))) {
       becomeFollower(state, state.term, null);
       return;
     }
@@ -90,12 +95,12 @@ export function tickLeader(state: State, leader: Leader, missed: number): void {
   if (leader.heartbeatElapsed >= state.timing.heartbeatTicks) broadcastHeartbeat(state, leader);
 }
 
-/** Whether a quorum answered since this was last asked. */
-function quorumAnswers(state: State, leader: Leader): boolean {
+/** Whether a quorum has responded since the previous check (etcd's CheckQuorum). Starts a new interval. */
+function checkQuorum(state: State, leader: Leader): boolean {
   const result = countVotes(
     state.configuration,
     (voter) => voter === state.id || (leader.progress.get(voter)?.active ?? false),
   );
-  for (const progress of leader.progress.values()) progress.counted();
+  for (const progress of leader.progress.values()) progress.startQuorumInterval();
   return result === 'won';
 }

@@ -8,7 +8,7 @@ import { raftRules } from './rules.ts';
 const leaseMs = 80;
 const timing = { heartbeatTicks: 2, electionTicksMin: 10, electionTicksMax: 20, catchUpTicks: 40 };
 
-/** n1 of three, with a clock of its own and a disk that is always done. */
+/** Node n1 of a three-node cluster, with a manual clock and a disk that completes writes immediately. */
 class Node {
   readonly raft: Raft;
   nowMs = 1_000;
@@ -32,50 +32,52 @@ class Node {
     });
   }
 
-  /** One input with its consequences, the disk's part included. */
-  act(input: Input): { said: Message[]; reads: readonly number[] } {
+  /**
+   * Steps one input, completes the resulting writes, and returns the sent messages and the released reads.
+   */
+  act(input: Input): { sent: Message[]; reads: readonly number[] } {
     this.raft.step(input, this.nowMs);
-    const said: Message[] = [];
+    const sent: Message[] = [];
     let reads: readonly number[] = [];
     for (;;) {
       const effects = this.raft.takeEffects();
       const { append, send } = effects;
-      said.push(...send.map(({ message }) => message), ...(append?.then ?? []).map(({ message }) => message));
+      sent.push(...send.map(({ message }) => message), ...(append?.then ?? []).map(({ message }) => message));
       reads = [...reads, ...effects.reads];
-      if (append === null) return { said, reads };
+      if (append === null) return { sent, reads };
       this.raft.step({ kind: 'persisted', sequence: append.sequence }, this.nowMs);
     }
   }
 
   tick(): Message[] {
-    return this.act({ kind: 'tick', missed: 0 }).said;
+    return this.act({ kind: 'tick', missed: 0 }).sent;
   }
 
-  hear(message: Message, from = 'n2'): Message[] {
-    return this.act({ kind: 'message', from, message }).said;
+  receive(message: Message, from = 'n2'): Message[] {
+    return this.act({ kind: 'message', from, message }).sent;
   }
 
   read(request: number): readonly number[] {
     return this.act({ kind: 'read', request }).reads;
   }
 
-  /** Is elected by n2, which holds its first entry, and answers its heartbeats. */
+  /** Wins an election with n2's vote. n2 then acknowledges the no-op entry and one heartbeat. */
   lead(): void {
     for (let left = timing.electionTicksMax; left > 0; left -= 1) this.tick();
     const committed = { index: 0, term: 0 };
-    this.hear({ kind: 'vote', term: 1, voterTerm: 0, pre: true, granted: true, committed });
-    this.hear({ kind: 'vote', term: 1, voterTerm: 1, pre: false, granted: true, committed });
-    this.hear({ kind: 'append-ack', term: 1, matched: 1 });
+    this.receive({ kind: 'vote', term: 1, voterTerm: 0, pre: true, granted: true, committed });
+    this.receive({ kind: 'vote', term: 1, voterTerm: 1, pre: false, granted: true, committed });
+    this.receive({ kind: 'append-ack', term: 1, matched: 1 });
     this.heartbeat(true);
   }
 
-  /** A round of heartbeats leaves, and n2 answers it or not. */
-  heartbeat(answered: boolean): void {
+  /** Triggers a heartbeat round, which n2 acknowledges if `acknowledged` is true. */
+  heartbeat(acknowledged: boolean): void {
     const beats = [...this.tick(), ...this.tick()].filter(({ kind }) => kind === 'heartbeat');
     const beat = beats[0];
-    if (beat?.kind !== 'heartbeat') throw new Error('a heartbeat was due');
-    if (!answered) return;
-    this.hear({ kind: 'heartbeat-ack', term: 1, round: beat.round, matched: 1, missing: false });
+    if (beat?.kind !== 'heartbeat') throw new Error('expected a heartbeat');
+    if (!acknowledged) return;
+    this.receive({ kind: 'heartbeat-ack', term: 1, round: beat.round, matched: 1, missing: false });
   }
 }
 
@@ -88,11 +90,11 @@ const voteRequest = (changes: { transfer?: boolean; pre?: boolean } = {}): Messa
   transfer: false,
   ...changes,
 });
-const granted = (said: readonly Message[]): boolean =>
-  said.some((message) => message.kind === 'vote' && message.granted);
+const granted = (sent: readonly Message[]): boolean =>
+  sent.some((message) => message.kind === 'vote' && message.granted);
 
 describe('a leader with a lease', () => {
-  test('answers reads at once while it lasts, and then asks again', () => {
+  test('serves reads immediately until the lease expires', () => {
     const node = new Node(leaseMs);
     node.lead();
     node.nowMs += leaseMs - 1;
@@ -101,7 +103,7 @@ describe('a leader with a lease', () => {
     expect(node.read(2)).toEqual([]);
   });
 
-  test('has it only from a quorum, and from when the heartbeat left, not from when it was answered', () => {
+  test('does not extend the lease with a heartbeat that no quorum acknowledged', () => {
     const node = new Node(leaseMs);
     node.lead();
     node.nowMs += leaseMs - 1;
@@ -110,18 +112,18 @@ describe('a leader with a lease', () => {
     expect(node.read(1)).toEqual([]);
   });
 
-  test('has none in a term in which it asked somebody to take over', () => {
+  test('has no lease for the rest of a term in which it started a leadership transfer', () => {
     const node = new Node(leaseMs);
     node.lead();
     expect(node.read(1)).toEqual([1]);
-    const said = node.act({ kind: 'transfer', to: 'n2' }).said;
-    expect(said.map(({ kind }) => kind)).toContain('timeout-now');
+    const sent = node.act({ kind: 'transfer', to: 'n2' }).sent;
+    expect(sent.map(({ kind }) => kind)).toContain('timeout-now');
     for (let left = timing.electionTicksMax; left > 0; left -= 2) node.heartbeat(true);
     expect(node.raft.status.role).toBe('leader');
     expect(node.read(2)).toEqual([]);
   });
 
-  test('is an option: without it every read asks', () => {
+  test('confirms every read with a quorum when leases are off', () => {
     const node = new Node(0);
     node.lead();
     expect(node.read(1)).toEqual([]);
@@ -129,16 +131,16 @@ describe('a leader with a lease', () => {
 });
 
 describe('a voter with leases', () => {
-  test('that was just started votes for nobody until every promise of its last incarnation is over, unless the leader asks for it', () => {
+  test('refuses votes for one election timeout after a restart, except in a leadership transfer', () => {
     const node = new Node(leaseMs);
-    expect(granted(node.hear(voteRequest()))).toBe(false);
+    expect(granted(node.receive(voteRequest()))).toBe(false);
     for (let left = timing.electionTicksMin; left > 0; left -= 1) node.tick();
-    expect(granted(node.hear(voteRequest()))).toBe(true);
-    expect(granted(new Node(leaseMs).hear(voteRequest({ transfer: true })))).toBe(true);
-    expect(granted(new Node(0).hear(voteRequest()))).toBe(true);
+    expect(granted(node.receive(voteRequest()))).toBe(true);
+    expect(granted(new Node(leaseMs).receive(voteRequest({ transfer: true })))).toBe(true);
+    expect(granted(new Node(0).receive(voteRequest()))).toBe(true);
   });
 
-  test('keeps its promise to a leader of an earlier term', () => {
+  test("honours the lease of an earlier term's leader", () => {
     const node = new Node(leaseMs);
     for (let left = timing.electionTicksMin; left > 0; left -= 1) node.tick();
     const heartbeat = {
@@ -148,11 +150,11 @@ describe('a voter with leases', () => {
       commit: 0,
       sent: { index: 0, term: 0 },
     } as const;
-    node.hear(heartbeat, 'n3');
-    node.hear({ kind: 'stale', term: 2 });
+    node.receive(heartbeat, 'n3');
+    node.receive({ kind: 'stale', term: 2 });
     expect(node.raft.status.term).toBe(2);
-    expect(granted(node.hear({ ...voteRequest(), term: 2 }))).toBe(false);
+    expect(granted(node.receive({ ...voteRequest(), term: 2 }))).toBe(false);
     for (let left = timing.electionTicksMin; left > 0; left -= 1) node.tick();
-    expect(granted(node.hear({ ...voteRequest(), term: 2 }))).toBe(true);
+    expect(granted(node.receive({ ...voteRequest(), term: 2 }))).toBe(true);
   });
 });

@@ -1,40 +1,43 @@
 /**
- * Leases (thesis §6.4.1): while every possible majority has promised not to vote for anyone else, the leader
- * answers reads without asking. The promise begins when a heartbeat leaves, and voters keep it for the
- * shortest election time-out after the heartbeat comes; so it rests on clocks. The assumption: during one
- * lease, no node's clock gains on another's more than the difference between the lease and that time-out. If
- * it does not hold, a read may be stale; nothing else breaks.
+ * Leader leases (thesis §6.4.1). While a quorum is bound not to vote for another node, the leader serves
+ * reads without a heartbeat round. A lease starts when the leader sends a heartbeat. A voter that receives
+ * the heartbeat refuses to vote for the minimum election timeout.
+ *
+ * Leases assume bounded clock drift: during one lease, no clock may gain on another by more than the minimum
+ * election timeout minus the lease duration. Otherwise a read may be stale, but nothing else is affected.
  */
 import { quorumValue } from './quorum.ts';
 import type { Leader, State } from './state.ts';
 
-/** The number of rounds whose beginning is remembered; a lease is shorter than these. */
+/** Number of heartbeat rounds whose start time is remembered. A lease spans fewer rounds than this. */
 const maxRounds = 64;
 
-/** A round of heartbeats leaves. Its promise counts from the latest known time, never from a later one. */
-export function noteRound(state: State, leader: Leader): void {
+/**
+ * Records the start of a heartbeat round. `nowMs` may lag behind the clock, which only shortens the lease.
+ */
+export function recordRoundStart(state: State, leader: Leader): void {
   if (state.leaseMs === 0) return;
   leader.roundsBegun.push({ round: leader.round, atMs: state.nowMs });
   if (leader.roundsBegun.length > maxRounds) leader.roundsBegun.shift();
 }
 
-/** The last round of heartbeats that a quorum has answered. */
+/** Returns the latest heartbeat round that a quorum has acknowledged. */
 export function confirmedRound(state: State, leader: Leader): number {
   return quorumValue(state.configuration, (voter) =>
     voter === state.id ? leader.round : (leader.progress.get(voter)?.ackedRound ?? 0),
   );
 }
 
-/** Whether the leader may answer reads now. */
+/** Whether the leader has a valid lease. */
 export function holdsLease(state: State, leader: Leader): boolean {
-  // A node that was asked to take over need not wait for any promise to end, however late it hears of it.
+  // The target of a leadership transfer may be elected despite the lease, however late TimeoutNow arrives.
   if (state.leaseMs === 0 || leader.hasHandedOver) return false;
   const confirmed = confirmedRound(state, leader);
   const begun = leader.roundsBegun.findLast(({ round }) => round <= confirmed);
   return begun !== undefined && state.nowMs - begun.atMs < state.leaseMs;
 }
 
-/** Whether this node may have promised a leader not to vote, also before it was started again. */
-export function keepsLease({ leaseMs, leaderSilence, timing }: State): boolean {
+/** Whether this node must refuse votes because a leader may hold a lease, possibly from before a restart. */
+export function isBoundByLease({ leaseMs, leaderSilence, timing }: State): boolean {
   return leaseMs > 0 && leaderSilence < timing.electionTicksMin;
 }

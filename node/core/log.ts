@@ -1,4 +1,4 @@
-/** The log in memory: the entries after the snapshot, and how many of them the disk was given. */
+/** The in-memory log: the entries after the snapshot, and which of them were submitted to storage. */
 import { assert } from './assert.ts';
 import type { Entry, Payload, Position } from './entry.ts';
 import type { LogIndex, Term } from './ids.ts';
@@ -12,27 +12,30 @@ export interface UnsavedChanges {
 export class Log {
   #base: Position;
   #entries: Entry[];
-  /** The last index that the disk has been given, whether it is done with it or not. */
-  #handed: LogIndex;
+  /** The last index submitted to storage. The write may still be in flight. */
+  #submittedIndex: LogIndex;
   #truncateFrom: LogIndex | null = null;
 
-  /** @param base the snapshot's place, or 0 and 0; @param entries the disk's entries after it. */
+  /**
+   * @param base the position of the snapshot, or index 0 and term 0 without one.
+   * @param entries the persisted entries after `base`.
+   */
   constructor(base: Position, entries: readonly Entry[]) {
     this.#base = base;
     this.#entries = [...entries];
-    this.#handed = base.index + entries.length;
+    this.#submittedIndex = base.index + entries.length;
     let previous = base;
     for (const entry of entries) {
       assert(
         entry.index === previous.index + 1,
-        `entry ${entry.index} follows on entry ${previous.index} without a gap`,
+        `entry ${entry.index} directly follows entry ${previous.index}`,
       );
       assert(entry.term >= previous.term, `terms in the log never decrease (index ${entry.index})`);
       previous = entry;
     }
   }
 
-  /** The place of the snapshot that the log follows on. */
+  /** The position just before the first entry. */
   get base(): Position {
     return this.#base;
   }
@@ -46,12 +49,12 @@ export class Log {
     return this.#base.index + this.#entries.length;
   }
 
-  /** The last index given to the disk so far. */
-  get handed(): LogIndex {
-    return this.#handed;
+  /** The last index submitted to storage. */
+  get submittedIndex(): LogIndex {
+    return this.#submittedIndex;
   }
 
-  /** The term at an index, or undefined if the log does not reach so far or was compacted. */
+  /** Returns the term at `index`, or undefined if that entry is compacted or beyond the end of the log. */
   termAt(index: LogIndex): Term | undefined {
     if (index === this.#base.index) return this.#base.term;
     return this.#entries[index - this.#base.index - 1]?.term;
@@ -61,9 +64,12 @@ export class Log {
     return this.#entries[index - this.#base.index - 1]?.payload;
   }
 
-  /** Entries from `from` on to `upTo`, cut after about `maxBytes` but never before the first. */
+  /**
+   * Returns the entries from `from` to `upTo` inclusive. `maxBytes` limits their size, but never excludes the
+   * first entry.
+   */
   slice(from: LogIndex, upTo: LogIndex, maxBytes: number): readonly Entry[] {
-    assert(from > this.#base.index, `entries from ${from} on were not compacted (base ${this.#base.index})`);
+    assert(from > this.#base.index, `entry ${from} is not compacted (base ${this.#base.index})`);
     let end = from - this.#base.index - 1;
     const start = end;
     const limit = Math.min(upTo - this.#base.index, this.#entries.length);
@@ -78,7 +84,7 @@ export class Log {
 
   append(entry: Entry): void {
     const { index, term } = this.last;
-    assert(entry.index === index + 1, `entry ${entry.index} follows on entry ${index} without a gap`);
+    assert(entry.index === index + 1, `entry ${entry.index} directly follows entry ${index}`);
     assert(
       entry.term >= term,
       `terms in the log never decrease (${entry.term} after ${term} at ${entry.index})`,
@@ -86,65 +92,68 @@ export class Log {
     this.#entries.push(entry);
   }
 
-  /** Forgets the entries from `from` on. The caller has made sure that none of them is committed. */
+  /** Deletes the entries at and after `from`. The caller must ensure that none of them is committed. */
   truncate(from: LogIndex): void {
-    assert(from > this.#base.index && from <= this.lastIndex, `a truncation from ${from} is inside the log`);
+    assert(from > this.#base.index && from <= this.lastIndex, `the truncation index (${from}) is in the log`);
     this.#entries.length = from - this.#base.index - 1;
-    if (from <= this.#handed) {
-      this.#handed = from - 1;
+    if (from <= this.#submittedIndex) {
+      this.#submittedIndex = from - 1;
       this.#truncateFrom = Math.min(this.#truncateFrom ?? from, from);
     }
   }
 
-  /** Forgets the entries up to `index`; a snapshot stands for them. */
+  /** Discards the entries up to `index`, which a snapshot covers. */
   compact(index: LogIndex): void {
     if (index <= this.#base.index) return;
     const term = this.termAt(index);
-    assert(term !== undefined && index <= this.#handed, `what is compacted (${index}) is in the log on disk`);
+    assert(
+      term !== undefined && index <= this.#submittedIndex,
+      `the compaction index (${index}) was submitted to storage`,
+    );
     this.#entries = this.#entries.slice(index - this.#base.index);
     this.#base = { index, term };
   }
 
-  /** Begins again after `base`, with no entries: a snapshot took the place of everything. */
+  /** Discards the whole log and restarts it after `base`, the position of an installed snapshot. */
   restore(base: Position): void {
     this.#base = base;
     this.#entries = [];
-    this.#handed = base.index;
+    this.#submittedIndex = base.index;
     this.#truncateFrom = base.index + 1;
   }
 
   /**
-   * The last index, not above `index`, whose term is not above `term`: a log that has `term` at `index` can
-   * agree with this one up to there at most. It skips a whole term at a time, so that two logs find their
-   * common part in a few messages (Raft §5.3).
+   * Returns the last index at or below `index` whose term is at most `term`. A log that has `term` at `index`
+   * cannot match this log beyond that point. Skipping whole terms lets leader and follower find their common
+   * prefix in a few messages (Raft §5.3; `findConflictByTerm` in etcd).
    *
-   * An example, with the terms of two logs of figure 7:
+   * Example, with the terms of two logs from figure 7:
    *
    *     index       1 2 3 4 5 6 7 8 9 10
    *     leader      1 1 1 4 4 5 5 6 6 6
    *     follower    1 1 1 4 4 4 4
    *
-   * The leader sends the entries after 10@6, which the follower does not have. The follower asks its log for
-   * {10, 6}, and rejects with the hint 7@4. The leader asks its own log for {7, 4}: its entries 7 and 6 are
-   * of term 5, and so the logs agree at most up to 5@4. They do, and the next append is taken: it comes after
-   * 5@4 and replaces the follower's entries 6 and 7.
+   * The leader sends the entries after 10@6, which the follower does not have. The follower calls this method
+   * with 10@6 and rejects with the hint 7@4. The leader calls it with 7@4: its entries 6 and 7 have term 5, so
+   * the logs match at most up to 5@4. They do match there, so the follower accepts the next append, which
+   * starts after 5@4 and replaces the follower's entries 6 and 7.
    */
   agreesAtMost({ index, term }: Position): LogIndex {
-    let place = Math.min(index, this.lastIndex);
-    while (place > this.#base.index && (this.termAt(place) ?? 0) > term) place -= 1;
-    return place;
+    let candidate = Math.min(index, this.lastIndex);
+    while (candidate > this.#base.index && (this.termAt(candidate) ?? 0) > term) candidate -= 1;
+    return candidate;
   }
 
-  /** The entries that the disk has not been given yet; they count as given from now on. */
+  /** Returns the changes that were not yet submitted to storage, and marks them as submitted. */
   takeUnsaved(): UnsavedChanges {
-    const entries = this.#entries.slice(this.#handed - this.#base.index);
+    const entries = this.#entries.slice(this.#submittedIndex - this.#base.index);
     const truncateFrom = this.#truncateFrom;
-    this.#handed = this.lastIndex;
+    this.#submittedIndex = this.lastIndex;
     this.#truncateFrom = null;
     return { truncateFrom, entries };
   }
 
   hasUnsaved(): boolean {
-    return this.#handed < this.lastIndex || this.#truncateFrom !== null;
+    return this.#submittedIndex < this.lastIndex || this.#truncateFrom !== null;
   }
 }

@@ -1,10 +1,10 @@
 /**
- * Changes of the configuration at the leader (Raft §6, thesis §4): one at a time, each in force when it is
- * committed. New voters first catch up as learners; one voter more or less is a single step, more than that
- * goes through a joint configuration.
+ * Membership changes at the leader (Raft §6, thesis §4). Only one change runs at a time, and a configuration
+ * takes effect when it is committed. New voters first catch up as learners. Adding or removing one voter
+ * takes a single step; larger changes go through a joint configuration.
  */
 import type { Configuration, Membership } from './configuration.ts';
-import { isJoint, isSettledAs, isVoter, left } from './configuration.ts';
+import { isJoint, isSettledAs, isVoter, leaveJoint } from './configuration.ts';
 import type { ChangeOutcome, RequestId } from './effects.ts';
 import type { LogIndex, NodeId } from './ids.ts';
 import type { Progress } from './progress.ts';
@@ -14,8 +14,8 @@ import { replicate } from './sending.ts';
 import type { Leader, State } from './state.ts';
 
 /**
- * A learner this close to the end of the log has caught up: under load, that many entries are always on their
- * way.
+ * A learner within this many entries of the leader's last index counts as caught up. Under load, about this
+ * many entries are always in flight.
  */
 const caughtUpWithin = 256;
 
@@ -23,28 +23,28 @@ export function onChange(
   state: State,
   { request, target, onTopOf }: { request: RequestId; target: Membership; onTopOf: LogIndex },
 ): void {
-  const answer = (outcome: ChangeOutcome): void => void state.changes.push({ request, outcome });
+  const respond = (outcome: ChangeOutcome): void => void state.changes.push({ request, outcome });
   const { role, configuration } = state;
   if (role.kind !== 'leader') {
-    answer('not-leader');
+    respond('not-leader');
     return;
   }
   const { rules } = state;
   const isBusy = role.change !== null || role.transfer !== null || isJoint(configuration);
   if (!rules.mayChange(isBusy, role.lastChange, state.commit)) {
-    answer('in-progress');
+    respond('in-progress');
     return;
   }
   if (onTopOf !== configuration.index) {
-    answer('stale');
+    respond('stale');
     return;
   }
   if (isSettledAs(configuration, target)) {
-    answer('done');
+    respond('done');
     return;
   }
   const { voters, learners } = configuration;
-  const newcomers = target.voters.filter((node) => !voters.includes(node) && !learners.includes(node));
+  const newNodes = target.voters.filter((node) => !voters.includes(node) && !learners.includes(node));
   role.change = {
     request,
     target,
@@ -52,8 +52,8 @@ export function onChange(
     stage: 'catching-up',
     ticksLeft: state.timing.catchUpTicks,
   };
-  if (newcomers.length > 0) {
-    propose(state, role, rules.towards(configuration, { voters, learners: [...learners, ...newcomers] }));
+  if (newNodes.length > 0) {
+    propose(state, role, rules.towards(configuration, { voters, learners: [...learners, ...newNodes] }));
   }
 }
 
@@ -63,26 +63,29 @@ function propose(state: State, leader: Leader, configuration: Configuration): vo
   leader.lastChange = index;
 }
 
-/** One tick of a change or a transfer under way. */
+/** Advances the timers of a pending membership change or leadership transfer. */
 export function tickMembership(state: State, leader: Leader): void {
   const { change, transfer } = leader;
   if (change?.stage === 'catching-up') change.ticksLeft -= 1;
   if (transfer !== null) {
     transfer.ticksLeft -= 1;
-    // The target did not take over; this node leads on.
+    // The target did not take over in time, so abort the transfer and remain leader.
     if (transfer.ticksLeft <= 0) leader.transfer = null;
   }
 }
 
-/** Takes the next step of a change or a transfer, if it can be taken now; called at the end of every turn. */
+/**
+ * Advances a pending membership change or leadership transfer if possible. Called at the end of every turn.
+ */
 export function advanceMembership(state: State, leader: Leader): void {
   if (leader.lastChange <= state.commit) {
     const { configuration } = state;
     if (!isJoint(configuration)) advanceChange(state, leader);
-    else if (state.rules.leavesJoint(leader.change !== null)) propose(state, leader, left(configuration));
+    else if (state.rules.leavesJoint(leader.change !== null))
+      propose(state, leader, leaveJoint(configuration));
   }
   if (leader.transfer !== null) advanceTransfer(state, leader);
-  if (state.rules.mustLeave(state.configuration, state.id)) leave(state, leader);
+  if (state.rules.mustLeave(state.configuration, state.id)) stepDownAfterRemoval(state, leader);
 }
 
 function advanceChange(state: State, leader: Leader): void {
@@ -115,49 +118,50 @@ function finish(state: State, leader: Leader, outcome: ChangeOutcome): void {
   leader.change = null;
 }
 
-/** Whether every new voter has caught up, and a majority of the next voters answers. */
+/** Whether every new voter has caught up, and a quorum of the next configuration was recently active. */
 function isReady(state: State, leader: Leader, target: Membership): boolean {
   const added = target.voters.filter((node) => !isVoter(state.configuration, node));
-  const close = added.every((node) => {
+  const caughtUp = added.every((node) => {
     const progress = leader.progress.get(node);
     return progress?.state === 'replicate' && progress.match + caughtUpWithin >= state.log.lastIndex;
   });
   const next = state.rules.towards(state.configuration, target);
-  const there = (node: NodeId): boolean => node === state.id || (leader.progress.get(node)?.isThere ?? false);
-  return state.rules.mayPromote(close, countVotes(next, there) === 'won');
+  const isActive = (node: NodeId): boolean =>
+    node === state.id || (leader.progress.get(node)?.isRecentlyActive ?? false);
+  return state.rules.mayPromote(caughtUp, countVotes(next, isActive) === 'won');
 }
 
-/** A removed leader asks another node to take over, and leads no more (Raft §6). */
-function leave(state: State, leader: Leader): void {
-  // Tell the others the commit index, before nobody leads for a moment.
+/** Steps down after this leader's removal, and tells the best successor to campaign (Raft §6). */
+function stepDownAfterRemoval(state: State, leader: Leader): void {
+  // Send the commit index first, because the cluster is about to be without a leader.
   replicate(state, leader);
   const successor = bestSuccessor(state, leader);
   if (successor !== undefined) state.outbox.send(successor, { kind: 'timeout-now', term: state.term });
   becomeFollower(state, state.term, null);
 }
 
-/** The voter that answers and has most of the log. */
+/** Returns the voter with the highest match index, preferring recently active voters. */
 function bestSuccessor({ configuration }: State, leader: Leader): NodeId | undefined {
   const voters = [...leader.progress].filter(([peer]) => isVoter(configuration, peer));
-  const fitness = ({ isThere, match }: Progress): number => (isThere ? match : -1);
+  const fitness = ({ isRecentlyActive, match }: Progress): number => (isRecentlyActive ? match : -1);
   return voters.sort(([, a], [, b]) => fitness(b) - fitness(a))[0]?.[0];
 }
 
-/** Hands leadership over to `wanted` or, with null, to the best successor (thesis §3.10). */
+/** Starts a leadership transfer to `wanted`, or to the best successor if `wanted` is null (thesis §3.10). */
 export function onTransfer(state: State, wanted: NodeId | null): void {
   const { role } = state;
   if (role.kind !== 'leader') return;
   const to = wanted ?? bestSuccessor(state, role);
   if (to === undefined || to === state.id || !isVoter(state.configuration, to)) return;
-  role.transfer = { to, asked: false, ticksLeft: state.timing.electionTicksMax };
+  role.transfer = { to, timeoutNowSent: false, ticksLeft: state.timing.electionTicksMax };
 }
 
 function advanceTransfer(state: State, leader: Leader): void {
   const { transfer } = leader;
-  if (transfer === null || transfer.asked) return;
+  if (transfer === null || transfer.timeoutNowSent) return;
   const match = leader.progress.get(transfer.to)?.match ?? 0;
   if (!state.rules.mayHandOver(match, state.log.lastIndex)) return;
-  transfer.asked = true;
+  transfer.timeoutNowSent = true;
   leader.hasHandedOver = true;
   state.outbox.send(transfer.to, { kind: 'timeout-now', term: state.term });
 }

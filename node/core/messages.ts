@@ -1,35 +1,39 @@
-/** The messages between nodes. Every message may be lost, repeated, delayed or overtaken. */
+/** The messages between nodes. Any message may be lost, duplicated, delayed or reordered. */
 import type { Configuration } from './configuration.ts';
 import type { Entry, Position } from './entry.ts';
 import type { LogIndex, NodeId, Term } from './ids.ts';
 
-/** Asks for a vote, or, with `pre`, whether a vote would be granted in `term` (thesis §9.6). */
+/** RequestVote. With `pre`, it only checks whether a vote would be granted in `term` (thesis §9.6). */
 export interface VoteRequest {
   readonly kind: 'vote-request';
   readonly term: Term;
   readonly pre: boolean;
   readonly last: Position;
   /**
-   * The last entry that the candidate knows to be committed: the voter may have missed a configuration
+   * The candidate's last committed entry. It lets a voter commit a configuration change that it has missed
    * (etcd#12359).
    */
   readonly committed: Position;
-  /** The leader asked for this election: voters take part although they hear it (thesis §3.10). */
+  /** Set in a leadership transfer: voters then vote even if they have a live leader (thesis §3.10). */
   readonly transfer: boolean;
 }
 
-/** Answers a vote request. A granted pre-vote names the term that was asked about, others the voter's own. */
+/**
+ * The RequestVote response. `term` is the requested term in a granted pre-vote, otherwise the voter's term.
+ */
 export interface Vote {
   readonly kind: 'vote';
   readonly term: Term;
-  /** The voter's own term in any case. */
+  /** The voter's current term, also in a granted pre-vote. */
   readonly voterTerm: Term;
   readonly pre: boolean;
   readonly granted: boolean;
   readonly committed: Position;
 }
 
-/** AppendEntries: `entries` follow on `previous`. Without entries it only moves the commit index. */
+/**
+ * AppendEntries: `entries` follow the entry at `previous`. An empty append only advances the commit index.
+ */
 export interface Append {
   readonly kind: 'append';
   readonly term: Term;
@@ -38,14 +42,17 @@ export interface Append {
   readonly commit: LogIndex;
 }
 
-/** Up to `matched` the sender's log is the leader's, and is on the sender's disk. */
+/** Acknowledges that the sender's log matches the leader's up to `matched`, and is persisted that far. */
 export interface AppendAck {
   readonly kind: 'append-ack';
   readonly term: Term;
   readonly matched: LogIndex;
 }
 
-/** The entry before those sent, at `rejected`, is not in this log; the logs agree at most up to `hint`. */
+/**
+ * Rejects an append whose previous entry, at index `rejected`, is not in the sender's log. The logs match at
+ * most up to `hint`.
+ */
 export interface AppendReject {
   readonly kind: 'append-reject';
   readonly term: Term;
@@ -53,16 +60,18 @@ export interface AppendReject {
   readonly hint: Position;
 }
 
-/** Proof of leadership, and the question whether the receiver still accepts it in this round. */
+/**
+ * Asserts leadership. The acknowledgement confirms that the receiver still follows this leader in this round.
+ */
 export interface Heartbeat {
   readonly kind: 'heartbeat';
   readonly term: Term;
-  /** Grows with each broadcast of a term, so that an answer confirms only earlier questions. */
+  /** Increases with each broadcast in a term, so that an old acknowledgement cannot confirm a newer read. */
   readonly round: number;
   readonly commit: LogIndex;
   /**
-   * The last entry sent to the receiver so far; a receiver that lacks it knows that something was lost. Its
-   * term is 0 if the leader has compacted it away.
+   * The last entry sent to the receiver so far, which lets the receiver detect lost appends. Its term is 0 if
+   * the leader has compacted the entry.
    */
   readonly sent: Position;
 }
@@ -71,26 +80,26 @@ export interface HeartbeatAck {
   readonly kind: 'heartbeat-ack';
   readonly term: Term;
   readonly round: number;
-  /** As in an append acknowledgement, so that a lost one is made up for. */
+  /** The same as `AppendAck.matched`, so that the leader recovers from a lost acknowledgement. */
   readonly matched: LogIndex;
-  /** Entries that the leader has sent have not arrived. */
+  /** Whether entries that the leader has sent did not arrive. */
   readonly missing: boolean;
 }
 
-/** A part of a snapshot, for a follower whose next entry is compacted away (Raft §7). */
+/** InstallSnapshot: one chunk of a snapshot, for a follower whose next entry has been compacted (Raft §7). */
 export interface SnapshotChunk {
   readonly kind: 'snapshot-chunk';
   readonly term: Term;
   readonly base: Position;
   readonly configuration: Configuration;
-  /** The place of `data` in the whole. */
+  /** Byte offset of `data` in the snapshot. */
   readonly offset: number;
   readonly data: Uint8Array;
-  /** The whole ends with `data`. */
+  /** Whether this is the last chunk. */
   readonly isLast: boolean;
 }
 
-/** How many bytes, from the beginning, of the snapshot at `index` the sender has. */
+/** Acknowledges the first `stored` bytes of the snapshot at `index`. */
 export interface SnapshotAck {
   readonly kind: 'snapshot-ack';
   readonly term: Term;
@@ -98,13 +107,13 @@ export interface SnapshotAck {
   readonly stored: number;
 }
 
-/** The leader wants the receiver to lead, and not to wait for a time-out (thesis §3.10). */
+/** Tells the target of a leadership transfer to start an election immediately (thesis §3.10). */
 export interface TimeoutNow {
   readonly kind: 'timeout-now';
   readonly term: Term;
 }
 
-/** Tells a leader of an older term that its term is over. */
+/** Tells the leader of an older term that a newer term exists. */
 export interface Stale {
   readonly kind: 'stale';
   readonly term: Term;
@@ -112,33 +121,33 @@ export interface Stale {
 
 interface Attempt {
   readonly term: Term;
-  /** With the incarnation of its node the number names this attempt alone. */
+  /** `incarnation` and `attempt` together identify the request uniquely. */
   readonly incarnation: number;
   readonly attempt: number;
 }
 
-/** A command that another node wants appended. */
+/** A client command that a follower forwards to the leader. */
 export interface Forward extends Attempt {
   readonly kind: 'forward';
   readonly command: Uint8Array;
 }
 
-/** The forwarded command was certainly not appended, and will not be through this attempt. */
+/** Reports that this attempt to forward a command was not appended and never will be. */
 export interface ForwardRefused extends Attempt {
   readonly kind: 'forward-refused';
   readonly reason: RefusalReason;
 }
 
-/** Asks the leader for an index that a read must have seen (thesis §6.4); once for all reads of a turn. */
+/** Requests a read index from the leader (thesis §6.4). One request covers all reads of a turn. */
 export interface ReadIndex extends Attempt {
   readonly kind: 'read-index';
 }
 
 /**
- * A read that sees everything up to `index` is linearizable. The leader of `term` has committed all up to
- * there.
+ * The read index: a read is linearizable once the log is applied up to `index`. The leader of `term` has
+ * committed that index.
  */
-export interface ReadIndexAnswer extends Attempt {
+export interface ReadIndexResponse extends Attempt {
   readonly kind: 'read-index-answer';
   readonly index: LogIndex;
 }
@@ -147,20 +156,20 @@ export interface ReadIndexRefused extends Attempt {
   readonly kind: 'read-index-refused';
 }
 
-/** Why a command was not appended, or a read not begun. */
+/** Why a proposal or a read was refused. */
 export type RefusalReason = 'not-leader' | 'out-of-space';
 
-/** Only the leader of a term sends these in it. */
+/** The messages that only the leader of a term sends. */
 export type LeaderMessage = Append | Heartbeat | SnapshotChunk;
-/** A peer answers them. */
-export type PeerAnswer = AppendAck | AppendReject | HeartbeatAck | SnapshotAck;
-/** Messages of the protocol proper: their terms decide whether they count. */
-export type TermMessage = VoteRequest | Vote | LeaderMessage | PeerAnswer | TimeoutNow | Stale;
+/** The responses to a `LeaderMessage`. */
+export type PeerResponse = AppendAck | AppendReject | HeartbeatAck | SnapshotAck;
+/** The messages of the Raft protocol itself, to which the term rules of Raft §5.1 apply. */
+export type TermMessage = VoteRequest | Vote | LeaderMessage | PeerResponse | TimeoutNow | Stale;
 /**
- * Services that a node does for another on behalf of its clients. They name the sender's term as every message
- * does, but are done in any.
+ * Messages that a node sends on behalf of its clients, and their responses. They carry the sender's term, but
+ * are handled in any term.
  */
-export type ServiceMessage = Forward | ForwardRefused | ReadIndex | ReadIndexAnswer | ReadIndexRefused;
+export type ServiceMessage = Forward | ForwardRefused | ReadIndex | ReadIndexResponse | ReadIndexRefused;
 
 export type Message = TermMessage | ServiceMessage;
 

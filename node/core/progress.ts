@@ -1,4 +1,4 @@
-/** A leader's knowledge of one peer's log. */
+/** The leader's view of one peer's log (`tracker.Progress` in etcd). */
 import type { Snapshot } from './entry.ts';
 import type { LogIndex } from './ids.ts';
 
@@ -7,31 +7,35 @@ interface InFlight {
   readonly bytes: number;
 }
 
-/** Appends on their way to one peer at once, and their bytes: the most that a slow or silent peer costs. */
+/**
+ * Flow control: the maximum number and size of appends in flight to one peer. They bound the cost of a slow
+ * peer.
+ */
 const maxInFlightMessages = 64;
 const maxInFlightBytes = 2 ** 21;
 
 export class Progress {
-  /** Up to here the peer's log is known to be the leader's and on the peer's disk. */
+  /** The match index: the peer's log is known to match the leader's, and to be persisted, up to here. */
   match: LogIndex = 0;
-  /** The next entry to send. */
+  /** The next index: the next entry to send. */
   next: LogIndex;
   /**
-   * `probe`: one append at a time until the logs are known to agree somewhere; `replicate`: a pipeline of
-   * them; `snapshot`: the next entry is compacted away, and a snapshot is sent in its stead.
+   * `probe`: send one append at a time until a matching index is found.
+   * `replicate`: pipeline appends without waiting for acknowledgements.
+   * `snapshot`: the next entry is compacted, so send a snapshot instead.
    */
   state: 'probe' | 'replicate' | 'snapshot' = 'probe';
-  /** In `probe` and `snapshot`: the round of heartbeats after which the unanswered message left. */
+  /** In `probe` and `snapshot`: the heartbeat round in which the unacknowledged message was sent, if any. */
   awaiting: number | null = null;
-  /** In `snapshot`: the snapshot that is sent, and how much of it the peer has. */
+  /** In `snapshot`: the snapshot being sent, and how many of its bytes the peer has acknowledged. */
   sending: { readonly snapshot: Snapshot; stored: number } | null = null;
   /** The commit index in the last append sent. */
   sentCommit: LogIndex = 0;
-  /** The highest round of heartbeats that the peer has answered. */
+  /** The highest heartbeat round that the peer has acknowledged. */
   ackedRound = 0;
-  /** Heard from since the leader last counted its quorum. */
+  /** Whether the peer has responded since the leader's last quorum check. */
   active = true;
-  /** Heard from in the interval before that, too. */
+  /** Whether the peer responded in the interval before the last quorum check. */
   #wasActive = true;
   #inFlight: InFlight[] = [];
   #inFlightBytes = 0;
@@ -40,13 +44,13 @@ export class Progress {
     this.next = next;
   }
 
-  /** Heard from lately. */
-  get isThere(): boolean {
+  /** Whether the peer responded in the current or the previous quorum check interval. */
+  get isRecentlyActive(): boolean {
     return this.active || this.#wasActive;
   }
 
-  /** The leader counted its quorum; a new interval begins. */
-  counted(): void {
+  /** Starts a new interval after a quorum check. */
+  startQuorumInterval(): void {
     this.#wasActive = this.active;
     this.active = false;
   }
@@ -58,7 +62,7 @@ export class Progress {
       : this.#inFlight.length < maxInFlightMessages && this.#inFlightBytes < maxInFlightBytes;
   }
 
-  /** An append that ends at `lastIndex` was sent after a round of heartbeats. */
+  /** Records that an append ending at `lastIndex` was sent during heartbeat round `round`. */
   sent(lastIndex: LogIndex, bytes: number, round: number): void {
     if (this.state === 'probe') {
       this.awaiting = round;
@@ -70,9 +74,9 @@ export class Progress {
     this.#inFlightBytes += bytes;
   }
 
-  /** The peer holds the leader's log up to `matched`; returns whether that is news. */
+  /** Records that the peer's log matches up to `matched`. Returns whether the match index advanced. */
   matched(matched: LogIndex): boolean {
-    const news = matched > this.match;
+    const advanced = matched > this.match;
     this.match = Math.max(this.match, matched);
     this.next = Math.max(this.next, this.match + 1);
     for (let first = this.#inFlight[0]; first !== undefined; first = this.#inFlight[0]) {
@@ -80,7 +84,7 @@ export class Progress {
       this.#inFlight.shift();
       this.#inFlightBytes -= first.bytes;
     }
-    return news;
+    return advanced;
   }
 
   probe(next: LogIndex): void {
@@ -103,7 +107,7 @@ export class Progress {
     this.sending = { snapshot, stored: 0 };
   }
 
-  /** The peer was started again: the leader learns anew how far its log goes. */
+  /** Resets the match index after the peer restarted, and probes its log again. */
   restarted(next: LogIndex): void {
     this.match = 0;
     this.probe(next);

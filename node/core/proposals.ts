@@ -1,4 +1,4 @@
-/** Commands on their way into the log: appended by the leader, passed on to it by everyone else. */
+/** Client commands. The leader appends them, and other nodes forward them to the leader. */
 import type { RequestId } from './effects.ts';
 import type { NodeId } from './ids.ts';
 import type { Forward, ForwardRefused, RefusalReason } from './messages.ts';
@@ -22,7 +22,7 @@ export function propose(state: State, request: RequestId, command: Uint8Array): 
   }
 }
 
-/** A forwarded command is appended or refused, and never passed on again. */
+/** Appends or refuses a forwarded command. It is never forwarded a second time. */
 export function onForward(state: State, from: NodeId, { incarnation, attempt, command }: Forward): void {
   const reason = refusal(state);
   if (reason === null) append(state, command);
@@ -33,7 +33,10 @@ export function onForwardRefused(state: State, { incarnation, attempt, reason }:
   if (incarnation === state.incarnation) state.refused.push({ request: attempt, reason });
 }
 
-/** Why a command cannot be appended here and now. While leadership is handed over, the log stands still. */
+/**
+ * Returns why this node cannot append a command now, or null if it can. A leader appends nothing during a
+ * leadership transfer.
+ */
 function refusal(state: State): RefusalReason | null {
   if (state.role.kind !== 'leader' || state.role.transfer !== null) return 'not-leader';
   return state.storageFull ? 'out-of-space' : null;

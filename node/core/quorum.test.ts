@@ -24,16 +24,16 @@ describe('quorums', () => {
     [['a', 'b', 'c', 'd'], { a: 7, b: 3, c: 5, d: 9 }, 5],
     [['a', 'b', 'c', 'd', 'e'], { a: 7, b: 3, c: 5, d: 9 }, 5],
     [[], {}, 0],
-  ])('of %j with %j is %d', (voters, values, expected) => {
+  ])('the quorum value of voters %j with %j is %d', (voters, values, expected) => {
     expect(quorumValue(votersOnly(voters), of(values))).toBe(expected);
   });
 
-  test('a joint configuration needs a majority of each half, and learners count nowhere', () => {
+  test('a joint configuration needs both majorities, and learners do not count', () => {
     expect(quorumValue(joint, of({ a: 9, b: 9, c: 9, f: 9 }))).toBe(0);
     expect(quorumValue(joint, of({ a: 9, b: 2, c: 8, d: 8 }))).toBe(8);
   });
 
-  test('votes', () => {
+  test('an election is won, lost or pending', () => {
     const votes = (granted: string, refused: string) => (node: string) =>
       granted.includes(node) ? true : refused.includes(node) ? false : undefined;
     const three = votersOnly(['a', 'b', 'c']);

@@ -1,18 +1,19 @@
-/** Majorities, over one voter set or two (Raft §6: agreement needs a majority of each). */
+/** Majority quorums. A joint configuration needs a majority of both the old and the new voters (Raft §6). */
 import type { Configuration } from './configuration.ts';
 import { halves } from './configuration.ts';
 import type { NodeId } from './ids.ts';
 
 /**
- * The highest value that a quorum has reached: with match indices the index that may be committed, with
- * rounds the round that is confirmed. A configuration without voters has reached nothing, 0.
+ * Returns the highest value that a quorum has reached, or 0 if there are no voters. For match indexes, this
+ * is the highest replicated index. For heartbeat rounds, it is the latest confirmed round.
  */
 export function quorumValue(configuration: Configuration, valueOf: (voter: NodeId) => number): number {
   let reached = Infinity;
   for (const voters of halves(configuration)) {
     if (voters.length === 0) return 0;
     const values = voters.map(valueOf).sort((a, b) => b - a);
-    // Of n sorted values the one at floor(n/2) is reached by floor(n/2) + 1 voters: the smallest majority.
+    // In descending order, the value at floor(n/2) is reached by floor(n/2) + 1 voters, the smallest
+    // majority.
     reached = Math.min(reached, values[Math.floor(voters.length / 2)] ?? 0);
   }
   return reached;
@@ -20,7 +21,9 @@ export function quorumValue(configuration: Configuration, valueOf: (voter: NodeI
 
 export type VoteResult = 'won' | 'lost' | 'pending';
 
-/** The state of an election, given the votes known so far; undefined is a vote not yet heard. */
+/**
+ * Returns the result of an election so far. `voteOf` returns undefined for a voter that has not responded.
+ */
 export function countVotes(
   configuration: Configuration,
   voteOf: (voter: NodeId) => boolean | undefined,

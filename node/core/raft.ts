@@ -1,10 +1,10 @@
 /**
- * One node of Raft as a pure machine: `step` takes an event, and `takeEffects` returns the actions that
- * follow from it. There is no clock, no randomness, no I/O and no promise inside, so that the same inputs
- * give the same effects, on a network or in a simulator.
+ * A Raft node as a pure state machine: `step` takes an input, and `takeEffects` returns the resulting
+ * actions. It has no clock, random source, I/O or asynchronous code of its own, so the same inputs produce
+ * the same effects in a real process and in the simulator.
  */
 import { assert } from './assert.ts';
-import { commitTo, commitWhatQuorumHolds } from './commit.ts';
+import { commitTo, maybeCommit } from './commit.ts';
 import type { Effects, Input } from './effects.ts';
 import { countOwnVote, tickElection } from './election.ts';
 import type { Snapshot } from './entry.ts';
@@ -14,7 +14,7 @@ import { tickLeader } from './leader.ts';
 import { advanceMembership, onChange, onTransfer, tickMembership } from './membership.ts';
 import type { Outgoing } from './messages.ts';
 import { propose } from './proposals.ts';
-import { askForReads, onReadIndexRefused } from './reads.ts';
+import { startReads, onReadIndexRefused } from './reads.ts';
 import { receive } from './receive.ts';
 import { resetElectionTimer } from './roles.ts';
 import { replicate } from './sending.ts';
@@ -34,30 +34,30 @@ export class Raft {
     commitTo(this.#state, options.recovered.hardState.commit);
   }
 
-  /** A consistent picture of the node; its term is the one on disk. */
+  /** A consistent view of the node's state. It reports the persisted term. */
   get status(): RaftStatus {
     return statusOf(this.#state);
   }
 
-  /** The index of the latest snapshot, which the log on disk may not name yet. */
+  /** Index of the latest snapshot. The log on disk may not refer to it yet. */
   get latestSnapshotIndex(): LogIndex {
     return this.#state.snapshot?.base.index ?? 0;
   }
 
   /**
-   * The place at which a snapshot of the applied state stands now. Meant for right after effects were carried
-   * out.
+   * The position and configuration for a snapshot of the applied state. Valid right after the driver has
+   * performed the effects.
    */
   get snapshotPoint(): Omit<Snapshot, 'data'> {
     const { applied, log, configuration } = this.#state;
     const term = log.termAt(applied);
-    assert(term !== undefined, `what is applied (${applied}) is in the log or its base`);
+    assert(term !== undefined, `the applied index (${applied}) is in the log or is its base`);
     return { base: { index: applied, term }, configuration };
   }
 
   /**
-   * Takes in one thing that happened. Effects gather until they are taken.
-   * @param nowMs when it happened, on a clock that never goes back; needed only for leases.
+   * Processes one input. Its effects accumulate until `takeEffects` is called.
+   * @param nowMs the time of the input on a monotonic clock. Needed only for leases.
    */
   step(input: Input, nowMs = 0): void {
     const state = this.#state;
@@ -87,7 +87,7 @@ export class Raft {
         return;
       case 'persisted':
         state.durability.persisted(input.sequence);
-        if (role.kind === 'leader') commitWhatQuorumHolds(state, role);
+        if (role.kind === 'leader') maybeCommit(state, role);
         else countOwnVote(state);
         return;
       case 'snapshot-taken':
@@ -111,11 +111,11 @@ export class Raft {
     }
   }
 
-  /** The actions that follow from everything stepped since this was last called. */
+  /** Returns the effects of all inputs since the previous call. Each call ends one "turn". */
   takeEffects(): Effects {
     const state = this.#state;
     if (state.role.kind === 'leader') advanceMembership(state, state.role);
-    askForReads(state);
+    startReads(state);
     if (state.role.kind === 'leader') replicate(state, state.role);
     if (state.role.kind === 'follower') acknowledge(state, state.role);
     const { append, send } = takeWrites(state);
@@ -132,7 +132,7 @@ export class Raft {
   }
 }
 
-/** Clients wait for these messages alone; the protocol sends the rest again by itself. */
+/** Refuses the client requests behind an unsent message. Raft retransmits all other messages by itself. */
 function onUndelivered(state: State, { message }: Outgoing): void {
   if (message.kind === 'forward') state.refused.push({ request: message.attempt, reason: 'not-leader' });
   else if (message.kind === 'read-index') {

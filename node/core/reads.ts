@@ -1,25 +1,30 @@
-/** Reads without the log: a later round of heartbeats confirms the leader's commit index (thesis §6.4). */
+/**
+ * Linearizable reads with ReadIndex (thesis §6.4): the leader records its commit index, then confirms its
+ * leadership with a heartbeat round. Reads add nothing to the log.
+ */
 import { assert } from './assert.ts';
 import { commitTo, releaseReads } from './commit.ts';
 import type { RequestId } from './effects.ts';
 import type { NodeId } from './ids.ts';
 import { confirmedRound, holdsLease } from './lease.ts';
-import type { ReadIndex, ReadIndexAnswer, ReadIndexRefused } from './messages.ts';
+import type { ReadIndex, ReadIndexResponse, ReadIndexRefused } from './messages.ts';
 import { broadcastHeartbeat } from './sending.ts';
 import type { Leader, Reader, State } from './state.ts';
 
-/** Rounds begun for reads and not yet confirmed; later reads share the next one. */
+/** Maximum number of unconfirmed heartbeat rounds for reads. Further reads wait and share the next round. */
 const maxReadRounds = 4;
-/** Questions to the leader that may be open; the oldest is given up beyond it. */
-const maxQuestions = 1_000;
+/** Maximum number of pending ReadIndex requests to the leader. Beyond it, the oldest is refused. */
+const maxPendingReadIndexes = 1_000;
 
-/** Asks about the reads of this turn: a leader asks a quorum, a follower its leader. */
-export function askForReads(state: State): void {
+/**
+ * Starts this turn's reads: a leader starts a heartbeat round, and a follower sends ReadIndex to its leader.
+ */
+export function startReads(state: State): void {
   const requests = state.newReads;
   if (requests.length > 0) {
     state.newReads = [];
     if (state.role.kind === 'leader') state.role.readers.push({ kind: 'local', requests });
-    else if (state.leader !== null) askLeader(state, state.leader, requests);
+    else if (state.leader !== null) requestReadIndex(state, state.leader, requests);
     else refuse(state, requests);
   }
   if (state.role.kind !== 'leader') return;
@@ -27,19 +32,19 @@ export function askForReads(state: State): void {
   beginRound(state, state.role);
 }
 
-function askLeader(state: State, leader: NodeId, requests: readonly RequestId[]): void {
+function requestReadIndex(state: State, leader: NodeId, requests: readonly RequestId[]): void {
   const attempt = requests[0];
-  assert(attempt !== undefined, 'a question stands for a read');
-  state.questions.set(attempt, requests);
+  assert(attempt !== undefined, 'a ReadIndex request covers at least one read');
+  state.pendingReadIndexes.set(attempt, requests);
   state.outbox.send(leader, {
     kind: 'read-index',
     term: state.term,
     incarnation: state.incarnation,
     attempt,
   });
-  const oldest = state.questions.entries().next().value;
-  if (oldest !== undefined && state.questions.size > maxQuestions) {
-    state.questions.delete(oldest[0]);
+  const oldest = state.pendingReadIndexes.entries().next().value;
+  if (oldest !== undefined && state.pendingReadIndexes.size > maxPendingReadIndexes) {
+    state.pendingReadIndexes.delete(oldest[0]);
     refuse(state, oldest[1]);
   }
 }
@@ -48,13 +53,15 @@ function refuse(state: State, requests: readonly RequestId[]): void {
   for (const request of requests) state.refused.push({ request, reason: 'not-leader' });
 }
 
-/** One round serves every read that was asked for before it. */
+/**
+ * Starts one heartbeat round for all waiting reads. With a valid lease, releases them immediately instead.
+ */
 function beginRound(state: State, leader: Leader): void {
   const { readers } = leader;
   if (readers.length === 0 || !state.rules.knowsCommit(state.log.termAt(state.commit), state.term)) return;
   if (!state.rules.readsNeedRound(holdsLease(state, leader))) {
     leader.readers = [];
-    answer(state, readers, state.commit);
+    releaseReaders(state, readers, state.commit);
     return;
   }
   if (leader.rounds.length >= maxReadRounds) return;
@@ -64,19 +71,19 @@ function beginRound(state: State, leader: Leader): void {
   confirmRounds(state, leader);
 }
 
-/** Answers the reads of every round that a quorum has answered. */
+/** Releases the reads of every round that a quorum has acknowledged. */
 function confirmRounds(state: State, leader: Leader): void {
   if (leader.rounds.length === 0) return;
   const confirmed = confirmedRound(state, leader);
   for (let first = leader.rounds[0]; first !== undefined; first = leader.rounds[0]) {
     if (first.round > confirmed) return;
     leader.rounds.shift();
-    answer(state, first.readers, first.index);
+    releaseReaders(state, first.readers, first.index);
   }
 }
 
-function answer(state: State, readers: readonly Reader[], index: number): void {
-  assert(index <= state.commit, `a read waits for nothing that is not committed (${index})`);
+function releaseReaders(state: State, readers: readonly Reader[], index: number): void {
+  assert(index <= state.commit, `the read index (${index}) is committed`);
   for (const reader of readers) {
     if (reader.kind === 'local') state.readable.push(...reader.requests);
     else {
@@ -98,13 +105,13 @@ export function onReadIndex(state: State, from: NodeId, { incarnation, attempt }
   else state.outbox.send(from, { kind: 'read-index-refused', term: state.term, incarnation, attempt });
 }
 
-export function onReadIndexAnswer(state: State, message: ReadIndexAnswer): void {
+export function onReadIndexResponse(state: State, message: ReadIndexResponse): void {
   const requests =
-    message.incarnation === state.incarnation ? state.questions.get(message.attempt) : undefined;
+    message.incarnation === state.incarnation ? state.pendingReadIndexes.get(message.attempt) : undefined;
   if (requests === undefined) return;
-  state.questions.delete(message.attempt);
-  state.answered.push({ index: message.index, requests });
-  // If this log is known to be that of this term's leader, the index is committed here too.
+  state.pendingReadIndexes.delete(message.attempt);
+  state.awaitingCommit.push({ index: message.index, requests });
+  // The read index is committed at the leader, so commit as much of it as is known to match the leader's log.
   if (state.role.kind === 'follower' && message.term === state.term) {
     commitTo(state, Math.min(message.index, state.role.verified));
   }
@@ -113,8 +120,8 @@ export function onReadIndexAnswer(state: State, message: ReadIndexAnswer): void 
 
 export function onReadIndexRefused(state: State, message: ReadIndexRefused): void {
   const requests =
-    message.incarnation === state.incarnation ? state.questions.get(message.attempt) : undefined;
+    message.incarnation === state.incarnation ? state.pendingReadIndexes.get(message.attempt) : undefined;
   if (requests === undefined) return;
-  state.questions.delete(message.attempt);
+  state.pendingReadIndexes.delete(message.attempt);
   refuse(state, requests);
 }

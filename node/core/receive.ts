@@ -1,4 +1,4 @@
-/** A message arrives: its term is compared with the node's (Raft §5.1), then the node's role decides. */
+/** Dispatches an incoming message: first the term rules (Raft §5.1), then the handler for the node's role. */
 import { assert } from './assert.ts';
 import { onVote } from './candidate.ts';
 import { onTimeoutNow } from './election.ts';
@@ -7,10 +7,10 @@ import type { NodeId } from './ids.ts';
 import { leaderReceives } from './leader.ts';
 import type { Message, TermMessage } from './messages.ts';
 import { onForward, onForwardRefused } from './proposals.ts';
-import { onReadIndex, onReadIndexAnswer, onReadIndexRefused } from './reads.ts';
+import { onReadIndex, onReadIndexResponse, onReadIndexRefused } from './reads.ts';
 import { becomeFollower } from './roles.ts';
 import type { State } from './state.ts';
-import { answerVoteRequest, hearsLeader, isFromRemoved, learnCommitted } from './voting.ts';
+import { onVoteRequest, hearsLeader, isFromRemoved, learnCommitted } from './voting.ts';
 
 export function receive(state: State, from: NodeId, message: Message): void {
   switch (message.kind) {
@@ -24,7 +24,7 @@ export function receive(state: State, from: NodeId, message: Message): void {
       onReadIndex(state, from, message);
       return;
     case 'read-index-answer':
-      onReadIndexAnswer(state, message);
+      onReadIndexResponse(state, message);
       return;
     case 'read-index-refused':
       onReadIndexRefused(state, message);
@@ -36,11 +36,11 @@ export function receive(state: State, from: NodeId, message: Message): void {
       break;
     default:
   }
-  if (!belongsToTerm(state, from, message)) return;
+  if (!checkTerm(state, from, message)) return;
   const { role } = state;
   switch (message.kind) {
     case 'vote-request':
-      answerVoteRequest(state, from, message);
+      onVoteRequest(state, from, message);
       return;
     case 'vote':
       if (role.kind === 'candidate' || role.kind === 'pre-candidate') onVote(state, role, from, message);
@@ -49,7 +49,12 @@ export function receive(state: State, from: NodeId, message: Message): void {
     case 'heartbeat':
     case 'snapshot-chunk':
       if (role.kind !== 'leader') followerReceives(state, from, message);
-      else assert(false, `term ${state.term} has one leader, not both ${state.id} and ${from}`, 'election-safety');
+      else
+        assert(
+          false,
+          `term ${state.term} has one leader, not both ${state.id} and ${from}`,
+          'election-safety',
+        );
       return;
     case 'timeout-now':
       if (role.kind !== 'leader') onTimeoutNow(state);
@@ -57,27 +62,30 @@ export function receive(state: State, from: NodeId, message: Message): void {
     case 'stale':
       return;
     default:
-      // Answers to a leader that this node no longer is say nothing.
+      // A node that is no longer leader ignores responses to the messages that it sent as leader.
       if (role.kind === 'leader') leaderReceives(state, role, from, message);
   }
 }
 
-/** Compares terms; a later one makes every node a follower. Returns whether the role has to decide. */
-function belongsToTerm(state: State, from: NodeId, message: TermMessage): boolean {
+/**
+ * Applies the term rules: a higher term makes this node a follower. Returns whether the message needs further
+ * handling.
+ */
+function checkTerm(state: State, from: NodeId, message: TermMessage): boolean {
   if (message.term < state.term) {
-    tellTerm(state, from, message);
+    rejectStale(state, from, message);
     return false;
   }
   if (message.term === state.term) return true;
   switch (message.kind) {
     case 'vote-request':
-      // A pre-vote request asks about a term that has not begun.
+      // A pre-vote request carries a future term, which must not be adopted.
       if (message.pre) return true;
       if (hearsLeader(state) && !message.transfer) return false;
       becomeFollower(state, message.term, null);
       return true;
     case 'vote':
-      // A granted pre-vote names the term that was asked about.
+      // A granted pre-vote echoes the future term of the request, which must not be adopted.
       if (message.pre && message.granted) return true;
       becomeFollower(state, message.term, null);
       return false;
@@ -92,11 +100,11 @@ function belongsToTerm(state: State, from: NodeId, message: TermMessage): boolea
   }
 }
 
-/** Tells the sender of an earlier term's message that its term is over, if it waits for an answer. */
-function tellTerm(state: State, from: NodeId, message: TermMessage): void {
+/** Responds to a request from an older term with the current term. Stale responses are ignored. */
+function rejectStale(state: State, from: NodeId, message: TermMessage): void {
   switch (message.kind) {
     case 'vote-request':
-      answerVoteRequest(state, from, message);
+      onVoteRequest(state, from, message);
       return;
     case 'append':
     case 'heartbeat':

@@ -1,25 +1,26 @@
-/** Changes of term and role that several rules lead to. */
+/** The term and role transitions that several modules share. */
 import { assert } from './assert.ts';
 import type { NodeId, Term } from './ids.ts';
 import type { Follower, State, Timing } from './state.ts';
 
-/** Draws a new time-out and begins to count again (Raft §5.2). */
+/** Restarts the election timer with a new randomized election timeout (Raft §5.2). */
 export function resetElectionTimer(state: State): void {
   state.electionElapsed = 0;
   state.electionTimeout = electionTicks(state.timing, state.random());
 }
 
-/** The time-out, in ticks, for a number drawn from [0, 1). */
-export function electionTicks({ electionTicksMin, electionTicksMax }: Timing, drawn: number): number {
-  return electionTicksMin + Math.floor(drawn * (electionTicksMax - electionTicksMin + 1));
+/** Maps a random number in [0, 1) to an election timeout in ticks. */
+export function electionTicks({ electionTicksMin, electionTicksMax }: Timing, random: number): number {
+  return electionTicksMin + Math.floor(random * (electionTicksMax - electionTicksMin + 1));
 }
 
-/** Follows `leader`, or nobody yet, in `term`. */
+/** Becomes a follower in `term`. `leader` is null if the leader is not known yet. */
 export function becomeFollower(state: State, term: Term, leader: NodeId | null): Follower {
-  assert(term >= state.term, `the term does not go back from ${state.term} to ${term}`);
+  assert(term >= state.term, `the term never decreases (from ${state.term} to ${term})`);
   assert(
     term > state.term || state.leader === null || leader === null || state.leader === leader,
-    `term ${term} has one leader, not both ${state.leader ?? ''} and ${leader ?? ''}`, 'election-safety',
+    `term ${term} has one leader, not both ${state.leader ?? ''} and ${leader ?? ''}`,
+    'election-safety',
   );
   dropReads(state);
   if (state.role.kind === 'leader' && state.role.change !== null) {
@@ -30,7 +31,8 @@ export function becomeFollower(state: State, term: Term, leader: NodeId | null):
     state.term = term;
     state.votedFor = null;
   }
-  // Entries that were verified against a leader stay so in its term; committed ones, in every term.
+  // The verified prefix is valid only within one term. In a new term, only committed entries are known to
+  // match.
   const verified =
     sameTerm && state.role.kind === 'follower' ? Math.max(state.role.verified, state.commit) : state.commit;
   const follower: Follower = { kind: 'follower', verified, owesAck: false };
@@ -40,10 +42,10 @@ export function becomeFollower(state: State, term: Term, leader: NodeId | null):
   return follower;
 }
 
-/** Refuses the reads that wait for the leader of a term that is over. They can be asked again. */
+/** Refuses all reads that depend on the previous leader. They can be retried. */
 export function dropReads(state: State): void {
-  const dropped = [...state.questions.values()].flat();
-  state.questions.clear();
+  const dropped = [...state.pendingReadIndexes.values()].flat();
+  state.pendingReadIndexes.clear();
   if (state.role.kind === 'leader') {
     for (const reader of [...state.role.readers, ...state.role.rounds.flatMap((round) => round.readers)]) {
       if (reader.kind === 'local') dropped.push(...reader.requests);

@@ -1,33 +1,35 @@
-/** The messages of a leader to its peers: heartbeats, entries (Raft §5.3), and snapshots (Raft §7). */
+/** What a leader sends to its peers: heartbeats, entries (Raft §5.3) and snapshots (Raft §7). */
 import { assert } from './assert.ts';
 import { entryBytes } from './entry.ts';
 import type { LogIndex, NodeId } from './ids.ts';
-import { noteRound } from './lease.ts';
+import { recordRoundStart } from './lease.ts';
 import type { Progress } from './progress.ts';
 import type { Leader, State } from './state.ts';
 
-/** Entries in one append, by their bytes. */
+/** Maximum size of the entries in one append. */
 const maxAppendBytes = 2 ** 18;
 
-/** Begins a new round of heartbeats. */
+/** Starts a new heartbeat round. */
 export function broadcastHeartbeat(state: State, leader: Leader): void {
   leader.heartbeatElapsed = 0;
   leader.round += 1;
-  noteRound(state, leader);
+  recordRoundStart(state, leader);
   for (const [peer, progress] of leader.progress) {
     const sent = progress.state === 'replicate' ? progress.next - 1 : progress.match;
     state.outbox.send(peer, {
       kind: 'heartbeat',
       term: state.term,
       round: leader.round,
-      // A follower may commit only entries that it is known to have.
+      // Cap the commit index at the match index: the follower's later entries may differ from the leader's.
       commit: Math.min(state.commit, progress.match),
       sent: { index: sent, term: state.log.termAt(sent) ?? 0 },
     });
   }
 }
 
-/** Sends each peer the entries that its window has room for, or the commit index alone if there are none. */
+/**
+ * Sends each peer as many entries as flow control allows, or only the new commit index if it has them all.
+ */
 export function replicate(state: State, leader: Leader): void {
   for (const [peer, progress] of leader.progress) {
     while (progress.open && hasMore(state, progress)) {
@@ -46,7 +48,7 @@ function hasMore(state: State, progress: Progress): boolean {
 function sendAppend(state: State, leader: Leader, peer: NodeId, progress: Progress): void {
   const index = progress.next - 1;
   const term = state.log.termAt(index);
-  assert(term !== undefined, `the entry before the next one of ${peer} (${index}) is in the log`);
+  assert(term !== undefined, `the entry before the next index of ${peer} (${index}) is in the log`);
   const entries = state.log.slice(progress.next, state.log.lastIndex, maxAppendBytes);
   const previous = { index, term };
   state.outbox.send(peer, { kind: 'append', term: state.term, previous, entries, commit: state.commit });
@@ -56,8 +58,8 @@ function sendAppend(state: State, leader: Leader, peer: NodeId, progress: Progre
 }
 
 /**
- * Sends a snapshot chunk by chunk, each after the last was answered, so that heartbeats are never far behind.
- * Returns false when there is nothing to send yet.
+ * Sends the next chunk of a snapshot. Only one chunk is in flight at a time, so that heartbeats never queue
+ * behind much data. Returns false if no suitable snapshot exists yet.
  */
 function sendSnapshot(state: State, leader: Leader, peer: NodeId, progress: Progress): boolean {
   if (progress.sending === null) {
@@ -86,8 +88,8 @@ function sendSnapshot(state: State, leader: Leader, peer: NodeId, progress: Prog
 }
 
 /**
- * The index up to which the log may be compacted: it keeps a few entries, and those after a snapshot under
- * way.
+ * Returns the index up to which the log may be compacted after a snapshot at `index`. It retains
+ * `keptEntries` entries, and all entries after a snapshot that is being sent to an active peer.
  */
 export function compactionLimit(state: State, index: LogIndex): LogIndex {
   let limit = index - state.keptEntries;

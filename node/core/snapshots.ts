@@ -1,4 +1,4 @@
-/** Taking snapshots, and installing those of the leader (Raft §7). */
+/** Log compaction after a local snapshot, and installation of the leader's snapshots (Raft §7). */
 import { assert } from './assert.ts';
 import { commitTo, releaseReads } from './commit.ts';
 import type { Snapshot } from './entry.ts';
@@ -7,15 +7,18 @@ import type { SnapshotChunk } from './messages.ts';
 import { compactionLimit } from './sending.ts';
 import type { Follower, Incoming, State } from './state.ts';
 
-/** This node's own snapshot is on disk. */
+/** Compacts the log once a snapshot that this node took is durable. */
 export function onSnapshotTaken(state: State, snapshot: Snapshot): void {
   if (snapshot.base.index <= (state.snapshot?.base.index ?? 0)) return;
-  assert(snapshot.base.index <= state.applied, `a snapshot (${snapshot.base.index}) holds what is applied`);
-  takeAsBase(state, snapshot);
+  assert(
+    snapshot.base.index <= state.applied,
+    `a snapshot (${snapshot.base.index}) covers only applied entries`,
+  );
+  setLogBase(state, snapshot);
   state.log.compact(compactionLimit(state, snapshot.base.index));
 }
 
-function takeAsBase(state: State, snapshot: Snapshot): void {
+function setLogBase(state: State, snapshot: Snapshot): void {
   state.snapshot = snapshot;
   state.unsavedBase = { position: snapshot.base, configuration: snapshot.configuration };
 }
@@ -25,7 +28,7 @@ export function onSnapshotChunk(state: State, follower: Follower, from: NodeId, 
   const { rules } = state;
   if (!rules.isFor(configuration, state.id)) return;
   if (!rules.isNews(base, state.commit, state.log.termAt(base.index))) {
-    // Nothing in it is news, except perhaps that it is committed.
+    // This node already has the entries that the snapshot covers, but may learn that they are committed.
     follower.verified = Math.max(follower.verified, base.index);
     commitTo(state, base.index);
     follower.owesAck = true;
@@ -51,7 +54,7 @@ function incomingFor(state: State, leader: NodeId, { base, configuration }: Snap
     incoming !== null &&
     incoming.base.index === base.index &&
     incoming.base.term === base.term &&
-    // Two nodes may encode the same state differently, so that parts of theirs do not fit together.
+    // Two leaders may serialize the same state differently, so their chunks must not be mixed.
     (incoming.leader === leader || incoming.installing);
   if (same || incoming?.installing === true) return incoming;
   state.incoming = { leader, base, configuration, chunks: [], stored: 0, installing: false };
@@ -70,18 +73,20 @@ function install(state: State, incoming: Incoming): void {
   state.install = { base, configuration, data };
 }
 
-/** The leader's snapshot is on disk, and takes the log's place, unless the log has caught up meanwhile. */
+/**
+ * Replaces the log with the leader's snapshot once that is durable, unless the log has caught up meanwhile.
+ */
 export function onSnapshotStored(state: State, snapshot: Snapshot): void {
   const { base } = snapshot;
   state.incoming = null;
   if (!state.rules.isNews(base, state.commit, undefined)) return;
   assert(
     base.index > state.commit,
-    `a snapshot (${base.index}) takes nothing committed back (${state.commit})`,
+    `an installed snapshot (${base.index}) is ahead of the commit index (${state.commit})`,
   );
   const fits = state.log.termAt(base.index) === base.term;
-  takeAsBase(state, snapshot);
-  if (fits) state.log.compact(Math.min(base.index, state.log.handed));
+  setLogBase(state, snapshot);
+  if (fits) state.log.compact(Math.min(base.index, state.log.submittedIndex));
   else {
     state.log.restore(base);
     state.durability.restored();

@@ -1,4 +1,4 @@
-/** All that a node knows, in one record. The modules beside this one change it; nothing else touches it. */
+/** The complete state of a Raft node. Only the modules in this folder modify it. */
 import type { Configuration, Membership } from './configuration.ts';
 import { assert } from './assert.ts';
 import { Durability } from './durability.ts';
@@ -10,7 +10,7 @@ import type { Progress } from './progress.ts';
 import type { Rules } from './rules.ts';
 import type { Message, Outgoing } from './messages.ts';
 
-/** Durations in ticks. The election time-out is drawn anew from the range each time. */
+/** Durations in ticks. The election timeout is randomized within its range at every reset. */
 export interface Timing {
   readonly heartbeatTicks: number;
   readonly electionTicksMin: number;
@@ -19,47 +19,53 @@ export interface Timing {
   readonly catchUpTicks: number;
 }
 
-/** The disk's content, from which a node starts. */
+/** The persisted state from which a node starts. */
 export interface RecoveredState {
   readonly hardState: HardState;
-  /** The place that `entries` follow on: the snapshot's, or 0 and 0. */
+  /** The position just before `entries`: the snapshot's, or index 0 and term 0 without a snapshot. */
   readonly base: Position;
   readonly entries: readonly Entry[];
   /** The configuration at `base`. */
   readonly configuration: Configuration;
-  /** The snapshot at `base`; null at the beginning of all. */
+  /** The snapshot at `base`, or null if the log was never compacted. */
   readonly snapshot: Snapshot | null;
 }
 
-/** A snapshot on its way here from the leader. */
+/** A snapshot that is being received from the leader. */
 export interface Incoming {
   readonly leader: NodeId;
   readonly base: Position;
   readonly configuration: Configuration;
   readonly chunks: Uint8Array[];
   stored: number;
-  /** Complete, and on its way to the disk. */
+  /** Whether all chunks have arrived and the snapshot is being saved. */
   installing: boolean;
 }
 
 export interface RaftOptions {
   readonly id: NodeId;
-  /** Drawn anew at each start of each node, so that answers to an earlier incarnation are recognised. */
+  /** A random ID for this start of the node, which identifies responses meant for an earlier incarnation. */
   readonly incarnation: number;
   readonly timing: Timing;
   readonly recovered: RecoveredState;
-  /** Entries kept in memory behind a snapshot: a follower that is a little behind needs no snapshot. */
+  /**
+   * Number of entries retained in memory before a snapshot, so that a slightly lagging follower needs no
+   * snapshot.
+   */
   readonly keptEntries: number;
-  /** Bytes of a snapshot in one message, 128 KiB by default: tests make it small, to see many. */
+  /** Size of a snapshot chunk. The default is 128 KiB; tests lower it to get many chunks. */
   readonly chunkBytes?: number;
-  /** How long a lease lasts: less than any election time-out, on all nodes alike; 0, the default, is none. */
+  /**
+   * Lease duration. It must be below the minimum election timeout and equal on all nodes. The default, 0,
+   * disables leases.
+   */
   readonly leaseMs?: number;
   readonly rules: Rules;
-  /** Uniform in [0, 1). */
+  /** Returns a uniformly distributed number in [0, 1). */
   readonly random: () => number;
 }
 
-/** The client or node that waits for the index that its read must have seen. */
+/** Local clients or a remote node that are waiting for a read index. */
 export type Reader =
   | { readonly kind: 'local'; readonly requests: readonly RequestId[] }
   | {
@@ -69,7 +75,9 @@ export type Reader =
       readonly attempt: number;
     };
 
-/** Reads that wait for a quorum to answer `round`; they must have seen `index`. */
+/**
+ * Reads that are waiting for a quorum to acknowledge heartbeat round `round`. `index` is their read index.
+ */
 export interface ReadRound {
   readonly round: number;
   readonly index: LogIndex;
@@ -78,9 +86,9 @@ export interface ReadRound {
 
 export interface Follower {
   readonly kind: 'follower';
-  /** Up to here the log is known to be that of this term's leader. */
+  /** The log is known to match the current leader's up to this index. */
   verified: LogIndex;
-  /** The leader waits for an acknowledgement. */
+  /** Whether an acknowledgement must be sent to the leader at the end of this turn. */
   owesAck: boolean;
 }
 export interface Candidate {
@@ -90,28 +98,30 @@ export interface Candidate {
 export interface Leader {
   readonly kind: 'leader';
   readonly progress: Map<NodeId, Progress>;
-  /** The last round of heartbeats. */
+  /** The number of the latest heartbeat round. */
   round: number;
   heartbeatElapsed: number;
   quorumElapsed: number;
-  /** Readers that no round was begun for yet. */
+  /** Readers that are waiting for a heartbeat round to start. */
   readers: Reader[];
   rounds: ReadRound[];
-  /** When rounds began, latest last; only for leases. */
+  /** The start times of recent heartbeat rounds, oldest first. Used only for leases. */
   readonly roundsBegun: { readonly round: number; readonly atMs: number }[];
-  /** Another node was asked to take over in this term. */
+  /** Whether this leader has sent TimeoutNow in this term. */
   hasHandedOver: boolean;
-  /** The last entry that may hold a configuration: until it is committed no other is proposed. */
+  /**
+   * The last index that may hold a configuration entry. No new one is proposed until this index is committed.
+   */
   lastChange: LogIndex;
   change: Change | null;
   transfer: Transfer | null;
 }
 
-/** A change of the configuration under way, at the leader that was asked for it. */
+/** A membership change in progress at the leader that received the request. */
 export interface Change {
   readonly request: RequestId;
   readonly target: Membership;
-  /** The members to go back to when the new voters do not catch up. */
+  /** The membership to roll back to if the new voters do not catch up. */
   readonly before: Membership;
   stage: 'catching-up' | 'changing' | 'going-back';
   ticksLeft: number;
@@ -119,7 +129,7 @@ export interface Change {
 
 export interface Transfer {
   readonly to: NodeId;
-  asked: boolean;
+  timeoutNowSent: boolean;
   ticksLeft: number;
 }
 export type Role = Follower | Candidate | Leader;
@@ -130,38 +140,38 @@ export interface State extends Required<Omit<RaftOptions, 'recovered'>> {
   readonly outbox: Outbox;
   term: Term;
   votedFor: NodeId | null;
-  /** The last hard state that the disk was given. */
+  /** The last hard state submitted to storage. */
   saved: HardState;
   role: Role;
   leader: NodeId | null;
-  /** The configuration in force. */
+  /** The active configuration, which is the latest committed one. */
   configuration: Configuration;
   commit: LogIndex;
-  /** Up to here entries were given to the state machine. */
+  /** The last index passed to the state machine. */
   applied: LogIndex;
-  /** The time that came with the latest input; it never goes back. */
+  /** The time of the latest input. It never decreases. */
   nowMs: number;
-  /** Ticks since the election timer was last set, and when it goes off. */
+  /** Ticks since the election timer was reset. The timer fires when this reaches `electionTimeout`. */
   electionElapsed: number;
   electionTimeout: number;
-  /** Ticks since the leader was last heard. */
+  /** Ticks since the last message from a leader. */
   leaderSilence: number;
   storageFull: boolean;
-  /** The latest snapshot on disk. */
+  /** The latest durable snapshot. */
   snapshot: Snapshot | null;
-  /** The log's base is to be written. */
+  /** A new log base that has not been submitted to storage yet. */
   unsavedBase: LogBase | null;
   incoming: Incoming | null;
   install: Snapshot | null;
   restore: Snapshot | null;
   snapshotWanted: boolean;
   snapshotsInstalled: number;
-  /** Reads of this turn, not yet asked about. */
+  /** Reads received in this turn, for which no read index has been requested yet. */
   newReads: RequestId[];
-  /** Questions to the leader, by attempt. */
-  readonly questions: Map<number, readonly RequestId[]>;
-  /** Reads whose index is known and not yet applied here. */
-  answered: { readonly index: LogIndex; readonly requests: readonly RequestId[] }[];
+  /** The reads of each pending ReadIndex request to the leader, by attempt. */
+  readonly pendingReadIndexes: Map<number, readonly RequestId[]>;
+  /** Reads whose read index is known, but not yet committed on this node. */
+  awaitingCommit: { readonly index: LogIndex; readonly requests: readonly RequestId[] }[];
   readable: RequestId[];
   refused: Refusal[];
   changes: ChangeAnswer[];
@@ -172,8 +182,11 @@ export function createState(options: RaftOptions): State {
   const { recovered, leaseMs = 0, chunkBytes = 2 ** 17 } = options;
   const log = new Log(recovered.base, recovered.entries);
   const { hardState } = recovered;
-  assert(hardState.commit <= log.lastIndex, `the commit index on disk (${hardState.commit}) is in the log`);
-  assert(log.last.term <= hardState.term, `the last entry's term is at most the node's (${hardState.term})`);
+  assert(hardState.commit <= log.lastIndex, `the persisted commit index (${hardState.commit}) is in the log`);
+  assert(
+    log.last.term <= hardState.term,
+    `the last entry's term is at most the current term (${hardState.term})`,
+  );
   return {
     ...options,
     leaseMs,
@@ -192,20 +205,21 @@ export function createState(options: RaftOptions): State {
     electionElapsed: 0,
     electionTimeout: 0,
     nowMs: 0,
-    // A node that just started has heard nobody and may vote at once, unless it may have promised not to.
+    // A node may vote right after it starts, unless leases are on: it may have granted one before the
+    // restart.
     leaderSilence: leaseMs > 0 ? 0 : options.timing.electionTicksMax,
     storageFull: false,
     snapshot: recovered.snapshot,
     unsavedBase: null,
     incoming: null,
     install: null,
-    // The state machine begins with the disk's snapshot.
+    // The state machine first restores the snapshot from disk.
     restore: recovered.snapshot,
     snapshotWanted: false,
     snapshotsInstalled: 0,
     newReads: [],
-    questions: new Map(),
-    answered: [],
+    pendingReadIndexes: new Map(),
+    awaitingCommit: [],
     readable: [],
     refused: [],
     changes: [],
@@ -213,17 +227,17 @@ export function createState(options: RaftOptions): State {
   };
 }
 
-/** Messages of a turn, sorted by whether they wait for the disk. */
+/** The outgoing messages of one turn, separated by whether they must wait for a write. */
 class Outbox {
   #send: Outgoing[] = [];
   #then: Outgoing[] = [];
 
-  /** A message that promises nothing about the disk. */
+  /** Queues a message that does not depend on persisted state. */
   send(to: NodeId, message: Message): void {
     this.#send.push({ to, message });
   }
 
-  /** A message that is true only once everything that the node holds now is on disk. */
+  /** Queues a message that may be sent only after the node's current state is persisted. */
   sendWhenDurable(to: NodeId, message: Message): void {
     this.#then.push({ to, message });
   }

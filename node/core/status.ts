@@ -1,20 +1,23 @@
-/** One consistent picture of a node. */
+/** A consistent view of a node's state. */
 import { isVoter, type Participants } from './configuration.ts';
 import type { LogIndex, NodeId, Term } from './ids.ts';
 import type { State } from './state.ts';
 
-/** `idle`: in no configuration. A node that asks for pre-votes is a candidate. */
+/**
+ * `idle` means that the node is not a member of its configuration. A pre-candidate is reported as
+ * `candidate`.
+ */
 export type RoleName = 'leader' | 'follower' | 'candidate' | 'learner' | 'idle';
 
 export interface RaftStatus extends Participants {
   readonly id: NodeId;
   readonly role: RoleName;
-  /** The term on disk, with the role and leader that belong to it. */
+  /** The persisted term. `role` and `leader` refer to this term. */
   readonly term: Term;
   readonly leader: NodeId | null;
   readonly commitIndex: LogIndex;
   readonly lastLogIndex: LogIndex;
-  /** On disk, so that it never goes back across a restart. */
+  /** Index of the persisted snapshot, so it never decreases across a restart. */
   readonly snapshotIndex: LogIndex;
   readonly configIndex: LogIndex;
   readonly electionsStarted: number;
@@ -23,7 +26,7 @@ export interface RaftStatus extends Participants {
 
 export function statusOf(state: State): RaftStatus {
   const { configuration, durability } = state;
-  // While a new term is on its way to the disk, the node has no role in it yet, and none in the old one.
+  // Until a new term is persisted, the old term is reported, so the new term's leader must not be.
   const settled = durability.term === state.term;
   return {
     id: state.id,

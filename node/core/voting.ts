@@ -1,14 +1,19 @@
-/** The voter's side of elections, the same in every role (Raft §5.2, §5.4.1; thesis §4.2, §9.6). */
-import { commitTo, commitWhatQuorumHolds } from './commit.ts';
+/**
+ * The voter's side of an election, which is the same in every role (Raft §5.2, §5.4.1; thesis §4.2, §9.6).
+ */
+import { commitTo, maybeCommit } from './commit.ts';
 import type { Position } from './entry.ts';
 import type { NodeId } from './ids.ts';
-import { keepsLease } from './lease.ts';
+import { isBoundByLease } from './lease.ts';
 import type { VoteRequest } from './messages.ts';
 import { resetElectionTimer } from './roles.ts';
 import type { State } from './state.ts';
 
-/** A node votes even if it knows of no vote of its own: that entry may be on its way (thesis §4.1). */
-export function answerVoteRequest(state: State, from: NodeId, request: VoteRequest): void {
+/**
+ * Grants or refuses a vote. A node votes even if it is not a voter in its own configuration, because it may
+ * not have received the entry that promoted it (thesis §4.1).
+ */
+export function onVoteRequest(state: State, from: NodeId, request: VoteRequest): void {
   const upToDate = state.rules.isUpToDate(request.last, state.log.last);
   const committed = committedPosition(state);
   if (request.pre) {
@@ -21,7 +26,7 @@ export function answerVoteRequest(state: State, from: NodeId, request: VoteReque
     request.term === state.term &&
     upToDate &&
     state.leader === null &&
-    (request.transfer || !keepsLease(state)) &&
+    (request.transfer || !isBoundByLease(state)) &&
     state.rules.mayVote(state.votedFor, from);
   if (granted) {
     state.votedFor = from;
@@ -38,15 +43,18 @@ export function answerVoteRequest(state: State, from: NodeId, request: VoteReque
   });
 }
 
-/** Whether this node leads, or has heard a leader lately: then no election is needed (Raft §6). */
+/**
+ * Whether this node is the leader or had recent contact with one, so that no election is needed (Raft §6).
+ */
 export function hearsLeader(state: State): boolean {
-  if (state.role.kind === 'leader' || keepsLease(state)) return true;
+  if (state.role.kind === 'leader' || isBoundByLease(state)) return true;
   return state.leader !== null && state.rules.hearsLeader(state.leaderSilence, state.timing.electionTicksMin);
 }
 
 /**
- * Whether the candidate was removed and may not know it (thesis §4.2.3). One that knows of a later commit
- * than the removal was added again, and this node missed that: its vote may be needed.
+ * Whether the candidate was removed and may not know it (thesis §4.2.3). If the candidate has committed this
+ * node's configuration and still campaigns, it was added again by a change that this node missed, and it may
+ * need this node's vote.
  */
 export function isFromRemoved({ configuration }: State, from: NodeId, { committed }: VoteRequest): boolean {
   return configuration.removed.includes(from) && committed.index < configuration.index;
@@ -57,12 +65,12 @@ export function committedPosition({ commit, log }: State): Position {
 }
 
 /**
- * Commits up to another node's commit index, if the logs have that entry in common: a long log with an old
- * commit index learns so of a change of the configuration that it missed (etcd#12359).
+ * Adopts another node's commit index if this log contains that entry. This lets a node with a long log but an
+ * old commit index apply a configuration change that it missed (etcd#12359).
  */
 export function learnCommitted(state: State, committed: Position): void {
   if (committed.index <= state.commit || state.log.termAt(committed.index) !== committed.term) return;
   commitTo(state, committed.index);
-  // A configuration that came into force so may need fewer voters for later entries.
-  if (state.role.kind === 'leader') commitWhatQuorumHolds(state, state.role);
+  // A newly committed configuration may need fewer voters to commit later entries.
+  if (state.role.kind === 'leader') maybeCommit(state, state.role);
 }

@@ -1,24 +1,24 @@
-/** The next write to the disk, and the messages that wait for it (Raft, figure 2). */
+/** Builds the next write to storage, and decides which messages must wait for it (Raft, figure 2). */
 import type { AppendEffect } from './effects.ts';
 import type { HardState } from './entry.ts';
 import type { Outgoing } from './messages.ts';
 import type { State } from './state.ts';
 
 /**
- * Takes the next write, with the messages that leave when it is on disk, and those that leave at once. A
- * message's promise must survive a crash.
+ * Returns the next write, with the messages that must wait until it is durable, and the messages that can be
+ * sent immediately. Any state that a message reports must survive a crash.
  *
- * An example, which `testdata/slow-disk.txt` plays. n2 follows n1 in term 1; its log is on disk up to the bar:
+ * Example from `testdata/slow-disk.txt`. n2 follows n1 in term 1, and its log is durable up to the bar:
  *
- *     what happens                   log of n2    leaves at once             leaves with the write
+ *     event                          log of n2    sent immediately           sent after the write
  *     n1 sends entry 4               1 2 3|4                                 append-ack, matched 4
  *     n1 sends a heartbeat           1 2 3|4      heartbeat-ack, matched 3
  *     n1 sends entry 5               1 2 3|4 5                               append-ack, matched 5
- *     n3 wants a vote in term 2      1 2 3|4 5                               vote, granted
- *     n3 asks for a pre-vote         1 2 3|4 5                               pre-vote, granted
+ *     n3 requests a vote in term 2   1 2 3|4 5                               vote, granted
+ *     n3 requests a pre-vote         1 2 3|4 5                               pre-vote, granted
  *
- * A pre-vote promises nothing, and yet the last one waits: it comes from a node in term 2, and after a crash
- * this node could be back in term 1. So every message waits while the term is not on disk.
+ * A pre-vote is not binding, but this one still waits: it reveals that n2 is in term 2, and after a crash n2
+ * could be back in term 1. For this reason, every message waits until the current term is persisted.
  */
 export function takeWrites(state: State): { append: AppendEffect | null; send: readonly Outgoing[] } {
   const { term, votedFor, saved, durability, log, unsavedBase: base } = state;

@@ -3,7 +3,7 @@ import { ByteReader, ByteWriter, MalformedBytes } from './bytes.ts';
 import { decode, flag, listOf, text } from './formats.ts';
 
 describe('bytes', () => {
-  test('what is written is read back, also when the writer has to grow at each step', () => {
+  test('reads back what was written, even when the writer grows at every step', () => {
     const writer = new ByteWriter(1);
     writer.u8(255);
     writer.u32(4_294_967_295);
@@ -21,7 +21,7 @@ describe('bytes', () => {
     reader.end();
   });
 
-  test('bytes that end too early, or not at all, are malformed', () => {
+  test('rejects truncated input, trailing bytes and invalid values', () => {
     const writer = new ByteWriter();
     writer.text('hello');
     const bytes = writer.finish();

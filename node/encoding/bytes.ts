@@ -1,16 +1,16 @@
-/** Writing and reading binary data: little-endian, lengths before contents. Runs in Node and in browsers. */
+/** Binary encoding: little-endian numbers and length-prefixed strings. Runs in Node and in browsers. */
 
-/** Bytes that are not in the expected format. */
+/** Thrown when bytes are not in the expected format. */
 export class MalformedBytes extends Error {
   override readonly name: string = 'MalformedBytes';
 }
 
-/** The largest number that 48 bits hold: indices, terms and incarnations are below it. */
+/** The largest 48-bit number. Log indexes, terms and incarnations are encoded in 48 bits. */
 export const maxUint48 = 2 ** 48 - 1;
 
 /**
- * Small arrays share memory of this size, since each piece of memory of its own takes longer to get than to
- * fill.
+ * Size of the pool from which small arrays are cut. Allocating a separate buffer for each would take longer
+ * than filling it.
  */
 const sharedBytes = 2 ** 13;
 const smallBytesMax = sharedBytes / 2;
@@ -30,10 +30,13 @@ function allocate(length: number): Uint8Array {
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
-/** Texts of ASCII up to this length take less time here than the encoder takes to begin. */
+/**
+ * ASCII strings up to this length are converted by simple loops, which is faster than calling
+ * `TextEncoder`.
+ */
 const shortTextMax = 24;
 
-/** Reads and writes the bytes of a number. */
+/** Scratch space for converting between a float64 and its bytes. */
 const float = new Float64Array(1);
 const floatBytes = new Uint8Array(float.buffer);
 
@@ -65,7 +68,7 @@ export class ByteWriter {
     this.u8(high >>> 8);
   }
 
-  /** A whole number up to `Number.MAX_SAFE_INTEGER`. */
+  /** Writes a non-negative integer up to `Number.MAX_SAFE_INTEGER` as a float64. */
   u53(value: number): void {
     float[0] = value;
     this.raw(floatBytes);
@@ -76,7 +79,7 @@ export class ByteWriter {
     this.raw(value);
   }
 
-  /** Bytes without their length. */
+  /** Writes bytes without a length prefix. */
   raw(value: Uint8Array): void {
     const at = this.reserve(value.length);
     this.#bytes.set(value, at);
@@ -93,7 +96,7 @@ export class ByteWriter {
     for (let i = 0; i < value.length; i += 1) bytes[at + i] = value.charCodeAt(i);
   }
 
-  /** Fills in bytes that were reserved. */
+  /** Overwrites four bytes that `reserve` set aside. */
   patchU32(at: number, value: number): void {
     const bytes = this.#bytes;
     bytes[at] = value;
@@ -102,17 +105,20 @@ export class ByteWriter {
     bytes[at + 3] = value >>> 24;
   }
 
-  /** The bytes from `from` on, still shared with the writer. */
+  /** Returns the bytes from offset `from` onward, without copying them. */
   view(from: number): Uint8Array {
     return this.#bytes.subarray(from, this.#length);
   }
 
-  /** All bytes that were written. The writer must not be used again. */
+  /** Returns all written bytes. The writer must not be used afterwards. */
   finish(): Uint8Array {
     return this.#bytes.subarray(0, this.#length);
   }
 
-  /** Makes room for `length` bytes, and returns their place. It may replace `#bytes`, so call it before that is read. */
+  /**
+   * Reserves `length` bytes and returns their offset. This may reallocate `#bytes`, so call it before reading
+   * that field.
+   */
   reserve(length: number): number {
     const at = this.#length;
     const needed = at + length;
@@ -132,7 +138,7 @@ function isShortAscii(value: string): boolean {
   return true;
 }
 
-/** Reads the bytes of a `ByteWriter`; every method throws `MalformedBytes` if they end too early. */
+/** Reads what a `ByteWriter` wrote. Every method throws `MalformedBytes` if the input is truncated. */
 export class ByteReader {
   readonly #bytes: Uint8Array;
   #at = 0;
@@ -170,7 +176,7 @@ export class ByteReader {
     return value;
   }
 
-  /** A copy, so that keeping it does not keep the whole message. */
+  /** Returns a copy, so that retaining the result does not keep the whole message in memory. */
   bytes(): Uint8Array {
     const length = this.u32();
     const at = this.#advance(length);
@@ -185,7 +191,7 @@ export class ByteReader {
     return this.#shortAscii(at, length) ?? decoder.decode(this.#bytes.subarray(at, at + length));
   }
 
-  /** Throws unless everything was read. */
+  /** Throws if unread bytes remain. */
   end(): void {
     if (this.remaining > 0) throw new MalformedBytes(`expected the end, ${this.remaining} bytes remain`);
   }

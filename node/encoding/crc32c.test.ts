@@ -11,7 +11,7 @@ describe('CRC-32C', () => {
     expect(crc32c(Buffer.from(text, 'latin1'))).toBe(expected);
   });
 
-  test('continues from what came before, wherever it is cut', () => {
+  test('can be computed incrementally, for any split of the input', () => {
     const bytes = Buffer.from('The quick brown fox jumps over the lazy dog');
     for (let at = 0; at <= bytes.length; at += 1) {
       expect(crc32c(bytes.subarray(at), crc32c(bytes.subarray(0, at)))).toBe(crc32c(bytes));

@@ -1,9 +1,9 @@
-/** CRC-32C (Castagnoli), as in RFC 3720, eight bytes at a time. */
+/** CRC-32C (Castagnoli) as in RFC 3720, computed eight bytes at a time (slicing-by-8). */
 
 /** The reflected polynomial 0x1EDC6F41. */
 const polynomial = 0x82f63b78;
 
-/** The remainder of each byte. */
+/** Lookup table with the CRC remainder of each byte value. */
 const t0 = Uint32Array.from({ length: 256 }, (_, byte) => {
   let remainder = byte;
   for (let bit = 0; bit < 8; bit += 1) {
@@ -11,7 +11,9 @@ const t0 = Uint32Array.from({ length: 256 }, (_, byte) => {
   }
   return remainder;
 });
-/** The remainders with one more zero byte behind: `t3` has those of a byte that three others follow. */
+/**
+ * Derives the next table by appending a zero byte. For example, `t3` is for a byte followed by three others.
+ */
 const shifted = (table: Uint32Array): Uint32Array =>
   table.map((remainder) => (t0[remainder & 0xff] ?? 0) ^ (remainder >>> 8));
 const t1 = shifted(t0);
@@ -22,7 +24,9 @@ const t5 = shifted(t4);
 const t6 = shifted(t5);
 const t7 = shifted(t6);
 
-/** The checksum of `bytes`, continuing from the checksum of the bytes before them. Unsigned, 32 bits. */
+/**
+ * Returns the unsigned 32-bit checksum of `bytes`. `previous` is the checksum of the preceding bytes, if any.
+ */
 export function crc32c(bytes: Uint8Array, previous = 0): number {
   let crc = ~previous;
   let at = 0;

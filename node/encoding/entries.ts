@@ -1,4 +1,4 @@
-/** Entries and configurations as bytes: the same on disk and between peers. */
+/** The binary format of entries and configurations, used both on disk and between peers. */
 import type { Configuration } from '../core/configuration.ts';
 import type { Entry, Payload, Position } from '../core/entry.ts';
 import { bytes, type Format, listOf, oneOf, record, text, u48 } from './formats.ts';
@@ -22,7 +22,7 @@ const payloadFormat = oneOf<Payload>('an entry', {
   configuration: { configuration: configurationFormat },
 });
 
-/** Written out, since every entry passes here many times, and this is faster than `record`. */
+/** Written without `record` for speed, because every entry is encoded and decoded many times. */
 export const entryFormat: Format<Entry> = {
   write(writer, { index, term, payload }) {
     writer.u48(index);

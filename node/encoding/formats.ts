@@ -1,4 +1,4 @@
-/** Formats of values as bytes. Each is said once, for writing and for reading. */
+/** Combinators for binary formats. One definition provides both the encoder and the decoder. */
 import { ByteReader, ByteWriter, MalformedBytes } from './bytes.ts';
 
 export interface Format<Value> {
@@ -15,7 +15,7 @@ export const bytes: Format<Uint8Array> = {
   read: (from) => from.bytes(),
 };
 
-/** One of a few constants, as its place among them. An error calls them `what`. */
+/** An enumeration, encoded as the value's index in `values`. `what` names it in error messages. */
 export function among<Value>(what: string, values: readonly Value[]): Format<Value> {
   return {
     write: (writer, value) => writer.u8(values.indexOf(value)),
@@ -40,7 +40,9 @@ export function optional<Value>(format: Format<Value>): Format<Value | null> {
   };
 }
 
-/** @param bytesMin the least that an item takes, so that a wrong count cannot ask for much memory */
+/**
+ * @param bytesMin minimum encoded size of an item, so that a corrupt count cannot cause a huge allocation.
+ */
 export function listOf<Item>(format: Format<Item>, bytesMin: number): Format<readonly Item[]> {
   return {
     write(writer, items) {
@@ -56,7 +58,7 @@ export function listOf<Item>(format: Format<Item>, bytesMin: number): Format<rea
   };
 }
 
-/** A value behind the name of its format, so that bytes of another version are refused instead of misread. */
+/** Prefixes a value with a version string, so that data of another version is rejected instead of misread. */
 export function versioned<Value>(version: string, format: Format<Value>): Format<Value> {
   return {
     write(writer, value) {
@@ -73,7 +75,7 @@ export function versioned<Value>(version: string, format: Format<Value>): Format
 
 type Fields<Value> = { readonly [Name in keyof Value]: Format<Value[Name]> };
 
-/** The fields of an object, in the order in which they stand in `fields`. */
+/** An object, encoded field by field in the order of `fields`. */
 export function record<Value extends object>(fields: Fields<Value>): Format<Value> {
   const inOrder = new FieldsInOrder(fields);
   return {
@@ -82,7 +84,7 @@ export function record<Value extends object>(fields: Fields<Value>): Format<Valu
   };
 }
 
-/** A value of one of several kinds: the place of its kind in `kinds`, then its other fields. */
+/** A tagged union, encoded as the index of its kind in `kinds`, followed by its other fields. */
 export function oneOf<Value extends { readonly kind: string }>(
   what: string,
   kinds: { readonly [Kind in Value['kind']]: Fields<Omit<Extract<Value, { kind: Kind }>, 'kind'>> },
@@ -118,21 +120,21 @@ class FieldsInOrder {
     for (const { name, format } of this.#fields) format.write(writer, value[name as keyof typeof value]);
   }
 
-  /** Fills in the fields of `value`. */
+  /** Reads the fields into `value`. */
   read(reader: ByteReader, value: Record<string, unknown>): object {
     for (const { name, format } of this.#fields) value[name] = format.read(reader);
     return value;
   }
 }
 
-/** @param capacity about how many bytes it takes */
+/** @param capacity initial buffer size in bytes. */
 export function encode<Value>({ write }: Format<Value>, value: Value, capacity = 256): Uint8Array {
   const writer = new ByteWriter(capacity);
   write(writer, value);
   return writer.finish();
 }
 
-/** @throws MalformedBytes unless the bytes hold one value, and nothing else */
+/** @throws MalformedBytes unless the bytes contain exactly one value. */
 export function decode<Value>({ read }: Format<Value>, from: Uint8Array): Value {
   const reader = new ByteReader(from);
   const value = read(reader);

@@ -1,7 +1,4 @@
-/**
- * `/status`, `/membership`, `/leader` and `/snapshot`: the members, the leader, and the progress of each
- * node.
- */
+/** The administrative routes: `/status`, `/membership`, `/leader` and `/snapshot`. */
 import type { Membership } from '../core/configuration.ts';
 import type { ChangeOutcome } from '../core/effects.ts';
 import type { ClusterRequests } from '../runtime/cluster-requests.ts';
@@ -11,18 +8,18 @@ import { kindOf, readJsonObject } from './json-body.ts';
 import { Problem } from './problems.ts';
 
 export interface ClusterServices {
-  /** The cluster's secret. */
+  /** The cluster's shared secret (`RAFT_CLUSTER_TOKEN`). */
   readonly token: string;
-  /** Every name of `RAFT_PEERS`. */
+  /** The names of all nodes in `RAFT_PEERS`. */
   readonly names: readonly string[];
   readonly status: () => NodeStatus;
   readonly membership: () => NodeMembership;
   readonly cluster: Pick<ClusterRequests, 'change' | 'transfer'>;
-  /** This node is to take a snapshot soon. */
+  /** Schedules a snapshot on this node. */
   readonly askForSnapshot: () => void;
 }
 
-/** The routes, by their paths. */
+/** Returns the routes by path. */
 export function clusterRoutes(services: ClusterServices): ReadonlyMap<string, Route> {
   const { token, names, status, membership, cluster, askForSnapshot } = services;
   const sendMembership = (): HttpResponse => {
@@ -42,12 +39,12 @@ export function clusterRoutes(services: ClusterServices): ReadonlyMap<string, Ro
     const { to } = readJsonObject(request, ['to']);
     const { voters, joint } = membership();
     if (typeof to !== 'string' || ![...voters, ...(joint?.outgoing ?? [])].includes(to)) {
-      throw new Problem('bad-request', `Expected to to be one of the voters, ${voters.join(', ')}.`);
+      throw new Problem('bad-request', `Expected "to" to be one of the voters: ${voters.join(', ')}.`);
     }
     const outcome = await cluster.transfer(to);
     if (outcome === 'done') return json({});
     if (outcome === 'not-leader') throw notLeader(status().leader);
-    throw new Problem('maybe', 'The node that was asked to lead does not lead yet.');
+    throw new Problem('maybe', 'The target of the leadership transfer has not become leader yet.');
   };
   const takeSnapshot = (request: HttpRequest): HttpResponse => {
     requireToken(request, token);
@@ -62,7 +59,7 @@ export function clusterRoutes(services: ClusterServices): ReadonlyMap<string, Ro
   ]);
 }
 
-/** Refuses requests without the cluster's token. */
+/** Throws an `unauthorized` problem unless the request carries the cluster token. */
 function requireToken({ headers }: HttpRequest, token: string): void {
   if (isSame(headers.authorization ?? '', `Bearer ${token}`)) return;
   throw new Problem(
@@ -72,10 +69,7 @@ function requireToken({ headers }: HttpRequest, token: string): void {
   );
 }
 
-/**
- * Looks at every character of the secret, so that the time does not tell which character of a guess was
- * wrong.
- */
+/** Compares in constant time, so that the timing does not reveal which character of a guess is wrong. */
 function isSame(guess: string, secret: string): boolean {
   let difference = guess.length ^ secret.length;
   for (let at = 0; at < secret.length; at += 1) difference |= guess.charCodeAt(at) ^ secret.charCodeAt(at);
@@ -85,7 +79,7 @@ function isSame(guess: string, secret: string): boolean {
 function targetOf(body: Readonly<Record<string, unknown>>, names: readonly string[]): Membership {
   const voters = namesOf(body.voters, 'voters', names);
   const learners = namesOf(body.learners, 'learners', names);
-  if (voters.length === 0) throw new Problem('bad-request', 'Expected a voter at least, saw none.');
+  if (voters.length === 0) throw new Problem('bad-request', 'Expected at least one voter, saw none.');
   if (new Set([...voters, ...learners]).size < voters.length + learners.length) {
     throw new Problem('bad-request', 'Expected each node once, as a voter or as a learner.');
   }
@@ -100,7 +94,7 @@ function namesOf(value: unknown, field: string, names: readonly string[]): reado
     if (typeof name === 'string' && names.includes(name)) return name;
     throw new Problem(
       'bad-request',
-      `Expected ${field} to hold names of RAFT_PEERS (${names.join(', ')}), saw ${JSON.stringify(name)}.`,
+      `Expected ${field} to contain only names from RAFT_PEERS (${names.join(', ')}), saw ${JSON.stringify(name)}.`,
     );
   });
 }
@@ -110,7 +104,7 @@ function ifMatch({ headers }: HttpRequest): number {
   if (header === undefined) {
     throw new Problem(
       'precondition-required',
-      'Expected If-Match with the ETag of the configuration that is to be changed; GET /membership has it.',
+      'Expected an If-Match header with the ETag of the current configuration. Get it from GET /membership.',
     );
   }
   const [, digits] = /^"(\d{1,15})"$/.exec(header) ?? [];
@@ -120,7 +114,7 @@ function ifMatch({ headers }: HttpRequest): number {
   return Number(digits);
 }
 
-/** @param index that of the configuration in force. */
+/** @param index the index of the current configuration. */
 function refusalOf(outcome: Exclude<ChangeOutcome, 'done'>, leader: string | null, index: number): Problem {
   switch (outcome) {
     case 'not-leader':
@@ -128,27 +122,27 @@ function refusalOf(outcome: Exclude<ChangeOutcome, 'done'>, leader: string | nul
     case 'in-progress':
       return new Problem(
         'change-in-progress',
-        'Another change is under way, or the leader has not yet committed anything of its term. Try again.',
+        'Another change is in progress, or the leader has not yet committed an entry of its term. Try again.',
       );
     case 'stale':
       return new Problem(
         'stale-configuration',
-        `Expected If-Match to name the configuration in force, which is "${index}".`,
+        `Expected If-Match to name the current configuration, which is "${index}".`,
       );
     case 'not-caught-up':
       return new Problem(
         'maybe',
-        'The new voters did not catch up in time. The configuration before is in force again.',
+        'The new voters did not catch up in time. The previous configuration was restored.',
       );
     case 'given-up':
-      return new Problem('maybe', 'The change was begun and its outcome is not known here.');
+      return new Problem('maybe', 'The change was started, but this node does not know its outcome.');
   }
 }
 
 function notLeader(leader: string | null): Problem {
   return new Problem(
     'not-leader',
-    `Only the leader does this; ${leader === null ? 'nobody is known to lead' : `ask ${leader}`}.`,
+    `Only the leader handles this request. ${leader === null ? 'No leader is known' : `Send it to ${leader}`}.`,
     { extensions: { leader } },
   );
 }

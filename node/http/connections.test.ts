@@ -1,7 +1,4 @@
-/**
- * Thousands of connections that say nothing, or little: they cost the node little, and keep nobody else out
- * for long.
- */
+/** Thousands of idle or slow connections must use little memory and must not lock out other clients. */
 import { readFile } from 'node:fs/promises';
 import type { Socket } from 'node:net';
 import { connect } from 'node:net';
@@ -10,7 +7,8 @@ import { TestCluster, until } from '../testing/processes.ts';
 
 const connections = 3_000;
 /**
- * Far more than idle connections take (about 10 KiB each), and far less than a body buffered for each would.
+ * Well above what idle connections need (about 10 KiB each), and well below what buffering a body for each
+ * would need.
  */
 const maxGrowthKiB = 200 * 1_024;
 
@@ -21,7 +19,7 @@ async function residentKiB(pid: number): Promise<number> {
 
 describe('a node with thousands of connections', () => {
   (process.platform === 'linux' ? test : test.skip)(
-    'answers others, and keeps its memory bounded',
+    'still serves other clients, with bounded memory',
     async () => {
       await using cluster = await TestCluster.start(1);
       const port = cluster.clientPort('n1');
@@ -31,7 +29,8 @@ describe('a node with thousands of connections', () => {
       for (let at = 0; at < connections; at += 1) {
         const socket = connect(port, '127.0.0.1', () => {
           opened += 1;
-          // One in three is silent, one stops in its headers, and one in its body.
+          // A third of the connections send nothing, a third stall in the headers, and a third stall in the
+          // body.
           if (at % 3 === 1) socket.write('GET /status HTTP/1.1\r\nhost: n\r\nx-slow:');
           if (at % 3 === 2) {
             socket.write(

@@ -1,26 +1,26 @@
-/** A request and its response as plain values: the routes know nothing else of HTTP. */
+/** HTTP requests and responses as plain values, so that the routes do not depend on an HTTP server. */
 
 export interface HttpRequest {
   readonly method: string;
-  /** As it was sent, percent-encoding included, without a query. */
+  /** The raw path, still percent-encoded, without the query string. */
   readonly path: string;
-  /** Names in lower case. */
+  /** Header names are lowercase. */
   readonly headers: Readonly<Record<string, string | undefined>>;
-  /** Empty if there is none. */
+  /** Empty if the request has no body. */
   readonly body: Uint8Array;
 }
 
 export interface HttpResponse {
   readonly status: number;
-  /** Names in lower case. */
+  /** Header names are lowercase. */
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string;
 }
 
-/** @param key the register's name as the path has it; empty if the path has none. */
+/** @param key the register name from the path, still percent-encoded. Empty for other routes. */
 export type Handler = (request: HttpRequest, key: string) => HttpResponse | Promise<HttpResponse>;
 
-/** The handlers of one path, by method; HEAD is answered as GET is. */
+/** The handlers of one path, by method. HEAD uses the GET handler. */
 export type Route = Readonly<Record<string, Handler>>;
 
 const jsonHeaders = { 'content-type': 'application/json; charset=utf-8' } as const;

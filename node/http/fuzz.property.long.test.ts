@@ -1,6 +1,6 @@
 /**
- * Requests made from the description of the HTTP interface, and bytes that are none: each is answered as
- * described, and the next request is answered too.
+ * Fuzzes the HTTP API with requests generated from the OpenAPI description, and with random bytes. Every
+ * response must match the description, and the server must keep working.
  */
 import { readFile } from 'node:fs/promises';
 import type { Server } from 'node:http';
@@ -81,7 +81,7 @@ const operations = Object.entries(description.paths).flatMap(([path, item]) =>
   }),
 );
 
-/** Keys, and texts that could be mistaken for one. */
+/** Valid register keys, and invalid strings that resemble keys. */
 const keys = fc.oneof(
   fc.stringMatching(/^[A-Za-z0-9._-]{1,40}$/),
   fc.constantFrom('..', '.', '%2e%2e', '%00', '%', '%ff', 'a%2fb', 'x'.repeat(300), '__proto__', 'ö'),
@@ -95,8 +95,8 @@ const leaf = fc.oneof(
   fc.constantFrom(null, true, 0, -1, 1e308),
 );
 /**
- * Bodies: the description's own examples, the fields that a schema names with values of any kind, others, and
- * texts that are not JSON at all.
+ * Generates request bodies: the OpenAPI examples, the schema's fields with arbitrary values, arbitrary JSON,
+ * and text that is not JSON.
  */
 function bodies(operation: Operation): fc.Arbitrary<string> {
   const content = operation.requestBody?.content['application/json'];
@@ -105,7 +105,7 @@ function bodies(operation: Operation): fc.Arbitrary<string> {
   const fields = Object.keys(schema.properties ?? { value: {} });
   const value = fc.oneof(
     leaf,
-    // Often enough to get past everything that is looked at before the size.
+    // An oversized value, generated often enough that some requests pass every check before the size check.
     fc.constant('x'.repeat(70_000)),
     fc.constantFrom<unknown>(['n1'], ['n2'], []),
     fc.array(leaf, { maxLength: 3 }),
@@ -121,7 +121,7 @@ function bodies(operation: Operation): fc.Arbitrary<string> {
     ...(examples.length > 0 ? [{ weight: 2, arbitrary: fc.constantFrom(...examples) }] : []),
   );
 }
-/** Usually the first. */
+/** Generates `usual` most of the time, and otherwise one of `others`. */
 const mostly = (usual: string, ...others: readonly string[]): fc.Arbitrary<string> =>
   fc.oneof(
     { weight: 6, arbitrary: fc.constant(usual) },
@@ -138,7 +138,7 @@ const headers = fc.record(
   },
   { requiredKeys: ['content-type', 'authorization'] },
 );
-const calls = fc.oneof(
+const requests = fc.oneof(
   ...operations.map(({ path, method, operation }) =>
     fc.record({
       path: keys.map((key) => path.replace('{key}', key)),
@@ -157,27 +157,27 @@ const calls = fc.oneof(
 );
 
 describe('the node', () => {
-  test('answers every request that its description leads to, as the description says', async () => {
+  test('responds to every generated request as the OpenAPI description specifies', async () => {
     const seen = new Set<number>();
     await fc.assert(
-      fc.asyncProperty(calls, async ({ path, method, headers: sent, body, operation }) => {
+      fc.asyncProperty(requests, async ({ path, method, headers: sent, body, operation }) => {
         const bare = method === 'GET' || method === 'OPTIONS';
-        const answer = await fetch(base + path, { method, headers: sent, ...(bare ? {} : { body }) });
-        const text = await answer.text();
-        seen.add(answer.status);
-        if (answer.status >= 300) {
-          expect(answer.headers.get('content-type')).toBe('application/problem+json');
+        const response = await fetch(base + path, { method, headers: sent, ...(bare ? {} : { body }) });
+        const text = await response.text();
+        seen.add(response.status);
+        if (response.status >= 300) {
+          expect(response.headers.get('content-type')).toBe('application/problem+json');
           expect({ text, valid: isProblem(JSON.parse(text)) }).toEqual({ text, valid: true });
-        } else if (method === operation.method) expect(operation.statuses).toContain(String(answer.status));
+        } else if (method === operation.method) expect(operation.statuses).toContain(String(response.status));
         expect(errors).toEqual([]);
       }),
       { numRuns: 4_000 },
     );
-    // A fuzz that was always refused at the first check would have tried nothing.
+    // Make sure that the requests reached every validation step, and were not all rejected by the first.
     for (const status of [200, 202, 400, 401, 404, 405, 413, 415, 428]) expect(seen).toContain(status);
   });
 
-  test('answers or closes whatever bytes come, and goes on', async () => {
+  test('responds to random bytes or closes the connection, and keeps serving', async () => {
     const { port } = server.address() as AddressInfo;
     const starts = fc.constantFrom(
       'GET /status HTTP/1.1\r\nhost: n\r\n',

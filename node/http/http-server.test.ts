@@ -10,32 +10,32 @@ import type { ReadResult, Requests, WriteResult } from '../runtime/requests.ts';
 import { createApp } from './http-server.ts';
 import { createRoutes } from './routes.ts';
 
-/** Stands for everything behind the routes: gives the answers of the test, and remembers the requests. */
+/** A fake of the services behind the routes. It returns preset results and records the calls. */
 class FakeRequests implements Pick<Requests, 'write' | 'read'> {
   changeOutcome: ChangeOutcome = 'done';
   transferOutcome: ChangeOutcome = 'done';
   leader: string | null = null;
-  asked: unknown[] = [];
+  calls: unknown[] = [];
   writeResult: WriteResult = { kind: 'done', answer: { kind: 'written' } };
   readResult: ReadResult = { kind: 'done', value: 'v' };
 
   write(operation: Operation, session: SessionKey | null): Promise<WriteResult> {
-    this.asked.push({ operation, session });
+    this.calls.push({ operation, session });
     return Promise.resolve(this.writeResult);
   }
 
   read(key: string): Promise<ReadResult> {
-    this.asked.push(key);
+    this.calls.push(key);
     return Promise.resolve(this.readResult);
   }
 
   change(target: Membership, onTopOf: number): Promise<ChangeOutcome> {
-    this.asked.push({ target, onTopOf });
+    this.calls.push({ target, onTopOf });
     return Promise.resolve(this.changeOutcome);
   }
 
   transfer(to: string): Promise<ChangeOutcome> {
-    this.asked.push(to);
+    this.calls.push(to);
     return Promise.resolve(this.transferOutcome);
   }
 }
@@ -52,7 +52,7 @@ const server = createServer((request, response) => {
       membership: () => membership,
       token: 'secret',
       status: () => ({ id: 'n1', leader: requests.leader }) as NodeStatus,
-      askForSnapshot: () => requests.asked.push('snapshot'),
+      askForSnapshot: () => requests.calls.push('snapshot'),
       onError: (error) => errors.push(error),
     }),
   )(request, response);
@@ -86,13 +86,13 @@ const put = (body: string | Buffer, headers: Record<string, string> = {}): Promi
 const cas = (body: string): Promise<Response> =>
   call('/registers/x/cas', { method: 'POST', headers: json, body });
 
-async function expectProblem(answer: Response, status: number, type: string): Promise<string> {
-  expect(answer.headers.get('content-type')).toBe('application/problem+json');
-  const body = (await answer.json()) as { type: string; title: string; status: number; detail: string };
-  expect({ status: answer.status, type: body.type, said: body.status }).toEqual({
+async function expectProblem(response: Response, status: number, type: string): Promise<string> {
+  expect(response.headers.get('content-type')).toBe('application/problem+json');
+  const body = (await response.json()) as { type: string; title: string; status: number; detail: string };
+  expect({ status: response.status, type: body.type, statusInBody: body.status }).toEqual({
     status,
     type,
-    said: status,
+    statusInBody: status,
   });
   expect(body.title).not.toBe('');
   return body.detail;
@@ -100,21 +100,21 @@ async function expectProblem(answer: Response, status: number, type: string): Pr
 
 describe('registers', () => {
   test('a read', async () => {
-    const answer = await call('/registers/a.b_c-9');
-    expect([answer.status, await answer.json()]).toEqual([200, { value: 'v' }]);
+    const response = await call('/registers/a.b_c-9');
+    expect([response.status, await response.json()]).toEqual([200, { value: 'v' }]);
     requests.readResult = { kind: 'done', value: null };
     expect(await (await call('/registers/never')).json()).toEqual({ value: null });
-    expect(requests.asked).toEqual(['a.b_c-9', 'never']);
+    expect(requests.calls).toEqual(['a.b_c-9', 'never']);
   });
 
   test('a write, with and without an idempotency key', async () => {
-    const answer = await put('{"value":"new"}');
-    expect([answer.status, await answer.json()]).toEqual([200, {}]);
+    const response = await put('{"value":"new"}');
+    expect([response.status, await response.json()]).toEqual([200, {}]);
     await put('{"value":"ö"}', {
       'content-type': 'application/json; charset=utf-8',
       'idempotency-key': 'c/7/42',
     });
-    expect(requests.asked).toEqual([
+    expect(requests.calls).toEqual([
       { operation: { kind: 'write', key: 'x', value: 'new' }, session: null },
       { operation: { kind: 'write', key: 'x', value: 'ö' }, session: { client: 'c/7', number: 42 } },
     ]);
@@ -138,7 +138,7 @@ describe('registers', () => {
   });
 });
 
-describe('what is refused', () => {
+describe('invalid requests', () => {
   test.each([
     ['not JSON', '{"value":'],
     ['an empty body', ''],
@@ -146,14 +146,14 @@ describe('what is refused', () => {
     ['null', 'null'],
     ['a missing field', '{}'],
     ['an unknown field', '{"value":"a","ttl":1}'],
-    ['a field that only looks like a prototype', '{"value":"a","__proto__":{}}'],
+    ['a __proto__ field', '{"value":"a","__proto__":{}}'],
     ['a number', '{"value":1}'],
-    ['null for a value', '{"value":null}'],
-    ['half a surrogate pair', '{"value":"\\ud800"}'],
+    ['a null value', '{"value":null}'],
+    ['an unpaired surrogate', '{"value":"\\ud800"}'],
     ['bytes that are not UTF-8', Buffer.from([0x7b, 0x22, 0xff, 0x22, 0x7d])],
   ])('%s: 400 bad-request', async (_what, body) => {
     await expectProblem(await put(body), 400, 'bad-request');
-    expect(requests.asked).toEqual([]);
+    expect(requests.calls).toEqual([]);
   });
 
   test.each(['a%20b', '%C3%A4', 'k'.repeat(257), 'a%2Fb', '%zz', '%2e%2e%2e$'])(
@@ -186,19 +186,19 @@ describe('what is refused', () => {
     [{ 'content-type': 'application/jsonp' }],
     [{ ...json, 'content-encoding': 'gzip' }],
   ])('%j: 415 unsupported-media-type', async (headers) => {
-    const answer = await call('/registers/x', { method: 'PUT', headers, body: '{"value":"a"}' });
-    await expectProblem(answer, 415, 'unsupported-media-type');
+    const response = await call('/registers/x', { method: 'PUT', headers, body: '{"value":"a"}' });
+    await expectProblem(response, 415, 'unsupported-media-type');
   });
 
-  test('a body beyond any bound is refused before it has come, and the connection ends', async () => {
+  test('an oversized body is rejected before it arrives, and the connection is closed', async () => {
     const socket = connect(port, '127.0.0.1');
     socket.write(
       'PUT /registers/x HTTP/1.1\r\nhost: n\r\ncontent-type: application/json\r\ncontent-length: 99999999\r\n\r\n{',
     );
-    let answer = '';
-    socket.on('data', (chunk: Buffer) => (answer += chunk.toString()));
+    let response = '';
+    socket.on('data', (chunk: Buffer) => (response += chunk.toString()));
     await new Promise((resolve) => socket.once('close', resolve));
-    expect(answer).toMatch(/^HTTP\/1\.1 413 [^]*"type":"too-large"/);
+    expect(response).toMatch(/^HTTP\/1\.1 413 [^]*"type":"too-large"/);
   });
 
   test.each(['/', '/nothing', '/registers', '/registers/', '/registers/a/b', '/registers/a/', '/Status'])(
@@ -216,13 +216,13 @@ describe('what is refused', () => {
     ['/snapshot', 'GET', 'POST'],
     ['/leader', 'PUT', 'POST'],
   ])('%s %s: 405 method-not-allowed', async (path, method, allow) => {
-    const answer = await call(path, { method });
-    expect(answer.headers.get('allow')).toBe(allow);
-    await expectProblem(answer, 405, 'method-not-allowed');
+    const response = await call(path, { method });
+    expect(response.headers.get('allow')).toBe(allow);
+    await expectProblem(response, 405, 'method-not-allowed');
   });
 });
 
-describe('what is passed on', () => {
+describe('failures behind the routes', () => {
   test.each([
     [{ kind: 'refused', reason: 'no-leader' }, 503, 'no-leader'],
     [{ kind: 'refused', reason: 'out-of-space' }, 503, 'out-of-space'],
@@ -232,34 +232,34 @@ describe('what is passed on', () => {
     await expectProblem(await put('{"value":"a"}'), status, type);
   });
 
-  test('a read that nobody could answer', async () => {
+  test('a read without a leader', async () => {
     requests.readResult = { kind: 'refused', reason: 'no-leader' };
     await expectProblem(await call('/registers/x'), 503, 'no-leader');
   });
 
-  test('what nobody foresaw is 500, and noted', async () => {
+  test('an unexpected error is reported and returns 500', async () => {
     requests.read = () => Promise.reject(new Error('unforeseen'));
     await expectProblem(await call('/registers/x'), 500, 'internal');
     expect(String(errors.pop())).toBe('Error: unforeseen');
   });
 });
 
-describe('calls that change the cluster', () => {
-  const calls = [
+describe('administrative requests', () => {
+  const adminRoutes = [
     ['PUT', '/membership'],
     ['POST', '/snapshot'],
     ['POST', '/leader'],
   ] as const;
-  test.each(calls)('%s %s without the token: 401 unauthorized', async (method, path) => {
+  test.each(adminRoutes)('%s %s without the token: 401 unauthorized', async (method, path) => {
     for (const authorization of ['', 'Bearer wrong', 'secret', 'bearer secret ']) {
-      const answer = await call(path, { method, headers: { authorization } });
-      await expectProblem(answer, 401, 'unauthorized');
+      const response = await call(path, { method, headers: { authorization } });
+      await expectProblem(response, 401, 'unauthorized');
     }
   });
 
-  test('a snapshot is asked for, and not waited for', async () => {
-    const answer = await call('/snapshot', { method: 'POST', headers: { authorization: 'Bearer secret' } });
-    expect([answer.status, requests.asked]).toEqual([202, ['snapshot']]);
+  test('a snapshot request returns 202 without waiting for the snapshot', async () => {
+    const response = await call('/snapshot', { method: 'POST', headers: { authorization: 'Bearer secret' } });
+    expect([response.status, requests.calls]).toEqual([202, ['snapshot']]);
   });
 
   const token = { authorization: 'Bearer secret', ...json };
@@ -269,16 +269,16 @@ describe('calls that change the cluster', () => {
   ): Promise<Response> =>
     call('/membership', { method: 'PUT', headers: { ...token, ...headers }, body: JSON.stringify(body) });
 
-  test('the membership, with its tag', async () => {
-    const answer = await call('/membership');
-    expect([answer.headers.get('etag'), await answer.json()]).toEqual(['"4"', membership]);
+  test('the membership has an ETag and can be changed', async () => {
+    const response = await call('/membership');
+    expect([response.headers.get('etag'), await response.json()]).toEqual(['"4"', membership]);
     const changed = await change({ voters: ['n1', 'n2'], learners: ['n3'] });
     expect([changed.status, changed.headers.get('etag'), await changed.json()]).toEqual([
       200,
       '"4"',
       membership,
     ]);
-    expect(requests.asked).toEqual([{ target: { voters: ['n1', 'n2'], learners: ['n3'] }, onTopOf: 4 }]);
+    expect(requests.calls).toEqual([{ target: { voters: ['n1', 'n2'], learners: ['n3'] }, onTopOf: 4 }]);
   });
 
   test.each([
@@ -291,7 +291,7 @@ describe('calls that change the cluster', () => {
     [{ voters: ['n1'], learners: [], joint: null }],
   ])('the membership %j: 400 bad-request', async (body) => {
     await expectProblem(await change(body), 400, 'bad-request');
-    expect(requests.asked).toEqual([]);
+    expect(requests.calls).toEqual([]);
   });
 
   test('a change needs If-Match', async () => {
@@ -306,16 +306,16 @@ describe('calls that change the cluster', () => {
     ['not-caught-up', 504, 'maybe'],
     ['given-up', 504, 'maybe'],
     ['not-leader', 503, 'not-leader'],
-  ] as const)('a change that ends as %s', async (outcome, status, type) => {
+  ] as const)('a change with the outcome %s', async (outcome, status, type) => {
     requests.changeOutcome = outcome;
     await expectProblem(await change({ voters: ['n1'], learners: [] }), status, type);
   });
 
-  test('whoever does not lead says who does', async () => {
+  test('a not-leader response names the leader', async () => {
     requests.changeOutcome = 'not-leader';
     requests.leader = 'n2';
-    const answer = await change({ voters: ['n1'], learners: [] });
-    expect(await answer.json()).toMatchObject({ type: 'not-leader', leader: 'n2' });
+    const response = await change({ voters: ['n1'], learners: [] });
+    expect(await response.json()).toMatchObject({ type: 'not-leader', leader: 'n2' });
   });
 
   test('a transfer', async () => {
@@ -328,7 +328,7 @@ describe('calls that change the cluster', () => {
     await expectProblem(await transfer({ to: 'n2' }), 504, 'maybe');
     requests.transferOutcome = 'not-leader';
     await expectProblem(await transfer({ to: 'n2' }), 503, 'not-leader');
-    expect(requests.asked).toEqual(['n2', 'n2', 'n2']);
+    expect(requests.calls).toEqual(['n2', 'n2', 'n2']);
   });
 
   test('the status', async () => {

@@ -1,4 +1,4 @@
-/** Carries requests from the network to the routes, and their responses back. */
+/** The HTTP server, which connects the network to the routes. */
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import express, { type Express, type Request } from 'express';
@@ -9,22 +9,24 @@ import type { Respond } from './routes.ts';
 
 const serverOptions = {
   noDelay: true,
-  /** Longer than a client's pool keeps a connection, so that the client closes it. */
+  /**
+   * Longer than the idle timeout of client connection pools, so that the client closes the connection first.
+   */
   keepAliveTimeout: 75_000,
   headersTimeout: 10_000,
   requestTimeout: 20_000,
 };
 const maxConnections = 4_096;
-/** How long a closing server waits for responses to leave. */
+/** How long a closing server waits for pending responses to be sent. */
 const closeLimitMs = 1_000;
-/** Two values of 64 KiB, with every byte escaped, and room for the rest. */
+/** Enough for a compare-and-set with two 64 KiB values in which every byte is escaped. */
 const maxBodyBytes = 2 ** 20;
 const noBody = new Uint8Array();
 
 export interface HttpServerOptions {
   readonly listen: Address;
   readonly respond: Respond;
-  /** The server accepts no more connections: answer the waiting requests now. */
+  /** Called when the server stops accepting connections. Pending requests should be completed now. */
   readonly onClosing: () => void;
 }
 
@@ -33,14 +35,14 @@ export function createApp(respond: Respond): Express {
   app.disable('x-powered-by');
   app.use(async (request, response) => {
     const { status, headers, body } = await responseFor(request, respond);
-    // Express's own `send` spends as much time on tags, caches and charsets as the rest of a response takes.
+    // Avoid Express's `send`: its ETag, cache and charset handling would double the cost of a response.
     response.writeHead(status, { ...headers, 'content-length': Buffer.byteLength(body) });
     response.end(body);
   });
   return app;
 }
 
-/** Resolves when the port is bound; rejects when it cannot be. */
+/** Resolves once the port is bound, and rejects if binding fails. */
 export async function openHttpServer(options: HttpServerOptions): Promise<AsyncDisposable> {
   const server = createServer(serverOptions, createApp(options.respond));
   server.maxConnections = maxConnections;
@@ -58,7 +60,7 @@ export async function openHttpServer(options: HttpServerOptions): Promise<AsyncD
 
 async function responseFor(request: Request, respond: Respond): Promise<HttpResponse> {
   const { method, path } = request;
-  // Only cookies, which no route looks at, come as a list.
+  // Only `set-cookie` can be an array, and no route reads it.
   const headers = request.headers as Readonly<Record<string, string | undefined>>;
   if (method === 'GET' || method === 'HEAD') return respond({ method, path, headers, body: noBody });
   const body = await readBody(request);
@@ -81,16 +83,16 @@ function readBody(request: Request): Promise<Uint8Array | Problem> {
     request.once('end', () =>
       resolve(chunks.length === 1 && chunks[0] !== undefined ? chunks[0] : Buffer.concat(chunks)),
     );
-    // A client that stops in the middle of a body is not there to be answered, and nothing is wrong here.
+    // A client that disconnects in the middle of the body is not an error of this node.
     request.once('error', () => resolve(new Problem('bad-request', 'The body ended early.')));
     request.once('close', () => {
-      // Every request is closed in the end, and an error that nobody sees is not cheap to make.
+      // `close` fires for every request, and creating an Error is expensive, so check first.
       if (!request.readableEnded) resolve(new Problem('bad-request', 'The body ended early.'));
     });
   });
 }
 
-/** The rest of the body is not worth waiting for, so the connection ends with the response. */
+/** Closes the connection after the response, instead of reading the rest of the body. */
 function tooLarge(): Problem {
   const headers = { connection: 'close' };
   return new Problem('too-large', `Expected a body of at most ${maxBodyBytes} bytes.`, { headers });

@@ -1,4 +1,4 @@
-/** Bodies of requests: JSON in UTF-8, with the fields that are expected and no others. */
+/** Parses request bodies: UTF-8 JSON objects with exactly the expected fields. */
 import type { HttpRequest } from './exchange.ts';
 import { Problem } from './problems.ts';
 
@@ -7,7 +7,7 @@ const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 export type JsonObject = Readonly<Record<string, unknown>>;
 
 /**
- * Reads a request's JSON object, which has exactly these fields.
+ * Returns the request's JSON object, which must have exactly these fields.
  * @throws Problem `unsupported-media-type` or `bad-request`.
  */
 export function readJsonObject(request: HttpRequest, fields: readonly string[]): JsonObject {
@@ -32,13 +32,13 @@ export function readJsonObject(request: HttpRequest, fields: readonly string[]):
   }
   for (const field of Object.keys(value)) {
     if (!fields.includes(field)) {
-      throw new Problem('bad-request', `Expected ${expected}; ${JSON.stringify(field)} is not known.`);
+      throw new Problem('bad-request', `Expected ${expected}; ${JSON.stringify(field)} is an unknown field.`);
     }
   }
   return value as JsonObject;
 }
 
-/** The kind of a JSON value, for messages. */
+/** Describes the type of a JSON value for an error message. */
 export function kindOf(value: unknown): string {
   if (value === null) return 'null';
   return Array.isArray(value) ? 'an array' : `a ${typeof value}`;

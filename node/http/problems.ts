@@ -1,9 +1,9 @@
-/** Errors as `application/problem+json` (RFC 9457): a client may rely on the status and the type. */
+/** Error responses as `application/problem+json` (RFC 9457). Clients may rely on the status and the type. */
 import type { HttpResponse } from './exchange.ts';
 
 /**
- * Every type there is, with its status. One with 4xx or 503 says that the request had no effect and never
- * will.
+ * The HTTP status of each problem type. A 4xx or 503 status guarantees that the request had no effect and
+ * never will.
  */
 const statuses = {
   'bad-request': 400,
@@ -25,16 +25,16 @@ const statuses = {
 
 interface ProblemOptions {
   readonly headers?: Readonly<Record<string, string>>;
-  /** Further members of the answer. */
+  /** Additional members of the response body. */
   readonly extensions?: Readonly<Record<string, unknown>>;
 }
 
-/** Thrown by a route in place of a response. */
+/** Thrown by a route to send an error response. */
 export class Problem extends Error {
   override readonly name = 'Problem';
   readonly response: HttpResponse;
 
-  /** @param detail the expected value, the actual one, and the next step. */
+  /** @param detail states what was expected, what was received, and what to do next. */
   constructor(type: keyof typeof statuses, detail: string, { headers, extensions }: ProblemOptions = {}) {
     super(detail);
     const status = statuses[type];

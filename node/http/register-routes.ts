@@ -1,6 +1,6 @@
 /** `/registers`: reads, writes and compare-and-set. */
 import type { SessionKey } from '../registers/command.ts';
-import type { Answer } from '../registers/sessions.ts';
+import type { OperationResult } from '../registers/sessions.ts';
 import type { Requests, WriteResult } from '../runtime/requests.ts';
 import { json, type HttpRequest, type Route } from './exchange.ts';
 import { kindOf, readJsonObject } from './json-body.ts';
@@ -22,7 +22,7 @@ export function registerRoute(requests: RegisterServices): Route {
       const session = sessionOf(request);
       const body = readJsonObject(request, ['value']);
       const value = valueOf(body.value, 'value');
-      answerOf(await requests.write({ kind: 'write', key, value }, session));
+      resultOf(await requests.write({ kind: 'write', key, value }, session));
       return json({});
     },
   };
@@ -36,9 +36,9 @@ export function compareAndSetRoute(requests: RegisterServices): Route {
       const body = readJsonObject(request, ['from', 'to']);
       const from = body.from === null ? null : valueOf(body.from, 'from');
       const to = valueOf(body.to, 'to');
-      const answer = answerOf(await requests.write({ kind: 'cas', key, from, to }, session));
+      const result = resultOf(await requests.write({ kind: 'cas', key, from, to }, session));
       return json(
-        answer.kind === 'not-swapped' ? { swapped: false, value: answer.value } : { swapped: true },
+        result.kind === 'not-swapped' ? { swapped: false, value: result.value } : { swapped: true },
       );
     },
   };
@@ -49,7 +49,7 @@ function keyOf(encoded: string): string {
   if (!/^[A-Za-z0-9._-]{1,256}$/.test(key) || key === '.' || key === '..') {
     throw new Problem(
       'bad-request',
-      'Expected a key of 1-256 characters of A-Z a-z 0-9 . _ -, and not . or .. alone.',
+      'Expected a key of 1-256 characters from A-Z a-z 0-9 . _ -, other than "." and "..".',
     );
   }
   return key;
@@ -59,7 +59,7 @@ function decode(encoded: string): string {
   try {
     return decodeURIComponent(encoded);
   } catch {
-    throw new Problem('bad-request', 'The path is not well-formed percent-encoding.');
+    throw new Problem('bad-request', 'The path contains invalid percent-encoding.');
   }
 }
 
@@ -67,12 +67,13 @@ function valueOf(value: unknown, field: string): string {
   if (typeof value !== 'string') {
     throw new Problem('bad-request', `Expected ${field} to be a string, saw ${kindOf(value)}.`);
   }
-  // Every character takes a byte at least, so most values need not be measured.
+  // A UTF-16 code unit needs at most three UTF-8 bytes, so most values need not be encoded to check their
+  // size.
   if (value.length * 3 > maxValueBytes && new TextEncoder().encode(value).length > maxValueBytes) {
-    throw new Problem('too-large', `Expected ${field} to take at most ${maxValueBytes} bytes of UTF-8.`);
+    throw new Problem('too-large', `Expected ${field} to be at most ${maxValueBytes} bytes of UTF-8.`);
   }
   if (!value.isWellFormed()) {
-    throw new Problem('bad-request', `Expected ${field} to be Unicode text, saw half a surrogate pair.`);
+    throw new Problem('bad-request', `Expected ${field} to be Unicode text, saw an unpaired surrogate.`);
   }
   return value;
 }
@@ -83,27 +84,30 @@ function sessionOf(request: HttpRequest): SessionKey | null {
   const [, client, digits] = /^([\x21-\x7e]{1,128})\/(\d{1,16})$/.exec(header) ?? [];
   const number = Number(digits);
   if (client === undefined || !Number.isSafeInteger(number)) {
-    throw new Problem('bad-request', 'Expected Idempotency-Key: <client>/<n>, with a whole number n.');
+    throw new Problem(
+      'bad-request',
+      'Expected Idempotency-Key: <client>/<n>, where n is a non-negative integer.',
+    );
   }
   return { client, number };
 }
 
-function answerOf(result: WriteResult): Answer {
-  switch (result.kind) {
+function resultOf(write: WriteResult): OperationResult {
+  switch (write.kind) {
     case 'done':
-      return result.answer;
+      return write.answer;
     case 'refused':
-      throw result.reason === 'no-leader'
+      throw write.reason === 'no-leader'
         ? noLeader()
-        : new Problem('out-of-space', "The leader's disk is full. The write was not begun.");
+        : new Problem('out-of-space', "The leader's disk is full. The write had no effect.");
     case 'maybe':
       throw new Problem(
         'maybe',
-        'The write was begun and its outcome is not known here: it may have happened, or may yet.',
+        'The outcome of the write is unknown: it may have taken effect, or may still do so.',
       );
   }
 }
 
 function noLeader(): Problem {
-  return new Problem('no-leader', 'Nobody led for as long as this request could wait. It had no effect.');
+  return new Problem('no-leader', 'No leader was available before the request timed out. It had no effect.');
 }

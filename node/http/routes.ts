@@ -1,17 +1,18 @@
 /**
- * The contract's HTTP interface: every response is a promise of the contract, or says that nothing is known.
+ * The HTTP API of the node contract. Every response either states a definite outcome or says that the outcome
+ * is unknown.
  */
 import { clusterRoutes, type ClusterServices } from './cluster-routes.ts';
 import type { Handler, HttpRequest, HttpResponse, Route } from './exchange.ts';
 import { Problem } from './problems.ts';
 import { compareAndSetRoute, registerRoute, type RegisterServices } from './register-routes.ts';
 
-/** Answers a request. Never rejects. */
+/** Handles a request. Never rejects. */
 export type Respond = (request: HttpRequest) => Promise<HttpResponse>;
 
 export interface Services extends ClusterServices {
   readonly requests: RegisterServices;
-  /** A request failed in a way that nobody foresaw. */
+  /** Called when a request fails with an unexpected error. */
   readonly onError: (error: unknown) => void;
 }
 
@@ -25,7 +26,7 @@ export function createRoutes(services: Services): Respond {
   const routeOf = (path: string, key: string | undefined, suffix: string | undefined): Route => {
     if (key !== undefined) return suffix === undefined ? register : compareAndSet;
     const found = cluster.get(path);
-    if (found === undefined) throw new Problem('not-found', `There is no ${path} here.`);
+    if (found === undefined) throw new Problem('not-found', `The path ${path} does not exist.`);
     return found;
   };
 
@@ -36,7 +37,7 @@ export function createRoutes(services: Services): Respond {
     } catch (error) {
       if (error instanceof Problem) return error.response;
       services.onError(error);
-      return new Problem('internal', 'The node failed to answer. Its log says why.').response;
+      return new Problem('internal', 'An internal error occurred. See the log of the node.').response;
     }
   };
 }

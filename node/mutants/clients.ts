@@ -1,4 +1,4 @@
-/** Wrong nodes that agree on everything, and whose clients hear something else (docs/contract.md). */
+/** Mutants that replicate correctly, but give clients incorrect responses (docs/contract.md). */
 import type { Effects } from '../core/effects.ts';
 import type { Entry } from '../core/entry.ts';
 import { Raft } from '../core/raft.ts';
@@ -8,7 +8,7 @@ import { Registers } from '../registers/registers.ts';
 import type { Mutations } from './mutant.ts';
 import { withCore } from './wrong-core.ts';
 
-/** The same command, as if the client had not named its request. */
+/** Returns the entry with the idempotency key removed from its command. */
 export function withoutSession(entry: Entry): Entry {
   const { payload } = entry;
   if (payload.kind !== 'command') return entry;
@@ -29,7 +29,7 @@ class RegistersWithoutEmpty extends Registers {
   }
 }
 
-/** Wants each entry applied as soon as it is written. */
+/** Applies each entry as soon as it is written, before it is committed. */
 class AppliesWritten extends Raft {
   #applied = 0;
 

@@ -1,16 +1,16 @@
 /**
- * Wrong nodes that promise state before their disk has it, or lose state that it must keep (Raft, figure 2).
+ * Mutants that act on state before it is persisted, or lose persistent state in a restart (Raft, figure 2).
  */
 import type { Message } from '../core/messages.ts';
 import type { RecoveredState } from '../core/state.ts';
 import type { RoleName } from '../core/status.ts';
 import type { StorageOptions } from '../storage/storage.ts';
 import type { ChangeParts, Mutations } from './mutant.ts';
-import { does } from './wrong-core.ts';
+import { rewriteEffects } from './wrong-core.ts';
 
-/** Sends messages of these kinds at once that have to wait for the disk. */
+/** Sends these kinds of messages immediately instead of waiting for the write. */
 const sendsEarly = (...kinds: readonly Message['kind'][]): ChangeParts =>
-  does((effects) => {
+  rewriteEffects((effects) => {
     const { append, send } = effects;
     if (append === null) return effects;
     const early = append.then.filter(({ message }) => kinds.includes(message.kind));
@@ -18,33 +18,35 @@ const sendsEarly = (...kinds: readonly Message['kind'][]): ChangeParts =>
     return { ...effects, send: [...send, ...early], append: { ...append, then } };
   });
 
-/** Takes its own writes in this role for done when they begin; messages to others still wait for them. */
+/**
+ * In this role, treats its own writes as durable as soon as they start. Messages still wait for the write.
+ */
 const countsEarly = (role: RoleName): ChangeParts =>
-  does((effects, node) => {
+  rewriteEffects((effects, node) => {
     if (effects.append !== null && node.status.role === role) {
       node.step({ kind: 'persisted', sequence: effects.append.sequence });
     }
     return effects;
   });
 
-/** Begins with something else than its disk holds. */
-export const begins =
+/** Starts from `change(recovered)` instead of the state on disk. */
+export const recoversWith =
   (change: (recovered: RecoveredState, options: StorageOptions) => RecoveredState): ChangeParts =>
   ({ openStorage }) => ({
     openStorage: async (options) => {
       const { log, recovered } = await openStorage(options);
       const changed = change(recovered, options);
       const { base, hardState } = changed;
-      const entries = changed.entries.filter((entry, place) => entry !== recovered.entries[place]);
+      const entries = changed.entries.filter((entry, offset) => entry !== recovered.entries[offset]);
       const truncateFrom = entries[0]?.index ?? (changed.entries.at(-1)?.index ?? base.index) + 1;
       log.append({ base: null, truncateFrom, entries, hardState }, () => undefined);
       return { log, recovered: changed };
     },
   });
 
-/** Begins with the first of its entries only. */
+/** Recovers only the first `count(held)` entries of its log. */
 const keepsEntries = (count: (held: number) => number): ChangeParts =>
-  begins(({ entries: held, hardState, ...recovered }) => {
+  recoversWith(({ entries: held, hardState, ...recovered }) => {
     const entries = held.slice(0, count(held.length));
     const last = entries.at(-1)?.index ?? recovered.base.index;
     const commit = Math.min(hardState.commit, last);
@@ -57,18 +59,18 @@ export const durability: Mutations = {
   'counts-its-vote-early': { parts: countsEarly('candidate') },
   'counts-its-log-early': { parts: countsEarly('leader') },
   'forgets-vote': {
-    parts: begins(({ hardState, ...recovered }) => ({
+    parts: recoversWith(({ hardState, ...recovered }) => ({
       ...recovered,
       hardState: { ...hardState, votedFor: null },
     })),
   },
   'forgets-term': {
-    parts: begins(({ hardState, ...recovered }) => {
+    parts: recoversWith(({ hardState, ...recovered }) => {
       const { term } = recovered.entries.at(-1) ?? recovered.base;
       return { ...recovered, hardState: { ...hardState, term, votedFor: null } };
     }),
   },
   'forgets-log': { parts: keepsEntries(() => 0) },
   'forgets-last-entry': { parts: keepsEntries((held) => Math.max(0, held - 1)) },
-  'forgets-snapshot': { parts: begins((recovered) => ({ ...recovered, snapshot: null })) },
+  'forgets-snapshot': { parts: recoversWith((recovered) => ({ ...recovered, snapshot: null })) },
 };

@@ -1,4 +1,4 @@
-/** Wrong nodes in elections: a node leads that must not, or none leads although one could. */
+/** Election mutants: they elect a node that must not win, or fail to elect one that could. */
 import { isVoter } from '../core/configuration.ts';
 import type { Mutations } from './mutant.ts';
 import { hears } from './wrong-core.ts';
@@ -23,7 +23,7 @@ export const elections: Mutations = {
   'heeds-removed': {
     parts: hears((message, { status }) => {
       if (message.kind !== 'vote-request' || message.committed.index >= status.configIndex) return message;
-      // As if the candidate knew of its removal, and had been added again.
+      // Treat the candidate as if it knew of its removal and had been added again.
       return { ...message, committed: { index: status.configIndex, term: 0 } };
     }),
   },

@@ -1,19 +1,21 @@
-/** Wrong nodes in changes of the configuration and of the leader. `docs/raft.md` has the rules they break. */
+/**
+ * Mutants of membership changes and leadership transfer. `docs/raft.md` lists the rules that they violate.
+ */
 import type { Configuration, Membership } from '../core/configuration.ts';
 import { isMember, isVoter, members, towards, votersOnly } from '../core/configuration.ts';
 import type { Effects, Input, RequestId } from '../core/effects.ts';
 import type { NodeId } from '../core/ids.ts';
 import { Raft } from '../core/raft.ts';
 import type { Mutations } from './mutant.ts';
-import { saves, says, withCore } from './wrong-core.ts';
+import { rewriteHardState, says, withCore } from './wrong-core.ts';
 
-/** Every change in one step, even of many voters. */
+/** Switches directly to the target, without a joint configuration, however many voters change. */
 function atOnce(current: Configuration, target: Membership): Configuration {
   const removed = members(current).filter((node) => ![...target.voters, ...target.learners].includes(node));
   return { ...votersOnly(target.voters), learners: [...target.learners].sort(), removed };
 }
 
-/** Takes no commands while the node that it was asked to hand over to is no voter. */
+/** Refuses commands while the target of its leadership transfer is not a voter. */
 class Refuser extends Raft {
   #successor: NodeId | null = null;
   #refused: RequestId[] = [];
@@ -37,7 +39,7 @@ class Refuser extends Raft {
 export const membership: Mutations = {
   'changes-too-early': { rules: { firstChangeAfter: () => 0 } },
   'changes-twice-at-once': { rules: { mayChange: () => true } },
-  'forgets-commit-index': { parts: saves((hardState) => ({ ...hardState, commit: 0 })) },
+  'forgets-commit-index': { parts: rewriteHardState((hardState) => ({ ...hardState, commit: 0 })) },
   'swaps-voters-at-once': { rules: { towards: atOnce, mayFollow: () => true } },
   'demotes-at-once': {
     rules: {

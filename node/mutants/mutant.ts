@@ -1,27 +1,27 @@
 /**
- * A wrong node: the reference node with one mutation. Processes and the simulator run it alike.
- * `lab/support/mutants.json` says of each what it does, and which text forbids it.
+ * A mutant is the reference node with one deliberate bug. It runs the same way as a process and in the
+ * simulator. `lab/support/mutants.json` describes each bug and cites the source that forbids it.
  */
 import type { Rules } from '../core/rules.ts';
 import type { Composition } from '../runtime/composition.ts';
 
 export interface Mutation {
-  /** The rules of the core that the node breaks. */
+  /** Replacements for rules of the core. */
   readonly rules?: Partial<Rules>;
-  /** The other parts in which it differs from the right node. */
+  /** Replacements for other components of the reference node. */
   readonly parts?: ChangeParts;
 }
 
-/** By the name that `--mutant` takes. */
+/** Mutations by name, as passed to `--mutant`. */
 export type Mutations = Readonly<Record<string, Mutation>>;
 
 export interface Mutant extends Mutation {
   readonly name: string;
 }
 
-export type ChangeParts = (right: Composition) => Partial<Omit<Composition, 'rules'>>;
+export type ChangeParts = (reference: Composition) => Partial<Omit<Composition, 'rules'>>;
 
-/** The parts of the wrong node. */
-export function compose({ rules, parts }: Mutant, right: Composition): Composition {
-  return { ...right, ...parts?.(right), rules: { ...right.rules, ...rules } };
+/** Returns the `reference` composition with the mutation applied. */
+export function compose({ rules, parts }: Mutant, reference: Composition): Composition {
+  return { ...reference, ...parts?.(reference), rules: { ...reference.rules, ...rules } };
 }

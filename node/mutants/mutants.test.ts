@@ -1,6 +1,6 @@
 /**
- * Wrong nodes as processes make their mistake in a scene in which the reference node does not; those that
- * bend the core are seen in `core/rules.test.ts`.
+ * Runs mutants as real processes, in scenarios that expose their bug and that the reference node passes.
+ * Mutants of the core are tested in `core/rules.test.ts`.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,17 +8,17 @@ import { describe, expect, test as inTurn } from '@jest/globals';
 import { TestCluster, until } from '../testing/processes.ts';
 import { mutants } from './mutants.ts';
 
-/** Clusters mostly wait: they live side by side, each on ports of its own. */
+/** The tests mostly wait, so they run concurrently. Each cluster has its own ports. */
 const test = inTurn.concurrent;
 
 const limitMs = 600_000;
 const names = mutants.map(({ name }) => name);
 
-inTurn('each mutant has a name of its own', () => {
+inTurn('mutant names are unique', () => {
   expect(new Set(names).size).toBe(names.length);
 });
 
-inTurn('the README names mutants that there are', () => {
+inTurn('the README lists only existing mutants', () => {
   const readme = readFileSync(join(import.meta.dirname, 'README.md'), 'utf8');
   const listed = [...readme.matchAll(/^\| `([\w-]+)`/gm)].map(([, name = '']) => name);
   expect(listed).toHaveLength(12);
@@ -30,10 +30,10 @@ describe('one node', () => {
     [undefined, { swapped: true }],
     ['applies-twice', { swapped: false, value: 'to' }],
   ])(
-    '%s answers a request that is sent again',
+    '%s: the response to a retried request',
     async (mutant, expected) => {
       await using cluster = await TestCluster.start(1, { mutant });
-      const ask = () =>
+      const send = () =>
         cluster.call(
           'n1',
           'POST',
@@ -41,8 +41,8 @@ describe('one node', () => {
           { from: null, to: 'to' },
           { 'idempotency-key': 'c/1' },
         );
-      expect((await ask()).body).toEqual({ swapped: true });
-      expect((await ask()).body).toEqual(expected);
+      expect((await send()).body).toEqual({ swapped: true });
+      expect((await send()).body).toEqual(expected);
     },
     limitMs,
   );
@@ -51,7 +51,7 @@ describe('one node', () => {
     [undefined, ''],
     ['empty-is-null', null],
   ])(
-    '%s reads the empty string that was written',
+    '%s: reading back an empty string',
     async (mutant, expected) => {
       await using cluster = await TestCluster.start(1, { mutant });
       await cluster.write('n1', 'x', '');
@@ -64,7 +64,7 @@ describe('one node', () => {
     [undefined, 'kept'],
     ['empty-snapshots', null],
   ])(
-    '%s begins anew with its snapshot',
+    '%s: restarting from a snapshot',
     async (mutant, expected) => {
       await using cluster = await TestCluster.start(1, { mutant });
       await cluster.write('n1', 'x', 'kept');
@@ -83,7 +83,7 @@ test.each([
   [undefined, 504],
   ['denies-appended', 503],
 ])(
-  '%s without a quorum, asked to write',
+  '%s: a write without a quorum',
   async (mutant, expected) => {
     await using cluster = await TestCluster.start(3, { mutant });
     const leader = await cluster.leader();

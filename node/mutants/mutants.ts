@@ -1,4 +1,4 @@
-/** Every wrong node, by its one name. `docs/mutants.md` lists them, with the property that catches each. */
+/** All mutants. `docs/mutants.md` lists them with the property that catches each. */
 import { clients } from './clients.ts';
 import { durability } from './durability.ts';
 import { elections } from './elections.ts';
@@ -14,7 +14,7 @@ import { students } from './students.ts';
 import { terms } from './terms.ts';
 import { unseen } from './unseen.ts';
 
-/** By theme, in the order in which a reader meets them in the paper. */
+/** Grouped by topic, in the order of the Raft paper. */
 export const mutationsByTheme = {
   elections,
   quorums,

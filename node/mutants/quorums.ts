@@ -1,4 +1,4 @@
-/** Wrong nodes that take other sets of nodes for a quorum (Raft §5.2, §5.3, §6). */
+/** Mutants that compute quorums incorrectly (Raft §5.2, §5.3, §6). */
 import type { Configuration } from '../core/configuration.ts';
 import { halves, members } from '../core/configuration.ts';
 import type { LogIndex, NodeId } from '../core/ids.ts';
@@ -6,7 +6,7 @@ import { countVotes, quorumValue } from '../core/quorum.ts';
 import type { Rules } from '../core/rules.ts';
 import type { Mutations } from './mutant.ts';
 
-/** Both halves of a joint configuration in one. */
+/** Merges the old and new voters of a joint configuration into one voter set. */
 const union = (configuration: Configuration): Configuration => ({
   ...configuration,
   voters: [...new Set([...configuration.voters, ...configuration.outgoing])],
@@ -15,7 +15,7 @@ const union = (configuration: Configuration): Configuration => ({
 
 export const majorityOf = (voters: readonly NodeId[]): number => Math.floor(voters.length / 2) + 1;
 
-/** The replicated index of all halves, given `heldIn` for the index of one. */
+/** Builds a `replicatedIndex` rule that takes the minimum of `heldIn` over the old and the new voters. */
 export const inEachHalf =
   (
     heldIn: (voters: readonly NodeId[], matchOf: (voter: NodeId) => LogIndex) => LogIndex,
@@ -23,7 +23,7 @@ export const inEachHalf =
   (configuration, matchOf) =>
     Math.min(...halves(configuration).map((voters) => heldIn(voters, matchOf)));
 
-/** The highest index that at least `count` of `nodes` hold. */
+/** Returns the highest index that at least `count` of `nodes` have replicated. */
 export function heldBy(
   count: number,
   nodes: readonly NodeId[],

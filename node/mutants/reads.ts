@@ -1,4 +1,4 @@
-/** Wrong nodes that answer reads too early (thesis §6.4). */
+/** Mutants that serve reads too early (thesis §6.4). */
 import type { Mutations } from './mutant.ts';
 import { hears } from './wrong-core.ts';
 

@@ -1,4 +1,4 @@
-/** Wrong nodes in replication: they hold or commit entries that are not the leader’s (Raft §5.3, §5.4.2). */
+/** Replication mutants: they keep or commit entries that do not match the leader’s (Raft §5.3, §5.4.2). */
 import type { Mutations } from './mutant.ts';
 import { hears, says } from './wrong-core.ts';
 

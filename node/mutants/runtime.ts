@@ -1,4 +1,4 @@
-/** Wrong nodes with a right core: they carry out its effects in another order than it relies on. */
+/** Mutants with a correct core, whose driver performs the effects in the wrong order. */
 import type { Effects } from '../core/effects.ts';
 import { Driver } from '../runtime/driver.ts';
 import type { ChangeParts, Mutations } from './mutant.ts';
@@ -15,7 +15,7 @@ const nothing: Effects = {
   changes: [],
 };
 
-/** Does one thing before everything else. */
+/** Performs the named effect before all others. */
 function doesFirst(name: 'reads' | 'apply'): ChangeParts {
   class WrongOrder extends Driver {
     protected override carryOut(effects: Effects): void {

@@ -1,4 +1,4 @@
-/** Wrong nodes whose snapshots lack something, or are installed when they must not be (Raft §7). */
+/** Mutants that take incomplete snapshots, or install snapshots that they must reject (Raft §7). */
 import { votersOnly } from '../core/configuration.ts';
 import type { Effects, Input } from '../core/effects.ts';
 import type { Snapshot } from '../core/entry.ts';
@@ -9,9 +9,9 @@ import { Registers } from '../registers/registers.ts';
 import type { ChangeParts, Mutations } from './mutant.ts';
 import { says, withCore } from './wrong-core.ts';
 
-/** Takes each chunk for the next one. */
+/** Ignores chunk offsets, and treats every chunk as the next one. */
 class ChunksInAnyOrder extends Raft {
-  /** The place of its last acknowledgement. */
+  /** The snapshot index and byte count of the last acknowledgement. */
   #index = 0;
   #stored = 0;
 
@@ -34,7 +34,7 @@ class ChunksInAnyOrder extends Raft {
   }
 }
 
-/** Keeps of a joint configuration only the new voters. */
+/** Stores only the new voters of a joint configuration in its snapshots. */
 class WithoutConfiguration extends Raft {
   override get snapshotPoint(): Omit<Snapshot, 'data'> {
     const { base, configuration } = super.snapshotPoint;

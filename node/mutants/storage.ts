@@ -1,17 +1,20 @@
-/** Wrong nodes that take writes for durable too early, or go on after the damage of a crash. */
+/** Mutants that treat writes as durable too early, or do not repair a torn write after a crash. */
 import type { Disk, DiskFile } from '../storage/disk.ts';
 import type { ChangeParts, Mutations } from './mutant.ts';
 
-/** Uses its disk in another way. */
-const uses =
+/** Overrides methods of the node's disk. */
+const overrideDisk =
   (change: (disk: Disk) => Partial<Disk>): ChangeParts =>
   ({ openStorage }) => ({
     openStorage: (options) => openStorage({ ...options, disk: { ...options.disk, ...change(options.disk) } }),
   });
 
-/** Uses files whose path has this in it in another way. */
-const usesFiles = (part: string, change: (file: DiskFile, disk: Disk) => Partial<DiskFile>): ChangeParts =>
-  uses((disk) => ({
+/** Overrides methods of the files whose path contains `part`. */
+const overrideFiles = (
+  part: string,
+  change: (file: DiskFile, disk: Disk) => Partial<DiskFile>,
+): ChangeParts =>
+  overrideDisk((disk) => ({
     async open(path, state) {
       const file = await disk.open(path, state);
       if (!path.includes(part)) return file;
@@ -25,7 +28,7 @@ const usesFiles = (part: string, change: (file: DiskFile, disk: Disk) => Partial
     },
   }));
 
-/** A write that nobody waits for, also to hear that it failed. */
+/** Returns before the write completes, and ignores its errors. */
 const writesLater = (file: DiskFile, disk: Disk): Partial<DiskFile> => ({
   write(bytes, position) {
     file.write(bytes, position).catch(() => undefined);
@@ -33,24 +36,24 @@ const writesLater = (file: DiskFile, disk: Disk): Partial<DiskFile> => ({
   },
 });
 
-/** Opens its files like a program that has never heard of `fsync`. */
-const neverFlushes: ChangeParts = (right) => {
-  const withoutFlush = usesFiles('', (_, disk) => ({ flush: () => disk.sleep(0) }))(right);
-  return uses((disk) => ({
+/** Never calls `fsync`, for files or for directories. */
+const neverFlushes: ChangeParts = (reference) => {
+  const withoutFlush = overrideFiles('', (_, disk) => ({ flush: () => disk.sleep(0) }))(reference);
+  return overrideDisk((disk) => ({
     open: (path, state) => disk.open(path, state, false),
     flushDirectory: () => disk.sleep(0),
-  }))({ ...right, ...withoutFlush });
+  }))({ ...reference, ...withoutFlush });
 };
 
 export const storage: Mutations = {
   'never-flushes': { parts: neverFlushes },
-  'says-done-early': { parts: usesFiles('/log/', writesLater) },
+  'says-done-early': { parts: overrideFiles('/log/', writesLater) },
   'ignores-refused-writes': {
-    parts: usesFiles('/log/', (file) => ({
+    parts: overrideFiles('/log/', (file) => ({
       write: (bytes, position) => file.write(bytes, position).catch(() => undefined),
     })),
   },
-  'trusts-torn-snapshots': { parts: usesFiles('/snapshots/', writesLater) },
-  'keeps-torn-writes': { parts: usesFiles('/log/', () => ({ truncate: () => Promise.resolve() })) },
-  'forgets-names': { parts: uses((disk) => ({ flushDirectory: () => disk.sleep(0) })) },
+  'trusts-torn-snapshots': { parts: overrideFiles('/snapshots/', writesLater) },
+  'keeps-torn-writes': { parts: overrideFiles('/log/', () => ({ truncate: () => Promise.resolve() })) },
+  'forgets-names': { parts: overrideDisk((disk) => ({ flushDirectory: () => disk.sleep(0) })) },
 };

@@ -1,4 +1,4 @@
-/** Wrong nodes with the mistakes of first implementations. */
+/** Mutants with bugs that are typical of a first Raft implementation. */
 import { isMember } from '../core/configuration.ts';
 import type { Effects, Input, RequestId } from '../core/effects.ts';
 import type { Entry } from '../core/entry.ts';
@@ -10,12 +10,12 @@ import { ByteReader, ByteWriter } from '../encoding/bytes.ts';
 import type { AppliedCommand } from '../registers/registers.ts';
 import { Registers } from '../registers/registers.ts';
 import { withoutSession } from './clients.ts';
-import { begins } from './durability.ts';
+import { recoversWith } from './durability.ts';
 import type { Mutations } from './mutant.ts';
 import { heldBy, inEachHalf, majorityOf } from './quorums.ts';
-import { follows, hears, saves, says, withCore } from './wrong-core.ts';
+import { follows, hears, rewriteHardState, says, withCore } from './wrong-core.ts';
 
-/** Hears with each vote all earlier ones again, as if they were of the same term. */
+/** Counts votes from earlier elections as if they were granted in the current term. */
 class KeepsVotes extends Raft {
   readonly #votes = new Map<NodeId, Vote>();
 
@@ -31,7 +31,7 @@ class KeepsVotes extends Raft {
   }
 }
 
-/** Begins each term as leader with its peers' acknowledgements of earlier ones. */
+/** Does not reset its peers' match indexes when it becomes leader again. */
 class KeepsMatches extends Raft {
   readonly #matched = new Map<NodeId, LogIndex>();
   #ledTerm: Term = 0;
@@ -51,7 +51,7 @@ class KeepsMatches extends Raft {
   }
 }
 
-/** Answers reads at once when it does not lead. */
+/** Serves reads from local state when it is not the leader. */
 class ReadsAtFollowers extends Raft {
   readonly #reads: RequestId[] = [];
 
@@ -81,7 +81,7 @@ class SnapshotsWithoutSessions extends Registers {
   }
 }
 
-/** Knows a client's latest request again, and takes each other one for new. */
+/** Deduplicates only a client's latest request, and applies retries of older requests again. */
 class KnowsLatestOnly extends Registers {
   override apply(entry: Entry): AppliedCommand | null {
     const applied = super.apply(entry);
@@ -107,7 +107,7 @@ export const students: Mutations = {
   // Persistence
 
   'saves-term-without-vote': {
-    parts: saves((hardState, { status }) =>
+    parts: rewriteHardState((hardState, { status }) =>
       hardState.term > status.term ? { ...hardState, votedFor: null } : hardState,
     ),
   },
@@ -129,13 +129,13 @@ export const students: Mutations = {
     }),
   },
   'begins-with-all-committed': {
-    parts: begins(({ hardState, ...recovered }) => {
+    parts: recoversWith(({ hardState, ...recovered }) => {
       const commit = (recovered.entries.at(-1) ?? recovered.base).index;
       return { ...recovered, hardState: { ...hardState, commit } };
     }),
   },
   'begins-with-committed-only': {
-    parts: begins(({ entries, ...recovered }) => ({
+    parts: recoversWith(({ entries, ...recovered }) => ({
       ...recovered,
       entries: entries.filter(({ index }) => index <= recovered.hardState.commit),
     })),
@@ -175,9 +175,9 @@ export const students: Mutations = {
   'commits-with-those-who-answer': {
     rules: {
       replicatedIndex: ({ voters, outgoing, ...configuration }, matchOf) => {
-        const answer = (voter: NodeId): boolean => matchOf(voter) > 0;
-        const answering = { voters: voters.filter(answer), outgoing: outgoing.filter(answer) };
-        return quorumValue({ ...configuration, ...answering }, matchOf);
+        const hasResponded = (voter: NodeId): boolean => matchOf(voter) > 0;
+        const responsive = { voters: voters.filter(hasResponded), outgoing: outgoing.filter(hasResponded) };
+        return quorumValue({ ...configuration, ...responsive }, matchOf);
       },
     },
   },

@@ -1,20 +1,20 @@
-/** Wrong nodes that take a message of another term for one of their own (Raft §5.1). */
+/** Mutants that treat a message from another term as one from the current term (Raft §5.1). */
 import type { TermMessage } from '../core/messages.ts';
 import type { ChangeParts, Mutations } from './mutant.ts';
 import { hears } from './wrong-core.ts';
 
-const heedsEarlier = (kind: TermMessage['kind']): ChangeParts =>
+const acceptsStale = (kind: TermMessage['kind']): ChangeParts =>
   hears((message, { status }) =>
     message.kind === kind && message.term < status.term ? { ...message, term: status.term } : message,
   );
 
 export const terms: Mutations = {
-  'counts-old-votes': { parts: heedsEarlier('vote') },
-  'obeys-old-leaders': { parts: heedsEarlier('append') },
+  'counts-old-votes': { parts: acceptsStale('vote') },
+  'obeys-old-leaders': { parts: acceptsStale('append') },
   'commits-across-terms': {
     parts: hears((message, { status }) =>
       message.kind === 'read-index-answer' ? { ...message, term: status.term } : message,
     ),
   },
-  'counts-old-acknowledgements': { parts: heedsEarlier('append-ack') },
+  'counts-old-acknowledgements': { parts: acceptsStale('append-ack') },
 };

@@ -1,6 +1,6 @@
 /**
- * Wrong nodes for a blind test: their author had not read how the lab names the rule that a node breaks. So
- * the figures of `docs/mutants.md` for them were measured, and not aimed at.
+ * Mutants for a blind test, written without knowledge of how the lab identifies the violated rule. The lab
+ * was therefore not tuned to achieve their figures in `docs/mutants.md`.
  */
 import type { Effects, Input } from '../core/effects.ts';
 import type { Entry } from '../core/entry.ts';
@@ -12,12 +12,12 @@ import type { RaftOptions } from '../core/state.ts';
 import { decodeCommand } from '../registers/command.ts';
 import type { AppliedCommand } from '../registers/registers.ts';
 import { Registers } from '../registers/registers.ts';
-import { begins } from './durability.ts';
+import { recoversWith } from './durability.ts';
 import type { Mutations } from './mutant.ts';
 import { inEachHalf, majorityOf } from './quorums.ts';
-import { does, follows, hears, withCore } from './wrong-core.ts';
+import { rewriteEffects, follows, hears, withCore } from './wrong-core.ts';
 
-/** Sends its last appends as leader once more, when its term is over, in the next one. */
+/** After it is deposed, resends its last appends with the new term. */
 class SendsLate extends Raft {
   #last: readonly Outgoing[] = [];
   #ledTerm = 0;
@@ -38,7 +38,7 @@ class SendsLate extends Raft {
   }
 }
 
-/** Writes the entries that it appends as leader only when it leads no more. */
+/** Does not persist the entries that it appends as leader until it steps down. */
 class SavesAsFollower extends Raft {
   #unsaved: readonly Entry[] = [];
 
@@ -53,13 +53,13 @@ class SavesAsFollower extends Raft {
     this.#unsaved = isLeader ? entries : [];
     const [first] = this.#unsaved;
     if (first === undefined) return { ...effects, append: { ...append, entries } };
-    // The commit index on disk is in the log on disk.
+    // The persisted commit index must not exceed the persisted log.
     const commit = Math.min(hardState.commit, first.index - 1);
     return { ...effects, append: { ...append, entries: [], hardState: { ...hardState, commit } } };
   }
 }
 
-/** Applies none of the entries that it knew to be committed when it was started. */
+/** After a restart, does not reapply the entries that were already committed. */
 class BeginsApplied extends Raft {
   #hasBegun = false;
 
@@ -71,7 +71,7 @@ class BeginsApplied extends Raft {
   }
 }
 
-/** Appends its own clients' commands as a follower, as if its leader had sent them. */
+/** As a follower, appends its clients' commands to its own log as if the leader had sent them. */
 class AppendsAsFollower extends Raft {
   override step(input: Input, nowMs?: number): void {
     const { leader, role, term, lastLogIndex } = this.status;
@@ -86,31 +86,31 @@ class AppendsAsFollower extends Raft {
   }
 }
 
-/** Commits by the number of acknowledgements in its term, even if one node sent them all. */
-class CountsAnswers extends Raft {
-  readonly #answers: AppendAck[];
+/** Counts acknowledgements instead of distinct voters, so one follower can make up a quorum. */
+class CountsAcks extends Raft {
+  readonly #acks: AppendAck[];
 
   constructor(options: RaftOptions) {
-    const answers: AppendAck[] = [];
+    const acks: AppendAck[] = [];
     const replicatedIndex = inEachHalf((voters, matchOf) => {
-      const held: LogIndex[] = [matchOf(options.id), ...answers.map(({ matched }) => matched)];
+      const held: LogIndex[] = [matchOf(options.id), ...acks.map(({ matched }) => matched)];
       return held.sort((a, b) => b - a)[majorityOf(voters) - 1] ?? 0;
     });
     super({ ...options, rules: { ...options.rules, replicatedIndex } });
-    this.#answers = answers;
+    this.#acks = acks;
   }
 
   override step(input: Input, nowMs?: number): void {
     if (input.kind === 'message' && input.message.kind === 'append-ack') {
-      if (this.#answers[0]?.term !== input.message.term) this.#answers.length = 0;
-      this.#answers.push(input.message);
+      if (this.#acks[0]?.term !== input.message.term) this.#acks.length = 0;
+      this.#acks.push(input.message);
     }
     super.step(input, nowMs);
   }
 }
 
-/** Remembers that a compare-and-set took effect, and not that this was its answer. */
-class AnswersAnew extends Registers {
+/** Does not reapply a retried compare-and-set, but recomputes its response from the current value. */
+class RecomputesResults extends Registers {
   override apply(entry: Entry): AppliedCommand | null {
     if (entry.payload.kind !== 'command') return super.apply(entry);
     const { operation } = decodeCommand(entry.payload.command);
@@ -136,11 +136,11 @@ export const unseen: Mutations = {
   'saves-as-follower-only': { parts: withCore(SavesAsFollower) },
   'begins-as-if-applied': { parts: withCore(BeginsApplied) },
   'forgets-no-ops': {
-    parts: begins(({ entries: held, hardState, ...recovered }) => {
+    parts: recoversWith(({ entries: held, hardState, ...recovered }) => {
       const { index } = recovered.base;
       const entries = held
         .filter(({ payload }) => payload.kind !== 'no-op')
-        .map((entry, place) => ({ ...entry, index: index + 1 + place }));
+        .map((entry, offset) => ({ ...entry, index: index + 1 + offset }));
       const commit = Math.min(hardState.commit, index + entries.length);
       return { ...recovered, entries, hardState: { ...hardState, commit } };
     }),
@@ -152,7 +152,10 @@ export const unseen: Mutations = {
   'appends-at-its-end': {
     parts: hears((message, { status: { lastLogIndex } }) => {
       if (message.kind !== 'append') return message;
-      const entries = message.entries.map((entry, place) => ({ ...entry, index: lastLogIndex + 1 + place }));
+      const entries = message.entries.map((entry, offset) => ({
+        ...entry,
+        index: lastLogIndex + 1 + offset,
+      }));
       return { ...message, entries };
     }),
   },
@@ -160,7 +163,7 @@ export const unseen: Mutations = {
 
   // Commitment
 
-  'counts-answers-not-voters': { parts: withCore(CountsAnswers) },
+  'counts-answers-not-voters': { parts: withCore(CountsAcks) },
   'commits-all-that-follows': {
     parts: follows((_, self) => ({
       replicatedIndex: (configuration, matchOf) => {
@@ -170,7 +173,9 @@ export const unseen: Mutations = {
       },
     })),
   },
-  'applies-last-only': { parts: does((effects) => ({ ...effects, apply: effects.apply.slice(-1) })) },
+  'applies-last-only': {
+    parts: rewriteEffects((effects) => ({ ...effects, apply: effects.apply.slice(-1) })),
+  },
 
   // Reads
 
@@ -181,19 +186,19 @@ export const unseen: Mutations = {
   // Snapshots
 
   'installs-without-restoring': {
-    parts: does((effects, { status }) =>
+    parts: rewriteEffects((effects, { status }) =>
       status.snapshotsInstalled > 0 ? { ...effects, restore: null } : effects,
     ),
   },
 
   // Clients
 
-  'answers-repetitions-anew': { parts: () => ({ createRegisters: () => new AnswersAnew() }) },
+  'answers-repetitions-anew': { parts: () => ({ createRegisters: () => new RecomputesResults() }) },
 
   // Membership
 
   'begins-with-first-configuration': {
-    parts: begins((recovered, { firstConfiguration }) => ({
+    parts: recoversWith((recovered, { firstConfiguration }) => ({
       ...recovered,
       configuration: firstConfiguration,
     })),

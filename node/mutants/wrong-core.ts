@@ -1,4 +1,4 @@
-/** Cores that follow every rule, but are told, or say, or want done, something else than is so. */
+/** Helpers for mutants that intercept the inputs, messages or effects of an otherwise correct core. */
 import type { Effects, Input } from '../core/effects.ts';
 import type { HardState } from '../core/entry.ts';
 import type { NodeId } from '../core/ids.ts';
@@ -8,9 +8,9 @@ import type { Rules } from '../core/rules.ts';
 import type { RaftOptions } from '../core/state.ts';
 import type { ChangeParts } from './mutant.ts';
 
-/** A node hears `change`'s message in place of each that arrives; null drops it. */
+/** Passes every incoming message through `change`. Returning null drops the message. */
 export function hears(change: (message: Message, node: Raft, from: NodeId) => Message | null): ChangeParts {
-  class Listener extends Raft {
+  class RewritesIncoming extends Raft {
     override step(input: Input, nowMs?: number): void {
       if (input.kind !== 'message') {
         super.step(input, nowMs);
@@ -20,27 +20,27 @@ export function hears(change: (message: Message, node: Raft, from: NodeId) => Me
       if (message !== null) super.step({ ...input, message }, nowMs);
     }
   }
-  return withCore(Listener);
+  return withCore(RewritesIncoming);
 }
 
-/** A node does `change`'s effects in place of those that the core wants. */
-export function does(change: (effects: Effects, node: Raft) => Effects): ChangeParts {
-  class Doer extends Raft {
+/** Passes the core's effects through `change`. */
+export function rewriteEffects(change: (effects: Effects, node: Raft) => Effects): ChangeParts {
+  class RewritesEffects extends Raft {
     override takeEffects(): Effects {
       return change(super.takeEffects(), this);
     }
   }
-  return withCore(Doer);
+  return withCore(RewritesEffects);
 }
 
-/** A node says `change`'s message in place of each of its own; null is silence. */
+/** Passes every outgoing message through `change`. Returning null drops the message. */
 export function says(change: (outgoing: Outgoing, node: Raft) => Outgoing | null): ChangeParts {
-  return does((effects, node) => withMessages(effects, (outgoing) => change(outgoing, node)));
+  return rewriteEffects((effects, node) => withMessages(effects, (outgoing) => change(outgoing, node)));
 }
 
-/** The effects with `change`'s messages in place of the core's; null is silence. */
+/** Returns the effects with every message passed through `change`. Returning null drops the message. */
 export function withMessages(effects: Effects, change: (outgoing: Outgoing) => Outgoing | null): Effects {
-  const changed = (all: readonly Outgoing[]): Outgoing[] => all.flatMap((one) => change(one) ?? []);
+  const changed = (all: readonly Outgoing[]): Outgoing[] => all.flatMap((outgoing) => change(outgoing) ?? []);
   const { send, append } = effects;
   return {
     ...effects,
@@ -49,9 +49,9 @@ export function withMessages(effects: Effects, change: (outgoing: Outgoing) => O
   };
 }
 
-/** A node writes `change`'s hard state in place of its own. */
-export function saves(change: (hardState: HardState, node: Raft) => HardState): ChangeParts {
-  return does((effects, node) => {
+/** Passes the hard state through `change` before it is persisted. */
+export function rewriteHardState(change: (hardState: HardState, node: Raft) => HardState): ChangeParts {
+  return rewriteEffects((effects, node) => {
     const { append } = effects;
     if (append === null) return effects;
     const hardState = append.hardState && change(append.hardState, node);
@@ -59,7 +59,7 @@ export function saves(change: (hardState: HardState, node: Raft) => HardState): 
   });
 }
 
-/** Follows rules that depend on the node, or on its options. */
+/** Overrides rules with versions that depend on the node's options or state. */
 export const follows =
   (rulesOf: (options: RaftOptions, self: () => Raft) => Partial<Rules>): ChangeParts =>
   () => ({

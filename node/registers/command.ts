@@ -1,4 +1,4 @@
-/** A client's command to the registers, as it stands in the log. */
+/** Client commands for the registers, and their encoding in log entries. */
 import { decode, encode, type Format, oneOf, optional, text } from '../encoding/formats.ts';
 
 export type Operation =
@@ -12,7 +12,10 @@ export interface SessionKey {
 }
 
 export interface Command {
-  /** The incarnation of the node that a client asked. With `request` that node knows the entry again. */
+  /**
+   * The incarnation of the node that received the request. That node recognizes the entry by this and
+   * `request`.
+   */
   readonly incarnation: number;
   readonly request: number;
   readonly session: SessionKey | null;
@@ -49,7 +52,7 @@ export function encodeCommand(command: Command): Uint8Array {
   return encode(format, command);
 }
 
-/** @throws MalformedBytes when the bytes are no command. */
+/** @throws MalformedBytes if the bytes are not a valid command. */
 export function decodeCommand(bytes: Uint8Array): Command {
   return decode(format, bytes);
 }

@@ -36,7 +36,7 @@ describe('registers', () => {
     expect(script.registers.appliedIndex).toBe(4);
   });
 
-  test('equal entries make equal hashes; another entry, or another order, does not', () => {
+  test('the hash depends on the applied entries and their order', () => {
     const hash = (...operations: Operation[]): string => {
       const script = new Script();
       for (const operation of operations) script.apply(operation);
@@ -47,7 +47,7 @@ describe('registers', () => {
     expect(hash(write('a'), write('b'))).not.toBe(hash(write('c'), write('b')));
   });
 
-  test('commands survive their encoding', () => {
+  test('commands round-trip through their encoding', () => {
     for (const operation of [write('ü'), cas(null, ''), cas('', 'x')]) {
       for (const session of [null, key('client', Number.MAX_SAFE_INTEGER)]) {
         const command = { incarnation: 7, request: 9, session, operation };
@@ -58,17 +58,17 @@ describe('registers', () => {
 });
 
 describe('sessions', () => {
-  test('a request that comes twice takes effect once, and is answered the same', () => {
+  test('a retried request takes effect once and gets the same result', () => {
     const script = new Script();
     expect(script.apply(cas(null, 'a'), key('c', 1))).toEqual({ kind: 'swapped' });
     script.apply(write('b'));
     expect(script.apply(cas(null, 'a'), key('c', 1))).toEqual({ kind: 'swapped' });
     expect(script.registers.read('x')).toBe('b');
-    // Without the key it would have been another request.
+    // Without the idempotency key, this counts as a new request.
     expect(script.apply(cas(null, 'a'))).toEqual({ kind: 'not-swapped', value: 'b' });
   });
 
-  test('a comparison that did not match is remembered too', () => {
+  test('the result of a failed compare-and-set is cached too', () => {
     const script = new Script();
     expect(script.apply(cas('a', 'b'), key('c', 1))).toEqual({ kind: 'not-swapped', value: null });
     script.apply(write('a'));
@@ -76,7 +76,7 @@ describe('sessions', () => {
     expect(script.registers.read('x')).toBe('a');
   });
 
-  test('a lower number never takes effect; numbers may skip; clients do not share them', () => {
+  test('request numbers are per client and may skip, and a lower number never takes effect', () => {
     const script = new Script();
     script.apply(write('a'), key('c', 5));
     expect(script.apply(write('late'), key('c', 4))).toEqual({ kind: 'superseded' });
@@ -86,7 +86,7 @@ describe('sessions', () => {
     expect(script.registers.read('x')).toBe('d');
   });
 
-  test('the client whose last request is oldest is forgotten first, by number and by bytes', () => {
+  test('the least recently used session is evicted when the count or size limit is exceeded', () => {
     const few = new Script({ maxClients: 2, maxBytes: 1_000_000 });
     few.apply(write('a'), key('one', 1));
     few.apply(write('b'), key('two', 1));

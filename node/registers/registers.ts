@@ -1,6 +1,6 @@
 /**
- * The state machine: named registers, and the sessions of the clients that write them. Equal entries make
- * equal states on every node.
+ * The replicated state machine: named registers and client sessions. It is deterministic, so the same entries
+ * produce the same state on every node.
  */
 import type { Entry } from '../core/entry.ts';
 import { ByteReader, ByteWriter } from '../encoding/bytes.ts';
@@ -9,16 +9,16 @@ import { entryFormat } from '../encoding/entries.ts';
 import { encode } from '../encoding/formats.ts';
 import type { Command, Operation } from './command.ts';
 import { decodeCommand } from './command.ts';
-import type { Answer, SessionLimits } from './sessions.ts';
+import type { OperationResult, SessionLimits } from './sessions.ts';
 import { Sessions } from './sessions.ts';
 
 /**
- * A command that was applied. `superseded`: it had no effect now, and whether it had one earlier is
- * forgotten.
+ * An applied command and its result. `superseded` means that the client has since sent a later request: the
+ * command had no effect now, and it is no longer known whether it had one before.
  */
 export interface AppliedCommand {
   readonly command: Command;
-  readonly answer: Answer | { readonly kind: 'superseded' };
+  readonly answer: OperationResult | { readonly kind: 'superseded' };
 }
 
 export class Registers {
@@ -38,8 +38,7 @@ export class Registers {
   }
 
   /**
-   * A digest of every entry applied since the beginning: equal on two nodes at equal indices, unless one of
-   * them went wrong.
+   * A running checksum of all applied entries. Correct nodes have the same hash at the same applied index.
    */
   get appliedHash(): string {
     return this.#hash.toString(16).padStart(8, '0');
@@ -49,10 +48,7 @@ export class Registers {
     return this.#values.get(key) ?? null;
   }
 
-  /**
-   * Applies the next entry; the answer is for the client that asked for it. Entries without a command have
-   * none.
-   */
+  /** Applies the next entry and returns the result for the client, or null if the entry has no command. */
   apply(entry: Entry): AppliedCommand | null {
     this.#hash = crc32c(encode(entryFormat, entry), this.#hash);
     this.#appliedIndex = entry.index;
@@ -61,12 +57,12 @@ export class Registers {
     if (command.session === null) return { command, answer: this.#perform(command.operation) };
     const earlier = this.#sessions.find(command.session);
     if (earlier === 'superseded') return { command, answer: { kind: 'superseded' } };
-    const answer = earlier ?? this.#perform(command.operation);
-    this.#sessions.remember(command.session, answer);
-    return { command, answer };
+    const result = earlier ?? this.#perform(command.operation);
+    this.#sessions.remember(command.session, result);
+    return { command, answer: result };
   }
 
-  /** The whole state, sessions and hash included. */
+  /** Serializes the whole state, including the sessions and the hash. */
   snapshot(): Uint8Array {
     const writer = new ByteWriter(65_536);
     writer.u48(this.#appliedIndex);
@@ -81,8 +77,8 @@ export class Registers {
   }
 
   /**
-   * Takes over a state that `snapshot` returned, here or on another node.
-   * @throws MalformedBytes, and stays as it was, when the bytes are no snapshot.
+   * Replaces the state with a snapshot taken on this or another node.
+   * @throws MalformedBytes if the bytes are not a valid snapshot. The state is then unchanged.
    */
   restore(bytes: Uint8Array): void {
     const reader = new ByteReader(bytes);
@@ -98,7 +94,7 @@ export class Registers {
     this.#sessions = sessions;
   }
 
-  #perform(operation: Operation): Answer {
+  #perform(operation: Operation): OperationResult {
     const { key } = operation;
     if (operation.kind === 'write') {
       this.#values.set(key, operation.value);

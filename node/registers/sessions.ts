@@ -1,18 +1,18 @@
 /**
- * The last answer to each client, so that a request that is made twice takes effect once (thesis §6.3). The
- * table is part of the replicated state: every node forgets the same clients at the same entry.
+ * Client sessions cache each client's latest result, so that a retried request takes effect only once (thesis
+ * §6.3). They are part of the replicated state, so every node evicts the same session at the same entry.
  */
 import type { ByteReader, ByteWriter } from '../encoding/bytes.ts';
 import { oneOf, optional, text } from '../encoding/formats.ts';
 import type { SessionKey } from './command.ts';
 
 /** The outcome of an operation. */
-export type Answer =
+export type OperationResult =
   | { readonly kind: 'written' }
   | { readonly kind: 'swapped' }
   | { readonly kind: 'not-swapped'; readonly value: string | null };
 
-const answerFormat = oneOf<Answer>('an answer', {
+const resultFormat = oneOf<OperationResult>('a result', {
   written: {},
   swapped: {},
   'not-swapped': { value: optional(text) },
@@ -20,25 +20,25 @@ const answerFormat = oneOf<Answer>('an answer', {
 
 interface Session {
   readonly number: number;
-  readonly answer: Answer;
+  readonly result: OperationResult;
   readonly bytes: number;
 }
 
 export interface SessionLimits {
-  /** Clients remembered; beyond it the one whose last request is the oldest is forgotten. */
+  /** Maximum number of sessions. Beyond it, the least recently used session is evicted. */
   readonly maxClients: number;
-  /** About how many bytes all remembered answers may take together. */
+  /** Approximate maximum size of all sessions together. */
   readonly maxBytes: number;
 }
 
 export const sessionLimits: SessionLimits = { maxClients: 65_536, maxBytes: 2 ** 26 };
 
-/** The size of a session without its strings: an estimate, the same on every node. */
+/** Estimated size of a session without its strings. It is a constant so that all nodes evict identically. */
 const overheadBytes = 64;
 
 export class Sessions {
   readonly #limits: SessionLimits;
-  /** In the order of the clients' last requests, oldest first. */
+  /** Ordered by each client's latest request, oldest first. */
   readonly #sessions = new Map<string, Session>();
   #bytes = 0;
 
@@ -47,20 +47,20 @@ export class Sessions {
   }
 
   /**
-   * The outcome of a request that was made before: its answer, `superseded` when a later one of the client
-   * took effect, or undefined.
+   * Returns the cached result of a retried request, `superseded` if a later request of the client was
+   * applied, or undefined if the request is new.
    */
-  find({ client, number }: SessionKey): Answer | 'superseded' | undefined {
+  find({ client, number }: SessionKey): OperationResult | 'superseded' | undefined {
     const session = this.#sessions.get(client);
     if (session === undefined || session.number < number) return undefined;
-    return session.number === number ? session.answer : 'superseded';
+    return session.number === number ? session.result : 'superseded';
   }
 
-  remember({ client, number }: SessionKey, answer: Answer): void {
+  remember({ client, number }: SessionKey, result: OperationResult): void {
     this.#forget(client);
-    const value = answer.kind === 'not-swapped' ? (answer.value ?? '') : '';
+    const value = result.kind === 'not-swapped' ? (result.value ?? '') : '';
     const bytes = overheadBytes + client.length + value.length;
-    this.#sessions.set(client, { number, answer, bytes });
+    this.#sessions.set(client, { number, result, bytes });
     this.#bytes += bytes;
     for (const oldest of this.#sessions.keys()) {
       if (this.#sessions.size <= this.#limits.maxClients && this.#bytes <= this.#limits.maxBytes) return;
@@ -70,19 +70,19 @@ export class Sessions {
 
   write(writer: ByteWriter): void {
     writer.u32(this.#sessions.size);
-    for (const [client, { number, answer }] of this.#sessions) {
+    for (const [client, { number, result }] of this.#sessions) {
       writer.text(client);
       writer.u53(number);
-      answerFormat.write(writer, answer);
+      resultFormat.write(writer, result);
     }
   }
 
-  /** Sessions as another node wrote them, in the same order. */
+  /** Reads the sessions from a snapshot, preserving their eviction order. */
   static read(reader: ByteReader, limits?: SessionLimits): Sessions {
     const sessions = new Sessions(limits);
     for (let left = reader.u32(); left > 0; left -= 1) {
       const key = { client: reader.text(), number: reader.u53() };
-      sessions.remember(key, answerFormat.read(reader));
+      sessions.remember(key, resultFormat.read(reader));
     }
     return sessions;
   }

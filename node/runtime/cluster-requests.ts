@@ -1,11 +1,11 @@
-/** Changes of the configuration and of the leader, from an operator's request to the core and back. */
+/** Tracks an operator's membership changes and leadership transfers until their outcome is known. */
 import type { Membership } from '../core/configuration.ts';
 import type { ChangeAnswer, ChangeOutcome } from '../core/effects.ts';
 import type { RaftStatus } from '../core/status.ts';
 
-/** A change that is neither done nor given up after this is of unknown outcome. */
+/** Timeout of a membership change, after which its outcome is reported as unknown. */
 const changeLimitMs = 30_000;
-/** A transfer takes an election: a node that does not lead after this was not able to. */
+/** Timeout of a leadership transfer, which needs only one election. */
 const transferLimitMs = 1_500;
 
 interface WaitingChange {
@@ -30,7 +30,7 @@ export class ClusterRequests {
     this.#options = options;
   }
 
-  /** Asks for a configuration in place of the one at index `onTopOf`. */
+  /** Requests a membership change, provided that the current configuration has the index `onTopOf`. */
   change(target: Membership, onTopOf: number): Promise<ChangeOutcome> {
     return new Promise((resolve) => {
       this.#lastNumber += 1;
@@ -39,7 +39,7 @@ export class ClusterRequests {
     });
   }
 
-  /** The outcome is `done`, `not-leader` or `given-up`. */
+  /** Requests a leadership transfer. Resolves to `done`, `not-leader` or `given-up`. */
   transfer(to: string): Promise<ChangeOutcome> {
     const { role, leader } = this.#options.status();
     if (leader === to) return Promise.resolve('done');
@@ -50,15 +50,15 @@ export class ClusterRequests {
     });
   }
 
-  /** The core has decided the outcome of a change. */
+  /** Completes a membership change with the outcome that the core reported. */
   changed({ request, outcome }: ChangeAnswer): void {
     this.#changes.get(request)?.resolve(outcome);
     this.#changes.delete(request);
   }
 
   /**
-   * Looks for the new leader, and gives up requests that have waited too long. Returns whether a request was
-   * answered.
+   * Completes the transfers whose target has become leader, and times out old requests. Returns whether any
+   * request was completed.
    */
   beat(): boolean {
     const waited = this.#transfers.length + this.#changes.size;
@@ -79,7 +79,7 @@ export class ClusterRequests {
     return this.#transfers.length + this.#changes.size < waited;
   }
 
-  /** Answers everything that still waits: the node stops. */
+  /** Completes all pending requests as `given-up`, because the node is stopping. */
   close(): void {
     for (const { resolve } of [...this.#changes.values(), ...this.#transfers]) resolve('given-up');
     this.#changes.clear();

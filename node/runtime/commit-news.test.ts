@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Message, Outgoing } from '../core/messages.ts';
-import { CommitNews } from './commit-news.ts';
+import { CommitNotifications } from './commit-news.ts';
 
 const append = (to: string, commit: number, entries = 0): Outgoing => ({
   to,
@@ -18,33 +18,33 @@ const append = (to: string, commit: number, entries = 0): Outgoing => ({
 });
 const heartbeat: Message = { kind: 'heartbeat', term: 1, round: 1, commit: 1, sent: { index: 1, term: 1 } };
 
-describe('news of what is committed', () => {
-  test('waits for the tick where nobody waits for it, the latest in place of the earlier', () => {
-    const news = new CommitNews();
-    expect(news.pass([append('n2', 1), append('n3', 1)])).toEqual([]);
-    expect(news.pass([append('n2', 2)])).toEqual([]);
-    expect(news.takeAll()).toEqual([append('n2', 2), append('n3', 1)]);
-    expect(news.takeAll()).toEqual([]);
+describe('a commit notification', () => {
+  test('is deferred until the next tick if no client needs it, and replaces an earlier one', () => {
+    const notifications = new CommitNotifications();
+    expect(notifications.pass([append('n2', 1), append('n3', 1)])).toEqual([]);
+    expect(notifications.pass([append('n2', 2)])).toEqual([]);
+    expect(notifications.takeAll()).toEqual([append('n2', 2), append('n3', 1)]);
+    expect(notifications.takeAll()).toEqual([]);
   });
 
-  test('goes along with whatever goes to the same peer', () => {
-    const news = new CommitNews();
-    news.pass([append('n2', 1), append('n3', 1)]);
+  test('is sent along with any other message to the same peer', () => {
+    const notifications = new CommitNotifications();
+    notifications.pass([append('n2', 1), append('n3', 1)]);
     const beat = { to: 'n2', message: heartbeat };
-    expect(news.pass([beat, append('n3', 2)])).toEqual([beat, append('n2', 1)]);
-    expect(news.takeAll()).toEqual([append('n3', 2)]);
+    expect(notifications.pass([beat, append('n3', 2)])).toEqual([beat, append('n2', 1)]);
+    expect(notifications.takeAll()).toEqual([append('n3', 2)]);
   });
 
-  test('leaves at once for a peer whose clients wait, until the last of them can know', () => {
-    const news = new CommitNews();
-    news.forwarded('n2', 5);
-    expect(news.pass([append('n2', 4), append('n3', 4)])).toEqual([append('n2', 4)]);
-    expect(news.pass([append('n2', 5)])).toEqual([append('n2', 5)]);
-    expect(news.pass([append('n2', 6)])).toEqual([]);
+  test('is sent immediately until the peer’s forwarded commands are committed', () => {
+    const notifications = new CommitNotifications();
+    notifications.forwarded('n2', 5);
+    expect(notifications.pass([append('n2', 4), append('n3', 4)])).toEqual([append('n2', 4)]);
+    expect(notifications.pass([append('n2', 5)])).toEqual([append('n2', 5)]);
+    expect(notifications.pass([append('n2', 6)])).toEqual([]);
   });
 
-  test('appends with entries never wait', () => {
-    const news = new CommitNews();
-    expect(news.pass([append('n2', 1, 1)])).toEqual([append('n2', 1, 1)]);
+  test('is never deferred if it also carries entries', () => {
+    const notifications = new CommitNotifications();
+    expect(notifications.pass([append('n2', 1, 1)])).toEqual([append('n2', 1, 1)]);
   });
 });

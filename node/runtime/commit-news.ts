@@ -1,39 +1,42 @@
 /**
- * Appends without entries, by which a leader tells that more is committed. If no client waits for that, they
- * can wait themselves: for the next message that goes there anyway, or the next tick. To the core it is a
- * delay like any other of the network, and it spares every follower a wake-up for each write.
+ * Defers commit notifications, the empty appends with which a leader announces a new commit index. Unless a
+ * client is waiting for it, a notification is held until the next message to that peer or the next tick. To
+ * the core this looks like network delay, and it saves each follower one wake-up per write.
  */
 import type { LogIndex, NodeId } from '../core/ids.ts';
 import type { Append, Message, Outgoing } from '../core/messages.ts';
 
-export class CommitNews {
-  /** The highest index of each peer that its clients wait for. */
+export class CommitNotifications {
+  /** For each peer, the highest index that its clients are waiting for. */
   readonly #awaited = new Map<NodeId, LogIndex>();
-  /** The latest news for each peer. */
+  /** The latest deferred notification for each peer. */
   readonly #waiting = new Map<NodeId, Outgoing>();
 
-  /** A peer passed on a command of a client of its own; with it the log ends at `lastIndex`. */
+  /** Records that a peer forwarded a client command, after which the log ended at `lastIndex`. */
   forwarded(peer: NodeId, lastIndex: LogIndex): void {
     this.#awaited.set(peer, lastIndex);
   }
 
-  /** The messages that are to be sent now, with those that waited for company. */
+  /**
+   * Returns the messages to send now, plus the deferred notifications for the same peers. Defers the rest.
+   */
   pass(outgoing: readonly Outgoing[]): readonly Outgoing[] {
     const now: Outgoing[] = [];
     for (const each of outgoing) {
-      if (isNews(each.message) && !this.#isAwaited(each.to, each.message)) this.#waiting.set(each.to, each);
+      if (isNotification(each.message) && !this.#isAwaited(each.to, each.message))
+        this.#waiting.set(each.to, each);
       else now.push(each);
     }
     if (this.#waiting.size === 0) return now;
     for (const to of new Set(now.map((each) => each.to))) {
-      const news = this.#waiting.get(to);
+      const notification = this.#waiting.get(to);
       this.#waiting.delete(to);
-      if (news !== undefined) now.push(news);
+      if (notification !== undefined) now.push(notification);
     }
     return now;
   }
 
-  /** All that waited. */
+  /** Removes and returns all deferred notifications. */
   takeAll(): readonly Outgoing[] {
     if (this.#waiting.size === 0) return [];
     const all = [...this.#waiting.values()];
@@ -49,6 +52,6 @@ export class CommitNews {
   }
 }
 
-function isNews(message: Message): message is Append {
+function isNotification(message: Message): message is Append {
   return message.kind === 'append' && message.entries.length === 0;
 }

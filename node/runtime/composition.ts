@@ -1,7 +1,4 @@
-/**
- * The parts of a node that can be replaced. A wrong node replaces one part, in a process and in the simulator
- * alike.
- */
+/** The replaceable components of a node. A mutant replaces one of them, in a process or in the simulator. */
 import { Raft } from '../core/raft.ts';
 import type { Rules } from '../core/rules.ts';
 import { raftRules } from '../core/rules.ts';
@@ -13,7 +10,7 @@ import { Driver, type Core, type DriverOptions, type StateMachine } from './driv
 import type { AcknowledgeAt, AtDeadline } from './requests.ts';
 
 export interface Composition {
-  /** The core. A subclass may change its inputs and its effects. */
+  /** Creates the core. A subclass can intercept its inputs and effects. */
   readonly createRaft: (options: RaftOptions) => Core;
   readonly rules: Rules;
   readonly openStorage: OpenStorage;
@@ -23,7 +20,7 @@ export interface Composition {
   readonly atDeadline: AtDeadline;
 }
 
-/** A composition of a user's own: a part that it leaves out is that of the reference node. */
+/** A user-defined composition. Omitted components default to those of the reference node. */
 export type OwnComposition = Partial<Composition>;
 
 export const referenceComposition: Composition = {

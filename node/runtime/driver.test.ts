@@ -10,9 +10,11 @@ import { Requests } from './requests.ts';
 
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-/** A follower whose disk finishes writes when the test says so, and whose actions are noted. */
+/**
+ * Returns a follower whose actions are recorded, and whose writes complete only when the test completes them.
+ */
 function follower() {
-  const did: string[] = [];
+  const actions: string[] = [];
   const failures: unknown[] = [];
   const writes: (() => void)[] = [];
   const raft = new Raft({
@@ -44,7 +46,7 @@ function follower() {
     registers: new Registers(),
     log: {
       append: (_write, done) => {
-        did.push('writes');
+        actions.push('writes');
         writes.push(done);
       },
       saveSnapshot: () => Promise.resolve(),
@@ -53,7 +55,7 @@ function follower() {
     requests,
     transport: {
       send: (to, messages) => {
-        did.push(...messages.map(({ kind }) => `${kind} to ${to}`));
+        actions.push(...messages.map(({ kind }) => `${kind} to ${to}`));
         return true;
       },
     },
@@ -64,8 +66,8 @@ function follower() {
     onSnapshotFailure: () => undefined,
     onFailure: (error) => failures.push(error),
   });
-  const hear = (from: string, message: Message): void => driver.step({ kind: 'message', from, message });
-  return { driver, hear, did, failures, writes };
+  const receive = (from: string, message: Message): void => driver.step({ kind: 'message', from, message });
+  return { driver, receive, actions, failures, writes };
 }
 
 const append = (commit: number): Message => ({
@@ -76,27 +78,27 @@ const append = (commit: number): Message => ({
   commit,
 });
 
-test('does nothing any more once an invariant does not hold: not even what waited for the disk', async () => {
-  const sound = follower();
+test('stops all work after an invariant violation, including messages that were waiting for a write', async () => {
+  const healthy = follower();
   const broken = follower();
-  for (const { hear, did, writes } of [sound, broken]) {
-    hear('n2', append(0));
+  for (const { receive, actions, writes } of [healthy, broken]) {
+    receive('n2', append(0));
     await turn();
-    expect(did).toEqual(['writes']);
+    expect(actions).toEqual(['writes']);
     expect(writes).toHaveLength(1);
   }
-  // Another node that leads in the same term.
-  broken.hear('n3', append(0));
+  // A second leader in the same term.
+  broken.receive('n3', append(0));
   expect(broken.failures).toEqual([expect.any(InvariantViolation)]);
-  for (const { driver, hear, writes } of [sound, broken]) {
+  for (const { driver, receive, writes } of [healthy, broken]) {
     for (const done of writes.splice(0)) done();
-    hear('n2', append(1));
+    receive('n2', append(1));
     driver.step({ kind: 'tick', missed: 0 });
     driver.askForSnapshot();
     await turn();
   }
-  expect(sound.did).toEqual(expect.arrayContaining(['writes', 'append-ack to n2']));
-  expect(sound.failures).toEqual([]);
-  expect(broken.did).toEqual(['writes']);
+  expect(healthy.actions).toEqual(expect.arrayContaining(['writes', 'append-ack to n2']));
+  expect(healthy.failures).toEqual([]);
+  expect(broken.actions).toEqual(['writes']);
   expect(broken.failures).toHaveLength(1);
 });

@@ -1,6 +1,6 @@
 /**
- * Runs the core: everything that happens in one turn goes in, then its effects are carried out together.
- * Messages that promise something about the disk leave when the disk has it; reads are answered after the
+ * Drives the core. It steps all inputs of one event loop turn, then performs the resulting effects as a
+ * batch. Messages that depend on a write are sent once it is durable, and reads are served after the
  * committed entries are applied.
  */
 import { assert } from '../core/assert.ts';
@@ -11,12 +11,12 @@ import type { Raft } from '../core/raft.ts';
 import type { Registers } from '../registers/registers.ts';
 import type { LogStorage } from '../storage/storage.ts';
 import type { Transport } from '../transport/transport.ts';
-import { CommitNews } from './commit-news.ts';
+import { CommitNotifications } from './commit-news.ts';
 import type { Requests } from './requests.ts';
 
-/** The core, or a wrapper that behaves as one. */
+/** The public interface of the core, which a wrapper can also implement. */
 export type Core = Pick<Raft, keyof Raft>;
-/** The registers, or a wrapper that behaves alike. */
+/** The public interface of the registers, which a wrapper can also implement. */
 export type StateMachine = Pick<Registers, keyof Registers>;
 
 export interface DriverOptions {
@@ -25,28 +25,30 @@ export interface DriverOptions {
   readonly log: LogStorage;
   readonly requests: Requests;
   readonly transport: Pick<Transport, 'send'>;
-  /** A clock that never goes back. */
+  /** A monotonic clock. */
   readonly nowMs: () => number;
-  /** Calls back when everything that happens now has happened. */
+  /** Schedules `run` after the events of the current event loop turn. */
   readonly nextTurn: (run: () => void) => void;
-  /** Applied entries after which a snapshot is taken. */
+  /** Number of applied entries between snapshots. */
   readonly snapshotEntries: number;
-  /** Called with the outcome of a change of the configuration. */
+  /** Called with the outcome of a membership change. */
   readonly onChange: (change: ChangeAnswer) => void;
-  /** A snapshot could not be put on disk, which costs room and nothing else. */
+  /** Called when a snapshot cannot be saved. This is not fatal: the log is just not compacted. */
   readonly onSnapshotFailure: (error: unknown) => void;
-  /** The node cannot go on, and does nothing any more: an invariant is broken, or an entry cannot be decoded. */
+  /**
+   * Called on a fatal error, such as a violated invariant or an undecodable entry. The driver has stopped.
+   */
   readonly onFailure: (error: unknown) => void;
 }
 
 export class Driver {
   readonly #options: DriverOptions;
-  readonly #commitNews = new CommitNews();
+  readonly #commitNotifications = new CommitNotifications();
   #scheduled = false;
   #ticked = false;
   #takingSnapshot = false;
-  #snapshotAsked = false;
-  /** The place of the last snapshot that could not be put on disk. */
+  #snapshotRequested = false;
+  /** Index of the last snapshot that could not be saved. */
   #failedAt = 0;
   #stopped = false;
 
@@ -54,18 +56,18 @@ export class Driver {
     this.#options = options;
   }
 
-  /** Gives the core something that happened; its effects are carried out at the end of this turn. */
+  /** Passes an input to the core. Its effects are performed at the end of this turn. */
   step(input: Input): void {
     if (this.#stopped) return;
     this.#guard(() => this.#options.raft.step(input, this.#options.nowMs()));
     if (input.kind === 'tick') this.#ticked = true;
     else if (input.kind === 'message' && input.message.kind === 'forward') {
-      this.#commitNews.forwarded(input.from, this.#options.raft.status.lastLogIndex);
+      this.#commitNotifications.forwarded(input.from, this.#options.raft.status.lastLogIndex);
     }
     this.#schedule();
   }
 
-  /** Carries out the first effects of the core: the state machine takes over the disk's snapshot. */
+  /** Performs the core's initial effects, which restore the state machine from the persisted state. */
   begin(): void {
     this.#turn();
   }
@@ -96,10 +98,10 @@ export class Driver {
     }
   }
 
-  /** Does everything that the core wants done, in the order that the core relies on. */
+  /** Performs the effects in the order that the core requires. */
   protected carryOut(effects: Effects): void {
-    this.#send(this.#commitNews.pass(effects.send));
-    if (this.#ticked) this.#send(this.#commitNews.takeAll());
+    this.#send(this.#commitNotifications.pass(effects.send));
+    if (this.#ticked) this.#send(this.#commitNotifications.takeAll());
     this.#ticked = false;
     if (effects.append !== null) this.#append(effects.append);
     const { registers, requests } = this.#options;
@@ -112,12 +114,12 @@ export class Driver {
     for (const { request, reason } of effects.refused) requests.refused(request, reason);
     for (const change of effects.changes) this.#options.onChange(change);
     if (effects.install !== null) this.#install(effects.install);
-    if (effects.snapshotWanted || this.#snapshotAsked || this.#isLong()) this.#takeSnapshot();
+    if (effects.snapshotWanted || this.#snapshotRequested || this.#isLong()) this.#takeSnapshot();
   }
 
-  /** Takes a snapshot at the end of this turn, however short the log is. */
+  /** Takes a snapshot at the end of this turn, regardless of the log's length. */
   askForSnapshot(): void {
-    this.#snapshotAsked = true;
+    this.#snapshotRequested = true;
     this.#schedule();
   }
 
@@ -128,23 +130,23 @@ export class Driver {
   }
 
   /**
-   * Takes a snapshot of the applied state, unless one is being taken. The log is compacted when it is on
-   * disk.
+   * Takes a snapshot of the applied state, unless one is in progress. The log is compacted once the snapshot
+   * is durable.
    */
   #takeSnapshot(): void {
     const { raft, registers, log } = this.#options;
     if (this.#takingSnapshot) return;
-    this.#snapshotAsked = false;
+    this.#snapshotRequested = false;
     if (registers.appliedIndex <= raft.latestSnapshotIndex) return;
     const snapshot = { ...raft.snapshotPoint, data: registers.snapshot() };
-    assert(snapshot.base.index === registers.appliedIndex, 'a snapshot stands where it was taken');
+    assert(snapshot.base.index === registers.appliedIndex, 'a snapshot is taken at the applied index');
     this.#takingSnapshot = true;
     log
       .saveSnapshot(snapshot)
       .then(
         () => this.step({ kind: 'snapshot-taken', snapshot }),
         (error: unknown) => {
-          // Without room for a snapshot the log grows on; the next is tried when as much again was applied.
+          // The log keeps growing. Retry after another `snapshotEntries` entries have been applied.
           this.#failedAt = snapshot.base.index;
           this.#options.onSnapshotFailure(error);
         },
@@ -153,7 +155,7 @@ export class Driver {
       .catch(this.#options.onFailure);
   }
 
-  /** Puts a snapshot from the leader on disk. If that fails, the leader's next try may find room. */
+  /** Saves a snapshot from the leader. If that fails, the leader sends the snapshot again. */
   #install(snapshot: Snapshot): void {
     const { log, onSnapshotFailure, onFailure } = this.#options;
     log
@@ -191,7 +193,7 @@ export class Driver {
   }
 
   #undelivered(outgoing: Outgoing): void {
-    // The protocol makes up for its own messages; only clients' requests want to know.
+    // Raft retransmits its own messages. Only client requests need to be told about the failure.
     const { kind } = outgoing.message;
     if (kind === 'forward' || kind === 'read-index') this.step({ kind: 'undelivered', outgoing });
   }

@@ -1,4 +1,4 @@
-/** The answer to `GET /status`. */
+/** The response bodies of `GET /status` and `GET /membership`. */
 import type { RaftStatus } from '../core/status.ts';
 import type { Core, StateMachine } from './driver.ts';
 
@@ -16,12 +16,12 @@ export function nodeStatus(raft: Core, registers: StateMachine): NodeStatus {
   return { ...status, features, appliedIndex, appliedHash };
 }
 
-/** The answer to `GET /membership`. */
+/** The response body of `GET /membership`. */
 export interface NodeMembership {
   readonly index: number;
   readonly voters: readonly string[];
   readonly learners: readonly string[];
-  /** The voters that are being left, while two configurations are in force at once. */
+  /** The old voters of a joint configuration, or null if the configuration is not joint. */
   readonly joint: { readonly outgoing: readonly string[] } | null;
 }
 

@@ -1,6 +1,6 @@
 /**
- * The reference node without its surroundings: a clock, a network, a disk and an HTTP server, which a process
- * (`start-node.ts`) or the simulator hands to it.
+ * The reference node without I/O. A process (`start-node.ts`) or the simulator provides its clock, network,
+ * disk and HTTP server.
  */
 import type { NodeId } from '../core/ids.ts';
 import type { Message } from '../core/messages.ts';
@@ -18,27 +18,27 @@ export interface NodeOptions extends Pick<DriverOptions, 'transport' | 'nowMs' |
     Settings,
     'id' | 'token' | 'heartbeatMs' | 'electionMs' | 'snapshotEntries' | 'leaseReads'
   >;
-  /** Every node that may ever join. */
+  /** The names of all nodes that may ever join the cluster. */
   readonly names: readonly NodeId[];
   readonly composition: Composition;
-  /** Names this start of the node among all others of the cluster. */
+  /** Identifies this start of the node. Unique within the cluster. */
   readonly incarnation: number;
-  /** How often `tick` is called. */
+  /** The interval at which `tick` is called. */
   readonly tickMs: number;
   readonly storage: OpenedStorage;
-  /** Uniform in [0, 1). */
+  /** Returns a uniformly distributed number in [0, 1). */
   readonly random: () => number;
-  /** Something failed that costs one request, or one snapshot. */
+  /** Called on a non-fatal error that affects only one request or one snapshot. */
   readonly onError: (what: string, error: unknown) => void;
 }
 
-/** How long new voters may take to catch up before a change is given up. */
+/** How long new voters may take to catch up before the membership change is rolled back. */
 const catchUpMs = 28_000;
 
 export class Node {
-  /** Answers a client's or an operator's request. */
+  /** Handles an HTTP request from a client or an operator. */
   readonly respond: Respond;
-  /** Changes of the configuration and of the leader. */
+  /** Membership changes and leadership transfers. */
   readonly cluster: ClusterRequests;
   readonly #raft: Core;
   readonly #registers: StateMachine;
@@ -95,7 +95,7 @@ export class Node {
       nextTurn: options.nextTurn,
       snapshotEntries: settings.snapshotEntries,
       onChange: (change) => this.cluster.changed(change),
-      onSnapshotFailure: (error) => onError('a snapshot could not be put on disk', error),
+      onSnapshotFailure: (error) => onError('failed to save a snapshot', error),
       onFailure: options.onFailure,
     });
     this.respond = createRoutes({
@@ -106,25 +106,25 @@ export class Node {
       status: () => this.status,
       membership: () => membershipOf(raft),
       askForSnapshot: () => this.askForSnapshot(),
-      onError: (error) => onError('a request could not be answered', error),
+      onError: (error) => onError('failed to handle a request', error),
     });
   }
 
-  /** The node's status, also when it cannot go on. */
+  /** The node's status. Still available after a fatal error. */
   get status(): NodeStatus {
     return nodeStatus(this.#raft, this.#registers);
   }
 
-  /** The state machine takes over the disk's state. Meant for before anything else happens. */
+  /** Restores the state machine from the persisted state. Call this before any other method. */
   begin(): void {
     this.#driver.begin();
   }
 
-  /** Time goes on. Returns whether a request was answered by that alone. */
+  /** Advances time by one tick. Returns whether that alone completed a request. */
   tick(missed: number): boolean {
     this.#driver.step({ kind: 'tick', missed });
-    const answers = this.#requests.beat();
-    return this.cluster.beat() || answers;
+    const completed = this.#requests.beat();
+    return this.cluster.beat() || completed;
   }
 
   receive(from: NodeId, messages: readonly Message[]): void {
@@ -139,18 +139,18 @@ export class Node {
     this.#driver.step({ kind: 'storage', full });
   }
 
-  /** Takes a snapshot soon, however short the log is. */
+  /** Schedules a snapshot, regardless of the log's length. */
   askForSnapshot(): void {
     this.#driver.askForSnapshot();
   }
 
-  /** Hands leadership, if this node has it, to the node with most of the log. */
+  /** If this node is the leader, transfers leadership to the most up-to-date voter. */
   handOver(): void {
     this.#driver.step({ kind: 'transfer', to: null });
   }
 
-  /** Answers every request that still waits, as far as its outcome is known. */
-  answerAll(): void {
+  /** Completes all pending requests as refused or of unknown outcome. */
+  completeAllRequests(): void {
     this.#requests.close();
     this.cluster.close();
   }
@@ -161,12 +161,11 @@ export class Node {
 }
 
 /**
- * A lease lasts this share of the shortest election time-out; the rest is how much clocks may gain on each
- * other.
+ * Lease duration as a fraction of the minimum election timeout. The remainder is the margin for clock drift.
  */
 const leaseShare = 0.8;
 
 function leaseMsFor(electionMsMin: number, tickMs: number): number {
-  // Voters count in ticks, and the first of them may be nearly over when it is counted.
+  // Subtract one tick: voters count whole ticks, and the first may come right after the heartbeat.
   return Math.max(0, Math.floor(electionMsMin / tickMs) - 1) * tickMs * leaseShare;
 }

@@ -1,42 +1,45 @@
 /**
- * Clients' requests, on their way to the log and back: each is answered once, by its deadline, with no more
- * certainty than there is.
+ * Tracks client requests until they complete. Each gets exactly one result by its deadline, and a write is
+ * reported as refused only if it can never take effect.
  */
 import type { RefusalReason } from '../core/messages.ts';
 import type { Operation, SessionKey } from '../registers/command.ts';
 import { encodeCommand } from '../registers/command.ts';
 import type { AppliedCommand } from '../registers/registers.ts';
-import type { Answer } from '../registers/sessions.ts';
+import type { OperationResult } from '../registers/sessions.ts';
 
 export type WriteResult =
-  | { readonly kind: 'done'; readonly answer: Answer }
-  /** The write certainly did not happen, and never will. */
+  | { readonly kind: 'done'; readonly answer: OperationResult }
+  /** The write did not take effect and never will. */
   | { readonly kind: 'refused'; readonly reason: 'no-leader' | 'out-of-space' }
-  /** The write may have happened, or may yet. */
+  /** The write may have taken effect, or may still do so. */
   | { readonly kind: 'maybe' };
 
 export type ReadResult =
   | { readonly kind: 'done'; readonly value: string | null }
   | { readonly kind: 'refused'; readonly reason: 'no-leader' };
 
-/** How long a request waits for somebody to lead. */
+/** How long a request waits for a leader to become available. */
 const leaderLimitMs = 700;
 /**
- * How long it waits for its answer, in all: shorter than the client's patience of 2 s, so that the client
- * hears why.
+ * Overall timeout of a request. It is below the client's timeout of 2 s, so that the client receives the
+ * reason.
  */
-const answerLimitMs = 1_500;
+const responseLimitMs = 1_500;
 
-/** The reference node answers a write once it is applied; mutants use the other value. */
+/** When a write is acknowledged. The reference node uses `applied`; only mutants use `appended`. */
 export type AcknowledgeAt = 'applied' | 'appended';
 
-/** The answer to a write that is in a log when time runs out: that nothing is known of it. Mutants use the others. */
+/**
+ * The result of a proposed write that times out. The reference node uses `maybe`; only mutants use the
+ * others.
+ */
 export type AtDeadline = 'maybe' | 'refused' | 'silent';
 
 interface WaitingRequest {
   readonly request: number;
   readonly since: number;
-  /** The attempt that is out, or null while there is nobody to ask. */
+  /** The attempt in flight, or null while the request is waiting for a leader. */
   attempt: number | null;
 }
 interface WaitingWrite extends WaitingRequest {
@@ -56,7 +59,7 @@ export interface RequestsOptions {
   readonly acknowledgeAt: AcknowledgeAt;
   readonly atDeadline: AtDeadline;
   readonly nowMs: () => number;
-  /** Gives a command to the core, under a name that is never used twice. */
+  /** Proposes a command to the core. `attempt` is never reused. */
   readonly propose: (attempt: number, command: Uint8Array) => void;
   readonly read: (attempt: number) => void;
   readonly role: () => 'leader' | 'led' | 'alone';
@@ -64,7 +67,7 @@ export interface RequestsOptions {
 
 export class Requests {
   readonly #options: RequestsOptions;
-  /** In the order of arrival, which is that of the deadlines. */
+  /** In order of arrival, and therefore of deadline. */
   readonly #waiting = new Map<number, WaitingWrite | WaitingRead>();
   readonly #attempts = new Map<number, WaitingWrite | WaitingRead>();
   #lastNumber = 0;
@@ -90,8 +93,8 @@ export class Requests {
   }
 
   /**
-   * An entry was applied: if a client asked for it here, it gets its answer, whichever node led when it was
-   * committed.
+   * Completes the write that an applied command belongs to, if this node received it. It does not matter
+   * which leader committed the entry.
    */
   applied({ command, answer }: AppliedCommand): void {
     if (command.incarnation !== this.#options.incarnation) return;
@@ -101,7 +104,7 @@ export class Requests {
     waiting.resolve(answer.kind === 'superseded' ? { kind: 'maybe' } : { kind: 'done', answer });
   }
 
-  /** A read may be answered now. */
+  /** Completes a read that the core has released. */
   readable(attempt: number, valueOf: (key: string) => string | null): void {
     const waiting = this.#attempts.get(attempt);
     if (waiting?.kind !== 'read') return;
@@ -109,7 +112,7 @@ export class Requests {
     waiting.resolve({ kind: 'done', value: valueOf(waiting.key) });
   }
 
-  /** An attempt had no effect. It is made again at the next beat, unless there is no point. */
+  /** Handles an attempt that had no effect. The next `beat` retries it, unless the leader's disk is full. */
   refused(attempt: number, reason: RefusalReason): void {
     const waiting = this.#attempts.get(attempt);
     if (waiting === undefined) return;
@@ -121,24 +124,21 @@ export class Requests {
     }
   }
 
-  /**
-   * Tries again refused requests, and gives up those that have waited too long. Returns whether a request was
-   * answered.
-   */
+  /** Retries refused requests and times out old ones. Returns whether any request was completed. */
   beat(): boolean {
     const waited = this.#waiting.size;
     if (waited === 0) return false;
     const now = this.#options.nowMs();
     const led = this.#options.role() !== 'alone';
     for (const waiting of this.#waiting.values()) {
-      const limitMs = waiting.attempt === null ? leaderLimitMs : answerLimitMs;
+      const limitMs = waiting.attempt === null ? leaderLimitMs : responseLimitMs;
       if (now - waiting.since >= limitMs) this.#giveUp(waiting);
       else if (waiting.attempt === null && led) this.#try(waiting);
     }
     return this.#waiting.size < waited;
   }
 
-  /** Answers everything that still waits: the node stops. */
+  /** Completes all pending requests as if they had timed out, because the node is stopping. */
   close(): void {
     for (const waiting of this.#waiting.values()) this.#giveUp(waiting);
   }

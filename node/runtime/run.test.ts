@@ -1,7 +1,9 @@
-/** A node whose invariant is broken from outside: two peers that both claim to lead in one term. */
+/**
+ * Provokes an invariant violation in a real node: two fake peers both claim to be leader in the same term.
+ */
 import { expect, test } from '@jest/globals';
 import type { Heartbeat } from '../core/messages.ts';
-import { clusterToken, ending, TestCluster, until } from '../testing/processes.ts';
+import { clusterToken, waitForExit, TestCluster, until } from '../testing/processes.ts';
 import { openTcpPeers } from '../transport/tcp-peers.ts';
 
 const limitMs = 600_000;
@@ -10,12 +12,12 @@ const term = 99;
 const heartbeat: Heartbeat = { kind: 'heartbeat', term, round: 1, commit: 0, sent: { index: 0, term: 0 } };
 
 test(
-  'ends with a dump where an invariant does not hold, and the next incarnation knows the term',
+  'exits with a status dump on an invariant violation, and keeps its term after a restart',
   async () => {
     await using cluster = await TestCluster.start(3, { voters: ['n1'] });
     await cluster.write('n1', 'x', 'before');
     const child = cluster.process('n1');
-    const lies = async (id: string, incarnation: number) => {
+    const fakeLeader = async (id: string, incarnation: number) => {
       const peer = await openTcpPeers({
         id,
         incarnation,
@@ -30,21 +32,21 @@ test(
         [Symbol.asyncDispose]: () => peer[Symbol.asyncDispose](),
       };
     };
-    await using n2 = await lies('n2', 2);
-    await using n3 = await lies('n3', 3);
+    await using n2 = await fakeLeader('n2', 2);
+    await using n3 = await fakeLeader('n3', 3);
 
-    // One leader is believed, and the node goes on.
+    // The node accepts the first leader and keeps running.
     await until('n1 follows n2', async () => {
       n2.claim();
       return (await cluster.status('n1'))?.leader === 'n2';
     });
     expect(child.exitCode).toBeNull();
 
-    await until('n1 ends', () => {
+    await until('n1 exits', () => {
       n3.claim();
       return Promise.resolve(child.exitCode !== null);
     });
-    expect(await ending(child)).toBe(1);
+    expect(await waitForExit(child)).toBe(1);
     const dump = cluster
       .output('n1')
       .split('\n')
@@ -52,8 +54,8 @@ test(
       .map((line) => JSON.parse(line) as Readonly<Record<string, unknown>>)
       .at(-1);
     expect(dump).toMatchObject({
-msg: expect.stringMatching(new RegExp(`${term}.*n2.*n3`)) as unknown,
-err: { type: 'InvariantViolation', property: 'election-safety' },
+      msg: expect.stringMatching(new RegExp(`${term}.*n2.*n3`)) as unknown,
+      err: { type: 'InvariantViolation', property: 'election-safety' },
       status: { id: 'n1', role: 'follower', term, leader: 'n2', commitIndex: expect.any(Number) as unknown },
     });
     expect((await cluster.try('n1', 'GET', '/status')).status).toBe(0);

@@ -1,4 +1,4 @@
-/** A node as a process: from the environment to the exit code. */
+/** Runs a node as a process: reads the environment, handles signals and sets the exit code. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pino } from 'pino';
 import { InvariantViolation } from '../core/assert.ts';
@@ -9,13 +9,16 @@ import { startNode } from './start-node.ts';
 import { traced, type TraceLine } from './trace.ts';
 
 const exitCodes = { stopped: 0, failed: 1, usage: 64 } as const;
-/** A node answers SIGTERM within 5 s, and leaves unfinished work behind then. */
+/** A node must exit within 5 s of SIGTERM, so it abandons unfinished work after this time. */
 const stopLimitMs = 4_000;
-/** An election that nobody contests takes some milliseconds; without a quorum it takes for ever. */
+/**
+ * How long a stopping leader waits for its leadership transfer. That takes milliseconds, but never completes
+ * without a quorum.
+ */
 const handOverLimitMs = 1_500;
 const handOverPollMs = 5;
 
-/** Runs a node of this composition until SIGTERM or SIGINT, then ends the process. */
+/** Runs a node with the given components until SIGTERM or SIGINT, then exits the process. */
 export async function runNode(own: OwnComposition): Promise<never> {
   const composition = { ...referenceComposition, ...own };
   let settings: Settings;
@@ -35,7 +38,7 @@ export async function runNode(own: OwnComposition): Promise<never> {
     });
     const end = await Promise.race([signal, failure.then((error) => ({ error }))]);
     if (end !== 'stop') {
-      // The dump: the status of the node when it found that it must not go on.
+      // Dump the node's status at the time of the fatal error.
       logger.fatal({ err: end.error, status: node.status }, describe(end.error));
       process.exit(exitCodes.failed);
     }
@@ -52,12 +55,12 @@ export async function runNode(own: OwnComposition): Promise<never> {
   }
 }
 
-/** By one write, which is done when it returns: a line must not die with the process. */
+/** Prints trace lines with a single synchronous write, so that none is lost if the process is killed. */
 function print(lines: readonly TraceLine[]): void {
   process.stdout.write(lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
 }
 
 function describe(error: unknown): string {
   if (error instanceof StorageError || error instanceof InvariantViolation) return error.message;
-  return `The node cannot go on: ${error instanceof Error ? error.message : String(error)}`;
+  return `Fatal error: ${error instanceof Error ? error.message : String(error)}`;
 }

@@ -1,4 +1,4 @@
-/** Surrounds a node with the parts of a process: a data directory, TCP, HTTP, timers and a log. */
+/** Connects a node to the real world: data directory, TCP, HTTP, timers and logging. */
 import { randomInt } from 'node:crypto';
 import type { Logger } from 'pino';
 import { votersOnly } from '../core/configuration.ts';
@@ -15,19 +15,22 @@ import { Node } from './node.ts';
 
 export interface RunningNode {
   readonly node: Node;
-  /** Disposing of them stops serving, answers waiting clients, and lets the disk finish. */
+  /** Disposing these stops serving, completes pending requests, and waits for pending writes. */
   readonly resources: AsyncDisposable;
-  /** Resolves, with the reason, when the node cannot go on. */
+  /** Resolves with the error when the node fails fatally. */
   readonly failure: Promise<unknown>;
 }
 
-/** Ticks are this long unless heartbeats are so frequent that they must be shorter: each wakes the process. */
+/**
+ * The default tick length. Each tick wakes the process, so it is shortened only for short heartbeat
+ * intervals.
+ */
 const tickMsMax = 20;
 const ticksPerHeartbeat = 5;
-/** More missed ticks than this are not told apart. */
+/** Upper limit for the number of missed ticks that is reported after a stall. */
 const maxMissed = 10_000;
 
-/** Resolves when the node answers `GET /status`. */
+/** Starts a node, and resolves once it serves `GET /status`. */
 export async function startNode(
   settings: Settings,
   composition: Composition,
@@ -45,7 +48,7 @@ export async function startNode(
     node: settings.id,
     firstConfiguration: votersOnly(settings.voters),
     onFull: (full) => {
-      logger.warn({ full }, full ? 'the disk is full: writes are refused' : 'the disk has room again');
+      logger.warn({ full }, full ? 'the disk is full: writes are refused' : 'the disk has free space again');
       node.storageIsFull(full);
     },
     onFailure: failure.resolve,
@@ -84,18 +87,18 @@ export async function startNode(
     note: (message, details) => logger.info(details, message),
   });
   resources.use(network.transport);
-  const noteChange = changeNoter(node, logger);
+  const logRoleChange = roleLogger(node, logger);
   resources.use(
     startTicks(tickMs, (missed) => {
       node.tick(missed);
-      noteChange();
+      logRoleChange();
     }),
   );
   resources.use(
     await openHttpServer({
       listen: settings.listenClient,
       respond: node.respond,
-      onClosing: () => node.answerAll(),
+      onClosing: () => node.completeAllRequests(),
     }),
   );
   logger.info({ status: node.status, incarnation }, 'the node is up');
@@ -103,8 +106,8 @@ export async function startNode(
 }
 
 /**
- * Calls `onTick` about every `tickMs`. After this process stood still it is called once, with the number of ticks
- * that it missed: the silence of another node cannot be judged by those.
+ * Calls `onTick` about every `tickMs`. After this process was stalled, `onTick` is called only once, with the
+ * number of missed ticks, so that the stall is not mistaken for a silent peer.
  */
 function startTicks(tickMs: number, onTick: (missed: number) => void): Disposable {
   let lastMs = performance.now();
@@ -116,8 +119,8 @@ function startTicks(tickMs: number, onTick: (missed: number) => void): Disposabl
   }, tickMs);
 }
 
-/** Called now and then, it logs every change of role, term or leader. */
-function changeNoter(node: Node, logger: Logger): () => void {
+/** Returns a function that logs the role, term and leader if they have changed since its previous call. */
+function roleLogger(node: Node, logger: Logger): () => void {
   let lastRole = '';
   return () => {
     const { role, term, leader } = node.status;

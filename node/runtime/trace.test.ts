@@ -2,14 +2,14 @@ import { expect, test } from '@jest/globals';
 import type { Composition } from './composition.ts';
 import { traced, type TraceLine } from './trace.ts';
 
-/** A core whose inputs are changes of its status. */
-class PlayedCore {
+/** A fake core. Each input is a patch to its status. */
+class FakeCore {
   status = {
     ...{ role: 'leader', term: 3, commitIndex: 0, lastLogIndex: 5 },
     ...{ configIndex: 0, voters: ['n1', 'n2', 'n3'], outgoing: [] },
   };
 
-  step(change: Partial<PlayedCore['status']>): void {
+  step(change: Partial<FakeCore['status']>): void {
     this.status = { ...this.status, ...change };
   }
 
@@ -19,16 +19,18 @@ class PlayedCore {
   }
 }
 
-test('a leader that hears of a later term in the same turn committed in its own', () => {
-  const told: TraceLine[] = [];
-  const parts = { createRaft: () => new PlayedCore() } as unknown as Composition;
-  const raft = traced(parts, (lines) => told.push(...lines)).createRaft({} as never) as unknown as PlayedCore;
+test('attributes a commit to the leader’s term, even if it steps down in the same turn', () => {
+  const emitted: TraceLine[] = [];
+  const parts = { createRaft: () => new FakeCore() } as unknown as Composition;
+  const raft = traced(parts, (lines) => emitted.push(...lines)).createRaft(
+    {} as never,
+  ) as unknown as FakeCore;
 
   raft.step({ commitIndex: 5 });
   raft.step({ role: 'follower' });
   raft.takeEffects();
 
-  expect(told).toEqual([
+  expect(emitted).toEqual([
     { raft: 'leader', term: 3 },
     { raft: 'commit', term: 3, index: 5, entryTerm: undefined },
   ]);

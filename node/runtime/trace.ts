@@ -1,7 +1,6 @@
 /**
- * Makes a node's trace, so that others can say which rule of Raft it breaks (`docs/trace.md`): a line at each
- * moment that counts. A promise is told when the disk has it and before anybody hears of it, and a loss
- * before it happens.
+ * Emits the node's trace (`docs/trace.md`), from which the lab identifies violated Raft rules. New state is
+ * traced after it is durable and before any message reveals it. A truncation is traced before it happens.
  */
 import type { AppendEffect, Effects } from '../core/effects.ts';
 import type { Entry, Position } from '../core/entry.ts';
@@ -13,26 +12,26 @@ import { decodeCommand } from '../registers/command.ts';
 import type { Composition } from './composition.ts';
 import type { Core } from './driver.ts';
 
-/** `raft` names the event; the other fields are those of `docs/trace.md`. */
+/** `raft` is the event type. `docs/trace.md` defines the other fields. */
 export interface TraceLine {
   readonly raft: string;
   readonly [field: string]: unknown;
 }
 
-/** The same parts, which tell their actions. */
-export function traced(parts: Composition, tell: (lines: readonly TraceLine[]) => void): Composition {
-  const trace = new Trace(tell);
+/** Wraps the components of a node so that they emit trace lines. */
+export function traced(parts: Composition, emit: (lines: readonly TraceLine[]) => void): Composition {
+  const trace = new Trace(emit);
   return {
     ...parts,
     async openStorage(options) {
       const storage = await parts.openStorage(options);
       const { log, recovered } = storage;
-      trace.begins(recovered);
+      trace.onStart(recovered);
       const append = log.append.bind(log);
       log.append = (write, done) => {
-        trace.loses(write.truncateFrom);
+        trace.onTruncate(write.truncateFrom);
         append(write, () => {
-          trace.wrote();
+          trace.onPersisted();
           done();
         });
       };
@@ -44,12 +43,12 @@ export function traced(parts: Composition, tell: (lines: readonly TraceLine[]) =
       core.step = (input, nowMs) => {
         const before = core.status;
         step(input, nowMs);
-        if (before.role === 'leader' && core.status.role !== 'leader') trace.stepsDown(before);
+        if (before.role === 'leader' && core.status.role !== 'leader') trace.onStepDown(before);
       };
       const takeEffects = core.takeEffects.bind(core);
       core.takeEffects = () => {
         const effects = takeEffects();
-        trace.does(effects, core.status);
+        trace.onEffects(effects, core.status);
         return effects;
       };
       return core;
@@ -58,7 +57,7 @@ export function traced(parts: Composition, tell: (lines: readonly TraceLine[]) =
       const registers = parts.createRegisters();
       const apply = registers.apply.bind(registers);
       registers.apply = (entry) => {
-        tell([{ raft: 'apply', index: entry.index, command: commandOf(entry) }]);
+        emit([{ raft: 'apply', index: entry.index, command: commandOf(entry) }]);
         return apply(entry);
       };
       return registers;
@@ -66,52 +65,54 @@ export function traced(parts: Composition, tell: (lines: readonly TraceLine[]) =
   };
 }
 
-/** A write on its way to the disk, which is told when it is there. */
+/** A write in flight, which is traced once it is durable. */
 interface PendingWrite {
   readonly write: AppendEffect;
-  /** The leader's snapshot takes the log's place; the log ends here then. */
+  /** The log's last index if this write installs a snapshot from the leader, otherwise null. */
   readonly installedUpTo: LogIndex | null;
 }
 
 class Trace {
-  readonly #tell: (lines: readonly TraceLine[]) => void;
+  readonly #emit: (lines: readonly TraceLine[]) => void;
   readonly #pending: PendingWrite[] = [];
-  /** Of the entries that are not committed yet, and of the last one that is. */
+  /** The terms of the uncommitted entries and of the last committed entry, by index. */
   readonly #terms = new Map<LogIndex, Term>();
   #term: Term = 0;
   #votedFor: NodeId | null = null;
-  /** The core's, which may be on its way to the disk. */
+  /** The core's current term, which may not be persisted yet. */
   #nextTerm: Term = 0;
   #ledTerm: Term = 0;
   #commit: LogIndex = 0;
   #configIndex: LogIndex = 0;
   #acked: Position = { index: 0, term: 0 };
 
-  constructor(tell: (lines: readonly TraceLine[]) => void) {
-    this.#tell = tell;
+  constructor(emit: (lines: readonly TraceLine[]) => void) {
+    this.#emit = emit;
   }
 
-  begins({ hardState: { term, votedFor }, base, entries }: RecoveredState): void {
+  onStart({ hardState: { term, votedFor }, base, entries }: RecoveredState): void {
     this.#term = term;
     this.#nextTerm = term;
     this.#votedFor = votedFor;
     this.#terms.set(base.index, base.term);
     for (const entry of entries) this.#terms.set(entry.index, entry.term);
     const last = entries.at(-1)?.index ?? base.index;
-    this.#tell([
+    this.#emit([
       { raft: 'start', term, vote: votedFor, last, snapshot: base.index, snapshotTerm: base.term },
       ...entries.map(appended),
     ]);
   }
 
-  /** A leader commits in its own term, also if the same turn brings a later one. */
-  stepsDown(before: Core['status']): void {
-    const lines = this.#reaches(before, before.term);
-    if (lines.length > 0) this.#tell(lines);
+  /**
+   * Traces a leader's last commits under its own term, even if it learns of a higher term in the same turn.
+   */
+  onStepDown(before: Core['status']): void {
+    const lines = this.#statusLines(before, before.term);
+    if (lines.length > 0) this.#emit(lines);
   }
 
-  /** The core's effects, before they are carried out. */
-  does({ send, append, restore }: Effects, status: Core['status']): void {
+  /** Traces the core's effects before they are performed. */
+  onEffects({ send, append, restore }: Effects, status: Core['status']): void {
     this.#nextTerm = append?.hardState?.term ?? this.#nextTerm;
     if (append !== null) {
       const isInstalled = restore !== null && append.base !== null;
@@ -119,12 +120,12 @@ class Trace {
       if (append.base !== null) this.#terms.set(append.base.position.index, append.base.position.term);
       for (const entry of append.entries) this.#terms.set(entry.index, entry.term);
     }
-    const lines = [...this.#reaches(status, this.#nextTerm), ...this.#acknowledges(send)];
-    if (lines.length > 0) this.#tell(lines);
+    const lines = [...this.#statusLines(status, this.#nextTerm), ...this.#ackLines(send)];
+    if (lines.length > 0) this.#emit(lines);
   }
 
-  /** An election that was won, and a commit index or a configuration that is new, in the core's term. */
-  #reaches(status: Core['status'], coreTerm: Term): TraceLine[] {
+  /** Returns the lines for a newly won election, a new commit index and a new configuration. */
+  #statusLines(status: Core['status'], coreTerm: Term): TraceLine[] {
     const { term, role, commitIndex, configIndex, voters, outgoing } = status;
     const lines: TraceLine[] = [];
     if (role === 'leader' && term !== this.#ledTerm) {
@@ -144,24 +145,25 @@ class Trace {
     return lines;
   }
 
-  /** Entries are about to be cut off the end of the log. */
-  loses(truncateFrom: LogIndex | null): void {
-    if (truncateFrom !== null) this.#tell([{ raft: 'truncate', index: truncateFrom }]);
+  /** Traces a truncation that is about to be written. */
+  onTruncate(truncateFrom: LogIndex | null): void {
+    if (truncateFrom !== null) this.#emit([{ raft: 'truncate', index: truncateFrom }]);
   }
 
-  /** The write that was longest on its way is on disk. */
-  wrote(): void {
+  /** Traces the oldest write in flight, which has just become durable. */
+  onPersisted(): void {
     const done = this.#pending.shift();
     if (done === undefined) return;
     const { write, installedUpTo: last } = done;
     const { base, hardState, then } = write;
     const term = hardState?.term ?? this.#term;
-    // The loss of entries that a later write deletes again is told already.
+    // Skip the entries that a later write truncates, because that truncation has been traced already.
     const lostFrom = Math.min(...this.#pending.map((later) => later.write.truncateFrom ?? Infinity));
     const entries = write.entries.filter(({ index }) => index < lostFrom);
     const lines: TraceLine[] = [];
     if (base !== null && last !== null) lines.push({ raft: 'install', ...base.position, last });
-    // A vote was given for the log as it was; the entries of its term came after it.
+    // Trace entries of earlier terms before the vote, which was based on them, and those of its term after
+    // it.
     lines.push(...entries.filter((entry) => entry.term < term).map(appended));
     if (hardState !== null && (term !== this.#term || hardState.votedFor !== this.#votedFor)) {
       this.#term = term;
@@ -169,11 +171,11 @@ class Trace {
       lines.push({ raft: 'vote', term, vote: hardState.votedFor });
     }
     lines.push(...entries.filter((entry) => entry.term >= term).map(appended));
-    lines.push(...this.#acknowledges(then).filter(({ index }) => Number(index) < lostFrom));
-    if (lines.length > 0) this.#tell(lines);
+    lines.push(...this.#ackLines(then).filter(({ index }) => Number(index) < lostFrom));
+    if (lines.length > 0) this.#emit(lines);
   }
 
-  #acknowledges(outgoing: readonly Outgoing[]): TraceLine[] {
+  #ackLines(outgoing: readonly Outgoing[]): TraceLine[] {
     return outgoing.flatMap(({ message }) => {
       if (message.kind !== 'append-ack' && message.kind !== 'heartbeat-ack') return [];
       const { term, matched: index } = message;
@@ -192,10 +194,10 @@ function appended(entry: Entry): TraceLine {
   return { ...line, voters, outgoing };
 }
 
-/** The longest part of a value that is told in full; a checksum stands for the rest. */
+/** Longer values are truncated in the trace and followed by a checksum. */
 const valueLengthMax = 40;
 
-/** A command in words: equal for equal commands, and for no others. */
+/** Describes an entry's command. Equal commands, and only those, have equal descriptions. */
 function commandOf({ payload }: Entry): string {
   switch (payload.kind) {
     case 'no-op':

@@ -13,16 +13,20 @@ afterEach(() => rm(directory, { recursive: true }));
 const onLinux = process.platform === 'linux' ? test : test.skip;
 
 describe('the lock of a data directory', () => {
-  onLinux('is held by one at a time, under whatever name the directory is called', async () => {
+  onLinux('is exclusive, whichever path refers to the directory', async () => {
     const first = await lockDirectory(directory);
     const again = lockDirectory(join(directory, '..', directory.split('/').at(-1) ?? ''));
     await expect(again).rejects.toMatchObject({ code: 'in-use' });
-await expect(lockDirectory(directory)).rejects.toThrow(directory);
+    await expect(lockDirectory(directory)).rejects.toThrow(directory);
     await first[Symbol.asyncDispose]();
     await (await lockDirectory(directory))[Symbol.asyncDispose]();
   });
 
-  test('needs a directory', async () => {
-const missing = join(directory, 'missing'); await expect(lockDirectory(missing)).rejects.toMatchObject({ code: 'unreadable', message: expect.stringContaining(missing) });
+  test('fails if the directory does not exist', async () => {
+    const missing = join(directory, 'missing');
+    await expect(lockDirectory(missing)).rejects.toMatchObject({
+      code: 'unreadable',
+      message: expect.stringContaining(missing),
+    });
   });
 });

@@ -1,6 +1,6 @@
 /**
- * One process for each data directory: two would interleave their logs, and each would take the other's votes
- * for its own.
+ * Allows only one process per data directory. Two processes would interleave their log writes and overwrite
+ * each other's votes.
  */
 import { once } from 'node:events';
 import { stat } from 'node:fs/promises';
@@ -8,16 +8,17 @@ import { createServer } from 'node:net';
 import { StorageError } from './storage.ts';
 
 /**
- * Holds the directory until the process ends, however it ends, or until the lock is disposed of. The lock is
- * a name in Linux's abstract socket namespace: it needs no file that a killed process would leave behind, and
- * it is seen by every process of the same network namespace. On other systems nothing is locked.
- * @throws StorageError `in-use` when another process holds it, `unreadable` when there is no such directory.
+ * Locks the directory until the lock is disposed or the process exits, even by SIGKILL. The lock is a name in
+ * Linux's abstract socket namespace, so it leaves no stale file behind, and it is visible to every process in
+ * the same network namespace. On other systems this does not lock anything.
+ * @throws StorageError `in-use` if another process holds the lock, or `unreadable` if the directory is
+ * missing.
  */
 export async function lockDirectory(directory: string): Promise<AsyncDisposable> {
   const found = await stat(directory).catch((cause: unknown) => {
     throw new StorageError(
       'unreadable',
-      `RAFT_DATA: expected an existing directory, ${directory} cannot be used: ${String(cause)}.`,
+      `RAFT_DATA: expected an existing directory, but ${directory} cannot be used: ${String(cause)}.`,
       { cause },
     );
   });
@@ -30,7 +31,7 @@ export async function lockDirectory(directory: string): Promise<AsyncDisposable>
     if ((cause as NodeJS.ErrnoException).code !== 'EADDRINUSE') throw cause;
     throw new StorageError(
       'in-use',
-      `RAFT_DATA: another process uses ${directory}. Stop that one, or give this node a directory of its own.`,
+      `RAFT_DATA: another process is using ${directory}. Stop that process, or give this node its own directory.`,
       { cause },
     );
   }

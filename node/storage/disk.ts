@@ -1,45 +1,45 @@
 /**
- * The port to the disk: the parts of a file system that the log and the snapshots need. For each file one
- * call is under way at a time.
+ * The file system operations that the log and the snapshots need. "Durable" means surviving a power loss.
+ * Callers run at most one operation per file at a time.
  */
 export interface Disk {
-  /** Makes a directory, unless it is there. The one above it is there. */
+  /** Creates a directory if it does not exist. Its parent must exist. */
   makeDirectory(path: string): Promise<void>;
-  /** The names in a directory. */
+  /** Returns the file names in a directory. */
   list(directory: string): Promise<readonly string[]>;
   read(path: string): Promise<Uint8Array>;
   /**
-   * @param state `new` begins an empty file, also if there was one.
-   * @param flushes whether each write waits until it would survive a loss of power. Default true.
+   * @param state `new` creates an empty file, replacing any existing one.
+   * @param flushes whether each write waits until it is durable. Defaults to true.
    */
   open(path: string, state: 'existing' | 'new', flushes?: boolean): Promise<DiskFile>;
-  /** Both names are in one directory. A file that had the new name is replaced. */
+  /** Renames a file within one directory, replacing any file with the new name. */
   rename(from: string, to: string): Promise<void>;
-  /** Removes a file, if it is there. */
+  /** Removes a file if it exists. */
   remove(path: string): Promise<void>;
-  /** Resolves when changes of names in the directory would survive a loss of power. */
+  /** Resolves once the directory's created, renamed and removed entries are durable (fsync). */
   flushDirectory(path: string): Promise<void>;
   sleep(ms: number): Promise<void>;
 }
 
 export interface DiskFile {
   /**
-   * Writes at `position`, also beyond the file's end. Resolves when the bytes would survive a loss of power.
-   * When it fails, a part may have been written.
+   * Writes at `position`, which may be beyond the end of the file, and resolves once the bytes are durable. A
+   * failed write may be partially applied.
    */
   write(bytes: Uint8Array, position: number): Promise<void>;
-  /** Cuts the file off. A loss of power may bring the bytes back, until the next write or flush. */
+  /** Truncates the file. The truncation is not durable until the next write or flush. */
   truncate(length: number): Promise<void>;
-  /** Resolves when all that the file holds would survive a loss of power. */
+  /** Resolves once the file's whole content is durable (fsync). */
   flush(): Promise<void>;
   close(): Promise<void>;
 }
 
 /**
- * Makes a file that is there whole or not at all, also after a loss of power: writes it under the name
- * `unfinished`, and renames it then. The file is open for more.
+ * Creates a file atomically, even across a power loss, by writing it under the temporary name `unfinished`
+ * and then renaming it. Returns the file, still open.
  */
-export async function createWhole(
+export async function createAtomically(
   disk: Disk,
   directory: string,
   name: string,

@@ -18,7 +18,7 @@ afterEach(async () => {
   await rm(directory, { recursive: true });
 });
 
-/** No power is lost here, and flushing directories for each of many hundred openings takes its time. */
+/** Skips directory fsyncs: these tests simulate no power loss, and open the log many hundreds of times. */
 const disk: Disk = { ...fileSystemDisk, flushDirectory: () => Promise.resolve() };
 
 const options = (changes: Partial<StorageOptions> = {}): StorageOptions => ({
@@ -59,7 +59,7 @@ const onlyFile = async (): Promise<string> => {
 };
 
 describe('the log on disk', () => {
-  test('an empty directory begins with the first configuration; later ones do not change it', async () => {
+  test('the initial configuration is used only for an empty directory', async () => {
     expect(await recovered()).toEqual({
       base: { index: 0, term: 0 },
       configuration: votersOnly(['n1', 'n2', 'n3']),
@@ -72,7 +72,7 @@ describe('the log on disk', () => {
     expect(again.recovered.configuration.voters).toEqual(['n1', 'n2', 'n3']);
   });
 
-  test('what was acknowledged is there again: entries, truncations, term and vote', async () => {
+  test('recovers completed writes: entries, truncations, term and vote', async () => {
     await closed(async ({ log }) => {
       await append(log, { entries: [entry(1, 1), entry(2, 1), entry(3, 1)], hardState: hardState(1) });
       await append(log, { truncateFrom: 2, entries: [entry(2, 2)], hardState: hardState(2, 1) });
@@ -83,7 +83,7 @@ describe('the log on disk', () => {
     expect(state).toEqual(hardState(2, 1));
   });
 
-  test('writes queued together are done in order', async () => {
+  test('writes that are queued together complete in order', async () => {
     const done: number[] = [];
     await closed(async ({ log }) => {
       const writes = Array.from({ length: 100 }, (_, at) =>
@@ -95,7 +95,7 @@ describe('the log on disk', () => {
     expect((await recovered()).entries).toHaveLength(100);
   });
 
-  test('a record that the end of the file cuts short is dropped, wherever it is cut', async () => {
+  test('drops a truncated last record, at any truncation offset', async () => {
     await closed(({ log }) => append(log, { entries: [entry(1, 1)], hardState: hardState(1) }));
     const path = await onlyFile();
     const whole = (await stat(path)).size;
@@ -109,7 +109,7 @@ describe('the log on disk', () => {
     }
   });
 
-  test('a write of several records is there as a whole or not at all', async () => {
+  test('a write of several records is atomic', async () => {
     await closed(({ log }) => append(log, { entries: [entry(1, 1), entry(2, 1)], hardState: hardState(1) }));
     const path = await onlyFile();
     const whole = (await stat(path)).size;
@@ -123,7 +123,7 @@ describe('the log on disk', () => {
     }
   });
 
-  test('a write of which the disk lacks a sector is dropped, whichever it is', async () => {
+  test('drops the last write if any of its sectors is missing', async () => {
     await closed(({ log }) => append(log, { entries: [entry(1, 1)], hardState: hardState(1) }));
     const path = await onlyFile();
     const whole = (await stat(path)).size;
@@ -141,14 +141,14 @@ describe('the log on disk', () => {
     }
   });
 
-  test('after a torn record the log goes on', async () => {
+  test('accepts new writes after a torn record', async () => {
     await closed(({ log }) => append(log, { entries: [entry(1, 1)], hardState: hardState(1) }));
     await truncate(await onlyFile(), (await stat(await onlyFile())).size - 3);
     await closed(({ log }) => append(log, { entries: [entry(1, 3)], hardState: hardState(3) }));
     expect((await recovered()).hardState.term).toBe(3);
   });
 
-  test('a flipped bit in a whole record is refused, naming file and offset, wherever it is', async () => {
+  test('rejects a flipped bit at any offset, naming the file and the offset', async () => {
     await closed(({ log }) => append(log, { entries: [entry(1, 1)], hardState: hardState(1) }));
     const path = await onlyFile();
     const bytes = await readFile(path);
@@ -158,7 +158,7 @@ describe('the log on disk', () => {
       await writeFile(path, damaged);
       await expect(openFileLog(options())).rejects.toMatchObject({
         code: 'damaged',
-message: expect.stringMatching(/0000000001\.log, offset \d+:.*checksum.*(header|content)/),
+        message: expect.stringMatching(/0000000001\.log, offset \d+:.*checksum.*(header|content)/),
       });
     }
   });
@@ -167,17 +167,17 @@ message: expect.stringMatching(/0000000001\.log, offset \d+:.*checksum.*(header|
     await recovered();
     await expect(openFileLog(options({ node: 'n2' }))).rejects.toMatchObject({
       code: 'foreign',
-message: expect.stringMatching(/\bn1\b.*RAFT_ID.*\bn2\b/),
+      message: expect.stringMatching(/\bn1\b.*RAFT_ID.*\bn2\b/),
     });
   });
 
-  test('a directory that is none is refused', async () => {
+  test('rejects a data directory that is a regular file', async () => {
     const file = join(directory, 'file');
     await writeFile(file, '');
     await expect(openFileLog(options({ directory: file }))).rejects.toMatchObject({ code: 'unreadable' });
   });
 
-  test('a file follows a full one, and a missing file is noticed', async () => {
+  test('starts a new file when one is full, and detects a missing file', async () => {
     const large = 'x'.repeat(2 ** 22);
     await closed(async ({ log }) => {
       for (let index = 1; index <= 6; index += 1) {
@@ -191,11 +191,11 @@ message: expect.stringMatching(/\bn1\b.*RAFT_ID.*\bn2\b/),
     await rm(join(directory, 'log', '0000000001.log'));
     await expect(openFileLog(options())).rejects.toMatchObject({
       code: 'damaged',
-message: expect.stringMatching(/\/log:.*\b0\b.*\b5\b/),
+      message: expect.stringMatching(/\/log:.*\b0\b.*\b5\b/),
     });
   });
 
-  test('after a compaction the snapshot stands for the entries before it, and full files are removed', async () => {
+  test('compaction replaces entries with the snapshot and removes obsolete files', async () => {
     const snapshot: Snapshot = {
       base: { index: 6, term: 1 },
       configuration: votersOnly(['n1', 'n4']),
@@ -228,13 +228,13 @@ message: expect.stringMatching(/\/log:.*\b0\b.*\b5\b/),
     await writeFile(path, bytes);
     await expect(openFileLog(options())).rejects.toMatchObject({
       code: 'damaged',
-message: expect.stringMatching(/6-1\.snapshot:.*checksum/),
+      message: expect.stringMatching(/6-1\.snapshot:.*checksum/),
     });
     await rm(path);
     await expect(openFileLog(options())).rejects.toMatchObject({ code: 'damaged' });
   });
 
-  test('a snapshot that no write of the log refers to is not there', async () => {
+  test('deletes a snapshot that the log does not refer to', async () => {
     await closed(async ({ log }) => {
       await append(log, { entries: [entry(1, 1)], hardState: hardState(1, 1) });
       await log.saveSnapshot({

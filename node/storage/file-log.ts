@@ -1,13 +1,13 @@
 /**
- * The log as append-only files, `log/0000000001.log` and so on. One flush is in flight at a time, and
- * everything that is queued meanwhile joins the next (group commit): under load one flush serves many writes.
+ * The write-ahead log, as append-only files named `log/0000000001.log` and so on. One flush is in flight at a
+ * time, and all writes queued meanwhile share the next flush (group commit).
  */
 import { assert } from '../core/assert.ts';
 import type { LogBase, LogWrite } from '../core/effects.ts';
 import type { HardState, Snapshot } from '../core/entry.ts';
 import type { LogIndex } from '../core/ids.ts';
 import { ByteWriter } from '../encoding/bytes.ts';
-import { createWhole, type Disk, type DiskFile } from './disk.ts';
+import { createAtomically, type Disk, type DiskFile } from './disk.ts';
 import { formatVersion, type LogRecord, readRecords, writeRecord } from './records.ts';
 import { Recovery } from './recovery.ts';
 import { SnapshotFiles } from './snapshot-files.ts';
@@ -15,11 +15,11 @@ import { type LogStorage, type OpenedStorage, StorageError, type StorageOptions 
 
 const defaultFileBytesMax = 2 ** 24;
 /**
- * After a compaction, the log begins a new file when the present one has this share of that size, so that the
- * file with the discarded entries can be deleted soon.
+ * After a compaction, the log starts a new file already at this fraction of the maximum file size, so that
+ * the file with the compacted entries can be deleted sooner.
  */
 const compactedShare = 1 / 64;
-/** How soon a write that found no room is tried again. */
+/** Retry interval for a write that failed because the disk is full. */
 const fullRetryMs = 250;
 
 interface QueuedWrite {
@@ -27,7 +27,7 @@ interface QueuedWrite {
   readonly done: () => void;
 }
 
-/** Opens the log in `directory`, or begins one there. */
+/** Opens and recovers the log in `directory`, or creates a new one. */
 export async function openFileLog(options: StorageOptions): Promise<OpenedStorage> {
   const { disk } = options;
   const directory = `${options.directory}/log`;
@@ -42,7 +42,7 @@ export async function openFileLog(options: StorageOptions): Promise<OpenedStorag
       const base: LogBase = { position: { index: 0, term: 0 }, configuration: options.firstConfiguration };
       const hardState: HardState = { term: 0, votedFor: null, commit: 0 };
       const head = headOf(options.node, base, hardState);
-      await (await createWhole(disk, directory, fileName(1), head)).close();
+      await (await createAtomically(disk, directory, fileName(1), head)).close();
       names = await logFiles(disk, directory);
     }
     const files: LogFile[] = [];
@@ -65,10 +65,10 @@ export async function openFileLog(options: StorageOptions): Promise<OpenedStorag
     const state = recovery.result(directory);
     const snapshot = state.base.index === 0 ? null : await snapshots.load(state.base);
     const last = files.pop();
-    if (last === undefined) throw new Error('a log has a file');
+    if (last === undefined) throw new Error('expected at least one log file');
     const handle = await disk.open(`${directory}/${fileName(last.number)}`, 'existing');
     await handle.truncate(last.length);
-    // A process that was killed may have left bytes that can be read and are not on disk yet.
+    // A killed process may have left data in the page cache that is readable but not yet durable.
     await Promise.all([
       handle.flush(),
       disk.flushDirectory(directory),
@@ -87,9 +87,9 @@ export async function openFileLog(options: StorageOptions): Promise<OpenedStorag
 
 interface LogFile {
   readonly number: number;
-  /** The end of its last record on disk. */
+  /** The offset of the end of its last durable record. */
   length: number;
-  /** The highest index of an entry in it; 0 without entries. */
+  /** The highest entry index in the file, or 0 if it has no entries. */
   lastIndex: LogIndex;
 }
 
@@ -98,14 +98,14 @@ class FileLog implements LogStorage {
   readonly #directory: string;
   readonly #snapshots: SnapshotFiles;
   #handle: DiskFile;
-  /** The files before the one that is written to, oldest first. */
+  /** The files before the current one, oldest first. */
   readonly #fullFiles: LogFile[];
   #file: LogFile;
-  /** A new file begins with the node's name and these two. */
+  /** The latest base and hard state, which are repeated at the start of each new file. */
   #base: LogBase;
   #hardState: HardState;
   #queue: QueuedWrite[] = [];
-  /** The records of all that is queued. */
+  /** The encoded records of the queued writes. */
   #records = new ByteWriter();
   #flushing: Promise<void> | null = null;
   #closing = false;
@@ -132,7 +132,7 @@ class FileLog implements LogStorage {
     writeRecords(this.#records, write);
     this.#queue.push({ write, done });
     this.#flushing ??= this.#flush().catch((error: unknown) => {
-      // After a failed flush nobody knows how much is on disk, so nothing is tried again.
+      // After a failed flush the state of the disk is unknown, so the write must not be retried.
       this.#closing = true;
       this.#options.onFailure(error instanceof Error ? error : new Error(String(error)));
     });
@@ -149,7 +149,7 @@ class FileLog implements LogStorage {
       this.#queue = [];
       this.#records = new ByteWriter();
       if (bytes.length > 0) {
-        if (!(await this.#writeWithRoom(bytes))) return;
+        if (!(await this.#writeRetryingWhileFull(bytes))) return;
         this.#file.length += bytes.length;
       }
       for (const { write } of batch) this.#note(write);
@@ -159,21 +159,21 @@ class FileLog implements LogStorage {
     this.#flushing = null;
   }
 
-  /** Remembers the state on disk. */
+  /** Updates the cached base, hard state and last index after a write. */
   #note({ base, entries, hardState }: LogWrite): void {
     this.#base = base ?? this.#base;
     this.#hardState = hardState ?? this.#hardState;
     this.#file.lastIndex = Math.max(this.#file.lastIndex, entries.at(-1)?.index ?? 0);
   }
 
-  /** Begins a new file when this one is large, and removes files that the base has made superfluous. */
+  /** Starts a new file if the current one is full, and removes the files that a compaction made obsolete. */
   async #tidy(compacted: boolean): Promise<void> {
     const { disk, fileBytesMax = defaultFileBytesMax } = this.#options;
     const limit = compacted ? fileBytesMax * compactedShare : fileBytesMax;
     if (this.#file.length >= limit && !(await this.#nextFile())) return;
     if (!compacted) return;
     const { index } = this.#base.position;
-    // From the oldest on, and no further than the first that is needed: later records may undo earlier ones.
+    // Remove only a prefix of the files, because a later file may truncate entries of an earlier one.
     for (let file = this.#fullFiles[0]; file !== undefined; file = this.#fullFiles[0]) {
       if (file.lastIndex > index) break;
       await disk.remove(`${this.#directory}/${fileName(file.number)}`);
@@ -183,10 +183,10 @@ class FileLog implements LogStorage {
   }
 
   /**
-   * Writes at the end, waiting for room as long as there is none. Returns false when the log is closed
-   * meanwhile.
+   * Appends to the current file, retrying while the disk is full. Returns false if the log is closed in the
+   * meantime.
    */
-  async #writeWithRoom(bytes: Uint8Array): Promise<boolean> {
+  async #writeRetryingWhileFull(bytes: Uint8Array): Promise<boolean> {
     for (let full = false; ;) {
       try {
         await this.#handle.write(bytes, this.#file.length);
@@ -194,7 +194,7 @@ class FileLog implements LogStorage {
         return true;
       } catch (error) {
         if (!isFull(error)) throw error;
-        // A part may have been written; it was never acknowledged.
+        // Discard any partial write. It was never acknowledged.
         await this.#handle.truncate(this.#file.length);
         if (!full) this.#options.onFull(true);
         full = true;
@@ -204,13 +204,13 @@ class FileLog implements LogStorage {
     }
   }
 
-  /** Returns false when there is no room for another file; then this one grows on. */
+  /** Starts a new file. Returns false if the disk is full, in which case the current file stays in use. */
   async #nextFile(): Promise<boolean> {
     const number = this.#file.number + 1;
     const { disk, node } = this.#options;
     const head = headOf(node, this.#base, this.#hardState);
     try {
-      const next = await createWhole(disk, this.#directory, fileName(number), head);
+      const next = await createAtomically(disk, this.#directory, fileName(number), head);
       await this.#handle.close();
       this.#handle = next;
     } catch (error) {
@@ -234,7 +234,7 @@ class FileLog implements LogStorage {
   }
 }
 
-/** The beginning of a file. */
+/** Encodes the first records of a log file. */
 function headOf(node: string, base: LogBase, hardState: HardState): Uint8Array {
   const writer = new ByteWriter();
   writeRecord(writer, { kind: 'file', version: formatVersion, node });
@@ -265,7 +265,7 @@ function fileName(number: number): string {
 
 async function logFiles(disk: Disk, directory: string): Promise<string[]> {
   const names = await disk.list(directory);
-  // A file that was never finished holds nothing that was acknowledged.
+  // An unfinished file contains nothing that was acknowledged.
   for (const name of names) if (name.endsWith('.new')) await disk.remove(`${directory}/${name}`);
   return names.filter((name) => /^\d{10}\.log$/.test(name)).sort();
 }

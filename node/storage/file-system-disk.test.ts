@@ -16,11 +16,11 @@ async function use(work: (disk: Disk, directory: string) => Promise<void>): Prom
   }
 }
 
-describeDisk('the disk of a process', use);
+describeDisk('the real file system', use);
 
 const onLinux = process.platform === 'linux' ? test : test.skip;
 
-onLinux('the system flushes each write of a file', () =>
+onLinux('opens files with O_DSYNC', () =>
   use(async (disk, directory) => {
     const path = join(directory, 'file');
     const flags: number[] = [];

@@ -1,4 +1,4 @@
-/** The disk of a process: the file system of the computer that it runs on. */
+/** Implements `Disk` on the real file system. */
 import { constants, write } from 'node:fs';
 import { mkdir, open, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -6,12 +6,12 @@ import { promisify } from 'node:util';
 import type { Disk } from './disk.ts';
 
 /**
- * On Linux a write to a file opened so also does the work of `fdatasync`, and saves a way to the thread pool
- * and back: a third of the time of a lone write. Elsewhere the flag promises less, or is not there.
+ * On Linux, O_DSYNC makes each write include `fdatasync`. That saves a round trip to the thread pool, a third
+ * of the time of a single write. On other systems the flag is weaker or missing.
  */
 const flushOnWrite = process.platform === 'linux' ? constants.O_DSYNC : 0;
 
-/** Makes fewer promises for each write than `FileHandle.write`. */
+/** Allocates fewer promises per write than `FileHandle.write`. */
 const writeAt = promisify(write);
 
 export const fileSystemDisk: Disk = {

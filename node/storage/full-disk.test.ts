@@ -1,4 +1,4 @@
-/** A node whose disk has no room: it says so, goes on reading, and writes again when there is room. */
+/** A node with a full disk refuses writes, keeps serving reads, and resumes writing once space is free. */
 import { execFileSync } from 'node:child_process';
 import { mkdtemp, open, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -8,7 +8,7 @@ import { TestCluster, until } from '../testing/processes.ts';
 
 const limitMs = 600_000;
 const canMount = process.platform === 'linux' && process.getuid?.() === 0;
-if (!canMount) console.warn('SKIPPED: a full disk is made by mounting a small file system, which needs root');
+if (!canMount) console.warn('SKIPPED: the full-disk test needs root to mount a small file system');
 
 async function smallDisk(): Promise<AsyncDisposable & { readonly path: string }> {
   const path = await mkdtemp(join(tmpdir(), 'raft-lab-full-'));
@@ -22,7 +22,7 @@ async function smallDisk(): Promise<AsyncDisposable & { readonly path: string }>
   };
 }
 
-/** Takes all the room that is left. */
+/** Fills all remaining space with the file at `path`. */
 async function fill(path: string): Promise<void> {
   await using file = await open(path, 'w');
   for (let bytes = 2 ** 16; bytes > 0;) {
@@ -37,7 +37,7 @@ async function fill(path: string): Promise<void> {
 
 describe('a node on a full disk', () => {
   (canMount ? test : test.skip)(
-    'refuses writes with 503 out-of-space, answers reads, and takes writes again when there is room',
+    'refuses writes with 503 out-of-space, serves reads, and accepts writes again once space is free',
     async () => {
       await using disk = await smallDisk();
       await using cluster = await TestCluster.start(1, { environment: { RAFT_DATA: disk.path } });
@@ -45,7 +45,8 @@ describe('a node on a full disk', () => {
       const ballast = join(disk.path, 'ballast');
       await fill(ballast);
 
-      // Those that were begun before the disk was found full are of unknown outcome; then they are refused.
+      // Writes that start before the node detects the full disk have an unknown outcome. Later ones are
+      // refused.
       const value = 'v'.repeat(8_192);
       await until('writes are refused', async () => {
         const { status, body } = await cluster.try('n1', 'PUT', '/registers/y', { value });

@@ -1,7 +1,6 @@
 /**
- * The records of a log file. Each is a header (length, checksum of the content, checksum of the header
- * itself) and its content, so that a length that was damaged is told from a record that the file's end cuts
- * short.
+ * The record format of log files. Each record has a header (length, content checksum, header checksum)
+ * followed by its content. The header checksum distinguishes a corrupt length from a truncated record.
  */
 import type { Configuration } from '../core/configuration.ts';
 import type { Entry, HardState, Position } from '../core/entry.ts';
@@ -13,16 +12,16 @@ import { decode, type Format, oneOf, record, text, u32, u48 } from '../encoding/
 import { StorageError } from './storage.ts';
 
 export type LogRecord =
-  /** First in every file: the format's version, and whose log it is. */
+  /** The first record of every file: the format version and the node that owns the log. */
   | { readonly kind: 'file'; readonly version: number; readonly node: NodeId }
-  /** The log follows on this place, with this configuration in force; entries up to it are not needed. */
+  /** The log starts after this position, with this configuration. Entries up to it are obsolete. */
   | { readonly kind: 'base'; readonly base: Position; readonly configuration: Configuration }
   | { readonly kind: 'entry'; readonly entry: Entry }
   | { readonly kind: 'truncate'; readonly from: LogIndex }
   | { readonly kind: 'hard-state'; readonly hardState: HardState };
 
 export const formatVersion = 1;
-/** No node has an empty name. */
+/** Encodes null as the empty string, which is not a valid node name. */
 const nameOrNone: Format<NodeId | null> = {
   write: (writer, name) => writer.text(name ?? ''),
   read: (reader) => reader.text() || null,
@@ -35,7 +34,7 @@ const recordFormat = oneOf<LogRecord>('a record', {
   'hard-state': { hardState: record({ term: u48, commit: u48, votedFor: nameOrNone }) },
 });
 const headerBytes = 12;
-/** A disk writes a sector as a whole or not at all. */
+/** The unit that a disk writes atomically. */
 const sectorBytes = 512;
 
 export function writeRecord(writer: ByteWriter, record: LogRecord): void {
@@ -49,17 +48,17 @@ export function writeRecord(writer: ByteWriter, record: LogRecord): void {
 
 export interface FileContent {
   readonly records: readonly LogRecord[];
-  /** The end of the last whole write, which is its hard state. */
+  /** The offset of the end of the last complete write. Every write ends with a hard state record. */
   readonly length: number;
-  /** Whether an unfinished write follows there. */
+  /** Whether an incomplete write follows that offset. */
   readonly torn: boolean;
 }
 
 /**
- * Reads a file's records. A write that a crash cut short was never acknowledged and is left out, so that entries
- * are never there without the commit index that was written with them. A whole record with a wrong checksum may
- * have been acknowledged, and is refused.
- * @throws StorageError (`damaged`), naming file and offset.
+ * Reads the records of a file. A torn write was never acknowledged and is dropped entirely, so entries are
+ * never recovered without the commit index written with them. A complete record with a bad checksum may have
+ * been acknowledged, so it is an error.
+ * @throws StorageError `damaged`, naming the file and the offset.
  */
 export function readRecords(file: string, bytes: Uint8Array): FileContent {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
@@ -69,14 +68,14 @@ export function readRecords(file: string, bytes: Uint8Array): FileContent {
   while (at + headerBytes <= bytes.length) {
     const content = at + headerBytes;
     if (crc32c(bytes.subarray(at, at + 8)) !== view.getUint32(at + 8, true)) {
-      if (lacksSector(bytes, at, content)) break;
-      throw damaged(file, at, 'its header');
+      if (hasMissingSector(bytes, at, content)) break;
+      throw damaged(file, at, 'header');
     }
     const end = content + view.getUint32(at, true);
     if (end > bytes.length) break;
     if (crc32c(bytes.subarray(content, end)) !== view.getUint32(at + 4, true)) {
-      if (lacksSector(bytes, at, end)) break;
-      throw damaged(file, at, 'its content');
+      if (hasMissingSector(bytes, at, end)) break;
+      throw damaged(file, at, 'content');
     }
     const record = readRecord(file, at, bytes.subarray(content, end));
     records.push(record);
@@ -91,11 +90,11 @@ export function readRecords(file: string, bytes: Uint8Array): FileContent {
 }
 
 /**
- * Whether the disk lacks a sector of the record that lies in these bounds: a file may have grown before a
- * loss of power, while only some of its sectors have reached the disk, in any order. There are zeros then,
- * from the record's beginning or the sector's to the end of the sector.
+ * Whether a sector of the record between `from` and `to` was never written. In a power loss, a file can grow
+ * while only some of its sectors reach the disk, in any order. A missing sector reads as zeros from the start
+ * of the record or sector to the end of the sector.
  */
-function lacksSector(bytes: Uint8Array, from: number, to: number): boolean {
+function hasMissingSector(bytes: Uint8Array, from: number, to: number): boolean {
   for (let at = from; at < to;) {
     const next = at - (at % sectorBytes) + sectorBytes;
     if (bytes.subarray(at, next).every((byte) => byte === 0)) return true;
@@ -111,7 +110,7 @@ function readRecord(file: string, offset: number, content: Uint8Array): LogRecor
     if (!(error instanceof MalformedBytes)) throw error;
     throw new StorageError(
       'damaged',
-      `${file}, offset ${offset}: the record's checksum is right but its content is not: ${error.message}. Was it written by another version?`,
+      `${file}, offset ${offset}: the record has a valid checksum but cannot be decoded: ${error.message}. Was it written by another version?`,
       { cause: error },
     );
   }
@@ -120,7 +119,7 @@ function readRecord(file: string, offset: number, content: Uint8Array): LogRecor
 function damaged(file: string, offset: number, part: string): StorageError {
   return new StorageError(
     'damaged',
-    `${file}, offset ${offset}: the checksum of ${part} is wrong, so that this record, which may have been acknowledged, is lost. ` +
-      'Do not go on with this data: remove the node, and add a new one under a name that was never used.',
+    `${file}, offset ${offset}: checksum mismatch in the record ${part}. The record is lost, and may have been acknowledged. ` +
+      'Do not reuse this data: remove the node from the cluster, and add a new node under an unused name.',
   );
 }

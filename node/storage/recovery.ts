@@ -1,4 +1,4 @@
-/** Adds up a log's records to the state that a node starts from. */
+/** Rebuilds a node's persistent state from its log records. */
 import type { LogBase } from '../core/effects.ts';
 import type { Entry, HardState } from '../core/entry.ts';
 import type { NodeId } from '../core/ids.ts';
@@ -20,7 +20,7 @@ export class Recovery {
   replay(file: string, records: readonly LogRecord[]): void {
     for (const [position, record] of records.entries()) {
       if ((record.kind === 'file') !== (position === 0)) {
-        throw new StorageError('damaged', `${file}: its first record, and only that, must say whose it is.`);
+        throw new StorageError('damaged', `${file}: expected exactly one file header, as the first record.`);
       }
       switch (record.kind) {
         case 'file':
@@ -30,7 +30,8 @@ export class Recovery {
           this.#base = { position: record.base, configuration: record.configuration };
           break;
         case 'entry':
-          // Earlier files may be gone with their entries; `result` checks that these are not needed.
+          // A gap means that earlier files were deleted. `result` checks that the snapshot covers their
+          // entries.
           if (record.entry.index !== (this.#entries.at(-1)?.index ?? NaN) + 1) this.#entries = [];
           this.#entries.push(record.entry);
           break;
@@ -47,13 +48,13 @@ export class Recovery {
     if (version !== formatVersion) {
       throw new StorageError(
         'foreign',
-        `${file}: its format is version ${version}; this node reads version ${formatVersion}.`,
+        `${file}: the format version is ${version}, but this node reads version ${formatVersion}.`,
       );
     }
     if (node !== this.#node) {
       throw new StorageError(
         'foreign',
-        `${file}: this is the log of node ${node}, and RAFT_ID is ${this.#node}. Give each node a RAFT_DATA of its own.`,
+        `${file}: this is the log of node ${node}, but RAFT_ID is ${this.#node}. Give each node its own RAFT_DATA.`,
       );
     }
   }
@@ -65,7 +66,7 @@ export class Recovery {
     if (this.#base === null || first !== index + 1) {
       throw new StorageError(
         'damaged',
-        `${directory}: the log follows on index ${index} but its first entry is ${first}. A file of it is missing.`,
+        `${directory}: the log should start after index ${index}, but its first entry is ${first}. A log file is missing.`,
       );
     }
     const { position: base, configuration } = this.#base;

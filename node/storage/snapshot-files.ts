@@ -1,13 +1,13 @@
 /**
- * Snapshots as files, `snapshots/<index>-<term>.snapshot`: written beside their place, flushed, and renamed,
- * so that one is there whole or not at all.
+ * Stores snapshots as `snapshots/<index>-<term>.snapshot`. Each is created atomically: written to a temporary
+ * file, flushed, then renamed.
  */
 import type { Position, Snapshot } from '../core/entry.ts';
 import { ByteWriter, MalformedBytes } from '../encoding/bytes.ts';
 import { crc32c } from '../encoding/crc32c.ts';
 import { configurationFormat, positionFormat } from '../encoding/entries.ts';
 import { bytes, decode, record, u32, versioned } from '../encoding/formats.ts';
-import { createWhole, type Disk } from './disk.ts';
+import { createAtomically, type Disk } from './disk.ts';
 import { StorageError } from './storage.ts';
 
 const format = versioned(
@@ -26,20 +26,18 @@ export class SnapshotFiles {
     this.#directory = directory;
   }
 
-  /** Resolves when the snapshot would survive a loss of power. */
+  /** Resolves once the snapshot is durable. */
   async save(snapshot: Snapshot): Promise<void> {
     const name = nameOf(snapshot.base);
-    // A snapshot of this node's own and one from the leader may stand at the same place.
+    // Use a unique temporary name, because a local snapshot and one from the leader may have the same
+    // position.
     this.#saves += 1;
     const unfinished = `${name}.${this.#saves}.new`;
-    const file = await createWhole(this.#disk, this.#directory, name, fileOf(snapshot), unfinished);
+    const file = await createAtomically(this.#disk, this.#directory, name, fileOf(snapshot), unfinished);
     await file.close();
   }
 
-  /**
-   * @throws StorageError (`damaged`) when it is missing or its checksum is wrong: the log cannot be
-   * understood without it.
-   */
+  /** @throws StorageError `damaged` if the snapshot is missing or corrupt. The log is unusable without it. */
   async load(base: Position): Promise<Snapshot> {
     const path = `${this.#directory}/${nameOf(base)}`;
     try {
@@ -48,19 +46,21 @@ export class SnapshotFiles {
       const reason = error instanceof Error ? error.message : String(error);
       throw new StorageError(
         'damaged',
-        `${path}: the log follows on this snapshot, and it cannot be read: ${reason}. ` +
-          'Do not go on with this data: remove the node, and add a new one under a name that was never used.',
+        `${path}: cannot read the snapshot that the log depends on: ${reason}. ` +
+          'Do not reuse this data: remove the node from the cluster, and add a new node under an unused name.',
         { cause: error },
       );
     }
   }
 
-  /** Removes those that came before the one at `base`. Later ones may be about to take its place. */
+  /**
+   * Removes the snapshots before `base`. Later ones are kept, because one may be about to become the base.
+   */
   async removeBefore(base: Position): Promise<void> {
     await this.#remove((name) => Number.parseInt(name, 10) < base.index);
   }
 
-  /** Removes every other one, finished or not: for when nothing is being saved. */
+  /** Removes all other snapshots and temporary files. Must not be called while a snapshot is being saved. */
   async keepOnly(base: Position): Promise<void> {
     const kept = nameOf(base);
     await this.#remove((name) => name !== kept);
@@ -77,7 +77,7 @@ function nameOf({ index, term }: Position): string {
   return `${index}-${term}.snapshot`;
 }
 
-/** The snapshot, and then its checksum. */
+/** Encodes a snapshot, followed by its checksum. */
 function fileOf(snapshot: Snapshot): Uint8Array {
   const writer = new ByteWriter(snapshot.data.length + 1_024);
   format.write(writer, snapshot);
@@ -88,7 +88,7 @@ function fileOf(snapshot: Snapshot): Uint8Array {
 function snapshotIn(file: Uint8Array): Snapshot {
   const content = file.subarray(0, -checksumBytes);
   if (file.length < checksumBytes || crc32c(content) !== decode(u32, file.subarray(-checksumBytes))) {
-    throw new MalformedBytes('its checksum is wrong');
+    throw new MalformedBytes('checksum mismatch');
   }
   return decode(format, content);
 }

@@ -1,4 +1,4 @@
-/** The port to a node's memory: its log, its vote, and its snapshots. */
+/** The interface to a node's stable storage: its log, hard state and snapshots. */
 import type { Configuration } from '../core/configuration.ts';
 import type { LogWrite } from '../core/effects.ts';
 import type { Snapshot } from '../core/entry.ts';
@@ -8,13 +8,12 @@ import type { Disk } from './disk.ts';
 
 export interface LogStorage extends AsyncDisposable {
   /**
-   * Writes in the order of the calls; `done` is called when this write and all before it would survive a loss
-   * of power.
+   * Queues a write. Writes are applied in order, and `done` is called once this and all earlier writes are
+   * durable.
    */
   append(write: LogWrite, done: () => void): void;
   /**
-   * Resolves when the snapshot would survive a loss of power. The log does not follow on it before a write
-   * says so.
+   * Resolves once the snapshot is durable. Recovery uses it only after a write has made it the log's base.
    */
   saveSnapshot(snapshot: Snapshot): Promise<void>;
 }
@@ -23,13 +22,15 @@ export interface StorageOptions {
   readonly disk: Disk;
   readonly directory: string;
   readonly node: NodeId;
-  /** The configuration in an empty directory. */
+  /** The initial configuration, used only if the directory is empty. */
   readonly firstConfiguration: Configuration;
-  /** The disk has no room (true), or has room again (false). Writes wait meanwhile. */
+  /**
+   * Called with true when the disk fills up, and with false when space is free again. Writes wait in between.
+   */
   readonly onFull: (full: boolean) => void;
-  /** The disk failed, and nothing more can be promised: the node has to stop. */
+  /** Called when the disk fails. Durability can no longer be guaranteed, so the node must stop. */
   readonly onFailure: (error: Error) => void;
-  /** A log file is followed by a new one when it has grown to this; 16 MiB unless given. */
+  /** The size at which the log starts a new file. Defaults to 16 MiB. */
   readonly fileBytesMax?: number;
 }
 
@@ -38,14 +39,14 @@ export interface OpenedStorage {
   readonly recovered: RecoveredState;
 }
 
-/** @throws StorageError if this node cannot go on from the content of the directory. */
+/** @throws StorageError if the node cannot recover from the directory. */
 export type OpenStorage = (options: StorageOptions) => Promise<OpenedStorage>;
 
 export type StorageErrorCode = 'damaged' | 'foreign' | 'in-use' | 'unreadable';
 
 /**
- * The disk's content cannot be used: `damaged` (a checksum is wrong), `foreign` (another node's), `in-use`
- * (another process has it open), or `unreadable`.
+ * The data directory is unusable: `damaged` (corrupt or incomplete), `foreign` (from another node or format
+ * version), `in-use` (locked by another process) or `unreadable`.
  */
 export class StorageError extends Error {
   override readonly name = 'StorageError';

@@ -1,4 +1,4 @@
-/** The content of the disk of a core under test. */
+/** An in-memory disk for testing the core. */
 import type { Configuration } from '../core/configuration.ts';
 import type { AppendEffect } from '../core/effects.ts';
 import type { Entry, HardState, Snapshot } from '../core/entry.ts';
@@ -8,7 +8,7 @@ export class TestDisk {
   #hardState: HardState = { term: 0, votedFor: null, commit: 0 };
   #entries: readonly Entry[] = [];
   #snapshot: Snapshot | null = null;
-  /** Snapshots that no write of the log has named yet. */
+  /** Saved snapshots, which take effect only when a log write refers to them. */
   #saved: Snapshot[] = [];
 
   get entries(): readonly Entry[] {
@@ -34,7 +34,7 @@ export class TestDisk {
     this.#hardState = hardState ?? this.#hardState;
   }
 
-  /** The state from which a node begins, on an empty disk with this configuration. */
+  /** Returns the state from which a node starts. `firstConfiguration` is used if there is no snapshot. */
   recover(firstConfiguration: Configuration): RecoveredState {
     this.#saved = [];
     const snapshot = this.#snapshot;

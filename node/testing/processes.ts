@@ -1,5 +1,6 @@
 /**
- * Real nodes on loopback, for tests: processes with disks of their own, killed and paused as the test likes.
+ * A test cluster of real node processes on loopback. Each has its own data directory, and can be killed or
+ * paused.
  */
 import type { ChildProcess } from 'node:child_process';
 import { spawn } from 'node:child_process';
@@ -11,24 +12,23 @@ import type { NodeStatus } from '../runtime/node-status.ts';
 import type { Address } from '../transport/transport.ts';
 
 /**
- * Below the ports of the lab's runs, and below those that dials take for themselves: a dial to a dead port
- * there can connect to itself. No port that `fetch` refuses to ask, for example 6566, lies between. A cluster
- * has a block of them, and listens on its first port as long as it lives, so that no other takes the ports of
- * nodes that are down.
+ * The port range lies below the ports of lab runs and below the ephemeral range, where a connection to a
+ * closed port can connect to itself. It contains no port that `fetch` blocks, such as 6566. Each cluster
+ * reserves a block by listening on its first port, so that no other cluster takes the ports of stopped nodes.
  */
 const [lowestPort, highestPort, blockPorts] = [6_720, 10_064, 16];
 const portTries = 50;
-/** How long anything is waited for: far more than it takes, since test machines are shared. */
-const patienceMs = 60_000;
-/** A start computes for most of a second, which on a machine full of clusters takes its time. */
-const startPatienceMs = 120_000;
+/** The default timeout. It is generous because test machines are shared. */
+const defaultTimeoutMs = 60_000;
+/** A node needs almost a second of CPU time to start, which takes much longer on a busy machine. */
+const startTimeoutMs = 120_000;
 const pollMs = 25;
-/** For one call that is made again if it fails. */
+/** Timeout of a single request that is retried on failure. */
 const tryMs = 5_000;
-/** The token that nodes and admins show. */
+/** The cluster token, with which peers and administrative requests authenticate. */
 export const clusterToken = 'test-token';
 
-export interface Answer {
+export interface TestResponse {
   readonly status: number;
   readonly body: Readonly<Record<string, unknown>>;
 }
@@ -63,7 +63,7 @@ export class TestCluster implements AsyncDisposable {
     this.#nodes = new Map(ids.map((id) => [id, { id, process: null, output: '' }]));
   }
 
-  /** Starts the voters; resolves when they have a leader. */
+  /** Starts the voters, and resolves once they have a leader. */
   static async start(size: number, options: TestClusterOptions = {}): Promise<TestCluster> {
     const ids = Array.from({ length: size }, (_, at) => `n${at + 1}`);
     const directory = await mkdtemp(join(tmpdir(), 'raft-lab-node-'));
@@ -77,25 +77,25 @@ export class TestCluster implements AsyncDisposable {
     return join(this.#directory, id);
   }
 
-  /** The process of a node that runs. */
+  /** Returns the process of a running node. */
   process(id: string): ChildProcess {
     const { process: child } = this.#node(id);
-    if (child === null) throw new Error(`${id} does not run`);
+    if (child === null) throw new Error(`${id} is not running`);
     return child;
   }
 
   pid(id: string): number {
     const { pid } = this.process(id);
-    if (pid === undefined) throw new Error(`${id} does not run`);
+    if (pid === undefined) throw new Error(`${id} is not running`);
     return pid;
   }
 
-  /** The address at which a node accepts its peers. */
+  /** Returns the address on which a node listens for peers. */
   peerAddress(id: string): Address {
     return { host: '127.0.0.1', port: this.#ports.first + this.ids.indexOf(id) };
   }
 
-  /** The output of a node since its last start. */
+  /** Returns a node's output since its last start. */
   output(id: string): string {
     return this.#node(id).output;
   }
@@ -116,7 +116,7 @@ export class TestCluster implements AsyncDisposable {
           NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
           RAFT_ID: id,
           RAFT_PEERS: this.ids
-            .map((peer, place) => `${peer}=127.0.0.1:${this.#ports.first + place}`)
+            .map((peer, offset) => `${peer}=127.0.0.1:${this.#ports.first + offset}`)
             .join(','),
           RAFT_VOTERS: this.#voters.includes(id) ? this.#voters.join(',') : '',
           RAFT_LISTEN_PEER: `127.0.0.1:${this.#ports.first + at}`,
@@ -139,19 +139,21 @@ export class TestCluster implements AsyncDisposable {
 
   async start(id: string): Promise<void> {
     const child = await this.spawn(id);
-    const answers = async (): Promise<boolean> => {
+    const isUp = async (): Promise<boolean> => {
       if (child.exitCode !== null || child.signalCode !== null)
-        throw new Error(`${id} ended while it was to start, and had printed: ${this.output(id)}`);
+        throw new Error(`${id} exited during startup with this output: ${this.output(id)}`);
       return (await this.status(id)) !== undefined;
     };
-    await until(`${id} answers /status`, answers, startPatienceMs);
+    await until(`${id} serves /status`, isUp, startTimeoutMs);
   }
 
-  /** Sends a signal; for one that ends the process, resolves when it has ended. */
+  /**
+   * Sends a signal. Unless it is SIGSTOP or SIGCONT, waits for the process to exit and returns its exit code.
+   */
   async signal(id: string, signal: NodeJS.Signals): Promise<number | null> {
     const child = this.#node(id).process;
-    if (child === null) throw new Error(`${id} does not run`);
-    const ended = ending(child);
+    if (child === null) throw new Error(`${id} is not running`);
+    const ended = waitForExit(child);
     child.kill(signal);
     if (signal === 'SIGSTOP' || signal === 'SIGCONT') return null;
     this.#node(id).process = null;
@@ -163,12 +165,12 @@ export class TestCluster implements AsyncDisposable {
     return status === 200 ? (body as unknown as NodeStatus) : undefined;
   }
 
-  /** The node that leads in the highest term, once a majority of the voters says so. */
+  /** Waits until a majority of the voters follows the leader of the highest term, and returns that leader. */
   async leader(except: readonly string[] = []): Promise<string> {
     const found: { leader: string } = { leader: '' };
     await until('there is a leader', async () => {
-      const asked = this.ids.filter((id) => !except.includes(id) && this.#node(id).process !== null);
-      const statuses = (await Promise.all(asked.map((id) => this.status(id)))).filter(
+      const running = this.ids.filter((id) => !except.includes(id) && this.#node(id).process !== null);
+      const statuses = (await Promise.all(running.map((id) => this.status(id)))).filter(
         (status) => status !== undefined,
       );
       const highest = Math.max(0, ...statuses.map(({ term }) => term));
@@ -188,31 +190,31 @@ export class TestCluster implements AsyncDisposable {
     path: string,
     body?: unknown,
     headers: Readonly<Record<string, string>> = {},
-    limitMs = patienceMs,
-  ): Promise<Answer> {
-    const answer = await fetch(`http://127.0.0.1:${this.clientPort(id)}${path}`, {
+    limitMs = defaultTimeoutMs,
+  ): Promise<TestResponse> {
+    const response = await fetch(`http://127.0.0.1:${this.clientPort(id)}${path}`, {
       method,
       headers: { ...(body === undefined ? {} : { 'content-type': 'application/json' }), ...headers },
       ...(body === undefined ? {} : { body: JSON.stringify(body) }),
       signal: AbortSignal.timeout(limitMs),
     });
-    return { status: answer.status, body: (await answer.json()) as Answer['body'] };
+    return { status: response.status, body: (await response.json()) as TestResponse['body'] };
   }
 
-  /** A call whose failure to connect, or to be answered, is status 0. */
-  async try(id: string, method: string, path: string, body?: unknown): Promise<Answer> {
+  /** Like `call`, but returns status 0 if the connection fails or times out. */
+  async try(id: string, method: string, path: string, body?: unknown): Promise<TestResponse> {
     return this.call(id, method, path, body, {}, tryMs).catch(() => ({ status: 0, body: {} }));
   }
 
   async write(id: string, key: string, value: string): Promise<void> {
-    await until(`${id} takes a write`, async () => {
+    await until(`${id} accepts a write`, async () => {
       return (await this.try(id, 'PUT', `/registers/${key}`, { value })).status === 200;
     });
   }
 
   async read(id: string, key: string): Promise<unknown> {
     let value: unknown;
-    await until(`${id} answers a read`, async () => {
+    await until(`${id} serves a read`, async () => {
       const { status, body } = await this.try(id, 'GET', `/registers/${key}`);
       value = body.value;
       return status === 200;
@@ -225,7 +227,7 @@ export class TestCluster implements AsyncDisposable {
       const child = node.process;
       if (child === null) continue;
       child.kill('SIGKILL');
-      await ending(child);
+      await waitForExit(child);
     }
     this.#ports.lock.close();
     await rm(this.#directory, { recursive: true, force: true });
@@ -243,36 +245,37 @@ export class TestCluster implements AsyncDisposable {
 }
 
 export interface TestClusterOptions {
-  /** A wrong node in place of the right one. */
+  /** The mutant to run instead of the reference node. */
   readonly mutant?: string | undefined;
-  /** The first voters; the others are not started. */
+  /** The initial voters. Other nodes are not started. */
   readonly voters?: readonly string[];
   readonly environment?: Readonly<Record<string, string>>;
 }
 
-/** Resolves with the exit code when the process has ended, or at once if it has. */
-export function ending(child: ChildProcess): Promise<number | null> {
+/** Resolves with the exit code once the process has exited. */
+export function waitForExit(child: ChildProcess): Promise<number | null> {
   return new Promise((resolve) => {
     if (child.exitCode !== null || child.signalCode !== null) resolve(child.exitCode);
     else child.once('exit', (code) => resolve(code));
   });
 }
 
-/** Polls until `condition` holds. */
+/** Polls until `condition` is true, and throws after `limitMs`. */
 export async function until(
   what: string,
   condition: () => Promise<boolean>,
-  limitMs = patienceMs,
+  limitMs = defaultTimeoutMs,
 ): Promise<void> {
   const start = performance.now();
   while (!(await condition())) {
-    if (performance.now() - start > limitMs) throw new Error(`waited ${limitMs} ms in vain until ${what}`);
+    if (performance.now() - start > limitMs)
+      throw new Error(`timed out after ${limitMs} ms waiting until ${what}`);
     await new Promise((resolve) => setTimeout(resolve, pollMs));
   }
 }
 
 interface PortBlock {
-  /** The first of those that nodes may use. */
+  /** The first port that nodes may use. */
   readonly first: number;
   readonly lock: Server;
 }
@@ -291,10 +294,10 @@ async function reservePorts(count: number): Promise<PortBlock> {
     if (!servers.includes(undefined)) return { first, lock };
     lock.close();
   }
-  throw new Error(`found no ${count} free ports in a row between ${lowestPort} and ${highestPort}`);
+  throw new Error(`could not find ${count} consecutive free ports between ${lowestPort} and ${highestPort}`);
 }
 
-/** Undefined if another process listens. */
+/** Listens on the port, or resolves to undefined if it is in use. */
 function listen(port: number): Promise<Server | undefined> {
   return new Promise((resolve) => {
     const server = createServer((socket) => socket.destroy());

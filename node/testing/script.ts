@@ -1,7 +1,7 @@
 /**
- * A cluster of cores that follows a script and tells all its actions: messages travel when the script
- * delivers them, and writes reach the disk when the script says so. It is how the protocol is tested, and how
- * it can be read.
+ * A cluster of cores that runs a script and prints every action, like etcd's interaction tests. The script
+ * decides when messages are delivered and when writes become durable. Its output both tests and documents the
+ * protocol.
  */
 import { votersOnly } from '../core/configuration.ts';
 import {
@@ -20,14 +20,14 @@ import type { Core } from '../runtime/driver.ts';
 import { TestDisk } from './disk.ts';
 import { referenceComposition } from '../runtime/composition.ts';
 
-/** Messages that one `settle` may deliver: a script that needs more never comes to rest. */
+/** Maximum number of messages that one `settle` delivers. More than that indicates a livelock. */
 const maxDeliveries = 10_000;
-/** So large that it takes an append of its own. */
+/** Size of a large command, which exceeds the batch limit and so needs an append of its own. */
 const largeBytes = 2 ** 19;
 const tick: Input = { kind: 'tick', missed: 0 };
 const timing = { heartbeatTicks: 2, electionTicksMin: 10, electionTicksMax: 20, catchUpTicks: 40 };
 
-interface Travelling {
+interface InFlightMessage {
   readonly from: NodeId;
   readonly to: NodeId;
   readonly message: Message;
@@ -36,20 +36,20 @@ interface Travelling {
 interface Scripted {
   raft: Core | null;
   readonly disk: TestDisk;
-  /** The state machine of scripts: every command applied, in order. */
+  /** The state machine: descriptions of all applied entries, in order. */
   applied: string[];
-  /** Writes that the disk has not finished. */
+  /** Writes in flight. */
   writing: AppendEffect[];
-  /** The disk finishes only when it is told to. */
+  /** Whether writes complete only on a `flush` command. */
   slowDisk: boolean;
-  lives: number;
+  incarnation: number;
 }
 
 export class ScriptedCluster {
   readonly #nodes = new Map<NodeId, Scripted>();
   readonly #composition: Composition;
   #voters: readonly NodeId[] = [];
-  #travelling: Travelling[] = [];
+  #inFlight: InFlightMessage[] = [];
   #cut = new Set<string>();
   #trace: string[] = [];
   #lastRequest = 0;
@@ -58,7 +58,7 @@ export class ScriptedCluster {
     this.#composition = composition;
   }
 
-  /** Carries out one line of a script, and returns the events, line by line. */
+  /** Runs one script command and returns its output lines. */
   run(line: string): readonly string[] {
     const [command = '', ...words] = line.trim().split(/\s+/);
     this.#trace = [];
@@ -68,7 +68,7 @@ export class ScriptedCluster {
 
   #carryOut(command: string, [first = '', ...rest]: readonly string[]): void {
     const carryOut = this.#commands[command];
-    if (carryOut === undefined) throw new Error(`A script knows no command ${command}.`);
+    if (carryOut === undefined) throw new Error(`Unknown script command ${command}.`);
     carryOut(first, ...rest);
   }
 
@@ -95,7 +95,7 @@ export class ScriptedCluster {
     deliver: (...links) => this.#deliver(({ from, to }) => links.includes(`${from}>${to}`)),
     settle: () => this.#settle(),
     lose: (...links) => {
-      this.#travelling = this.#travelling.filter(({ from, to }) => !links.includes(`${from}>${to}`));
+      this.#inFlight = this.#inFlight.filter(({ from, to }) => !links.includes(`${from}>${to}`));
     },
     cut: (some, others = '') => {
       for (const a of some.split(',')) {
@@ -112,9 +112,9 @@ export class ScriptedCluster {
     },
     crash: (id) => this.#crash(id),
     restart: (id) => this.#begin(id),
-    status: () => this.#tellStatus(),
-    members: () => this.#tellMembers(),
-    log: () => this.#tellLogs(),
+    status: () => this.#printStatus(),
+    members: () => this.#printMembers(),
+    log: () => this.#printLogs(),
     quietly: (command, ...words) => {
       this.#carryOut(command, words);
       this.#trace = [];
@@ -126,8 +126,8 @@ export class ScriptedCluster {
   }
 
   /**
-   * Lets others (all, unless some are named) forget their leader without campaigning themselves, and then
-   * `id` campaign.
+   * Ticks the other nodes (all, or those in `named`) until their leader contact expires but they do not yet
+   * campaign. Then ticks `id` until it campaigns.
    */
   #campaign(id: NodeId, named: readonly NodeId[]): void {
     for (const [other, { raft }] of this.#nodes) {
@@ -144,19 +144,19 @@ export class ScriptedCluster {
   #begin(id: NodeId): void {
     const old = this.#nodes.get(id);
     const disk = old?.disk ?? new TestDisk();
-    const lives = (old?.lives ?? 0) + 1;
+    const incarnation = (old?.incarnation ?? 0) + 1;
     const { createRaft, rules } = this.#composition;
     const raft = createRaft({
       id,
-      incarnation: lives,
+      incarnation,
       timing,
       recovered: disk.recover(votersOnly(this.#voters.includes(id) ? this.#voters : [])),
       keptEntries: 0,
       rules,
-      // The longest time-out every time: scripts choose the candidate.
+      // Always use the longest election timeout, so that the script chooses the candidate.
       random: () => 0.999,
     });
-    this.#nodes.set(id, { raft, disk, applied: [], writing: [], slowDisk: false, lives });
+    this.#nodes.set(id, { raft, disk, applied: [], writing: [], slowDisk: false, incarnation });
     if (old !== undefined) {
       for (const peer of this.#nodes.keys()) {
         if (peer !== id) this.#step(peer, { kind: 'peer-restarted', peer: id });
@@ -169,7 +169,7 @@ export class ScriptedCluster {
     const node = this.#node(id);
     node.raft = null;
     node.writing = [];
-    this.#travelling = this.#travelling.filter(({ to }) => to !== id);
+    this.#inFlight = this.#inFlight.filter(({ to }) => to !== id);
   }
 
   #step(id: NodeId, input: Input): void {
@@ -185,22 +185,22 @@ export class ScriptedCluster {
     if (effects.append !== null) {
       const { append } = effects;
       if (append.base !== null || append.entries.length > 0 || append.hardState !== null) {
-        this.#tell(`${id} writes ${describeWrite(append)}`);
+        this.#print(`${id} writes ${describeWrite(append)}`);
       }
       node.writing.push(append);
     }
     if (effects.restore !== null) {
-      this.#tell(`${id} restores snapshot ${describePosition(effects.restore.base)}`);
+      this.#print(`${id} restores snapshot ${describePosition(effects.restore.base)}`);
       node.applied = textFrom(effects.restore.data).split(' ');
     }
     node.applied.push(...effects.apply.map(describeEntry));
-    if (effects.apply.length > 0) this.#tell(`${id} applies ${describeEntries(effects.apply)}`);
-    for (const read of effects.reads) this.#tell(`${id} serves read ${read}`);
-    for (const { request, outcome } of effects.changes) this.#tell(`${id} change ${request}: ${outcome}`);
-    for (const { request, reason } of effects.refused) this.#tell(`${id} refuses ${request}: ${reason}`);
+    if (effects.apply.length > 0) this.#print(`${id} applies ${describeEntries(effects.apply)}`);
+    for (const read of effects.reads) this.#print(`${id} serves read ${read}`);
+    for (const { request, outcome } of effects.changes) this.#print(`${id} change ${request}: ${outcome}`);
+    for (const { request, reason } of effects.refused) this.#print(`${id} refuses ${request}: ${reason}`);
     if (!node.slowDisk && node.writing.length > 0) this.#flush(id);
     if (effects.install !== null) {
-      this.#tell(`${id} stores the snapshot at ${describePosition(effects.install.base)}`);
+      this.#print(`${id} stores the snapshot at ${describePosition(effects.install.base)}`);
       node.disk.save(effects.install);
       this.#step(id, { kind: 'snapshot-stored', snapshot: effects.install });
     }
@@ -211,7 +211,9 @@ export class ScriptedCluster {
     const { raft, applied, disk } = this.#node(id);
     if (raft === null) return;
     const snapshot = { ...raft.snapshotPoint, data: bytesOf(applied.join(' '), padding) };
-    this.#tell(`${id} takes a snapshot at ${describePosition(snapshot.base)}, ${snapshot.data.length} bytes`);
+    this.#print(
+      `${id} takes a snapshot at ${describePosition(snapshot.base)}, ${snapshot.data.length} bytes`,
+    );
     disk.save(snapshot);
     this.#step(id, { kind: 'snapshot-taken', snapshot });
   }
@@ -230,39 +232,39 @@ export class ScriptedCluster {
 
   #send(from: NodeId, to: NodeId, message: Message): void {
     const lost = this.#cut.has(`${from}>${to}`) || this.#nodes.get(to)?.raft === null;
-    this.#tell(`${from} > ${to} ${describeMessage(message)}${lost ? ' (lost)' : ''}`);
-    if (!lost) this.#travelling.push({ from, to, message });
+    this.#print(`${from} > ${to} ${describeMessage(message)}${lost ? ' (lost)' : ''}`);
+    if (!lost) this.#inFlight.push({ from, to, message });
   }
 
-  /** Delivers the wanted messages among those that travel now; the answers travel on. */
-  #deliver(wanted: (travelling: Travelling) => boolean): void {
-    const due = this.#travelling.filter(wanted);
-    this.#travelling = this.#travelling.filter((travelling) => !wanted(travelling));
+  /** Delivers the matching messages that are in flight now. Their responses stay in flight. */
+  #deliver(wanted: (inFlight: InFlightMessage) => boolean): void {
+    const due = this.#inFlight.filter(wanted);
+    this.#inFlight = this.#inFlight.filter((inFlight) => !wanted(inFlight));
     for (const { from, to, message } of due) this.#step(to, { kind: 'message', from, message });
   }
 
   #settle(): void {
     for (let left = maxDeliveries; left > 0; left -= 1) {
-      const next = this.#travelling.shift();
+      const next = this.#inFlight.shift();
       if (next === undefined) return;
       this.#step(next.to, { kind: 'message', from: next.from, message: next.message });
     }
-    throw new Error(`The cluster did not come to rest within ${maxDeliveries} messages.`);
+    throw new Error(`The cluster did not settle within ${maxDeliveries} messages.`);
   }
 
-  #tellStatus(): void {
+  #printStatus(): void {
     for (const [id, { raft }] of this.#nodes) {
-      if (raft === null) this.#tell(`${id} down`);
+      if (raft === null) this.#print(`${id} down`);
       else {
         const { role, term, leader, commitIndex, lastLogIndex } = raft.status;
-        this.#tell(
+        this.#print(
           `${id} ${role} term ${term} leader ${leader ?? '-'} commit ${commitIndex} last ${lastLogIndex}`,
         );
       }
     }
   }
 
-  /** `change n1 voters n1 n2 learners n3`, on top of the configuration that n1 has in force. */
+  /** Handles `change n1 voters n1 n2 learners n3`, based on n1's current configuration. */
   #change(id: NodeId, words: readonly string[]): void {
     const { raft } = this.#node(id);
     const boundary = words.indexOf('learners');
@@ -276,22 +278,22 @@ export class ScriptedCluster {
     });
   }
 
-  #tellMembers(): void {
+  #printMembers(): void {
     for (const [id, { raft }] of this.#nodes) {
       if (raft === null) continue;
       const { configIndex } = raft.status;
-      this.#tell(`${id} ${configIndex}: ${describeConfiguration(raft.snapshotPoint.configuration)}`);
+      this.#print(`${id} ${configIndex}: ${describeConfiguration(raft.snapshotPoint.configuration)}`);
     }
   }
 
-  #tellLogs(): void {
+  #printLogs(): void {
     for (const [id, { disk }] of this.#nodes) {
       const snapshot = disk.snapshot === null ? '' : `snapshot at ${describePosition(disk.snapshot.base)}, `;
-      this.#tell(`${id} on disk: ${snapshot}${disk.entries.map(describeEntry).join(', ') || 'nothing'}`);
+      this.#print(`${id} on disk: ${snapshot}${disk.entries.map(describeEntry).join(', ') || 'nothing'}`);
     }
   }
 
-  #tell(line: string): void {
+  #print(line: string): void {
     this.#trace.push(line);
   }
 

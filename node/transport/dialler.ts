@@ -1,22 +1,25 @@
-/** A connection to one address, dialled again for as long as the node runs. */
+/** Maintains a connection to one address, and redials whenever it is lost. */
 import { connect, type Socket } from 'node:net';
 import { MalformedBytes } from '../encoding/bytes.ts';
 import type { Address } from './transport.ts';
 
 /**
- * Durations in beats of the transport. Beats, unlike a clock, do not run on while this process stands still.
+ * The transport measures time in beats of this length. Unlike a clock, beats do not advance while the process
+ * is stalled.
  */
 export const beatMs = 50;
 const connectBeats = 10;
 const redialBeats = 4;
-/** Bytes that may wait for a peer; beyond them messages are dropped, and Raft sends again those that matter. */
+/**
+ * Maximum size of a peer's send buffer. Beyond it messages are dropped, and Raft retransmits what is needed.
+ */
 export const maxWaitingBytes = 2 ** 24;
 
 export interface DiallerEvents {
   onOpen(socket: Socket): void;
-  /** If it throws `MalformedBytes`, bytes were lost on the way, and the connection is replaced. */
+  /** Throwing `MalformedBytes` signals a corrupt stream, and replaces the connection. */
   onData(chunk: Buffer): void;
-  /** An open connection ended. */
+  /** Called when an established connection closes. */
   onEnd?(): void;
 }
 
@@ -25,9 +28,11 @@ export class Dialler {
   readonly #events: DiallerEvents;
   #socket: Socket | null = null;
   #isOpen = false;
-  /** The other side has sent something on this connection, so that a new one may be tried at once when it ends. */
+  /**
+   * Whether the peer has sent data on this connection. If so, it is redialled without delay when it closes.
+   */
   #isAlive = false;
-  /** Until the next dial, or since the last one. */
+  /** Without a socket, the beats until the next dial. While connecting, the beats since the dial. */
   #beats = 0;
   #closed = false;
 
@@ -36,12 +41,12 @@ export class Dialler {
     this.#events = events;
   }
 
-  /** The connection, while it is open. */
+  /** The socket, or null unless it is connected. */
   get socket(): Socket | null {
     return this.#isOpen ? this.#socket : null;
   }
 
-  /** One beat went by. */
+  /** Advances the redial and connect timers by one beat. */
   beat(): void {
     if (this.#socket === null) {
       this.#beats -= 1;
@@ -52,7 +57,7 @@ export class Dialler {
     }
   }
 
-  /** Gives the connection up. The next beat dials another. */
+  /** Closes the connection. The next beat dials a new one. */
   replace(): void {
     if (this.#socket !== null) this.#drop(this.#socket, 0);
   }

@@ -11,7 +11,7 @@ function stream(parts: readonly Uint8Array[]): Buffer {
 }
 
 describe('frames', () => {
-  test('arrive as they were sent, however the stream is cut into chunks', () => {
+  test('round-trip, however the stream is split into chunks', () => {
     fc.assert(
       fc.property(contents, fc.integer({ min: 1, max: 50 }), (parts, chunkBytes) => {
         const bytes = stream(parts);
@@ -25,7 +25,7 @@ describe('frames', () => {
     );
   });
 
-  test('after bytes were lost in the middle nothing is taken for a frame, and the reader says so as soon as it can', () => {
+  test('are never misread after bytes are lost mid-stream, and the reader throws', () => {
     fc.assert(
       fc.property(contents, fc.nat(), fc.nat(), (parts, from, count) => {
         const bytes = stream([...parts, new Uint8Array(400)]);
@@ -42,7 +42,7 @@ describe('frames', () => {
     );
   });
 
-  test('a lost frame is noticed by its number', () => {
+  test('a lost frame is detected by its sequence number', () => {
     const writer = new FrameWriter();
     const [first, , third] = ['a', 'b', 'c'].map((text) => writer.frame(Buffer.from(text)));
     const reader = new FrameReader();
@@ -50,7 +50,7 @@ describe('frames', () => {
     expect(() => reader.push(third ?? Buffer.alloc(0))).toThrow(/frame 2\b.*\b3$/);
   });
 
-  test('a frame larger than any of ours is refused by its header', () => {
+  test('an oversized frame is rejected from its header alone', () => {
     const frame = new FrameWriter().frame(Buffer.alloc(2 ** 23 + 1));
     expect(() => new FrameReader().push(frame.subarray(0, 16))).toThrow(/8388608.*8388609/);
   });

@@ -1,24 +1,21 @@
 /**
- * Frames on a connection. A link that loses bytes in mid-stream leaves the rest to be read at the wrong
- * place; so each frame's header has a checksum of its own and a number that counts up by one, and a reader
- * that sees anything else gives the connection up.
+ * Framing for the binary peer protocol. If a faulty link drops bytes mid-stream, the rest would be parsed at
+ * the wrong offset. To detect that, each header has its own checksum and a sequence number, and the reader
+ * closes the connection on any mismatch.
  */
 import { MalformedBytes } from '../encoding/bytes.ts';
 import { crc32c } from '../encoding/crc32c.ts';
 
-/** Length, number, checksum of the content, checksum of these twelve bytes. */
+/** Header layout, four bytes each: length, sequence number, content checksum, checksum of the first three. */
 const headerBytes = 16;
-/**
- * The most that one frame may hold: far more than an append, and a bound on the memory that a stranger can
- * take.
- */
+/** Maximum size of a frame. It is far above any append, and limits the memory that one connection can use. */
 const maxFrameBytes = 2 ** 23;
 
-/** Makes the frames of one direction of one connection. */
+/** Encodes the frames for one direction of one connection. */
 export class FrameWriter {
   #number = 0;
 
-  /** `content` with its header before it. */
+  /** Returns `content` prefixed with its header. */
   frame(content: Uint8Array): Buffer {
     const frame = Buffer.allocUnsafe(headerBytes + content.length);
     this.#number = (this.#number + 1) >>> 0;
@@ -31,14 +28,14 @@ export class FrameWriter {
   }
 }
 
-/** Takes one direction of one connection apart again. */
+/** Decodes the frames from one direction of one connection. */
 export class FrameReader {
   #number = 0;
   #rest: Buffer = Buffer.alloc(0);
 
   /**
-   * Adds bytes as they arrived, and returns the contents that are complete.
-   * @throws MalformedBytes when the bytes are not the next frame's; nothing that follows them can be trusted.
+   * Adds received bytes, and returns the contents of the frames that are now complete.
+   * @throws MalformedBytes if the bytes are not the next frame. The rest of the stream is then unusable.
    */
   push(chunk: Buffer): Buffer[] {
     const bytes = this.#rest.length === 0 ? chunk : Buffer.concat([this.#rest, chunk]);
@@ -50,7 +47,7 @@ export class FrameReader {
       if (start + length > bytes.length) break;
       const content = bytes.subarray(start, start + length);
       if (crc32c(content) !== bytes.readUInt32LE(at + 8)) {
-        throw new MalformedBytes('the checksum of a frame is wrong');
+        throw new MalformedBytes('checksum mismatch in the content of a frame');
       }
       contents.push(content);
       this.#number = (this.#number + 1) >>> 0;
@@ -62,7 +59,7 @@ export class FrameReader {
 
   #readHeader(header: Buffer): number {
     if (crc32c(header.subarray(0, 12)) !== header.readUInt32LE(12)) {
-      throw new MalformedBytes('bytes were lost: expected the header of a frame, its checksum is wrong');
+      throw new MalformedBytes('bytes were lost: checksum mismatch in a frame header');
     }
     const number = header.readUInt32LE(4);
     const expected = (this.#number + 1) >>> 0;

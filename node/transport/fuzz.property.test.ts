@@ -1,6 +1,6 @@
 /**
- * If a stranger, or a peer gone wrong, sends anything wrong to the peer port, the connection is dropped, and
- * the others are heard on.
+ * Fuzzes the peer port. Invalid input must close the offending connection without affecting other
+ * connections.
  */
 import { connect, createServer } from 'node:net';
 import type { AddressInfo, Socket } from 'node:net';
@@ -15,7 +15,7 @@ import type { Address, Transport } from './transport.ts';
 const token = 'secret';
 let address: Address;
 let transport: Transport;
-let heard: Message[] = [];
+let received: Message[] = [];
 let connections = 0;
 
 beforeEach(async () => {
@@ -23,14 +23,14 @@ beforeEach(async () => {
   await new Promise<void>((resolve) => probe.listen(0, '127.0.0.1', resolve));
   address = { host: '127.0.0.1', port: (probe.address() as AddressInfo).port };
   await new Promise((resolve) => probe.close(resolve));
-  heard = [];
+  received = [];
   transport = await openTcpPeers({
     id: 'b',
     incarnation: 1,
     token,
     listen: address,
     peers: new Map([['a', { host: '127.0.0.1', port: 1 }]]),
-    events: { onMessages: (_from, messages) => heard.push(...messages), onPeerRestarted: () => undefined },
+    events: { onMessages: (_from, messages) => received.push(...messages), onPeerRestarted: () => undefined },
     note: () => undefined,
   });
 });
@@ -40,9 +40,9 @@ afterEach(async () => {
 
 function greeting(changes: { token?: string; to?: string } = {}): Uint8Array {
   connections += 1;
-  const said = { from: 'a', incarnation: 7, connection: connections, to: changes.to ?? 'b' };
-  const proof = proofOf(changes.token ?? token, said);
-  return encodeParcel({ kind: 'greeting', greeting: said, proof });
+  const fields = { from: 'a', incarnation: 7, connection: connections, to: changes.to ?? 'b' };
+  const proof = proofOf(changes.token ?? token, fields);
+  return encodeParcel({ kind: 'greeting', greeting: fields, proof });
 }
 
 function frames(contents: readonly Uint8Array[]): Buffer {
@@ -62,25 +62,25 @@ async function closed(bytes: Uint8Array): Promise<void> {
 
 async function until(condition: () => boolean): Promise<void> {
   for (let left = 1_000; !condition(); left -= 1) {
-    if (left === 0) throw new Error(`waited for 20 s in vain: ${String(condition)}`);
+    if (left === 0) throw new Error(`timed out after 20 s: ${String(condition)}`);
     await new Promise((resolve) => setTimeout(resolve, 20));
   }
 }
 
-/** A peer that greets as it should is heard. */
+/** Checks that a peer with a valid greeting can still deliver a message. */
 async function expectOpen(): Promise<void> {
-  const before = heard.length;
+  const before = received.length;
   const message: Message = { kind: 'stale', term: before };
   const socket = connect(address.port, address.host);
   socket.on('error', () => undefined);
   socket.write(frames([greeting(), ...encodeMessages([message])]));
-  await until(() => heard.length > before);
+  await until(() => received.length > before);
   socket.destroy();
-  expect(heard.slice(before)).toEqual([message]);
+  expect(received.slice(before)).toEqual([message]);
 }
 
 describe('the peer port', () => {
-  test('drops garbage, and whatever is cut short or bent on the way', async () => {
+  test('drops connections with random, truncated or corrupted bytes', async () => {
     const honest = (): Buffer => frames([greeting(), ...encodeMessages([{ kind: 'stale', term: 9 }])]);
     const sent = fc.oneof(
       fc.uint8Array({ minLength: 1, maxLength: 200 }),
@@ -89,32 +89,32 @@ describe('the peer port', () => {
         return bytes.subarray(0, at % bytes.length);
       }),
       fc.tuple(fc.nat(), fc.integer({ min: 1, max: 255 })).map(([at, flip]) => {
-        // Only within the greeting: the rest is the peer's own word.
+        // Corrupt only the greeting, because the peer is trusted after it.
         const bytes = frames([greeting()]);
-        const place = at % bytes.length;
-        bytes.writeUInt8(bytes.readUInt8(place) ^ flip, place);
+        const offset = at % bytes.length;
+        bytes.writeUInt8(bytes.readUInt8(offset) ^ flip, offset);
         return bytes;
       }),
     );
     await fc.assert(
       fc.asyncProperty(sent, async (bytes) => {
         await closed(bytes);
-        expect(heard).toEqual([]);
+        expect(received).toEqual([]);
       }),
       { numRuns: 300 },
     );
     await expectOpen();
   });
 
-  test('drops a peer whose frames hold what is no message, and takes nothing from them', async () => {
+  test('drops a peer whose frames contain invalid messages, and delivers none of them', async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.array(fc.uint8Array({ maxLength: 60 }), { minLength: 1, maxLength: 4 }),
         async (contents) => {
-          // 255 is the kind of nothing, so that no draw is a message by chance.
+          // 255 is not a valid kind, so the random bytes cannot form a message by chance.
           await closed(frames([greeting(), ...contents.map((content) => Buffer.from([255, ...content]))]));
           await closed(frames([greeting(), ...contents.map((content) => Buffer.from([1, 255, ...content]))]));
-          expect(heard).toEqual([]);
+          expect(received).toEqual([]);
         },
       ),
       { numRuns: 150 },
@@ -122,17 +122,17 @@ describe('the peer port', () => {
     await expectOpen();
   });
 
-  test('drops who has the wrong token, means somebody else, or announces more than a frame may hold', async () => {
+  test('drops a peer with a wrong token, a wrong recipient or an oversized frame', async () => {
     const message = encodeMessages([{ kind: 'stale', term: 9 }]);
     await closed(frames([greeting({ token: 'wrong' }), ...message]));
     await closed(frames([greeting({ to: 'c' }), ...message]));
     await closed(frames([greeting(), Buffer.alloc(2 ** 23 + 1)]));
     await closed(frames([Buffer.alloc(2 ** 20)]));
-    expect(heard).toEqual([]);
+    expect(received).toEqual([]);
     await expectOpen();
   });
 
-  test('does not wait for who greets byte by byte, and is not kept busy by many who say nothing', async () => {
+  test('times out a slow greeting, and keeps working with many idle connections', async () => {
     const sockets: Socket[] = [];
     let ended = 0;
     const open = (): Socket => {

@@ -8,7 +8,7 @@ const position = { index: 7, term: 3 };
 const entry = { index: 8, term: 4, payload: { kind: 'no-op' } } as const;
 const request = { term: 5, incarnation: 11, attempt: 12 };
 
-/** One of each kind, with no two numbers alike that could be mixed up. */
+/** One message of each kind. Fields have distinct values, so that swapped fields are detected. */
 const messages: { readonly [Kind in Message['kind']]: Message & { readonly kind: Kind } } = {
   'vote-request': {
     kind: 'vote-request',
@@ -43,9 +43,9 @@ const messages: { readonly [Kind in Message['kind']]: Message & { readonly kind:
   'read-index-refused': { kind: 'read-index-refused', ...request },
 };
 
-test.each(Object.values(messages))('$kind arrives as it was sent', (message) => {
+test.each(Object.values(messages))('$kind round-trips', (message) => {
   const read = decode(messageFormat, encode(messageFormat, message));
-  // Bytes may come as a view of another class.
+  // Compare as plain arrays, because bytes may be decoded as another subclass of Uint8Array.
   const plain = (value: Message): unknown =>
     JSON.parse(
       JSON.stringify(value, (_, part: unknown) => (part instanceof Uint8Array ? Array.from(part) : part)),

@@ -1,9 +1,9 @@
-/** The core's messages as bytes. */
+/** The binary format of the core's messages. */
 import type { Message, RefusalReason } from '../core/messages.ts';
 import { configurationFormat, entryFormat, positionFormat } from '../encoding/entries.ts';
 import { among, bytes, flag, type Format, listOf, oneOf, u48 } from '../encoding/formats.ts';
 
-/** The size of an entry without a command. */
+/** The encoded size of a no-op entry, the smallest kind. */
 const entryBytesMin = 13;
 const reason = among<RefusalReason>('the reason of a refusal', ['not-leader', 'out-of-space']);
 const attempt = { term: u48, incarnation: u48, attempt: u48 };

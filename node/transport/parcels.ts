@@ -1,6 +1,6 @@
 /**
- * The content of a frame: the greeting that opens a connection, messages, or the ping and pong that show it
- * is alive.
+ * A parcel is the content of one frame: the greeting (handshake) that opens a connection, a batch of
+ * messages, or a keepalive ping or pong.
  */
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import type { NodeId } from '../core/ids.ts';
@@ -19,12 +19,10 @@ import {
 } from '../encoding/formats.ts';
 import { messageFormat } from './messages.ts';
 
-/**
- * The two ends of a connection. It carries messages from the dialler to the other end, and only pongs back.
- */
+/** Identifies both ends of a connection. Messages flow only from the dialler, and only pongs flow back. */
 export interface Greeting {
   readonly from: NodeId;
-  /** The dialler's incarnation. Of two connections in it, the later one replaces the other. */
+  /** The dialler's incarnation. Within one incarnation, a higher `connection` number replaces a lower one. */
   readonly incarnation: number;
   readonly connection: number;
   readonly to: NodeId;
@@ -36,7 +34,7 @@ export type Parcel =
   | { readonly kind: 'ping' }
   | { readonly kind: 'pong' };
 
-/** A parcel that has grown to this takes no more messages. */
+/** Once a parcel reaches this size, further messages go into a new parcel. */
 const fullParcelBytes = 2 ** 20;
 
 const greetingFormat = versioned(
@@ -60,7 +58,9 @@ const parcelFormat = oneOf<Parcel>('a frame', {
   pong: {},
 });
 
-/** That the dialler knows the cluster's token, without sending it. */
+/**
+ * Returns an HMAC of the greeting, which proves that the dialler has the cluster token without sending it.
+ */
 export function proofOf(token: string, greeting: Greeting): Uint8Array {
   return createHmac('sha256', token).update(encode(greetingFormat, greeting)).digest();
 }
@@ -74,7 +74,7 @@ export function encodeParcel(parcel: Exclude<Parcel, { kind: 'messages' }>): Uin
   return encode(parcelFormat, parcel);
 }
 
-/** Messages in as few parcels as their size allows: usually one. */
+/** Encodes messages into as few parcels as their size allows, usually one. */
 export function encodeMessages(messages: readonly Message[]): Uint8Array[] {
   const parcels: ByteWriter[] = [];
   for (const message of messages) {

@@ -1,6 +1,6 @@
 /**
- * The connection over which this node speaks to one peer. A link can swallow bytes without closing; so the peer
- * answers pings, and a connection whose ping stays unanswered is replaced.
+ * The outgoing connection to one peer. A faulty link can drop bytes without closing, so this node sends
+ * pings, and replaces the connection if no pong arrives.
  */
 import type { Socket } from 'node:net';
 import type { NodeId } from '../core/ids.ts';
@@ -10,7 +10,7 @@ import { FrameReader, FrameWriter } from './frames.ts';
 import { decodeParcel, encodeMessages, encodeParcel, type Parcel, proofOf } from './parcels.ts';
 import type { Address, TransportOptions } from './transport.ts';
 
-/** In beats. */
+/** The ping interval and the pong timeout, in beats. */
 const pingBeats = 3;
 const stallBeats = 20;
 
@@ -37,7 +37,7 @@ export class PeerLink {
     });
   }
 
-  /** Returns false when there is no connection, or too much waits in it. */
+  /** Returns false if there is no connection or its send buffer is full. */
   send(messages: readonly Message[]): boolean {
     const { socket } = this.#dialler;
     if (socket === null || socket.writableLength > maxWaitingBytes) return false;
@@ -45,7 +45,7 @@ export class PeerLink {
     return true;
   }
 
-  /** One beat went by. */
+  /** Advances the ping, pong and redial timers by one beat. */
   beat(): void {
     const { socket } = this.#dialler;
     if (socket === null) {

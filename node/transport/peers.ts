@@ -1,6 +1,6 @@
 /**
- * The part that both protocols share: a link to each peer, and one listener for the connections that peers dial.
- * Strangers cannot keep peers out, and cost little.
+ * The connection handling that both peer protocols share: an outgoing link to each peer, and one listener for
+ * incoming connections. Unidentified connections are limited, so that they cannot lock out peers.
  */
 import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
@@ -11,30 +11,33 @@ import { beatMs } from './dialler.ts';
 import type { Transport, TransportOptions } from './transport.ts';
 
 const maxConnections = 256;
-/** Connections that have named no peer yet; beyond it the oldest is closed. */
-const maxStrangers = 64;
-/** One note about strangers in this time, however many come. */
+/** Maximum number of connections that have not identified a peer yet. Beyond it, the oldest is closed. */
+const maxUnidentified = 64;
+/** Rate limit for logging rejected connections: at most one line per interval. */
 const noteEveryMs = 5_000;
 
 interface Link {
-  /** Returns false when the messages were not given to the network. */
+  /** Returns false if the messages were not sent. */
   send(messages: readonly Message[]): boolean;
-  /** One beat went by. */
+  /** Advances the link's timers by one beat. */
   beat(): void;
   close(): void;
 }
 
-/** A connection that the other side has dialled. */
+/** An incoming connection. */
 export interface Connection {
   readonly socket: Socket;
-  /** Null until the protocol has learned whose connection this is. */
+  /** Null until the peer has identified itself. */
   peer: NodeId | null;
 }
 
-/** Returns the reader of a new connection. If the reader throws `MalformedBytes`, the connection is closed. */
+/**
+ * Returns the data handler for a new connection. If the handler throws `MalformedBytes`, the connection is
+ * closed.
+ */
 export type Accept = (connection: Connection) => (chunk: Buffer) => void;
 
-/** Resolves when the listening port is bound, and dials the peers from then on. Rejects when it cannot be bound. */
+/** Binds the listening port, then starts dialling the peers. Rejects if the port cannot be bound. */
 export async function openPeers(
   options: TransportOptions,
   links: ReadonlyMap<NodeId, Link>,
@@ -58,7 +61,7 @@ async function listen(
   { listen: address, note }: TransportOptions,
   accept: Accept,
 ): Promise<() => Promise<void>> {
-  /** Oldest first. */
+  /** The open incoming connections, oldest first. */
   const connections = new Set<Connection>();
   let lastNoteMs = -Infinity;
   const refuse = ({ socket, peer }: Connection, reason: string): void => {
@@ -70,8 +73,8 @@ async function listen(
   const server = createServer({ noDelay: true }, (socket) => {
     const connection: Connection = { socket, peer: null };
     connections.add(connection);
-    const strangers = [...connections].filter((each) => each.peer === null && !each.socket.destroyed);
-    for (const oldest of strangers.slice(0, -maxStrangers)) oldest.socket.destroy();
+    const unidentified = [...connections].filter((each) => each.peer === null && !each.socket.destroyed);
+    for (const oldest of unidentified.slice(0, -maxUnidentified)) oldest.socket.destroy();
     socket.on('error', () => socket.destroy());
     socket.once('close', () => connections.delete(connection));
     const read = accept(connection);

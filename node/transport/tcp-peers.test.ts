@@ -20,11 +20,11 @@ async function freeAddress(): Promise<Address> {
   return { host: '127.0.0.1', port };
 }
 
-/** A proxy that can swallow bytes in mid-stream, as a faulty link does. */
+/** A proxy that can drop bytes mid-stream, like a faulty link. */
 async function proxy(target: Address): Promise<{
   address: Address;
   swallow: (lost: boolean) => void;
-  /** Bytes that were swallowed. */
+  /** Returns the number of dropped bytes. */
   swallowed: () => number;
   dialled: () => number;
 }> {
@@ -66,7 +66,7 @@ async function proxy(target: Address): Promise<{
 
 interface Peer {
   transport: Transport;
-  heard: Message[];
+  received: Message[];
   restarts: string[];
 }
 
@@ -76,7 +76,7 @@ async function peer(
   peers: Record<string, Address>,
   changes: Partial<TransportOptions> = {},
 ): Promise<Peer> {
-  const heard: Message[] = [];
+  const received: Message[] = [];
   const restarts: string[] = [];
   const transport = await openTcpPeers({
     id,
@@ -85,33 +85,32 @@ async function peer(
     listen,
     peers: new Map(Object.entries(peers)),
     events: {
-      onMessages: (_from, messages) => heard.push(...messages),
+      onMessages: (_from, messages) => received.push(...messages),
       onPeerRestarted: (restarted) => restarts.push(restarted),
     },
     note: () => undefined,
     ...changes,
   });
   cleanup.push(() => transport[Symbol.asyncDispose]());
-  return { transport, heard, restarts };
+  return { transport, received, restarts };
 }
 
-/** Polls until it holds; generous, since these machines are shared. */
+/** Polls until `condition` is true. The timeout is generous because test machines are shared. */
 async function until(condition: () => boolean): Promise<void> {
   for (let left = 1_000; !condition(); left -= 1) {
-    if (left === 0) throw new Error(`waited for 20 s in vain: ${String(condition)}`);
+    if (left === 0) throw new Error(`timed out after 20 s: ${String(condition)}`);
     await new Promise((resolve) => setTimeout(resolve, 20));
   }
 }
 
 const stale = (term: number): Message => ({ kind: 'stale', term });
 
-/** How many polls of `until` a message may be on its way before it is sent again. */
+/** Number of polls of `until` after which undelivered messages are resent. */
 const resendPolls = 100;
 
 /**
- * Sends the messages until the receiver has heard all of them in one piece, as the protocol does: a
- * connection that stays silent for a second is replaced, which happens on a busy machine too, and the
- * messages on it are lost.
+ * Resends the messages, as Raft would, until they all arrive consecutively. On a busy machine a connection
+ * can be silent for a second, after which it is replaced and its messages are lost.
  */
 async function deliver(
   sender: Peer,
@@ -121,7 +120,7 @@ async function deliver(
 ): Promise<void> {
   let polls = 0;
   await until(() => {
-    if (isDeepStrictEqual(receiver.heard.slice(-messages.length), messages)) return true;
+    if (isDeepStrictEqual(receiver.received.slice(-messages.length), messages)) return true;
     if (polls % resendPolls === 0 && !sender.transport.send(to, messages)) return false;
     polls += 1;
     return false;
@@ -129,7 +128,7 @@ async function deliver(
 }
 
 describe('peers over TCP', () => {
-  test('messages arrive whole and in order, large ones too', async () => {
+  test('deliver messages intact and in order, including large ones', async () => {
     const [a, b] = [await freeAddress(), await freeAddress()];
     const left = await peer('a', a, { b });
     const right = await peer('b', b, { a });
@@ -146,7 +145,7 @@ describe('peers over TCP', () => {
     expect(left.transport.send('nobody', [stale(1)])).toBe(false);
   });
 
-  test('a peer that comes up later, or comes back, is found; a new incarnation is announced', async () => {
+  test('connect to a peer that starts late or restarts, and report the restart', async () => {
     const [a, b] = [await freeAddress(), await freeAddress()];
     const left = await peer('a', a, { b });
     expect(left.transport.send('b', [stale(1)])).toBe(false);
@@ -158,7 +157,7 @@ describe('peers over TCP', () => {
     expect(left.restarts).toEqual(['b']);
   });
 
-  test('bytes lost in mid-stream cost the connection, never the meaning of what follows', async () => {
+  test('replace the connection when bytes are lost mid-stream, and never deliver corrupt messages', async () => {
     const [a, b] = [await freeAddress(), await freeAddress()];
     const link = await proxy(b);
     const left = await peer('a', a, { b: link.address });
@@ -173,10 +172,10 @@ describe('peers over TCP', () => {
     const dialled = link.dialled();
     await until(() => link.dialled() > dialled);
     await deliver(left, 'b', [stale(3)], right);
-    expect(right.heard).not.toContainEqual(lost);
+    expect(right.received).not.toContainEqual(lost);
   });
 
-  test('a link that swallows everything is dialled again and again', async () => {
+  test('keep redialling a link that drops everything', async () => {
     const [a, b] = [await freeAddress(), await freeAddress()];
     const link = await proxy(b);
     await peer('a', a, { b: link.address });
@@ -185,7 +184,7 @@ describe('peers over TCP', () => {
     await until(() => link.dialled() >= 3);
   });
 
-  test('strangers are cut off: wrong token, wrong receiver, unknown name, no greeting', async () => {
+  test('reject a wrong token, a wrong recipient, an unknown name and a missing greeting', async () => {
     const b = await freeAddress();
     const notes: string[] = [];
     const right = await peer(
@@ -196,13 +195,13 @@ describe('peers over TCP', () => {
         note: (_message, { reason }) => notes.push(String(reason)),
       },
     );
-    const strangers = [
+    const invalidPeers = [
       await peer('a', await freeAddress(), { b }, { token: 'wrong' }),
       await peer('a', await freeAddress(), { c: b }),
       await peer('x', await freeAddress(), { b }),
     ];
     await until(() => notes.length > 0);
-    for (const { transport } of strangers) {
+    for (const { transport } of invalidPeers) {
       transport.send('b', [stale(9)]);
       transport.send('c', [stale(9)]);
     }
@@ -211,7 +210,7 @@ describe('peers over TCP', () => {
     socket.on('error', () => undefined);
     socket.write('GET / HTTP/1.1\r\nhost: here\r\n\r\n');
     await ended;
-    expect(right.heard).toEqual([]);
-expect(notes[0]).toMatch(/token|\bc\b.*\bb\b|^x\b.*RAFT_PEERS/);
+    expect(right.received).toEqual([]);
+    expect(notes[0]).toMatch(/token|\bc\b.*\bb\b|^x\b.*RAFT_PEERS/);
   });
 });

@@ -1,6 +1,7 @@
 /**
- * Peers in this node's own protocol: each node dials one connection to each peer for its own messages
- * (`peer-link.ts`), and listens for theirs. A connection that does not greet properly, and soon, is closed.
+ * The transport for this node's own binary peer protocol. Each node dials one connection per peer for its
+ * outgoing messages (`peer-link.ts`), and listens for incoming connections. A connection is closed unless it
+ * promptly sends a valid greeting.
  */
 import type { Socket } from 'node:net';
 import type { NodeId } from '../core/ids.ts';
@@ -11,11 +12,13 @@ import { PeerLink } from './peer-link.ts';
 import { type Accept, openPeers } from './peers.ts';
 import type { Transport, TransportOptions } from './transport.ts';
 
-/** Counted from the beginning of a connection: a byte now and then does not prolong it. */
+/**
+ * Deadline for the greeting, measured from the start of the connection so that slow bytes cannot extend it.
+ */
 const greetingLimitMs = 2_000;
-/** How long a connection may be silent after its greeting; a peer pings several times a second. */
+/** Idle timeout after the greeting. A healthy peer pings several times per second. */
 const silenceLimitMs = 10_000;
-/** The most bytes before the greeting ends. */
+/** Maximum number of bytes accepted before the greeting is complete. */
 const maxGreetingBytes = 2 ** 12;
 
 export function openTcpPeers(options: TransportOptions): Promise<Transport> {
@@ -29,13 +32,14 @@ function acceptParcels({ id, peers, token, events }: TransportOptions): Accept {
   /** The latest connection of each peer. */
   const latest = new Map<NodeId, Greeting & { readonly socket: Socket }>();
 
-  /** Checks the first parcel of a connection, and returns the peer that has sent it. */
+  /** Validates the greeting of a connection, and returns the peer that sent it. */
   const admit = (socket: Socket, parcel: Parcel): NodeId => {
     if (parcel.kind !== 'greeting') throw new MalformedBytes(`expected a greeting first, saw ${parcel.kind}`);
     const { greeting, proof } = parcel;
     const { from, to, incarnation, connection } = greeting;
-    if (!isProven(token, greeting, proof)) throw new MalformedBytes('the greeting proves another token');
-    if (to !== id) throw new MalformedBytes(`the greeting is for ${to}, this is ${id}`);
+    if (!isProven(token, greeting, proof))
+      throw new MalformedBytes('the greeting was signed with a different cluster token');
+    if (to !== id) throw new MalformedBytes(`the greeting is for ${to}, but this node is ${id}`);
     if (!peers.has(from)) throw new MalformedBytes(`${from} is not in RAFT_PEERS`);
     const earlier = latest.get(from);
     if (earlier?.incarnation === incarnation && earlier.connection > connection) {

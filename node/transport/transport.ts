@@ -1,19 +1,19 @@
-/** The port to the other nodes. */
+/** The interface to the network between nodes. */
 import type { NodeId } from '../core/ids.ts';
 import type { Message } from '../core/messages.ts';
 
 /**
- * Messages may be lost, and over several connections they may be repeated or overtake each other; they are
- * never changed.
+ * Messages may be lost, and across reconnections they may be duplicated or reordered. They are never
+ * corrupted.
  */
 export interface Transport extends AsyncDisposable {
-  /** Returns false when the messages were not given to the network and never will be. */
+  /** Returns false if the messages were not sent and never will be. */
   send(to: NodeId, messages: readonly Message[]): boolean;
 }
 
 export interface TransportEvents {
   onMessages(from: NodeId, messages: readonly Message[]): void;
-  /** A peer was started again since it was last heard. */
+  /** Called when a peer connects with a new incarnation. */
   onPeerRestarted(peer: NodeId): void;
 }
 
@@ -30,6 +30,6 @@ export interface TransportOptions {
   /** The address at which this node dials each of the others. */
   readonly peers: ReadonlyMap<NodeId, Address>;
   readonly events: TransportEvents;
-  /** Something that an operator may want to know. */
+  /** Logs an event for the operator. */
   readonly note: (message: string, details: Record<string, unknown>) => void;
 }

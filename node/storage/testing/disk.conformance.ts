@@ -1,8 +1,8 @@
-/** The behaviour of every implementation of `Disk` while nothing crashes. */
+/** Tests that every implementation of `Disk` must pass. Crashes are not covered. */
 import { describe, expect, test } from '@jest/globals';
-import { createWhole, type Disk } from '../disk.ts';
+import { createAtomically, type Disk } from '../disk.ts';
 
-/** @param use calls back with a disk, and a directory on it that is there and empty. */
+/** @param use runs `work` with a disk and an existing, empty directory on it. */
 export function describeDisk(
   name: string,
   use: (work: (disk: Disk, directory: string) => Promise<void>) => Promise<void>,
@@ -13,7 +13,7 @@ export function describeDisk(
 
   describe(name, () => {
     test(
-      'a new file is empty whatever was there, an existing one keeps what it has',
+      'opening a file as new empties it, and opening it as existing preserves it',
       onDisk(async (disk, directory) => {
         const path = `${directory}/file`;
         const text = (): Promise<string> => textOf(disk, path);
@@ -37,7 +37,7 @@ export function describeDisk(
     );
 
     test(
-      'a large file is read as it was written',
+      'a large file is read back unchanged',
       onDisk(async (disk, directory) => {
         const bytes = Buffer.from(Array.from({ length: 100_000 }, (_, at) => at % 251));
         const file = await disk.open(`${directory}/large`, 'new');
@@ -49,7 +49,7 @@ export function describeDisk(
     );
 
     test(
-      'what is missing is an error, unless it is to be removed',
+      'every operation on a missing file fails with ENOENT, except remove',
       onDisk(async (disk, directory) => {
         const missing = { code: 'ENOENT' };
         await expect(disk.open(`${directory}/none`, 'existing')).rejects.toMatchObject(missing);
@@ -62,12 +62,12 @@ export function describeDisk(
     );
 
     test(
-      'names are listed, changed and removed',
+      'files can be listed, renamed and removed',
       onDisk(async (disk, directory) => {
         const inside = `${directory}/inside`;
         await disk.makeDirectory(inside);
         for (const [file, text] of Object.entries({ a: 'of a', b: 'of b', c: 'of c' })) {
-          await (await createWhole(disk, inside, file, Buffer.from(text))).close();
+          await (await createAtomically(disk, inside, file, Buffer.from(text))).close();
         }
         await disk.makeDirectory(inside);
         await disk.rename(`${inside}/a`, `${inside}/b`);
@@ -79,9 +79,9 @@ export function describeDisk(
     );
 
     test(
-      'a file that is made whole stays open under its name',
+      'an atomically created file stays open under its final name',
       onDisk(async (disk, directory) => {
-        const file = await createWhole(disk, directory, 'file', Buffer.from('first-'));
+        const file = await createAtomically(disk, directory, 'file', Buffer.from('first-'));
         await file.write(Buffer.from('second'), 6);
         await file.close();
         expect(await disk.list(directory)).toEqual(['file']);
@@ -90,7 +90,7 @@ export function describeDisk(
     );
 
     test(
-      'a sleep ends',
+      'sleep resolves',
       onDisk((disk) => disk.sleep(1)),
     );
   });

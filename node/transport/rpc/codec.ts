@@ -1,10 +1,10 @@
 /**
- * The core's messages as the requests and answers of `docs/rpc.md`, and back. There is no I/O inside: the
- * transport beside it puts the lines on TCP, and a simulator can carry them as it likes.
+ * Translates between the core's messages and the requests and responses of `docs/rpc.md`. It does no I/O, so
+ * both the TCP transport and the simulator can use it.
  *
- * A message of the core stands for itself, while an answer means something only together with its request. So
- * the codec remembers the requests of both sides. An answer of the core may settle several requests of the
- * peer: an acknowledgement up to entry 9 is one for each append that ends there or before.
+ * A core message is self-contained, but an RPC response has meaning only together with its request. The codec
+ * therefore remembers the pending requests in both directions. One core message may complete several
+ * requests: an acknowledgement up to index 9 responds to every append that ends at or before index 9.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Message } from '../../core/messages.ts';
@@ -15,27 +15,27 @@ import type { RpcLine } from './lines.ts';
 
 /** Translates the messages between the node `self` and one peer, in both directions. */
 export class RpcCodec {
-  /** On the connection that this node dials. */
+  /** The RPCs on the connection that this node dials. */
   readonly outgoingCalls: OutgoingCalls;
-  /** On the connection that the peer dials. */
+  /** The RPCs on the connection that the peer dials. */
   readonly incomingCalls = new IncomingCalls();
 
   constructor(self: NodeId) {
     this.outgoingCalls = new OutgoingCalls(self);
   }
 
-  /** The lines that tell the peer a message of the core: a request (it has a `type`), or any number of answers. */
+  /** Encodes a core message as either one request (which has a `type`) or any number of responses. */
   outgoing(message: Message): readonly RpcLine[] {
     const request = this.outgoingCalls.request(message);
-    return request === null ? this.incomingCalls.answers(message) : [request];
+    return request === null ? this.incomingCalls.responses(message) : [request];
   }
 
   /**
-   * Turns a parsed line of the peer into messages for the core.
-   * @throws MalformedLine if it is not what `docs/rpc.md` says.
+   * Decodes a parsed line from the peer into core messages.
+   * @throws MalformedLine if the line does not conform to `docs/rpc.md`.
    */
   incoming(line: unknown): readonly Message[] {
     const fields = new Fields(line);
-    return fields.has('re') ? this.outgoingCalls.answer(fields) : this.incomingCalls.request(fields);
+    return fields.has('re') ? this.outgoingCalls.response(fields) : this.incomingCalls.request(fields);
   }
 }

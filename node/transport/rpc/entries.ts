@@ -1,4 +1,4 @@
-/** Entries, commands and configurations as they stand in the lines of `docs/rpc.md`. */
+/** The JSON encoding of entries, commands and configurations in `docs/rpc.md`. */
 import type { Configuration } from '../../core/configuration.ts';
 import type { Entry, Position } from '../../core/entry.ts';
 import type { Command, Operation } from '../../registers/command.ts';
@@ -17,7 +17,7 @@ export function writeEntry({ term, payload }: Entry): RpcEntry {
   }
 }
 
-/** The entries that follow on `previous`. Terms in a log never decrease, and no leader has a later one. */
+/** Reads the entries after `previous`. Their terms must not decrease or exceed the leader's term. */
 export function readEntries(fields: Fields, previous: Position, leaderTerm: number): readonly Entry[] {
   let { index, term } = previous;
   return fields.list('entries', (value) => {
@@ -43,7 +43,7 @@ function readPayload(entry: Fields): Entry['payload'] {
     : { kind: 'no-op' };
 }
 
-/** The command's bytes, which are the same at every node. */
+/** Converts a JSON command to its binary encoding, which is identical on every node. */
 export function readCommand(fields: Fields): Uint8Array {
   const session = fields.has('session') ? fields.object('session') : null;
   const command: Command = {

@@ -1,18 +1,18 @@
-/** Reads the fields of a JSON object that another node sent, and believes nothing of it. */
+/** Reads and validates the fields of an untrusted JSON object from another node. */
 import { MalformedBytes, maxUint48 } from '../../encoding/bytes.ts';
 
-/** A line that breaks `docs/rpc.md`. */
+/** Thrown for a line that does not conform to `docs/rpc.md`. */
 export class MalformedLine extends MalformedBytes {
   override readonly name = 'MalformedLine';
 }
 
-/** Reads one object; every method throws `MalformedLine` if the field is missing or of another type. */
+/** Wraps one object. The accessors throw `MalformedLine` if the field is missing or has the wrong type. */
 export class Fields {
   readonly #fields: Readonly<Record<string, unknown>>;
 
   constructor(value: unknown) {
     if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-      throw new MalformedLine(`expected a JSON object, saw ${inShort(value)}`);
+      throw new MalformedLine(`expected a JSON object, saw ${summarize(value)}`);
     }
     this.#fields = value as Readonly<Record<string, unknown>>;
   }
@@ -26,12 +26,12 @@ export class Fields {
     return typeof value === 'number' ? value : this.#wrong(name, 'a number');
   }
 
-  /** A whole number from 0 on: an index, a term, a length. */
+  /** Reads a non-negative integer, such as an index, a term or a length. */
   count(name: string, max = maxUint48): number {
     const value = this.number(name);
     return Number.isInteger(value) && value >= 0 && value <= max
       ? value
-      : this.#wrong(name, `a whole number from 0 to ${max}`);
+      : this.#wrong(name, `an integer from 0 to ${max}`);
   }
 
   text(name: string): string {
@@ -54,13 +54,13 @@ export class Fields {
   }
 
   #wrong(name: string, expected: string): never {
-    throw new MalformedLine(`expected ${name} to be ${expected}, saw ${inShort(this.#fields[name])}`);
+    throw new MalformedLine(`expected ${name} to be ${expected}, saw ${summarize(this.#fields[name])}`);
   }
 }
 
 const shownCharacters = 40;
 
-function inShort(value: unknown): string {
+function summarize(value: unknown): string {
   if (typeof value === 'object' && value !== null) return Array.isArray(value) ? 'a list' : 'an object';
   return value === undefined ? 'nothing' : JSON.stringify(value).slice(0, shownCharacters);
 }

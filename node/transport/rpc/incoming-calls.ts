@@ -1,26 +1,26 @@
-/** The requests of one peer, and the answers to them. */
+/** Tracks the RPC requests from one peer, and builds their responses. */
 import type { LogIndex, Term } from '../../core/ids.ts';
 import type { Append, Message } from '../../core/messages.ts';
 import { readCommand, readConfiguration, readEntries } from './entries.ts';
 import type { Fields } from './fields.ts';
-import type { RpcAnswer } from './lines.ts';
+import type { RpcResponse } from './lines.ts';
 import { bytesOf, endOf, lastOf, maxRemembered, previousOf, readPosition } from './parts.ts';
 
-/** A request that this node may still answer. */
+/** A request that has no response yet. */
 interface OpenRequest {
   readonly id: number;
   readonly message: Message;
 }
 
-type Answer = Omit<RpcAnswer, 're' | 'term'>;
+type ResponseFields = Omit<RpcResponse, 're' | 'term'>;
 
 export class IncomingCalls {
-  /** In the order in which they came. */
+  /** In order of arrival. */
   #openRequests: OpenRequest[] = [];
-  /** Counts requests. In the core's messages it stands for a request whose answer must be its own. */
+  /** Numbers the requests. Used as `round` or `attempt`, it matches a core message to exactly one request. */
   #requestCount = 0;
 
-  /** Turns a request of the peer into messages for the core. */
+  /** Decodes a request from the peer into core messages. */
   request(fields: Fields): readonly Message[] {
     const type = fields.text('type');
     const id = fields.number('id');
@@ -52,7 +52,7 @@ export class IncomingCalls {
         const commit = fields.count('leaderCommit');
         const append: Append = { kind: 'append', term, previous, entries, commit };
         if (entries.length > 0) return [remember(append)];
-        // The append checks whether the logs agree. The heartbeat has an answer in any case, and one of its own.
+        // The append runs the consistency check, but may get no response. The heartbeat always gets one.
         return [append, remember({ kind: 'heartbeat', term, round: attempt, commit, sent: previous })];
       }
       case 'InstallSnapshot':
@@ -80,24 +80,27 @@ export class IncomingCalls {
         return [{ kind: 'forward-refused', term, ...readAttempt(fields), reason }];
       }
       default:
-        // A call of a node of another design.
+        // Ignore RPC types that other implementations have added.
         return [];
     }
   }
 
-  /** Answers the requests that a message of the core speaks of, which may be none or many. */
-  answers(message: Message): readonly RpcAnswer[] {
+  /**
+   * Returns the responses to all pending requests that a core message completes. There may be none or
+   * several.
+   */
+  responses(message: Message): readonly RpcResponse[] {
     const { term } = message;
     switch (message.kind) {
       case 'vote': {
         const { pre, granted, committed, voterTerm } = message;
-        const answer = { voteGranted: granted, committed };
-        // Each pre-vote has an answer. A request for a vote may be disregarded while a leader is heard; a
-        // later answer to the same candidate in the same term holds for it as well.
-        if (pre) return this.#settleFirst(voterTerm, (open) => isVoteRequest(open, true) && answer);
+        const response = { voteGranted: granted, committed };
+        // Every pre-vote gets its own response. A real vote request may be ignored while there is a live
+        // leader, so a later response to the same candidate in the same term completes it too.
+        if (pre) return this.#settleFirst(voterTerm, (open) => isVoteRequest(open, true) && response);
         return this.#settle(term, (open) => {
           if (!isVoteRequest(open, false) || open.term > term) return false;
-          return open.term === term ? answer : { ...answer, voteGranted: false };
+          return open.term === term ? response : { ...response, voteGranted: false };
         });
       }
       case 'append-ack':
@@ -119,14 +122,14 @@ export class IncomingCalls {
       case 'heartbeat-ack':
         return this.#settle(term, (open) => {
           if (open.kind !== 'heartbeat' || open.round !== message.round) return false;
-          // If the logs agree less far than the request went, the rest is on its way to the disk.
+          // `matched` is below the request's index if the remaining entries are not durable yet.
           return message.missing ? { success: false } : success(message.matched, open.sent.index);
         });
       case 'snapshot-ack':
         return this.#settleFirst(term, (open) => {
           if (open.kind !== 'snapshot-chunk' || open.base.index !== message.index) return false;
           if (endOf(open) !== message.stored) return { nextOffset: message.stored };
-          // The last piece is answered when the snapshot is installed, by an acknowledgement of its entries.
+          // The response to the last chunk waits for the `append-ack` that follows the installation.
           return !open.isLast && {};
         });
       case 'stale':
@@ -146,34 +149,34 @@ export class IncomingCalls {
     }
   }
 
-  /** The connection has ended, or another took its place: requests on it cannot be answered. */
+  /** Discards the pending requests, because their connection was closed or replaced. */
   ended(): void {
     this.#openRequests = [];
   }
 
-  #settleFirst(term: Term, answerTo: (open: Message) => Answer | false): readonly RpcAnswer[] {
+  #settleFirst(term: Term, responseTo: (open: Message) => ResponseFields | false): readonly RpcResponse[] {
     let isFirst = true;
     return this.#settle(term, (open) => {
-      const answer = isFirst && answerTo(open);
-      if (answer !== false) isFirst = false;
-      return answer;
+      const response = isFirst && responseTo(open);
+      if (response !== false) isFirst = false;
+      return response;
     });
   }
 
-  /** Forgets the requests that have an answer now. */
-  #settle(term: Term, answerTo: (open: Message) => Answer | false): readonly RpcAnswer[] {
-    const answers: RpcAnswer[] = [];
+  /** Returns the responses that `responseTo` produces, and removes their requests from the pending list. */
+  #settle(term: Term, responseTo: (open: Message) => ResponseFields | false): readonly RpcResponse[] {
+    const responses: RpcResponse[] = [];
     this.#openRequests = this.#openRequests.filter(({ id, message }) => {
-      const answer = answerTo(message);
-      if (answer !== false) answers.push({ re: id, term, ...answer });
-      return answer === false;
+      const response = responseTo(message);
+      if (response !== false) responses.push({ re: id, term, ...response });
+      return response === false;
     });
-    return answers;
+    return responses;
   }
 }
 
-/** The peer's entries are in this log up to `matched`, while its request went up to `last`. */
-function success(matched: LogIndex, last: LogIndex): Answer {
+/** Builds a success response. It includes `matchIndex` only if that differs from the request's last index. */
+function success(matched: LogIndex, last: LogIndex): ResponseFields {
   return { success: true, ...(matched !== last && { matchIndex: matched }) };
 }
 

@@ -1,17 +1,17 @@
-/** Takes one direction of a connection apart into lines. */
+/** Splits one direction of a connection into lines. */
 import { MalformedLine } from './fields.ts';
 
 const newline = 0x0a;
-/** The longest line: a bound on the memory that a stranger can take. */
+/** Maximum length of a line, which limits the memory that one connection can use. */
 const maxBytes = 2 ** 24;
 
 export class LineReader {
-  /** The pieces of the line that has not ended yet. */
+  /** The chunks of the current, incomplete line. */
   #parts: Buffer[] = [];
   #bytes = 0;
 
   /**
-   * Adds bytes as they arrived, and returns the lines that are complete, without their ends.
+   * Adds received bytes, and returns the lines that are now complete, without their newlines.
    * @throws MalformedLine if a line is too long.
    */
   push(chunk: Buffer): string[] {

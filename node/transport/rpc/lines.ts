@@ -1,4 +1,6 @@
-/** The lines of `docs/rpc.md` as this node writes them. Fields and calls of its own are marked. */
+/**
+ * The lines of `docs/rpc.md` as this node sends them. "Extension" marks what this node adds to the protocol.
+ */
 import type { Position } from '../../core/entry.ts';
 import type { LogIndex, NodeId, Term } from '../../core/ids.ts';
 import type { RefusalReason } from '../../core/messages.ts';
@@ -8,17 +10,17 @@ export type RpcEntry =
   | { readonly term: Term; readonly configuration: RpcConfiguration };
 
 export interface RpcConfiguration {
-  /** The configuration's place in the log; sent with a snapshot. */
+  /** The log index of the configuration. Sent only with a snapshot. */
   readonly index?: LogIndex;
   readonly voters: readonly NodeId[];
   readonly learners: readonly NodeId[];
   readonly joint: { readonly outgoing: readonly NodeId[] } | null;
-  /** Own: see `core/configuration.ts`. */
+  /** Extension: see `core/configuration.ts`. */
   readonly learnersNext?: readonly NodeId[];
   readonly removed?: readonly NodeId[];
 }
 
-/** The fields of every request. */
+/** The fields that all requests have. */
 export interface RequestHead {
   readonly id: number;
   readonly from: NodeId;
@@ -33,7 +35,7 @@ export type RpcRequest = RequestHead &
         readonly lastLogTerm: Term;
         readonly preVote?: boolean;
         readonly transfer?: boolean;
-        /** Own: the last entry that the candidate knows to be committed. */
+        /** Extension: the candidate's last committed entry. */
         readonly committed?: Position;
       }
     | {
@@ -53,7 +55,10 @@ export type RpcRequest = RequestHead &
         readonly done: boolean;
       }
     | { readonly type: 'TimeoutNow' | 'ReadIndex' }
-    /** Own: a client's command for the leader. It has no answer; a refusal is a call, too. */
+    /**
+     * Extension: forwards a client command to the leader. There is no response; a refusal is a separate
+     * request.
+     */
     | {
         readonly type: 'Forward';
         readonly incarnation: number;
@@ -68,8 +73,8 @@ export type RpcRequest = RequestHead &
       }
   );
 
-/** The fields of an answer follow from the request that it answers. */
-export interface RpcAnswer {
+/** A response. Which fields it has depends on the type of the request. */
+export interface RpcResponse {
   /** The `id` of the request. */
   readonly re: number;
   readonly term: Term;
@@ -78,10 +83,10 @@ export interface RpcAnswer {
   readonly matchIndex?: LogIndex;
   readonly nextOffset?: number;
   readonly index?: LogIndex | null;
-  /** Own, in refusals of entries: the logs agree at most up to here. */
+  /** Extension, in a rejected AppendEntries: the logs match at most up to this position. */
   readonly hint?: Position;
-  /** Own, in votes: the last entry that the voter knows to be committed. */
+  /** Extension, in a vote: the voter's last committed entry. */
   readonly committed?: Position;
 }
 
-export type RpcLine = RpcRequest | RpcAnswer;
+export type RpcLine = RpcRequest | RpcResponse;

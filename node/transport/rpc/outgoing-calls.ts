@@ -1,4 +1,4 @@
-/** This node's requests to one peer, and the meaning of the answers. */
+/** Tracks this node's RPC requests to one peer, and interprets their responses. */
 import type { LogIndex, NodeId } from '../../core/ids.ts';
 import type { Message } from '../../core/messages.ts';
 import { decodeCommand } from '../../registers/command.ts';
@@ -9,7 +9,7 @@ import { endOf, lastOf, maxRemembered, previousOf, readPosition, textOf } from '
 
 export class OutgoingCalls {
   readonly #self: NodeId;
-  /** The requests that the peer may still answer, by their ids. */
+  /** The requests that have no response yet, by ID. */
   readonly #openRequests = new Map<number, Message>();
   #lastId = 0;
 
@@ -17,14 +17,14 @@ export class OutgoingCalls {
     this.#self = self;
   }
 
-  /** The request that a message of the core is; null if it is an answer. */
+  /** Encodes a core message as a request. Returns null if the message is a response. */
   request(message: Message): RpcRequest | null {
     switch (message.kind) {
       case 'vote-request': {
         const { term, pre, last, committed, transfer } = message;
         return {
           type: 'RequestVote',
-          ...this.#ask(message, pre ? term - 1 : term),
+          ...this.#register(message, pre ? term - 1 : term),
           lastLogIndex: last.index,
           lastLogTerm: last.term,
           ...(pre && { preVote: true }),
@@ -37,7 +37,7 @@ export class OutgoingCalls {
         const { index, term } = previousOf(message);
         return {
           type: 'AppendEntries',
-          ...this.#ask(message),
+          ...this.#register(message),
           prevLogIndex: index,
           prevLogTerm: term,
           entries: message.kind === 'append' ? message.entries.map(writeEntry) : [],
@@ -48,7 +48,7 @@ export class OutgoingCalls {
         const { base, configuration, offset, data, isLast } = message;
         return {
           type: 'InstallSnapshot',
-          ...this.#ask(message),
+          ...this.#register(message),
           lastIncludedIndex: base.index,
           lastIncludedTerm: base.term,
           configuration: { index: configuration.index, ...writeConfiguration(configuration) },
@@ -58,40 +58,40 @@ export class OutgoingCalls {
         };
       }
       case 'timeout-now':
-        return { type: 'TimeoutNow', ...this.#ask(message) };
+        return { type: 'TimeoutNow', ...this.#register(message) };
       case 'read-index':
-        return { type: 'ReadIndex', ...this.#ask(message) };
+        return { type: 'ReadIndex', ...this.#register(message) };
       case 'forward': {
         const { incarnation, attempt, command } = message;
-        const head = this.#ask(message);
+        const head = this.#register(message);
         return { type: 'Forward', ...head, incarnation, attempt, command: decodeCommand(command) };
       }
       case 'forward-refused': {
         const { incarnation, attempt, reason } = message;
-        return { type: 'ForwardRefused', ...this.#ask(message), incarnation, attempt, reason };
+        return { type: 'ForwardRefused', ...this.#register(message), incarnation, attempt, reason };
       }
       default:
         return null;
     }
   }
 
-  /** Turns an answer of the peer into messages for the core. */
-  answer(fields: Fields): readonly Message[] {
+  /** Decodes a response from the peer into core messages. */
+  response(fields: Fields): readonly Message[] {
     const id = fields.number('re');
     const term = fields.count('term');
     const request = this.#openRequests.get(id);
-    // The answer came twice, or too late.
+    // Ignore a duplicate or late response.
     if (request === undefined) return [];
     this.#openRequests.delete(id);
     const isPreVote = request.kind === 'vote-request' && request.pre;
-    // A later term in an answer means that the term of the request is over; nothing else in it counts.
+    // A response with a higher term makes the request stale, so its other fields are ignored.
     if (term > (isPreVote ? request.term - 1 : request.term)) return [{ kind: 'stale', term }];
     switch (request.kind) {
       case 'vote-request': {
         const { pre } = request;
         const granted = fields.flag('voteGranted');
         const committed = readPosition(fields, 'committed');
-        // The voter may name the term in which it was asked.
+        // A granted vote is for the requested term, even if the voter responds with its previous term.
         const votedIn = granted ? request.term : term;
         return [{ kind: 'vote', term: votedIn, voterTerm: term, pre, granted, committed }];
       }
@@ -100,7 +100,7 @@ export class OutgoingCalls {
           return [{ kind: 'append-ack', term, matched: readMatched(fields, lastOf(request)) }];
         }
         const { index, term: lastTerm } = request.previous;
-        // A refusal without a hint leads back by one entry, as in the paper.
+        // Without a hint, back up by one entry, as in the paper.
         const hint = fields.has('hint')
           ? readPosition(fields, 'hint')
           : { index: Math.max(0, index - 1), term: lastTerm };
@@ -108,8 +108,8 @@ export class OutgoingCalls {
       }
       case 'heartbeat': {
         const { round, sent } = request;
-        // An entry that was compacted since it was sent has no term any more, and the heartbeat could not name it:
-        // then the answer says nothing of the log.
+        // If the last sent entry was compacted, its term is unknown and the heartbeat could not refer to it.
+        // The response then proves nothing about the peer's log.
         const missing = !fields.flag('success') || (sent.index > 0 && sent.term === 0);
         const matched = missing ? 0 : readMatched(fields, previousOf(request).index);
         return [{ kind: 'heartbeat-ack', term, round, matched, missing }];
@@ -132,12 +132,12 @@ export class OutgoingCalls {
     }
   }
 
-  /** The connection has ended: requests on it will not be answered. */
+  /** Discards the pending requests, because their connection was closed. */
   ended(): void {
     this.#openRequests.clear();
   }
 
-  #ask(message: Message, term = message.term): RequestHead {
+  #register(message: Message, term = message.term): RequestHead {
     this.#lastId += 1;
     this.#openRequests.set(this.#lastId, message);
     const [oldest = 0] = this.#openRequests.keys();
@@ -146,7 +146,7 @@ export class OutgoingCalls {
   }
 }
 
-/** How far the logs agree, says the peer: never further than the request went that it answers. */
+/** Returns the match index of a successful response, capped at the last index of its request. */
 function readMatched(fields: Fields, last: LogIndex): LogIndex {
   return fields.has('matchIndex') ? Math.min(fields.count('matchIndex'), last) : last;
 }

@@ -1,13 +1,19 @@
-/** The parts of calls that requests and answers both need: places in the log, and the bytes of a snapshot as text. */
+/** Helpers for both requests and responses: log positions, and snapshot bytes as text. */
 import type { Position } from '../../core/entry.ts';
 import type { LogIndex } from '../../core/ids.ts';
 import type { Append, Heartbeat, SnapshotChunk } from '../../core/messages.ts';
 import { type Fields, MalformedLine } from './fields.ts';
 
-/** Requests remembered for each peer and direction; some are never answered, and the oldest goes first. */
+/**
+ * Maximum number of pending requests per peer and direction. Some never get a response, so the oldest is
+ * evicted.
+ */
 export const maxRemembered = 1_024;
 
-/** The entry that comes before those of an append. A heartbeat says how far entries were sent, if it can. */
+/**
+ * Returns the `prevLogIndex` and `prevLogTerm` of a message. A heartbeat uses the last sent entry, or index 0
+ * if that entry is compacted.
+ */
 export function previousOf(message: Append | Heartbeat): Position {
   if (message.kind === 'append') return message.previous;
   return message.sent.term === 0 ? { index: 0, term: 0 } : message.sent;
@@ -27,10 +33,10 @@ export function readPosition(fields: Fields, name: string): Position {
   return { index: position.count('index'), term: position.count('term') };
 }
 
-/** The number of characters that are made at once: each is an argument of a call. */
+/** Batch size for `String.fromCharCode`, which takes each character as a separate argument. */
 const charactersAtOnce = 2 ** 13;
 
-/** One character for each byte. */
+/** Encodes bytes as Latin-1 text, one character per byte. */
 export function textOf(bytes: Uint8Array): string {
   let text = '';
   for (let at = 0; at < bytes.length; at += charactersAtOnce) {

@@ -1,4 +1,4 @@
-/** One peer that speaks `docs/rpc.md`: a connection for this node's requests, and one for the peer's. */
+/** One peer in the protocol of `docs/rpc.md`. Each side dials its own connection for its requests. */
 import type { Socket } from 'node:net';
 import type { NodeId } from '../../core/ids.ts';
 import type { Message } from '../../core/messages.ts';
@@ -10,8 +10,8 @@ import { LineReader } from './line-reader.ts';
 import type { RpcLine } from './lines.ts';
 
 /**
- * A link can swallow bytes without closing: a connection is replaced if requests were sent on it and nothing
- * was answered for this number of beats. Peers may answer late, and need not answer all.
+ * A faulty link can drop bytes without closing, so a connection is replaced after this many beats without any
+ * response. The limit is generous, because a peer may respond late or skip some requests.
  */
 const silentBeats = 60;
 
@@ -20,9 +20,12 @@ export class RpcPeer {
   readonly #dialler: Dialler;
   readonly #onMessages: (messages: readonly Message[]) => void;
   #reader = new LineReader();
-  /** The latest connection that the peer dialled. */
+  /** The latest incoming connection from the peer. */
   #peerSocket: Socket | null = null;
-  /** Since a request was sent and nothing has come back; null if nothing is awaited. */
+  /**
+   * Beats since the first request that was sent after the last received data. Null if no response is
+   * expected.
+   */
   #beatsOfSilence: number | null = null;
 
   constructor(self: NodeId, address: Address, onMessages: (messages: readonly Message[]) => void) {
@@ -36,28 +39,30 @@ export class RpcPeer {
       onData: (chunk) => {
         this.#beatsOfSilence = null;
         for (const line of this.#reader.push(chunk))
-          onMessages(this.#codec.outgoingCalls.answer(fieldsOf(line)));
+          onMessages(this.#codec.outgoingCalls.response(fieldsOf(line)));
       },
       onEnd: () => this.#codec.outgoingCalls.ended(),
     });
   }
 
-  /** Returns false if requests among the messages were not sent; then none of them was. */
+  /**
+   * Returns false if the requests among the messages could not be sent. Either all of them are sent or none.
+   */
   send(messages: readonly Message[]): boolean {
     const requests: RpcLine[] = [];
-    const answers: RpcLine[] = [];
+    const responses: RpcLine[] = [];
     for (const message of messages) {
-      for (const line of this.#codec.outgoing(message)) ('type' in line ? requests : answers).push(line);
+      for (const line of this.#codec.outgoing(message)) ('type' in line ? requests : responses).push(line);
     }
-    write(this.#peerSocket, answers);
+    write(this.#peerSocket, responses);
     if (requests.length === 0) return true;
     if (this.#dialler.socket === null) this.#codec.outgoingCalls.ended();
     if (!write(this.#dialler.socket, requests)) return false;
-    if (requests.some(isAnswered)) this.#beatsOfSilence ??= 0;
+    if (requests.some(expectsResponse)) this.#beatsOfSilence ??= 0;
     return true;
   }
 
-  /** One beat went by. */
+  /** Advances the redial and response timers by one beat. */
   beat(): void {
     if (this.#dialler.socket === null) this.#dialler.beat();
     else if (this.#beatsOfSilence !== null) {
@@ -67,12 +72,13 @@ export class RpcPeer {
   }
 
   /**
-   * Takes in a request that came on a connection which the peer dialled.
+   * Handles a request from an incoming connection of the peer.
    * @throws MalformedLine
    */
   request(socket: Socket, fields: Fields): void {
     if (this.#peerSocket !== socket) {
-      // A peer has one connection for its requests. The answers on an earlier one would go nowhere.
+      // A peer sends requests on one connection at a time, so responses on its previous connection would be
+      // lost.
       this.#peerSocket?.destroy();
       this.#peerSocket = socket;
       this.#codec.incomingCalls.ended();
@@ -94,15 +100,15 @@ export function fieldsOf(line: string): Fields {
   }
 }
 
-/** Returns false if there is no connection, or too much waits in it. */
+/** Returns false if there is no connection or its send buffer is full. */
 function write(socket: Socket | null, lines: readonly RpcLine[]): boolean {
   if (socket === null || socket.destroyed || socket.writableLength > maxWaitingBytes) return false;
   if (lines.length > 0) socket.write(lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
   return true;
 }
 
-/** Whether a right peer answers this request soon. */
-function isAnswered(line: RpcLine): boolean {
+/** Whether a correct peer responds to this request promptly. */
+function expectsResponse(line: RpcLine): boolean {
   return (
     'type' in line && ['AppendEntries', 'InstallSnapshot', 'RequestVote', 'ReadIndex'].includes(line.type)
   );

@@ -1,4 +1,4 @@
-/** Lines over TCP, between this node and a peer that is a plain socket, as the lab plays it. */
+/** Tests the JSON RPC transport against a fake peer on a plain TCP socket. */
 import type { AddressInfo, Server, Socket } from 'node:net';
 import { connect, createServer } from 'node:net';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
@@ -22,17 +22,17 @@ const beat = { ...request, leaderCommit: 0 };
 
 let transport: Transport;
 let port: number;
-let heard: Message[] = [];
-/** The port of the peer, and the requests on each connection so far. */
+let received: Message[] = [];
+/** The fake peer's server, and the requests that it has received on each connection. */
 let peer: Server;
-let asked: { readonly socket: Socket; readonly lines: unknown[] }[] = [];
+let connections: { readonly socket: Socket; readonly lines: unknown[] }[] = [];
 
 async function listening(server: Server): Promise<number> {
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   return (server.address() as AddressInfo).port;
 }
 
-/** Everything that comes, as it was parsed. */
+/** Returns a live array of the parsed lines that the socket receives. */
 function linesOf(socket: Socket): unknown[] {
   const lines: unknown[] = [];
   const reader = new LineReader();
@@ -42,9 +42,9 @@ function linesOf(socket: Socket): unknown[] {
 }
 
 beforeEach(async () => {
-  heard = [];
-  asked = [];
-  peer = createServer((socket) => asked.push({ socket, lines: linesOf(socket) }));
+  received = [];
+  connections = [];
+  peer = createServer((socket) => connections.push({ socket, lines: linesOf(socket) }));
   const peerPort = await listening(peer);
   const probe = createServer();
   port = await listening(probe);
@@ -55,33 +55,33 @@ beforeEach(async () => {
     token: 'secret',
     listen: { host: '127.0.0.1', port },
     peers: new Map([['a', { host: '127.0.0.1', port: peerPort }]]),
-    events: { onMessages: (_from, messages) => heard.push(...messages), onPeerRestarted: () => undefined },
+    events: { onMessages: (_from, messages) => received.push(...messages), onPeerRestarted: () => undefined },
     note: () => undefined,
   });
 });
 afterEach(async () => {
   await transport[Symbol.asyncDispose]();
-  for (const { socket } of asked) socket.destroy();
+  for (const { socket } of connections) socket.destroy();
   peer.close();
 });
 
 async function until(condition: () => boolean): Promise<void> {
   for (let left = 1_000; !condition(); left -= 1) {
-    if (left === 0) throw new Error(`waited for 20 s in vain: ${String(condition)}`);
+    if (left === 0) throw new Error(`timed out after 20 s: ${String(condition)}`);
     await new Promise((resolve) => setTimeout(resolve, 20));
   }
 }
 
-/** Answers the latest request on one of the peer's connections. */
-function answer(connection: number, fields: object): void {
-  const { socket, lines } = asked[connection] ?? {};
+/** Responds to the latest request on one of the fake peer's connections. */
+function respond(connection: number, fields: object): void {
+  const { socket, lines } = connections[connection] ?? {};
   const { id } = lines?.at(-1) as { id: number };
   socket?.write(written({ re: id, term: 5, ...fields }));
 }
 
 const written = (line: unknown): string => `${JSON.stringify(line)}\n`;
 
-/** Sends bytes as a stranger or as the peer, and waits until this node closes the connection. */
+/** Sends bytes on a new connection, and waits until the node closes it. */
 async function closed(bytes: string | Uint8Array): Promise<void> {
   await new Promise<void>((resolve) => {
     const socket = connect(port, '127.0.0.1', () => socket.write(bytes));
@@ -91,50 +91,50 @@ async function closed(bytes: string | Uint8Array): Promise<void> {
   });
 }
 
-describe('requests and answers', () => {
-  test('share a connection; an answer that comes on another one is none', async () => {
+describe('requests and responses', () => {
+  test('use the same connection, in both directions', async () => {
     await until(() => transport.send('a', [heartbeat]));
-    await until(() => asked[0]?.lines.length === 1);
-    expect(asked[0]?.lines).toMatchObject([{ type: 'AppendEntries', from: 'b', term: 5 }]);
-    answer(0, { success: true });
-    await until(() => heard.length === 1);
-    expect(heard).toMatchObject([{ kind: 'heartbeat-ack', round: 1 }]);
+    await until(() => connections[0]?.lines.length === 1);
+    expect(connections[0]?.lines).toMatchObject([{ type: 'AppendEntries', from: 'b', term: 5 }]);
+    respond(0, { success: true });
+    await until(() => received.length === 1);
+    expect(received).toMatchObject([{ kind: 'heartbeat-ack', round: 1 }]);
 
     const mine = connect(port, '127.0.0.1');
-    const answers = linesOf(mine);
+    const responses = linesOf(mine);
     mine.write(written(beat));
-    await until(() => heard.length === 3);
+    await until(() => received.length === 3);
     expect(
       transport.send('a', [{ kind: 'heartbeat-ack', term: 5, round: 1, matched: 0, missing: false }]),
     ).toBe(true);
-    await until(() => answers.length === 1);
-    expect(answers).toEqual([{ re: 1, term: 5, success: true }]);
+    await until(() => responses.length === 1);
+    expect(responses).toEqual([{ re: 1, term: 5, success: true }]);
     mine.destroy();
   });
 
-  test('are lost with their connection, and the peer is dialled again', async () => {
+  test('are lost when their connection closes, and the peer is redialled', async () => {
     await until(() => transport.send('a', [heartbeat]));
-    await until(() => asked[0]?.lines.length === 1);
-    const { id } = asked[0]?.lines[0] as { id: number };
-    asked[0]?.socket.destroy();
-    await until(() => asked.length === 2);
+    await until(() => connections[0]?.lines.length === 1);
+    const { id } = connections[0]?.lines[0] as { id: number };
+    connections[0]?.socket.destroy();
+    await until(() => connections.length === 2);
     await until(() => transport.send('a', [{ ...heartbeat, round: 2 }]));
-    await until(() => asked[1]?.lines.length === 1);
-    answer(1, { re: id, success: true });
-    answer(1, { success: true });
-    await until(() => heard.length > 0);
-    expect(heard).toMatchObject([{ kind: 'heartbeat-ack', round: 2 }]);
+    await until(() => connections[1]?.lines.length === 1);
+    respond(1, { re: id, success: true });
+    respond(1, { success: true });
+    await until(() => received.length > 0);
+    expect(received).toMatchObject([{ kind: 'heartbeat-ack', round: 2 }]);
   });
 
-  test('that do not come for long cost the connection', async () => {
+  test('time out, and the connection is replaced', async () => {
     await until(() => transport.send('a', [heartbeat]));
-    await until(() => asked.length === 2);
-    expect(asked[0]?.lines).toHaveLength(1);
+    await until(() => connections.length === 2);
+    expect(connections[0]?.lines).toHaveLength(1);
   });
 });
 
-describe('what is no line of a peer', () => {
-  test('closes the connection, and the others are heard on', async () => {
+describe('an invalid line', () => {
+  test('closes its connection without affecting other connections', async () => {
     const wrongLine = fc.oneof(
       fc.string({ minLength: 1 }).filter((text) => !text.includes('\n')),
       fc.json(),
@@ -149,7 +149,7 @@ describe('what is no line of a peer', () => {
     await fc.assert(
       fc.asyncProperty(wrongLine, async (line) => {
         await closed(`${line}\n`);
-        expect(heard).toEqual([]);
+        expect(received).toEqual([]);
       }),
       { numRuns: 200 },
     );
@@ -157,21 +157,21 @@ describe('what is no line of a peer', () => {
     await closed(written({ ...beat, from: 'b' }));
     await closed(written({ ...beat, entries: '['.repeat(10) }));
     await closed(`${'['.repeat(2 ** 20)}\n`);
-    expect(heard).toEqual([]);
+    expect(received).toEqual([]);
     const good = connect(port, '127.0.0.1', () => good.write(written(beat)));
-    await until(() => heard.length === 2);
+    await until(() => received.length === 2);
     good.destroy();
   }, 120_000);
 
-  test('is not kept for ever: a line has an end', async () => {
+  test('closes its connection once it exceeds the length limit', async () => {
     await closed(Buffer.alloc(2 ** 24 + 2 ** 20, 'a'));
   });
 
-  test('in the place of an answer costs that connection', async () => {
+  test('in a response closes the outgoing connection', async () => {
     await until(() => transport.send('a', [heartbeat]));
-    await until(() => asked[0]?.lines.length === 1);
-    answer(0, { success: 'yes' });
-    await until(() => asked.length === 2);
-    expect(heard).toEqual([]);
+    await until(() => connections[0]?.lines.length === 1);
+    respond(0, { success: 'yes' });
+    await until(() => connections.length === 2);
+    expect(received).toEqual([]);
   });
 });

@@ -1,4 +1,4 @@
-/** Peers that speak `docs/rpc.md`: JSON lines over TCP. */
+/** The transport for the peer protocol of `docs/rpc.md`: JSON lines over TCP. */
 import type { NodeId } from '../../core/ids.ts';
 import { type Accept, openPeers } from '../peers.ts';
 import type { Transport, TransportOptions } from '../transport.ts';
@@ -15,7 +15,7 @@ export function openRpcPeers(options: TransportOptions): Promise<Transport> {
   return openPeers(options, peers, acceptRequests(peers));
 }
 
-/** The first request on a connection says whose it is. */
+/** The first request on a connection identifies the peer. */
 function acceptRequests(peers: ReadonlyMap<NodeId, RpcPeer>): Accept {
   return (connection) => {
     const reader = new LineReader();
