@@ -11,7 +11,7 @@ import type { Raft } from '../core/raft.ts';
 import type { Registers } from '../registers/registers.ts';
 import type { LogStorage } from '../storage/storage.ts';
 import type { Transport } from '../transport/transport.ts';
-import { CommitNotifications } from './commit-news.ts';
+import { CommitNotifications } from './commit-notifications.ts';
 import type { Requests } from './requests.ts';
 
 /** The public interface of the core, which a wrapper can also implement. */

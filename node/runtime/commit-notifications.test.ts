@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Message, Outgoing } from '../core/messages.ts';
-import { CommitNotifications } from './commit-news.ts';
+import { CommitNotifications } from './commit-notifications.ts';
 
 const append = (to: string, commit: number, entries = 0): Outgoing => ({
   to,
